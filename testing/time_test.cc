@@ -46,6 +46,54 @@ TEST(time_test, one_wrong_clock_changes_nothing_whoever_leads) {
   }
 }
 
+// Node 3 leads and writes. Then nothing is written for a minute.
+void rest_under_node_3(stage& s) {
+  if (const auto leader = s.await_leader(); leader != node_id(3)) {
+    EXPECT_EQ(s.admin(leader, transfer{node_id(3)}).code, raft_errc::none);
+  }
+  s.run_for(1s);
+  lag_after_a_write(s);
+  s.run_for(1min);
+}
+
+void restart(stage& s, node_id id) {
+  s.nodes().kill(id);
+  s.run_for(10ms);
+  s.nodes().start(id);
+}
+
+// Two clocks that disagree cannot tell the time. If the log went on from its last batch, it would
+// jump by a minute when the third node is back, and locks would end early.
+TEST(time_test, a_node_that_starts_again_learns_the_time_from_an_idle_leader) {
+  cluster_options o;
+  o.clock_errors_ms[node_id(1)] = -hour;
+  stage s(o);
+  rest_under_node_3(s);
+  for (const node_id id : {node_id(1), node_id(2)}) {
+    restart(s, id);
+    s.run_for(2s);
+  }
+  s.nodes().kill(node_id(3));
+  EXPECT_LE(std::abs(lag_after_a_write(s)), 50);
+}
+
+TEST(time_test, a_node_that_starts_again_learns_the_time_from_its_voters) {
+  cluster_options o;
+  o.clock_errors_ms[node_id(1)] = -hour;
+  stage s(o);
+  rest_under_node_3(s);
+  // Node 3 gets the longest log, so node 1 cannot win.
+  s.nodes().kill(node_id(2));
+  s.net().cut(node_id(3), node_id(1));
+  EXPECT_NE(s.write(node_id(3)).code, raft_errc::none);
+  s.nodes().kill(node_id(3));
+  s.run_for(1min);
+  s.net().heal();
+  s.nodes().start(node_id(3));
+  ASSERT_EQ(s.await_leader(), node_id(3));
+  EXPECT_LE(std::abs(lag_after_a_write(s)), 50);
+}
+
 // It could not read a batch that has a time. So the client hears who stands in the way.
 TEST(time_test, the_log_has_no_time_while_a_member_is_of_an_older_version) {
   stage s({});

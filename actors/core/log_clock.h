@@ -4,6 +4,9 @@
 // It runs on from the newest batch that this node has seen, as the steady clock does, and jumps
 // forward only to a time that the clocks of a quorum show. So a minute that somebody waits for
 // never ends early because one clock was wrong, or because another node leads now.
+//
+// A node that starts again does not know how old its newest batch is. Its leader's next request
+// tells it the time, or the voters that elect it do.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +21,7 @@ class log_clock {
   // `newest`: the time of the last batch in the log at the start. Nobody knows how long ago it was.
   explicit log_clock(log_time newest) : time_(of(newest)) {}
 
-  // False until a batch of the log has a time.
+  // False until this node knows of a batch with a time.
   bool runs() const { return time_ != duration::zero(); }
 
   // A leader's batch came now.
@@ -26,6 +29,11 @@ class log_clock {
     if (!t) return;
     time_ = of(t);
     at_ = now;
+  }
+
+  // It is at least `t` now.
+  void catch_up(log_time t, instant now) {
+    if (at(now) < t) note(t, now);
   }
 
   // About what time it is. 0: nobody knows.

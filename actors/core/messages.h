@@ -43,6 +43,7 @@ struct vote_reply {
   uint64_t incarnation = 0;  // of the voter
   bool led = false;          // the voter leads, or its leader is alive
   bool removed = false;  // the candidate is behind, and no member in the voter's log; for people
+  log_time time;         // of the log, as far as the voter knows (log_clock.h)
 };
 
 struct append_request {
@@ -54,6 +55,7 @@ struct append_request {
   uint64_t cluster = 0;
   uint64_t incarnation = 0;        // the data directory that the follower must have; 0: any
   std::vector<batch_ptr> batches;  // empty in a heartbeat and in a probe
+  log_time time;                   // of the log, when the request was sent (log_clock.h)
 };
 
 enum class verdict : uint8_t {

@@ -26,6 +26,7 @@ void replicator::on_replicate(const replicate& m) {
   progress_.on_log_appended(m.batch->leader(), m.batch->last_index());
   committed_ = std::max(committed_, m.committed);
   busy_ = now() < last_sent_ + timing().commit_notice();
+  clock_.note(m.batch->time(), now());
   remember(m.batch);
   pump();
 }
@@ -173,6 +174,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.cluster = options_.cluster;
   request.incarnation = incarnation_;
   request.batches = std::move(batches);
+  request.time = clock_.at(now());
   // This deadline is an upper bound. The progress gives up a payload earlier, by what it has
   // measured.
   const auto deadline = size ? timing().rpc_timeout(progress_.in_flight()) + timing().slowest_disk

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "actors/board/node_context.h"
+#include "actors/core/log_clock.h"
 #include "actors/core/progress.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
@@ -74,6 +75,7 @@ class replicator {
   handle::pointer self_;
   options options_;
   core::progress progress_;
+  core::log_clock clock_;
   // Consecutive batches up to the end of the log, or older ones that were just read.
   recent_batches recent_;
   uint64_t incarnation_;              // that the follower must have; 0 before its first answer

@@ -71,6 +71,7 @@ parts encode(const core::vote_reply& m) {
   h.set_incarnation(m.incarnation);
   h.set_led(m.led);
   h.set_removed(m.removed);
+  h.set_time(m.time.value);
   return only(h);
 }
 
@@ -78,8 +79,8 @@ template <>
 bool decode(received bytes, core::vote_reply& m) {
   proto::VoteReply h;
   if (!parse(bytes, 0, h)) return false;
-  m = {node_id(h.from()), h.candidacy(),   h.granted(), get(h.saved()),
-       get(h.last()),     h.incarnation(), h.led(),     h.removed()};
+  m = {node_id(h.from()), h.candidacy(), h.granted(), get(h.saved()),    get(h.last()),
+       h.incarnation(),   h.led(),       h.removed(), log_time(h.time())};
   return true;
 }
 
@@ -95,6 +96,7 @@ parts encode(const core::append_request& m) {
   h.set_round(m.round);
   h.set_cluster(m.cluster);
   h.set_incarnation(m.incarnation);
+  h.set_time(m.time.value);
   return with_batches(h, m.batches);
 }
 
@@ -109,6 +111,7 @@ bool decode(received bytes, core::append_request& m) {
   m.round = h.round();
   m.cluster = h.cluster();
   m.incarnation = h.incarnation();
+  m.time = log_time(h.time());
   return take_batches(bytes, m.batches);
 }
 

@@ -104,7 +104,8 @@ TEST(wire, votes_arrive_as_they_were_sent) {
   EXPECT_EQ(p.last, q.last);
   EXPECT_EQ(p.handed_by, q.handed_by);
   EXPECT_EQ(p.cluster, q.cluster);
-  const core::vote_reply a{node_id(3), 5, true, {leader_b, true}, at_9, 77, true};
+  const core::vote_reply a{node_id(3), 5,    true,  {leader_b, true}, at_9,
+                           77,         true, false, log_time(12)};
   const auto b = arrived(a, 0);
   EXPECT_EQ(b.from, a.from);
   EXPECT_EQ(b.candidacy, a.candidacy);
@@ -113,11 +114,14 @@ TEST(wire, votes_arrive_as_they_were_sent) {
   EXPECT_EQ(b.last, a.last);
   EXPECT_EQ(b.incarnation, a.incarnation);
   EXPECT_EQ(b.led, a.led);
+  EXPECT_EQ(b.time, a.time);
 }
 
 TEST(wire, an_append_arrives_with_the_bytes_of_its_batches) {
-  const auto q = some_append();
+  auto q = some_append();
+  q.time = log_time(12);
   const auto p = arrived(q, 2);
+  EXPECT_EQ(p.time, q.time);
   EXPECT_EQ(p.to, q.to);
   EXPECT_EQ(p.session, q.session);
   EXPECT_EQ(p.previous, q.previous);

@@ -117,6 +117,7 @@ void candidate::on_reply(const core::vote_reply& reply) {
   const bool votes = reply.granted || reply.last;
   if (votes && members_.members().admits(reply.from, reply.incarnation))
     roll_.on_reply(reply, now());
+  on_.told_time(reply.time);
   if (!candidacy_) return on_.changed();
   conclude(candidacy_->on_vote_reply(reply));
 }

@@ -25,8 +25,9 @@ class candidate {
  public:
   using self_ptr = server_actor::pointer;
   struct events {
-    std::function<void(const vote&)> won;  // save this vote, then lead
-    std::function<void()> changed;         // what the node shows or waits for
+    std::function<void(const vote&)> won;     // save this vote, then lead
+    std::function<void()> changed;            // what the node shows or waits for
+    std::function<void(log_time)> told_time;  // by a voter
   };
 
   // All references are to parts of the same server.

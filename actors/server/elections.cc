@@ -58,7 +58,8 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
     return;
   }
   candidate_.cancel();
-  const auto reply = std::get<core::grant>(decision).reply;
+  auto reply = std::get<core::grant>(decision).reply;
+  reply.time = clock_.at(now());
   if (m.wanted == voter_.saved()) {
     promise.deliver(reply);
     publish();

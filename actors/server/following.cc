@@ -48,6 +48,8 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   const bool campaigned = candidate_.campaigns();
   auto& accepted = std::get<core::accepted_append>(decision);
   candidate_.on_leader_alive(accepted.truncate_after || !accepted.batches.empty());
+  if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), now());
+  clock_.catch_up(m.time, now());
   write(std::move(accepted), std::move(promise));
   hand_committed_over();
   if (campaigned || shown_leader_ != voter_.saved().leader) arm();
@@ -87,7 +89,6 @@ void server::write(core::accepted_append decision, append_promise promise) {
     return;
   }
   feed_.add(decision);
-  if (!decision.batches.empty()) clock_.note(decision.batches.back()->time(), now());
   note_membership(decision);
   auto reply = std::move(decision.reply);
   self_

@@ -26,7 +26,7 @@ server::server(handle::pointer self, options o)
              }),
       candidate_(self, node(), voter_, roster_, peers_, chance_,
                  {[this](const vote& elected) { save_vote_then(elected, [this] { lead(); }); },
-                  [this] { arm(); }}),
+                  [this] { arm(); }, [this](log_time t) { clock_.catch_up(t, now()); }}),
       founder_(self, node(), voter_, peers_, [this] { refresh_then([this] { settle(); }); }),
       log_repairer_(self, node(), voter_, peers_,
                     [this](const log_state& s) { refresh(s), settle(); }),
@@ -129,7 +129,7 @@ void server::refresh_then(then next) {
 
 void server::refresh(const log_state& s) {
   tail_ = s.tail;
-  if (clock_.at(now()) < s.time) clock_.note(s.time, now());
+  clock_.catch_up(s.time, now());
   voter_.on_log_written(s.view());
   voter_.on_committed(leader_.committed());
   voter_.join_cluster(s.cluster);

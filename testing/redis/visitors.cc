@@ -22,7 +22,7 @@ class visitors final : public guests {
     plan.cluster.guest = [this](node_id node) { return machine_for(node); };
     // With little under way at slow disks, nearly all clients would be refused.
     if (!plan.slow_disks.empty()) plan.cluster.limits.under_way = leader_limits().under_way;
-    // Where the only other node has just started again, nobody knows the time.
+    // Where all nodes of a quorum have just started again, none of them knows the time.
     if (plan.crashes == duration(0) && plan.disk_faults == duration(0)) choose_clocks(plan, chance);
   }
 
@@ -85,13 +85,12 @@ class visitors final : public guests {
   }
 
   // How far the time of the log may be from true time. Where a clock is wrong, the others' messages
-  // tell the time, and a new leader may know it only from the last entries that reached it.
+  // tell the time.
   static duration inexactness(const scenario& plan) {
     const auto& w = plan.weather_;
     const duration usual = milliseconds(20);
     if (plan.cluster.clock_errors_ms.empty()) return usual;
-    return usual + (w.long_delay == 0 ? w.delay_max : w.long_delay_max) +
-           2 * plan.cluster.timing.election_timeout_max;
+    return usual + (w.long_delay == 0 ? w.delay_max : w.long_delay_max);
   }
 
   // The first nodes start before begin() is called.

@@ -20,6 +20,7 @@ SAMPLES = {
                b'2 of {east: majority(1,2,3), west: majority(4,5,6)*2, 7}'],
     'session': [b'*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\nGET k\r\nSTATUS\r\n',
                 b'HELLO 3\r\nMULTI\r\nSET a 1\r\nGET a\r\nEXEC\r\nSET a 1\r\nGET a\r\nINCR a\r\n',
+                b'WATCH a\r\nMULTI\r\nINCR a\r\nPING\r\nSESSION s 1 EXEC\r\n',
                 b'MSET a 1 b 2\r\nMGET a b\r\nSESSION s 1 INCR n\r\nREAD stale GET n\r\nQUIT\r\n'],
     'tls': [b'\x16\x03\x01\x00\x05\x01\x00\x00\x01\x00'],
     'users': [b'user alice on >secret ~app:* %R~x +@read +set -@dangerous +client|id\n'],

@@ -11,6 +11,13 @@ KILLS = 4
 CLIENTS = 6
 
 
+def count_in(reply):
+    """Returns the number in the reply to INCR, or to a transaction with it; raises an error."""
+    if isinstance(reply, resp.Error):
+        raise reply
+    return reply[0] if isinstance(reply, list) else reply
+
+
 class Counter(threading.Thread):
     """Increments the common counter in one session. A command without an answer is sent again,
     unchanged, to the next node. The client does not wait for some answers."""
@@ -39,29 +46,30 @@ class Counter(threading.Thread):
         self._hang_up()
 
     def _increment(self, sequence):
-        command = ('SESSION', self.session, sequence, 'INCR', 'counter')
+        once, incr = ('SESSION', self.session, sequence), ('INCR', 'counter')
+        commands = [(*once, *incr)] if sequence % 3 else [('MULTI',), incr, (*once, 'EXEC')]
         if sequence % 10 == 0:
-            self._try(command, wait=False)
-        answer = self._try(command)
+            self._try(commands, wait=False)
+        answer = self._try(commands)
         while answer is None:
             self.repeated += 1
             nodes.pause()
-            answer = self._try(command)
+            answer = self._try(commands)
         self.answers.append(answer)
         self.acked = time.monotonic()
-        if sequence % 7 == 0 and self._try(command) not in (None, answer):
-            self.violations.append(f'{command} has two answers')
+        if sequence % 7 == 0 and self._try(commands) not in (None, answer):
+            self.violations.append(f'{commands} have two answers')
 
-    def _try(self, command, wait=True):
+    def _try(self, commands, wait=True):
         """Returns the answer; None when the command did not take effect, or may have."""
         try:
             if self._connection is None:
                 self._connection = resp.Connection(next(self._ports))
             if not wait:
-                self._connection.send(resp.encode(command))
+                self._connection.send(b''.join(map(resp.encode, commands)))
                 self._hang_up()
                 return None
-            return self._connection.call(*command)
+            return count_in(self._connection.pipeline(commands)[-1])
         except resp.Error as error:
             if error.word not in ('UNKNOWN', 'NOLEADER', 'BUSY'):
                 raise
@@ -121,7 +129,7 @@ class SessionTest(unittest.TestCase):
         for counter in counters:
             last = len(counter.answers)
             again = self.call('SESSION', counter.session, last, 'INCR', 'counter')
-            self.assertEqual(again, counter.answers[-1])
+            self.assertEqual(count_in(again), counter.answers[-1])
         self.assertEqual(self.call('GET', 'counter'), str(len(answers)))
         nodes.await_same_log(self, self.nodes)
 

@@ -32,6 +32,17 @@ outcome outcome_of(const answer& a) {
   return o;
 }
 
+// The second answer counts. If it is a refusal, the first try may have happened all the same.
+void ask_twice(redis_client& who, const std::string& lines, duration patience,
+               const redis_client::listener& done) {
+  who.ask(lines, patience, [=, &who](const answer&) {
+    who.ask(lines, patience, [done](const answer& a) {
+      if (a.outcome() == answer::fate::refused) return done({.commands = a.commands});
+      done(a);
+    });
+  });
+}
+
 }  // namespace
 
 history::history(judge& observer, const std::vector<read_mode>& reads)
@@ -52,12 +63,16 @@ void history::write(redis_client& who, size_t watched, const then& done) {
     numbers += ' ' + std::to_string(number);
     fields += ' ' + std::to_string(number) + " 1";
   }
-  who.ask(
-      "MULTI\nRPUSH log" + numbers + "\nHSET seen" + fields + "\nLRANGE log 0 -1\nHLEN seen\nEXEC",
-      patience, [this, op, watched, done](const answer& a) {
-        end_write(op, a, watched);
-        done();
-      });
+  const auto commands =
+      "MULTI\nRPUSH log" + numbers + "\nHSET seen" + fields + "\nLRANGE log 0 -1\nHLEN seen\n";
+  const auto end = [this, op, watched, done](const answer& a) {
+    end_write(op, a, watched);
+    done();
+  };
+  if (watched != unwatched || who.chance().chance(0.7))
+    return who.ask(commands + "EXEC", patience, end);
+  const auto session = std::to_string(truth_.commands_of(op).front());
+  ask_twice(who, commands + "SESSION " + session + " 1 EXEC", patience, end);
 }
 
 // Writes only if nobody else has written since the client read.
@@ -74,10 +89,8 @@ void history::end_write(oracle::operation op, const answer& a, size_t watched) {
   const size_t count = truth_.commands_of(op).size();
   auto o = outcome_of(a);
   const auto* const all = a.last();
-  // The list was not what the client had seen, or the log has no time yet.
-  const bool nothing = o.code == raft_errc::none &&
-                       (all->type == REDIS_REPLY_NIL || all->element[0]->type == REDIS_REPLY_ERROR);
-  if (nothing) o.code = raft_errc::invalid;
+  // The list was not what the client had seen.
+  if (o.code == raft_errc::none && all->type == REDIS_REPLY_NIL) o.code = raft_errc::invalid;
   if (o.code != raft_errc::none) return truth_.end(op, o);
   const auto states = learn(list_in(all->element[2]));
   require(states.size() >= count, "a transaction does not see its own writes");

@@ -124,7 +124,7 @@ std::string_view parse_in_session(std::string_view bytes, command& out) {
   if (bytes[1] != 0 || out.sequence == 0) return "ERR malformed command";
   if (out.session.size() > max_session_id_bytes) return "ERR session id is longer than 128 bytes";
   if (const auto error = parse_alone(rest.bytes(), out); !error.empty()) return error;
-  if (!is_write(out.what) || out.what == op::open_session || out.what == op::transact)
+  if (!is_write(out.what) || out.what == op::open_session)
     return "ERR malformed command: a session takes a write";
   return {};
 }

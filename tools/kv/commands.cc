@@ -92,7 +92,8 @@ std::string_view commands::execute_once(command& c) {
     return reply_.error("ERR unknown session; nothing happened now");
   }
   const auto reply = execute(c);
-  sessions_.keep(c.session, c.sequence, reply);
+  const bool too_long = c.what == op::transact && reply.size() > max_old_value_bytes;
+  sessions_.keep(c.session, c.sequence, too_long ? too_long_to_keep : reply);
   return reply;
 }
 
@@ -249,7 +250,7 @@ std::string_view commands::tell_busiest(uint8_t flags) {
   return reply_.text;
 }
 
-// The replies to all commands as frames, behind a `*`. If the guards do not hold, nothing happens.
+// The reply to EXEC. If the guards do not hold, nothing happens.
 std::string_view commands::transact(command& c) {
   if (!hold(data_, c.args.take())) return nil_array_reply;
   frames replies;
@@ -259,11 +260,13 @@ std::string_view commands::transact(command& c) {
       replies.add(reply_.error(fault));
     else if (next.what == op::transact)
       replies.add(reply_.error("ERR malformed command"));
+    else if (c.sequence != 0 && next.sequence != 0)
+      replies.add(reply_.error("ERR SESSION calls can not be nested"));
     else
       replies.add(run(next, replies));
   }
-  reply_.text = "*";
-  reply_.text += replies.bytes();
+  reply_.text.clear();
+  append_replies(reply_.text, replies);
   return reply_.text;
 }
 

@@ -119,6 +119,9 @@ void object(call& c) {
   c.integer(c.is(1, "refcount") ? 1 : 0);
 }
 
+// It changes nothing, but only a write has an entry in the log.
+void logindex(call& c) { c.integer(static_cast<int64_t>(c.now().value)); }
+
 constexpr uint32_t keyspace = in("keyspace"), fast = in("fast"), slow = in("slow");
 constexpr uint32_t reads = keyspace | in("read"), writes = keyspace | in("write");
 
@@ -129,6 +132,7 @@ constexpr function table[] = {
     {{"keys", 2, reads | slow | in("dangerous")}, keys},
     {{"randomkey", 1, reads | slow}, randomkey},
     {{"object", -2, reads | slow, {2, 2}}, object},
+    {{"logindex", 1, in("write") | fast}, logindex},
 };
 
 }  // namespace

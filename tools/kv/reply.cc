@@ -1,5 +1,6 @@
 #include "tools/kv/reply.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "tools/kv/numbers.h"
@@ -35,6 +36,12 @@ void append_group(std::string& out, group g, uint64_t count) {
 
 void append_double(std::string& out, double n) {
   out.append(",").append(text_of(n)).append("\r\n");
+}
+
+void append_replies(std::string& out, frames_view replies) {
+  const bool marked = std::any_of(replies.begin(), replies.end(), is_marked);
+  append_group(out, marked ? group::marked : group::array, replies.size());
+  for (const std::string_view reply : replies) out += reply;
 }
 
 void append_error(std::string& out, std::string_view text) {

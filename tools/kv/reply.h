@@ -15,6 +15,8 @@
 #include <string>
 #include <string_view>
 
+#include "proto/frames.h"
+
 namespace troupe::kv {
 
 inline constexpr std::string_view ok_reply = "+OK\r\n";
@@ -36,6 +38,15 @@ inline constexpr std::string_view wrong_type =
 inline constexpr std::string_view too_long_in_log =
     "-ERR the replies to a transaction are longer than 4194304 bytes\r\n";
 
+// What a session keeps of a transaction whose reply has more than max_old_value_bytes.
+inline constexpr std::string_view too_long_to_keep =
+    "-DONE the transaction has happened; its reply was longer than 65536 bytes and is not kept\r\n";
+
+// Whether the reply is marked, so that it is not RESP2 as it is.
+inline bool is_marked(std::string_view reply) {
+  return !reply.empty() && std::string_view("%~^&,").find(reply[0]) != std::string_view::npos;
+}
+
 // `$LENGTH BYTES`: any bytes.
 void append_bulk(std::string& out, std::string_view bytes);
 // `:N`.
@@ -46,6 +57,8 @@ void append_group(std::string& out, group g, uint64_t count);
 void append_double(std::string& out, double n);
 // `*COUNT`; the elements follow.
 void append_array(std::string& out, uint64_t count);
+// An array of these replies.
+void append_replies(std::string& out, frames_view replies);
 // `-TEXT`: the first word is the error's kind. Control characters become spaces, so that it stays
 // one line.
 void append_error(std::string& out, std::string_view text);

@@ -25,6 +25,23 @@ std::string_view encode_inner(words inner, request_kind kind, encoder wrapper,
   return r->encode(inner, out);
 }
 
+std::string_view check_session(words command, uint64_t& sequence) {
+  if (!kv::parse_sequence(command[2], sequence))
+    return "ERR the sequence of SESSION is a number from 1 to 18446744073709551615";
+  if (command[1].size() > kv::max_session_id_bytes)
+    return "ERR session id is longer than 128 bytes";
+  return {};
+}
+
+// SESSION id sequence EXEC ends the transaction even if it is wrong, as EXEC does.
+void encode_exec(words command, request& out) {
+  uint64_t sequence = 0;
+  const auto error = command.size() == 4 ? check_session(command, sequence) : wrong_exec;
+  if (!error.empty()) return set_abort(error, out);
+  out.kind = request_kind::exec;
+  kv::put_in_session(command[1], sequence, out.bytes);
+}
+
 }  // namespace
 
 // SESSION id sequence COMMAND …, or SESSION NEW
@@ -32,11 +49,9 @@ std::string_view encode_session(words command, request& out) {
   if (command.size() == 2 && same_word(command[1], "new"))
     return plain<kv::op::open_session>(command.first(1), out);
   if (command.size() < 4) return "ERR wrong number of arguments for 'session' command";
+  if (same_word(command[3], "exec")) return encode_exec(command, out), std::string_view();
   uint64_t sequence = 0;
-  if (!kv::parse_sequence(command[2], sequence))
-    return "ERR the sequence of SESSION is a number from 1 to 18446744073709551615";
-  if (command[1].size() > kv::max_session_id_bytes)
-    return "ERR session id is longer than 128 bytes";
+  if (const auto wrong = check_session(command, sequence); !wrong.empty()) return wrong;
   const auto error = encode_inner(command.subspan(3), request_kind::write, encode_session,
                                   "ERR SESSION takes a command that writes", out);
   // The second try would get the answer to the first.

@@ -18,11 +18,28 @@ uint64_t number_in(std::string_view line) {
   return n;
 }
 
-// The number of bytes that belong to the line at the beginning: it, and the string that it
-// announces.
-size_t with_string(std::string_view line, std::string_view rest) {
-  if (line[0] != '$' && line[0] != '=') return line.size();
-  return std::min(rest.size(), line.size() + number_in(line) + 2);
+// Takes the first line of `rest`, which is not empty, and the string that it announces.
+std::string_view take_element(std::string_view& rest) {
+  const auto line = rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);
+  const bool announces = (line[0] == '$' || line[0] == '=') && line != kv::nil_reply;
+  const size_t string = announces ? std::min<size_t>(number_in(line), rest.size()) + 2 : 0;
+  const auto element = rest.substr(0, line.size() + string);
+  rest.remove_prefix(element.size());
+  return element;
+}
+
+// How many elements the group has that begins with this one. 0: it begins none.
+uint64_t elements_behind(std::string_view element) {
+  switch (static_cast<group>(element[0])) {
+    case group::map:
+    case group::pairs:
+      return 2 * number_in(element);
+    case group::array:
+    case group::set:
+    case group::marked:
+      return number_in(element);
+  }
+  return 0;
 }
 
 void append_as_string(std::string_view line, std::string& out) {
@@ -31,18 +48,12 @@ void append_as_string(std::string_view line, std::string& out) {
 }
 
 void append_resp2(std::string_view element, std::string& out) {
-  switch (element[0]) {
-    case static_cast<char>(group::map):
-    case static_cast<char>(group::pairs):
-      return kv::append_array(out, 2 * number_in(element));
-    case static_cast<char>(group::set):
-    case static_cast<char>(group::marked):
-      return kv::append_array(out, number_in(element));
-    case ',':
-      return append_as_string(element, out);
-    default:
-      out += element;
-  }
+  if (element[0] == ',')
+    append_as_string(element, out);
+  else if (kv::is_marked(element))
+    kv::append_array(out, elements_behind(element));
+  else
+    out += element;
 }
 
 void append_resp3(std::string_view element, std::string& out) {
@@ -57,22 +68,27 @@ void append_resp3(std::string_view element, std::string& out) {
 
 }  // namespace
 
-bool is_marked(std::string_view reply) {
-  return !reply.empty() && std::string_view("%~^&,").find(reply[0]) != std::string_view::npos;
+std::vector<std::string_view> replies_in(std::string_view array) {
+  std::vector<std::string_view> replies;
+  if (array.empty() || elements_behind(take_element(array)) == 0) return replies;
+  while (!array.empty()) {
+    const auto from = array;
+    for (uint64_t left = 1; left > 0 && !array.empty(); --left)
+      left += elements_behind(take_element(array));
+    replies.push_back(from.substr(0, from.size() - array.size()));
+  }
+  return replies;
 }
 
 // The elements of a group follow its line, so it needs no stack.
 void append_reply(std::string_view reply, int protocol, std::string& out) {
-  if (protocol == 2 && !is_marked(reply)) {
+  if (protocol == 2 && !kv::is_marked(reply)) {
     out += reply;
     return;
   }
   uint64_t in_pairs = 0;  // elements to come, none of which is a group
   while (!reply.empty()) {
-    const auto line = reply.substr(0, std::min(reply.find('\n'), reply.size() - 1) + 1);
-    const bool absent = line == kv::nil_reply || line == kv::nil_array_reply;
-    const auto element = reply.substr(0, absent ? line.size() : with_string(line, reply));
-    reply.remove_prefix(element.size());
+    const auto element = take_element(reply);
     if (protocol == 2) {
       append_resp2(element, out);
       continue;

@@ -3,11 +3,12 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::resp {
 
-// Whether kv/reply.h marks this reply, so that it is not RESP2 as it is.
-bool is_marked(std::string_view reply);
+// The replies in an array of the machine. None if it is something else.
+std::vector<std::string_view> replies_in(std::string_view array);
 
 // Appends a reply of the machine, in which RESP2's two kinds of absence become RESP3's one. Bytes
 // of strings are left alone, and any bytes are taken.

@@ -138,7 +138,7 @@ void session::add(request& r) {
       if (transaction_.is_open()) watch_ = {};
       return add_reply(transaction_.discard());
     case request_kind::exec:
-      return execute();
+      return execute(r);
     case request_kind::abort:
       transaction_ = {};
       watch_ = {};
@@ -172,20 +172,23 @@ std::string session::unwatch() {
   return done;
 }
 
-void session::execute() {
+// The machine refuses also a transaction whose watch is known to be broken: in a session it may
+// have happened before.
+void session::execute(const request& r) {
   std::string refusal;
-  const bool began = transaction_.is_open();
-  auto whole = transaction_.take(refusal);
-  const auto watched = began ? std::exchange(watch_, {}) : watch();
+  const auto watched = transaction_.is_open() ? std::exchange(watch_, {}) : watch();
+  auto whole = transaction_.take(watched.guards(), r.bytes, refusal);
   if (!whole) return add_reply(refusal);
-  if (watched.broken()) return add_reply(client_.protocol == 3 ? "_\r\n" : kv::nil_array_reply);
-  if (watched.on()) whole->guard(watched.guards());
-  if (whole->commands.empty()) return add_reply(whole->reply({}));
+  if (whole->command.empty()) {
+    std::string reply;
+    append_reply(whole->reply(kv::empty_array_reply), client_.protocol, reply);
+    return add_reply(reply);
+  }
   run& own = begin_run(request_kind::write);
-  own.count = whole->commands.size();
-  own.bytes = whole->commands.bytes().size();
+  own.count = 1;
+  own.bytes = whole->command.size();
   own.answers = whole->answer;
-  own.todo.commands = std::exchange(whole->commands, {});
+  own.todo.commands.add(std::exchange(whole->command, {}));
   own.whole = std::move(whole);
   request_bytes_ += own.bytes;
 }
@@ -394,7 +397,7 @@ bool session::on_results(ticket id, frames_view replies) {
     return true;
   }
   if (r->whole)
-    append(*r, r->whole->reply(replies));
+    append(*r, r->whole->reply(*replies.begin()));
   else
     for (const std::string_view reply : replies) append(*r, reply);
   settle(*r);
@@ -495,7 +498,7 @@ bool session::on_failure(ticket id, failure why, std::string_view detail) {
   std::string line;
   kv::append_error(
       line, std::string(word) + ' ' + std::string(detail.empty() ? usual : detail.substr(0, 200)));
-  for (uint32_t i = 0; i < (r->whole ? 1 : r->count); ++i) append(*r, line);
+  for (uint32_t i = 0; i < r->count; ++i) append(*r, line);
   go_on(*r);
   return true;
 }

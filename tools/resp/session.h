@@ -172,7 +172,7 @@ class session {
   std::string unwatch();
   void read(std::string_view bytes);
   void add(request& r);
-  void execute();
+  void execute(const request& r);
   void add_to_run(request& r);
   void take_reads_along();
   run& begin_run(request_kind kind);

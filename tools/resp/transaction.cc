@@ -5,6 +5,7 @@
 
 #include "tools/kv/command.h"
 #include "tools/kv/reply.h"
+#include "tools/resp/encoders.h"
 #include "tools/resp/reply_form.h"
 
 namespace troupe::resp {
@@ -42,7 +43,8 @@ std::string transaction::discard() {
 
 std::string transaction::spoil(std::string_view reply) {
   spoilt_ = true;
-  proposal_ = {};
+  commands_ = {};
+  answers_ = {};
   return std::string(reply);
 }
 
@@ -55,12 +57,11 @@ std::string transaction::add(const request& r) {
   if (bytes_ > max_bytes)
     return spoil(error("ERR transaction is longer than " + std::to_string(max_bytes) + " bytes"));
   if (!spoilt_) {
-    proposal_.answers.push_back(local ? std::optional(r.bytes) : std::nullopt);
-    if (!local) proposal_.commands.add(r.bytes);
+    answers_.push_back(local ? std::optional(r.bytes) : std::nullopt);
+    if (!local) commands_.add(r.bytes);
     old_values_ += r.answer;
     if (r.kind == request_kind::read)
       reads_ = std::min(reads_ + answer_to_read(r), kv::max_answers_in_log);
-    proposal_.answer = old_values_ + reads_;
   }
   if (old_values_ > max_old_values)
     return spoil(error("ERR the commands of a transaction may return " +
@@ -68,46 +69,39 @@ std::string transaction::add(const request& r) {
   return "+QUEUED\r\n";
 }
 
-std::optional<transaction::proposal> transaction::take(std::string& refusal) {
-  const auto taken = std::exchange(*this, {});
-  if (!taken.open_)
-    refusal = error("ERR EXEC without MULTI");
-  else if (taken.spoilt_)
-    refusal = error("EXECABORT Transaction discarded because of previous errors.");
-  else
-    return taken.proposal_;
-  return std::nullopt;
-}
-
-void transaction::proposal::guard(std::string_view guards) {
+std::optional<transaction::proposal> transaction::take(std::string_view guards,
+                                                       std::string_view session,
+                                                       std::string& refusal) {
+  auto taken = std::exchange(*this, {});
+  if (!taken.open_ || taken.spoilt_) {
+    refusal = error(taken.open_ ? "EXECABORT Transaction discarded because of previous errors."
+                                : "ERR EXEC without MULTI");
+    return std::nullopt;
+  }
+  // In a session, the answer may be that to an earlier command.
+  proposal p{.answer = std::max(taken.old_values_ + taken.reads_, session.empty() ? 0 : old_value),
+             .answers = std::move(taken.answers_)};
+  if (taken.commands_.empty() && guards.empty() && session.empty()) return p;
   std::vector<std::string_view> args{guards};
-  args.insert(args.end(), commands.begin(), commands.end());
-  std::string all;
-  kv::encode(kv::op::transact, 0, args, all);
-  guarded = commands.size();
-  commands.clear();
-  commands.add(all);
+  args.insert(args.end(), taken.commands_.begin(), taken.commands_.end());
+  kv::encode(kv::op::transact, 0, args, p.command);
+  p.command.insert(0, session);
+  return p;
 }
 
-std::string transaction::proposal::reply(frames_view results) const {
-  if (guarded) {
-    const std::string_view only = *results.begin();
-    if (!only.starts_with('*') || only == kv::nil_array_reply) return std::string(only);
-    results = {only.substr(1), *guarded};
-    if (!frames_view::well_formed(results.bytes(), *guarded))
-      return error("UNKNOWN the node's answer does not fit the question");
-  }
-  std::string replies;
-  bool marked = false;
+// A refusal stays as it is, and so does what a session has kept of another command.
+std::string transaction::proposal::reply(std::string_view result) const {
+  const auto asked = static_cast<size_t>(std::count(answers.begin(), answers.end(), std::nullopt));
+  if (asked == answers.size()) return std::string(result);
+  const auto results = replies_in(result);
+  const bool fits = asked == 0 ? result == kv::empty_array_reply : results.size() == asked;
+  if (!fits) return std::string(result);
+  frames all;
   auto next = results.begin();
-  for (const auto& known : answers) {
-    const auto one = known ? std::string_view(*known) : *next++;
-    marked |= is_marked(one);
-    replies += one;
-  }
+  for (const auto& known : answers) all.add(known ? std::string_view(*known) : *next++);
   std::string reply;
-  kv::append_group(reply, marked ? kv::group::marked : kv::group::array, answers.size());
-  return reply += replies;
+  kv::append_replies(reply, all);
+  return reply;
 }
 
 }  // namespace troupe::resp

@@ -1,6 +1,5 @@
-// The commands of one client between MULTI and EXEC. They become one proposal, which the leader
-// puts into one batch of the log: so all of them happen at once and with nothing in between, or
-// none does.
+// The commands of one client between MULTI and EXEC. They become one entry of the log: so all of
+// them happen at once and with nothing in between, or none does.
 #pragma once
 
 #include <optional>
@@ -29,19 +28,18 @@ class transaction {
 
   // What EXEC brings to the node.
   struct proposal {
-    frames commands;    // empty: there is nothing to ask
-    size_t answer = 0;  // bound on the bytes of the answers
+    std::string command;  // empty: there is nothing to ask
+    size_t answer = 0;    // bound on the bytes of the answer
     // For each command of the client its answer, if the gateway gave it.
     std::vector<std::optional<std::string>> answers;
-    std::optional<uint32_t> guarded;  // how many commands are in the only one
 
-    // It happens only if the keys are what the guards say (watch.h).
-    void guard(std::string_view guards);
-    // The reply to EXEC. `results` has one for each of `commands`.
-    std::string reply(frames_view results) const;
+    // The reply to EXEC, from the machine's reply to `command`.
+    std::string reply(std::string_view result) const;
   };
-  // EXEC. An error is in `refusal`, and then nothing happens.
-  std::optional<proposal> take(std::string& refusal);
+  // EXEC. It happens only if the keys are what `guards` say (watch.h). `session` is as in the
+  // request. An error is in `refusal`, and then nothing happens.
+  std::optional<proposal> take(std::string_view guards, std::string_view session,
+                               std::string& refusal);
 
  private:
   std::string spoil(std::string_view error);
@@ -50,7 +48,8 @@ class transaction {
   bool spoilt_ = false;  // a command was refused
   size_t bytes_ = 0;
   size_t old_values_ = 0, reads_ = 0;  // bounds on the bytes of the answers
-  proposal proposal_;
+  frames commands_;
+  std::vector<std::optional<std::string>> answers_;
 };
 
 }  // namespace troupe::resp

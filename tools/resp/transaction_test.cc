@@ -10,13 +10,13 @@ namespace {
 
 class transactions : public testing::Test, protected served_session {};
 
-TEST_F(transactions, a_transaction_is_one_proposal_with_its_reads) {
+TEST_F(transactions, a_transaction_is_one_entry_with_its_reads) {
   say("SET n 1\r\n");
   shapes_.clear();
   EXPECT_EQ(say("MULTI\r\nINCR n\r\nGET n\r\nINCR n\r\nGET gone\r\nEXEC\r\n"),
             "+OK\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n"
             "*4\r\n:2\r\n$1\r\n2\r\n:3\r\n$-1\r\n");
-  EXPECT_EQ(shapes_, "P4 ");
+  EXPECT_EQ(shapes_, "P1 ");
   EXPECT_EQ(say("GET n\r\n"), "$1\r\n3\r\n");
 }
 
@@ -106,7 +106,7 @@ TEST_F(transactions, a_transaction_ends_with_exec_discard_or_reset) {
 TEST_F(transactions, a_failure_is_one_answer) {
   session_.on_bytes("MULTI\r\nSET a 1\r\nSET b 1\r\nEXEC\r\n");
   const auto actions = session_.take_actions();
-  ASSERT_EQ(shapes(actions), "P2");
+  ASSERT_EQ(shapes(actions), "P1");
   session_.on_failure(actions[0].id, failure::no_leader);
   EXPECT_EQ(session_.take_output().substr(0, 33), "+OK\r\n+QUEUED\r\n+QUEUED\r\n-NOLEADER ");
   EXPECT_EQ(session_.bytes_held(), 0u);
@@ -135,6 +135,66 @@ TEST_F(transactions, hello_3_changes_how_absence_is_written) {
   EXPECT_EQ(say("GET a\r\nMGET a b\r\n"), "_\r\n*2\r\n_\r\n_\r\n");
   EXPECT_EQ(say("MULTI\r\nGET a\r\nEXEC\r\n"), "+OK\r\n+QUEUED\r\n*1\r\n_\r\n");
   EXPECT_EQ(say("RESET\r\nGET a\r\n"), "+RESET\r\n$-1\r\n");
+}
+
+TEST_F(transactions, answers_of_the_gateway_stand_between_replies_of_any_form) {
+  say("HSET h f v\r\nZADD z 1 m\r\n");
+  EXPECT_TRUE(
+      say("MULTI\r\nHGETALL h\r\nPING\r\nZMPOP 1 z MIN\r\nGET no\r\nPING\r\nEXEC\r\n")
+          .ends_with("*5\r\n*2\r\n$1\r\nf\r\n$1\r\nv\r\n+PONG\r\n"
+                     "*2\r\n$1\r\nz\r\n*1\r\n*2\r\n$1\r\nm\r\n$1\r\n1\r\n$-1\r\n+PONG\r\n"));
+}
+
+TEST_F(transactions, logindex_tells_its_entry) {
+  EXPECT_EQ(say("LOGINDEX\r\n"), ":1\r\n");
+  EXPECT_TRUE(say("MULTI\r\nLOGINDEX\r\nSET lock me NX PX 9\r\nLOGINDEX\r\nEXEC\r\n")
+                  .ends_with("*3\r\n:2\r\n+OK\r\n:2\r\n"));
+}
+
+TEST_F(transactions, in_a_session_it_happens_once) {
+  const std::string begin = "MULTI\r\nINCR n\r\nPING\r\nGET n\r\n";
+  const auto first = say(begin + "SESSION me 1 EXEC\r\n");
+  EXPECT_TRUE(first.ends_with("*3\r\n:1\r\n+PONG\r\n$1\r\n1\r\n")) << first;
+  lone_session again(2);
+  EXPECT_EQ(say(again, begin + "SESSION me 1 EXEC\r\n"), first);
+  EXPECT_TRUE(say(begin + "SESSION me 2 EXEC\r\n").ends_with("$1\r\n2\r\n"));
+  EXPECT_TRUE(say(begin + "SESSION me 1 EXEC\r\nGET n\r\n")
+                  .ends_with("2 already; nothing happened now\r\n$1\r\n2\r\n"));
+}
+
+// Nil would tell the client that nothing happened.
+TEST_F(transactions, in_a_session_it_gets_its_first_answer_whatever_became_of_watched_keys) {
+  const std::string rest = "MULTI\r\nINCR n\r\nSESSION me 1 EXEC\r\n";
+  for (const std::string between : {"", "INCR n\r\n", "INCR n\r\nGET n\r\n"})
+    EXPECT_TRUE(say(("WATCH n\r\n" + between).append(rest)).ends_with("*1\r\n:1\r\n")) << between;
+}
+
+TEST_F(transactions, a_session_gives_a_whole_reply_to_another_command_with_the_same_sequence) {
+  say("MULTI\r\nINCR n\r\nSESSION me 1 EXEC\r\n");
+  EXPECT_EQ(say("SESSION me 1 INCR n\r\nSESSION me 2 INCR n\r\n"), "*1\r\n:1\r\n:2\r\n");
+  EXPECT_EQ(say("MULTI\r\nPING\r\nSESSION me 2 EXEC\r\n"), "+OK\r\n+QUEUED\r\n:2\r\n");
+}
+
+TEST_F(transactions, of_a_long_reply_a_session_keeps_that_it_happened) {
+  const std::string all = "MULTI\r\nGET long\r\nINCR n\r\nSESSION me 1 EXEC\r\n";
+  EXPECT_GT(say("SETRANGE long 70000 x\r\n" + all).size(), 70'000u);
+  EXPECT_NE(say(all).find("+QUEUED\r\n-DONE "), std::string::npos);
+  EXPECT_EQ(say("GET n\r\n"), "$1\r\n1\r\n");
+}
+
+TEST_F(transactions, a_wrong_session_ends_it_and_nothing_happens) {
+  for (const std::string wrong : {"SESSION me 0 EXEC", "SESSION me 1 EXEC now"}) {
+    const auto said = say("MULTI\r\nINCR n\r\n" + wrong + "\r\nGET n\r\n");
+    EXPECT_TRUE(said.starts_with("+OK\r\n+QUEUED\r\n-EXECABORT ") && said.ends_with("$-1\r\n"))
+        << said;
+  }
+  EXPECT_EQ(say("SESSION me 1 EXEC\r\n"), "-ERR EXEC without MULTI\r\n");
+}
+
+// The session would go back to the transaction's sequence.
+TEST_F(transactions, in_a_session_its_commands_have_none_of_their_own) {
+  EXPECT_TRUE(say("MULTI\r\nSESSION me 1 INCR n\r\nSESSION me 1 EXEC\r\n")
+                  .ends_with("*1\r\n-ERR SESSION calls can not be nested\r\n"));
 }
 
 }  // namespace

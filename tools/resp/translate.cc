@@ -43,6 +43,12 @@ void set_wrong_number(std::string_view name, request& out) {
   refuse("ERR wrong number of arguments for '" + std::string(name) + "' command", out);
 }
 
+void set_abort(std::string_view error, request& out) {
+  const std::string why(error.substr(error.find(' ')));
+  set_error("EXECABORT Transaction discarded because of:" + why, out);
+  out.kind = request_kind::abort;
+}
+
 void translate(words command, client& who, request& out) {
   out.bytes.clear();
   out.mode = read_mode::linearizable;
@@ -54,14 +60,9 @@ void translate(words command, client& who, request& out) {
   const row* r = find_row(command[0]);
   if (who.counts != nullptr) ++(*who.counts)[r == nullptr ? std::string_view() : r->is.name];
   if (r == nullptr) return set_unknown(command, who, out);
-  if (!r->is.fits(command.size())) {
-    if (r->kind != request_kind::exec) return set_wrong_number(r->is.name, out);
-    set_error(
-        "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command",
-        out);
-    out.kind = request_kind::abort;
-    return;
-  }
+  if (!r->is.fits(command.size()))
+    return r->kind == request_kind::exec ? set_abort(wrong_exec, out)
+                                         : set_wrong_number(r->is.name, out);
   if (who.rights.limited()) {
     if (const auto error = who.rights.refusal(command); !error.empty()) return refuse(error, out);
   }

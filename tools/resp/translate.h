@@ -24,8 +24,8 @@ enum class request_kind : uint8_t {
   local,    // `bytes`: the reply, errors included
   hang_up,  // the same, and the connection is closed after it
   multi,    // these begin and end a transaction
-  exec,
-  abort,  // an EXEC that is wrong; `bytes`: the reply
+  exec,     // `bytes`: what kv::put_in_session puts before it, if it is in a session
+  abort,    // an EXEC that is wrong; `bytes`: the reply
   discard,
   reset,  // the same, and `bytes`: the reply
   watch,  // `bytes`: a query for the fingerprints of the keys
@@ -79,6 +79,9 @@ using kv::words;
 // Makes it a local reply.
 void set_error(std::string_view text, request& out);
 void set_wrong_number(std::string_view name, request& out);
+// Makes it an EXEC that ends the transaction because of this ERR.
+void set_abort(std::string_view error, request& out);
+inline constexpr std::string_view wrong_exec = "ERR wrong number of arguments for 'exec' command";
 
 // Replaces `out`. Never fails: an error is a local reply, also if the client may not do this.
 void translate(words command, client& who, request& out);

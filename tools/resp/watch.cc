@@ -26,6 +26,14 @@ std::string watch::on_fingerprints(std::string_view reply) {
   return std::string(kv::ok_reply);
 }
 
+std::string watch::guards() const {
+  if (!broken_) return guards_;
+  const std::string_view without_fingerprint[] = {"", ""};
+  std::string never;
+  kv::append_arguments(without_fingerprint, never);
+  return never;
+}
+
 std::string watch::guard(std::string_view query) const {
   const std::string_view args[] = {guards_, query};
   std::string out;

@@ -23,14 +23,13 @@ class watch {
   void on_failure() { asked_.clear(), broken_ = true; }
 
   bool on() const { return !asked_.empty() || !guards_.empty() || broken_; }
-  const std::string& guards() const { return guards_; }
+  // When a read has found a changed key, they are guards that never hold.
+  std::string guards() const;
 
   // The query that also looks at the watched keys, and the reply to the query in the answer to
   // that.
   std::string guard(std::string_view query) const;
   std::string_view open(std::string_view answer);
-  // Whether the next transaction is refused already, as when a read has found a changed key.
-  bool broken() const { return broken_; }
 
  private:
   std::string asked_;

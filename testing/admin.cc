@@ -5,7 +5,7 @@
 namespace troupe::sim {
 namespace {
 
-using self_ptr = caf::stateful_actor<admin_state>*;
+using admin_ptr = caf::stateful_actor<admin_state>*;
 using std::chrono::milliseconds;
 
 std::optional<order> think(admin_state& state) {
@@ -21,7 +21,7 @@ std::optional<order> think(admin_state& state) {
   return wanted;
 }
 
-void send(self_ptr self, const order& wanted) {
+void give_order(admin_ptr self, const order& wanted) {
   auto& o = self->state.options;
   const auto to =
       std::next(o.links.begin(), static_cast<ptrdiff_t>(o.chance->below(o.links.size())));
@@ -38,18 +38,18 @@ void send(self_ptr self, const order& wanted) {
           [](const caf::error&) { /* it may be done or not */ });
 }
 
-void on_tick(self_ptr self) {
-  if (const auto wanted = think(self->state)) send(self, *wanted);
+void on_admin_tick(admin_ptr self) {
+  if (const auto wanted = think(self->state)) give_order(self, *wanted);
   auto& o = self->state.options;
   self->delayed_send(self, o.chance->between(o.think / 10, 2 * o.think), admin_tick{});
 }
 
 }  // namespace
 
-caf::behavior admin(self_ptr self, admin_options options) {
+caf::behavior admin(admin_ptr self, admin_options options) {
   self->state.options = std::move(options);
   self->send(self, admin_tick{});
-  return {[=](const admin_tick&) { on_tick(self); }};
+  return {[=](const admin_tick&) { on_admin_tick(self); }};
 }
 
 }  // namespace troupe::sim

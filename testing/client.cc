@@ -3,7 +3,7 @@
 namespace troupe::sim {
 namespace {
 
-using self_ptr = caf::stateful_actor<client_state>*;
+using client_ptr = caf::stateful_actor<client_state>*;
 
 node_id any_node(client_state& state) {
   auto it = state.options.links.begin();
@@ -11,7 +11,7 @@ node_id any_node(client_state& state) {
   return it->first;
 }
 
-void finish(self_ptr self, oracle::operation op, const outcome& o) {
+void end_operation(client_ptr self, oracle::operation op, const outcome& o) {
   auto& state = self->state;
   --state.open;
   state.options.truth->end(op, o);
@@ -23,40 +23,40 @@ void finish(self_ptr self, oracle::operation op, const outcome& o) {
 }
 
 template <class Message>
-void send(self_ptr self, oracle::operation op, Message m) {
+void send_operation(client_ptr self, oracle::operation op, Message m) {
   auto& o = self->state.options;
   m.id = request_id(o.number << 48 | ++self->state.requests);
   ++self->state.open;
   const auto deadline =
       o.patience + o.chance->between(std::chrono::milliseconds(200), std::chrono::seconds(2));
   self->request(o.links.at(self->state.target), deadline, std::move(m))
-      .then([=](const outcome& answer) { finish(self, op, answer); },
+      .then([=](const outcome& answer) { end_operation(self, op, answer); },
             [=](const caf::error& e) {
               outcome answer;
               answer.code = code_of(e, raft_errc::outcome_unknown);
               // The link reports an error when the request or the reply got lost on the way.
               if (answer.code == raft_errc::not_leader) answer.code = raft_errc::outcome_unknown;
-              finish(self, op, answer);
+              end_operation(self, op, answer);
             });
 }
 
-void begin_one(self_ptr self) {
+void begin_one(client_ptr self) {
   auto& o = self->state.options;
   if (o.chance->chance(0.6)) {
     const auto op = o.truth->begin_write(o.chance->chance(0.8) ? 1 : o.chance->between(2, 5));
     propose m;
     for (const auto command : o.truth->commands_of(op))
       m.commands.add(encode_command(command, o.chance->below(o.padding_max + 1)));
-    send(self, op, std::move(m));
+    send_operation(self, op, std::move(m));
     return;
   }
   read m;
   m.queries.add("list");
   m.mode = o.chance->one_of(o.reads);
-  send(self, o.truth->begin_read(m.mode), std::move(m));
+  send_operation(self, o.truth->begin_read(m.mode), std::move(m));
 }
 
-void on_tick(self_ptr self) {
+void on_client_tick(client_ptr self) {
   auto& o = self->state.options;
   if (*o.stopped) return;
   if (self->state.open < o.most_open) begin_one(self);
@@ -66,11 +66,11 @@ void on_tick(self_ptr self) {
 
 }  // namespace
 
-caf::behavior client(self_ptr self, client_options options) {
+caf::behavior client(client_ptr self, client_options options) {
   self->state.options = std::move(options);
   self->state.target = any_node(self->state);
   self->send(self, client_tick{});
-  return {[=](const client_tick&) { on_tick(self); }};
+  return {[=](const client_tick&) { on_client_tick(self); }};
 }
 
 }  // namespace troupe::sim

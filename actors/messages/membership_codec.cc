@@ -7,7 +7,7 @@ namespace troupe {
 namespace {
 
 // The depth is bounded, so that a hostile tree does not exhaust the stack.
-std::optional<core::quorum> read(const proto::Quorum& in, size_t depth) {
+std::optional<core::quorum> read_quorum(const proto::Quorum& in, size_t depth) {
   if (depth == 0 || in.children().empty()) return std::nullopt;
   std::vector<core::quorum::child> children;
   for (const auto& c : in.children()) {
@@ -15,7 +15,7 @@ std::optional<core::quorum> read(const proto::Quorum& in, size_t depth) {
     if (c.has_voter()) {
       children.push_back({c.weight(), node_id(c.voter()), c.name()});
     } else {
-      auto group = read(c.group(), depth - 1);
+      auto group = read_quorum(c.group(), depth - 1);
       if (!group) return std::nullopt;
       children.push_back({c.weight(), std::move(*group), c.name()});
     }
@@ -40,7 +40,7 @@ void to_proto(const core::quorum& quorum, proto::Quorum* out) {
 }
 
 std::optional<core::quorum> from_proto(const proto::Quorum& message) {
-  return read(message, core::quorum::max_depth);
+  return read_quorum(message, core::quorum::max_depth);
 }
 
 void to_proto(node_id id, const core::member& member, proto::Membership::Node* out) {

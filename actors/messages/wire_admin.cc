@@ -4,7 +4,6 @@
 #include "actors/messages/wire_vocabulary.h"
 
 namespace troupe::wire {
-namespace {
 
 constexpr auto last_kind = core::member_change::kind::set_priorities;
 // A longer list of changes or nodes is refused.
@@ -29,9 +28,9 @@ bool get(const proto::MemberChange& in, core::member_change& change) {
 void put(const change_members& m, proto::ChangeMembers* out) {
   for (const auto& change : m.changes) put(change, out->add_changes());
   out->set_retain(m.retain);
-  if (m.only_if.leader) wire::put(*m.only_if.leader, out->mutable_leader());
-  if (m.only_if.last_log) wire::put(*m.only_if.last_log, out->mutable_last_log());
-  if (m.only_if.membership) wire::put(*m.only_if.membership, out->mutable_membership());
+  if (m.only_if.leader) put(*m.only_if.leader, out->mutable_leader());
+  if (m.only_if.last_log) put(*m.only_if.last_log, out->mutable_last_log());
+  if (m.only_if.membership) put(*m.only_if.membership, out->mutable_membership());
 }
 
 bool get(const proto::ChangeMembers& in, change_members& m) {
@@ -39,9 +38,9 @@ bool get(const proto::ChangeMembers& in, change_members& m) {
   for (const auto& change : in.changes())
     if (!get(change, m.changes.emplace_back())) return false;
   m.retain = in.retain();
-  if (in.has_leader()) m.only_if.leader = wire::get(in.leader());
-  if (in.has_last_log()) m.only_if.last_log = wire::get(in.last_log());
-  if (in.has_membership()) m.only_if.membership = wire::get(in.membership());
+  if (in.has_leader()) m.only_if.leader = get(in.leader());
+  if (in.has_last_log()) m.only_if.last_log = get(in.last_log());
+  if (in.has_membership()) m.only_if.membership = get(in.membership());
   return true;
 }
 
@@ -122,8 +121,6 @@ bool get(const proto::AdminRequest& in, admin_command& command) {
       return false;
   }
 }
-
-}  // namespace
 
 template <>
 parts encode(const admin_request& m) {

@@ -5,22 +5,23 @@
 #include "actors/messages/wire_vocabulary.h"
 
 namespace troupe::wire {
-namespace {
-
-uint64_t checksum_of(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
 
 void put(const snapshot_name& name, proto::SnapshotName* out) {
-  wire::put(name.last, out->mutable_last());
+  put(name.last, out->mutable_last());
   out->set_size(name.size);
   out->set_checksum(name.checksum);
 }
 
 snapshot_name get(const proto::SnapshotName& in) {
-  return {wire::get(in.last()), in.size(), in.checksum()};
+  return {get(in.last()), in.size(), in.checksum()};
 }
 
+namespace {
+
+uint64_t checksum_of(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
+
 // Takes the one payload, a piece of a snapshot, if its checksum is right.
-bool take(received& bytes, uint64_t checksum, std::string& out) {
+bool take_chunk(received& bytes, uint64_t checksum, std::string& out) {
   if (bytes.payloads[0].size() > core::chunk_cursor::longest) return false;
   if (checksum != checksum_of(bytes.payloads[0])) return false;
   out = std::move(bytes.payloads[0]);
@@ -49,7 +50,7 @@ bool decode(received bytes, core::snapshot_request& m) {
   if (!parse(bytes, 1, h) || h.length() > core::chunk_cursor::longest) return false;
   m = {node_id(h.to()),   get(h.session()), h.cluster(), h.incarnation(),
        get(h.snapshot()), h.offset(),       {},          h.length()};
-  return take(bytes, h.piece_checksum(), m.bytes);
+  return take_chunk(bytes, h.piece_checksum(), m.bytes);
 }
 
 template <>
@@ -103,7 +104,7 @@ bool decode(received bytes, backup_reply& m) {
   proto::BackupReply h;
   if (!parse(bytes, 1, h)) return false;
   m.of = get(h.of());
-  return take(bytes, h.piece_checksum(), m.bytes);
+  return take_chunk(bytes, h.piece_checksum(), m.bytes);
 }
 
 }  // namespace troupe::wire

@@ -11,7 +11,7 @@
 namespace troupe {
 namespace {
 
-constexpr duration longest_pause = std::chrono::seconds(5);
+constexpr duration longest_fetch_pause = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -22,7 +22,7 @@ state_repairer::state_repairer(self_ptr self, const node_context& node, const co
       voter_(voter),
       peers_(peers),
       install_(std::move(install)),
-      backoff_(node.config.timing.election_timeout_max, longest_pause) {}
+      backoff_(node.config.timing.election_timeout_max, longest_fetch_pause) {}
 
 void state_repairer::on_machine_state(const machine_state& m) {
   why_ = m.missing ? std::optional(m.why) : std::nullopt;
@@ -93,7 +93,7 @@ void state_repairer::end_fetcher() {
 void state_repairer::leave_it_to_leader() {
   if (!why_) return;
   end_fetcher();
-  again_.set(self_, self_->clock().now() + longest_pause);
+  again_.set(self_, self_->clock().now() + longest_fetch_pause);
 }
 
 void state_repairer::warn_once(const std::string& what) {

@@ -4,7 +4,7 @@ Bazel's compiler is g++, and libFuzzer is clang's. So clang compiles the files t
 see into, and everything else comes from the libraries that g++ has made.
 """
 
-_OPTIONS = ["-O1", "-g", "-fno-omit-frame-pointer", "-fno-sanitize-recover=all"]
+_OPTIONS = ["-O1", "-gline-tables-only", "-fno-omit-frame-pointer", "-fno-sanitize-recover=all"]
 _SANITIZERS = "address,undefined"
 
 SourcesInfo = provider("What a cc_library is compiled from.", fields = ["files"])
@@ -77,7 +77,8 @@ fuzzer = rule(
     implementation = _fuzzer_impl,
     attrs = {
         "srcs": attr.label_list(allow_files = [".cc", ".h"]),
-        # For each library, the names of its files that the fuzzer sees into.
+        # For each library, the names of its files that the fuzzer sees into. Of files that are
+        # compiled as one, the first stands for all.
         "decoders": attr.label_keyed_string_dict(
             aspects = [_sources],
             providers = [CcInfo],

@@ -51,7 +51,7 @@ void read_command(std::string_view bytes) {
   must(c.args.done(), "a command has no more than its arguments");
 }
 
-const decoder all[] = {{"session", read_session}, {"command", read_command}};
+const decoder of_clients[] = {{"session", read_session}, {"command", read_command}};
 
 }  // namespace
 }  // namespace troupe::fuzz

@@ -26,7 +26,7 @@ absl::StatusOr<snapshot_name> receive(session& s, storage::file& to,
   }
 }
 
-absl::Status verify(storage::env& files, const std::string& path, const snapshot_name& name) {
+absl::Status verify_copy(storage::env& files, const std::string& path, const snapshot_name& name) {
   const auto copy = storage::snapshot_reader::open(files, path);
   if (!copy.ok()) return copy.status();
   if ((*copy)->name() != name)
@@ -59,7 +59,7 @@ absl::StatusOr<snapshot_name> copy_snapshot(
   auto name = receive(s, **to, progress);
   absl::Status end = name.status();
   if (end.ok()) end = (*to)->sync();
-  if (end.ok()) end = verify(*files, part, *name);
+  if (end.ok()) end = verify_copy(*files, part, *name);
   if (end.ok()) end = files->rename(part, file);
   if (end.ok()) {
     const auto dir = std::filesystem::path(file).parent_path().string();

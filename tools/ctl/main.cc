@@ -130,7 +130,7 @@ exit_code say_why(const absl::Status& why) {
   return say(absl::IsInvalidArgument(why) ? usage : refused, as_given(std::string(why.message())));
 }
 
-exit_code run(int argc, char** argv) {
+exit_code run_ctl(int argc, char** argv) {
   const auto line = parse_flags({"ctl", usage_text(), "tools/ctl/", "TROUPE_CTL_"}, argc, argv);
   const auto chosen = read_choices();
   if (!chosen.ok()) return say_why(chosen.status());
@@ -164,4 +164,4 @@ exit_code run(int argc, char** argv) {
 }  // namespace
 }  // namespace troupe::tools
 
-int main(int argc, char** argv) { return troupe::tools::run(argc, argv); }
+int main(int argc, char** argv) { return troupe::tools::run_ctl(argc, argv); }

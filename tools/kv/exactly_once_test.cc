@@ -12,17 +12,17 @@ namespace {
 
 using args = std::vector<std::string_view>;
 
-std::string encoded(op what, const args& a) {
+std::string write_of(op what, const args& a) {
   std::string bytes;
   encode(what, 0, a, bytes);
   return bytes;
 }
 std::string incr(std::string_view key) {
   const std::string one = encode_number(1);
-  return encoded(op::incr_by, {key, one});
+  return write_of(op::incr_by, {key, one});
 }
 std::string append(std::string_view key, std::string_view tail) {
-  return encoded(op::append, {key, tail});
+  return write_of(op::append, {key, tail});
 }
 
 std::string run(any_machine& m, std::string_view command) { return m.apply(command); }
@@ -40,7 +40,7 @@ TEST_P(exactly_once, the_same_sequence_again_returns_the_first_answer) {
   EXPECT_EQ(in_session(m, "me", 1, incr("n")), ":1\r\n");
   run(m, incr("n"));
   EXPECT_EQ(in_session(m, "me", 1, incr("n")), ":1\r\n");
-  EXPECT_EQ(in_session(m, "me", 1, encoded(op::flush_all, {})), ":1\r\n");
+  EXPECT_EQ(in_session(m, "me", 1, write_of(op::flush_all, {})), ":1\r\n");
   EXPECT_EQ(in_session(m, "me", 2, incr("n")), ":3\r\n");
   EXPECT_EQ(in_session(m, "you", 1, incr("n")), ":4\r\n");
   // Sequences rise; they may leave gaps.
@@ -63,22 +63,22 @@ TEST_P(exactly_once, an_error_is_an_answer_too) {
   run(m, append("n", "x"));
   const std::string error = in_session(m, "me", 1, incr("n"));
   EXPECT_TRUE(error.starts_with("-ERR "));
-  run(m, encoded(op::del, {"n"}));
+  run(m, write_of(op::del, {"n"}));
   EXPECT_EQ(in_session(m, "me", 1, incr("n")), error);
   EXPECT_EQ(in_session(m, "me", 2, incr("n")), ":1\r\n");
 }
 
 TEST_P(exactly_once, what_is_malformed_uses_no_sequence) {
   any_machine m(GetParam());
-  EXPECT_TRUE(in_session(m, "me", 1, encoded(op::set, {"k"})).starts_with("-ERR malformed"));
-  EXPECT_TRUE(in_session(m, "me", 1, encoded(op::get, {"k"})).starts_with("-ERR malformed"));
+  EXPECT_TRUE(in_session(m, "me", 1, write_of(op::set, {"k"})).starts_with("-ERR malformed"));
+  EXPECT_TRUE(in_session(m, "me", 1, write_of(op::get, {"k"})).starts_with("-ERR malformed"));
   EXPECT_EQ(in_session(m, "me", 1, incr("n")), ":1\r\n");
 }
 
 TEST_P(exactly_once, flushall_leaves_the_sessions) {
   any_machine m(GetParam());
   in_session(m, "me", 1, incr("n"));
-  const std::string flush = encoded(op::flush_all, {});
+  const std::string flush = write_of(op::flush_all, {});
   EXPECT_EQ(in_session(m, "me", 2, flush), "+OK\r\n");
   run(m, incr("n"));
   EXPECT_EQ(in_session(m, "me", 2, flush), "+OK\r\n");
@@ -95,8 +95,8 @@ TEST_P(exactly_once, a_session_that_is_not_known_begins_at_one) {
 TEST_P(exactly_once, a_given_id_begins_where_it_likes_and_only_once) {
   any_machine m(GetParam());
   EXPECT_EQ(in_session(m, "@1", 1, incr("n")), unknown_session);
-  EXPECT_EQ(run(m, encoded(op::open_session, {})), "$2\r\n@1\r\n");
-  EXPECT_EQ(run(m, encoded(op::open_session, {})), "$2\r\n@2\r\n");
+  EXPECT_EQ(run(m, write_of(op::open_session, {})), "$2\r\n@1\r\n");
+  EXPECT_EQ(run(m, write_of(op::open_session, {})), "$2\r\n@2\r\n");
   EXPECT_EQ(in_session(m, "@1", 1, incr("n")), ":1\r\n");
   EXPECT_EQ(in_session(m, "@1", 1, incr("n")), ":1\r\n");
   EXPECT_EQ(in_session(m, "@2", 7, incr("n")), ":2\r\n");
@@ -105,7 +105,7 @@ TEST_P(exactly_once, a_given_id_begins_where_it_likes_and_only_once) {
 
 TEST_P(exactly_once, a_forgotten_session_refuses_instead_of_applying_twice) {
   any_machine m(GetParam());
-  run(m, encoded(op::open_session, {}));
+  run(m, write_of(op::open_session, {}));
   in_session(m, "@1", 1, incr("n"));
   in_session(m, "me", 1, incr("n"));
   in_session(m, "me", 2, incr("n"));
@@ -132,17 +132,17 @@ std::string random_write(std::mt19937_64& random) {
   const std::string value = std::to_string(random() % 3);
   switch (random() % 8) {
     case 0:
-      return encoded(op::set, {key, value});
+      return write_of(op::set, {key, value});
     case 1:
-      return encoded(op::getset, {key, value});
+      return write_of(op::getset, {key, value});
     case 2:
-      return encoded(op::del, {key});
+      return write_of(op::del, {key});
     case 3:
-      return encoded(op::cas, {key, value, "2"});
+      return write_of(op::cas, {key, value, "2"});
     case 4:
-      return encoded(op::mset, {key, value, "z", value});
+      return write_of(op::mset, {key, value, "z", value});
     case 5:
-      return random() % 20 == 0 ? encoded(op::flush_all, {}) : append(key, value);
+      return random() % 20 == 0 ? write_of(op::flush_all, {}) : append(key, value);
     default:
       return incr(key);
   }
@@ -193,7 +193,7 @@ TEST_P(exactly_once, machines_remember_and_forget_alike_however_their_batches_ar
     std::string write = random_write(random);
     const std::string id = "s" + std::to_string(random() % 200'000);
     if (random() % 50 == 0)
-      write = encoded(op::open_session, {});
+      write = write_of(op::open_session, {});
     else
       put_in_session(id, random() % 4 == 0 ? 2 : 1, write);
     commands.add(write);

@@ -1,5 +1,6 @@
 #include "tools/bench/resp.h"
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,13 +12,17 @@
 #include "tools/bench/table.h"
 
 // For --clients_over=resp.
-ABSL_FLAG(std::string, command, "set", "what the clients do: set or get");
+ABSL_FLAG(std::string, command, "set",
+          "what the clients do: set, get, or mixed: both in turns within a --batch");
 ABSL_FLAG(uint64_t, keys, 100'000, "how many keys there are; each command takes one at random");
 ABSL_FLAG(uint64_t, prepare, 0, "SETs before the first row, which are not measured");
 ABSL_FLAG(double, rate, 0,
           "commands a second that are sent when they are due, and a latency counts from then; 0: a "
           "client sends when it has its answers");
 ABSL_FLAG(bool, through_follower, false, "the clients talk to a follower");
+// Bazel starts this program in the folder of its data.
+ABSL_FLAG(std::string, node, "tools/node/node",
+          "the program of the nodes, as one of another version");
 ABSL_FLAG(std::string, server, "",
           "host:port of a server that speaks Redis' protocol, to measure it and no new cluster");
 ABSL_FLAG(std::vector<std::string>, server_pids, {},
@@ -46,8 +51,7 @@ absl::StatusOr<target> given_server() {
 }
 
 absl::StatusOr<target> new_cluster(size_t members, const std::string& dir) {
-  // Bazel starts this program in the folder of its data.
-  auto started = processes::start("tools/node/node", members, dir);
+  auto started = processes::start(absl::GetFlag(FLAGS_node), members, dir);
   if (!started.ok()) return started.status();
   const auto& p = **started;
   const auto server = absl::GetFlag(FLAGS_through_follower) ? p.follower() : p.leader();
@@ -61,7 +65,7 @@ absl::Status prepare(const target& t, uint64_t keys) {
   if (operations == 0) return absl::OkStatus();
   const work pipelines{
       .operations = operations, .clients = 32, .batch = 64, .value_bytes = value_bytes()};
-  return run_over_sockets(t.server, {pipelines, /*reads=*/false, keys, /*rate=*/0}).status();
+  return run_over_sockets(t.server, {pipelines, /*read_every=*/0, keys, /*rate=*/0}).status();
 }
 
 absl::StatusOr<measured> run_once(const target& t, const socket_work& w) {
@@ -81,8 +85,9 @@ uint64_t usual_operations(size_t clients) {
 
 absl::Status measure_resp(size_t members) {
   const auto command = absl::GetFlag(FLAGS_command);
-  if (command != "set" && command != "get")
-    return absl::InvalidArgumentError("--command must be set or get");
+  const std::map<std::string, size_t> read_every{{"set", 0}, {"get", 1}, {"mixed", 2}};
+  if (!read_every.contains(command))
+    return absl::InvalidArgumentError("--command must be set, get or mixed");
   const auto keys = absl::GetFlag(FLAGS_keys);
   const auto rate = absl::GetFlag(FLAGS_rate);
   if (keys == 0) return absl::InvalidArgumentError("--keys must be at least 1");
@@ -92,12 +97,12 @@ absl::Status measure_resp(size_t members) {
   const auto t = own_nodes ? new_cluster(members, dir.path()) : given_server();
   if (!t.ok()) return t.status();
   if (auto s = prepare(*t, keys); !s.ok()) return s;
-  return print_table(
-      {command,
-       [&](const work& w) {
-         return run_once(*t, {w, command == "get", keys, rate / static_cast<double>(w.batch)});
-       },
-       [](size_t clients) { return usual_operations(clients); }});
+  return print_table({command,
+                      [&](const work& w) {
+                        return run_once(*t, {w, read_every.at(command), keys,
+                                             rate / static_cast<double>(w.batch)});
+                      },
+                      [](size_t clients) { return usual_operations(clients); }});
 }
 
 }  // namespace troupe::bench

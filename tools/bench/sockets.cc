@@ -34,13 +34,12 @@ class request {
   explicit request(const socket_work& w) : keys_(w.keys) {
     const std::string key = "key:" + std::string(key_digits, '0');
     const std::string value(w.what.value_bytes, 'x');
-    const auto command = w.reads
-                             ? absl::StrFormat("*2\r\n$3\r\nGET\r\n$%d\r\n%s\r\n", key.size(), key)
-                             : absl::StrFormat("*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n",
-                                               key.size(), key, value.size(), value);
-    const size_t digits = command.find(key) + key.size() - key_digits;
-    for (size_t i = 0; i < w.what.batch; ++i) {
-      digits_at_.push_back(text_.size() + digits);
+    const auto get = absl::StrFormat("*2\r\n$3\r\nGET\r\n$%d\r\n%s\r\n", key.size(), key);
+    const auto set = absl::StrFormat("*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n", key.size(),
+                                     key, value.size(), value);
+    for (size_t i = 1; i <= w.what.batch; ++i) {
+      const auto& command = w.read_every != 0 && i % w.read_every == 0 ? get : set;
+      digits_at_.push_back(text_.size() + command.find(key) + key.size() - key_digits);
       text_ += command;
     }
   }

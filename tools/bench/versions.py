@@ -1,0 +1,27 @@
+"""Three nodes of this version and three of another one, in turns: whether anything got slower."""
+
+import statistics
+import sys
+
+from tools.bench import compare
+
+ROUNDS = 5
+LOADS = (*compare.LOADS, compare.Load('32 clients, 64 GETs at a time', 'get', 32, 2_000_000, 64))
+
+
+def main() -> None:
+    """Prints a Markdown table with the medians, and the median of each round's ratio of rates."""
+    if len(sys.argv) != 2:
+        sys.exit('usage: versions OTHER_NODE, the absolute path of a program')
+    compare.print_row('', 'this version', 'the other one', '')
+    compare.print_row(*['---'] * 4)
+    for load in LOADS:
+        rounds = [(compare.bench(load), compare.bench(load, f'--node={sys.argv[1]}'))
+                  for _ in range(ROUNDS)]
+        ratio = statistics.median(this.rate / other.rate for this, other in rounds)
+        cells = (compare.text_of(list(results)) for results in zip(*rounds))
+        compare.print_row(load.name, *cells, f'{ratio:.2f}')
+
+
+if __name__ == '__main__':
+    main()

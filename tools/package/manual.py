@@ -12,6 +12,10 @@ class Flag:
     standard: str  # its default, or ''
     text: str
 
+    @property
+    def is_switch(self) -> bool:
+        return self.standard in ('true', 'false')
+
 
 @dataclasses.dataclass
 class Help:
@@ -52,16 +56,21 @@ def man_page(name: str, about: str, said: Help, more: str) -> str:
 
 
 def bash_completion(name: str, said: Help) -> str:
-    """Behind a flag's '=', files are offered."""
+    """Behind a flag's '=', and behind a command, files are offered."""
     function = '_' + name.replace('-', '_')
-    flags = ' '.join(f'--{flag.name}=' for flag in said.flags)
+    flags = ' '.join(f'--{flag.name}' + ('' if flag.is_switch else '=') for flag in said.flags)
+    commands = ' '.join(said.commands)
     return f"""\
 {function}() {{
   if [[ $2 == -* ]]; then
     mapfile -t COMPREPLY < <(compgen -W '{flags} --help --version' -- "$2")
     if [[ ${{COMPREPLY[0]-}} == *= ]]; then compopt -o nospace; fi
   elif [[ $2 != = && $3 != = ]]; then
-    mapfile -t COMPREPLY < <(compgen -W '{' '.join(said.commands)}' -- "$2")
+    local word commands=' {commands} '
+    for word in "${{COMP_WORDS[@]:1:COMP_CWORD-1}}"; do
+      if [[ $commands == *" $word "* ]]; then return; fi
+    done
+    mapfile -t COMPREPLY < <(compgen -W "$commands" -- "$2")
   fi
 }}
 complete -o default -F {function} {name}
@@ -69,10 +78,11 @@ complete -o default -F {function} {name}
 
 
 def zsh_completion(name: str, said: Help) -> str:
-    lines = [f'#compdef {name}', '_arguments \\']
+    lines = [f'#compdef {name}', '_arguments --help --version \\']
     for flag in said.flags:
         text = re.sub(r'([\[\]:\\])', r'\\\1', flag.text).replace("'", "'\\''")
-        lines.append(f"  '--{flag.name}=[{text}]:value:_files' \\")
+        rest = f'[{text}]' if flag.is_switch else f'=[{text}]:value:_files'
+        lines.append(f"  '--{flag.name}{rest}' \\")
     if said.commands:
         lines.append(f"  '1:command:({' '.join(said.commands)})' \\")
     lines.append("  '*:argument:_files'")

@@ -2,6 +2,8 @@
 
 import configparser
 import os
+import pathlib
+import re
 import shutil
 import signal
 import socket
@@ -85,12 +87,35 @@ class PackageTest(unittest.TestCase):
         def completed(program, word, before=''):
             script = f'''. {self.root}/usr/share/bash-completion/completions/{program}
                 compopt() {{ :; }}
+                COMP_WORDS=({program} '{before}' '{word}') COMP_CWORD=2
                 _{program.replace('-', '_')} {program} '{word}' '{before}'
                 echo "${{COMPREPLY[@]}}"'''
             return subprocess.check_output(['bash', '-uc', script], text=True).split()
         self.assertEqual(completed('troupe-node', '--client_a'), ['--client_address='])
         self.assertEqual(completed('troupe-ctl', 'mem', 'troupe-ctl'), ['members'])
         self.assertEqual(completed('troupe-ctl', 'mem', '='), [], 'files, after a flag')
+        self.assertEqual(completed('troupe-ctl', 'mem', 'restore'), [], 'files, after a command')
+        self.assertEqual(completed('troupe-ctl', '--js'), ['--json'], 'a switch has no value')
+
+    def _purge(self, db_get):
+        """Runs postrm below a folder whose data is behind a link; returns what is left of it."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for path in 'disk/data', 'var/lib', 'usr/share/debconf':
+            (folder / path).mkdir(parents=True)
+        (folder / 'var/lib/troupe').symlink_to(folder / 'disk')
+        (folder / 'usr/share/debconf/confmodule').write_text(
+            f'db_input() {{ :; }}; db_go() {{ :; }}; db_get() {{ {db_get}; }}\n'
+            f'db_purge() {{ RET=; ls {folder}/disk; }}\n')
+        script = re.sub('/(etc|run|usr|var)/', rf'{folder}/\1/',
+                        pathlib.Path(self.root, 'DEBIAN/postrm').read_text())
+        said = subprocess.check_output(['sh', '-c', script, 'postrm', 'purge'], text=True)
+        self.assertEqual(said, 'data\n', 'the answer is forgotten before anything can fail')
+        return os.listdir(folder / 'disk')
+
+    def test_a_purge_deletes_the_data_only_after_a_yes(self):
+        self.assertEqual(self._purge('RET=true'), [])
+        self.assertEqual(self._purge('RET=false'), ['data'])
+        self.assertEqual(self._purge('return 10'), ['data'])
 
 
 if __name__ == '__main__':

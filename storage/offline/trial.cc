@@ -58,7 +58,8 @@ class trial_env final : public env {
     std::error_code none;
     const auto wanted = std::filesystem::absolute(path);
     auto there = wanted;
-    while (!std::filesystem::exists(there, none) && there.has_relative_path())
+    while (!std::filesystem::exists(std::filesystem::symlink_status(there, none)) &&
+           there.has_relative_path())
       there = there.parent_path();
     // It exists, so this only tells whether it is a directory.
     TROUPE_TRY(real_->create_dirs(there.string()));

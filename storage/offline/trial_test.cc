@@ -82,5 +82,12 @@ TEST_F(trial_test, a_place_for_no_directory_is_refused) {
   EXPECT_FALSE(tried().ok());
 }
 
+TEST_F(trial_test, a_link_that_leads_nowhere_is_refused) {
+  fs::create_directories(root_);
+  fs::create_symlink(root_ + "/nowhere", root_ + "/below");
+  EXPECT_FALSE(tried().ok());
+  EXPECT_FALSE(fs::exists(root_ + "/nowhere"));
+}
+
 }  // namespace
 }  // namespace troupe::storage

@@ -1,5 +1,6 @@
 // Preloaded into a node: its syncs fail while the file $FAILING_DISK exists, and wait while
-// somebody has the lock of the file $STALLED_DISK.
+// somebody has the lock of the file $STALLED_DISK. It can allocate no space while the file
+// $FULL_DISK exists.
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <sys/file.h>
@@ -10,9 +11,9 @@
 
 namespace {
 
-bool fails() {
-  const char* const failing = std::getenv("FAILING_DISK");
-  return failing != nullptr && ::access(failing, F_OK) == 0;
+bool file_exists(const char* variable) {
+  const char* const path = std::getenv(variable);
+  return path != nullptr && ::access(path, F_OK) == 0;
 }
 
 void wait_while_stalled() {
@@ -24,7 +25,7 @@ void wait_while_stalled() {
 }
 
 int sync_with(const char* name, int fd) {
-  if (fails()) return errno = EIO, -1;
+  if (file_exists("FAILING_DISK")) return errno = EIO, -1;
   wait_while_stalled();
   return reinterpret_cast<int (*)(int)>(::dlsym(RTLD_NEXT, name))(fd);
 }
@@ -33,3 +34,7 @@ int sync_with(const char* name, int fd) {
 
 extern "C" int fsync(int fd) { return sync_with("fsync", fd); }
 extern "C" int fdatasync(int fd) { return sync_with("fdatasync", fd); }
+extern "C" int fallocate(int fd, int mode, off_t offset, off_t len) {
+  if (file_exists("FULL_DISK")) return errno = ENOSPC, -1;
+  return ::fallocate64(fd, mode, offset, len);
+}

@@ -1,4 +1,4 @@
-"""Lets the disk of a node fail, or stall (failing_disk.cc)."""
+"""Lets the disk of a node fail, stall, or be full (failing_disk.cc)."""
 
 import contextlib
 import fcntl
@@ -14,12 +14,14 @@ _PRELOADED = os.path.abspath('testing/process/libfailing_disk.so')
 class Disk:
 
     def __init__(self, node: nodes.Node) -> None:
-        """`node` is not started yet. Its syncs fail while the file `fails` exists."""
+        """`node` is not started yet. Its syncs fail while the file `fails` exists, and its
+        log gets no more space while `full` does."""
         self.fails = pathlib.Path(node.directory, 'fails')
+        self.full = pathlib.Path(node.directory, 'full')
         self._gate = pathlib.Path(node.directory, 'gate')
         self._gate.touch()
         node.wrapper = ('env', f'LD_PRELOAD={_PRELOADED}', f'FAILING_DISK={self.fails}',
-                        f'STALLED_DISK={self._gate}')
+                        f'STALLED_DISK={self._gate}', f'FULL_DISK={self.full}')
 
     @contextlib.contextmanager
     def stalled(self) -> Iterator[None]:

@@ -48,7 +48,7 @@ class PrometheusTest(unittest.TestCase):
         others[0].start()
         self.await_quiet('TroupeNoLeader')
 
-    def test_a_disk_that_is_slow_and_then_fails(self):
+    def test_a_disk_that_is_slow_then_full_and_then_fails(self):
         node = nodes.one_node(self)
         port = pages.serve(node)
         disk = failing_disk.Disk(node)
@@ -66,6 +66,12 @@ class PrometheusTest(unittest.TestCase):
             self.assertEqual(client.read(), 'OK')
             return 'TroupeDiskSlow' in self.server.firing()
         nodes.await_until('TroupeDiskSlow fires', fires_after_a_slow_write, seconds=60)
+        disk.full.touch()
+        nodes.await_until('the log needs more space', lambda: 'READONLY' in str(
+            client.pipeline([('SET', 'k', bytes(4 << 20))])), seconds=120)
+        self.assertIn('is full', self.await_alert('TroupeDiskFull'))
+        disk.full.unlink()
+        self.await_quiet('TroupeDiskFull')
         disk.fails.touch()
         with contextlib.suppress(resp.Error, OSError):
             client.call('SET', 'k', 'v')

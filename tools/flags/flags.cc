@@ -209,8 +209,7 @@ std::vector<std::string> parse_flags(const program& p, int argc, char** argv) {
     }
     if (text == "help") help(p);
     if (text == "version") {
-      std::printf("troupe %s (commit %s)\n", version,
-                  &troupe_commit != nullptr ? troupe_commit : "not recorded");
+      std::printf("troupe %s (commit %s)\n", version, commit());
       std::exit(0);
     }
     line.push_back(read_flag(p, known, text, [&] { return ++i < argc ? argv[i] : nullptr; }));
@@ -227,6 +226,8 @@ std::vector<std::string> parse_flags(const program& p, int argc, char** argv) {
   for (const auto& s : given) apply(p, s);
   return words;
 }
+
+const char* commit() { return &troupe_commit != nullptr ? troupe_commit : "not recorded"; }
 
 std::string as_given(const std::string& error) {
   const auto colon = error.find(':');

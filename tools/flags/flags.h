@@ -31,6 +31,9 @@ std::vector<std::string> parse_flags(const program& p, int argc, char** argv);
 // variable or the line of the file that set it.
 std::string as_given(const std::string& error);
 
+// The commit that this program was built from, or "not recorded".
+const char* commit();
+
 // Prints "PROGRAM: WHY" to stderr, as one line whatever characters users wrote.
 void print_mistake(const std::string& program, const std::string& why);
 

@@ -120,7 +120,7 @@ groups:
             wait before they try again.
 
       - alert: TroupeVersionsDiffer
-        expr: count by (job) (count by (job, version) (troupe_info)) > 1
+        expr: count by (job) (count by (job, version, commit) (troupe_info)) > 1
         for: 2h
         annotations:
           cause: The nodes of {{ $labels.job }} run different versions.

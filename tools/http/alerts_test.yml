@@ -37,7 +37,7 @@ tests:
     input_series:
       - {series: 'up{job="a",instance="1"}', values: '1 0x40'}
       - {series: 'troupe_info{job="a",instance="1",version="2"}', values: '1x40'}
-      - {series: 'troupe_info{job="a",instance="2",version="1"}', values: '1x40'}
+      - {series: 'troupe_info{job="a",instance="2",version="2",commit="other"}', values: '1x40'}
       - {series: 'troupe_ready{job="a",instance="1"}', values: '0x40'}
       - {series: 'troupe_leader_id{job="a",instance="1"}', values: '0x40'}
       - {series: 'troupe_disk_full{job="a",instance="1"}', values: '1x40'}

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/messages/version.h"
+#include "tools/flags/flags.h"
 #include "tools/http/exposition.h"
 #include "tools/http/process_metrics.h"
 
@@ -15,8 +16,10 @@ static_assert(std::size(stage_names) == write_stages);
 void add_node(const measured_node& node, exposition& to) {
   const metrics& m = node.facts;
   to.gauge("troupe_info", "What runs here; always 1.");
-  to.add(1,
-         {{"node", std::to_string(m.id.value)}, {"version", version}, {"machine", node.machine}});
+  to.add(1, {{"node", std::to_string(m.id.value)},
+             {"version", version},
+             {"machine", node.machine},
+             {"commit", tools::commit()}});
   to.gauge("troupe_ready", "Whether clients get answers here, as /readyz says.");
   to.add(node.ready);
   to.gauge("troupe_role", "1 for the role that the node has, 0 for the others.");

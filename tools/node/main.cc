@@ -110,8 +110,11 @@ void raise_descriptor_limit() {
 
 int check_start(const std::vector<node_flags>& nodes) {
   trace::verbosity = 0;  // what the storage finds and repairs is told when the node starts
-  for (const auto& n : nodes)
+  for (const auto& n : nodes) {
     if (auto s = host::check(n); !s.ok()) return not_started(s);
+    warn_of_strangers(n);
+    warn_of_certificate(n);
+  }
   std::printf("the node would start\n");
   return ended;
 }

@@ -187,7 +187,9 @@ absl::Status found_with_backup(env& files, const std::string& file, const std::s
   TROUPE_TRY_LET(const bool occupied, exists(files, dir));
   if (occupied)
     return absl::FailedPreconditionError(
-        absl::StrCat(dir, ": it is there already; a backup is restored into a new directory"));
+        absl::StrCat(dir,
+                     ": it is there already; a backup is restored into a new directory, which may "
+                     "be below a mount point"));
   TROUPE_TRY(clear(files, built));
   if (auto s = build_with_backup(files, file, built, node, how); !s.ok()) {
     clear(files, built).IgnoreError();

@@ -123,6 +123,14 @@ class CtlTest(unittest.TestCase):
         self.assertEqual({each['name'] for each in told['commands']}, {'get', 'incrby'})
         self.assertEqual(told['keys'], [{'name': 'visits', 'count': told['counted']}])
 
+    def test_an_answer_that_cannot_be_printed_is_no_success(self):
+        node = nodes.one_node(self).start()
+        with open('/dev/full', 'wb') as full:
+            run = subprocess.run([nodes.CTL, f'--node=127.0.0.1:{node.raft_port}', 'status'],
+                                 stdout=full, stderr=subprocess.PIPE, timeout=30, check=False)
+        self.assertEqual(run.returncode, UNKNOWN)
+        self.assertIn(b'cannot print', run.stderr)
+
     def test_nobody_there(self):
         self.assertIn('refused', self.ctl(nodes.free_ports(), 'status', code=REFUSED))
 

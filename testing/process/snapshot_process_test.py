@@ -250,7 +250,10 @@ class ClusterTest(unittest.TestCase):
             self.assertEqual(code, ctl.REFUSED if refused else ctl.USAGE)
             self.assertIn(why, said)
 
+        disk = nodes.make_dir()
+        os.symlink(disk, directory)
         node = self.start_from(file, directory)
+        self.assertIn('identity', os.listdir(disk), 'the data is where the link leads')
         self.assertEqual(node.call('GET', 'counter'), '8')
         self.assertEqual(node.call('GET', 'big7'), leader.call('GET', 'big7'))
         self.assertEqual(node.call('SESSION', session, 1, 'INCR', 'counter'), 8)

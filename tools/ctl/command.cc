@@ -1,6 +1,9 @@
 #include "tools/ctl/command.h"
 
+#include <cerrno>
 #include <cstdio>
+#include <cstdlib>
+#include <cstring>
 
 namespace troupe::tools {
 
@@ -9,6 +12,12 @@ exit_code say(exit_code code, absl::string_view why) {
   return code;
 }
 
-void print(absl::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }
+// A reader that has seen enough, as `head`, is no failure.
+void print(absl::string_view text) {
+  if (std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0)
+    return;
+  if (errno != EPIPE)
+    std::_Exit(say(unknown, std::string("cannot print: ") + std::strerror(errno)));
+}
 
 }  // namespace troupe::tools

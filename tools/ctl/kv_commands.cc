@@ -1,11 +1,13 @@
 // Commands that read and write the data.
 #include <chrono>
+#include <random>
 #include <thread>
 
 #include "tools/ctl/admin.h"
 #include "tools/ctl/command.h"
 #include "tools/ctl/report.h"
 #include "tools/kv/command.h"
+#include "tools/kv/reply.h"
 
 namespace troupe::tools {
 namespace {
@@ -43,6 +45,9 @@ exit_code print_outcome(session& s, const outcome& o) {
   return done;
 }
 
+// Traces tell requests apart by their ids, also those of several calls of ctl.
+request_id any_request() { return request_id(uint64_t{std::random_device()()} + 1); }
+
 frames encoded(kv::op what, words args, uint8_t flags = 0) {
   const std::vector<std::string_view> views(args.begin(), args.end());
   std::string command;
@@ -55,7 +60,7 @@ frames encoded(kv::op what, words args, uint8_t flags = 0) {
 action write(kv::op what, words args) {
   return [command = encoded(what, args)](session& s) {
     const auto o = ask_until_led(s, [&] {
-      return s.node.ask<outcome>(propose{request_id(1), command}, s.chosen.patience);
+      return s.node.ask<outcome>(propose{any_request(), command}, s.chosen.patience);
     });
     return o ? print_outcome(s, *o)
              : say(unknown, "no answer in time; the write may or may not take effect");
@@ -64,7 +69,7 @@ action write(kv::op what, words args) {
 
 std::optional<outcome> ask_machine(session& s, const frames& queries) {
   return ask_until_led(s, [&] {
-    return s.node.ask<outcome>(read{request_id(1), queries, s.chosen.mode}, s.chosen.patience);
+    return s.node.ask<outcome>(read{any_request(), queries, s.chosen.mode}, s.chosen.patience);
   });
 }
 
@@ -88,18 +93,24 @@ absl::StatusOr<action> parse_cas(words args) {
 
 // The leader's machine counts for a second. With `--read=stale` it is that of the connected node.
 exit_code on_top(session& s) {
-  auto o = ask_machine(s, encoded(kv::op::busiest, {}));
+  const std::string name[] = {kv::encode_number(static_cast<int64_t>(any_request().value))};
+  auto o = ask_machine(s, encoded(kv::op::busiest, name));
   if (o && o->code == raft_errc::none) {
+    if (o->results.size() != 1 || *o->results.begin() != kv::ok_reply)
+      return say(refused, unknown_request);
     std::this_thread::sleep_for(std::chrono::seconds(1));
-    auto questions = encoded(kv::op::busiest, {}, kv::of_commands);
-    questions.add_all(encoded(kv::op::busiest, {}, kv::of_keys));
+    auto questions = encoded(kv::op::busiest, name, kv::of_commands);
+    questions.add_all(encoded(kv::op::busiest, name, kv::of_keys));
     o = ask_machine(s, questions);
   }
   if (!o) return say(refused, "no answer in time");
   if (o->code != raft_errc::none) return explain_code(s, o->code), refused;
   std::vector<busiest> told;
-  for (const auto reply : o->results)
-    if (auto b = parse_busiest(parse_result(reply).text)) told.push_back(*std::move(b));
+  for (const auto reply : o->results) {
+    const auto r = parse_result(reply);
+    if (r.what == result::kind::error) return say(refused, r.text);
+    if (auto b = parse_busiest(r.text)) told.push_back(*std::move(b));
+  }
   if (told.size() != 2) return say(refused, unknown_request);
   print(s.chosen.json ? busiest_json(told[0], told[1]) + "\n" : busiest_text(told[0], told[1]));
   return done;

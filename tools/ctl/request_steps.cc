@@ -37,6 +37,8 @@ json named(const char* what, uint64_t process, uint64_t row, const std::string& 
 }  // namespace
 
 std::optional<request_step> parse_step(absl::string_view line) {
+  // journalctl and syslog put `Dec 20 20:54:03 host troupe-node[9153]: ` before it.
+  if (const auto end = line.find("]: "); end < line.find("] ")) line.remove_prefix(end + 3);
   // glog begins a line with `I20261220 20:54:03.640311  9153 requests.cc:23] `.
   constexpr size_t time_begins = 1, time_size = 24;
   const auto text_begins = line.find("] ");

@@ -53,5 +53,11 @@ TEST(RequestSteps, AStepLastsUntilTheNextOneOfItsRequestAtItsNode) {
   EXPECT_EQ(found, "a 1 1 100+100\nc 1 2 150+0\nb 1 1 200+0\nb 2 3 200+0\n");
 }
 
+TEST(RequestSteps, TheJournalOfAServiceHasThemToo) {
+  const auto step = parse_step(std::string("Dec 20 20:54:03 host troupe-node[9135]: ") + sealed);
+  ASSERT_TRUE(step);
+  EXPECT_EQ(step->at, parse_step(sealed)->at);
+}
+
 }  // namespace
 }  // namespace troupe::tools

@@ -41,6 +41,10 @@ exit_code restore(words args, const choices& chosen) {
   const auto who = parse_founder(args[2]);
   if (!who.ok()) return say(usage, who.status().message());
   if (dir.empty()) return say(usage, "DATA_DIR: it is empty");
+  // A link says on which disk the data belongs.
+  std::error_code ignored;
+  if (std::filesystem::is_symlink(dir, ignored)) dir = std::filesystem::canonical(dir, ignored);
+  if (dir.empty()) return say(refused, absl::StrCat(args[1], ": the link leads nowhere"));
   if (is_below_data_dir(dir))
     return say(
         refused,
@@ -50,7 +54,6 @@ exit_code restore(words args, const choices& chosen) {
   if (!from.ok()) return say(refused, from.status().message());
   const auto& end = (*from)->meta().last.last;
   // An empty directory counts as one that does not exist.
-  std::error_code ignored;
   if (std::filesystem::is_empty(dir, ignored)) std::filesystem::remove(dir, ignored);
   remains r;
   r.node = who->id;

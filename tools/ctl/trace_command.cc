@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <set>
 
@@ -28,6 +29,9 @@ absl::Status visit_steps(const std::string& log, absl::FunctionRef<void(request_
 absl::StatusOr<std::set<uint64_t>> ids_of(uint64_t request, words logs) {
   std::set<uint64_t> ids{request};
   for (const auto& log : logs) {
+    if (std::error_code ignored; std::filesystem::is_fifo(log, ignored))
+      return absl::InvalidArgumentError(log +
+                                        ": --request reads each log twice, so not from a pipe");
     bool gathered = false;
     const auto read = visit_steps(log, [&](const request_step& step) {
       if (step.what == "leader.seal" && std::exchange(gathered, false)) ids.insert(step.request);

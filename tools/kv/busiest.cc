@@ -50,7 +50,8 @@ names names_of(const command& c) {
 
 }  // namespace
 
-void busiest::begin() {
+void busiest::begin(int64_t name) {
+  name_ = name;
   commands_.clear();
   keys_.clear();
   counted_ = 0;

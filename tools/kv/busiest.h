@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -22,8 +23,9 @@ class busiest {
   // So many names are told.
   static constexpr size_t most_told = 20;
 
-  // Counts the commands that follow, from 0.
-  void begin();
+  // Counts the commands that follow, from 0. `name` tells this count from others.
+  void begin(int64_t name);
+  bool is(int64_t name) const { return name_ == name; }
   void see(const command& c) {
     if (left_ > 0) count(c);
   }
@@ -38,6 +40,7 @@ class busiest {
   std::string told(const counts& all) const;
   void count(const command& c);
 
+  std::optional<int64_t> name_;
   uint32_t left_ = 0;  // to be counted
   uint32_t counted_ = 0;
   counts commands_, keys_;

@@ -18,7 +18,7 @@ class busiest_commands : public machine_test {
  protected:
   // What the machine tells. All that was counted has an empty name.
   counts told(busiest_flag what) {
-    const auto reply = m.run(op::busiest, {}, what);
+    const auto reply = m.run(op::busiest, {encode_number(1)}, what);
     const auto begin = reply.find("\r\n") + 2;
     arguments args(std::string_view(reply).substr(begin, reply.size() - begin - 2));
     counts all = {{"", std::string(args.take())}};
@@ -28,12 +28,11 @@ class busiest_commands : public machine_test {
     }
     return all;
   }
-  void begin() { EXPECT_EQ(m.run(op::busiest, {}), "+OK\r\n"); }
+  void begin() { EXPECT_EQ(m.run(op::busiest, {encode_number(1)}), "+OK\r\n"); }
 };
 
 TEST_P(busiest_commands, are_counted_from_the_moment_that_somebody_asks) {
   m.run(op::get, {"early"});
-  EXPECT_EQ(told(of_keys), (counts{{"", "0"}}));
   begin();
   m.run(op::set, {"k", "v"});
   m.run(op::get, {"k"});
@@ -62,6 +61,12 @@ TEST_P(busiest_commands, have_the_names_that_clients_know_and_their_first_key) {
   EXPECT_EQ(told(of_keys), (counts{{"", "6"}, {"list", "3"}, {"one", "1"}}));
 }
 
+TEST_P(busiest_commands, are_told_only_to_the_one_who_began_the_count) {
+  EXPECT_TRUE(m.run(op::busiest, {encode_number(1)}, of_keys).starts_with("-ERR another"));
+  begin();
+  EXPECT_TRUE(m.run(op::busiest, {encode_number(2)}, of_keys).starts_with("-ERR another"));
+}
+
 TEST_P(busiest_commands, take_little_memory_and_time) {
   begin();
   const std::string prefix(busiest::key_bytes, 'k');
@@ -73,7 +78,9 @@ TEST_P(busiest_commands, take_little_memory_and_time) {
 
 TEST_P(busiest_commands, are_no_part_of_the_log) {
   std::string question;
-  encode(op::busiest, 0, {}, question);
+  const std::string name = encode_number(1);
+  const std::string_view only[] = {name};
+  encode(op::busiest, 0, only, question);
   EXPECT_TRUE(m.apply(question).starts_with("-ERR"));
 }
 

@@ -62,7 +62,7 @@ const shape* shape_of(op what) {
       {2, 2, keys::none, 0, 0},     // guarded
       {1, many, keys::none, 0, 0},  // ask
       {0, 0, keys::none, 0, 0},     // time
-      {0, 0, keys::none, 0, 3},     // busiest
+      {1, 1, keys::none, 1, 3},     // busiest
   };
   const auto n = static_cast<uint8_t>(what);
   if (n >= 128) return size_t{n} - 128 < std::size(queries) ? &queries[n - 128] : nullptr;

@@ -57,7 +57,7 @@ enum class op : uint8_t {
   guarded = 138,       // guards, query
   ask = 139,           // as `call`
   time = 140,          //
-  busiest = 141,       // flags: busiest_flag
+  busiest = 141,       // a number that names the count; flags: busiest_flag
 };
 // Whether the answer to this query is a number or a word.
 constexpr bool has_short_answer(op what) {

@@ -62,7 +62,7 @@ void commands::query(std::string_view question, frames& results) {
   if (const auto fault = parse(question, c); !fault.empty())
     results.add(reply_.error(fault));
   else
-    results.add(c.what == op::busiest ? tell_busiest(c.flags) : answer(c));
+    results.add(c.what == op::busiest ? tell_busiest(c) : answer(c));
   if (reply_.text.capacity() > page_bytes) std::string().swap(reply_.text);
 }
 
@@ -243,10 +243,13 @@ std::string_view commands::time() {
 }
 
 // Each node has counted something else, so this has no place in the log.
-std::string_view commands::tell_busiest(uint8_t flags) {
-  if (flags == 0) return busiest_.begin(), ok_reply;
+std::string_view commands::tell_busiest(command& c) {
+  const auto name = c.args.take_number();
+  if (c.flags == 0) return busiest_.begin(name), ok_reply;
+  if (!busiest_.is(name))
+    return reply_.error("ERR another node leads now, or somebody else began to count; try again");
   reply_.text.clear();
-  append_bulk(reply_.text, flags == of_keys ? busiest_.keys() : busiest_.commands());
+  append_bulk(reply_.text, c.flags == of_keys ? busiest_.keys() : busiest_.commands());
   return reply_.text;
 }
 

@@ -62,7 +62,7 @@ class commands {
   std::string_view fingerprints(command& c);
   std::string_view guarded(command& c);
   std::string_view time();
-  std::string_view tell_busiest(uint8_t flags);
+  std::string_view tell_busiest(command& c);
 
   store& data_;
   sessions& sessions_;

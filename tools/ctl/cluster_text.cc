@@ -116,7 +116,7 @@ std::string nodes_text(const cluster_look& c) {
 }
 
 // What is not as it should be, and what takes long.
-std::string events_text(const cluster_look& c) {
+std::string troubles_text(const cluster_look& c) {
   std::string out;
   for (const auto& [id, node] : c.nodes) {
     if (!node) continue;
@@ -141,24 +141,32 @@ std::string quorums_text(const cluster_look& c) {
   return out;
 }
 
-}  // namespace
-
-log_index committed_in(const cluster_look& c) {
-  log_index most;
-  for (const auto& [id, node] : c.nodes)
-    if (node) most = std::max(most, node->committed);
-  return most;
+std::string followers_text(const status& leader) {
+  std::string out;
+  for (const auto& p : leader.replication)
+    absl::StrAppend(&out, "follower ", p.id.value, ": ", p.state, ", ", p.in_flight.value,
+                    " bytes in its window\n");
+  return out;
 }
 
-std::string cluster_text(const cluster_look& now, const std::vector<uint64_t>& writes) {
+std::string plots_text(const cluster_past& past) {
+  if (past.writes.empty()) return "";
+  return absl::StrCat(
+      "writes a second: ", past.writes.back(), " ", plot(past.writes),
+      "\n99 % of them within: ", ms(std::chrono::nanoseconds(past.latencies.back())), " ",
+      plot(past.latencies), "\n");
+}
+
+}  // namespace
+
+std::string cluster_text(const cluster_look& now, const cluster_past& past) {
   const auto* leader = leader_of(now);
   const auto answer = std::ranges::count_if(now.nodes, [](const auto& n) { return !!n.second; });
   return absl::StrCat(
       leader == nullptr ? "no leader" : absl::StrCat("node ", leader->id.value, " leads"), ", ",
-      answer, " of ", now.nodes.size(), " nodes answer\n",
-      writes.empty() ? ""
-                     : absl::StrCat("writes a second: ", writes.back(), " ", plot(writes), "\n"),
-      nodes_text(now), quorums_text(now), events_text(now));
+      answer, " of ", now.nodes.size(), " nodes answer\n", plots_text(past), nodes_text(now),
+      leader == nullptr ? "" : followers_text(*leader), quorums_text(now), troubles_text(now),
+      absl::StrJoin(past.events, "\n"), past.events.empty() ? "" : "\n");
 }
 
 std::string cluster_json(const cluster_look& now) {

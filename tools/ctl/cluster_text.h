@@ -15,11 +15,14 @@ struct cluster_look {
   std::map<node_id, std::optional<status>> nodes;  // nothing of those that do not answer
 };
 
-// The last entry that any node knows to be committed.
-log_index committed_in(const cluster_look& c);
+// What happened until now, the oldest first.
+struct cluster_past {
+  std::vector<uint64_t> writes;     // of each second
+  std::vector<uint64_t> latencies;  // 99 % of these took at most so many nanoseconds
+  std::vector<std::string> events;
+};
 
-// `writes` are those of each second until now, the oldest first.
-std::string cluster_text(const cluster_look& now, const std::vector<uint64_t>& writes);
+std::string cluster_text(const cluster_look& now, const cluster_past& past);
 // One line.
 std::string cluster_json(const cluster_look& now);
 

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tools/ctl/cluster_history.h"
+
 namespace troupe::tools {
 namespace {
 
@@ -29,9 +31,13 @@ cluster_look one_is_silent() {
 }
 
 TEST(ClusterText, ShowsAllMembersAtOneScale) {
-  EXPECT_EQ(cluster_text(one_is_silent(), {0, 50, 100}),
+  auto c = one_is_silent();
+  c.nodes[node_id(1)]->replication = {
+      {.id = node_id(2), .state = "streaming", .in_flight = KiB(1)}};
+  EXPECT_EQ(cluster_text(c, {{0, 50, 100}, {0, 2'000'000, 1'000'000}, {"an event"}}),
             "node 1 leads, 2 of 3 nodes answer\n"
             "writes a second: 100 ▁▄█\n"
+            "99 % of them within: 1.0 ms ▁█▄\n"
             "node  role      votes for    log                   last  applied  lacks  snapshot  "
             "disk     free     sync, longest\n"
             "1     leader    1 in term 3  ####################  100   100      0      none      "
@@ -39,7 +45,9 @@ TEST(ClusterText, ShowsAllMembersAtOneScale) {
             "2     follower  1 in term 3  ##########..........  50    50       50     none      "
             "1.0 GiB  3.0 GiB  1.5 ms, 20.0 ms\n"
             "3     does not answer at c:3\n"
-            "quorum majority(1,2,3) answers\n");
+            "follower 2: streaming, 1024 bytes in its window\n"
+            "quorum majority(1,2,3) answers\n"
+            "an event\n");
 }
 
 TEST(ClusterText, SaysWhatIsWrong) {
@@ -74,6 +82,24 @@ TEST(ClusterText, JsonHasTheStatusOfEachNodeThatAnswers) {
   EXPECT_NE(text.find(R"("leader_id":1)"), std::string::npos) << text;
   EXPECT_NE(text.find(R"("3":null)"), std::string::npos) << text;
   EXPECT_NE(text.find(R"("last_log_index":50)"), std::string::npos) << text;
+}
+
+TEST(ClusterHistory, TellsWhatHappenedBetweenTwoLooks) {
+  cluster_history history;
+  auto c = one_is_silent();
+  c.nodes[node_id(2)]->write_times = {0, 0, 500};
+  history.add(c, "12:00:00");
+  c.nodes[node_id(1)] = std::nullopt;
+  c.nodes[node_id(2)] = node(2, "leader", 130);
+  c.nodes[node_id(2)]->write_times = {90, 9, 501};
+  c.nodes.erase(node_id(3));
+  history.add(c, "12:00:01");
+  EXPECT_EQ(history.past().writes, std::vector<uint64_t>{30});
+  EXPECT_EQ(history.past().latencies, std::vector<uint64_t>{20'000});
+  EXPECT_EQ(
+      history.past().events,
+      (std::vector<std::string>{"12:00:01 node 3 was removed", "12:00:01 node 1 stopped answering",
+                                "12:00:01 node 2 became leader in term 3"}));
 }
 
 }  // namespace

@@ -3,22 +3,21 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <future>
 #include <thread>
 
 #include "absl/strings/ascii.h"
+#include "absl/time/clock.h"
 #include "tools/ctl/admin.h"
-#include "tools/ctl/cluster_text.h"
+#include "tools/ctl/cluster_history.h"
 #include "tools/ctl/command.h"
 
 namespace troupe::tools {
 namespace {
 
 constexpr duration period = std::chrono::seconds(1);
-constexpr size_t plotted = 60;  // periods
 
 // A member, over one connection for as long as it answers.
 struct watched {
@@ -96,19 +95,13 @@ exit_code watch(session& s) {
   if (first->members.empty()) return say(refused, "the node has no cluster yet; see its `status`");
   const bool terminal = ::isatty(STDOUT_FILENO) != 0;
   watcher members(s, *first);
-  std::vector<uint64_t> writes;
-  for (log_index before; std::ferror(stdout) == 0;) {
+  cluster_history history;
+  while (std::ferror(stdout) == 0) {
     const auto next = std::chrono::steady_clock::now() + period;
     const auto seen = members.look();
-    const auto committed = committed_in(seen);
-    if (before) writes.push_back(std::max(committed, before).value - before.value);
-    if (writes.size() > plotted) writes.erase(writes.begin());
-    before = std::max(committed, before);
-    if (s.chosen.json)
-      print(cluster_json(seen) + "\n");
-    else
-      print(terminal ? on_terminal(cluster_text(seen, writes)) : cluster_text(seen, writes) + "\n");
-    std::fflush(stdout);
+    history.add(seen, absl::FormatTime("%H:%M:%S", absl::Now(), absl::LocalTimeZone()));
+    const auto text = s.chosen.json ? cluster_json(seen) : cluster_text(seen, history.past());
+    print(terminal && !s.chosen.json ? on_terminal(text) : text + "\n");
     std::this_thread::sleep_until(next);
   }
   return done;

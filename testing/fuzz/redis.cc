@@ -10,7 +10,7 @@ namespace troupe::fuzz {
 namespace {
 
 // Everything that a client hears who sends its bytes in pieces of this size. The node answers each
-// command with its own bytes.
+// command with its own bytes, and refuses pipelines.
 std::string heard(std::string_view bytes, size_t piece) {
   resp::budget answers(SIZE_MAX);
   resp::session session({.id = 1}, {}, answers, [] {});
@@ -27,6 +27,7 @@ std::string heard(std::string_view bytes, size_t piece) {
         for (const std::string_view command : a.commands) {
           kv::command parsed;
           must(kv::parse(command, parsed).empty(), "a session sends no command that is refused");
+          if (parsed.what == kv::op::pipeline) replies.clear(), replies.add("-ERR");
         }
         must(session.on_results(a.id, replies), "an action waits for its results");
       }

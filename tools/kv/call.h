@@ -139,8 +139,8 @@ class call {
   chance& luck_;
   const lines* lines_ = nullptr;
   uint64_t client_ = 0;  // in lines_
-  size_t most_returned_ = max_old_value_bytes;
   reply_text& reply_;
+  size_t most_returned_ = reply_.most_returned;
 };
 
 template <class Collection>

@@ -43,10 +43,11 @@ const shape* shape_of(op what) {
       {2, 2, keys::first, 0, 0},                            // del_if
       {2, many, keys::every_second, 0, 0},                  // mset_absent
       {3, 3, keys::first, 2, 0},                            // set_range
-      {1, many, keys::none, 0, 0},                          // transact
+      {1, many, keys::none, 0, long_reply},                 // transact
       {1, many, keys::none, 0, long_reply},                 // call
       {2, many, keys::none, 1, long_reply | asked_before},  // wait
       {1, 1, keys::none, 1, 0},                             // leave
+      {2, many, keys::none, 1, 0},                          // pipeline
   };
   static constexpr shape queries[] = {
       {1, 1, keys::first, 0, 0},    // get
@@ -124,7 +125,7 @@ std::string_view parse_in_session(std::string_view bytes, command& out) {
   if (bytes[1] != 0 || out.sequence == 0) return "ERR malformed command";
   if (out.session.size() > max_session_id_bytes) return "ERR session id is longer than 128 bytes";
   if (const auto error = parse_alone(rest.bytes(), out); !error.empty()) return error;
-  if (!is_write(out.what) || out.what == op::open_session)
+  if (!is_write(out.what) || out.what == op::open_session || out.what == op::pipeline)
     return "ERR malformed command: a session takes a write";
   return {};
 }

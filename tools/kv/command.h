@@ -38,10 +38,11 @@ enum class op : uint8_t {
   del_if = 17,       // key, expected
   mset_absent = 18,  // (key, value)…
   set_range = 19,    // key, offset, value
-  transact = 20,     // guards, (command)…
+  transact = 20,     // guards, (command)…; flags: long_reply
   call = 21,         // the client's words: a command of functions.h; flags: long_reply
   wait = 22,         // client_number, the same words; flags: long_reply, asked_before (lines.h)
   leave = 23,        // client_number: it waits no more
+  pipeline = 24,     // bytes of replies, (command)…: runs as many as fit
 
   // Queries.
   get = 128,           // key
@@ -65,14 +66,15 @@ constexpr bool has_short_answer(op what) {
          what == op::type || what == op::time;
 }
 // Whether the command is refused in a batch without a time.
-constexpr bool needs_time(op what) { return what >= op::put && what <= op::leave; }
+constexpr bool needs_time(op what) { return what >= op::put && what <= op::pipeline; }
 
 enum set_flag : uint8_t {
   only_if_absent = 1,
   only_if_present = 2,
   return_old = 4,
 };
-// Of `call` and `wait`: the gateway has room for what a write returns, however long it is.
+// Of `call`, `wait` and `transact`: the gateway has room for what a write returns, however long it
+// is.
 inline constexpr uint8_t long_reply = 1;
 // Of `wait`: the client goes on waiting. Otherwise it begins to.
 inline constexpr uint8_t asked_before = 2;
@@ -123,12 +125,11 @@ inline constexpr std::string_view unknown_operation = "ERR malformed command: un
 inline constexpr size_t max_key_bytes = 64 << 10;
 // No value grows beyond this, and no argument of a command is longer.
 inline constexpr size_t max_value_bytes = 32 << 20;
-// No write returns a longer old value, but for one with `long_reply`. Every node makes this answer
-// and keeps it in a session, and unlike a query's answer it cannot be requested again in parts.
+// No write by itself returns a longer old value, but for one with `long_reply`. Every node makes
+// this answer, and a session keeps it.
 inline constexpr size_t max_old_value_bytes = 64 << 10;
-// The answers to queries among the writes of the log are made on every node, too. This bounds those
-// of one proposal together.
-inline constexpr size_t max_answers_in_log = 4 << 20;
+// All replies to a transaction have no more bytes together, unless it has `long_reply`.
+inline constexpr size_t max_answers_in_log = 5 << 20;
 // Ids are short, because a machine keeps those of many sessions in memory.
 inline constexpr size_t max_session_id_bytes = 128;
 // Matching a pattern costs its length times the key's.

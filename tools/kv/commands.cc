@@ -1,6 +1,7 @@
 #include "tools/kv/commands.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "tools/kv/glob.h"
 #include "tools/kv/guards.h"
@@ -18,6 +19,12 @@ constexpr uint64_t removal_pause_ms = 10;
 
 // Commands that may put elements into lists and sorted sets.
 constexpr uint32_t may_fill = in("list") | in("sortedset") | in("keyspace");
+
+// A pipeline stops when it has added so many bytes. The machine on RocksDB keeps all changes of an
+// entry in memory, and a short command may make a long value.
+constexpr uint64_t most_added = 4 << 20;
+// The reads of a transaction leave so much room for the replies of its writes.
+constexpr size_t kept_for_writes = 1 << 20;
 
 }  // namespace
 
@@ -51,8 +58,10 @@ void commands::apply(log_index at, std::string_view bytes, frames& results) {
   else if (needs_time(c.what) && !data_.time())
     results.add(
         reply_.error(unknown_operation));  // as an older version says that is still in the cluster
+  else if (!is_write(c.what))
+    results.add(reply_.error("ERR malformed command: a query is not a write"));
   else
-    results.add(run(c, results));
+    results.add(c.sequence == 0 ? execute(c) : execute_once(c));
   if (!lines_.empty()) invite();
   if (reply_.text.capacity() > page_bytes) std::string().swap(reply_.text);
 }
@@ -64,21 +73,6 @@ void commands::query(std::string_view question, frames& results) {
   else
     results.add(c.what == op::busiest ? tell_busiest(c) : answer(c));
   if (reply_.text.capacity() > page_bytes) std::string().swap(reply_.text);
-}
-
-std::string_view commands::run(command& c, const frames& earlier) {
-  if (!is_write(c.what)) return answer_in_log(c, earlier);
-  return c.sequence == 0 ? execute(c) : execute_once(c);
-}
-
-std::string_view commands::answer_in_log(command& c, const frames& earlier) {
-  const size_t taken = std::min(max_answers_in_log, earlier.bytes().size());
-  if (taken == max_answers_in_log && !has_short_answer(c.what)) return too_long_in_log;
-  clock_ = {};
-  reply_.most = max_answers_in_log - taken;
-  const auto reply = answer(c);
-  reply_.most = max_reply_bytes;
-  return reply;
 }
 
 std::string_view commands::execute_once(command& c) {
@@ -134,6 +128,8 @@ std::string_view commands::execute(command& c) {
       return data_.clear(), ok_reply;
     case op::transact:
       return transact(c);
+    case op::pipeline:
+      return pipeline(c);
     case op::call:
     case op::wait:
       return run_function(c);
@@ -253,24 +249,62 @@ std::string_view commands::tell_busiest(command& c) {
   return reply_.text;
 }
 
-// The reply to EXEC. If the guards do not hold, nothing happens.
+// -- several commands in one entry ----------------------------------------------------------------
+
+// The reply is too_long_in_log if it would not fit into `room`, and then nothing has happened.
+std::string_view commands::run_part(const command& whole, command& part, size_t room) {
+  if (part.what == op::transact || part.what == op::pipeline)
+    return reply_.error("ERR malformed command");
+  if (part.sequence != 0) {
+    if (whole.sequence != 0) return reply_.error("ERR SESSION calls can not be nested");
+    return room < max_old_value_bytes ? too_long_in_log : execute_once(part);
+  }
+  const bool writes = is_write(part.what);
+  if (room == 0 && !writes && !has_short_answer(part.what)) return too_long_in_log;
+  clock_ = {};
+  size_t& bound = writes ? reply_.most_returned : reply_.most;
+  const size_t usual = std::exchange(bound, room);
+  const auto reply = writes ? execute(part) : answer(part);
+  bound = usual;
+  return reply == too_long_to_return || reply == old_value_too_long ? too_long_in_log : reply;
+}
+
+// The reply to EXEC. Nothing happens if the guards do not hold, or if a reply before the first
+// write is too long.
 std::string_view commands::transact(command& c) {
   if (!hold(data_, c.args.take())) return nil_array_reply;
+  size_t room = (c.flags & long_reply) != 0 ? max_reply_bytes : max_answers_in_log;
   frames replies;
-  while (!c.args.done()) {
-    command next;
-    if (const auto fault = parse(c.args.take(), next); !fault.empty())
-      replies.add(reply_.error(fault));
-    else if (next.what == op::transact)
-      replies.add(reply_.error("ERR malformed command"));
-    else if (c.sequence != 0 && next.sequence != 0)
-      replies.add(reply_.error("ERR SESSION calls can not be nested"));
-    else
-      replies.add(run(next, replies));
+  for (bool wrote = false; !c.args.done();) {
+    command part;
+    const auto fault = parse(c.args.take(), part);
+    const size_t own = is_write(part.what) ? room : room - std::min(room, kept_for_writes);
+    const auto reply = fault.empty() ? run_part(c, part, own) : reply_.error(fault);
+    if (reply == too_long_in_log && !wrote) return reply;
+    wrote |= is_write(part.what);
+    room -= std::min(room, reply.size());
+    replies.add(reply);
   }
   reply_.text.clear();
   append_replies(reply_.text, replies);
   return reply_.text;
+}
+
+// How many of the commands happened, as an integer, and their replies as frames.
+std::string_view commands::pipeline(command& c) {
+  size_t room = std::min(static_cast<size_t>(c.args.take_number()), max_reply_bytes);
+  frames replies;
+  const uint64_t enough = data_.added() + most_added;
+  while (!c.args.done() && room >= max_old_value_bytes && data_.added() < enough) {
+    command part;
+    const auto fault = parse(c.args.take(), part);
+    const auto reply = fault.empty() ? run_part(c, part, room) : reply_.error(fault);
+    if (reply == too_long_in_log && part.sequence == 0) break;
+    room -= std::min(room, reply.size());
+    replies.add(reply);
+  }
+  reply_.integer(replies.size());
+  return reply_.text += replies.bytes();
 }
 
 // -- queries --------------------------------------------------------------------------------------

@@ -4,8 +4,8 @@
 // Bytes that cannot be parsed get `-ERR …` and change nothing. Deterministic: results and state
 // depend on the commands alone, and are the same on every store.
 //
-// A query among the commands is answered with the state that they have reached. Every node makes
-// that answer, so it is short.
+// A query in a transaction or a pipeline is answered with the state that the commands before it
+// have reached. Every node makes that answer, and its length decides how far they get.
 //
 // One thread at a time.
 #pragma once
@@ -45,9 +45,8 @@ class commands {
   // Each returns a reply that is valid until the next one.
   std::string_view execute_once(command& c);
   std::string_view execute(command& c);
-  // `earlier`: the replies to the commands before it.
-  std::string_view run(command& c, const frames& earlier);
-  std::string_view answer_in_log(command& c, const frames& earlier);
+  std::string_view run_part(const command& whole, command& part, size_t room);
+  std::string_view pipeline(command& c);
   std::string_view del(command& c);
   std::string_view transact(command& c);
   std::string_view run_function(command& c);

@@ -156,12 +156,20 @@ TEST_P(kv_machine, an_empty_scan_ends_at_once) {
   EXPECT_EQ(scan(-1, 10), "*2\r\n$1\r\n0\r\n*0\r\n");
 }
 
-TEST_P(kv_machine, a_query_among_the_writes_sees_those_before_it) {
+// The replies to those commands of a pipeline that happened.
+frames run_pipeline(any_machine& m, const frames& commands) {
+  const auto most = encode_number(4 << 20);
+  args all{most};
+  all.insert(all.end(), commands.begin(), commands.end());
+  m.set_time(1);
+  const auto reply = m.run(op::pipeline, all);
+  return {reply.substr(reply.find('\n') + 1), static_cast<uint32_t>(std::stoul(reply.substr(1)))};
+}
+
+TEST_P(kv_machine, a_query_does_not_pass_for_a_write) {
   std::string bytes;
   encode(op::get, 0, args{"k"}, bytes);
-  EXPECT_EQ(apply(bytes), "$-1\r\n");
-  run(op::set, {"k", "v"});
-  EXPECT_EQ(apply(bytes), "$1\r\nv\r\n");
+  EXPECT_TRUE(apply(bytes).starts_with("-ERR "));
 }
 
 TEST_P(kv_machine, a_scan_among_the_writes_sees_those_before_it) {
@@ -170,7 +178,7 @@ TEST_P(kv_machine, a_scan_among_the_writes_sees_those_before_it) {
   encode(op::set, 0, args{"k", "v"}, bytes), commands.add(bytes);
   const auto cursor = encode_number(0), count = encode_number(10);
   encode(op::scan, 0, args{cursor, count}, bytes), commands.add(bytes);
-  const frames results = m.apply(commands);
+  const frames results = run_pipeline(m, commands);
   EXPECT_EQ(*++results.begin(), "*2\r\n$1\r\n0\r\n*1\r\n$1\r\nk\r\n");
   for (int i = 0; i < 300; ++i) run(op::set, {"old:" + std::to_string(i), "v"});
   commands.clear();
@@ -182,25 +190,34 @@ TEST_P(kv_machine, a_scan_among_the_writes_sees_those_before_it) {
   }
   const auto all = encode_number(1000);
   encode(op::scan, 0, args{cursor, all}, bytes), commands.add(bytes);
-  const frames again = m.apply(commands);
+  const frames again = run_pipeline(m, commands);
   std::string last;
   for (const auto reply : again) last = reply;
   EXPECT_EQ(last, run(op::scan, {cursor, all}));
   EXPECT_TRUE(last.starts_with("*2\r\n$1\r\n0\r\n*451\r\n"));
 }
 
-TEST_P(kv_machine, queries_among_the_writes_have_short_answers_together) {
+TEST_P(kv_machine, a_pipeline_stops_before_the_first_reply_that_does_not_fit) {
   run(op::set, {"k", std::string(1 << 20, 'x')});
   std::string bytes;
   encode(op::get, 0, args{"k"}, bytes);
   frames commands;
   for (int i = 0; i < 10; ++i) commands.add(bytes);
-  const frames results = m.apply(commands);
-  size_t answered = 0;
-  for (const std::string_view r : results) answered += r.starts_with('$') ? 1 : 0;
-  EXPECT_EQ(answered, 3u);
-  encode(op::mget, 0, args{"k", "k", "k", "k"}, bytes);
-  EXPECT_TRUE(apply(bytes).starts_with("-ERR "));
+  encode(op::del, 0, args{"k"}, bytes), commands.add(bytes);
+  EXPECT_EQ(run_pipeline(m, commands).size(), 3u);
+  EXPECT_EQ(run(op::dbsize, {}), ":1\r\n");
+  commands.clear();
+  encode(op::mget, 0, args{"k", "k", "k", "k"}, bytes), commands.add(bytes);
+  EXPECT_TRUE(run_pipeline(m, commands).empty());
+}
+
+TEST_P(kv_machine, a_pipeline_stops_when_it_has_added_much) {
+  const auto far = encode_number(1'500'000);
+  frames commands;
+  std::string bytes;
+  for (const auto* key : {"a", "b", "c", "d"})
+    encode(op::set_range, 0, args{key, far, "x"}, bytes), commands.add(bytes);
+  EXPECT_EQ(run_pipeline(m, commands).size(), 3u);
 }
 
 TEST_P(kv_machine, a_write_does_not_pass_for_a_query) {

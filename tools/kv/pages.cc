@@ -26,6 +26,7 @@ page_id pages::add(std::string_view bytes) {
   const page_id id{++l.given};
   write_ledger(l);
   write(id, bytes);
+  added_ += bytes.size();
   return id;
 }
 

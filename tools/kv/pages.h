@@ -31,6 +31,8 @@ class pages {
 
   // Writes a new page.
   page_id add(std::string_view bytes);
+  // Grows by the bytes of each new page.
+  uint64_t added() const { return added_; }
 
   // Puts a page into the chain, with all pages that only it refers to.
   void drop(page_id id);
@@ -48,6 +50,8 @@ class pages {
   [[noreturn]] virtual void on_missing(page_id id) = 0;
   ledger read_ledger();
   void write_ledger(const ledger& l);
+
+  uint64_t added_ = 0;
 };
 
 }  // namespace troupe::kv

@@ -24,19 +24,21 @@ inline constexpr std::string_view nil_reply = "$-1\r\n";
 inline constexpr std::string_view empty_array_reply = "*0\r\n";
 inline constexpr std::string_view nil_array_reply = "*-1\r\n";
 
-// The reply to a write that would return more than max_old_value_bytes. The gateway mostly tries
-// again with `long_reply`.
+// The replies to a write that would return more than it may.
 inline constexpr std::string_view too_long_to_return =
-    "-ERR the reply is longer than 65536 bytes; nothing happened, send this command without others "
-    "behind it\r\n";
+    "-ERR the reply is longer than 65536 bytes; nothing happened, send this command outside of a "
+    "session\r\n";
+inline constexpr std::string_view old_value_too_long =
+    "-ERR the old value is longer than 65536 bytes; nothing happened, read it with GET\r\n";
 inline constexpr std::string_view not_an_integer = "ERR value is not an integer or out of range";
 inline constexpr std::string_view syntax_error = "ERR syntax error";
 inline constexpr std::string_view wrong_type =
     "WRONGTYPE Operation against a key holding the wrong kind of value";
 
-// The reply to a query among the writes of the log whose answer does not fit there.
+// The reply to a command of a transaction whose answer does not fit; it did not happen. As the
+// reply to EXEC it says so of all commands, and the gateway mostly tries again with `long_reply`.
 inline constexpr std::string_view too_long_in_log =
-    "-ERR the replies to a transaction are longer than 4194304 bytes\r\n";
+    "-ERR the replies to a transaction are longer than 4 MiB, or 63 MiB before its first write\r\n";
 
 // What a session keeps of a transaction whose reply has more than max_old_value_bytes.
 inline constexpr std::string_view too_long_to_keep =

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "tools/kv/command.h"
 #include "tools/kv/reply.h"
 
 namespace troupe::kv {
@@ -20,7 +21,8 @@ inline constexpr int64_t max_page_entries = 100'000;
 
 struct reply_text {
   std::string text;
-  size_t most = max_reply_bytes;  // no answer to a query is longer
+  size_t most = max_reply_bytes;               // no answer to a query is longer
+  size_t most_returned = max_old_value_bytes;  // nor what a write returns
 
   // Each of these is the whole reply.
   std::string_view integer(int64_t n) {

@@ -108,7 +108,7 @@ void rocksdb_store::set_long(std::string_view bytes) {
   writes_.put(at_, encode_long_head(bytes.size(), expires_, type_));
 }
 
-size_t rocksdb_store::append(std::string_view key, std::string_view bytes) {
+size_t rocksdb_store::extend(std::string_view key, std::string_view bytes) {
   know(key);
   const size_t before = size_.value_or(0), after = before + bytes.size();
   if (after <= inline_bytes) {

@@ -17,7 +17,6 @@ class rocksdb_store final : public store {
   // `known`: what the database has. It must outlive the store.
   rocksdb_store(rocksdb::DB& database, pages& collections, const state_header& known);
 
-  size_t append(std::string_view key, std::string_view bytes) override;
   void overwrite(std::string_view key, size_t first, std::string_view part) override;
   void set_expiry(std::string_view key, log_time expires) override;
   uint64_t size() const override { return keys_; }
@@ -39,6 +38,7 @@ class rocksdb_store final : public store {
   std::optional<value> look_up(std::string_view key) override;
   void write(std::string_view key, std::string_view bytes, log_time expires,
              value_type type) override;
+  size_t extend(std::string_view key, std::string_view bytes) override;
   void clear_keys() override;
   std::optional<removed> remove(std::string_view key) override;
   std::string_view load(size_t first, size_t count) override;

@@ -54,6 +54,7 @@ class store {
     release(key);
     has_collections_ |= type != value_type::string;
     write(key, bytes, expires, type);
+    added_ += bytes.size();
   }
   // The collection at a key has changed, or is new. It expires when it did. One without bytes is
   // removed.
@@ -61,7 +62,10 @@ class store {
   // Removes a key, but not the pages of its collection.
   void forget(std::string_view key) { remove(key); }
   // Appends to the value of a key that find() finds. Returns the new size.
-  virtual size_t append(std::string_view key, std::string_view bytes) = 0;
+  size_t append(std::string_view key, std::string_view bytes) {
+    added_ += bytes.size();
+    return extend(key, bytes);
+  }
   // Replaces a part of such a value, which stays as long as it is.
   virtual void overwrite(std::string_view key, size_t first, std::string_view part) = 0;
   // The same for when it expires; 0: never.
@@ -82,6 +86,8 @@ class store {
   pages& collections() { return *pages_; }
   // The number of keys. Those that have expired count until they are removed.
   virtual uint64_t size() const = 0;
+  // Grows by the bytes of new values and pages, by as many in every store.
+  uint64_t added() const { return added_ + (pages_ != nullptr ? pages_->added() : 0); }
 
   // The time of the calls that follow. It never goes back.
   void set_time(log_time now) { now_ = std::max(now_, now); }
@@ -122,6 +128,7 @@ class store {
   virtual std::optional<value> look_up(std::string_view key) = 0;
   virtual void write(std::string_view key, std::string_view bytes, log_time expires,
                      value_type type) = 0;
+  virtual size_t extend(std::string_view key, std::string_view bytes) = 0;
   virtual std::optional<removed> remove(std::string_view key) = 0;
   virtual std::string_view load(size_t /*first*/, size_t /*count*/) { return {}; }
   virtual void clear_keys() = 0;
@@ -129,6 +136,7 @@ class store {
 
   pages* const pages_;
   bool has_collections_ = false;
+  uint64_t added_ = 0;
   log_time now_;
 };
 

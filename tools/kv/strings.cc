@@ -7,14 +7,11 @@
 namespace troupe::kv {
 namespace {
 
-constexpr std::string_view old_value_too_long =
-    "ERR the old value is longer than 65536 bytes; nothing happened, read it with GET";
-
 // The length of the longest number.
 constexpr size_t max_number_bytes = 20;
 
-bool is_too_long(const std::optional<store::value>& old) {
-  return old && old->size > max_old_value_bytes;
+bool is_too_long(const std::optional<store::value>& old, const reply_text& reply) {
+  return old && old->size > reply.most_returned;
 }
 
 // Those that want a string at their key.
@@ -120,7 +117,7 @@ std::string_view strings::set(command& c) {
       (old && (c.flags & only_if_absent) != 0) || (!old && (c.flags & only_if_present) != 0);
   std::string_view reply = refused ? nil_reply : ok_reply;
   if ((c.flags & return_old) != 0) {
-    if (is_too_long(old)) return reply_.error(old_value_too_long);
+    if (is_too_long(old, reply_)) return old_value_too_long;
     reply = bulk_or_nil(old);
   }
   if (!refused) data_.put(key, value);
@@ -130,7 +127,7 @@ std::string_view strings::set(command& c) {
 std::string_view strings::getset(command& c) {
   const std::string_view key = c.args.take();
   const auto old = data_.find(key);
-  if (is_too_long(old)) return reply_.error(old_value_too_long);
+  if (is_too_long(old, reply_)) return old_value_too_long;
   const std::string_view reply = bulk_or_nil(old);
   data_.put(key, c.args.take());
   return reply;
@@ -240,7 +237,7 @@ std::string_view strings::put(command& c) {
                        (conditional && !holds(old, c.args.take()));
   std::string_view reply = refused ? nil_reply : ok_reply;
   if ((c.flags & return_old) != 0) {
-    if (is_too_long(old)) return reply_.error(old_value_too_long);
+    if (is_too_long(old, reply_)) return old_value_too_long;
     reply = bulk_or_nil(old);
   }
   if (!refused) data_.put(key, value, expires);
@@ -278,7 +275,7 @@ std::string_view strings::get_expire(command& c) {
   const std::string_view key = c.args.take();
   const auto old = data_.find(key);
   if (!old) return nil_reply;
-  if (is_too_long(old)) return reply_.error(old_value_too_long);
+  if (is_too_long(old, reply_)) return old_value_too_long;
   const auto when = arguments(c.args).take_number();
   if (when == invalid_time) return reply_.error("ERR invalid expire time in 'getex' command");
   if (when == no_integer) return reply_.error(not_an_integer);
@@ -295,7 +292,7 @@ std::string_view strings::get_del(command& c) {
   const std::string_view key = c.args.take();
   const auto old = data_.find(key);
   if (!old) return nil_reply;
-  if (is_too_long(old)) return reply_.error(old_value_too_long);
+  if (is_too_long(old, reply_)) return old_value_too_long;
   const auto reply = bulk_or_nil(old);
   data_.erase(key);
   return reply;

@@ -55,7 +55,7 @@ void table::write(std::string_view key, std::string_view bytes, log_time expires
   expire_at(*e, expires);
 }
 
-size_t table::append(std::string_view key, std::string_view bytes) {
+size_t table::extend(std::string_view key, std::string_view bytes) {
   const uint64_t hash = hash_of(key);
   entry* e = entry_of(key, hash);
   if (e == nullptr)

@@ -37,7 +37,6 @@ class table final : public store {
   table(const table&) = delete;
   table& operator=(const table&) = delete;
 
-  size_t append(std::string_view key, std::string_view bytes) override;
   void overwrite(std::string_view key, size_t first, std::string_view part) override;
   void set_expiry(std::string_view key, log_time expires) override;
   uint64_t size() const override { return size_; }
@@ -64,6 +63,7 @@ class table final : public store {
   std::optional<value> look_up(std::string_view key) override;
   void write(std::string_view key, std::string_view bytes, log_time expires,
              value_type type) override;
+  size_t extend(std::string_view key, std::string_view bytes) override;
   void clear_keys() override;
   std::optional<removed> remove(std::string_view key) override;
   entry* entry_of(std::string_view key, uint64_t hash) const;

@@ -56,7 +56,6 @@ std::string_view encode_session(words command, request& out) {
                                   "ERR SESSION takes a command that writes", out);
   // The second try would get the answer to the first.
   out.waits = false;
-  out.asks_again = false;
   if (error.empty() && out.kind == request_kind::write)
     kv::put_in_session(command[1], sequence, out.bytes);
   // The bound is set for every command, since the answer may be that to an earlier command.

@@ -91,15 +91,13 @@ TEST_F(patience_test, a_wrong_time_is_an_error) {
   EXPECT_EQ(say("BLPOP q -1\r\n"), "-ERR timeout is negative\r\n");
 }
 
-TEST_F(patience_test, a_client_that_awaits_its_answer_gets_long_values) {
+TEST_F(patience_test, pops_return_long_values) {
   const std::string value(100'000, 'x');
   const std::string reply = "$100000\r\n" + value + "\r\n";
   for (int i = 0; i < 3; ++i) say(other_, "*3\r\n$5\r\nRPUSH\r\n$1\r\nq\r\n" + reply);
   EXPECT_EQ(say("LPOP q\r\n"), reply);
   EXPECT_EQ(say("BLPOP q 0\r\n"), "*2\r\n$1\r\nq\r\n" + reply);
-  const auto both = say("LPOP q\r\nLLEN q\r\n");
-  EXPECT_TRUE(both.starts_with("-ERR the reply is longer")) << both.substr(0, 100);
-  EXPECT_TRUE(both.ends_with(":1\r\n")) << both.substr(0, 100);
+  EXPECT_EQ(say("LPOP q\r\nLLEN q\r\n"), reply + ":0\r\n");
 }
 
 }  // namespace

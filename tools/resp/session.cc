@@ -1,11 +1,13 @@
 #include "tools/resp/session.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "tools/kv/command.h"
 #include "tools/kv/reply.h"
 #include "tools/resp/encoders.h"
+#include "tools/resp/pipeline.h"
 #include "tools/resp/reply_form.h"
 
 namespace troupe::resp {
@@ -28,6 +30,8 @@ constexpr size_t most_at_once = 1 << 20;
 constexpr size_t most_meanwhile = 16 << 10;
 // A larger scratch buffer is freed.
 constexpr size_t keep_bytes = 64 << 10;
+
+constexpr std::string_view misfit = "the node's answer does not fit the question";
 
 struct wording {
   std::string_view word;
@@ -60,6 +64,11 @@ action::kind kind_of(request_kind kind) {
     default:
       return action::kind::admin;
   }
+}
+
+// A session keeps short replies only, and a client that waits is asked again in its own way.
+bool may_return_much(const request& r) {
+  return r.answer != 0 && !r.waits && static_cast<kv::op>(r.bytes[0]) != kv::op::in_session;
 }
 
 }  // namespace
@@ -188,6 +197,7 @@ void session::execute(const request& r) {
   own.count = 1;
   own.bytes = whole->command.size();
   own.answers = whole->answer;
+  if (own.answers != 0 && r.bytes.empty()) own.again = whole->command;
   own.todo.commands.add(std::exchange(whole->command, {}));
   own.whole = std::move(whole);
   request_bytes_ += own.bytes;
@@ -202,33 +212,11 @@ session::run& session::begin_run(request_kind kind) {
   return fresh;
 }
 
-// Called when a write comes: the reads before it no longer end the run of writes before them.
-void session::take_reads_along() {
-  if (runs_.size() < 2) return;
-  const run& reads = runs_.back();
-  run& writes = runs_[runs_.size() - 2];
-  if (reads.kind != request_kind::read || reads.is != state::waiting ||
-      reads.todo.mode != read_mode::linearizable || reads.protocol != writes.protocol)
-    return;
-  if (writes.kind != request_kind::write || writes.is != state::waiting || writes.whole ||
-      writes.count + reads.count >= limits_.max_run_commands ||
-      writes.bytes + reads.bytes >= limits_.max_run_bytes)
-    return;
-  for (const std::string_view query : reads.todo.commands)
-    writes.between.add(writes.count++, query);
-  writes.todo.commands.add_all(reads.todo.commands);
-  writes.bytes += reads.bytes;
-  writes.answers = kv::max_answers_in_log;
-  runs_.pop_back();
-  --next_id_;
-}
-
 void session::add_to_run(request& r) {
   if (r.kind == request_kind::read && watch_.on()) {
     begin_lone_read(watch_.guard(r.bytes), watching::at_keys_too).todo.mode = r.mode;
     return;
   }
-  if (r.kind == request_kind::write) take_reads_along();
   if (r.waits) {
     patience_.begin(r.longest);
     kv::put_in_line(client_.number, r.bytes);
@@ -241,7 +229,11 @@ void session::add_to_run(request& r) {
   }
   run& back = runs_.back();
   if (r.kind != request_kind::admin) back.todo.commands.add(r.bytes);
-  back.again = r.asks_again && back.count == 0 ? r.bytes : "";
+  if (r.waits) back.again = r.bytes;
+  if (back.kind != r.kind || may_return_much(r)) {
+    back.kind = request_kind::write;
+    back.is_pipeline = true;
+  }
   const size_t bytes = r.bytes.size() + sizeof(uint32_t);
   ++back.count;
   back.bytes += bytes;
@@ -250,14 +242,15 @@ void session::add_to_run(request& r) {
 }
 
 bool session::joins(const run& back, const request& r) const {
-  if (back.is != state::waiting || back.kind != r.kind || r.kind == request_kind::admin)
-    return false;
+  const bool of_machine = back.kind == request_kind::read || back.kind == request_kind::write;
+  if (back.is != state::waiting || !of_machine || r.kind == request_kind::admin) return false;
   if (back.whole || back.protocol != client_.protocol || r.waits) return false;
-  const bool read = r.kind == request_kind::read;
-  if (read && back.todo.mode != r.mode) return false;
-  return back.count < limits_.max_run_commands &&
-         back.bytes + r.bytes.size() <= limits_.max_run_bytes &&
-         back.answers + r.answer <= usual_portion;
+  // Writes count as linearizable.
+  if (back.todo.mode != r.mode || back.bytes + r.bytes.size() > limits_.max_run_bytes) return false;
+  // One pipeline is under way at a time, so it has as many commands as all runs otherwise.
+  if (back.is_pipeline) return back.count < limits_.max_run_commands * limits_.max_runs;
+  if (back.kind == request_kind::write && r.kind == request_kind::read) return false;
+  return back.count < limits_.max_run_commands && back.answers + r.answer <= usual_portion;
 }
 
 void session::add_reply(std::string_view reply) {
@@ -277,7 +270,7 @@ void session::add_reply(std::string_view reply) {
 // -- asking ---------------------------------------------------------------------------------------
 
 bool session::may_issue(const run& next) const {
-  if (runs_outstanding() >= limits_.max_runs || out_.admins != 0) return false;
+  if (runs_outstanding() >= limits_.max_runs || out_.admins != 0 || out_.pipeline) return false;
   if (patience_.on() && !patience_.is_asked()) return false;
   switch (next.kind) {
     case request_kind::write:
@@ -321,12 +314,19 @@ void session::issue(run& next, std::vector<action>& actions) {
   if (next.kind == request_kind::read) return reads_.push_back(next.todo.id);
   ++(next.kind == request_kind::write ? out_.writes : out_.admins);
   const ticket id = next.todo.id;
+  if (next.is_pipeline) {
+    out_.pipeline = true;
+    next.asked = portion_of(next).count;
+    actions.push_back({.id = id, .most = next.granted});
+    return actions.back().commands.add(
+        encode_pipeline(next.rest().first(next.asked), next.granted));
+  }
   next.todo.most = next.answers;
   actions.push_back(std::move(next.todo));
   next.todo = {.id = id, .commands = {}};
 }
 
-// As many reads as are expected to fit into one action, with a margin for larger replies.
+// As many commands as are expected to fit into one action, with a margin for larger replies.
 session::portion session::portion_of(const run& r) const {
   if (r.least != 0) return {1, r.least};
   const size_t each = 2 * reply_estimate_;
@@ -349,7 +349,10 @@ bool session::try_grant(run& r, size_t bytes) {
 }
 
 // Most writes have a tiny answer and do not wait for the budget.
-bool session::find_room(run& r) { return r.answers == 0 || try_grant(r, r.answers); }
+bool session::find_room(run& r) {
+  if (r.is_pipeline) return try_grant(r, portion_of(r).bytes + old_value);
+  return r.answers == 0 || try_grant(r, r.answers);
+}
 
 // Of the runs of reads, only the oldest waits for the budget.
 bool session::ask(run& r, std::vector<action>& actions) {
@@ -362,10 +365,9 @@ bool session::ask(run& r, std::vector<action>& actions) {
     granted_ += bytes;
     charge();
   }
-  const frames_view rest(r.todo.commands.view().bytes().substr(r.skip), r.count);
   actions.push_back({.what = action::kind::read,
                      .id = r.todo.id,
-                     .commands = frames(rest.first(reads)),
+                     .commands = frames(r.rest().first(reads)),
                      .most = bytes,
                      .mode = r.todo.mode});
   r.asked = reads;
@@ -384,18 +386,10 @@ session::run* session::find_issued(ticket id) {
 bool session::on_results(ticket id, frames_view replies) {
   run* r = find_issued(id);
   if (r == nullptr) return false;
-  const bool read = r->kind == request_kind::read;
-  if (read ? replies.size() > r->asked : replies.size() != r->count)
-    return on_failure(id, failure::unknown, "the node's answer does not fit the question");
-  if (read && replies.empty() && r->granted >= limits_.max_reply_bytes)
-    return on_failure(id, failure::malformed, "the answer is too long");
-  if (read) return on_read(*r, replies), true;
+  if (r->is_pipeline && replies.size() == 1) return on_pipeline(*r, *replies.begin()), true;
+  if (r->kind == request_kind::read) return take_replies(*r, replies), true;
+  if (r->is_pipeline || replies.size() != r->count) return on_failure(id, failure::unknown, misfit);
   if (asks_again(*r, replies)) return true;
-  if (!r->between.empty()) {
-    r->between.take(replies);
-    go_on(*r);
-    return true;
-  }
   if (r->whole)
     append(*r, r->whole->reply(*replies.begin()));
   else
@@ -405,23 +399,30 @@ bool session::on_results(ticket id, frames_view replies) {
 }
 
 // Whether the last run is issued once more: there is nothing yet for a client that waits, or more
-// than writes usually return.
+// than it or a transaction usually gets.
 bool session::asks_again(run& r, frames_view replies) {
   if (r.again.empty() || &r != &runs_.back()) return false;
   const auto reply = *replies.begin();
-  const bool too_long = reply == kv::too_long_to_return && (r.again[1] & kv::long_reply) == 0;
+  const bool too_long = (reply == kv::too_long_to_return || reply == kv::too_long_in_log) &&
+                        (r.again[1] & kv::long_reply) == 0;
   if (!too_long && (!patience_.on() || patience_.on_reply(reply))) return false;
   r.again[1] =
       static_cast<char>((too_long ? kv::long_reply : 0) | (patience_.on() ? kv::asked_before : 0));
   r.answers = too_long ? limits_.max_reply_bytes : old_value;
   r.todo.commands.add(r.again);
+  take_back(r);
+  if (input_over_ || patience_.is_over()) end_wait();
+  return true;
+}
+
+// The write run that was issued last is to be issued again.
+void session::take_back(run& r) {
   r.is = state::waiting;
   next_to_issue_ = r.todo.id;
   --out_.writes;
+  out_.pipeline = false;
   granted_ -= std::exchange(r.granted, 0);
-  if (input_over_ || patience_.is_over()) end_wait();
   charge();
-  return true;
 }
 
 void session::close() {
@@ -441,27 +442,43 @@ void session::end_wait() {
   settle(runs_.back());
 }
 
-// Appends the replies of a run with reads between its writes. One that has to be asked for by
-// itself makes it a run of reads.
-void session::go_on(run& r) {
-  for (riders::step s; r.between.next(s); append(r, s.reply)) {
-    if (s.query.empty()) continue;
-    if (std::exchange(r.kind, request_kind::read) == request_kind::write) {
-      --out_.writes;
-      reads_.insert(std::ranges::lower_bound(reads_, r.todo.id), r.todo.id);
-    }
-    r.todo.commands.clear();
-    r.todo.commands.add(s.query);
-    r.skip = 0;
-    r.count = 1;
-    r.least = second_grant;
-    granted_ -= std::exchange(r.granted, 0);
-    return charge();
-  }
-  settle(r);
+// While a member is of an older version, the machine refuses a pipeline as a whole.
+void session::on_pipeline(run& r, std::string_view result) {
+  if (result.starts_with('-')) return split(r);
+  if (const auto replies = replies_of_pipeline(result)) return take_replies(r, *replies);
+  on_failure(r.todo.id, failure::unknown, misfit);
 }
 
-void session::on_read(run& r, frames_view replies) {
+// Replaces a pipeline that was refused with runs of reads and runs of writes. No run behind it was
+// issued yet, so they may get other ids.
+void session::split(run& r) {
+  take_back(r);
+  const auto from = runs_.end() - static_cast<ptrdiff_t>(next_id_ - r.todo.id);
+  std::vector<run> later(std::make_move_iterator(from + 1), std::make_move_iterator(runs_.end()));
+  run whole = std::move(r);
+  runs_.erase(from, runs_.end());
+  next_id_ = whole.todo.id;
+  run* part = nullptr;
+  for (const std::string_view command : whole.rest()) {
+    const bool writes = kv::is_write(static_cast<kv::op>(command[0]));
+    const auto kind = writes ? request_kind::write : request_kind::read;
+    if (part == nullptr || part->kind != kind || part->answers >= usual_portion)
+      part = &begin_run(kind);
+    part->protocol = whole.protocol;
+    part->todo.commands.add(command);
+    ++part->count;
+    if (writes && whole.answers != 0) part->answers += old_value;
+  }
+  at(whole.todo.id).reply = std::move(whole.reply);
+  runs_.back().bytes = whole.bytes;
+  for (run& next : later) runs_.emplace_back(std::move(next)).todo.id = next_id_++;
+}
+
+// The replies to the first commands of a read or a pipeline. The others are asked again.
+void session::take_replies(run& r, frames_view replies) {
+  if (replies.size() > r.asked) return void(on_failure(r.todo.id, failure::unknown, misfit));
+  if (replies.empty() && r.granted >= limits_.max_reply_bytes)
+    return void(on_failure(r.todo.id, failure::malformed, "the answer is too long"));
   for (const std::string_view reply : replies) {
     if (r.looks == watching::at_keys)
       append(r, watch_.on_fingerprints(reply));
@@ -473,13 +490,14 @@ void session::on_read(run& r, frames_view replies) {
     learn_reply_size(replies);
   else
     r.least = std::min(r.granted < second_grant ? second_grant : SIZE_MAX, limits_.max_reply_bytes);
-  const frames_view rest(r.todo.commands.view().bytes().substr(r.skip), r.count);
-  r.skip += rest.first(replies.size()).bytes().size();
+  r.skip += r.rest().first(replies.size()).bytes().size();
   r.count -= replies.size();
   granted_ -= std::exchange(r.granted, 0);
   r.asked = 0;
   if (r.count == 0)
-    go_on(r);
+    settle(r);
+  else if (r.is_pipeline)
+    take_back(r);
   else
     charge();
 }
@@ -487,6 +505,8 @@ void session::on_read(run& r, frames_view replies) {
 bool session::on_failure(ticket id, failure why, std::string_view detail) {
   run* r = find_issued(id);
   if (r == nullptr) return false;
+  // A full disk refuses only the writes.
+  if (r->is_pipeline && why == failure::read_only) return split(*r), true;
   // The client may stand in line even so.
   if (&*r == &runs_.back() && std::exchange(patience_, {}).on()) leaves_ = true;
   // Only a write can have an unknown outcome. Reads change nothing, and this node answers admin
@@ -499,7 +519,7 @@ bool session::on_failure(ticket id, failure why, std::string_view detail) {
   kv::append_error(
       line, std::string(word) + ' ' + std::string(detail.empty() ? usual : detail.substr(0, 200)));
   for (uint32_t i = 0; i < r->count; ++i) append(*r, line);
-  go_on(*r);
+  settle(*r);
   return true;
 }
 
@@ -528,6 +548,7 @@ void session::settle(run& r) {
     std::erase(reads_, r.todo.id);
   else if (was_issued)
     --(r.kind == request_kind::write ? out_.writes : out_.admins);
+  if (r.is_pipeline) out_.pipeline = false;
   r.todo.commands = {};
   flush();
   charge();

@@ -12,8 +12,10 @@
 //   - a linearizable read follows outstanding writes at once: the leader's read index covers all
 //     that it received before; any other read waits for them, so that it sees its connection's
 //     writes;
-//   - a write waits for outstanding reads, which must not see it; reads that stand between writes
-//     become part of the write run instead (riders.h);
+//   - a write waits for outstanding reads, which must not see it;
+//   - a write behind reads that are not issued yet makes one write run with them, a pipeline
+//     (pipeline.h). So does a write that returns a value. Everything after a pipeline waits for it,
+//     since a part of it may have to be issued again;
 //   - an admin request waits for everything before it, and everything after it waits for it.
 // A transaction is a write run of its own.
 //
@@ -41,7 +43,6 @@
 #include "tools/resp/budget.h"
 #include "tools/resp/parser.h"
 #include "tools/resp/patience.h"
-#include "tools/resp/riders.h"
 #include "tools/resp/transaction.h"
 #include "tools/resp/translate.h"
 #include "tools/resp/watch.h"
@@ -57,7 +58,7 @@ struct session_limits {
   parser_limits parsing = {};
 };
 
-// Names one run of one session; never used again. 0: nobody needs the outcome.
+// Names one run of one session, while it is under way. 0: nobody needs the outcome.
 using ticket = uint64_t;
 
 // What the node is asked to do. Its outcome is reported with its id.
@@ -79,7 +80,7 @@ enum class failure : uint8_t {
   malformed,  // ERR: nothing happened and trying again does not help
   busy,       // BUSY: refused before anything was logged
   no_leader,  // NOLEADER: refused before anything was logged
-  unknown,    // UNKNOWN: a write may or may not take effect; reads get NOLEADER
+  unknown,    // UNKNOWN: a write may or may not take effect; a run of reads gets NOLEADER
   read_only,  // READONLY: the disk is full or failing
 };
 inline constexpr size_t failures = 5;
@@ -141,11 +142,11 @@ class session {
   struct run {
     request_kind kind = request_kind::local;
     state is = state::waiting;
-    action todo;         // a read keeps it until all its replies came
+    action todo;         // a read or pipeline keeps it until all its replies came
     uint32_t count = 0;  // commands without a reply
     size_t bytes = 0;
-    size_t skip = 0;     // of todo.commands: bytes of the reads that were answered
-    uint32_t asked = 0;  // reads under way
+    size_t skip = 0;     // of todo.commands: bytes of those that were answered
+    uint32_t asked = 0;  // of a read or pipeline: commands under way
     size_t granted = 0;  // bytes that the answers under way may take
     size_t answers = 0;  // bound on the bytes of values that its writes return
     size_t least = 0;    // ask for the next read alone, with so many bytes; 0: not so
@@ -154,11 +155,13 @@ class session {
     std::string again;  // its only command, if that may have to be asked again
     std::optional<transaction::proposal> whole;  // of a transaction
     watching looks = watching::nowhere;
-    riders between;  // the writes of this run
+    bool is_pipeline = false;
+
+    frames_view rest() const { return {todo.commands.view().bytes().substr(skip), count}; }
   };
-  // The part of a run of reads that is issued at once.
+  // The part of a run of reads, or of a pipeline, that is issued at once.
   struct portion {
-    uint32_t reads;
+    uint32_t count;
     size_t bytes;
   };
 
@@ -174,7 +177,6 @@ class session {
   void add(request& r);
   void execute(const request& r);
   void add_to_run(request& r);
-  void take_reads_along();
   run& begin_run(request_kind kind);
   void add_reply(std::string_view reply);
   bool joins(const run& back, const request& r) const;
@@ -185,8 +187,10 @@ class session {
   bool ask(run& r, std::vector<action>& actions);
   bool find_room(run& r);
   bool try_grant(run& r, size_t bytes);
-  void on_read(run& r, frames_view replies);
-  void go_on(run& r);
+  void take_replies(run& r, frames_view replies);
+  void on_pipeline(run& r, std::string_view result);
+  void take_back(run& r);
+  void split(run& r);
   void learn_reply_size(frames_view replies);
   run& at(ticket id) { return runs_[id - runs_.front().todo.id]; }
   run* find_issued(ticket id);
@@ -213,6 +217,7 @@ class session {
   ticket next_to_issue_ = 1;
   struct {
     size_t writes = 0, admins = 0;  // runs; reads are in reads_
+    bool pipeline = false;          // the last of the writes is one
   } out_;
   std::deque<ticket> reads_;  // issued and not answered, oldest first
   bool stands_in_line_ = false;

@@ -41,7 +41,8 @@ inline frames replies(uint32_t count, std::string_view reply) {
 // A session in front of a machine that does all at once.
 class served_session {
  protected:
-  served_session() { machine_.set_time(log_time(1)); }
+  // Without a time, the machine acts as beside a member of an older version.
+  explicit served_session(log_time now = log_time(1)) { machine_.set_time(now); }
 
   // What the client reads when it sends these lines.
   std::string say(const std::string& lines) { return say(session_, lines); }

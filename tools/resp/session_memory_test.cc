@@ -28,8 +28,9 @@ TEST(session_memory, what_reads_may_bring_grows_with_what_they_brought) {
 
 TEST(session_memory, reads_whose_answers_did_not_fit_are_asked_for_again) {
   lone_session s(1);
-  s.on_bytes("GET a\r\nGET b\r\nGET c\r\nSET a 1\r\n");
+  s.on_bytes("GET a\r\nGET b\r\nGET c\r\n");
   const auto all = s.take_actions();
+  s.on_bytes("SET a 1\r\n");
   ASSERT_EQ(shapes(all), "R3");
   EXPECT_TRUE(s.on_results(all[0].id, replies(1, bytes_of(1000))));
   EXPECT_EQ(s.take_output().size(), 1000u) << "it goes out at once";
@@ -101,7 +102,7 @@ TEST(session_memory, sessions_share_one_budget) {
 // A write happens once and cannot be repeated for its answer. So the budget must have enough left
 // for the answer before the write is issued.
 TEST(session_memory, writes_that_return_values_wait_for_room) {
-  const std::string much = "SESSION s 1 INCR a\r\nGETSET k v\r\nSET k v GET\r\n";
+  const std::string much = "SESSION s 1 INCR a\r\nSESSION s 2 GETSET k v\r\nSESSION s 3 DEL k\r\n";
   budget all(200'000);
   session first({.id = 1}, {}, all, [] {});
   session second({}, {}, all, [] {});
@@ -116,12 +117,12 @@ TEST(session_memory, writes_that_return_values_wait_for_room) {
   first.on_bytes("SET a b\r\nGETSET k v\r\n");
   EXPECT_EQ(shapes(first.take_actions()), "") << "no write passes one before it";
   EXPECT_TRUE(second.on_failure(1, failure::busy));
-  EXPECT_EQ(shapes(first.take_actions()), "P2");
+  EXPECT_EQ(shapes(first.take_actions()), "P1");
 }
 
 TEST(session_memory, a_run_of_writes_returns_no_more_than_a_few_megabytes) {
   lone_session s(1);
-  for (int i = 0; i < 100; ++i) s.on_bytes("GETSET k v\r\n");
+  for (int i = 0; i < 100; ++i) s.on_bytes("SESSION s 1 GETSET k v\r\n");
   EXPECT_EQ(shapes(s.take_actions()), "P63 P37");
 }
 

@@ -327,6 +327,8 @@ TEST(session, any_order_of_outcomes_looks_as_if_commands_ran_one_by_one) {
     }
     lone_session s(1, {.max_runs = 1 + random() % 5, .max_run_commands = 3});
     fake_node node;
+    // Without a time, it refuses pipelines.
+    node.machine.set_time(log_time(seed % 2));
     std::string got;
     std::string_view rest = script;
     while (!rest.empty() || !node.idle()) {

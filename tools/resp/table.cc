@@ -155,7 +155,6 @@ std::string_view encode_words(words command, request& out) {
 }
 std::string_view encode_returning(words command, request& out) {
   out.answer = old_value;
-  out.asks_again = true;
   return encode_words<op::call>(command, out);
 }
 

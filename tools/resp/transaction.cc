@@ -14,10 +14,9 @@ namespace {
 // What a command costs beyond its bytes.
 constexpr size_t overhead = sizeof(std::optional<std::string>) + sizeof(uint32_t);
 
-// A bound on the answer to a read. Values are of any length.
-size_t answer_to_read(const request& r) {
-  const auto what = static_cast<kv::op>(r.bytes[0]);
-  return kv::has_short_answer(what) ? 0 : kv::max_answers_in_log;
+bool returns_values(const request& r) {
+  return r.kind == request_kind::read ? !kv::has_short_answer(static_cast<kv::op>(r.bytes[0]))
+                                      : r.answer != 0;
 }
 
 std::string error(std::string_view text) {
@@ -59,13 +58,8 @@ std::string transaction::add(const request& r) {
   if (!spoilt_) {
     answers_.push_back(local ? std::optional(r.bytes) : std::nullopt);
     if (!local) commands_.add(r.bytes);
-    old_values_ += r.answer;
-    if (r.kind == request_kind::read)
-      reads_ = std::min(reads_ + answer_to_read(r), kv::max_answers_in_log);
+    returns_values_ |= returns_values(r);
   }
-  if (old_values_ > max_old_values)
-    return spoil(error("ERR the commands of a transaction may return " +
-                       std::to_string(max_old_values) + " bytes of old values together"));
   return "+QUEUED\r\n";
 }
 
@@ -78,9 +72,10 @@ std::optional<transaction::proposal> transaction::take(std::string_view guards,
                                 : "ERR EXEC without MULTI");
     return std::nullopt;
   }
+  proposal p{.answers = std::move(taken.answers_)};
   // In a session, the answer may be that to an earlier command.
-  proposal p{.answer = std::max(taken.old_values_ + taken.reads_, session.empty() ? 0 : old_value),
-             .answers = std::move(taken.answers_)};
+  if (!session.empty()) p.answer = old_value;
+  if (taken.returns_values_) p.answer = kv::max_answers_in_log;
   if (taken.commands_.empty() && guards.empty() && session.empty()) return p;
   std::vector<std::string_view> args{guards};
   args.insert(args.end(), taken.commands_.begin(), taken.commands_.end());

@@ -16,8 +16,6 @@ class transaction {
  public:
   // No transaction is longer.
   static constexpr size_t max_bytes = 16 << 20;
-  // The old values that its writes may return have no more bytes together.
-  static constexpr size_t max_old_values = 16 << 20;
 
   bool is_open() const { return open_; }
 
@@ -47,7 +45,7 @@ class transaction {
   bool open_ = false;
   bool spoilt_ = false;  // a command was refused
   size_t bytes_ = 0;
-  size_t old_values_ = 0, reads_ = 0;  // bounds on the bytes of the answers
+  bool returns_values_ = false;
   frames commands_;
   std::vector<std::optional<std::string>> answers_;
 };

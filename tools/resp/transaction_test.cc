@@ -80,12 +80,21 @@ TEST_F(transactions, a_client_that_saw_another_value_of_a_watched_key_has_to_beg
   EXPECT_TRUE(say(end).ends_with("*1\r\n:2\r\n"));
 }
 
-TEST_F(transactions, its_old_values_have_a_bound_together) {
+TEST_F(transactions, its_old_values_count_as_long_as_they_are) {
   std::string many = "MULTI\r\n";
-  for (int i = 0; i < 300; ++i) many += "GETSET k v\r\n";
-  const auto said = say(many + "EXEC\r\n");
-  EXPECT_NE(said.find("-ERR the commands of a transaction may return"), std::string::npos);
-  EXPECT_NE(said.find("-EXECABORT"), std::string::npos);
+  for (int i = 0; i < 300; ++i) many += "GETEX k\r\n";
+  EXPECT_EQ(say(many + "EXEC\r\n").find("-E"), std::string::npos);
+  const auto said = say("SETRANGE k 100000 x\r\n" + many + "EXEC\r\n");
+  EXPECT_TRUE(said.ends_with(kv::too_long_in_log));
+  EXPECT_NEAR(said.size(), kv::max_answers_in_log, 100'000);
+}
+
+TEST_F(transactions, what_it_reads_first_is_not_deleted_unseen) {
+  const std::string take = "MULTI\r\nGET a\r\nDEL a\r\nEXEC\r\n";
+  say("SETRANGE a 5000000 x\r\n");
+  EXPECT_TRUE(say(take + "EXISTS a\r\n")
+                  .ends_with("QUEUED\r\n" + std::string(kv::too_long_in_log) + ":1\r\n"));
+  EXPECT_TRUE(say(take).ends_with("x\r\n:1\r\n"));
 }
 
 TEST_F(transactions, keys_are_watched_until_exec_discard_or_unwatch) {
@@ -124,10 +133,11 @@ TEST_F(transactions, a_transaction_has_a_bound) {
 TEST_F(transactions, the_answers_to_a_transaction_have_a_bound) {
   const std::string value(3 << 20, 'x');
   say("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$3145728\r\n" + value + "\r\n");
-  const auto said = say("MULTI\r\nGET a\r\nGET a\r\nSTRLEN a\r\nEXEC\r\n");
-  EXPECT_NE(said.find("*3\r\n$3145728\r\nxxx"), std::string::npos);
-  EXPECT_TRUE(said.ends_with(
-      "\r\n-ERR the replies to a transaction are longer than 4194304 bytes\r\n:3145728\r\n"));
+  const auto said = say("MULTI\r\nINCR n\r\nGET a\r\nGET a\r\nSTRLEN a\r\nEXEC\r\n");
+  EXPECT_NE(said.find("*4\r\n:1\r\n$3145728\r\nxxx"), std::string::npos);
+  EXPECT_TRUE(
+      said.ends_with("\r\n-ERR the replies to a transaction are longer than 4 MiB, or 63 MiB "
+                     "before its first write\r\n:3145728\r\n"));
 }
 
 TEST_F(transactions, hello_3_changes_how_absence_is_written) {
@@ -195,6 +205,12 @@ TEST_F(transactions, a_wrong_session_ends_it_and_nothing_happens) {
 TEST_F(transactions, in_a_session_its_commands_have_none_of_their_own) {
   EXPECT_TRUE(say("MULTI\r\nSESSION me 1 INCR n\r\nSESSION me 1 EXEC\r\n")
                   .ends_with("*1\r\n-ERR SESSION calls can not be nested\r\n"));
+}
+
+TEST_F(transactions, its_reads_do_not_take_the_room_of_its_writes) {
+  std::string all = "SETRANGE a 999 x\r\nMULTI\r\nINCR n\r\n";
+  for (int i = 0; i < 6000; ++i) all += "GET a\r\n";
+  EXPECT_TRUE(say(all + "GETDEL a\r\nEXISTS a\r\nEXEC\r\n").ends_with("x\r\n:0\r\n"));
 }
 
 }  // namespace

@@ -56,7 +56,6 @@ void translate(words command, client& who, request& out) {
   out.answer = 0;
   out.refused = false;
   out.waits = false;
-  out.asks_again = false;
   const row* r = find_row(command[0]);
   if (who.counts != nullptr) ++(*who.counts)[r == nullptr ? std::string_view() : r->is.name];
   if (r == nullptr) return set_unknown(command, who, out);

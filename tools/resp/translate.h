@@ -53,10 +53,9 @@ struct request {
   read_mode mode = read_mode::linearizable;
   admin_request admin = admin_request::status;
   uint64_t argument = 0;
-  bool refused = false;     // not a command that could run at all: it spoils a transaction
-  size_t answer = 0;        // of a write: bound on the answer's bytes; 0: it is always short
-  bool asks_again = false;  // of a write: if its answer is longer than `answer`
-  bool waits = false;       // of a write: while the reply is nil (patience.h)
+  bool refused = false;  // not a command that could run at all: it spoils a transaction
+  size_t answer = 0;     // of a write: bound on the answer's bytes; 0: it is always short
+  bool waits = false;    // of a write: while the reply is nil (patience.h)
   patience::time longest{};
   std::string bytes;
 };

@@ -65,6 +65,7 @@ TEST_F(founding_test, a_voter_that_lost_its_disk_does_not_begin_while_its_word_m
   auto& s = *stage_;
   elect_one_of_three({4, 5});
   const auto wiped = a_, late = b_;
+  s.run_for(cluster_options().timing.election_timeout_max);  // commands wait for 4 and 5 so long
   s.net().set_line(leader_, late, {0, 150ms});
   const auto answer = s.begin_write(leader_);
   const auto held = [&] {

@@ -82,6 +82,19 @@ TEST_F(full_disk_test, where_nobody_has_room_writes_are_refused_and_reads_answer
   EXPECT_TRUE(s.write_somewhere(10s));
 }
 
+TEST_F(full_disk_test, what_is_due_happens_though_nobody_has_room) {
+  auto o = present(3, 3);
+  o.remind_after_ms = 20'000;
+  auto& s = *(stage_ = std::make_unique<stage>(o));
+  s.await_leader();
+  fill(s.nodes().ids());
+  s.run_for(5s);
+  ASSERT_TRUE(s.nodes().machine_of(s.leader()).due());
+  s.run_for(20s);
+  EXPECT_EQ(s.write(s.leader()).code, raft_errc::read_only);
+  EXPECT_FALSE(s.nodes().machine_of(s.leader()).due());
+}
+
 TEST_F(full_disk_test, who_has_no_room_still_votes) {
   auto& s = play(3, 3);
   const auto voter = a_follower();

@@ -190,7 +190,7 @@ class simulation {
     scheduler_.set_impatience(0);
     restart_at_ = scheduler_.now();
     const auto before = truth_.count();
-    const auto hangs = scenario_.disk_hangs ? hang_a_disk() : node_id();
+    auto hangs = scenario_.disk_hangs ? hang_a_disk() : node_id();
     // A leader waits so long for its disk, if no follower has shown that its own is quicker.
     const duration hung = hangs ? core::timing::slowest_disk : duration(0);
     const auto limit =
@@ -199,8 +199,11 @@ class simulation {
       restart_all();
       const bool all_up =
           std::ranges::all_of(cluster_.down(), [&](auto id) { return id == hangs; });
-      return served_since(before) && (!guests_ || guests_->served()) && all_up &&
-             cluster_.leading().size() == 1;
+      if (!served_since(before) || !all_up || cluster_.leading().size() != 1) return false;
+      // Guests need the time, which begins when a leader has heard the version of every member.
+      if (guests_ && hangs && !cluster_.machine_of(cluster_.leading().front()).time())
+        cluster_.stall_disk(std::exchange(hangs, {}), false);
+      return !guests_ || guests_->served();
     });
     if (hangs) cluster_.stall_disk(hangs, false);
     if (!works) return give_up("no leader serves although all is well");

@@ -94,6 +94,16 @@ TEST(time_test, a_node_that_starts_again_learns_the_time_from_its_voters) {
   EXPECT_LE(std::abs(lag_after_a_write(s)), 50);
 }
 
+// Its version is unknown until it answers.
+TEST(time_test, the_first_command_waits_for_a_member_that_answers_a_little_later) {
+  stage s({});
+  ASSERT_TRUE(s.run_until([&] { return !s.nodes().leading().empty(); }, 10s));
+  const auto leader = s.nodes().leading().front();
+  const auto written = s.write(leader);
+  EXPECT_EQ(written.code, raft_errc::none);
+  EXPECT_EQ(written.older, node_id());
+}
+
 // It could not read a batch that has a time. So the client hears who stands in the way.
 TEST(time_test, the_log_has_no_time_while_a_member_is_of_an_older_version) {
   stage s({});

@@ -105,8 +105,8 @@ class acceptor {
   // -- appends ----------------------------------------------------------------------------------
 
   // `full`: the disk has no space for commands. Requests with commands are refused, but still count
-  // as a sign of the leader's life. The few entries that elect a leader or change the members still
-  // fit.
+  // as a sign of the leader's life. The small entries that elect a leader, change the members or
+  // tell the time still fit.
   append_decision on_append_request(const append_request& request, instant now, bool full = false);
 
   // -- snapshots --------------------------------------------------------------------------------

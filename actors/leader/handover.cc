@@ -118,6 +118,7 @@ void leader::leave() {
 
 void leader::on_tick(const tick& t) {
   if (time_.on_tick(self_, t)) tell_time();
+  if (time_.gives_up_members(self_, t)) on_seal();
   const auto due = watch_.deadline();
   if (!watch_.on_tick(self_, t)) return;
   const auto time = now();

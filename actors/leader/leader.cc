@@ -30,6 +30,7 @@ leader::leader(handle::pointer self, options o)
   note_incarnation(own_id(), options_.incarnation);
   followers_.follow(known_members(), options_.membership_at, backlog(), options_.peers);
   write_first_entry();
+  if (!time_.runs()) time_.await_members(self_, now() + timing().election_timeout_max);
   way_.next = now() + timing().rpc_timeout();
   watch();
 }
@@ -141,17 +142,30 @@ log_time leader::agreed_time() const {
   return protocol_.agreed_time(now(), options_.node->clock(now()));
 }
 
+// Why the machine cannot be told the time now. It is told even on a full disk, since what expires
+// makes room.
+raft_errc leader::why_no_time() const {
+  if (handover_ && handover_->closed) return raft_errc::busy;
+  return full_ && !time_.may_use_reserve() ? raft_errc::read_only : raft_errc::none;
+}
+
+bool leader::heard_from_all() const {
+  return std::ranges::all_of(protocol_.members().nodes(), [this](const auto& member) {
+    return member.first == own_id() || protocol_.last_heard(member.first);
+  });
+}
+
 // Lets the machine know the time, with whatever was proposed by now. A leader that can write
 // nothing now does so later.
 void leader::tell_time() {
-  if (full_ || (handover_ && handover_->closed)) return time_.on_due(self_, time_.due());
+  if (why_no_time() != raft_errc::none) return time_.on_due(self_, time_.due());
   if (gathering_.empty()) {
     gathering_.add_entry({});
     seal(batch_kind::blank);
   } else {
     seal(batch_kind::commands);
   }
-  time_.on_told(protocol_.read_index());
+  time_.on_told(protocol_.read_index(), full_);
 }
 
 void leader::on_applied(const applied& m) {
@@ -224,6 +238,11 @@ void leader::on_acked(const acked& m) {
     reads_.begin_round(protocol_.read_index());
   }
   commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, now()));
+  const bool is_older = !m.clock;
+  if (time_.awaits_members() && (is_older || heard_from_all())) {
+    time_.stop_awaiting();
+    on_seal();
+  }
   // An idle leader hears from each follower once in a heartbeat; a busy one need not post more
   // often.
   if (m.sent >= published_ + timing().heartbeat_interval / 2) publish();

@@ -106,6 +106,8 @@ class leader {
   void seal(batch_kind kind);
   log_time time_of_batch();
   log_time agreed_time() const;
+  raft_errc why_no_time() const;
+  bool heard_from_all() const;
   void tell_time();
   void on_applied(const applied& m);
   void write(const batch_ptr& b);

@@ -12,6 +12,9 @@ caf::result<outcome> leader::on_read(const read& m) {
   TROUPE_SPAN(debug, "leader.read", "request=" << m.id << " queries=" << m.queries.size());
   query q{{}, {}, m.id, m.queries, now() + bounded(m.patience), m.most};
   if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return refusal(m.id, why);
+  // It would see what should have ended by now.
+  if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
+    return refusal(m.id, why);
   work_.add(q.cost());
   q.to = route::of_current(self_, refusal(m.id, raft_errc::not_leader));
   // Once a transfer has asked a successor to campaign, another leader may be elected within the

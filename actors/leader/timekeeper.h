@@ -17,9 +17,22 @@ class timekeeper {
   // Whether batches of the log have a time already.
   bool runs() const { return clock_.runs(); }
   // False until the clocks of a quorum are known. The time may be behind until then, and would jump
-  // while somebody waits for the end of a minute.
-  bool is_right() const { return agreed_ || !runs(); }
-  // Returns whether that has changed.
+  // while somebody waits for the end of a minute. In a log without a time it is false while the
+  // members are awaited: one that has not answered counts as older, so new commands would be
+  // refused.
+  bool is_right() const { return runs() ? agreed_ : !members_.armed(); }
+  template <class Self>
+  void await_members(Self* self, instant until) {
+    members_.set(self, until);
+  }
+  bool awaits_members() const { return members_.armed(); }
+  void stop_awaiting() { members_.cancel(); }
+  // True when they are awaited no longer.
+  template <class Self>
+  bool gives_up_members(Self* self, const tick& t) {
+    return members_.on_tick(self, t);
+  }
+  // Returns whether the clocks of a quorum were unknown until now.
   bool learn(log_time agreed) { return agreed && !std::exchange(agreed_, true); }
   // The time for a batch that is sealed now; `agreed` as in core::log_clock. Until the machine has
   // said what is due after it, something may be at any moment.
@@ -59,15 +72,21 @@ class timekeeper {
   }
 
   // The last entry that tells the machine the time.
-  void on_told(log_index at) { told_at_ = at; }
+  void on_told(log_index at, bool full) {
+    told_at_ = at;
+    told_when_full_ = full ? told_when_full_ + 1 : 0;
+  }
   log_index told_at() const { return told_at_; }
+  // Such entries go into the reserve of a full disk, and must leave most of it.
+  bool may_use_reserve() const { return told_when_full_ < 50'000; }
 
  private:
   core::log_clock clock_;
   bool agreed_ = false;
   log_time due_;
   log_index told_at_;
-  alarm alarm_;
+  uint32_t told_when_full_ = 0;
+  alarm alarm_, members_;
 };
 
 }  // namespace troupe

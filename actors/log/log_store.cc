@@ -144,7 +144,9 @@ absl::Status log_store::write(const append& m) {
   if (m.batches.empty()) return absl::OkStatus();
   if (auto status = storage_->append(m.batches); !status.ok()) return status;
   time_ = m.batches.back()->time();
-  appended_ = self_->clock().now();
+  // Entries that only tell the time go on while the disk is full.
+  if (std::ranges::any_of(m.batches, [](const auto& b) { return b->kind() != batch_kind::blank; }))
+    appended_ = self_->clock().now();
   return memberships_.note(m.batches) ? absl::OkStatus() : undecodable();
 }
 

@@ -85,7 +85,7 @@ class log_store {
   bool full_ = false;  // the disk is full
   alarm space_;
   instant looked_;    // for space
-  instant appended_;  // when the last batch was written
+  instant appended_;  // when the last batch was written, blank ones aside
   const byte_count scrub_;
   alarm scrub_again_;
 };

@@ -29,12 +29,19 @@ uint64_t draw_incarnation() {
 
 absl::StatusOr<std::shared_ptr<log_storage>> open_on_disk(const std::string& dir, node_id node,
                                                           sync_mode sync) {
+  return open_on_shared_disk(dir, node, sync, byte_count(0));
+}
+
+absl::StatusOr<std::shared_ptr<log_storage>> open_on_shared_disk(const std::string& dir,
+                                                                 node_id node, sync_mode sync,
+                                                                 byte_count left_free) {
   auto d = std::make_shared<on_disk>();
   d->files = make_posix_env(sync);
   TROUPE_TRY(check_engine(*d->files, dir, engine::files));
   durable_options o;
   o.dir = dir;
   o.node = node;
+  o.log.left_free = left_free;
   o.cut_damage = true;
   o.incarnation = draw_incarnation();
   auto engine = durable_storage::open(*d->files, o);

@@ -21,6 +21,10 @@ uint64_t draw_incarnation();
 // RocksDB wrote the directory (on_rocksdb.h).
 absl::StatusOr<std::shared_ptr<log_storage>> open_on_disk(const std::string& dir, node_id node,
                                                           sync_mode sync = sync_mode::always);
+// The same beside a machine that writes to this disk, too: the log leaves it so many bytes.
+absl::StatusOr<std::shared_ptr<log_storage>> open_on_shared_disk(const std::string& dir,
+                                                                 node_id node, sync_mode sync,
+                                                                 byte_count left_free);
 
 // Opens the snapshots in the data directory `dir`, whose log must stay open meanwhile: it holds the
 // lock. Errors as of snapshot_store::open.

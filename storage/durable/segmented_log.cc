@@ -107,17 +107,23 @@ absl::Status segmented_log::roll() {
 absl::Status segmented_log::make_room() {
   if (reserved_) return absl::OkStatus();
   if (lent_ != 0) {
-    if (files_.free_space(dir_) < lent_ + options_.segments.room()) return absl::OkStatus();
+    if (free_space() < lent_ + options_.segments.room()) return absl::OkStatus();
     lent_ = 0;
     TROUPE_TRY(newest().take_back());
   }
   const std::string path = dir_ + "/" + std::string(reserve_name);
   TROUPE_TRY(remove_if_there(files_, path));
+  if (options_.left_free && free_space() < options_.segments.room()) return absl::OkStatus();
   auto made = files_.open(path, open_mode::create);
   auto status = made.ok() ? (*made)->allocate(options_.segments.room()) : made.status();
   reserved_ = status.ok();
   if (!absl::IsResourceExhausted(status)) return status;
   return made.ok() ? files_.remove(path) : absl::OkStatus();
+}
+
+uint64_t segmented_log::free_space() const {
+  const uint64_t free = files_.free_space(dir_);
+  return free - std::min(free, options_.left_free.value);
 }
 
 // The few entries that are written to a full disk need little.

@@ -32,6 +32,8 @@ struct log_options {
   segment_options segments;
   // Bound on the newest batches that are kept in memory.
   byte_count cache = MiB(16);
+  // The log counts the disk as full before it takes these last bytes, which a machine needs.
+  byte_count left_free{0};
 };
 
 class segmented_log {
@@ -74,6 +76,8 @@ class segmented_log {
   // As in log_storage. True while the space for the next segment is allocated.
   bool has_room() const { return reserved_; }
   absl::Status make_room();
+  // What the log may still take of the disk.
+  uint64_t free_space() const;
   absl::Status lend_room();
   // As log_storage::read.
   absl::StatusOr<std::vector<batch_ptr>> read(log_index from, byte_count most);

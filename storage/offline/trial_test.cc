@@ -89,5 +89,13 @@ TEST_F(trial_test, a_link_that_leads_nowhere_is_refused) {
   EXPECT_FALSE(fs::exists(root_ + "/nowhere"));
 }
 
+TEST_F(trial_test, a_log_does_not_take_the_room_that_it_must_leave) {
+  const auto has_room = [&](byte_count left_free) {
+    return open_on_shared_disk(dir_, node_id(7), sync_mode::never, left_free).value()->has_room();
+  };
+  EXPECT_TRUE(has_room(MiB(1)));
+  EXPECT_FALSE(has_room(byte_count(fs::space(dir_).capacity)));
+}
+
 }  // namespace
 }  // namespace troupe::storage

@@ -23,6 +23,21 @@ class FullDiskTest(unittest.TestCase):
         for _ in range(200):
             nodes.await_until('a write', lambda: self._takes_writes(node))
 
+    def test_keys_that_expire_make_room(self) -> None:
+        node = nodes.one_node(self, disks.Disk(self, size=340 << 20).path).start()
+        with self.assertRaisesRegex(resp.Error, 'READONLY'):
+            for number in range(400):
+                node.call('SET', number, VALUE, 'EX', 20)
+        nodes.await_until('all keys are gone', lambda: node.call('DBSIZE') == 0, seconds=60)
+        nodes.await_until('a write', lambda: self._takes_writes(node), seconds=120)
+
+    def test_the_log_leaves_room_for_rocksdb(self) -> None:
+        node = nodes.one_node(self, disks.Disk(self, size=640 << 20).path)
+        node.flags.append('--machine=rocksdb')
+        node.start()
+        for number in range(1500):
+            node.call('SET', f'key-{number % 20}', VALUE)
+
     def _overwrite(self, node: nodes.Node, times: int) -> None:
         for number in range(times):
             node.call('SET', f'key-{number % 5}', VALUE)

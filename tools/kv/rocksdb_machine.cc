@@ -1,10 +1,14 @@
 #include "tools/kv/rocksdb_machine.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "proto/trace.h"
 #include "rocksdb/cache.h"
 #include "rocksdb/env.h"
 #include "rocksdb/filter_policy.h"
 #include "rocksdb/table.h"
+#include "rocksdb/utilities/table_properties_collectors.h"
 #include "tools/kv/rocksdb_error.h"
 #include "tools/kv/rocksdb_files.h"
 #include "tools/kv/rocksdb_snapshot.h"
@@ -26,6 +30,10 @@ rocksdb::Options options_for_a_machine(const database_memory& memory) {
   o.compression = rocksdb::kLZ4Compression;
   o.max_open_files = machine_files;
   o.bytes_per_sync = 1 << 20;
+  o.allow_fallocate = false;  // a small table would take the room of a full one
+  // Walks pass all records of deleted keys, so a table with many of them in a row is merged soon.
+  o.table_properties_collector_factories = {rocksdb::NewCompactOnDeletionCollectorFactory(
+      /*sliding_window_size=*/8192, /*deletion_trigger=*/4096)};
   // Most lookups are for keys that do not exist, or are in a table.
   o.memtable_whole_key_filtering = true;
   o.memtable_prefix_bloom_size_ratio = 0.02;
@@ -127,7 +135,8 @@ absl::Status rocksdb_machine::open_state() {
   state_->set_incarnation(options_.incarnation);
   state_->waiting().set_gateway(options_.gateway);
   commands_ = std::make_unique<commands>(state_->data(), state_->known(), state_->waiting());
-  return absl::OkStatus();
+  merges_early_ = false;
+  return fit_to_disk();
 }
 
 absl::Status rocksdb_machine::start_anew() {
@@ -184,19 +193,37 @@ void rocksdb_machine::note_damage(const std::string& why) {
 
 // -- snapshots ------------------------------------------------------------------------------------
 
-// On a disk that is nearly full, the last space is for data that must be written, and not for the
-// flush of a checkpoint.
-bool rocksdb_machine::has_room() const {
-  uint64_t free = 0;
-  if (!files_.GetFreeSpace(options_.dir, {}, &free, nullptr).ok()) return true;
-  return free > 2 * options_.database.write_buffer_size;
+// The free space of the disk beside a copy of all tables.
+uint64_t rocksdb_machine::room() const {
+  uint64_t free = 0, tables = 0;
+  if (!files_.GetFreeSpace(options_.dir, {}, &free, nullptr).ok()) return UINT64_MAX;
+  state_->database().GetIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &tables);
+  return free - std::min(free, tables);
 }
 
+// Old values stay in the tables until these are merged, and each snapshot copies them. Where room
+// is short, each new table is merged at once, and commands wait for that.
+absl::Status rocksdb_machine::fit_to_disk() {
+  const auto& usual = options_.database;
+  const bool early = room() < 2 * usual.write_buffer_size * usual.level0_stop_writes_trigger;
+  if (early == std::exchange(merges_early_, early)) return absl::OkStatus();
+  const auto tables = [&](int few, int many) { return std::to_string(early ? few : many); };
+  return status_of(
+      state_->database().SetOptions(
+          {{"level0_file_num_compaction_trigger",
+            tables(1, usual.level0_file_num_compaction_trigger)},
+           {"level0_slowdown_writes_trigger", tables(2, usual.level0_slowdown_writes_trigger)},
+           {"level0_stop_writes_trigger", tables(2, usual.level0_stop_writes_trigger)}}),
+      path("state"));
+}
+
+// The last space of a disk is for data that must be written, and not for a snapshot.
 std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
   const auto on_damage = [this](const absl::Status& why) {
     note_damage(std::string(why.message()));
   };
-  auto source = has_room()
+  if (const auto s = fit_to_disk(); !s.ok()) TROUPE_EVENT(warn) << s.message();
+  auto source = room() > 2 * options_.database.write_buffer_size
                     ? checkpoint_source::begin(state_->database(), path("checkpoint"), on_damage)
                     : absl::ResourceExhaustedError("the disk is full");
   if (source.ok()) return *std::move(source);

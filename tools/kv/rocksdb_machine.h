@@ -33,6 +33,8 @@ struct database_memory {
 };
 // How many files a database has open at most, apart from a few for its own log.
 inline constexpr int machine_files = 256;
+// What the log must leave free on the disk, so that a database can write and merge its tables.
+inline constexpr byte_count machine_room = MiB(128);
 rocksdb::Options options_for_a_machine(const database_memory& memory = {});
 
 struct rocksdb_machine_options {
@@ -79,7 +81,8 @@ class rocksdb_machine final : public troupe::machine {
   template <class Call>
   void watch_for_damage(Call call);
   void note_damage(const std::string& why);
-  bool has_room() const;
+  uint64_t room() const;
+  absl::Status fit_to_disk();
   absl::Status receive(snapshot_source& from);
   absl::Status swap();
 
@@ -87,6 +90,7 @@ class rocksdb_machine final : public troupe::machine {
   rocksdb::FileSystem& files_;
   std::unique_ptr<rocksdb_state> state_;
   std::unique_ptr<commands> commands_;  // over state_
+  bool merges_early_ = false;           // the database of state_ does
   std::string damage_;                  // why the state is deleted at the next start
 };
 

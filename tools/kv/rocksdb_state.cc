@@ -120,6 +120,20 @@ void rocksdb_state::commit(log_index applied) {
   check(cleared ? write_and_remove(*db_, no_wal, batch, data_begin, pages_end)
                 : db_->Write(no_wal, &batch),
         db_->GetName());
+  shrink();
+}
+
+// When most keys are gone, a scan would mostly pass their records. These are cleared away once they
+// are in a table.
+void rocksdb_state::shrink() {
+  constexpr uint64_t few = 10'000;
+  most_keys_ = std::max(most_keys_, data_.size());
+  if (most_keys_ < 2 * data_.size() + few) return;
+  most_keys_ = data_.size();
+  rocksdb::FlushOptions later;
+  later.wait = false;
+  later.allow_write_stall = true;
+  check(db_->Flush(later), db_->GetName());
 }
 
 absl::Status rocksdb_state::flush() {

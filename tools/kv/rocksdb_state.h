@@ -54,6 +54,7 @@ class rocksdb_state {
   rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header);
   absl::Status load_sessions();
   absl::Status load_places();
+  void shrink();
 
   const std::unique_ptr<rocksdb::DB> db_;
   state_header header_;
@@ -64,6 +65,7 @@ class rocksdb_state {
   uint64_t written_uses_ = 0;  // sessions up to this use are in the database
   std::set<uint64_t> moved_;   // clients whose places have changed since the last commit
   lines waiting_;
+  uint64_t most_keys_ = 0;  // since the database last shrank
 };
 
 }  // namespace troupe::kv

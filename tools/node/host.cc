@@ -266,7 +266,8 @@ absl::StatusOr<std::unique_ptr<host>> host::start(const node_flags& flags, event
   // The disk comes first: another node's data directory must stop this node before it contacts
   // others.
   const auto sync = flags.sync ? storage::sync_mode::always : storage::sync_mode::never;
-  auto disk = storage::open_on_disk(flags.data_dir, flags.id, sync);
+  auto disk = storage::open_on_shared_disk(flags.data_dir, flags.id, sync,
+                                           flags.on_rocksdb ? kv::machine_room : byte_count(0));
   if (!disk.ok()) return with_way_forward(disk.status(), flags.id);
   auto snapshots = storage::open_snapshots(flags.data_dir, sync);
   if (!snapshots.ok()) return snapshots.status();

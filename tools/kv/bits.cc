@@ -77,8 +77,8 @@ struct range {
 
 // Reads the words from `at` on: first, last and whether these are bits. Nothing: the reply is an
 // error.
-std::optional<range> read_range(call& c, size_t at, std::string_view bytes) {
-  const auto size = static_cast<int64_t>(bytes.size());
+std::optional<range> read_range(call& c, size_t at, size_t bytes) {
+  const auto size = static_cast<int64_t>(bytes);
   range r{0, -1};
   if (c.size() > at + 3) return c.error(syntax_error), std::nullopt;
   if (c.size() > at && !c.read(at, r.first)) return std::nullopt;
@@ -105,8 +105,15 @@ int64_t ones(std::string_view bytes) {
   return count;
 }
 
+// Loads the bytes that have the bits of a range, which counts from the first of them afterwards.
+std::string_view load(call& c, range& r) {
+  const int64_t first = r.first / 8;
+  r = {r.first - first * 8, r.last - first * 8};
+  return c.open_string(c[1], first, r.last / 8 + 1)->bytes;
+}
+
 void bitcount(call& c) {
-  const auto value = c.open_string(c[1]);
+  const auto value = c.open_string(c[1], 0, 0);
   if (!value) return;
   if (!value->exists) return c.integer(0);
   if (c.size() == 3 || c.size() > 5) return c.error(syntax_error);
@@ -116,13 +123,13 @@ void bitcount(call& c) {
     // As in Redis, this is nothing even if both are before the value.
     if (first < 0 && last < 0 && first > last) return c.integer(0);
   }
-  const auto r = read_range(c, 2, value->bytes);
+  auto r = read_range(c, 2, value->size);
   if (!r) return;
   if (r->first > r->last) return c.integer(0);
-  const auto first = r->first / 8, last = r->last / 8;
-  int64_t count = ones(value->bytes.substr(first, last - first + 1));
-  for (int64_t i = first * 8; i < r->first; ++i) count -= bit_at(value->bytes, i) ? 1 : 0;
-  for (int64_t i = r->last + 1; i < last * 8 + 8; ++i) count -= bit_at(value->bytes, i) ? 1 : 0;
+  const auto bytes = load(c, *r);
+  int64_t count = ones(bytes);
+  for (int64_t i = 0; i < r->first; ++i) count -= bit_at(bytes, i) ? 1 : 0;
+  for (int64_t i = r->last + 1; i % 8 != 0; ++i) count -= bit_at(bytes, i) ? 1 : 0;
   c.integer(count);
 }
 
@@ -144,15 +151,18 @@ void bitpos(call& c) {
   int64_t bit = 0;
   if (!c.read(2, bit)) return;
   if (bit != 0 && bit != 1) return c.error("ERR The bit argument must be 1 or 0.");
-  const auto value = c.open_string(c[1]);
+  const auto value = c.open_string(c[1], 0, 0);
   if (!value) return;
   if (!value->exists) return c.integer(bit == 1 ? -1 : 0);
-  const auto r = read_range(c, 3, value->bytes);
+  auto r = read_range(c, 3, value->size);
   if (!r) return;
-  const int64_t found = find_bit(value->bytes, *r, bit == 1);
+  if (r->first > r->last) return c.integer(-1);
+  const int64_t before = r->first / 8 * 8;
+  const auto bytes = load(c, *r);
+  if (const int64_t found = find_bit(bytes, *r, bit == 1); found >= 0)
+    return c.integer(before + found);
   // Behind the value there are zeros, unless the client has named the end.
-  const bool is_behind = found < 0 && bit == 0 && c.size() < 5 && r->first <= r->last;
-  c.integer(is_behind ? static_cast<int64_t>(value->bytes.size()) * 8 : found);
+  c.integer(bit == 0 && c.size() < 5 ? static_cast<int64_t>(value->size) * 8 : -1);
 }
 
 // -- several values -------------------------------------------------------------------------------
@@ -286,24 +296,21 @@ void run(call& c, const field& f, std::string& bytes) {
   c.integer(static_cast<int64_t>(f.what == field::add ? number_at(bytes, f) : old));
 }
 
-// Reads and writes the bytes from the first field to the last, however long the value is.
-void run(call& c, std::vector<field> fields) {
-  int64_t first = offset_limit, read_end = 0, write_end = 0;
-  for (const field& f : fields) {
-    first = std::min(first, f.offset / 8);
-    read_end = std::max(read_end, f.end());
-    if (f.writes()) write_end = std::max(write_end, f.end());
-  }
-  const auto old = c.open_string(c[1], first, std::max<int64_t>(0, read_end - first));
-  if (!old || (write_end > 0 && !may_hold(c, write_end * 8 - 1))) return;
-  std::string bytes(old->bytes);
-  if (write_end > 0) bytes.resize(std::max<size_t>(bytes.size(), write_end - first));
+// Reads and writes the bytes of the fields alone, however long the value is.
+void run(call& c, const std::vector<field>& fields) {
+  if (!c.open_string(c[1], 0, 0)) return;
+  for (const field& f : fields)
+    if (f.writes() && !may_hold(c, f.end() * 8 - 1)) return;
   c.begin(group::array, fields.size());
-  for (field& f : fields) {
-    f.offset -= first * 8;
+  for (field f : fields) {
+    const int64_t first = f.offset / 8;
+    f.offset %= 8;
+    const auto old = c.open_string(c[1], first, f.end());
+    std::string bytes(old->bytes);
+    bytes.resize(f.end());
     run(c, f, bytes);
+    if (f.writes()) write_part(c, *old, first, bytes);
   }
-  if (write_end > 0) write_part(c, *old, first, bytes);
 }
 
 void bitfield(call& c) {

@@ -46,6 +46,16 @@ TEST_P(expiry_test, without_a_time_its_commands_are_unknown) {
   EXPECT_EQ(put("k", "v", 10), "+OK\r\n");
 }
 
+TEST_P(expiry_test, a_page_of_scan_does_not_pass_all_keys_that_have_expired) {
+  m.set_time(1000);
+  for (int i = 0; i < 1500; ++i) put(std::to_string(i), "v", 10);
+  run(op::set, {"stays", "v"});
+  m.set_time(2000);
+  EXPECT_FALSE(
+      run(op::scan, {encode_number(0), encode_number(10)}).starts_with("*2\r\n$1\r\n0\r\n"));
+  EXPECT_EQ(run(op::ask, {"randomkey"}), "$5\r\nstays\r\n");
+}
+
 TEST_P(expiry_test, a_key_is_there_until_its_time_comes) {
   m.set_time(1000);
   EXPECT_EQ(due(), 0u);

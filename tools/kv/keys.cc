@@ -89,7 +89,7 @@ void randomkey(call& c) {
     const auto show = [&](std::string_view key) {
       if (c.mark() == 0) c.bulk(key);
     };
-    c.data().scan(from, 1, show, [] { return false; });
+    c.data().scan(from, UINT64_MAX, show, [&] { return c.mark() == 0; });
     if (c.mark() > 0) return;
   }
   c.nil();
@@ -97,10 +97,10 @@ void randomkey(call& c) {
 
 // The names that Redis has for encodings like these.
 std::string_view encoding_of(call& c, const store::value& v) {
+  if (v.type == value_type::string && v.size > 44) return "raw";
   const auto bytes = c.data().read(v);
   int64_t n = 0;
-  if (v.type == value_type::string)
-    return parse_integer(bytes, n) ? "int" : bytes.size() <= 44 ? "embstr" : "raw";
+  if (v.type == value_type::string) return parse_integer(bytes, n) ? "int" : "embstr";
   if (v.type == value_type::list) return "quicklist";
   auto roots = roots_of(bytes);
   const bool is_small = !tree(c.data().collections(), roots).has_pages();

@@ -241,10 +241,9 @@ uint64_t rocksdb_store::scan(uint64_t cursor, uint64_t count,
   writes_.walk(first, heads_end, [&](std::string_view head_key, std::string_view record) {
     const auto head = decode_head(record);
     if (!head) throw_damaged(db_.GetName(), "a value of an unknown form");
-    if (is_over(head->expires)) return true;
     const auto [hash, key] = name_of(head_key);
     if (seen > 0 && hash != last && (seen >= count || !go_on())) return next = hash, false;
-    visit(key);
+    if (!is_over(head->expires)) visit(key);
     ++seen, last = hash;
     return true;
   });

@@ -36,7 +36,7 @@ class store {
 
   virtual ~store() = default;
 
-  // An expired key is not found, nor counted by erase() and scan().
+  // An expired key is not found, nor counted by erase(), nor visited by scan().
   std::optional<value> find(std::string_view key) {
     auto found = look_up(key);
     return found && is_over(found->expires) ? std::nullopt : found;
@@ -100,7 +100,7 @@ class store {
   virtual void remove_expired(size_t most) = 0;
 
   // Visits keys in the order of their hashes, and keys with the same hash in the order of their
-  // bytes. Begins at the hash `cursor`, which is 0 at first. Stops when `count` keys were seen or
+  // bytes. Begins at the hash `cursor`, which is 0 at first. Stops when `count` keys were passed or
   // `go_on()` returns false, but never between keys with the same hash. Returns the next cursor, or
   // 0 at the end. So a key that exists throughout is visited exactly once, whatever changes between
   // two calls.

@@ -150,13 +150,13 @@ uint64_t table::scan(uint64_t cursor, uint64_t count,
   for (size_t at = first; at < buckets_.size(); ++at) {
     keys.clear();
     for (const entry* e = buckets_[at]; e != nullptr; e = e->next)
-      if (e->hash >= cursor && !is_over(e->expires)) keys.push_back(e);
+      if (e->hash >= cursor) keys.push_back(e);
     std::ranges::sort(keys, [](const entry* a, const entry* b) {
       return a->hash != b->hash ? a->hash < b->hash : a->key < b->key;
     });
     for (const entry* e : keys) {
       if (seen > 0 && e->hash != last && (seen >= count || !go_on())) return e->hash;
-      visit(e->key);
+      if (!is_over(e->expires)) visit(e->key);
       ++seen, last = e->hash;
     }
   }

@@ -103,8 +103,13 @@ class ClientLibraryTest(unittest.TestCase):
 
     def test_monitors_read_the_nodes_facts(self) -> None:
         self.client.mset({'a': 1, 'b': 2})
+        self.client.expire('a', 1000)
         info = self.client.info()
-        self.assertEqual(info['db0']['keys'], 2)
+        self.assertEqual((info['db0']['keys'], info['db0']['expires']), (2, 1))
+        self.assertGreaterEqual(info['total_commands_processed'], 3)
+        self.client.client_setname('monitor')
+        self.assertEqual([each['name'] for each in self.client.client_list()], ['monitor'])
+        self.assertEqual(self.client.client_info()['id'], self.client.client_id())
         self.assertEqual(info['connected_clients'], 1)
         self.assertGreater(info['used_memory'], 1_000_000)
         self.assertEqual((info['loading'], info['role']), (0, 'master'))

@@ -23,10 +23,10 @@ std::string error(const std::string& text) {
   return reply;
 }
 
-// The number that the reply `:N` has.
-std::optional<uint64_t> number_in(const outcome& o) {
-  if (o.code != raft_errc::none || o.results.empty()) return std::nullopt;
-  const std::string_view reply = *o.results.begin();
+// The number that the reply `:N` at this place has.
+std::optional<uint64_t> number_in(const outcome& o, uint32_t place) {
+  if (o.code != raft_errc::none || o.results.size() <= place) return std::nullopt;
+  const std::string_view reply = *std::next(o.results.begin(), place);
   int64_t n = 0;
   const bool is_number = reply.size() > 3 && reply[0] == ':' &&
                          kv::parse_integer(reply.substr(1, reply.size() - 3), n);
@@ -46,6 +46,8 @@ void about_node::ask(const resp::action& a, told tell, failed fail) {
   switch (a.admin) {
     case resp::admin_request::info:
       return inform(a.argument, std::move(tell), std::move(fail));
+    case resp::admin_request::clients:
+      return tell(bulk(options_.client_list(a.argument)));
     case resp::admin_request::load_users:
       return load_users(std::move(tell));
     case resp::admin_request::log_hash:
@@ -76,21 +78,24 @@ void about_node::show(bool members, told tell, failed fail) {
 }
 
 // Asks for the status, then for the number of keys. A node without a state has none.
-void about_node::inform(uint64_t section, told tell, failed fail) {
-  const auto finish = [this, tell, section](status s, std::optional<uint64_t> keys) {
-    const node_facts facts{std::move(s), options_.clients(), keys, self_->clock().now() - started_};
-    tell(bulk(info_text(facts, section)));
+void about_node::inform(uint64_t sections, told tell, failed fail) {
+  const auto finish = [this, tell, sections](status s, const outcome& o) {
+    const node_facts facts{std::move(s), options_.clients(), number_in(o, 0),
+                           number_in(o, 1).value_or(0), self_->clock().now() - started_};
+    tell(bulk(info_text(facts, sections)));
   };
   self_->request(server_, deadline_, status_request{})
       .then(
           [this, finish](const status& s) {
-            std::string size;
-            kv::encode(kv::op::dbsize, 0, {}, size);
             read question{request_id(), {}, read_mode::stale};
-            question.queries.add(size);
+            for (const auto what : {kv::op::dbsize, kv::op::expiring}) {
+              std::string query;
+              kv::encode(what, 0, {}, query);
+              question.queries.add(query);
+            }
             self_->request(server_, deadline_, std::move(question))
-                .then([finish, s](const outcome& o) { finish(s, number_in(o)); },
-                      [finish, s](const caf::error&) { finish(s, std::nullopt); });
+                .then([finish, s](const outcome& o) { finish(s, o); },
+                      [finish, s](const caf::error&) { finish(s, {}); });
           },
           fail);
 }

@@ -1,4 +1,5 @@
-// What clients ask about the node itself: STATUS, INFO, MEMBERS and LOGHASH; and ACL LOAD.
+// What clients ask about the node itself: STATUS, INFO, CLIENT LIST, MEMBERS and LOGHASH; and ACL
+// LOAD.
 #pragma once
 
 #include <functional>
@@ -22,6 +23,7 @@ class about_node {
     std::string machine;                // where the node keeps the state
     std::shared_ptr<users_file> users;  // null: there are none to load
     std::function<client_counts()> clients;
+    std::function<std::string(uint64_t id)> client_list;  // of that one; 0: of all
   };
   // One reply of RESP.
   using told = std::function<void(const std::string&)>;
@@ -29,7 +31,7 @@ class about_node {
 
   about_node(caf::io::broker* self, server_actor server, duration deadline, options o);
 
-  // Calls one of the two, later.
+  // Calls one of the two, now or later.
   void ask(const resp::action& a, told tell, failed fail);
   // The file of users was read again. `why`: what is wrong with it, or nothing.
   void on_loaded(uint64_t load, const std::string& why);
@@ -39,7 +41,7 @@ class about_node {
  private:
   void hash_log_up_to(log_index index, told tell, failed fail);
   void show(bool members, told tell, failed fail);
-  void inform(uint64_t section, told tell, failed fail);
+  void inform(uint64_t sections, told tell, failed fail);
   void load_users(told tell);
 
   caf::io::broker* self_;

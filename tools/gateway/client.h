@@ -63,6 +63,7 @@ class client : public std::enable_shared_from_this<client> {
   void drop();
   // Whether all was said, and only the client has not hung up yet.
   bool finished() const { return finished_; }
+  const resp::session& session() const { return session_; }
 
  private:
   void touch();

@@ -33,12 +33,11 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
       door_(std::move(door)),
       answers_(std::make_shared<resp::budget>(options_.answer_bytes)),
       waiting_(this, node, options_.invited),
-      requests_(this, {server_, node, options_.deadline, {options_.machine, options_.users, [this] {
-                                                            return client_counts{
-                                                                clients_.size(),
-                                                                options_.max_connections,
-                                                                seen_->accepted, waiting_.size()};
-                                                          }}}) {}
+      requests_(this, {server_,
+                       node,
+                       options_.deadline,
+                       {options_.machine, options_.users, [this] { return count_clients(); },
+                        [this](uint64_t id) { return list_clients(id); }}}) {}
 
 caf::behavior gateway::make_behavior() {
   // Without its node there is nothing to serve.
@@ -163,6 +162,23 @@ void gateway::look() {
   }
   show_traffic();
   look_later();
+}
+
+client_counts gateway::count_clients() const {
+  uint64_t commands = 0;
+  for (const auto& [name, count] : seen_->commands) commands += count;
+  return {clients_.size(), options_.max_connections, seen_->accepted, waiting_.size(),
+          commands,        options_.at.port};
+}
+
+std::string gateway::list_clients(uint64_t id) {
+  std::string text;
+  for (const auto& [number, c] : clients_) {
+    if (id != 0 && id != c->session().who().id) continue;
+    const auto socket = connection_handle::from_int(number);
+    text += client_text(c->session(), absl::StrCat(remote_addr(socket), ":", remote_port(socket)));
+  }
+  return text;
 }
 
 void gateway::show_traffic() {

@@ -60,6 +60,8 @@ class gateway final : public caf::io::broker {
   void on_round();
   void look();
   void look_later();
+  client_counts count_clients() const;
+  std::string list_clients(uint64_t id);
   void show_traffic();
   void drain();
   void remove(caf::io::connection_handle socket);

@@ -1,11 +1,14 @@
 #include "tools/gateway/info.h"
 
+#include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "tools/resp/translate.h"
 
 namespace troupe::tools {
@@ -14,6 +17,11 @@ namespace {
 template <class... Value>
 void add_line(std::string& to, const char* name, const Value&... value) {
   absl::StrAppend(&to, name, ":", value..., "\r\n");
+}
+
+void add_bytes(std::string& to, const char* name, uint64_t bytes) {
+  add_line(to, name, bytes);
+  absl::StrAppendFormat(&to, "%s_human:%.2fM\r\n", name, static_cast<double>(bytes) / (1 << 20));
 }
 
 uint64_t resident_bytes() {
@@ -30,6 +38,7 @@ void add_server(const node_facts& f, std::string& to) {
   add_line(to, "server_name", "troupe");
   add_line(to, "troupe_version", f.raft.version);
   add_line(to, "process_id", ::getpid());
+  add_line(to, "tcp_port", f.clients.port);
   add_line(to, "uptime_in_seconds", seconds);
   add_line(to, "uptime_in_days", seconds / 86400);
 }
@@ -42,8 +51,11 @@ void add_clients(const node_facts& f, std::string& to) {
 
 void add_memory(const node_facts&, std::string& to) {
   const auto bytes = resident_bytes();
-  add_line(to, "used_memory", bytes);
-  add_line(to, "used_memory_rss", bytes);
+  rusage used{};
+  ::getrusage(RUSAGE_SELF, &used);
+  add_bytes(to, "used_memory", bytes);
+  add_bytes(to, "used_memory_rss", bytes);
+  add_bytes(to, "used_memory_peak", std::max(bytes, static_cast<uint64_t>(used.ru_maxrss) << 10));
   add_line(to, "maxmemory", 0);
   add_line(to, "maxmemory_policy", "noeviction");
 }
@@ -56,6 +68,8 @@ void add_persistence(const node_facts& f, std::string& to) {
 
 void add_stats(const node_facts& f, std::string& to) {
   add_line(to, "total_connections_received", f.clients.ever);
+  add_line(to, "total_commands_processed", f.clients.commands);
+  add_line(to, "evicted_keys", 0);
 }
 
 // Every node takes writes, so to a client each is a master.
@@ -66,7 +80,8 @@ void add_replication(const node_facts& f, std::string& to) {
 }
 
 void add_keyspace(const node_facts& f, std::string& to) {
-  if (f.keys.value_or(0) != 0) add_line(to, "db0", "keys=", *f.keys, ",expires=0,avg_ttl=0");
+  if (f.keys.value_or(0) != 0)
+    add_line(to, "db0", "keys=", *f.keys, ",expires=", f.expiring, ",avg_ttl=0");
 }
 
 struct section {
@@ -87,11 +102,23 @@ static_assert(std::size(sections) == std::size(resp::info_sections));
 std::string info_text(const node_facts& f, uint64_t wanted) {
   std::string text;
   for (size_t i = 0; i < std::size(sections); ++i) {
-    if (wanted != 0 && wanted != i + 1) continue;
+    if ((wanted >> i & 1) == 0) continue;
     absl::StrAppend(&text, text.empty() ? "# " : "\r\n# ", sections[i].title, "\r\n");
     sections[i].add(f, text);
   }
   return text;
+}
+
+// Client libraries expect all of these fields. Those that a node does not count are 0.
+std::string client_text(const resp::session& s, const std::string& address) {
+  const auto& who = s.who();
+  const auto* const user = who.rights.who();
+  return absl::StrCat(
+      "id=", who.id, " addr=", address, " name=", who.name,
+      " age=0 idle=0 flags=", s.awaited() != nullptr ? "b" : "N",
+      " db=0 sub=0 psub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=",
+      s.bytes_held(), " user=", user != nullptr ? std::string(user->name()) : "",
+      " resp=", who.protocol, "\n");
 }
 
 }  // namespace troupe::tools

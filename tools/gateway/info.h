@@ -1,4 +1,5 @@
-// The answer to INFO: facts about the node under Redis' names for them, which monitors know.
+// The answers to INFO and CLIENT LIST: facts about the node under Redis' names for them, which
+// monitors know.
 #pragma once
 
 #include <cstdint>
@@ -6,6 +7,7 @@
 #include <string>
 
 #include "actors/messages/messages.h"
+#include "tools/resp/session.h"
 
 namespace troupe::tools {
 
@@ -13,17 +15,22 @@ struct client_counts {
   uint64_t connected = 0;
   uint64_t most = 0;  // that may be connected
   uint64_t ever = 0;
-  uint64_t waiting = 0;  // for elements
+  uint64_t waiting = 0;   // for elements
+  uint64_t commands = 0;  // that they ever sent
+  uint16_t port = 0;
 };
 
 struct node_facts {
   status raft;
   client_counts clients;
   std::optional<uint64_t> keys;  // if the machine has a state
+  uint64_t expiring = 0;
   duration uptime{0};
 };
 
-// `section` is from 1; 0: all of them. Empty if there is no such section.
-std::string info_text(const node_facts& f, uint64_t section);
+// `wanted` has a bit for each section.
+std::string info_text(const node_facts& f, uint64_t wanted);
+// A line of CLIENT LIST.
+std::string client_text(const resp::session& s, const std::string& address);
 
 }  // namespace troupe::tools

@@ -64,6 +64,7 @@ const shape* shape_of(op what) {
       {1, many, keys::none, 0, 0},  // ask
       {0, 0, keys::none, 0, 0},     // time
       {1, 1, keys::none, 1, 3},     // busiest
+      {0, 0, keys::none, 0, 0},     // expiring
   };
   const auto n = static_cast<uint8_t>(what);
   if (n >= 128) return size_t{n} - 128 < std::size(queries) ? &queries[n - 128] : nullptr;

@@ -59,6 +59,7 @@ enum class op : uint8_t {
   ask = 139,           // as `call`
   time = 140,          //
   busiest = 141,       // a number that names the count; flags: busiest_flag
+  expiring = 142,      // as dbsize, of the keys that expire
 };
 // Whether the answer to this query is a number or a word.
 constexpr bool has_short_answer(op what) {

@@ -154,6 +154,8 @@ std::string_view commands::answer(command& c) {
       return type(c);
     case op::dbsize:
       return reply_.integer(static_cast<int64_t>(data_.size()));
+    case op::expiring:
+      return reply_.integer(static_cast<int64_t>(data_.expiring()));
     case op::scan:
       return scan(c);
     case op::fingerprints:

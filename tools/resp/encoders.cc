@@ -301,12 +301,13 @@ std::string_view encode_loghash(words command, request& out) {
 // INFO [section …]: one section, or all.
 std::string_view encode_info(words command, request& out) {
   out.admin = admin_request::info;
-  if (command.size() != 2 || same_word(command[1], "all") || same_word(command[1], "default") ||
-      same_word(command[1], "everything"))
-    return {};
-  const auto* const found = std::ranges::find_if(
-      info_sections, [&](std::string_view name) { return same_word(name, command[1]); });
-  out.argument = static_cast<uint64_t>(found - std::begin(info_sections)) + 1;
+  if (command.size() == 1) out.argument = UINT64_MAX;
+  for (const std::string_view word : command.subspan(1)) {
+    const bool all =
+        same_word(word, "all") || same_word(word, "default") || same_word(word, "everything");
+    for (size_t i = 0; i < std::size(info_sections); ++i)
+      if (all || same_word(word, info_sections[i])) out.argument |= uint64_t{1} << i;
+  }
   return {};
 }
 

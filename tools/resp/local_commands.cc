@@ -176,6 +176,7 @@ bool on_config(words command, client& who, std::string& out) {
                                          {"appendonly", "yes"},
                                          {"databases", "1"},
                                          {"maxmemory", "0"},
+                                         {"maxmemory-policy", "noeviction"},
                                          {"timeout", "0"}};
   std::string found;
   uint64_t pairs = 0;

@@ -15,7 +15,7 @@ namespace {
 // are here, with the subcommands that are not.
 constexpr std::string_view elsewhere =
     "acl|deluser acl|dryrun acl|genpass acl|help acl|log acl|save acl|setuser client|caching "
-    "client|getredir client|help client|info client|kill client|list client|pause client|reply "
+    "client|getredir client|help client|kill client|pause client|reply "
     "client|tracking client|trackinginfo client|unblock client|unpause command|getkeysandflags "
     "command|help config|help config|resetstat config|rewrite config|set asking bgrewriteaof "
     "bgsave cluster debug dump eval eval_ro evalsha evalsha_ro failover fcall fcall_ro function "

@@ -133,6 +133,7 @@ class session {
   // Whether there are commands that wait for room for their answers.
   bool has_unread() const { return paused_ && !closing_ && !must_wait(); }
 
+  const client& who() const { return client_; }
   size_t bytes_held() const { return request_bytes_ + reply_bytes_ + output_.size(); }
   size_t runs_outstanding() const { return out_.writes + reads_.size() + out_.admins; }
 

@@ -128,6 +128,8 @@ constexpr permission subcommands[] = {
     {{"acl|getuser", 3, admin}},
     {{"acl|load", 2, admin}},
     {{"client|id", 2, slow | connection}},
+    {{"client|info", 2, slow | connection}},
+    {{"client|list", 2, admin | connection}},
     {{"client|getname", 2, slow | connection}},
     {{"client|setname", 3, slow | connection}},
     {{"client|setinfo", 4, slow | connection}},

@@ -73,6 +73,11 @@ void translate(words command, client& who, request& out) {
   if (r->answer == on_acl && is_acl_load(command, who)) {
     out.kind = request_kind::admin;
     out.admin = admin_request::load_users;
+  } else if (r->answer == on_client &&
+             (same_word(command[1], "list") || same_word(command[1], "info"))) {
+    out.kind = request_kind::admin;
+    out.admin = admin_request::clients;
+    out.argument = same_word(command[1], "info") ? who.id : 0;
   } else if (r->answer != nullptr) {
     if (r->answer(command, who, out.bytes)) out.kind = request_kind::hang_up;
   } else if (r->encode != nullptr) {

@@ -40,7 +40,8 @@ enum class admin_request : uint8_t {
   log_hash,    // `argument`: a log index
   members,     // one JSON object
   load_users,  // reads the file of users again
-  info,        // `argument`: a section of info_sections, from 1; 0: all
+  info,        // `argument`: a bit for each of info_sections
+  clients,     // `argument`: the id of one; 0: all
 };
 
 // Clients choose their commands by the version of Redis that the server reports.

@@ -257,9 +257,9 @@ TEST_F(translating, questions_to_the_node_carry_their_argument) {
   EXPECT_EQ(last.argument, 42u);
   EXPECT_EQ(send({"MEMBERS"}).admin, admin_request::members);
   EXPECT_EQ(send({"INFO"}).admin, admin_request::info);
-  EXPECT_EQ(last.argument, 0u);
-  EXPECT_EQ(send({"INFO", "Clients"}).argument, 2u);
-  EXPECT_EQ(send({"INFO", "other"}).argument, std::size(info_sections) + 1);
+  EXPECT_EQ(last.argument, UINT64_MAX);
+  EXPECT_EQ(send({"INFO", "Clients", "memory"}).argument, 0b110u);
+  EXPECT_EQ(send({"INFO", "other"}).argument, 0u);
   EXPECT_EQ(reply({"LOGHASH", "-1"}), "-ERR value is not an integer or out of range\r\n");
 }
 

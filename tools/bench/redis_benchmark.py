@@ -31,17 +31,17 @@ def troupe() -> Iterator[int]:
         leads: list[int] = []
 
         def find_leader() -> bool:
-            leads[:] = [port for port in ports if role_at(port) == 'master']
+            leads[:] = [port for port in ports if role_at(port) == 'leader']
             return bool(leads)
         compare.await_answer(find_leader)
         yield leads[0]
 
 
 def role_at(port: int) -> str:
-    """Returns what INFO says of a node."""
-    asked = subprocess.run(['redis-cli', '-p', str(port), 'INFO', 'replication'],
+    """Returns the role in Raft; to INFO every node is a master."""
+    asked = subprocess.run(['redis-cli', '-p', str(port), 'STATUS'],
                            capture_output=True, check=False, text=True, timeout=30)
-    role = re.search(r'role:(\w+)', asked.stdout)
+    role = re.search(r'"role":"(\w+)', asked.stdout)
     return role[1] if role else ''
 
 

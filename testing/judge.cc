@@ -136,7 +136,9 @@ batches judge::history_up_to(node_id node, const log_tail& end) {
 // A single voter may resume leading after a restart, and write other entries where it lost entries
 // that no other node has.
 void judge::forget_what_only(node_id node, const batch& b) {
-  if (world_.members.voters().size() != 1) return;
+  // That membership need not be committed yet.
+  const auto own = members_in(world_.disks.at(node).log);
+  if (world_.members.voters().size() != 1 && own.voters().size() != 1) return;
   for (const auto& [id, disk] : world_.disks) {
     const batch* same = id == node ? nullptr : find_in(disk.log, b.first_index());
     if (same != nullptr && same->leader() == b.leader()) return;

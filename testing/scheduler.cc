@@ -10,6 +10,16 @@
 #include "proto/trace.h"
 
 namespace troupe::sim {
+namespace {
+
+// Null for any other job. A dynamic_cast would take a seventh of a simulation's time.
+caf::scheduled_actor* actor_of(caf::resumable* job) {
+  const auto kind = job->subtype();
+  const bool is_actor = kind == caf::resumable::scheduled_actor || kind == caf::resumable::io_actor;
+  return is_actor ? static_cast<caf::scheduled_actor*>(job) : nullptr;
+}
+
+}  // namespace
 
 struct scheduler::config : caf::actor_system_config {
   explicit config(const setup& also) {
@@ -55,7 +65,7 @@ caf::actor_id scheduler::step(instant limit) {
 std::vector<size_t> scheduler::ready() {
   std::vector<size_t> positions;
   for (size_t i = 0; i < coordinator_->jobs.size(); ++i) {
-    auto* actor = dynamic_cast<caf::scheduled_actor*>(coordinator_->jobs[i]);
+    auto* actor = actor_of(coordinator_->jobs[i]);
     const bool waits = actor != nullptr && (paused_.contains(actor->id()) || is_busy(*actor));
     if (!waits) positions.push_back(i);
   }
@@ -84,11 +94,11 @@ void scheduler::move_time(instant limit) {
 
 caf::actor_id scheduler::run_one() {
   auto& jobs = coordinator_->jobs;
-  auto at = chance_.below(all_quick() ? jobs.size() : ready().size());
-  if (!all_quick()) at = ready()[at];
+  const auto may_run = all_quick() ? std::vector<size_t>() : ready();
+  const auto at = all_quick() ? chance_.below(jobs.size()) : chance_.one_of(may_run);
   const auto chosen = jobs.begin() + static_cast<ptrdiff_t>(at);
   std::rotate(jobs.begin(), chosen, chosen + 1);
-  const auto* actor = dynamic_cast<const caf::local_actor*>(jobs.front());
+  const auto* actor = actor_of(jobs.front());
   const auto id = actor == nullptr ? caf::actor_id(1) : actor->id();
   const char* name = actor == nullptr ? "?" : actor->name();
   note(id);

@@ -62,7 +62,7 @@ _FIRST_PORT, _LAST_PORT, _BLOCK = 10000, 32000, 1000
 
 def _claim_block():
     """Listens at the first port of a block while this process lives, and so reserves the other
-    ports."""
+    ports. Returns None while other tests have all blocks."""
     blocks = list(range(_FIRST_PORT, _LAST_PORT, _BLOCK))
     random.shuffle(blocks)
     for first in blocks:
@@ -70,12 +70,12 @@ def _claim_block():
             return socket.create_server(('127.0.0.1', first))
         except OSError:
             pass
-    raise AssertionError('no block of ports is free')
+    return None
 
 
 def _tens():
     """Yields the first of ten ports, each once."""
-    claim = _claim_block()
+    claim = await_until('a free block of ports', _claim_block, seconds=600)
     first = claim.getsockname()[1]
     yield from range(first + 10, first + _BLOCK, 10)
 

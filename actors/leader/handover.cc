@@ -139,6 +139,7 @@ void leader::on_tick(const tick& t) {
     leave();
   }
   if (full_) note_disk(options_.node->board->disk_full());
+  if (full_) make_room();  // a snapshot may have been under way the last time
   make_way();
   check_address();
   watch();

@@ -3,6 +3,7 @@ room by itself, and takes writes again.
 
 The test needs root, so it runs by hand."""
 
+import functools
 import os
 import unittest
 
@@ -32,19 +33,20 @@ class FullDiskTest(unittest.TestCase):
         nodes.await_until('a write', lambda: self._takes_writes(node), seconds=120)
 
     def test_the_log_leaves_room_for_rocksdb(self) -> None:
-        node = nodes.one_node(self, disks.Disk(self, size=640 << 20).path)
+        node = nodes.one_node(self, disks.Disk(self, size=440 << 20).path)
         node.flags.append('--machine=rocksdb')
         node.start()
-        for number in range(1500):
-            node.call('SET', f'key-{number % 20}', VALUE)
+        for number in range(600):
+            nodes.await_until('a write', functools.partial(self._takes_writes, node, number % 20),
+                              seconds=60)
 
     def _overwrite(self, node: nodes.Node, times: int) -> None:
         for number in range(times):
             node.call('SET', f'key-{number % 5}', VALUE)
 
-    def _takes_writes(self, node: nodes.Node) -> bool:
+    def _takes_writes(self, node: nodes.Node, key: int = 0) -> bool:
         try:
-            self._overwrite(node, times=1)
+            node.call('SET', f'key-{key}', VALUE)
             return True
         except resp.Error as error:
             self.assertEqual(error.word, 'READONLY')

@@ -14,7 +14,7 @@ def _mutate(name, file, line, instead, also):
         tools = ["mutate.sh"],
     )
 
-def mutant(name, file, line, instead, deps, also = [], seeds = 3000, nodes = 0, redis = False):
+def mutant(name, file, line, instead, deps, also = [], first = 1, seeds = 3000, nodes = 0, redis = False):
     """Tests that the simulation fails when a line of `file` is another.
 
     The changed copy is compiled into the test itself, so the linker takes it and leaves the original
@@ -27,6 +27,7 @@ def mutant(name, file, line, instead, deps, also = [], seeds = 3000, nodes = 0, 
       instead: what stands there in the mutant.
       deps: what the file needs.
       also: more (line, instead) pairs.
+      first: the seed to begin with, which found the bug last time.
       seeds: the most to try before the bug counts as not found.
       nodes: as simulate's.
       redis: as simulate's: with Redis clients.
@@ -38,6 +39,7 @@ def mutant(name, file, line, instead, deps, also = [], seeds = 3000, nodes = 0, 
         srcs = [name + ".cc"],
         copts = _COPTS,
         args = [
+            "--first=%d" % first,
             "--seeds=%d" % seeds,
             "--nodes=%d" % nodes,
         ] + (["--redis"] if redis else []),

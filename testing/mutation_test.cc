@@ -26,6 +26,7 @@ uint64_t caught(const char* how, const troupe::sim::runner_options& o) {
 int main(int argc, char** argv) {
   troupe::sim::runner_options o;
   for (int i = 1; i < argc; ++i) {
+    if (std::strncmp(argv[i], "--first=", 8) == 0) o.first = std::stoull(argv[i] + 8);
     if (std::strncmp(argv[i], "--seeds=", 8) == 0) o.seeds = std::stoull(argv[i] + 8);
     if (std::strncmp(argv[i], "--nodes=", 8) == 0) o.each.nodes = std::stoull(argv[i] + 8);
     if (std::strcmp(argv[i], "--redis") == 0) o.each.guests = troupe::sim::redis_clients;

@@ -2,14 +2,20 @@
 // own, which lives in that of the simulation (ledger.h), and judge the answers that they get.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 
-#include "testing/cluster.h"
-#include "testing/judge.h"
-#include "testing/scenario.h"
+#include "caf/fwd.hpp"
 
 namespace troupe::sim {
+
+class cluster;
+class dice;
+class judge;
+class network;
+class scheduler;
+struct scenario;
 
 class guests {
  public:

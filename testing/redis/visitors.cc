@@ -8,6 +8,7 @@
 #include "testing/redis/locks.h"
 #include "testing/redis/queue.h"
 #include "testing/redis/twin.h"
+#include "testing/scenario.h"
 
 namespace troupe::sim {
 namespace {

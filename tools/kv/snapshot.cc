@@ -82,12 +82,12 @@ absl::StatusOr<std::string> snapshot::next() {
   if (data_.read(pair, has_room) || pages_.read(page, has_room) ||
       sessions_.read(session, has_room))
     return piece;
-  while (!waiting_.empty()) {
+  while (!waiting_.empty() && has_room()) {
     const auto first = waiting_.extract(waiting_.begin());
     put_number(piece, tag::waiting);
     put(piece, encode_number(static_cast<int64_t>(first.key())), encode(first.mapped()));
-    if (!has_room()) return piece;
   }
+  if (!waiting_.empty()) return piece;
   put_number(piece, tag::end);
   put_number(piece, pairs_);
   put_number(piece, known_);

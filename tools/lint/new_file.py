@@ -19,6 +19,7 @@ _DIAGNOSTIC = re.compile(r'^(?=\S+:\d+:\d+: (?:warning|error): )', re.MULTILINE)
 _PLACE = re.compile(r'(\S+?):(\d+)(?=:\d+: )')
 _PART = re.compile(r'#line 1 "(.*)"')
 _INCLUDED = re.compile(r'^\.+ (\S+)$', re.MULTILINE)
+_LACKS_HEADER = re.compile(r"file not found|no \w+ named '\w+' in namespace '(std|absl|caf)'")
 
 
 def _run(*command: str) -> tuple[int, str, str]:
@@ -55,10 +56,11 @@ def clang_tidy(path: str, new: list[str], config: str,
 
 def _counts(finding: str, new: list[str]) -> bool:
     """g++ judges whether code compiles: clang 14 takes some valid headers and newer C++ for errors,
-    and goes on behind them. Only without a header it would know too little."""
+    and goes on behind them. Only a missing header counts, which g++ does not notice if it has that
+    header precompiled."""
     first = finding.partition('\n')[0]
     if first.endswith('[clang-diagnostic-error]'):
-        return 'file not found' in first
+        return _LACKS_HEADER.search(first) is not None
     return first.partition(':')[0] in new
 
 

@@ -59,6 +59,9 @@ class NewFileTest(unittest.TestCase):
     def test_clang_tidy_must_see_every_header(self):
         self.assertIn('file not found', self.found('a.cc', '#include "gone.h"\n'))
 
+    def test_a_file_may_not_rely_on_precompiled_headers(self):
+        self.assertIn("'set'", self.found('a.cc', '#include <cstddef>\nstd::set<int> f();\n'))
+
     def test_files_that_it_has_read_are_known(self):
         self.found('a.h', 'int a();\n')
         self.found('b.h', '#include "a.h"\n')

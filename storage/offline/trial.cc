@@ -55,12 +55,15 @@ class trial_env final : public env {
   }
 
   absl::Status create_dirs(const std::string& path) override {
-    std::error_code none;
+    std::error_code error;
     const auto wanted = std::filesystem::absolute(path);
     auto there = wanted;
-    while (!std::filesystem::exists(std::filesystem::symlink_status(there, none)) &&
-           there.has_relative_path())
+    while (!std::filesystem::exists(std::filesystem::symlink_status(there, error)) &&
+           there.has_relative_path()) {
+      if (error == std::errc::filename_too_long)
+        return absl::ErrnoToStatus(error.value(), absl::StrCat("create directory ", path));
       there = there.parent_path();
+    }
     // It exists, so this only tells whether it is a directory.
     TROUPE_TRY(real_->create_dirs(there.string()));
     if (there == wanted) return absl::OkStatus();
@@ -94,7 +97,11 @@ absl::Status run(trial& t, const std::string& dir, node_id node) {
   o.dir = dir;
   o.node = node;
   o.cut_damage = true;
-  TROUPE_TRY_LET(t.log, durable_storage::open(t.files, o));
+  // A start goes on to the snapshots when it has tidied up the log.
+  if (auto log = durable_storage::open(t.files, o); log.ok())
+    t.log = *std::move(log);
+  else if (!absl::IsCancelled(log.status()))
+    return log.status();
   TROUPE_TRY_LET(t.snapshots, snapshot_store::open(t.files, snapshots_of(dir)));
   return absl::OkStatus();
 }

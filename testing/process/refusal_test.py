@@ -146,6 +146,18 @@ class RefusalTest(unittest.TestCase):
         of_node_1 = f'{node.directory}/.local/share/troupe/node-1'
         self.refused('--check', '--id=2', f'--data_dir={of_node_1}', because='belongs to node 1')
 
+    def test_a_check_refuses_a_name_that_is_too_long(self):
+        self.refused('--check', f'--data_dir={self.home}/{"d" * 300}', because='too long')
+
+    def test_a_check_refuses_the_snapshot_of_another_machine(self):
+        node = nodes.one_node(self)
+        node.flags.extend(['--machine=rocksdb', '--snapshot_after_entries=1'])
+        node.start().call('SET', 'k', 'v')
+        nodes.await_until('a snapshot', lambda: node.status()['snapshot_index'])
+        node.stop()
+        self.home = node.directory
+        self.refused('--check', because='--machine=rocksdb')
+
     def test_help_and_version(self):
         for flag, word in (('--help', '--client_address'), ('--version', 'troupe ')):
             run = subprocess.run([nodes.NODE, flag], timeout=20, capture_output=True, check=True)

@@ -101,6 +101,14 @@ class ClientLibraryTest(unittest.TestCase):
         self.client.mset(dict.fromkeys(keys, 'x'))
         self.assertCountEqual(self.client.scan_iter('key*'), keys)
 
+    def test_monitors_see_open_transactions(self) -> None:
+        other = self.client.client()
+        self.addCleanup(other.close)
+        other.execute_command('MULTI')
+        other.execute_command('GET', 'a')
+        seen = [(each['flags'], each['multi']) for each in self.client.client_list()]
+        self.assertCountEqual(seen, [('x', '1'), ('N', '-1')])
+
     def test_monitors_read_the_nodes_facts(self) -> None:
         self.client.mset({'a': 1, 'b': 2})
         self.client.expire('a', 1000)

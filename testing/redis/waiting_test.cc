@@ -78,5 +78,21 @@ TEST_F(waiting_test, a_dead_node_delays_the_clients_of_others_briefly) {
   EXPECT_EQ(newcomer, "");
 }
 
+TEST_F(waiting_test, a_client_whose_time_ended_without_a_leader_holds_up_nobody) {
+  const auto leader = stage_.await_leader();
+  stage_.run_for(1s);
+  const node_id one(leader.value % 3 + 1), other(one.value % 3 + 1);
+  const auto& gone = ask(one, "BLPOP jobs 0.15");
+  stage_.nodes().kill(leader);
+  stage_.nodes().kill(other);
+  stage_.run_for(20s);
+  EXPECT_EQ(gone, "other");
+  stage_.nodes().start(other);
+  stage_.await_leader();
+  stage_.run_for(1s);
+  ask(other, "RPUSH jobs a");
+  EXPECT_EQ(ask(other, "BLPOP jobs 0.05"), "a");
+}
+
 }  // namespace
 }  // namespace troupe::sim

@@ -113,12 +113,13 @@ std::string info_text(const node_facts& f, uint64_t wanted) {
 std::string client_text(const resp::session& s, const std::string& address) {
   const auto& who = s.who();
   const auto* const user = who.rights.who();
+  const auto queued = s.queued();
+  const char* const flags = queued ? "x" : s.awaited() != nullptr ? "b" : "N";
   return absl::StrCat(
-      "id=", who.id, " addr=", address, " name=", who.name,
-      " age=0 idle=0 flags=", s.awaited() != nullptr ? "b" : "N",
-      " db=0 sub=0 psub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=",
-      s.bytes_held(), " user=", user != nullptr ? std::string(user->name()) : "",
-      " resp=", who.protocol, "\n");
+      "id=", who.id, " addr=", address, " name=", who.name, " age=0 idle=0 flags=", flags,
+      " db=0 sub=0 psub=0 multi=", queued ? absl::StrCat(*queued) : "-1",
+      " qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=", s.bytes_held(),
+      " user=", user != nullptr ? std::string(user->name()) : "", " resp=", who.protocol, "\n");
 }
 
 }  // namespace troupe::tools

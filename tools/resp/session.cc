@@ -31,6 +31,9 @@ constexpr size_t most_meanwhile = 16 << 10;
 // A larger scratch buffer is freed.
 constexpr size_t keep_bytes = 64 << 10;
 
+// The ticket of the action that gives up a client's place in line. No run has it.
+constexpr ticket of_leave = 0;
+
 constexpr std::string_view misfit = "the node's answer does not fit the question";
 
 struct wording {
@@ -285,7 +288,10 @@ bool session::may_issue(const run& next) const {
 std::vector<action> session::take_actions() {
   if (paused_ && !closing_) read(std::exchange(unread_, {}));
   std::vector<action> actions;
-  if (std::exchange(leaves_, false)) actions.push_back(leave());
+  if (leaves_ == leaving::now) {
+    actions.push_back(leave());
+    leaves_ = leaving::no;
+  }
   stands_in_line_ = false;
   if (!reads_.empty() && at(reads_.front()).asked == 0) ask(at(reads_.front()), actions);
   for (; next_to_issue_ < next_id_; ++next_to_issue_) {
@@ -305,6 +311,7 @@ action session::leave() const {
   std::string bytes;
   kv::encode(kv::op::leave, 0, args, bytes);
   action a;
+  a.id = of_leave;
   a.commands.add(bytes);
   return a;
 }
@@ -431,13 +438,16 @@ void session::close() {
 }
 
 void session::try_again() {
-  if (patience_.on()) patience_.try_again();
+  if (patience_.on())
+    patience_.try_again();
+  else if (leaves_ == leaving::when_invited)
+    leaves_ = leaving::now;
 }
 
 void session::end_wait() {
   if (!patience_.on() || !patience_.end()) return;
   patience_ = {};
-  leaves_ = true;
+  leaves_ = leaving::now;
   append(runs_.back(), kv::nil_array_reply);
   settle(runs_.back());
 }
@@ -503,12 +513,13 @@ void session::take_replies(run& r, frames_view replies) {
 }
 
 bool session::on_failure(ticket id, failure why, std::string_view detail) {
+  if (id == of_leave && leaves_ == leaving::no) leaves_ = leaving::when_invited;
   run* r = find_issued(id);
   if (r == nullptr) return false;
   // A full disk refuses only the writes.
   if (r->is_pipeline && why == failure::read_only) return split(*r), true;
   // The client may stand in line even so.
-  if (&*r == &runs_.back() && std::exchange(patience_, {}).on()) leaves_ = true;
+  if (&*r == &runs_.back() && std::exchange(patience_, {}).on()) leaves_ = leaving::now;
   // Only a write can have an unknown outcome. Reads change nothing, and this node answers admin
   // requests itself.
   if (why == failure::unknown && r->kind != request_kind::write)

@@ -120,6 +120,9 @@ class session {
   void on_sent();
   bool has_output() const { return !output_.empty(); }
 
+  // The number of commands since MULTI; nothing outside of a transaction.
+  std::optional<size_t> queued() const { return transaction_.queued(); }
+
   // Of a client that waits for elements, as after BLPOP on an empty list; else null. Call one of
   // these when the client is invited (kv/lines.h), or when its time is over.
   const patience* awaited() const { return patience_.waits() ? &patience_ : nullptr; }
@@ -209,8 +212,11 @@ class session {
   client client_;
   transaction transaction_;
   watch watch_;
-  patience patience_;    // of the last run
-  bool leaves_ = false;  // the client waited in vain, and the machine does not know yet
+  patience patience_;  // of the last run
+  // When a client that waited in vain gives up its place in line. If the first try fails, the next
+  // one waits until the place holds somebody up.
+  enum class leaving : uint8_t { no, now, when_invited };
+  leaving leaves_ = leaving::no;
   request scratch_;
   budget::share share_;
   std::deque<run> runs_;  // not yet in the output, oldest first; ids without gaps

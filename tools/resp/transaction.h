@@ -18,6 +18,9 @@ class transaction {
   static constexpr size_t max_bytes = 16 << 20;
 
   bool is_open() const { return open_; }
+  std::optional<size_t> queued() const {
+    return open_ ? std::optional(answers_.size()) : std::nullopt;
+  }
 
   // MULTI, DISCARD, and a command in between. Each returns the reply.
   std::string begin();

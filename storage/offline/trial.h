@@ -11,9 +11,9 @@
 
 namespace troupe::storage {
 
-// Goes as far as open_on_disk and open_snapshots (on_disk.h) each would before it changes anything.
-// What they refuse they refuse before that, with the same errors. Null where the snapshots would be
-// changed, as in a new directory.
+// Goes as far as open_on_disk and open_snapshots (on_disk.h) each would before it makes, renames or
+// cuts a file. What they refuse they refuse before that, with the same errors. Null where that
+// happens among the snapshots, as in a new directory.
 absl::StatusOr<std::shared_ptr<snapshot_store>> try_on_disk(const std::string& dir, node_id node);
 
 }  // namespace troupe::storage

@@ -76,6 +76,13 @@ TEST_F(trial_test, what_opening_refuses_is_refused_with_the_same_words) {
   EXPECT_EQ(tried(), open_on_disk(dir_, node_id(7)).status());
 }
 
+TEST_F(trial_test, snapshots_are_looked_at_beside_an_unfinished_one) {
+  set_up();
+  std::ofstream(dir_ + "/snapshots/1.part") << "half";
+  ASSERT_EQ(tried(), absl::OkStatus());
+  EXPECT_NE(*try_on_disk(dir_, node_id(7)), nullptr);
+}
+
 TEST_F(trial_test, a_place_for_no_directory_is_refused) {
   fs::create_directories(root_);
   std::ofstream(root_ + "/below") << "a file";

@@ -45,6 +45,16 @@ class OneNodeTest(unittest.TestCase):
         self.assertTrue(disk['takes_writes'])
         self.node.await_said('disk of', 'log ', 'free ', 'writes are taken')
 
+    def test_memory_of_large_values_goes_back_to_the_system(self):
+        self.node.start()
+        for n in range(40):
+            self.node.call('SETRANGE', f'key-{n}', (12 << 20) - n * 100_000, 'x')
+        full = self.node.resident_bytes()
+        self.assertGreater(full, 400 << 20)
+        # The values that stay lie between the others.
+        self.assertEqual(self.node.call('DEL', *(f'key-{n}' for n in range(40) if n % 4)), 30)
+        self.assertLess(self.node.resident_bytes(), 0.4 * full * nodes.ALLOWANCE)
+
     def test_says_how_to_use_it(self):
         self.node.start()
         self.assertIn(f'redis-cli -h 127.0.0.1 -p {self.node.client_port} set', self.node.log())

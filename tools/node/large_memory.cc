@@ -4,6 +4,7 @@
 //
 // This replaces the operators of the whole program. Programs that embed a node choose for
 // themselves.
+#include <malloc.h>
 #include <sys/mman.h>
 
 #include <cstdlib>
@@ -15,6 +16,14 @@
 namespace {
 
 constexpr size_t page = 2 << 20, large = 2 * page;
+
+// Each large block is mapped by itself, and goes back to the system when it is freed. Left alone,
+// glibc moves such blocks into the heaps of its threads, where the holes between them grow to ten
+// times of what is in use. With a fixed threshold, it must also be told how much a heap may keep.
+[[gnu::constructor]] void keep_large_blocks_apart() {
+  ::mallopt(M_MMAP_THRESHOLD, large);
+  ::mallopt(M_TRIM_THRESHOLD, 2 * large);
+}
 
 // The last part of a page stays in small ones, so that a value takes no more memory than before.
 void* allocate_large(size_t size) {

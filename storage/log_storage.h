@@ -119,6 +119,9 @@ class log_storage {
   // Forgets all entries up to `last`, rounded down to the end of a batch. Needs no sync: after a
   // restart, purged() may be an earlier entry.
   virtual absl::Status purge(log_index last) = 0;
+  // How far a purge up to `last` gets if it frees no more than about `most` bytes; always beyond
+  // purged() if `last` is. A storage that cannot tell returns `last`.
+  virtual log_index purge_within(byte_count /*most*/, log_index last) const { return last; }
   // Forgets the whole log and starts it again after `to`, the end of the snapshot that replaced it.
   // Durable when it returns; a crash before that leaves either the old log or the empty new one.
   virtual absl::Status reset(const log_tail& to) = 0;

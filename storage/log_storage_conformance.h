@@ -243,6 +243,19 @@ TEST_P(log_storage_conformance, a_purge_rounds_down_to_the_end_of_a_batch) {
   expect_batches(10, 11);
 }
 
+TEST_P(log_storage_conformance, a_purge_in_parts_always_gets_further) {
+  for (int round = 0; round < 20; ++round) {
+    ASSERT_TRUE(log().append(batches_after(log().tail(), leader_of(1), 3, 1, 3000)).ok());
+    for (const auto last = log().tail().last.index; log().purged().last.index != last;) {
+      const auto before = log().purged().last.index;
+      const auto part = log().purge_within(byte_count(1), last);
+      ASSERT_LE(part, last);
+      ASSERT_TRUE(log().purge(part).ok());
+      ASSERT_GT(log().purged().last.index, before);
+    }
+  }
+}
+
 TEST_P(log_storage_conformance, a_purged_log_can_be_truncated_to_its_start) {
   grow(10, leader_of(1), 2);
   ASSERT_TRUE(log().purge(log_index(9)).ok());

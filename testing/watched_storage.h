@@ -34,6 +34,9 @@ class watched_storage final : public storage::log_storage {
   absl::Status sync() override;
   absl::Status truncate_after(log_index last) override;
   absl::Status purge(log_index last) override;
+  log_index purge_within(byte_count most, log_index last) const override {
+    return watched_->purge_within(most, last);
+  }
   absl::Status reset(const log_tail& to) override;
   bool has_room() const override { return watched_->has_room(); }
   absl::Status make_room() override { return watched_->make_room(); }

@@ -11,8 +11,10 @@ namespace {
 
 // So small that a write does not wait long while a chunk is verified.
 constexpr byte_count scrub_chunk = KiB(256);
-// A purge has about `purge_parts` parts, of at least `least_purge` entries each.
+// A purge has about `purge_parts` parts, of at least `least_purge` entries each. No part frees more
+// than `most_purged`, however few entries that is.
 constexpr uint64_t purge_parts = 64, least_purge = 1000;
+constexpr byte_count most_purged = MiB(64);
 constexpr duration purge_pause = std::chrono::milliseconds(20);
 
 // The pause between two checks for space.
@@ -237,7 +239,8 @@ void log_store::purge_more() {
 // Purges the next part; true when that was the last.
 absl::StatusOr<bool> log_store::purge_some() {
   auto& p = purging_;
-  const auto next = std::min(p.upto, std::max(storage_->purged().last.index, p.from) + p.step);
+  const auto from = std::max(storage_->purged().last.index, p.from);
+  const auto next = storage_->purge_within(most_purged, std::min(p.upto, from + p.step));
   if (auto status = storage_->purge(next); !status.ok()) return status;
   p.from = next;
   memberships_.purge(storage_->purged().last.index);

@@ -1,5 +1,7 @@
 // Rules of the log_store actor, one message at a time.
 #include "actors/log/log_store_fixture.h"
+#include "storage/durable/durable_storage.h"
+#include "storage/env/memory_env.h"
 
 namespace troupe {
 namespace {
@@ -192,6 +194,30 @@ TEST_F(log_store_test, where_its_beginning_is_lost_the_members_of_an_older_snaps
   ASSERT_EQ(s.memberships.size(), 1u);
   EXPECT_EQ(s.memberships[0].second, members_of({1, 4, 5}));
   EXPECT_EQ(s.cluster, first->checksum());
+}
+
+// -- purges ---------------------------------------------------------------------------------------
+
+// A disk may need 30 ms to free each segment, and appends wait meanwhile.
+TEST_F(log_store_test, few_large_entries_are_purged_a_segment_at_a_time) {
+  storage::memory_env files;
+  const std::shared_ptr<storage::log_storage> log =
+      storage::durable_storage::open(files, {.dir = "data", .node = node_id(1), .incarnation = 5})
+          .value();
+  for (int i = 0; i < 5; ++i)
+    ASSERT_TRUE(log->append({{batch_after(log->tail(), leader_of(1), 1, 22 << 20)}}).ok());
+  store_ = system_.spawn(as_actor<log_store>, log_store::options{log, {}, board_, byte_count(0)});
+  const auto purge = send<log_state>(purge_log{log_index(5)});
+  std::set<uint64_t> steps;
+  do {
+    scheduler().run();
+    steps.insert(log->purged().last.index.value);
+  } while (!purge->here() && scheduler().trigger_timeout());
+  EXPECT_EQ(steps, (std::set<uint64_t>{2, 4, 5}));
+  EXPECT_TRUE(purge->reply);
+  store_ = nullptr;
+  scheduler().run();
+  EXPECT_EQ(log.use_count(), 1) << "the log store ends before its files";
 }
 
 // -- reads ----------------------------------------------------------------------------------------

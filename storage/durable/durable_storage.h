@@ -69,6 +69,9 @@ class durable_storage final : public log_storage {
   absl::Status sync() override;
   absl::Status truncate_after(log_index last) override;
   absl::Status purge(log_index last) override;
+  log_index purge_within(byte_count most, log_index last) const override {
+    return log_->purge_within(most, last);
+  }
   absl::Status reset(const log_tail& to) override;
 
   absl::StatusOr<bool> scrub(byte_count most) override;

@@ -200,6 +200,16 @@ absl::Status segmented_log::purge(log_index last) {
   return absl::OkStatus();
 }
 
+log_index segmented_log::purge_within(byte_count most, log_index last) const {
+  byte_count freed;
+  for (const auto& s : segments_) {
+    const log_index end = s->tail().last.index;
+    freed += options_.segments.size.value;
+    if (freed >= most && end > purged_.last.index) return std::min(last, end);
+  }
+  return last;
+}
+
 absl::Status segmented_log::reset(const log_tail& to) {
   TROUPE_EVENT(info) << "the log " << dir_ << " starts again after " << to.last;
   segment_header header;

@@ -71,6 +71,8 @@ class segmented_log {
   absl::Status truncate_after(log_index last);
   // Removes only whole segments.
   absl::Status purge(log_index last);
+  // As in log_storage; at least one segment.
+  log_index purge_within(byte_count most, log_index last) const;
   // As log_storage::reset.
   absl::Status reset(const log_tail& to);
   // As in log_storage. True while the space for the next segment is allocated.

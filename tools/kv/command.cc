@@ -133,21 +133,6 @@ std::string_view parse_in_session(std::string_view bytes, command& out) {
 
 }  // namespace
 
-bool arguments::next(std::string_view& argument) {
-  uint64_t length = 0;
-  size_t at = 0;
-  for (int shift = 0;; shift += 7) {
-    if (at == rest_.size() || shift > 28) return false;
-    const auto byte = static_cast<uint8_t>(rest_[at++]);
-    length |= uint64_t{byte & 0x7fu} << shift;
-    if (byte < 0x80) break;
-  }
-  if (rest_.size() - at < length) return false;
-  argument = rest_.substr(at, length);
-  rest_.remove_prefix(at + length);
-  return true;
-}
-
 int64_t arguments::take_number() {
   const std::string_view bytes = take();
   int64_t n = 0;

@@ -162,6 +162,21 @@ class arguments {
   std::string_view rest_;
 };
 
+inline bool arguments::next(std::string_view& argument) {
+  uint64_t length = 0;
+  size_t at = 0;
+  for (int shift = 0;; shift += 7) {
+    if (at == rest_.size() || shift > 28) return false;
+    const auto byte = static_cast<uint8_t>(rest_[at++]);
+    length |= uint64_t{byte & 0x7fu} << shift;
+    if (byte < 0x80) break;
+  }
+  if (rest_.size() - at < length) return false;
+  argument = {rest_.data() + at, length};
+  rest_.remove_prefix(at + length);
+  return true;
+}
+
 // A command whose shape was checked. Does not own its bytes.
 struct command {
   op what{};

@@ -23,7 +23,8 @@ void append_header(std::string& out, char type, Number n) {
 void append_bulk(std::string& out, std::string_view bytes) {
   append_header(out, '$', bytes.size());
   out.append(bytes);
-  out.append("\r\n");
+  out.push_back('\r');
+  out.push_back('\n');
 }
 
 void append_integer(std::string& out, int64_t n) { append_header(out, ':', n); }

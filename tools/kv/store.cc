@@ -1,5 +1,7 @@
 #include "tools/kv/store.h"
 
+// Most keys are so short that a call into the library costs as much as their hash.
+#define XXH_INLINE_ALL
 #include <xxhash.h>
 
 #include "tools/kv/collection.h"

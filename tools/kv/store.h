@@ -39,7 +39,8 @@ class store {
   // An expired key is not found, nor counted by erase(), nor visited by scan().
   std::optional<value> find(std::string_view key) {
     auto found = look_up(key);
-    return found && is_over(found->expires) ? std::nullopt : found;
+    if (found && is_over(found->expires)) found.reset();
+    return found;
   }
   // All bytes of the value that find() returned last, or those from `first` on.
   std::string_view read(const value& v) { return read(v, 0, v.size); }

@@ -21,6 +21,8 @@ from collections.abc import Callable, Iterator
 ROUNDS = 3
 VALUE = b'x' * 16
 BENCH = os.path.abspath('tools/bench/bench')
+# Debian's redis-tools has the server under another name; redis-server would start a service.
+REDIS = '/usr/bin/redis-check-rdb'
 
 
 @dataclasses.dataclass(frozen=True)
@@ -31,6 +33,7 @@ class Load:
     clients: int
     operations: int
     batch: int = 1
+    flags: tuple[str, ...] = ()  # more for //tools:bench
 
 
 LOADS = (Load('1 client, SET', 'set', 1, 3_000),
@@ -50,20 +53,29 @@ class Result:
 
 
 @contextlib.contextmanager
-def running(*commands: list[str]) -> Iterator[list[int]]:
-    """Runs servers and yields their process ids."""
+def running(*commands: list[str], program: str | None = None) -> Iterator[list[int]]:
+    """Runs servers and yields their process ids. What they said is printed after a failure."""
     with contextlib.ExitStack() as stack:
-        servers = [stack.enter_context(subprocess.Popen(
-            command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)) for command in commands]
-        for server in servers:
+        log = stack.enter_context(tempfile.TemporaryFile('a+', errors='replace'))
+        pids = []
+        for command in commands:
+            server = stack.enter_context(
+                subprocess.Popen(command, executable=program, stdout=log, stderr=log))
             stack.callback(server.kill)
-        yield [server.pid for server in servers]
+            pids.append(server.pid)
+        try:
+            yield pids
+        except (OSError, subprocess.SubprocessError):
+            log.seek(0)
+            sys.stderr.write(log.read())
+            raise
 
 
-def free_port() -> int:
-    """Returns a port that nobody uses now."""
-    with socket.create_server(('127.0.0.1', 0)) as server:
-        return int(server.getsockname()[1])
+def free_ports(count: int) -> list[int]:
+    """Returns ports that nobody uses now. All are held until all are found, so they differ."""
+    with contextlib.ExitStack() as stack:
+        return [stack.enter_context(socket.create_server(('127.0.0.1', 0))).getsockname()[1]
+                for _ in range(count)]
 
 
 def await_answer(ask: Callable[[], object]) -> None:
@@ -74,7 +86,7 @@ def await_answer(ask: Callable[[], object]) -> None:
             if ask():
                 return
         time.sleep(0.02)
-    sys.exit('a server does not serve within 20 s')
+    raise TimeoutError('a server does not serve within 20 s')
 
 
 def bench(load: Load, *flags: str) -> Result:
@@ -82,7 +94,7 @@ def bench(load: Load, *flags: str) -> Result:
     done = subprocess.run(
         [BENCH, '--clients_over=resp', f'--command={load.command}', f'--clients={load.clients}',
          f'--operations={load.operations}', f'--batch={load.batch}',
-         f'--value_bytes={len(VALUE)}', '--runs=1', *flags],
+         f'--value_bytes={len(VALUE)}', '--runs=1', *load.flags, *flags],
         stdout=subprocess.PIPE, timeout=300, check=True, text=True)
     _, rate, _, cpu, median, *_ = done.stdout.splitlines()[1].split()
     return Result(float(rate), float(median), float(cpu))
@@ -96,10 +108,10 @@ def measure_troupe(load: Load) -> Result:
 @contextlib.contextmanager
 def redis() -> Iterator[tuple[int, int]]:
     """Runs one Redis that syncs before it answers, and yields its port and process id."""
-    port = free_port()
+    port, = free_ports(1)
     with tempfile.TemporaryDirectory() as directory, running(
-            ['redis-server', '--port', str(port), '--dir', directory, '--save', '',
-             '--appendonly', 'yes', '--appendfsync', 'always']) as pids:
+            ['redis-server', '--port', str(port), '--bind', '127.0.0.1', '--dir', directory,
+             '--save', '', '--appendonly', 'yes', '--appendfsync', 'always'], program=REDIS) as pids:
         await_answer(lambda: socket.create_connection(('127.0.0.1', port)))
         yield port, pids[0]
 
@@ -162,7 +174,8 @@ class Etcd:
         """Measures the leader; None for pipelines, which gRPC does not have."""
         if load.batch > 1:
             return None
-        peers, clients = ([free_port() for _ in range(3)] for _ in range(2))
+        ports = free_ports(6)
+        peers, clients = ports[:3], ports[3:]
         method, message = self._request(load)
         log = f'{self._directory}/requests'
         with tempfile.TemporaryDirectory(dir=self._directory) as data, running(

@@ -69,6 +69,7 @@ bool leads(const endpoint& address) {
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<processes>> processes::start(const std::string& program,
+                                                            const std::string& machine,
                                                             size_t members,
                                                             const std::string& dir) {
   auto made = std::unique_ptr<processes>(new processes);
@@ -79,11 +80,11 @@ absl::StatusOr<std::unique_ptr<processes>> processes::start(const std::string& p
     absl::StrAppend(&cluster, i == 0 ? "" : ",", i + 1, "=127.0.0.1:", ports[i]);
   for (size_t i = 0; i < members; ++i) {
     made->clients_.push_back({"127.0.0.1", ports[members + i]});
-    made->pids_.push_back(
-        spawn({program, absl::StrCat("--id=", i + 1), "--cluster=" + cluster,
-               absl::StrCat("--client_address=127.0.0.1:", ports[members + i]),
-               absl::StrCat("--data_dir=", dir, "/node-", i + 1), "--log_level=error"},
-              absl::StrCat(dir, "/node-", i + 1, ".log")));
+    made->pids_.push_back(spawn({program, absl::StrCat("--id=", i + 1), "--cluster=" + cluster,
+                                 absl::StrCat("--client_address=127.0.0.1:", ports[members + i]),
+                                 absl::StrCat("--data_dir=", dir, "/node-", i + 1),
+                                 "--machine=" + machine, "--log_level=error"},
+                                absl::StrCat(dir, "/node-", i + 1, ".log")));
   }
   if (auto s = made->await_leader(); !s.ok()) return s;
   return made;

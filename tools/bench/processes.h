@@ -12,9 +12,10 @@ namespace troupe::bench {
 
 class processes {
  public:
-  // `program` is the node's. When this returns, the cluster has a leader and serves. Its data is
-  // below `dir`.
+  // `program` is the node's, and `machine` its flag. When this returns, the cluster has a leader
+  // and serves. Its data is below `dir`.
   static absl::StatusOr<std::unique_ptr<processes>> start(const std::string& program,
+                                                          const std::string& machine,
                                                           size_t members, const std::string& dir);
   // Kills them.
   ~processes();

@@ -22,8 +22,8 @@ NODE = os.path.abspath('tools/node/node')
 @contextlib.contextmanager
 def troupe() -> Iterator[int]:
     """Runs three nodes and yields the port of the leader."""
-    rafts = [compare.free_port() for _ in range(3)]
-    ports = [compare.free_port() for _ in range(3)]
+    free = compare.free_ports(6)
+    rafts, ports = free[:3], free[3:]
     cluster = ','.join(f'{i}=127.0.0.1:{raft}' for i, raft in enumerate(rafts, 1))
     with tempfile.TemporaryDirectory() as directory, compare.running(*(
             [NODE, f'--id={i}', f'--cluster={cluster}', f'--client_address=127.0.0.1:{port}',

@@ -23,6 +23,7 @@ ABSL_FLAG(bool, through_follower, false, "the clients talk to a follower");
 // Bazel starts this program in the folder of its data.
 ABSL_FLAG(std::string, node, "tools/node/node",
           "the program of the nodes, as one of another version");
+ABSL_FLAG(std::string, machine, "memory", "where the nodes have their state: memory or rocksdb");
 ABSL_FLAG(std::string, server, "",
           "host:port of a server that speaks Redis' protocol, to measure it and no new cluster");
 ABSL_FLAG(std::vector<std::string>, server_pids, {},
@@ -51,7 +52,8 @@ absl::StatusOr<target> given_server() {
 }
 
 absl::StatusOr<target> new_cluster(size_t members, const std::string& dir) {
-  auto started = processes::start(absl::GetFlag(FLAGS_node), members, dir);
+  auto started =
+      processes::start(absl::GetFlag(FLAGS_node), absl::GetFlag(FLAGS_machine), members, dir);
   if (!started.ok()) return started.status();
   const auto& p = **started;
   const auto server = absl::GetFlag(FLAGS_through_follower) ? p.follower() : p.leader();
@@ -88,6 +90,8 @@ absl::Status measure_resp(size_t members) {
   const std::map<std::string, size_t> read_every{{"set", 0}, {"get", 1}, {"mixed", 2}};
   if (!read_every.contains(command))
     return absl::InvalidArgumentError("--command must be set, get or mixed");
+  if (const auto on = absl::GetFlag(FLAGS_machine); on != "memory" && on != "rocksdb")
+    return absl::InvalidArgumentError("--machine must be memory or rocksdb");
   const auto keys = absl::GetFlag(FLAGS_keys);
   const auto rate = absl::GetFlag(FLAGS_rate);
   if (keys == 0) return absl::InvalidArgumentError("--keys must be at least 1");

@@ -6,7 +6,16 @@ import sys
 from tools.bench import compare
 
 ROUNDS = 5
-LOADS = (*compare.LOADS, compare.Load('32 clients, 64 GETs at a time', 'get', 32, 2_000_000, 64))
+ROCKSDB = ('--machine=rocksdb', '--prepare=100000')
+LOADS = (*compare.LOADS,
+         compare.Load('32 clients, 64 GETs at a time', 'get', 32, 2_000_000, 64),
+         compare.Load('4 clients, SET of 1 MB', 'set', 4, 600, 1,
+                      ('--value_bytes=1000000', '--keys=20')),
+         compare.Load('4 clients, SET of 5 MB', 'set', 4, 120, 1,
+                      ('--value_bytes=5000000', '--keys=20')),
+         compare.Load('RocksDB, 50 clients, SET', 'set', 50, 60_000, 1, ROCKSDB),
+         compare.Load('RocksDB, 32 clients, 64 SETs at a time', 'set', 32, 400_000, 64, ROCKSDB),
+         compare.Load('RocksDB, 32 clients, 64 GETs at a time', 'get', 32, 1_000_000, 64, ROCKSDB))
 
 
 def main() -> None:

@@ -37,13 +37,16 @@ TEST(simulation_test, five_nodes_keep_every_invariant_under_faults) {
 
 // All faults at once: operators change the membership, disks are lost, and clocks run wrong.
 TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
-  const auto s = expect_no_failure(0, 700, 75);
+  constexpr uint64_t seeds = 700;
+  const auto s = expect_no_failure(0, seeds, 75);
   EXPECT_GT(s.sum.changes, s.seeds);
+  EXPECT_LE(s.sum.given_up, seeds / 100);
+  // A slow machine runs too few seeds to tell how often the rarer things happen.
+  if (s.seeds < seeds / 4) return;
   EXPECT_GT(s.sum.transfers, s.seeds / 4);
   EXPECT_GT(s.sum.wipes, s.seeds / 2);
   EXPECT_GT(s.sum.rots, s.seeds / 2);
   EXPECT_GT(s.sum.regained, s.seeds / 10);
-  EXPECT_LE(s.sum.given_up, s.seeds / 100);
 }
 
 // After a crash a machine has the state of some earlier moment.

@@ -4,7 +4,6 @@
 
 #include <cerrno>
 #include <filesystem>
-#include <set>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -40,19 +39,15 @@ class tried_file final : public file {
   const std::unique_ptr<file> real_;
 };
 
-// A file that is removed only seems gone. Every other change ends the trial.
 class trial_env final : public env {
  public:
   absl::StatusOr<std::unique_ptr<file>> open(const std::string& path, open_mode mode) override {
     if (mode == open_mode::create) return would_change(path);
-    if (removed_.contains(path)) return absl::NotFoundError(path);
     TROUPE_TRY_LET(auto real, real_->open(path, mode));
     return std::make_unique<tried_file>(std::move(real));
   }
-  absl::Status remove(const std::string& path) override {
-    removed_.insert(path);
-    return absl::OkStatus();
-  }
+  // A start removes only leftovers, which it does not read again.
+  absl::Status remove(const std::string&) override { return absl::OkStatus(); }
   absl::Status rename(const std::string& from, const std::string&) override {
     return would_change(from);
   }
@@ -79,9 +74,7 @@ class trial_env final : public env {
   }
 
   absl::StatusOr<std::vector<std::string>> list(const std::string& dir) override {
-    TROUPE_TRY_LET(auto names, real_->list(dir));
-    std::erase_if(names, [&](const auto& name) { return removed_.contains(dir + "/" + name); });
-    return names;
+    return real_->list(dir);
   }
   absl::Status sync_dir(const std::string&) override { return absl::OkStatus(); }
   absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) override {
@@ -90,7 +83,6 @@ class trial_env final : public env {
 
  private:
   const std::unique_ptr<env> real_ = make_posix_env(sync_mode::never);
-  std::set<std::string> removed_;
 };
 
 // The file system outlives what reads from it.

@@ -11,9 +11,9 @@
 
 namespace troupe::storage {
 
-// Goes as far as open_on_disk and open_snapshots (on_disk.h) each would before it makes, renames or
-// cuts a file. What they refuse they refuse before that, with the same errors. Null where that
-// happens among the snapshots, as in a new directory.
+// Goes as far as open_on_disk and open_snapshots (on_disk.h) each would before it has to make,
+// rename or cut a file. What they refuse they refuse before that, with the same errors. Leftovers
+// count as removed. Null where the snapshots cannot be opened that way, as in a new directory.
 absl::StatusOr<std::shared_ptr<snapshot_store>> try_on_disk(const std::string& dir, node_id node);
 
 }  // namespace troupe::storage

@@ -74,8 +74,9 @@ def running(*commands: list[str], program: str | None = None) -> Iterator[list[i
 def free_ports(count: int) -> list[int]:
     """Returns ports that nobody uses now. All are held until all are found, so they differ."""
     with contextlib.ExitStack() as stack:
-        return [stack.enter_context(socket.create_server(('127.0.0.1', 0))).getsockname()[1]
-                for _ in range(count)]
+        ports = [stack.enter_context(socket.create_server(('127.0.0.1', 0))).getsockname()[1]
+                 for _ in range(count)]
+    return ports
 
 
 def await_answer(ask: Callable[[], object]) -> None:
@@ -111,7 +112,8 @@ def redis() -> Iterator[tuple[int, int]]:
     port, = free_ports(1)
     with tempfile.TemporaryDirectory() as directory, running(
             ['redis-server', '--port', str(port), '--bind', '127.0.0.1', '--dir', directory,
-             '--save', '', '--appendonly', 'yes', '--appendfsync', 'always'], program=REDIS) as pids:
+             '--save', '', '--appendonly', 'yes', '--appendfsync', 'always'],
+            program=REDIS) as pids:
         await_answer(lambda: socket.create_connection(('127.0.0.1', port)))
         yield port, pids[0]
 

@@ -11,8 +11,8 @@ namespace {
 
 // So small that a write does not wait long while a chunk is verified.
 constexpr byte_count scrub_chunk = KiB(256);
-// A purge has about `purge_parts` parts, of at least `least_purge` entries each. No part frees more
-// than `most_purged`, however few entries that is.
+// A purge has about `purge_parts` parts, of at least `least_purge` entries each. A part has fewer
+// if the storage knows that they take more than `most_purged`.
 constexpr uint64_t purge_parts = 64, least_purge = 1000;
 constexpr byte_count most_purged = MiB(64);
 constexpr duration purge_pause = std::chrono::milliseconds(20);

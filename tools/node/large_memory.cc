@@ -2,8 +2,8 @@
 // from buffer to buffer, and each fresh buffer has 8,000 pages of 4 KiB. On virtual machines these
 // cost far more than the copy: 120 ms and not 5, which other clients and nodes spend waiting.
 //
-// This replaces the operators of the whole program. Programs that embed a node choose for
-// themselves.
+// This replaces the operators of the whole program, and sets malloc's thresholds. Programs that
+// embed a node choose for themselves.
 #include <malloc.h>
 #include <sys/mman.h>
 
@@ -18,8 +18,8 @@ namespace {
 constexpr size_t page = 2 << 20, large = 2 * page;
 
 // Each large block is mapped by itself, and goes back to the system when it is freed. Left alone,
-// glibc moves such blocks into the heaps of its threads, where the holes between them grow to ten
-// times of what is in use. With a fixed threshold, it must also be told how much a heap may keep.
+// glibc moves such blocks into the heaps of its threads, where the holes between them grow to many
+// times what is in use. With a fixed threshold, it must also be told how much a heap may keep.
 [[gnu::constructor]] void keep_large_blocks_apart() {
   ::mallopt(M_MMAP_THRESHOLD, large);
   ::mallopt(M_TRIM_THRESHOLD, 2 * large);

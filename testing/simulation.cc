@@ -190,6 +190,7 @@ class simulation {
     scheduler_.set_impatience(0);
     restart_at_ = scheduler_.now();
     const auto before = truth_.count();
+    const auto configs = look().members.configs();
     auto hangs = scenario_.disk_hangs ? hang_a_disk() : node_id();
     // A leader waits so long for its disk, if no follower has shown that its own is quicker.
     const duration hung = hangs ? core::timing::slowest_disk : duration(0);
@@ -205,7 +206,11 @@ class simulation {
         cluster_.stall_disk(std::exchange(hangs, {}), false);
       return !guests_ || guests_->served();
     });
+    // A change that was under way may have left no quorum without that disk.
+    given_up_ = !works && hangs && look().members.configs() != configs &&
+                !can_lose(cluster_, judge_.seen(), hangs);
     if (hangs) cluster_.stall_disk(hangs, false);
+    if (given_up_) return;
     if (!works) return give_up("no leader serves although all is well");
     stopped_ = true;
     const auto no_orders = scenario_.operators == 0 ? scheduler_.now() : calm_since + orders_last;

@@ -222,5 +222,26 @@ TEST(time_test, no_read_is_answered_before_what_is_due_has_happened) {
   }
 }
 
+// A new leader learns what is due only when its machine has applied the log of the one before.
+TEST(time_test, a_new_leader_whose_machine_is_late_answers_no_read_with_what_has_ended) {
+  for (const auto mode : {read_mode::linearizable, read_mode::lease, read_mode::follower}) {
+    SCOPED_TRACE(static_cast<int>(mode));
+    cluster_options o;
+    o.remind_after_ms = 500;
+    stage s(o);
+    const auto first = write_a_reminder(s);
+    const node_id next(first.value % 3 + 1);
+    s.nodes().hang_machine(next, true);
+    ASSERT_EQ(s.admin(first, transfer{next}).code, raft_errc::none);
+    s.run_for(600ms);
+    const auto answer = s.begin_read(next, mode);
+    s.run_for(10ms);
+    s.nodes().hang_machine(next, false);
+    ASSERT_TRUE(s.run_until([&] { return answer->has_value(); }, 1s));
+    EXPECT_EQ((*answer)->code, raft_errc::none);
+    EXPECT_FALSE(s.nodes().machine_of(next).due());
+  }
+}
+
 }  // namespace
 }  // namespace troupe::sim

@@ -171,7 +171,8 @@ void leader::tell_time() {
 void leader::on_applied(const applied& m) {
   work_.on_applied(m.upto);
   times_.reach(write_stage::applied, m.upto, now());
-  time_.on_due(self_, m.due);
+  // A machine that lacks entries of earlier leaders does not know yet what is due.
+  if (m.upto >= options_.tail.last.index) time_.on_due(self_, m.due);
 }
 
 // Sends the batch to this node's disk and to the followers at the same time (thesis 10.2.1).

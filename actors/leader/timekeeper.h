@@ -12,7 +12,8 @@ namespace troupe {
 
 class timekeeper {
  public:
-  explicit timekeeper(core::log_clock clock) : clock_(clock) {}
+  // Until the machine says otherwise, something of earlier leaders may be due at any moment.
+  explicit timekeeper(core::log_clock clock) : clock_(clock), due_(clock.runs() ? 1 : 0) {}
 
   // Whether batches of the log have a time already.
   bool runs() const { return clock_.runs(); }

@@ -207,7 +207,8 @@ def text_of(results: list[Result | None]) -> str:
         return ''
     rate, median, cpu = (statistics.median(getattr(r, field) for r in known)
                          for field in ('rate', 'median_us', 'cpu_us'))
-    return f'{rate / 1000:.1f} k/s, {median / 1000:.2f} ms, {cpu:.0f} µs'
+    speed = f'{rate / 1000:.1f} k/s' if rate >= 500 else f'{rate:.0f}/s'
+    return f'{speed}, {median / 1000:.2f} ms, {cpu:.0f} µs'
 
 
 def print_row(*cells: str) -> None:

@@ -76,9 +76,10 @@ class env {
   virtual ~env() = default;
 
   virtual absl::StatusOr<std::unique_ptr<file>> open(const std::string& path, open_mode mode) = 0;
+  // Removes a file or an empty directory.
   virtual absl::Status remove(const std::string& path) = 0;
-  // Atomically replaces `to`. Both are in the same directory. A directory can only be renamed to an
-  // unused name.
+  // Atomically replaces `to`. A directory can only be renamed to an unused name. A move to another
+  // directory of the file system is durable when both directories are synced.
   virtual absl::Status rename(const std::string& from, const std::string& to) = 0;
   // Atomically swaps the names of two directories in the same directory. kUnimplemented, with
   // nothing changed, when the file system cannot.
@@ -88,6 +89,10 @@ class env {
   virtual absl::Status create_dirs(const std::string& path) = 0;
   // The names of the files in a directory, sorted.
   virtual absl::StatusOr<std::vector<std::string>> list(const std::string& dir) = 0;
+  // The same for its subdirectories. Only offline tools need it.
+  virtual absl::StatusOr<std::vector<std::string>> list_dirs(const std::string& dir) {
+    return absl::UnimplementedError("list the subdirectories of " + dir);
+  }
   virtual absl::Status sync_dir(const std::string& dir) = 0;
   // kFailedPrecondition when the directory is already locked.
   virtual absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) = 0;

@@ -360,11 +360,21 @@ absl::Status memory_env::create_dirs(const std::string& path) {
 }
 
 absl::StatusOr<std::vector<std::string>> memory_env::list(const std::string& dir) {
+  return entries(dir, false);
+}
+
+absl::StatusOr<std::vector<std::string>> memory_env::list_dirs(const std::string& dir) {
+  return entries(dir, true);
+}
+
+absl::StatusOr<std::vector<std::string>> memory_env::entries(const std::string& dir,
+                                                             bool dirs) const {
   if (auto s = look("list", dir); !s.ok()) return s;
   if (auto s = require_dir(dir); !s.ok()) return s;
   std::vector<std::string> names;
   for (const auto& [path, node] : live_)
-    if (!node->is_dir && parent_of(path) == dir) names.push_back(path.substr(dir.size() + 1));
+    if (node->is_dir == dirs && parent_of(path) == dir)
+      names.push_back(path.substr(dir.size() + 1));
   return names;
 }
 

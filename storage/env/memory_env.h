@@ -67,6 +67,7 @@ class memory_env final : public env {
   absl::Status exchange(const std::string& a, const std::string& b) override;
   absl::Status create_dirs(const std::string& path) override;
   absl::StatusOr<std::vector<std::string>> list(const std::string& dir) override;
+  absl::StatusOr<std::vector<std::string>> list_dirs(const std::string& dir) override;
   absl::Status sync_dir(const std::string& dir) override;
   absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) override;
   uint64_t free_space(const std::string&) override { return left(); }
@@ -94,6 +95,7 @@ class memory_env final : public env {
   // The same for a call that only reads, which is not counted.
   absl::Status look(std::string_view call, const std::string& path) const;
   absl::Status power_error() const;
+  absl::StatusOr<std::vector<std::string>> entries(const std::string& dir, bool dirs) const;
   absl::Status require_dir(const std::string& path) const;
   bool is_dir(const std::string& path) const;
   uint64_t left() const;

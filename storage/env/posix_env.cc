@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -147,9 +148,38 @@ class posix_lock final : public dir_lock {
   const descriptor fd_;
 };
 
+// Some file systems leave the type out of their directory entries.
+bool is_directory(DIR* in, const dirent& entry) {
+  if (entry.d_type != DT_UNKNOWN) return entry.d_type == DT_DIR;
+  struct stat facts;
+  return ::fstatat(::dirfd(in), entry.d_name, &facts, AT_SYMLINK_NOFOLLOW) == 0 &&
+         S_ISDIR(facts.st_mode);
+}
+
+absl::StatusOr<std::vector<std::string>> entries(const std::string& dir, bool dirs) {
+  DIR* stream = ::opendir(dir.c_str());
+  if (stream == nullptr) return error("list directory", dir, errno);
+  std::vector<std::string> names;
+  errno = 0;
+  while (const dirent* entry = ::readdir(stream)) {
+    const std::string_view name = entry->d_name;
+    if (name != "." && name != ".." && is_directory(stream, *entry) == dirs)
+      names.emplace_back(name);
+    errno = 0;
+  }
+  const int code = errno;
+  ::closedir(stream);
+  if (code != 0) return error("list directory", dir, code);
+  std::sort(names.begin(), names.end());
+  return names;
+}
+
+bool has_size(const struct statvfs& disk) { return disk.f_blocks != 0 && disk.f_frsize != 0; }
+
 class posix_env final : public env {
  public:
-  explicit posix_env(sync_mode mode) : mode_(mode) {}
+  explicit posix_env(sync_mode mode, std::optional<file_owner> owner = {})
+      : mode_(mode), owner_(owner) {}
 
   absl::StatusOr<std::unique_ptr<file>> open(const std::string& path, open_mode mode) override {
     const int flags = mode == open_mode::reading  ? O_RDONLY
@@ -157,11 +187,13 @@ class posix_env final : public env {
                                                   : O_RDWR;
     descriptor fd(uninterrupted([&] { return ::open(path.c_str(), flags | O_CLOEXEC, 0600); }));
     if (fd.get() < 0) return error(mode == open_mode::create ? "create" : "open", path, errno);
+    if (mode == open_mode::create && owner_)
+      if (auto given = set_owner(fd, path); !given.ok()) return given;
     return std::make_unique<posix_file>(path, std::move(fd), mode_);
   }
 
   absl::Status remove(const std::string& path) override {
-    if (::unlink(path.c_str()) < 0) return error("remove", path, errno);
+    if (std::remove(path.c_str()) < 0) return error("remove", path, errno);
     return absl::OkStatus();
   }
 
@@ -197,23 +229,18 @@ class posix_env final : public env {
     // The directory holds clients' data, so only the owner may read it.
     if (::mkdir(path.c_str(), 0700) < 0 && errno != EEXIST)
       return error("create directory", path, errno);
+    if (owner_)
+      if (auto given = set_owner(descriptor(open_dir(path, O_NOFOLLOW)), path); !given.ok())
+        return given;
     return sync_dir(parent);
   }
 
   absl::StatusOr<std::vector<std::string>> list(const std::string& dir) override {
-    DIR* stream = ::opendir(dir.c_str());
-    if (stream == nullptr) return error("list directory", dir, errno);
-    std::vector<std::string> names;
-    errno = 0;
-    while (const dirent* entry = ::readdir(stream)) {
-      if (entry->d_type != DT_DIR) names.emplace_back(entry->d_name);
-      errno = 0;
-    }
-    const int code = errno;
-    ::closedir(stream);
-    if (code != 0) return error("list directory", dir, code);
-    std::sort(names.begin(), names.end());
-    return names;
+    return entries(dir, false);
+  }
+
+  absl::StatusOr<std::vector<std::string>> list_dirs(const std::string& dir) override {
+    return entries(dir, true);
   }
 
   absl::Status sync_dir(const std::string& dir) override {
@@ -239,19 +266,40 @@ class posix_env final : public env {
   uint64_t free_space(const std::string& dir) override {
     struct statvfs disk;
     if (uninterrupted([&] { return ::statvfs(dir.c_str(), &disk); }) < 0) return UINT64_MAX;
-    return uint64_t{disk.f_bavail} * disk.f_frsize;
+    return has_size(disk) ? uint64_t{disk.f_bavail} * disk.f_frsize : UINT64_MAX;
   }
 
  private:
-  static int open_dir(const std::string& dir) {
-    return uninterrupted([&] { return ::open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); });
+  // A volume that maps all users to one may refuse even a change to that user.
+  absl::Status set_owner(const descriptor& fd, const std::string& path) const {
+    struct stat facts;
+    if (::fstat(fd.get(), &facts) == 0 && facts.st_uid == owner_->user) return absl::OkStatus();
+    if (::fchown(fd.get(), owner_->user, owner_->group) == 0) return absl::OkStatus();
+    auto failed = error("change the owner of", path, errno);
+    std::remove(path.c_str());
+    return failed;
+  }
+
+  static int open_dir(const std::string& dir, int flags = 0) {
+    return uninterrupted(
+        [&] { return ::open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | flags); });
   }
 
   const sync_mode mode_;
+  const std::optional<file_owner> owner_;
 };
 
 }  // namespace
 
 std::unique_ptr<env> make_posix_env(sync_mode mode) { return std::make_unique<posix_env>(mode); }
+
+std::unique_ptr<env> make_posix_env_for(file_owner owner) {
+  return std::make_unique<posix_env>(sync_mode::always, owner);
+}
+
+bool reports_no_size(const std::string& dir) {
+  struct statvfs disk;
+  return uninterrupted([&] { return ::statvfs(dir.c_str(), &disk); }) == 0 && !has_size(disk);
+}
 
 }  // namespace troupe::storage

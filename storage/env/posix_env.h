@@ -4,7 +4,10 @@
 // Resumes interrupted calls and completes short writes.
 #pragma once
 
+#include <sys/types.h>
+
 #include <memory>
+#include <string>
 
 #include "storage/env/env.h"
 
@@ -16,5 +19,17 @@ enum class sync_mode {
 };
 
 std::unique_ptr<env> make_posix_env(sync_mode mode = sync_mode::always);
+
+struct file_owner {
+  uid_t user = 0;
+  gid_t group = 0;
+};
+
+// For root: the files and directories that it creates belong to `owner`.
+std::unique_ptr<env> make_posix_env_for(file_owner owner);
+
+// Whether the file system of `dir` reports a size of 0, as many on FUSE do, and tmpfs without a
+// limit. Its free space is then unknown, although it is reported as 0 too.
+bool reports_no_size(const std::string& dir);
 
 }  // namespace troupe::storage

@@ -15,6 +15,9 @@ constexpr uint64_t snapshot_magic = 0x4e53'4550'554f'5254;  // "TROUPESN"
 constexpr uint32_t format_version = 1;
 // Flags.
 constexpr uint32_t whole = 0, without_state = 1;
+// snapshot_meta::seed_state follows the membership and counts in its length, so that a version
+// without this flag finds the header intact and refuses it as a newer one.
+constexpr uint32_t of_a_seed = 2;
 // A longer one cannot be a membership.
 constexpr uint32_t longest_membership = 1 << 20;
 
@@ -101,7 +104,12 @@ absl::Status snapshot_writer::write_header(env& files, const std::string& path,
 absl::Status snapshot_writer::begin(const snapshot_meta& meta, uint32_t flags) {
   auto fields = header_of(meta);
   fields.flags = flags;
+  if (meta.seed_state) {
+    fields.flags |= of_a_seed;
+    fields.membership_length += sizeof(uint64_t);
+  }
   auto header = absl::StrCat(std::string(bytes_of(fields)), meta.membership);
+  if (meta.seed_state) header.append(bytes_of(meta.seed_state->value));
   chain_ = XXH3_64bits(header.data(), header.size());
   header.append(bytes_of(chain_));
   return write(header);
@@ -142,9 +150,14 @@ absl::Status snapshot_writer::add(std::string_view state) {
   return absl::OkStatus();
 }
 
-absl::Status snapshot_writer::finish() {
+absl::Status snapshot_writer::end_section() {
   if (!block_.empty()) TROUPE_TRY(write_block(block_));
-  TROUPE_TRY(write_block({}));
+  block_.clear();
+  return write_block({});
+}
+
+absl::Status snapshot_writer::finish() {
+  TROUPE_TRY(end_section());
   if (reserved_ > size_) TROUPE_TRY(file_->truncate(size_));
   return file_->sync();
 }
@@ -155,6 +168,13 @@ absl::StatusOr<std::unique_ptr<snapshot_reader>> snapshot_reader::open(
     env& files, const std::string& path, std::shared_ptr<const void> held) {
   TROUPE_TRY_LET(auto opened, open_as(files, path, whole));
   opened->held_ = std::move(held);
+  return opened;
+}
+
+absl::StatusOr<std::unique_ptr<snapshot_reader>> snapshot_reader::open_stream(
+    std::unique_ptr<file> from) {
+  auto opened = std::unique_ptr<snapshot_reader>(new snapshot_reader(std::move(from)));
+  TROUPE_TRY(opened->read_header(whole));
   return opened;
 }
 
@@ -190,13 +210,19 @@ absl::Status snapshot_reader::read_header(uint32_t flags) {
   header.append(rest, 0, h.membership_length);
   std::memcpy(&seed_, rest.data() + h.membership_length, sizeof seed_);
   if (seed_ != XXH3_64bits(header.data(), header.size())) return damaged("the header is damaged");
-  if (h.version != format_version || h.flags > without_state)
+  if (h.version != format_version || h.flags > (without_state | of_a_seed))
     return absl::UnimplementedError(absl::StrCat(file_->path(), " at offset 0: unknown version ",
                                                  h.version, " (flags ", h.flags,
                                                  "): a newer Troupe wrote it"));
-  if (h.flags != flags)
-    return damaged(h.flags == whole ? "it is a whole snapshot" : "it is a header without a state");
+  if ((h.flags & without_state) != flags)
+    return damaged(flags != whole ? "it is a whole snapshot" : "it is a header without a state");
   meta_ = meta_of(h, header.substr(sizeof h));
+  if ((h.flags & of_a_seed) != 0) {
+    if (h.membership_length < sizeof(uint64_t)) return damaged("the header is not whole");
+    const size_t length = h.membership_length - sizeof(uint64_t);
+    std::memcpy(&meta_.seed_state.emplace().value, &meta_.membership[length], sizeof(uint64_t));
+    meta_.membership.resize(length);
+  }
   begin_ = header.size() + sizeof seed_;
   rewind();
   return absl::OkStatus();
@@ -212,9 +238,9 @@ absl::Status snapshot_reader::read_end() {
 
 absl::Status snapshot_reader::verify(absl::FunctionRef<bool()> go_on) {
   rewind();
-  while (!ended_) {
+  while (!ended()) {
     if (!go_on()) return absl::CancelledError(file_->path() + ": it is not read to its end");
-    TROUPE_TRY(next().status());
+    TROUPE_TRY(read_block().status());
   }
   rewind();
   return absl::OkStatus();
@@ -222,11 +248,19 @@ absl::Status snapshot_reader::verify(absl::FunctionRef<bool()> go_on) {
 
 void snapshot_reader::rewind() {
   at_ = begin_, chain_ = seed_, state_size_ = 0;
-  ended_ = false;
+  sections_ = 0;
 }
 
 absl::StatusOr<std::string> snapshot_reader::next() {
-  if (ended_) return std::string();
+  return sections_ == 0 ? read_block() : std::string();
+}
+
+absl::StatusOr<std::string> snapshot_reader::next_after_state() {
+  while (sections_ == 0) TROUPE_TRY(read_block().status());
+  return ended() ? std::string() : read_block();
+}
+
+absl::StatusOr<std::string> snapshot_reader::read_block() {
   block_bytes b{};
   TROUPE_TRY_LET(const auto fields, file_->read(at_, sizeof b));
   if (fields.size() < sizeof b) return damaged("it ends before its end");
@@ -239,8 +273,13 @@ absl::StatusOr<std::string> snapshot_reader::next() {
     return damaged("the block is damaged");
   chain_ = b.checksum;
   at_ += sizeof b + b.length;
-  ended_ = b.length == 0;
-  if (ended_ && at_ != size_) return damaged("something follows its end");
+  if (b.length == 0) ++sections_;
+  if (!ended()) return state;
+  if (size_ == 0) {  // a stream
+    TROUPE_TRY_LET(const auto more, file_->read(at_, 1));
+    size_ = at_ + more.size(), end_ = chain_;
+  }
+  if (at_ != size_) return damaged("something follows its end");
   return state;
 }
 

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -27,6 +28,9 @@ struct snapshot_meta {
   log_id membership_at;    // the entry of the effective membership,
   std::string membership;  // and its bytes, as in the log
   uint64_t cluster = 0;    // checksum of the batch that began the log
+  // Set in the seed of a restored or recovered cluster (seed.h): its state ends at this entry of
+  // the old cluster, and a second section has the batches that followed. 0: the state is empty.
+  std::optional<log_index> seed_state = std::nullopt;
 
   bool operator==(const snapshot_meta&) const = default;
 };
@@ -50,6 +54,8 @@ class snapshot_writer {
   // while the file is written. finish() gives the rest back.
   absl::Status reserve(byte_count likely_size);
   absl::Status add(std::string_view state);
+  // Ends the state of a seed. What is added next is its second section.
+  absl::Status end_section();
   // Durable when it returns, except for the file's name.
   absl::Status finish();
   uint64_t size() const { return size_; }
@@ -77,6 +83,9 @@ class snapshot_reader {
   // when a newer Troupe wrote it. The reader releases `held` after it has closed the file.
   static absl::StatusOr<std::unique_ptr<snapshot_reader>> open(
       env& files, const std::string& path, std::shared_ptr<const void> held = nullptr);
+  // For a pipe: reads each byte once and in order. size() and name() are known only after the last
+  // block, and verify() works once.
+  static absl::StatusOr<std::unique_ptr<snapshot_reader>> open_stream(std::unique_ptr<file> from);
   // Reads a file that write_header made. open() refuses such a file, and this function all others.
   static absl::StatusOr<snapshot_meta> read_header_of(env& files, const std::string& path);
 
@@ -96,6 +105,8 @@ class snapshot_reader {
   // The next block of the state; empty after the last one, when the end is valid. Errors as of
   // open.
   absl::StatusOr<std::string> next();
+  // The same for the second section of a seed, after it has skipped what is left of the state.
+  absl::StatusOr<std::string> next_after_state();
 
  private:
   explicit snapshot_reader(std::unique_ptr<file> from) : file_(std::move(from)) {}
@@ -105,6 +116,8 @@ class snapshot_reader {
                                                                   uint32_t flags);
   absl::Status read_header(uint32_t flags);
   absl::Status read_end();
+  absl::StatusOr<std::string> read_block();
+  bool ended() const { return sections_ == (meta_.seed_state ? 2 : 1); }
   absl::Status damaged(const char* what) const;
   void rewind();
 
@@ -118,7 +131,7 @@ class snapshot_reader {
   uint64_t at_ = 0;
   uint64_t state_size_ = 0;
   uint64_t chain_ = 0;
-  bool ended_ = false;
+  int sections_ = 0;  // that were read to their end
 };
 
 }  // namespace troupe::storage

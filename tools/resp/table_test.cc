@@ -9,7 +9,7 @@ namespace troupe::resp {
 namespace {
 
 TEST(table, the_manual_names_each_command) {
-  std::ifstream file("tools/node/README.md");
+  std::ifstream file("tools/docs/commands.md");
   const std::string manual(std::istreambuf_iterator<char>(file), {});
   for (const row* r : all_rows()) {
     std::string name(r->is.name);

@@ -61,6 +61,11 @@ class machine {
   // for another snapshot. After any other error the state is unknown, and the node ends.
   virtual absl::Status restore(snapshot_source& from);
 
+  // `ctl restore` or `ctl recover` began a new cluster with this state, and its log continues after
+  // `last`, above every index of the old cluster. The old cluster may have gone on beyond this
+  // state: a machine that hands out numbers from a counter raises that counter to `last` here.
+  virtual void begin_new_cluster(log_index last) { skip(last); }
+
   // -- for a machine in which things happen by themselves, such as keys that expire ---------------
 
   // The time at which the leader put the next commands into the log. It is the same on every node,

@@ -10,6 +10,10 @@
 
 namespace troupe::storage {
 
+// Files that mark a data directory as incomplete, so that no engine opens it (offline/install.h).
+inline constexpr char restoring_marker[] = "RESTORE-UNFINISHED";
+inline constexpr char installing_marker[] = "RECOVER-UNFINISHED";
+
 enum class engine { files, rocksdb };
 
 // The directory of RocksDB's files, below the data directory.

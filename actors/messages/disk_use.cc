@@ -21,7 +21,7 @@ std::string text_of(const disk_use& d) {
       "log ", mib(d.log), ", snapshots ", mib(d.snapshots),
       d.state ? absl::StrCat(", state ", mib(d.state)) : "",
       d.quarantined ? absl::StrCat(", quarantined ", mib(d.quarantined)) : "", "; free ",
-      mib(d.free),
+      d.free == no_bound ? "unknown" : mib(d.free),
       d.sync == duration::zero()
           ? ""
           : absl::StrCat("; a sync takes ", ms(d.sync), ", at most ", ms(d.longest_sync)),

@@ -11,7 +11,7 @@ struct disk_use {
   byte_count log, snapshots;
   byte_count state;        // of the machine; 0: it is in memory
   byte_count quarantined;  // what was found to be corrupt and is not repaired yet
-  byte_count free;         // for anybody who writes there
+  byte_count free;         // for anybody who writes there; no_bound: unknown
   // Syncs of the log, in the last second in which there were any.
   duration sync{}, longest_sync{};
   bool full = false;   // the node refuses writes until there is space

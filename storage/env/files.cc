@@ -1,5 +1,7 @@
 #include "storage/env/files.h"
 
+#include <algorithm>
+
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -8,6 +10,16 @@ absl::StatusOr<std::string> read_file(env& files, const std::string& path) {
   TROUPE_TRY_LET(auto from, files.open(path, open_mode::existing));
   TROUPE_TRY_LET(const auto size, from->size());
   return from->read(0, size);
+}
+
+absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::string& name) {
+  TROUPE_TRY_LET(const auto names, files.list(dir));
+  return std::ranges::count(names, name) != 0;
+}
+
+absl::StatusOr<bool> has_dir(env& files, const std::string& dir, const std::string& name) {
+  TROUPE_TRY_LET(const auto names, files.list_dirs(dir));
+  return std::ranges::count(names, name) != 0;
 }
 
 absl::Status remove_if_there(env& files, const std::string& path) {

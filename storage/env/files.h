@@ -11,6 +11,9 @@
 namespace troupe::storage {
 
 absl::StatusOr<std::string> read_file(env& files, const std::string& path);
+absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::string& name);
+// A symbolic link counts as a file.
+absl::StatusOr<bool> has_dir(env& files, const std::string& dir, const std::string& name);
 // OK when there is no such file.
 absl::Status remove_if_there(env& files, const std::string& path);
 

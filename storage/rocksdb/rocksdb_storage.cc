@@ -10,6 +10,7 @@
 
 #include "proto/trace.h"
 #include "storage/append_check.h"
+#include "storage/env/posix_env.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -289,6 +290,7 @@ absl::Status rocksdb_storage::reset(const log_tail& to) {
 byte_count rocksdb_storage::free_space() const {
   uint64_t free = 0;
   const auto known = db_.GetFileSystem()->GetFreeSpace(path_, {}, &free, nullptr);
+  if (free == 0 && reports_no_size(path_)) return no_bound;
   return known.ok() ? byte_count(free - std::min(free, options_.reserve.value)) : no_bound;
 }
 

@@ -9,6 +9,7 @@
 #include "rocksdb/filter_policy.h"
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
+#include "storage/env/posix_env.h"
 #include "tools/kv/rocksdb_error.h"
 #include "tools/kv/rocksdb_files.h"
 #include "tools/kv/rocksdb_snapshot.h"
@@ -171,6 +172,11 @@ void rocksdb_machine::skip(log_index last) {
   watch_for_damage([&] { state_->commit(last); });
 }
 
+void rocksdb_machine::begin_new_cluster(log_index last) {
+  state_->known().skip_ids(last.value);
+  skip(last);
+}
+
 // Runs `call`. Corruption ends the node, and the mark on disk makes the next start delete the
 // state: otherwise the node would run into the same corruption again.
 template <class Call>
@@ -197,6 +203,7 @@ void rocksdb_machine::note_damage(const std::string& why) {
 uint64_t rocksdb_machine::room() const {
   uint64_t free = 0, tables = 0;
   if (!files_.GetFreeSpace(options_.dir, {}, &free, nullptr).ok()) return UINT64_MAX;
+  if (free == 0 && storage::reports_no_size(options_.dir)) return UINT64_MAX;
   state_->database().GetIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &tables);
   return free - std::min(free, tables);
 }

@@ -59,6 +59,7 @@ class rocksdb_machine final : public troupe::machine {
   absl::Status restore(snapshot_source& from) override;
   log_index applied() const override { return state_->applied(); }
   void skip(log_index last) override;
+  void begin_new_cluster(log_index last) override;
   void set_time(log_time now) override;
   log_time due() const override { return commands_->due(); }
   void set_clock(log_time now) override { commands_->set_clock(now); }

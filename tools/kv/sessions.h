@@ -9,6 +9,7 @@
 // One thread at a time.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -49,6 +50,8 @@ class sessions {
   // Begins a session with an id that was never given before: `@1` and so on. The id is valid until
   // the next call.
   std::string_view open();
+  // Gives no id up to `last` from now on.
+  void skip_ids(uint64_t last) { given_ = std::max(given_, last); }
   // Whether only `open` gives such an id. If the session is not known, it was forgotten or never
   // given.
   static bool is_given(std::string_view id) { return id.starts_with('@'); }

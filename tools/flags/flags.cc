@@ -18,6 +18,7 @@
 #include "actors/messages/version.h"
 #include "tools/flags/path.h"
 #include "tools/flags/settings_file.h"
+#include "tools/flags/values.h"
 
 // Null in binaries that do not link :commit.
 extern "C" [[gnu::weak]] const char* const troupe_commit;
@@ -35,6 +36,24 @@ flags_by_name flags_of(const program& p) {
   for (const auto& [name, flag] : absl::GetAllFlags())
     if (absl::StrContains(flag->Filename(), p.folder)) found.emplace(name, flag);
   return found;
+}
+
+flags_by_name flags_and_aliases(const program& p) {
+  auto found = flags_of(p);
+  for (const auto& [alias, name] : p.aliases)
+    if (found.contains(name)) found.emplace(alias, found.at(name));
+  return found;
+}
+
+// "Data-Dir" is "data_dir".
+std::string normalize_name(std::string name) {
+  std::ranges::replace(name, '-', '_');
+  return absl::AsciiStrToLower(name);
+}
+
+std::string normalize_value(const absl::CommandLineFlag& flag, const std::string& value) {
+  if (flag.IsOfType<absl::Duration>()) return normalize_duration(value);
+  return flag.IsOfType<bool>() ? normalize_switch(value) : value;
 }
 
 // How many letters must be inserted, removed, changed or swapped with the next one (the
@@ -56,7 +75,8 @@ size_t slips(std::string_view a, std::string_view b, size_t most) {
 const char* kind_of_value(const absl::CommandLineFlag& flag) {
   if (flag.IsOfType<absl::Duration>()) return "a duration such as 5s or 150ms";
   if (flag.IsOfType<bool>()) return "true or false";
-  if (flag.IsOfType<uint64_t>()) return "a whole number";
+  if (flag.IsOfType<byte_size>()) return "a size such as 64MiB or 4096";
+  if (flag.IsOfType<uint64_t>() || flag.IsOfType<uint32_t>()) return "a whole number";
   if (flag.IsOfType<path>()) return "a path where $HOME is not set";
   return "a number";
 }
@@ -76,9 +96,11 @@ std::vector<std::string> names(const flags_by_name& flags) {
   std::printf("%s\n\nFlags:\n", p.usage.c_str());
   for (const auto& [name, flag] : flags_of(p)) {
     const auto standard = flag->DefaultValue();
+    auto text = flag->Help();
+    for (const auto& [alias, of] : p.aliases)
+      if (of == name) absl::StrAppend(&text, "; alias: --", alias);
     std::printf("  --%s%s\n      %s\n", name.c_str(),
-                standard.empty() ? "" : absl::StrCat(" (", standard, ")").c_str(),
-                flag->Help().c_str());
+                standard.empty() ? "" : absl::StrCat(" (", standard, ")").c_str(), text.c_str());
   }
   std::exit(0);
 }
@@ -99,7 +121,7 @@ std::map<std::string, std::string, std::less<>>& sources() {
 void apply(const program& p, const setting& s) {
   constexpr size_t shown = 100;
   std::string why;
-  if (!s.flag->ParseFrom(s.value, &why))
+  if (!s.flag->ParseFrom(normalize_value(*s.flag, s.value), &why))
     mistake(p,
             absl::StrCat(s.given_as, ": '", s.value.substr(0, shown),
                          s.value.size() > shown ? "…" : "", "' is not ", kind_of_value(*s.flag)));
@@ -111,8 +133,9 @@ void apply(const program& p, const setting& s) {
 setting read_flag(const program& p, const flags_by_name& known, std::string_view text,
                   absl::FunctionRef<const char*()> next) {
   const auto equals = text.find('=');
-  const std::string name(text.substr(0, equals));
-  const auto given_as = "--" + name;
+  const std::string typed(text.substr(0, equals));
+  const auto name = normalize_name(typed);
+  const auto given_as = "--" + typed;
   const auto flag = known.find(name);
   if (equals != std::string_view::npos && flag != known.end())
     return {flag->second, given_as, std::string(text.substr(equals + 1))};
@@ -124,7 +147,7 @@ setting read_flag(const program& p, const flags_by_name& known, std::string_view
     return {flag->second, given_as, value};
   }
   if (equals == std::string_view::npos && name.starts_with("no")) {
-    const auto off = known.find(name.substr(2));
+    const auto off = known.find(name.substr(name.starts_with("no_") ? 3 : 2));
     if (off != known.end() && off->second->IsOfType<bool>())
       return {off->second, given_as, "false"};
   }
@@ -151,7 +174,9 @@ std::vector<setting> read_environment(const program& p, const flags_by_name& kno
   if (p.variables.empty()) return found;
   for (const auto& [name, flag] : known) {
     const auto variable = p.variables + absl::AsciiStrToUpper(name);
-    if (const char* value = std::getenv(variable.c_str())) found.push_back({flag, variable, value});
+    // Aliases come first, so that the present name wins.
+    if (const char* value = std::getenv(variable.c_str()))
+      found.insert(p.aliases.contains(name) ? found.begin() : found.end(), {flag, variable, value});
   }
   warn_of_slips(p, known);
   return found;
@@ -164,10 +189,13 @@ std::vector<setting> read_file(const program& p, const flags_by_name& known,
   std::vector<setting> found;
   for (const auto& [line, name, value] : *lines) {
     const auto given_as = absl::StrCat(file, ": line ", line, ": ", name);
-    const auto flag = known.find(name);
+    const auto flag = known.find(normalize_name(name));
     if (flag == known.end())
       mistake(p, absl::StrCat(given_as, ": no such flag", did_you_mean(name, names(known))));
     if (name == config_flag) mistake(p, given_as + ": a file cannot name another one");
+    if (std::ranges::count(found, flag->second, &setting::flag) > 0)
+      mistake(p,
+              absl::StrCat(given_as, ": an earlier line sets ", flag->second->Name(), " already"));
     found.push_back({flag->second, given_as, value});
   }
   return found;
@@ -193,7 +221,7 @@ std::string did_you_mean(std::string_view word, std::span<const std::string> kno
 
 std::vector<std::string> parse_flags(const program& p, int argc, char** argv) {
   open_standard_descriptors();
-  const auto known = flags_of(p);
+  const auto known = flags_and_aliases(p);
   std::vector<std::string> words;
   std::vector<setting> line;
   for (int i = 1; i < argc; ++i) {
@@ -228,6 +256,8 @@ std::vector<std::string> parse_flags(const program& p, int argc, char** argv) {
 }
 
 const char* commit() { return &troupe_commit != nullptr ? troupe_commit : "not recorded"; }
+
+bool is_given(std::string_view flag) { return sources().contains(flag); }
 
 std::string as_given(const std::string& error) {
   const auto colon = error.find(':');

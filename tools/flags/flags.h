@@ -2,6 +2,7 @@
 // the process with exit code 1 and may print pages; here every mistake is one line and exit code 2.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,6 +16,8 @@ struct program {
   // What the names of the environment's variables begin with that set flags: with "TROUPE_",
   // $TROUPE_ID sets --id. Empty: none does.
   std::string variables = "";
+  // Former names of flags, each with the present one. They work wherever that does.
+  std::map<std::string, std::string> aliases = {};
 };
 
 // Returns ", did you mean 'WORD'?" when `word` is one of `known` with a typo, else nothing.
@@ -26,6 +29,9 @@ std::string did_you_mean(std::string_view word, std::span<const std::string> kno
 // tool has such a flag. --help and --version end the process with exit code 0. Opens /dev/null in
 // place of stdin, stdout and stderr where they are closed: call it first.
 std::vector<std::string> parse_flags(const program& p, int argc, char** argv);
+
+// Whether the command line, the environment or the file set this flag.
+bool is_given(std::string_view flag);
 
 // An error that begins with a flag, as in "--id: must be at least 1", begins instead with the
 // variable or the line of the file that set it.

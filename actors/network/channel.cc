@@ -2,6 +2,8 @@
 
 #include <sys/socket.h>
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "actors/messages/errors.h"
 #include "actors/network/middleman.h"
@@ -98,6 +100,7 @@ void channel::on_data(const caf::io::new_data_msg& m) {
     if (!*whole) break;
     on_frame();
   }
+  if (!encryption_.status().ok()) return end(std::string(encryption_.status().message()));
   if (encryption_.on()) flush(socket_);  // what the session itself has to say
   const bool large = reader_.missing() > small_read;
   configure_read(socket_, caf::io::receive_policy::at_most(large ? large_read : small_read));
@@ -155,6 +158,10 @@ std::string channel::objection_to(const hello& theirs) const {
   if (theirs.to && here.self && theirs.to != here.self)
     return absl::StrCat("this is n", here.self.value, ", not n", theirs.to.value);
   if (!encryption_.on()) return {};
+  const auto& allowed = here.security.allowed_names;
+  const auto is_peer = [this](const std::string& name) { return encryption_.peer_is(name); };
+  if (!allowed.empty() && std::ranges::none_of(allowed, is_peer))
+    return "the certificate has none of the names that may use the raft port";
   const auto address = here.address_of(theirs.from);
   const auto name = here.security.name_at(address);
   if (address.empty() || encryption_.peer_is(name)) return {};

@@ -42,7 +42,8 @@ absl::StatusOr<std::string_view> encryption::decrypt(std::string_view bytes,
   // Idle connections hold no large buffer.
   if (plain_.capacity() > 4096 + 8 * bytes.size()) std::vector<char>().swap(plain_);
   plain_.clear();
-  if (auto s = session_->receive(bytes, plain_, wire); !s.ok()) return s;
+  status_ = session_->receive(bytes, plain_, wire);
+  if (!status_.ok() && plain_.empty()) return status_;
   return std::string_view(plain_.data(), plain_.size());
 }
 

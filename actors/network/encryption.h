@@ -19,6 +19,9 @@ struct security {
   // For the time in which a cluster moves to TLS: both kinds are accepted, and a peer that speaks
   // no TLS is reached without it.
   bool plain_too = false;
+  // A node or operator that connects to the raft port with TLS needs a certificate with one of
+  // these names (tls_session::peer_is). Empty: any certificate of the CAs will do.
+  std::vector<std::string> allowed_names = {};
 
   // The name that a node's certificate must have. `address`: the node's, host:port.
   std::string name_at(const std::string& address) const;
@@ -38,6 +41,8 @@ class encryption {
   bool begun() const { return begun_; }
   // The plain bytes, until the next call. What must be sent in return is appended to `wire`.
   absl::StatusOr<std::string_view> decrypt(std::string_view bytes, std::vector<char>& wire);
+  // Check it after using those bytes: the end of the session may have arrived together with them.
+  const absl::Status& status() const { return status_; }
   // Appends what must be sent for these bytes.
   absl::Status encrypt(std::string_view plain, std::vector<char>& wire);
   // Appends what tells the other side that no more comes.
@@ -52,6 +57,7 @@ class encryption {
   bool optional_ = false;  // the first byte decides
   bool begun_ = false;
   std::vector<char> plain_;
+  absl::Status status_;
 };
 
 }  // namespace troupe

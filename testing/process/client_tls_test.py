@@ -1,5 +1,6 @@
 """Redis clients with TLS: --client_tls_cert, --client_tls_key and --client_tls_ca."""
 
+import contextlib
 import socket
 import ssl
 import subprocess
@@ -78,6 +79,17 @@ class ClientTlsTest(unittest.TestCase):
             client.sendall(b'QUIT\r\n')
             said = b''.join(iter(lambda: client.recv(100), b''))
         self.assertEqual(said, b'+OK\r\n')
+
+    def test_commands_that_arrive_with_close_notify_are_run(self) -> None:
+        self.start()
+        with socket.create_connection(('127.0.0.1', self.node.client_port), timeout=20) as plain, \
+                self.node.tls.wrap_socket(plain, server_hostname='127.0.0.1') as client:
+            client.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)  # one packet for all
+            # The last write has to wait for the read, so it is proposed after the connection ended.
+            client.sendall(b'INCR n\r\nREAD stale GET n\r\nINCR n\r\n')
+            with contextlib.suppress(OSError):
+                client.unwrap()
+        nodes.await_until('both writes happen', lambda: self.node.call('GET', 'n') == '2')
 
     def test_new_certificates_are_used_without_a_restart(self) -> None:
         self.start()

@@ -65,6 +65,16 @@ class TlsTest(unittest.TestCase):
         self.assertIn('other nodes will refuse this certificate: it is for db1, not for 127.0.0.1',
                       node.log())
 
+    def test_only_the_allowed_names_use_the_raft_port(self):
+        files = certificates.make('node=127.0.0.1', 'operator=alice', 'app=shop')
+        node = nodes.three_nodes(self, *certificates.flags(files),
+                                 '--tls_allowed_names=127.0.0.1, alice')[0]
+        ctl.do(node, *certificates.flags(files, 'operator'), 'put', 'k', 'v')
+        code, _, said = ctl.run(node.raft_port, *certificates.flags(files, 'app'), 'put', 'k', 'w')
+        self.assertEqual(code, ctl.REFUSED)
+        self.assertIn('none of the names that may use the raft port', said)
+        self.assertEqual(node.call('GET', 'k'), 'v')
+
     def test_new_certificates_are_used_without_a_restart(self):
         cluster = nodes.three_nodes(self, *certificates.flags(self.files))
         leader = nodes.await_leader(cluster)

@@ -38,7 +38,7 @@ absl::StatusOr<security> read_tls(const tls_files& files, const std::string& nam
   if (*settings == nullptr && !name.empty())
     return absl::InvalidArgumentError("--tls_name: needs --tls_cert");
   if (*settings == nullptr && plain_too)
-    return absl::InvalidArgumentError("--tls_plain_too: needs --tls_cert");
+    return absl::InvalidArgumentError("--tls_allow_plaintext: needs --tls_cert");
   return security{*std::move(settings), name, plain_too};
 }
 

@@ -23,6 +23,11 @@ absl::Status client::on_data(caf::io::new_data_msg& m) {
   return finished_ ? absl::OkStatus() : received;
 }
 
+void client::disconnect() {
+  socket_.drop();
+  on_lost();
+}
+
 void client::on_written(const caf::io::data_transferred_msg& m) {
   socket_.on_written(m);
   touch();

@@ -32,7 +32,7 @@ class client : public std::enable_shared_from_this<client> {
 
   client(client_socket socket, options o);
 
-  // An error says why the client was refused.
+  // An error says why the connection has to end.
   absl::Status on_data(caf::io::new_data_msg& m);
   void on_written(const caf::io::data_transferred_msg& m);
   void on_later();
@@ -41,6 +41,8 @@ class client : public std::enable_shared_from_this<client> {
   std::optional<caf::io::connection_handle> on_input_end();
   // The client has hung up. What it had sent is done, and counted until the node has answered.
   void on_lost();
+  // The same, but this side closes the connection.
+  void disconnect();
   // Answers what was read, and takes no more.
   void on_drain();
 

@@ -41,7 +41,7 @@ absl::Status client_socket::receive(caf::io::new_data_msg& m,
   if (!bytes.ok()) return bytes.status();
   if (!bytes->empty()) take(*bytes);
   fit_reads(m);
-  return absl::OkStatus();
+  return encryption_.status();
 }
 
 // CAF reads into the message's buffer again.

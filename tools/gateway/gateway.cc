@@ -113,7 +113,7 @@ void gateway::on_data(caf::io::new_data_msg& m) {
     if (heard.ok()) return;
     if (!absl::IsCancelled(heard))
       refusals_.add(clock().now(), {remote_addr(m.handle), std::string(heard.message())});
-    c.drop();
+    c.disconnect();
     remove(m.handle);
   });
 }

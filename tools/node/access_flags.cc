@@ -1,10 +1,13 @@
 #include "tools/node/access_flags.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "absl/flags/flag.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
 
@@ -15,7 +18,11 @@ ABSL_FLAG(troupe::tools::path, tls_ca, {},
           "PEM file with the authorities that sign the certificates of all nodes and operators");
 ABSL_FLAG(std::string, tls_name, "",
           "the name in all nodes' certificates, if it is not the host of each one's address");
-ABSL_FLAG(bool, tls_plain_too, false,
+ABSL_FLAG(std::string, tls_allowed_names, "",
+          "names, separated by commas: a node or operator needs one of them in its certificate to "
+          "use the raft port (any certificate of --tls_ca)");
+ABSL_FLAG(bool, tls_plain_too, false, "another name for --tls_allow_plaintext");
+ABSL_FLAG(bool, tls_allow_plaintext, false,
           "while a cluster moves to TLS: talk to nodes and operators without it, too");
 ABSL_FLAG(troupe::tools::path, client_tls_cert, {},
           "PEM file with the certificate for Redis clients: they then talk with TLS only");
@@ -28,12 +35,37 @@ ABSL_FLAG(
     "again on SIGHUP and by ACL LOAD (all clients may do everything)");
 
 namespace troupe::tools {
+namespace {
+
+absl::StatusOr<security> read_raft_security() {
+  auto how =
+      read_tls({absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
+                absl::GetFlag(FLAGS_tls_ca).text},
+               absl::GetFlag(FLAGS_tls_name),
+               absl::GetFlag(FLAGS_tls_allow_plaintext) || absl::GetFlag(FLAGS_tls_plain_too));
+  const auto names = absl::GetFlag(FLAGS_tls_allowed_names);
+  if (!how.ok() || names.empty()) return how;
+  if (!how->tls) return absl::InvalidArgumentError("--tls_allowed_names: needs --tls_cert");
+  for (const auto name : absl::StrSplit(names, ',', absl::SkipWhitespace()))
+    how->allowed_names.emplace_back(absl::StripAsciiWhitespace(name));
+  if (how->allowed_names.empty())
+    return absl::InvalidArgumentError("--tls_allowed_names: has no name");
+  return how;
+}
+
+std::string raft_certificate_fault(const security& how, const std::string& address) {
+  if (!how.tls) return {};
+  const auto is_own = [&](const std::string& name) { return how.tls->is_for(name); };
+  if (!how.allowed_names.empty() && std::ranges::none_of(how.allowed_names, is_own))
+    return "it has none of --tls_allowed_names";
+  return how.tls->own_fault(how.name_at(address));
+}
+
+}  // namespace
 
 absl::StatusOr<access> read_access() {
   access a;
-  auto nodes = read_tls({absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
-                         absl::GetFlag(FLAGS_tls_ca).text},
-                        absl::GetFlag(FLAGS_tls_name), absl::GetFlag(FLAGS_tls_plain_too));
+  auto nodes = read_raft_security();
   if (!nodes.ok()) return nodes.status();
   a.nodes = *std::move(nodes);
   auto clients =
@@ -50,6 +82,36 @@ absl::StatusOr<access> read_access() {
     a.users = *std::move(users);
   }
   return a;
+}
+
+absl::Status check_certificates(const access& a, const std::string& raft_address) {
+  if (const auto why = raft_certificate_fault(a.nodes, raft_address); !why.empty())
+    return absl::InvalidArgumentError("--tls_cert: other nodes will refuse this certificate: " +
+                                      why);
+  if (const auto why = a.clients.tls ? a.clients.tls->server_fault() : ""; !why.empty())
+    return absl::InvalidArgumentError(
+        "--client_tls_cert: Redis clients will refuse this certificate: " + why);
+  return absl::OkStatus();
+}
+
+std::vector<std::string> access_warnings(const access& a) {
+  const bool one_ca = a.nodes.tls && a.clients.tls && a.nodes.tls->shares_ca_with(*a.clients.tls);
+  if (!one_ca || !a.nodes.allowed_names.empty()) return {};
+  return {
+      "--tls_ca and --client_tls_ca have the same CA: every Redis client's certificate is an "
+      "administrator's at the raft port; use two CAs, or --tls_allowed_names"};
+}
+
+std::vector<certificate_expiry> certificate_expiries(const access& a) {
+  std::vector<certificate_expiry> all;
+  const auto add = [&](const std::string& prefix, const security& how) {
+    const auto expiry = how.tls ? how.tls->expiry() : tls_expiry{};
+    if (expiry.certificate) all.push_back({prefix + "_cert", *expiry.certificate});
+    if (expiry.authorities) all.push_back({prefix + "_ca", *expiry.authorities});
+  };
+  add("tls", a.nodes);
+  add("client_tls", a.clients);
+  return all;
 }
 
 }  // namespace troupe::tools

@@ -2,7 +2,10 @@
 // --client_tls_… and --users for Redis clients.
 #pragma once
 
+#include <chrono>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "actors/network/encryption.h"
@@ -17,5 +20,19 @@ struct access {
 };
 
 absl::StatusOr<access> read_access();
+
+// Fails if other nodes or Redis clients will refuse a certificate of the node at `raft_address`
+// (host:port). The message begins with the flag.
+absl::Status check_certificates(const access& a, const std::string& raft_address);
+
+// One line for each setting that grants more than it seems to.
+std::vector<std::string> access_warnings(const access& a);
+
+struct certificate_expiry {
+  std::string flag;  // that names the file, without dashes
+  std::chrono::sys_seconds at;
+};
+// When the first certificate of each file in use expires. Follows reloads; any thread, no I/O.
+std::vector<certificate_expiry> certificate_expiries(const access& a);
 
 }  // namespace troupe::tools

@@ -9,7 +9,9 @@
 // their texts are lines for the log.
 #pragma once
 
+#include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -90,6 +92,12 @@ struct tls_files {
   std::string authorities;
 };
 
+// When the first certificate of each file expires. Nothing: there is no such file.
+struct tls_expiry {
+  std::optional<std::chrono::sys_seconds> certificate;
+  std::optional<std::chrono::sys_seconds> authorities;
+};
+
 // What all connections of one side share. Thread safe.
 class tls_settings {
  public:
@@ -108,6 +116,14 @@ class tls_settings {
   // Why peers with the same authorities refuse the own certificate, if it is to be for this host;
   // else nothing.
   std::string own_fault(const std::string& host);
+  // Why every client refuses the own certificate, whatever CA and host it expects; else nothing.
+  std::string server_fault();
+  // Whether the own certificate has this name, as in tls_session::peer_is.
+  bool is_for(const std::string& name);
+  // Whether a CA is trusted by both, so that each accepts peers of the other.
+  bool shares_ca_with(tls_settings& other);
+  // Of the certificates in use. Reads no file.
+  tls_expiry expiry();
 
   // `expected` is the host, a DNS name or an IP address, that the server's certificate must be for.
   std::unique_ptr<tls_session> connect(const std::string& expected);

@@ -5,6 +5,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include "actors/network/tls/certificates.h"
 #include "actors/network/tls/faults.h"
 #include "actors/network/tls/tls.h"
 
@@ -22,9 +23,6 @@ int refuse_with_reason(int accepted, X509_STORE_CTX* chain) {
   *static_cast<std::string*>(SSL_get_app_data(ssl)) = chain_fault(chain);
   return 0;
 }
-
-// OpenSSL would take a leading dot for any host of that domain, and no name for any host at all.
-bool is_host(const std::string& text) { return !text.empty() && text.front() != '.'; }
 
 }  // namespace
 
@@ -141,11 +139,7 @@ void tls_session::close(std::vector<char>& wire) {
 }
 
 bool tls_session::peer_is(const std::string& host) const {
-  if (!established_ || !is_host(host)) return false;
-  auto* certificate = ::SSL_get0_peer_certificate(ssl_.get());
-  if (certificate == nullptr) return false;
-  return ::X509_check_ip_asc(certificate, host.c_str(), 0) == 1 ||
-         ::X509_check_host(certificate, host.data(), host.size(), 0, nullptr) == 1;
+  return established_ && has_name(::SSL_get0_peer_certificate(ssl_.get()), host);
 }
 
 absl::Status tls_session::shake_hands(std::string_view bytes) {

@@ -6,9 +6,11 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "actors/network/tls/certificates.h"
 #include "actors/network/tls/faults.h"
 #include "actors/network/tls/tls.h"
 #include "proto/trace.h"
@@ -58,11 +60,25 @@ absl::Status use_certificate(SSL_CTX* context, const tls_files& files) {
 }
 
 void warn_of_dates(const SSL_CTX* context, const std::string& file) {
-  const X509* certificate = ::SSL_CTX_get0_certificate(context);
-  if (::X509_cmp_current_time(::X509_get0_notAfter(certificate)) < 0)
-    TROUPE_EVENT(warn) << file << ": the certificate has expired, so peers will refuse it";
-  if (::X509_cmp_current_time(::X509_get0_notBefore(certificate)) > 0)
-    TROUPE_EVENT(warn) << file << ": the certificate is not valid yet, so peers will refuse it";
+  if (const auto why = date_fault(::SSL_CTX_get0_certificate(context)); !why.empty())
+    TROUPE_EVENT(warn) << file << ": the certificate " << why << ", so peers will refuse it";
+}
+
+constexpr const char* server_usage = "TLS servers (its key usage must allow serverAuth)";
+constexpr const char* client_usage = "TLS clients (its key usage must allow clientAuth)";
+
+// Rewords a peer's refusal for the owner of the certificate.
+std::string as_own_fault(const absl::Status& refusal, const char* usage) {
+  return absl::StrReplaceAll(refusal.message(), {{"the peer's certificate", "it"},
+                                                 {"the peer's authority", "its CA"},
+                                                 {"this purpose (extended key usage)", usage}});
+}
+
+// Replaces `wire` with the session's answer to it.
+absl::Status respond(tls_session& session, std::vector<char>& wire) {
+  const auto received = std::exchange(wire, {});
+  std::vector<char> plain;
+  return session.receive({received.data(), received.size()}, plain, wire);
 }
 
 }  // namespace
@@ -102,19 +118,42 @@ void tls_settings::keep_fresh(const std::shared_ptr<tls_settings>& settings) {
   }).detach();
 }
 
+// A handshake with itself applies every rule that a peer applies, in both roles.
 std::string tls_settings::own_fault(const std::string& host) {
+  const auto client = connect(host), server = accept();
+  std::vector<char> wire;
+  do {
+    if (const auto s = respond(*client, wire); !s.ok()) return as_own_fault(s, server_usage);
+    if (const auto s = respond(*server, wire); !s.ok()) return as_own_fault(s, client_usage);
+  } while (!wire.empty());
+  return {};
+}
+
+std::string tls_settings::server_fault() {
   const auto context = current();
-  STACK_OF(X509)* more = nullptr;
-  SSL_CTX_get0_chain_certs(context.get(), &more);
-  const std::unique_ptr<X509_STORE_CTX, void (*)(X509_STORE_CTX*)> chain(::X509_STORE_CTX_new(),
-                                                                         &::X509_STORE_CTX_free);
-  ::X509_STORE_CTX_init(chain.get(), ::SSL_CTX_get_cert_store(context.get()),
-                        ::SSL_CTX_get0_certificate(context.get()), more);
-  auto* rules = ::X509_STORE_CTX_get0_param(chain.get());
-  if (::X509_VERIFY_PARAM_set1_ip_asc(rules, host.c_str()) != 1)
-    ::X509_VERIFY_PARAM_set1_host(rules, host.data(), host.size());
-  if (::X509_verify_cert(chain.get()) == 1) return {};
-  return absl::StrReplaceAll(chain_fault(chain.get()), {{"the peer's certificate", "it"}});
+  X509* own = ::SSL_CTX_get0_certificate(context.get());
+  if (own == nullptr) return "there is none";
+  if (const auto why = date_fault(own); !why.empty()) return "it " + why;
+  if (::X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) == 1) return {};
+  return absl::StrCat("it is not for ", server_usage);
+}
+
+bool tls_settings::is_for(const std::string& name) {
+  return has_name(::SSL_CTX_get0_certificate(current().get()), name);
+}
+
+// Compares keys, since a renewed CA has another certificate and accepts the same signatures.
+bool tls_settings::shares_ca_with(tls_settings& other) {
+  const auto mine = current(), theirs = other.current();
+  for (const X509* a : trusted_cas(mine.get()))
+    for (const X509* b : trusted_cas(theirs.get()))
+      if (::EVP_PKEY_eq(::X509_get0_pubkey(a), ::X509_get0_pubkey(b)) == 1) return true;
+  return false;
+}
+
+tls_expiry tls_settings::expiry() {
+  const auto context = current();
+  return {earliest_expiry(own_chain(context.get())), earliest_expiry(trusted_cas(context.get()))};
 }
 
 std::unique_ptr<tls_session> tls_settings::connect(const std::string& expected) {

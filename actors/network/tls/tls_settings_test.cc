@@ -89,6 +89,51 @@ TEST_F(tls_settings_test, new_files_are_for_new_sessions) {
   EXPECT_EQ(text(old_server.plain), "still here");
 }
 
+TEST_F(tls_settings_test, expiry_is_the_earliest_of_each_file_in_use) {
+  using std::chrono::hours;
+  const auto hours_until = [](std::optional<std::chrono::sys_seconds> at) {
+    return at ? std::chrono::round<hours>(*at - std::chrono::system_clock::now()).count() : -1;
+  };
+  const auto files = authority_.issue(path("own"), {.until = hours(9)});
+  const auto settings = load(files);
+  for (const auto& [file, left] : {std::pair(files.certificate, 3), {files.authorities, 5}}) {
+    const auto more = authority_.issue(path("more"), {.until = hours(left)});
+    std::ofstream(file, std::ios::app) << std::ifstream(more.certificate).rdbuf();
+  }
+  EXPECT_EQ(hours_until(settings->expiry().certificate), 9);
+  EXPECT_EQ(hours_until(settings->expiry().authorities), 24);
+  ASSERT_TRUE(settings->refresh().ok());
+  EXPECT_EQ(hours_until(settings->expiry().certificate), 3);
+  EXPECT_EQ(hours_until(settings->expiry().authorities), 5);
+  EXPECT_FALSE(load({files.certificate, files.key, ""})->expiry().authorities);
+  EXPECT_FALSE(load({"", "", files.authorities})->expiry().certificate);
+}
+
+TEST_F(tls_settings_test, the_own_certificate_is_checked_for_each_of_its_roles) {
+  const auto expect = [&](const test_authority::wish& w, const char* as_peer,
+                          const char* as_server) {
+    const auto settings = load(authority_.issue(path("own"), w));
+    EXPECT_EQ(settings->own_fault("localhost"), as_peer);
+    EXPECT_EQ(settings->server_fault(), as_server);
+  };
+  const char* no_server = "it is not for TLS servers (its key usage must allow serverAuth)";
+  expect({.usage = "serverAuth,clientAuth"}, "", "");
+  expect({.usage = "serverAuth"}, "it is not for TLS clients (its key usage must allow clientAuth)",
+         "");
+  expect({.usage = "clientAuth"}, no_server, no_server);
+  expect({.hosts = {"db7"}}, "it is for db7, not for localhost", "");
+  expect({.until = std::chrono::hours(-1)}, "it has expired", "it has expired");
+  expect({.from = std::chrono::hours(1)}, "it is not valid yet", "it is not valid yet");
+}
+
+TEST_F(tls_settings_test, a_shared_ca_is_found_among_others) {
+  const auto other = test_authority(path("other.crt")).issue(path("app"));
+  EXPECT_FALSE(load(server_files_)->shares_ca_with(*load(other)));
+  std::ofstream(other.authorities, std::ios::app)
+      << std::ifstream(server_files_.authorities).rdbuf();
+  EXPECT_TRUE(load(server_files_)->shares_ca_with(*load(other)));
+}
+
 TEST_F(tls_settings_test, broken_new_files_leave_the_old_ones_in_use) {
   const auto server = load(server_files_);
   const auto still_serves = [&] {

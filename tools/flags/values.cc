@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 
 namespace troupe::tools {
 namespace {
@@ -23,6 +24,7 @@ quantity take_quantity(absl::string_view& text) {
   const auto take = [&](auto belongs) {
     const std::string taken(text.begin(), std::ranges::find_if_not(text, belongs));
     text = absl::StripLeadingAsciiWhitespace(text.substr(taken.size()));
+    absl::ConsumePrefix(&text, "\u00a0");  // web pages put a no-break space before a unit
     return absl::AsciiStrToLower(taken);
   };
   take(absl::ascii_isspace);

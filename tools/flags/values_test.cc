@@ -34,7 +34,7 @@ TEST(Values, SizesHaveTheUnitsOfRedisAndKubernetes) {
 }
 
 TEST(Values, DurationsMayHaveSpacesAndWords) {
-  for (const auto* text : {"2s", "2 s", " 2S ", "2 sec", "2 seconds"})
+  for (const auto* text : {"2s", "2 s", "2\u00a0s", " 2S ", "2 sec", "2 seconds"})
     EXPECT_EQ(normalize_duration(text), "2s") << text;
   EXPECT_EQ(normalize_duration("1 min 1.5 ms"), "1m1.5ms");
   absl::Duration parsed;

@@ -13,6 +13,7 @@
 #include "storage/durable/durable_storage.h"
 #include "storage/engine_check.h"
 #include "storage/env/posix_env.h"
+#include "storage/identity.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -115,6 +116,34 @@ absl::StatusOr<std::shared_ptr<snapshot_store>> try_on_disk(const std::string& d
   if (absl::IsCancelled(done)) return nullptr;
   if (!done.ok()) return done;
   return std::shared_ptr<snapshot_store>(t, t->snapshots.get());
+}
+
+absl::StatusOr<std::shared_ptr<snapshot_store>> try_while_in_use(const std::string& dir,
+                                                                 node_id node) {
+  auto t = std::make_shared<trial>();
+  TROUPE_TRY(check_engine(t->files, dir, engine::files));
+  TROUPE_TRY_LET(const auto owner, read_identity(t->files, dir));
+  if (owner && owner->node != node)
+    return absl::FailedPreconditionError(absl::StrCat("data directory ", dir, " belongs to node ",
+                                                      owner->node.value, ", not to node ",
+                                                      node.value));
+  auto snapshots = snapshot_store::open(t->files, snapshots_of(dir));
+  // The node may replace its snapshot at any time.
+  if (absl::IsCancelled(snapshots.status()) || absl::IsNotFound(snapshots.status())) return nullptr;
+  TROUPE_TRY_LET(t->snapshots, std::move(snapshots));
+  return std::shared_ptr<snapshot_store>(t, t->snapshots.get());
+}
+
+bool is_in_use(const std::string& dir) {
+  std::error_code error;
+  return std::filesystem::is_directory(dir, error) &&
+         absl::IsFailedPrecondition(trial_env().lock_dir(dir).status());
+}
+
+node_id node_of(const std::string& dir) {
+  trial_env files;
+  const auto owner = read_identity(files, dir);
+  return owner.ok() && *owner ? (*owner)->node : node_id();
 }
 
 }  // namespace troupe::storage

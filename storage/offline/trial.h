@@ -16,4 +16,15 @@ namespace troupe::storage {
 // count as removed. Null where the snapshots cannot be opened that way, as in a new directory.
 absl::StatusOr<std::shared_ptr<snapshot_store>> try_on_disk(const std::string& dir, node_id node);
 
+// The same for a directory that a running node has locked. Its log changes all the time, and is not
+// read.
+absl::StatusOr<std::shared_ptr<snapshot_store>> try_while_in_use(const std::string& dir,
+                                                                 node_id node);
+
+// Whether a process has locked the data directory.
+bool is_in_use(const std::string& dir);
+
+// Whose data directory this is; 0 if it has no readable identity.
+node_id node_of(const std::string& dir);
+
 }  // namespace troupe::storage

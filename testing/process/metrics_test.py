@@ -59,7 +59,8 @@ class MetricsTest(unittest.TestCase):
 
         with open(RULES, encoding='ascii') as file:
             used = set(re.findall(r'troupe_\w+', ' '.join(re.findall(r'expr: (.*)', file.read()))))
-        self.assertEqual(used - {re.sub('{.*', '', name) for name in now}, set())
+        only_with_tls = {'troupe_certificate_expiry_timestamp_seconds'}
+        self.assertEqual(used - {re.sub('{.*', '', name) for name in now}, only_with_tls)
 
     def test_the_alerts_are_as_their_own_tests_say(self):
         self.assertEqual(promtool('check', 'rules', RULES), '')

@@ -77,6 +77,19 @@ class PrometheusTest(unittest.TestCase):
             client.call('SET', 'k', 'v')
         self.assertIn(f'127.0.0.1:{port} ', self.await_alert('TroupeNodeDown'))
 
+    def test_a_node_is_not_ready_while_its_disk_stalls(self):
+        node = nodes.one_node(self)
+        port = pages.serve(node)
+        disk = failing_disk.Disk(node)
+        node.start().call('SET', 'k', 'v')
+        client = node.connect()
+        self.addCleanup(client.close)
+        with disk.stalled():
+            client.send(resp.encode(['SET', 'k', 'w']))
+            nodes.await_until('it says so', lambda: 'the disk' in pages.get(port, '/readyz')[1])
+            self.assertIn('\ntroupe_ready 0\n', pages.get(port, '/metrics')[1])
+        nodes.await_until('it is ready', lambda: pages.get(port, '/readyz')[0] == 200)
+
     def test_each_panel_of_the_dashboard_has_data(self):
         node = next(iter(self.start_three()))
         node.call('SET', 'k', 'v')

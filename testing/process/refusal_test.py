@@ -54,26 +54,27 @@ class RefusalTest(unittest.TestCase):
     def test_values_that_make_no_sense(self):
         bad = {
             'id': ['0', '-1', 'one', '', '18446744073709551616'],
-            'raft_address': ['7101', ':7101', '127.0.0.1', '127.0.0.1:', '127.0.0.1:0',
+            'raft_address': ['7101', ':7101', 'http://a:1', '127.0.0.1:', '127.0.0.1:0',
                              '127.0.0.1:65536', '127.0.0.1:-1', '127.0.0.1:x', '0.0.0.0:7101', '[::]:7101'],
             'listen_address': ['7101', '127.0.0.1:0'],
             'client_address': ['', '6371', '127.0.0.1:99999', '127.0.0.1:0'],
             'http_address': ['8371', ':8371', '127.0.0.1:0', '127.0.0.1:65536'],
-            'cluster': ['x', '1', '1=', '1=127.0.0.1', '0=127.0.0.1:1', '2=127.0.0.1:1',
+            'cluster': ['x', '1', '1=', '1=a:1;2=b:1', '0=127.0.0.1:1', ',',
                         '1=127.0.0.1:0', '1=127.0.0.1:1,1=127.0.0.1:2', '-1=127.0.0.1:1', '1=0.0.0.0:1'],
             'local_cluster': ['-1', '10', 'x', '99999999999'],
-            'sync': ['', 'maybe', 'ALWAYS'],
-            'election_timeout_min': ['', 'x', '0', '-1s', '50ms', '300ms', '1h', 'inf'],
-            'election_timeout_max': ['', 'x', '0', '150ms', '11m', 'inf'],
+            'sync': ['', 'maybe'],
+            'election_timeout_min': ['', 'x', '0', '-1s', '1ms', '1h', 'inf'],
+            'election_timeout_max': ['', 'x', '0', '1ms', '11m', 'inf'],
             'heartbeat_interval': ['', 'x', '0', '-1ms', '150ms', '1h', 'inf'],
             'clock_drift': ['', 'x', '0.9', '11', 'nan', 'inf', '-1'],
             'caught_up_within': ['', 'x', '-1'],
-            'join': ['x', '127.0.0.1', ':7101', '127.0.0.1:0'],
+            'join': ['http://a:1', 'a:1;b:2', ':7101', '127.0.0.1:0'],
             'log_level': ['', 'loud', '3'],
         }
         for name, values in bad.items():
             for value in values:
-                self.refused(f'--{name}={value}', because='--')
+                self.refused(f'--{name}={value}', because=f'node: --{name}: ')
+        self.refused('--id=1', '--cluster=2=127.0.0.1:1', because='does not list this node')
         self.refused('--id', because='--id')
         self.refused('--local_cluster=3', '--cluster=1=127.0.0.1:1', because='--local_cluster')
         self.refused('--join=127.0.0.1:1', '--cluster=1=127.0.0.1:1', because='--cluster')
@@ -98,7 +99,6 @@ class RefusalTest(unittest.TestCase):
                 self.refused(f'{flag}={at}', because=f'{flag}: cannot listen on {at}')
         self.refused(f'--client_address=127.0.0.1:{self.raft}', because='in use')
         self.refused('--client_address=192.0.2.1:6371', because='192.0.2.1:6371')
-        self.refused('--raft_address=no.such.host.invalid:7101', because='no.such.host.invalid')
 
     def test_data_directories_that_are_none(self):
         file = f'{self.home}/file'

@@ -80,7 +80,7 @@ row row_of(const status& s, const cluster_look& c, log_index from, log_index to)
           lacks(s, c),
           s.snapshot ? absl::StrCat(s.snapshot.value) : "none",
           d ? gib(byte_count(taken)) : "?",
-          d ? gib(d.free) : "?",
+          d && d.free != no_bound ? gib(d.free) : "?",
           d.sync > duration() ? absl::StrCat(ms(d.sync), ", ", ms(d.longest_sync)) : "none"};
 }
 

@@ -1,6 +1,6 @@
 # Alerts for Prometheus on the metrics of Troupe's nodes. The nodes of one cluster are one job.
 #
-# Each alert says what causes it and what to do. tools/node/README.md explains the nodes' own words.
+# Each alert says what causes it and what to do. tools/docs/troubleshooting.md explains log messages.
 groups:
   - name: troupe
     rules:
@@ -8,7 +8,7 @@ groups:
         expr: up == 0 and on (job, instance) last_over_time(troupe_info[1d])
         for: 1m
         annotations:
-          cause: The node {{ $labels.instance }} has ended, or Prometheus cannot reach it.
+          cause: The node {{ $labels.instance }} has exited, or Prometheus cannot reach it.
           action: Read the last lines of its log, and start it again.
 
       - alert: TroupeNoLeader
@@ -48,11 +48,11 @@ groups:
         for: 15m
         annotations:
           cause: >-
-            The disk of {{ $labels.instance }} has less room left than the node uses. While the node
+            The disk of {{ $labels.instance }} has less free space than the node uses. While the node
             makes a snapshot or gets one, its files may take twice as much.
           action: >-
             Free disk space, or give the node a larger disk. troupe_disk_used_bytes says what takes the
-            room.
+            space.
 
       - alert: TroupeDiskSlow
         expr: histogram_quantile(0.99, rate(troupe_log_sync_seconds_bucket[5m])) > 0.1
@@ -118,6 +118,20 @@ groups:
           action: >-
             Look at troupe_write_seconds: the stage that takes long is the one to help. Have clients
             wait before they try again.
+
+      - alert: TroupeCertificateExpiring
+        expr: troupe_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        annotations:
+          cause: >-
+            A certificate in --{{ $labels.flag }} of {{ $labels.instance }} expires within 14 days, or
+            has expired. Open connections outlive it; new ones fail.
+          action: Replace the file. The node reloads it without a restart.
+
+      - alert: TroupeLogLinesDropped
+        expr: increase(troupe_stderr_dropped_lines_total[10m]) > 0
+        annotations:
+          cause: The reader of the stderr of {{ $labels.instance }} is too slow or gone.
+          action: Check journald, the container's log driver or the log file's disk. Lower --log_level.
 
       - alert: TroupeVersionsDiffer
         expr: count by (job) (count by (job, version, commit) (troupe_info)) > 1

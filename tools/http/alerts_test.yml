@@ -27,6 +27,8 @@ tests:
       - {series: 'troupe_client_connections{job="a",instance="1"}', values: '50x200'}
       - {series: 'troupe_client_connections_max{job="a",instance="1"}', values: '100x200'}
       - {series: 'troupe_refusals_total{job="a",instance="1",answer="BUSY"}', values: '0x50 9x150'}
+      - {series: 'troupe_certificate_expiry_timestamp_seconds{job="a",instance="1",flag="tls_cert"}', values: '1300000x200'}
+      - {series: 'troupe_stderr_dropped_lines_total{job="a",instance="1"}', values: '7x200'}
     promql_expr_test:
       - expr: sum by (alertname) (sum_over_time(ALERTS{alertstate="firing"}[30m]))
         eval_time: 30m
@@ -50,6 +52,8 @@ tests:
       - {series: 'troupe_state_lost{job="a",instance="1"}', values: '1x40'}
       - {series: 'troupe_client_connections{job="a",instance="1"}', values: '95x40'}
       - {series: 'troupe_client_connections_max{job="a",instance="1"}', values: '100x40'}
+      - {series: 'troupe_certificate_expiry_timestamp_seconds{job="a",instance="1",flag="tls_cert"}', values: '1210000x40'}
+      - {series: 'troupe_stderr_dropped_lines_total{job="a",instance="1"}', values: '0+5x40'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 150m
@@ -64,6 +68,8 @@ tests:
           - {labels: '{alertname="TroupeLogIncomplete"}', value: 1}
           - {labels: '{alertname="TroupeStateLost"}', value: 1}
           - {labels: '{alertname="TroupeConnectionsNearLimit"}', value: 1}
+          - {labels: '{alertname="TroupeCertificateExpiring"}', value: 1}
+          - {labels: '{alertname="TroupeLogLinesDropped"}', value: 1}
           - {labels: '{alertname="TroupeVersionsDiffer"}', value: 1}
 
   - name: too fast or too slow

@@ -8,9 +8,18 @@
 
 namespace troupe::http {
 
+// For how long each part of a node has had work and finished none (stall_detector.h).
+struct stalls {
+  duration server{};  // its thread also serves all sockets
+  duration machine{};
+  duration disk{};
+  duration writes{};  // are pending here or committed, and none is applied
+};
+
 // Why the node should be replaced or restarted; empty if it is well. A node that starts is well.
-std::string illness(const metrics& m);
+std::string illness(const metrics& m, const stalls& stalled);
 // Why clients had better ask another node; empty if this one can serve them.
-std::string hindrance(const metrics& m, instant now, const core::timing& timing);
+std::string hindrance(const metrics& m, const stalls& stalled, instant now,
+                      const core::timing& timing);
 
 }  // namespace troupe::http

@@ -9,7 +9,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using testing::HasSubstr;
-using testing::IsEmpty;
 
 constexpr instant now{1h};
 
@@ -26,20 +25,20 @@ metrics follower() {
   return m;
 }
 
-std::string hindrance_of(const metrics& m) { return hindrance(m, now, {}); }
+std::string hindrance_of(const metrics& m) { return hindrance(m, {}, now, {}); }
 
 TEST(health_test, a_node_is_well_until_it_ends) {
   metrics m;
-  EXPECT_THAT(illness(m), IsEmpty());
+  EXPECT_EQ(illness(m, {}), "");
   m.life = node_life::running;
-  EXPECT_THAT(illness(m), IsEmpty());
+  EXPECT_EQ(illness(m, {}), "");
   m.life = node_life::failed;
   m.failure_text = "log store stops: <disk>";
-  EXPECT_THAT(illness(m), HasSubstr("<disk>"));
+  EXPECT_THAT(illness(m, {}), HasSubstr("<disk>"));
 }
 
 TEST(health_test, a_follower_with_its_state_serves_clients) {
-  EXPECT_THAT(hindrance_of(follower()), IsEmpty());
+  EXPECT_EQ(hindrance_of(follower()), "");
 }
 
 TEST(health_test, a_node_without_a_leader_or_its_state_serves_nobody) {
@@ -61,16 +60,34 @@ TEST(health_test, a_node_without_a_leader_or_its_state_serves_nobody) {
   EXPECT_THAT(hindrance_of(m), HasSubstr("it is corrupt"));
 }
 
+TEST(health_test, a_stalled_node_is_first_unready_and_later_unhealthy) {
+  for (const auto part : {&stalls::server, &stalls::machine, &stalls::disk}) {
+    stalls stalled;
+    stalled.*part = 2s;
+    EXPECT_EQ(hindrance(follower(), stalled, now, {}), "");
+    stalled.*part = 5s;
+    EXPECT_THAT(hindrance(follower(), stalled, now, {}), HasSubstr("for 5 s"));
+    EXPECT_EQ(illness(follower(), stalled), "");
+    stalled.*part = 1min;
+    EXPECT_THAT(illness(follower(), stalled), HasSubstr("for 60 s"));
+  }
+}
+
+TEST(health_test, writes_that_wait_for_other_nodes_are_no_reason_to_restart) {
+  EXPECT_THAT(hindrance(follower(), {.writes = 1h}, now, {}), HasSubstr("no pending write"));
+  EXPECT_EQ(illness(follower(), {.writes = 1h}), "");
+}
+
 TEST(health_test, a_leader_serves_clients_while_a_quorum_answers_it) {
   auto m = follower();
   m.role = node_role::leader;
   m.leader = {term(1), m.id};
   m.quorum_acked = now - 100ms;
-  EXPECT_THAT(hindrance_of(m), IsEmpty());
+  EXPECT_EQ(hindrance_of(m), "");
   m.quorum_acked = now - 1s;
   EXPECT_THAT(hindrance_of(m), HasSubstr("no write quorum"));
   m.members = core::membership::of_majority({{node_id(1), "a:1"}});
-  EXPECT_THAT(hindrance_of(m), IsEmpty());
+  EXPECT_EQ(hindrance_of(m), "");
 }
 
 }  // namespace

@@ -75,13 +75,13 @@ void add_disk(const metrics& m, exposition& to) {
   to.gauge("troupe_disk_full", "1 while the node takes no commands, since the disk is full.");
   to.add(m.disk_full);
   if (!m.disk) return;
-  to.gauge("troupe_disk_used_bytes", "Room that the files of the data directory take.");
+  to.gauge("troupe_disk_used_bytes", "Space that the files of the data directory take.");
   to.add(m.disk.log.value, {{"part", "log"}});
   to.add(m.disk.snapshots.value, {{"part", "snapshots"}});
   to.add(m.disk.state.value, {{"part", "state"}});
   to.add(m.disk.quarantined.value, {{"part", "quarantined"}});
-  to.gauge("troupe_disk_free_bytes", "Room that is left on that disk.");
-  to.add(m.disk.free.value);
+  to.gauge("troupe_disk_free_bytes", "Free space on that disk, if its file system reports it.");
+  if (m.disk.free != no_bound) to.add(m.disk.free.value);
   to.gauge("troupe_disk_sync_seconds",
            "How long a sync of the log took on average, in the last second that had one.");
   to.add_seconds(m.disk.sync);
@@ -164,6 +164,13 @@ void add_clients(const tools::traffic& t, exposition& to) {
     to.add(t.failures[why], {{"answer", resp::first_word(static_cast<resp::failure>(why))}});
 }
 
+void add_certificates(const expiry_times& certificates, exposition& to) {
+  to.gauge("troupe_certificate_expiry_timestamp_seconds",
+           "Unix time at which the first certificate in the file of this flag expires.");
+  for (const auto& [flag, at] : certificates)
+    to.add(std::max<int64_t>(0, at.time_since_epoch().count()), {{"flag", flag}});
+}
+
 }  // namespace
 
 std::string metrics_text(const measured_node& node, instant now) {
@@ -176,6 +183,7 @@ std::string metrics_text(const measured_node& node, instant now) {
   add_writes(node.facts, node.counted, to);
   add_followers(node.facts, now, to);
   add_clients(node.clients, to);
+  add_certificates(node.certificates, to);
   add_process(to);
   return to.take();
 }

@@ -1,6 +1,8 @@
-// The metrics of a node for Prometheus. alerts.yml and README.md use their names.
+// The metrics of a node for Prometheus. alerts.yml and tools/docs/monitoring.md use their names.
 #pragma once
 
+#include <chrono>
+#include <map>
 #include <string>
 
 #include "actors/board/observed.h"
@@ -9,6 +11,9 @@
 
 namespace troupe::http {
 
+// When the first certificate of each file expires, by the flag that names the file.
+using expiry_times = std::map<std::string, std::chrono::sys_seconds>;
+
 struct measured_node {
   metrics facts;
   const measurements& counted;
@@ -16,6 +21,7 @@ struct measured_node {
   tools::traffic clients;
   bool ready = false;   // as in health.h
   std::string machine;  // where the node keeps the state
+  expiry_times certificates;
 };
 
 std::string metrics_text(const measured_node& node, instant now);

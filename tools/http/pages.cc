@@ -16,28 +16,35 @@ answer verdict(const std::string& fault) {
   return fault.empty() ? answer{200, "ok\n"} : answer{503, fault + "\n"};
 }
 
+std::string why_unready(const shown_node& node, const metrics& facts) {
+  const auto why = hindrance(facts, node.stalled->get(), now(), node.timing);
+  return why.empty() && !node.accepts_clients() ? "the Redis port is closed" : why;
+}
+
 answer metrics_of(const shown_node& node) {
   const auto facts = node.node.metrics();
-  const bool ready = hindrance(facts, now(), node.timing).empty();
+  const bool ready = why_unready(node, facts).empty();
   return {200,
           metrics_text({facts, node.node.board()->measured(), *node.leaders, node.traffic->get(),
-                        ready, node.machine},
+                        ready, node.machine, node.certificates()},
                        now()),
           "text/plain; version=0.0.4; charset=utf-8"};
 }
 
 }  // namespace
 
-std::map<std::string, std::function<answer()>> pages_of(shown_node node) {
+void add_pages(shown_node node, server_options& to) {
   const auto cluster = std::make_shared<cluster_view>(node.node, node.machine);
-  return {
+  to.probes = {"/healthz", "/readyz"};
+  to.any_name = {"/healthz", "/readyz", "/metrics"};
+  to.pages = {
       {"/", status_page},
       {"/cluster",
        [cluster] {
          return answer{200, cluster->as_json(), "application/json"};
        }},
-      {"/healthz", [node] { return verdict(illness(node.node.metrics())); }},
-      {"/readyz", [node] { return verdict(hindrance(node.node.metrics(), now(), node.timing)); }},
+      {"/healthz", [node] { return verdict(illness(node.node.metrics(), node.stalled->get())); }},
+      {"/readyz", [node] { return verdict(why_unready(node, node.node.metrics())); }},
       {"/metrics", [node] { return metrics_of(node); }},
       {"/status",
        [node] {

@@ -9,7 +9,9 @@
 #include "actors/raft.h"
 #include "tools/gateway/traffic.h"
 #include "tools/http/leader_changes.h"
+#include "tools/http/metrics_text.h"
 #include "tools/http/server.h"
+#include "tools/http/stall_detector.h"
 
 namespace troupe::http {
 
@@ -19,8 +21,11 @@ struct shown_node {
   std::shared_ptr<const tools::shown_traffic> traffic;
   core::timing timing;
   std::string machine;  // where it keeps the state, for STATUS
+  std::shared_ptr<const stall_detector> stalled;
+  std::function<bool()> accepts_clients;
+  std::function<expiry_times()> certificates;
 };
 
-std::map<std::string, std::function<answer()>> pages_of(shown_node node);
+void add_pages(shown_node node, server_options& to);
 
 }  // namespace troupe::http

@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "proto/logging/async_stderr.h"
+
 namespace troupe::http {
 namespace {
 
@@ -46,6 +48,9 @@ void add_process(exposition& to) {
   to.add(open_files());
   to.gauge("process_max_fds", "File descriptors that may be open.");
   to.add(files.rlim_cur);
+  to.counter("troupe_stderr_dropped_lines_total",
+             "Log lines that this process dropped because stderr was too slow or failed.");
+  to.add(dropped_log_lines());
 }
 
 }  // namespace troupe::http

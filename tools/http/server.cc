@@ -2,63 +2,20 @@
 
 #include <arpa/inet.h>
 #include <httplib.h>
-#include <poll.h>
 #include <strings.h>
-#include <sys/eventfd.h>
 
-#include <thread>
+#include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "tools/http/event_loop.h"
 
 namespace troupe::http {
 namespace {
-
-using clock = std::chrono::steady_clock;
-
-constexpr size_t connections = 8;          // that are served at a time
-constexpr size_t most_head_bytes = 32768;  // a browser may send long cookies of other local servers
-
-// A connection that ends when its time is over or when `end` becomes readable.
-class connection {
- public:
-  connection(int socket, int end, duration patience)
-      : socket_(socket), end_(end), until_(clock::now() + patience) {}
-
-  // What the client sends up to the empty line behind the headers, or as much of it as may come.
-  std::string read_head() {
-    std::string head;
-    char piece[4096];
-    while (head.size() < most_head_bytes && head.find("\n\r\n") == head.npos && await(POLLIN)) {
-      const auto n = ::recv(socket_.get(), piece, sizeof piece, MSG_DONTWAIT);
-      if (n == 0 || (n < 0 && errno != EAGAIN)) break;
-      if (n > 0) head.append(piece, static_cast<size_t>(n));
-    }
-    return head;
-  }
-
-  bool write(std::string_view data) {
-    while (!data.empty()) {
-      if (!await(POLLOUT)) return false;
-      const auto n = ::send(socket_.get(), data.data(), data.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
-      if (n < 0 && errno != EAGAIN) return false;
-      if (n > 0) data.remove_prefix(static_cast<size_t>(n));
-    }
-    return true;
-  }
-
- private:
-  bool await(short event) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until_ - clock::now()).count();
-    pollfd fds[] = {{socket_.get(), event, 0}, {end_, POLLIN, 0}};
-    return left > 0 && ::poll(fds, 2, static_cast<int>(left)) > 0 && fds[1].revents == 0;
-  }
-
-  socket_holder socket_;
-  int end_;
-  clock::time_point until_;
-};
 
 // Pages are always sent whole. The library would parse the header `Range` with a regular
 // expression, whose recursion can take more than the stack of a thread. So the library gets it
@@ -71,7 +28,9 @@ void hide_ranges(std::string& head) {
 // What the library sees of a connection: a request without a body.
 class exchange final : public httplib::Stream {
  public:
-  exchange(connection& to, std::string head) : to_(to), head_(std::move(head)) {}
+  explicit exchange(std::string head) : head_(std::move(head)) {}
+
+  std::string take_response() { return std::move(response_); }
 
   ssize_t read(char* into, size_t size) override {
     const auto n = head_.copy(into, size, read_);
@@ -79,7 +38,8 @@ class exchange final : public httplib::Stream {
     return n == 0 ? -1 : static_cast<ssize_t>(n);
   }
   ssize_t write(const char* data, size_t size) override {
-    return to_.write({data, size}) ? static_cast<ssize_t>(size) : -1;
+    response_.append(data, size);
+    return static_cast<ssize_t>(size);
   }
   bool is_readable() const override { return read_ < head_.size(); }
   bool is_writable() const override { return true; }
@@ -89,7 +49,7 @@ class exchange final : public httplib::Stream {
   socket_t socket() const override { return 0; }
 
  private:
-  connection& to_;
+  std::string response_;
   const std::string head_;
   size_t read_ = 0;
 };
@@ -101,13 +61,19 @@ std::string host_in(const std::string& header) {
                                   : header.substr(0, header.find(':')));
 }
 
+// "/a" in "GET /a?b HTTP/1.1".
+std::string path_in(const std::string& head) {
+  const std::pair<std::string, std::string> words = absl::StrSplit(head, ' ', absl::SkipEmpty());
+  return words.second.substr(0, words.second.find('?'));
+}
+
 bool is_ip_address(const std::string& host) {
   in6_addr any{};
   return ::inet_pton(AF_INET, host.c_str(), &any) == 1 ||
          ::inet_pton(AF_INET6, host.c_str(), &any) == 1;
 }
 
-// Uses the library for its knowledge of HTTP. Sockets and threads are this class' own, because the
+// Uses the library for its knowledge of HTTP. Sockets and threads are the event loop's, because the
 // library bounds neither how long a request takes nor how many connections wait.
 class real_server final : public server, private httplib::Server {
  public:
@@ -131,9 +97,7 @@ class real_server final : public server, private httplib::Server {
   }
 
   ~real_server() override {
-    ::eventfd_write(end_.get(), 1);
-    ::shutdown(svr_sock_, SHUT_RDWR);
-    for (auto& t : threads_) t.join();
+    loop_.reset();
     ::close(svr_sock_);
   }
 
@@ -146,35 +110,37 @@ class real_server final : public server, private httplib::Server {
   }
 
   void begin() {
-    for (size_t i = 0; i < connections; ++i) threads_.emplace_back([this] { serve(); });
+    loop_.emplace(event_loop::options{svr_sock_, options_.patience,
+                                      [this](std::string head) { return respond(std::move(head)); },
+                                      [this](const std::string& head) { return route(head); }});
   }
 
  private:
-  void serve() {
-    pollfd end{end_.get(), POLLIN, 0};
-    while (::poll(&end, 1, 0) == 0) {
-      const int socket = ::accept4(svr_sock_, nullptr, nullptr, SOCK_CLOEXEC);
-      if (socket >= 0)
-        serve_one({socket, end_.get(), options_.patience});
-      else  // The process may have no file descriptor left.
-        ::poll(&end, 1, 100);
-    }
+  std::optional<std::string> route(const std::string& head) const {
+    const auto path = path_in(head);
+    if (options_.probes.contains(path)) return std::nullopt;
+    return options_.pages.contains(path) ? path : "other paths";
   }
 
-  void serve_one(connection client) {
-    auto head = client.read_head();
+  std::string respond(std::string head) {
     hide_ranges(head);
-    exchange stream(client, std::move(head));
+    exchange stream(std::move(head));
     bool closed = false;
     // Compression would take more time than it saves.
     process_request(stream, /*close_connection=*/true, closed,
                     [](httplib::Request& r) { r.headers.erase("Accept-Encoding"); });
+    return stream.take_response();
+  }
+
+  bool is_own(const std::string& host) const {
+    const auto same = [&](const auto& name) { return absl::EqualsIgnoreCase(name, host); };
+    return is_ip_address(host) || std::ranges::any_of(options_.names, same);
   }
 
   answer answer_to(const httplib::Request& request) const {
     const auto host = host_in(request.get_header_value("Host"));
     // Browsers always name a host. Simple health checks do not.
-    if (!host.empty() && !is_ip_address(host) && !options_.names.contains(host))
+    if (!host.empty() && !is_own(host) && !options_.any_name.contains(request.path))
       return {421,
               absl::StrCat("This server has other names than the one in the request. Use its IP "
                            "address.\n")};
@@ -185,8 +151,7 @@ class real_server final : public server, private httplib::Server {
   }
 
   server_options options_;
-  const socket_holder end_{::eventfd(0, EFD_CLOEXEC)};
-  std::vector<std::thread> threads_;
+  std::optional<event_loop> loop_;
 };
 
 }  // namespace

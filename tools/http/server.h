@@ -2,10 +2,10 @@
 //
 // A browser lets every web site send requests to this host, and a site can have its own name
 // resolve to this host's address. So a request must name the server by an IP address or by a name
-// that is known to be its own, and no other site may embed or read an answer.
+// that is known to be its own, and no other site may embed or read an answer. Monitors use names
+// that the server cannot know, so their pages are exempt.
 //
-// Threads of the server's own answer one request for each connection. While all of them are busy,
-// further connections wait in the system's queue.
+// Each page is made by a thread of its own, so a slow page delays no other (event_loop.h).
 #pragma once
 
 #include <functional>
@@ -33,6 +33,8 @@ struct server_options {
   std::set<std::string> names;  // of this host, beside `localhost` and the one in `at`
   // By path. The functions are called from any thread, several at a time. They must not throw.
   std::map<std::string, std::function<answer()>> pages;
+  std::set<std::string> any_name;  // paths that are served whatever name the request uses
+  std::set<std::string> probes;    // paths whose functions return at once; they wait in no queue
   duration patience = std::chrono::seconds(5);  // for a request and its answer together
 };
 

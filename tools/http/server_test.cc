@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <future>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -88,7 +89,7 @@ TEST(http_server_test, only_tells) {
 // A web site whose name resolves to this host must learn nothing.
 TEST(http_server_test, refuses_names_that_are_not_its_own) {
   auto o = options();
-  o.names = {"node-1.example"};
+  o.names = {"Node-1.example"};
   const auto s = started(std::move(o));
   for (const auto* own : {"127.0.0.1:8371", "localhost", "LocalHost:1", "[::1]:8371", "10.1.2.3",
                           "node-1.example:8371"})
@@ -97,6 +98,36 @@ TEST(http_server_test, refuses_names_that_are_not_its_own) {
                               "localhost.evil.example", "[evil.example]"})
     EXPECT_THAT(ask_as(*s, strange), AllOf(StartsWith("HTTP/1.1 421"), Not(HasSubstr("the page"))))
         << strange;
+}
+
+TEST(http_server_test, serves_the_pages_of_monitors_under_any_name) {
+  auto o = options();
+  o.any_name = {"/page"};
+  EXPECT_THAT(ask_as(*started(std::move(o)), "troupe.default.svc:8371"), StartsWith(found));
+}
+
+// No timeout helps here: the other clients and the slow page stay until the answers have come.
+TEST(http_server_test, answers_whatever_other_clients_wait_for) {
+  std::promise<void> release;
+  auto o = options();
+  o.pages["/slow"] = [released = release.get_future().share()] {
+    return released.wait(), answer{};
+  };
+  o.pages["/large"] = [] { return answer{200, std::string(8 << 20, 'x')}; };
+  o.pages["/probe"] = [] { return answer{}; };
+  o.probes = {"/probe"};
+  const auto s = started(std::move(o));
+  std::vector<client> others;
+  for (int i = 0; i < 100; ++i)
+    for (const auto* text : {"", "GET /probe HT", "GET /slow HTTP/1.1\r\n\r\n"})
+      others.emplace_back(*s).send(text);
+  others.emplace_back(*s).send("GET /large HTTP/1.1\r\n\r\n");
+  EXPECT_THAT(ask(*s, "GET /page"), StartsWith(found));
+  EXPECT_GT(ask(*s, "GET /large").size(), 8u << 20);
+  std::vector<client> probes;
+  for (int i = 0; i < 200; ++i) probes.emplace_back(*s).send("GET /probe?x HTTP/1.1\r\n\r\n");
+  for (auto& c : probes) EXPECT_THAT(c.read_all(), StartsWith(found));
+  release.set_value();
 }
 
 TEST(http_server_test, takes_the_next_free_port_if_it_may) {

@@ -21,7 +21,6 @@ ABSL_FLAG(std::string, tls_name, "",
 ABSL_FLAG(std::string, tls_allowed_names, "",
           "names, separated by commas: a node or operator needs one of them in its certificate to "
           "use the raft port (any certificate of --tls_ca)");
-ABSL_FLAG(bool, tls_plain_too, false, "another name for --tls_allow_plaintext");
 ABSL_FLAG(bool, tls_allow_plaintext, false,
           "while a cluster moves to TLS: talk to nodes and operators without it, too");
 ABSL_FLAG(troupe::tools::path, client_tls_cert, {},
@@ -38,11 +37,9 @@ namespace troupe::tools {
 namespace {
 
 absl::StatusOr<security> read_raft_security() {
-  auto how =
-      read_tls({absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
-                absl::GetFlag(FLAGS_tls_ca).text},
-               absl::GetFlag(FLAGS_tls_name),
-               absl::GetFlag(FLAGS_tls_allow_plaintext) || absl::GetFlag(FLAGS_tls_plain_too));
+  auto how = read_tls({absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
+                       absl::GetFlag(FLAGS_tls_ca).text},
+                      absl::GetFlag(FLAGS_tls_name), absl::GetFlag(FLAGS_tls_allow_plaintext));
   const auto names = absl::GetFlag(FLAGS_tls_allowed_names);
   if (!how.ok() || names.empty()) return how;
   if (!how->tls) return absl::InvalidArgumentError("--tls_allowed_names: needs --tls_cert");

@@ -20,6 +20,7 @@
 #include "tools/kv/rocksdb_machine.h"
 #include "tools/kv/snapshot.h"
 #include "tools/node/join.h"
+#include "tools/node/periodic.h"
 #include "tools/node/status_page.h"
 
 namespace troupe::tools {
@@ -89,6 +90,7 @@ class real_host final : public host {
 
   ~real_host() override {
     stopping_ = true;
+    stall_checks_.reset();
     if (node_) node_->shutdown();
   }
 
@@ -114,6 +116,7 @@ class real_host final : public host {
     const duration patience = 2 * flags_.config.timing.election_timeout_max;
     // With --local_cluster the other nodes end as well, and none could take the leadership.
     if (flags_.nodes_in_process == 1) hand_over(patience);
+    serving_ = false;
     drain(system_, gateway_, patience);
   }
 
@@ -134,9 +137,11 @@ class real_host final : public host {
     auto started = start_node(system_, std::move(o));
     if (!started.ok()) return started.status();
     node_ = *std::move(started);
-    auto pages = serve_pages(flags_, *node_, traffic_);
+    const auto stalled = std::make_shared<http::stall_detector>(*node_);
+    auto pages = serve_pages(flags_, *node_, traffic_, stalled, [this] { return serving_.load(); });
     if (!pages.ok()) return pages.status();
     pages_ = *std::move(pages);
+    if (pages_) stall_checks_.emplace(stalled->interval, [stalled] { stalled->tick(); });
     // The node answers when it has read its log, which takes time for a long one. If its disk
     // fails, the answer is an error, at once.
     const auto known = node_->status(duration::max()).get();
@@ -157,6 +162,7 @@ class real_host final : public host {
     auto gateway = serve_redis(system_, *node_, g);
     if (!gateway.ok()) return gateway.status();
     gateway_ = std::move(*gateway);
+    serving_ = true;
     caf::actor_cast<caf::abstract_actor*>(node_->server())
         ->attach_functor([this, failed = std::move(on.failed)](const caf::error&) {
           if (!stopping_) failed();
@@ -168,12 +174,14 @@ class real_host final : public host {
 
  private:
   void begin_to_join(uint64_t incarnation, std::function<void()> joined) {
-    const auto connect =
+    const auto link_to =
         remote_resolver(system_, flags_.config.timing, flags_.id, flags_.access.nodes);
+    const auto connect = [link_to, server = node_->server()](const std::string& address) {
+      return link_to(server, node_id{}, address);
+    };
     system_.spawn(join_behavior,
                   join_options{flags_.id, flags_.raft_text, incarnation, flags_.voter,
-                               node_->server(), connect(node_->server(), node_id{}, flags_.join),
-                               flags_.join, std::move(joined)});
+                               node_->server(), flags_.join, connect, std::move(joined)});
   }
 
   void hand_over(duration patience) {
@@ -207,8 +215,10 @@ class real_host final : public host {
   caf::actor_system system_;
   std::optional<raft> node_;
   caf::actor gateway_;
+  std::atomic<bool> serving_ = false;  // the gateway accepts clients
   const std::shared_ptr<shown_traffic> traffic_ = std::make_shared<shown_traffic>();
   std::unique_ptr<http::server> pages_;
+  std::optional<periodic> stall_checks_;
   bool joining_ = false;
   std::atomic<bool> stopping_ = false;
 };
@@ -257,7 +267,9 @@ absl::Status check_machine(const node_flags& flags, storage::snapshot_store& sna
 }  // namespace
 
 absl::Status host::check(const node_flags& flags) {
-  const auto snapshots = storage::try_on_disk(flags.data_dir, flags.id);
+  const auto snapshots = storage::is_in_use(flags.data_dir)
+                             ? storage::try_while_in_use(flags.data_dir, flags.id)
+                             : storage::try_on_disk(flags.data_dir, flags.id);
   if (!snapshots.ok()) return with_way_forward(snapshots.status(), flags.id);
   return *snapshots == nullptr ? absl::OkStatus() : check_machine(flags, **snapshots);
 }

@@ -1,5 +1,6 @@
 #include "tools/node/join.h"
 
+#include <algorithm>
 #include <cstdio>
 
 #include "absl/strings/str_cat.h"
@@ -38,6 +39,8 @@ join::join(self_ptr self, join_options options)
       began_(self->clock().now()),
       backoff_(first_wait, longest_wait) {
   self_->link_to(options_.server);
+  for (const auto& address : options_.members)
+    contacts_.push_back({address, options_.connect(address), {}});
   look();
 }
 
@@ -61,7 +64,7 @@ void join::look() {
 }
 
 void join::look_at_cluster() {
-  ask<status>(options_.door, status_request{}, &join::look,
+  ask<status>(contacts_.front().link, status_request{}, &join::look,
               "no member answers there; is it a node's raft address?",
               [this](const status& cluster) { judge(cluster); });
 }
@@ -77,16 +80,16 @@ void join::judge(const status& cluster) {
         absl::StrCat("the cluster knows node ", options_.id.value, ", at ", me->second.address,
                      ", with another data directory. If that one is lost for good, `ctl "
                      "--node=",
-                     options_.door_address, " remove ", options_.id.value,
+                     contacts_.front().address, " remove ", options_.id.value,
                      "` lets this node join; else it needs another --id"));
   again(&join::look, "the leader has not sent its log yet");
 }
 
 void join::ask_to_be_added() {
-  ask<admin_reply>(options_.door, to_change(options_.id, kind::add_nodes, options_.address),
-                   &join::look, "the connection was lost", [this](const admin_reply& reply) {
-                     on_answer(reply, &join::look, &join::look);
-                   });
+  ask<admin_reply>(
+      contacts_.front().link, to_change(options_.id, kind::add_nodes, options_.address),
+      &join::look, "the connection was lost",
+      [this](const admin_reply& reply) { on_answer(reply, &join::look, &join::look); });
 }
 
 // A `follower` read without queries is answered when this node has applied all that the leader had
@@ -108,7 +111,7 @@ void join::ask_to_vote() {
 }
 
 void join::finish() {
-  caf::anon_send_exit(options_.door, caf::exit_reason::user_shutdown);
+  for (const auto& c : contacts_) caf::anon_send_exit(c.link, caf::exit_reason::user_shutdown);
   options_.on_joined();
   self_->quit();
 }
@@ -122,9 +125,10 @@ void join::on_answer(const admin_reply& reply, step next, step otherwise) {
 
 void join::again(step next, const std::string& why) {
   const bool early = self_->clock().now() < began_ + silent_at_first;
-  if (!early && std::exchange(said_, why) != why)
+  if (!early && std::exchange(contacts_.front().said, why) != why)
     std::fprintf(stderr, "node %lu: waits to join through %s: %s\n", options_.id.value,
-                 options_.door_address.c_str(), why.c_str());
+                 contacts_.front().address.c_str(), why.c_str());
+  if (next == &join::look) std::ranges::rotate(contacts_, contacts_.begin() + 1);
   next_ = next;
   retry_.set(self_, self_->clock().now() + backoff_.next());
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <functional>
+#include <vector>
 
 #include "actors/core/backoff.h"
 #include "actors/messages/alarm.h"
@@ -17,12 +18,12 @@ namespace troupe::tools {
 
 struct join_options {
   node_id id;
-  std::string address;       // at which the other nodes reach this one
-  uint64_t incarnation = 0;  // of its data directory
-  bool voter = true;         // false: the node stays a learner
-  server_actor server;       // this node's own
-  peer_actor door;  // link to the member that --join names; closed when the node has joined
-  std::string door_address;
+  std::string address;               // at which the other nodes reach this one
+  uint64_t incarnation = 0;          // of its data directory
+  bool voter = true;                 // false: the node stays a learner
+  server_actor server;               // this node's own
+  std::vector<std::string> members;  // the addresses of --join, which are asked in turn
+  std::function<peer_actor(const std::string& address)> connect;
   std::function<void()> on_joined;  // called once, from any thread
 };
 
@@ -36,6 +37,12 @@ class join {
 
  private:
   using step = void (join::*)();
+  // A member that --join names.
+  struct contact {
+    std::string address;
+    peer_actor link;   // closed when the node has joined
+    std::string said;  // the last reason that was printed for it
+  };
 
   // The steps, in this order.
   void look();
@@ -55,7 +62,7 @@ class join {
   self_ptr self_;
   join_options options_;
   instant began_;
-  std::string said_;
+  std::vector<contact> contacts_;  // the first one is asked
   step next_ = nullptr;
   alarm retry_;
   core::backoff backoff_;

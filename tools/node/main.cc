@@ -8,10 +8,14 @@
 
 #include <glog/logging.h>
 
+#include "proto/logging/async_stderr.h"
 #include "proto/trace.h"
+#include "storage/offline/trial.h"
 #include "tools/flags/flags.h"
+#include "tools/node/expiry_warnings.h"
 #include "tools/node/host.h"
 #include "tools/node/options.h"
+#include "tools/node/periodic.h"
 #include "tools/node/ports.h"
 #include "tools/node/service_manager.h"
 #include "tools/node/signals.h"
@@ -23,10 +27,11 @@ using all_hosts = std::vector<std::unique_ptr<host>>;
 
 constexpr int ended = 0, failed = 1, refused = 2;
 
-// Whether the node failed, and may start another time: it had begun to run, or its disk fails or is
-// full. (The errors of a disk have no code of their own.)
+// Whether the node failed, and may start another time: it had begun to run, the network is not up,
+// or its disk fails or is full. (The errors of a disk have no code of their own.)
 bool is_failure(const absl::Status& why) {
-  return absl::IsAborted(why) || absl::IsUnknown(why) || absl::IsResourceExhausted(why);
+  return absl::IsAborted(why) || absl::IsUnavailable(why) || absl::IsUnknown(why) ||
+         absl::IsResourceExhausted(why);
 }
 
 int not_started(const absl::Status& why) {
@@ -34,12 +39,14 @@ int not_started(const absl::Status& why) {
   return is_failure(why) ? failed : refused;
 }
 
-void warn_of_certificate(const node_flags& n) {
-  if (!n.access.nodes.tls) return;
-  const auto why = n.access.nodes.tls->own_fault(n.access.nodes.name_at(n.raft_text));
-  if (!why.empty())
-    std::fprintf(stderr, "node %lu: --tls_cert: other nodes will refuse this certificate: %s\n",
-                 n.id.value, why.c_str());
+void warn(const node_flags& n, const std::string& text) {
+  std::fprintf(stderr, "node %lu: %s\n", n.id.value, text.c_str());
+}
+
+void warn_of_expiry(const access& tls, expiry_warnings& warnings) {
+  const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  for (const auto& expiry : certificate_expiries(tls))
+    if (const auto line = warnings.due(expiry, now)) TROUPE_EVENT(warn) << *line;
 }
 
 // An address that other hosts can reach gets a warning if it takes plain connections.
@@ -51,13 +58,15 @@ void warn_of_strangers(const node_flags& n) {
                  n.id.value, n.listen_address.host.c_str(), n.listen_address.port);
   if (n.access.nodes.plain_too)
     std::fprintf(
-        stderr, "node %lu: --tls_plain_too: whoever reaches %s:%u may read and change everything\n",
+        stderr,
+        "node %lu: --tls_allow_plaintext: whoever reaches %s:%u may read and change everything\n",
         n.id.value, n.listen_address.host.c_str(), n.listen_address.port);
   if (!n.access.clients.tls && !is_loopback(n.client_address))
     std::fprintf(stderr,
                  "node %lu: NO TLS for Redis clients: others can read what they send to %s:%u; see "
                  "--client_tls_cert, and --users for who may do what\n",
                  n.id.value, n.client_address.host.c_str(), n.client_address.port);
+  for (const auto& text : access_warnings(n.access)) warn(n, text);
 }
 
 void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
@@ -66,14 +75,16 @@ void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
                  n.id.value, n.data_dir.c_str(), n.raft_address.host.c_str(), n.raft_address.port,
                  n.client_address.host.c_str(), n.client_address.port);
     warn_of_strangers(n);
-    warn_of_certificate(n);
+    // Only --check refuses it, since the clock may be what is wrong.
+    if (const auto s = check_certificates(n.access, n.raft_text); !s.ok())
+      warn(n, std::string(s.message()));
     if (!n.sync)
       std::fprintf(stderr, "node %lu: --sync=never: A POWER CUT LOSES ACKNOWLEDGED WRITES\n",
                    n.id.value);
   }
   const auto& first = nodes.front();
   std::fprintf(stderr, "try: redis-cli%s%s -h %s -p %u set greeting hello\n",
-               first.access.clients.tls ? " --tls --cacert AUTHORITY.crt" : "",
+               first.access.clients.tls ? " --tls --cacert CA.crt" : "",
                first.access.users ? " --user NAME --askpass" : "",
                first.client_address.host.c_str(), first.client_address.port);
   if (nodes.size() == 1 && hosts.front()->alone())
@@ -112,10 +123,15 @@ int check_start(const std::vector<node_flags>& nodes) {
   trace::verbosity = 0;  // what the storage finds and repairs is told when the node starts
   for (const auto& n : nodes) {
     if (auto s = host::check(n); !s.ok()) return not_started(s);
+    if (auto s = check_certificates(n.access, n.raft_text); !s.ok()) return not_started(s);
     warn_of_strangers(n);
-    warn_of_certificate(n);
   }
-  std::printf("the node would start\n");
+  trace::verbosity = static_cast<int>(trace::level::warn);
+  expiry_warnings warnings;
+  warn_of_expiry(nodes.front().access, warnings);
+  std::printf("the node would start%s\n", storage::is_in_use(nodes.front().data_dir)
+                                              ? " once the running one has stopped"
+                                              : "");
   return ended;
 }
 
@@ -137,6 +153,9 @@ int run_node(int argc, char** argv) {
     hosts.push_back(std::move(*h));
   }
   say_hello(*nodes, hosts);
+  expiry_warnings warnings;
+  const periodic expiry_checks(std::chrono::seconds(1),
+                               [&] { warn_of_expiry(nodes->front().access, warnings); });
   const watchdog alive([&hosts](duration patience) {
     return std::ranges::all_of(hosts, [&](const auto& h) { return h->answers(patience); });
   });
@@ -160,6 +179,7 @@ int run_node(int argc, char** argv) {
 }  // namespace troupe::tools
 
 int main(int argc, char** argv) {
+  troupe::make_stderr_async();
   google::InitGoogleLogging(argv[0]);
   FLAGS_logtostderr = true;
   return troupe::tools::run_node(argc, argv);

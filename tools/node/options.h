@@ -24,9 +24,9 @@ struct node_flags {
   std::string data_dir;
   core::membership cluster;  // the first membership; empty with --join
   bool cluster_given = false;
-  std::string join;       // a member's raft address, or empty
-  std::string raft_text;  // raft_address, as the other nodes get it
-  bool voter = true;      // with --join: become a voter
+  std::vector<std::string> join;  // raft addresses of members, or none
+  std::string raft_text;          // raft_address, as the other nodes get it
+  bool voter = true;              // with --join: become a voter
   node_config config;
   uint64_t nodes_in_process = 1;
   bool sync = true;

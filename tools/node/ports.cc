@@ -1,56 +1,85 @@
 #include "tools/node/ports.h"
 
-#include <netdb.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cstring>
 
 #include "absl/strings/str_cat.h"
+#include "storage/offline/trial.h"
+#include "tools/node/running_node.h"
+#include "tools/node/this_host.h"
 
 namespace troupe::tools {
 namespace {
 
-// Returns the listening socket, or why there is none.
-absl::StatusOr<std::unique_ptr<socket_holder>> listen_on(const char* flag, const endpoint& at) {
-  const auto fail = [&](const std::string& why) {
-    return absl::UnavailableError(
-        absl::StrCat("--", flag, ": cannot listen on ", at.host, ":", at.port, ": ", why));
-  };
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_PASSIVE;
-  addrinfo* found = nullptr;
-  if (const int e = ::getaddrinfo(at.host.c_str(), std::to_string(at.port).c_str(), &hints, &found);
-      e != 0)
-    return fail(::gai_strerror(e));
-  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, &::freeaddrinfo);
+struct wanted_port {
+  const char* flag;
+  endpoint at;
+};
+
+std::vector<wanted_port> ports_of(const node_flags& n) {
+  std::vector<wanted_port> all = {
+      {n.listen_address == n.raft_address ? "raft_address" : "listen_address", n.listen_address},
+      {"client_address", n.client_address}};
+  if (n.http_address && !n.http_may_move) all.push_back({"http_address", *n.http_address});
+  return all;
+}
+
+// Returns the listening socket. kAlreadyExists: the port is in use. kNotFound: the address is not
+// this host's.
+absl::StatusOr<std::unique_ptr<socket_holder>> listen_on(const endpoint& at) {
+  const auto addresses = resolve(at);
+  if (!addresses.ok()) return addresses.status();
+  const addrinfo& found = **addresses;
   auto socket =
-      std::make_unique<socket_holder>(::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+      std::make_unique<socket_holder>(::socket(found.ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const int on = 1;
   ::setsockopt(socket->get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  if (::bind(socket->get(), found->ai_addr, found->ai_addrlen) != 0 ||
-      ::listen(socket->get(), 1) != 0)
-    return fail(std::strerror(errno));
-  return socket;
+  if (::bind(socket->get(), found.ai_addr, found.ai_addrlen) == 0 &&
+      ::listen(socket->get(), 1) == 0)
+    return socket;
+  if (errno == EADDRINUSE) return absl::AlreadyExistsError(std::strerror(errno));
+  if (errno == EADDRNOTAVAIL) return absl::NotFoundError(std::strerror(errno));
+  return absl::FailedPreconditionError(std::strerror(errno));
+}
+
+absl::Status cannot_listen(const node_flags& n, const wanted_port& port, const absl::Status& why) {
+  // At a first start an unknown address is a typo. Later, DHCP or DNS is probably not up yet.
+  const bool early = absl::IsNotFound(why) && storage::node_of(n.data_dir);
+  return {early ? absl::StatusCode::kUnavailable : why.code(),
+          absl::StrCat("--", port.flag, ": cannot listen on ", address_text(port.at), ": ",
+                       why.message())};
+}
+
+bool is_freed_by_restart(const node_flags& n, uint16_t port) {
+  if (!storage::is_in_use(n.data_dir)) return false;
+  if (const auto own = ports_of_running_node(n.data_dir)) return own->contains(port);
+  std::fprintf(stderr, "node %lu: port %u is in use; cannot tell whether by the running node\n",
+               n.id.value, port);
+  return true;
+}
+
+bool overlap(const endpoint& a, const endpoint& b) {
+  return a.port == b.port && (a.host == b.host || is_wildcard(a) || is_wildcard(b));
 }
 
 }  // namespace
 
 absl::Status check_ports(const std::vector<node_flags>& nodes) {
   std::vector<std::unique_ptr<socket_holder>> held;
-  const auto hold = [&](const char* flag, const endpoint& at) {
-    auto socket = listen_on(flag, at);
-    if (socket.ok()) held.push_back(std::move(*socket));
-    return socket.status();
-  };
-  for (const auto& n : nodes) {
-    const bool same = n.listen_address == n.raft_address;
-    if (auto s = hold(same ? "raft_address" : "listen_address", n.listen_address); !s.ok())
-      return s;
-    if (auto s = hold("client_address", n.client_address); !s.ok()) return s;
-    if (!n.http_address || n.http_may_move) continue;
-    if (auto s = hold("http_address", *n.http_address); !s.ok()) return s;
-  }
+  std::vector<endpoint> earlier;
+  for (const auto& n : nodes)
+    for (const auto& port : ports_of(n)) {
+      if (std::ranges::any_of(earlier, [&](const auto& e) { return overlap(e, port.at); }))
+        return cannot_listen(n, port, absl::AlreadyExistsError("it is in use by another flag"));
+      earlier.push_back(port.at);
+      if (auto socket = listen_on(port.at); socket.ok())
+        held.push_back(*std::move(socket));
+      else if (!only_check() || !absl::IsAlreadyExists(socket.status()) ||
+               !is_freed_by_restart(n, port.at.port))
+        return cannot_listen(n, port, socket.status());
+    }
   return absl::OkStatus();
 }
 

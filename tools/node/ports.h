@@ -9,7 +9,8 @@
 
 namespace troupe::tools {
 
-// Listens on every port of all nodes at once, and closes them again.
+// Listens on every port of all nodes at once, and closes them again. With --check, the ports of the
+// running node count as free. kUnavailable: a later start may succeed.
 absl::Status check_ports(const std::vector<node_flags>& nodes);
 
 }  // namespace troupe::tools

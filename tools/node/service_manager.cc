@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
-#include "absl/time/time.h"
 
 namespace troupe::tools {
 namespace {
@@ -50,21 +49,12 @@ void tell_service_manager(const std::string& state) {
   ::close(socket);
 }
 
-watchdog::watchdog(check alive) : alive_(std::move(alive)) {
+watchdog::watchdog(check alive) {
   // A check and the wait before it take two thirds of the time at most.
   if (const auto most = wanted_interval(); most.count() > 0)
-    thread_ = std::thread([this, most] { run(most / 3); });
-}
-
-watchdog::~watchdog() {
-  ended_.Notify();
-  if (thread_.joinable()) thread_.join();
-}
-
-void watchdog::run(std::chrono::microseconds interval) {
-  do {
-    if (alive_(interval)) tell_service_manager("WATCHDOG=1");
-  } while (!ended_.WaitForNotificationWithTimeout(absl::FromChrono(interval)));
+    reports_.emplace(most / 3, [most, alive = std::move(alive)] {
+      if (alive(most / 3)) tell_service_manager("WATCHDOG=1");
+    });
 }
 
 }  // namespace troupe::tools

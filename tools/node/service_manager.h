@@ -4,10 +4,10 @@
 
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
-#include <thread>
 
-#include "absl/synchronization/notification.h"
+#include "tools/node/periodic.h"
 
 namespace troupe::tools {
 
@@ -22,14 +22,9 @@ class watchdog {
   using check = std::function<bool(std::chrono::microseconds)>;
 
   explicit watchdog(check alive);
-  ~watchdog();
 
  private:
-  void run(std::chrono::microseconds interval);
-
-  const check alive_;
-  absl::Notification ended_;
-  std::thread thread_;
+  std::optional<periodic> reports_;
 };
 
 }  // namespace troupe::tools

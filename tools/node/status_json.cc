@@ -60,7 +60,7 @@ json disk(const disk_use& d) {
           {"snapshot_bytes", d.snapshots.value},
           {"state_bytes", d.state.value},
           {"quarantined_bytes", d.quarantined.value},
-          {"free_bytes", d.free.value},
+          {"free_bytes", d.free == no_bound ? json() : json(d.free.value)},
           {"sync_ms", ms(d.sync)},
           {"longest_sync_ms", ms(d.longest_sync)},
           {"present_sync_ms", ms(d.syncing)},

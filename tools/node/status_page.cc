@@ -18,6 +18,12 @@ std::shared_ptr<const http::leader_changes> watch_leaders(raft& node) {
   return changes;
 }
 
+http::expiry_times expiries_by_flag(const access& tls) {
+  http::expiry_times all;
+  for (const auto& [flag, at] : certificate_expiries(tls)) all.emplace(flag, at);
+  return all;
+}
+
 }  // namespace
 
 std::string machine_name(const node_flags& flags) {
@@ -25,14 +31,17 @@ std::string machine_name(const node_flags& flags) {
 }
 
 absl::StatusOr<std::unique_ptr<http::server>> serve_pages(
-    const node_flags& flags, raft& node, std::shared_ptr<const shown_traffic> traffic) {
+    const node_flags& flags, raft& node, std::shared_ptr<const shown_traffic> traffic,
+    std::shared_ptr<const http::stall_detector> stalled, std::function<bool()> accepts_clients) {
   if (!flags.http_address) return nullptr;
   http::server_options o;
   o.at = *flags.http_address;
   o.ports = flags.http_may_move ? ports_to_try : 1;
   o.names = {flags.raft_address.host, flags.client_address.host};
-  o.pages = http::pages_of(
-      {node, watch_leaders(node), std::move(traffic), flags.config.timing, machine_name(flags)});
+  http::add_pages({node, watch_leaders(node), std::move(traffic), flags.config.timing,
+                   machine_name(flags), std::move(stalled), std::move(accepts_clients),
+                   [tls = flags.access] { return expiries_by_flag(tls); }},
+                  o);
   auto pages = http::server::start(std::move(o));
   if (pages.ok()) {
     std::fprintf(stderr, "node %lu: status page at http://%s/\n", flags.id.value,

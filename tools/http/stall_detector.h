@@ -1,0 +1,35 @@
+// Finds out whether a node makes progress. Its board alone cannot tell: a node that hangs leaves
+// its last good state there.
+#pragma once
+
+#include <future>
+#include <mutex>
+
+#include "actors/raft.h"
+#include "tools/http/health.h"
+
+namespace troupe::http {
+
+class stall_detector {
+ public:
+  static constexpr duration interval = std::chrono::milliseconds(500);
+
+  explicit stall_detector(raft node) : node_(std::move(node)) {}
+
+  // Call it once in each interval, from a thread that runs no actors. Time is counted in ticks, so
+  // a process that was suspended does not count as stalled.
+  void tick();
+  // From any thread.
+  stalls get() const;
+
+ private:
+  raft node_;
+  // One request to each actor is pending at a time.
+  std::future<result<status>> from_server_;
+  std::future<raft_errc> from_machine_;
+  metrics before_;
+  mutable std::mutex mutex_;
+  stalls stalls_;
+};
+
+}  // namespace troupe::http

@@ -1,0 +1,22 @@
+// Preloaded into a node by tests. Its host name is $FAKE_HOST_NAME. Names that end in ".test" are
+// 127.0.0.1, other names fail with the code $FAKE_DNS_ERROR, and no name server is asked.
+#include <dlfcn.h>
+#include <netdb.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <string_view>
+
+extern "C" int gethostname(char* name, size_t len) noexcept {
+  std::snprintf(name, len, "%s", std::getenv("FAKE_HOST_NAME"));
+  return 0;
+}
+
+extern "C" int getaddrinfo(const char* name, const char* service, const addrinfo* req,
+                           addrinfo** pai) {
+  const std::string_view host = name == nullptr ? "" : name;
+  if (host != "127.0.0.1" && !host.ends_with(".test"))
+    return std::atoi(std::getenv("FAKE_DNS_ERROR"));
+  const auto real = reinterpret_cast<decltype(&getaddrinfo)>(::dlsym(RTLD_NEXT, "getaddrinfo"));
+  return real("127.0.0.1", service, req, pai);
+}

@@ -1,0 +1,27 @@
+// A thread that calls a function at once and then after each interval, until it is destroyed. It is
+// no actor, so it goes on when the actors hang. Steps of the wall clock do not affect it.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <future>
+#include <thread>
+
+namespace troupe::tools {
+
+class periodic {
+ public:
+  periodic(std::chrono::nanoseconds interval, std::function<void()> task)
+      : thread_([stopped = stop_.get_future(), interval, task = std::move(task)] {
+          do {
+            task();
+          } while (stopped.wait_for(interval) == std::future_status::timeout);
+        }) {}
+  ~periodic() { stop_.set_value(); }
+
+ private:
+  std::promise<void> stop_;
+  std::jthread thread_;
+};
+
+}  // namespace troupe::tools

@@ -51,7 +51,7 @@ def man_page(name: str, about: str, said: Help, more: str) -> str:
     for flag in said.flags:
         standard = f' ({roff(flag.standard)})' if flag.standard else ''
         lines += ['.TP', f'\\fB\\-\\-{flag.name}\\fR{standard}', roff(flag.text)]
-    lines += ['.TP', '\\fB\\-\\-help\\fR, \\fB\\-\\-version\\fR', 'say that and end']
+    lines += ['.TP', '\\fB\\-\\-help\\fR, \\fB\\-\\-version\\fR', 'print that and exit']
     return '\n'.join(lines) + '\n' + more
 
 

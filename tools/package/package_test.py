@@ -23,11 +23,15 @@ class PackageTest(unittest.TestCase):
         cls.root = cls.enterClassContext(tempfile.TemporaryDirectory())
         subprocess.run(['dpkg-deb', '--raw-extract', _DEB, cls.root], check=True)
 
-    def _start_service(self, data, notify):
-        """Runs the command of the unit as systemd does, but below the folder of this test."""
+    def _unit(self):
         unit = configparser.ConfigParser(strict=False, interpolation=None)
         unit.optionxform = str
         unit.read(f'{self.root}/lib/systemd/system/troupe.service')
+        return unit
+
+    def _start_service(self, data, notify):
+        """Runs the command of the unit as systemd does, but below the folder of this test."""
+        unit = self._unit()
         self.assertEqual(unit['Service']['Type'], 'notify')
         program, config = unit['Service']['ExecStart'].split()
         port = nodes.free_ports(3)
@@ -58,6 +62,16 @@ class PackageTest(unittest.TestCase):
             node.send_signal(signal.SIGTERM)
             await_word(b'STOPPING=1')
             self.assertEqual(node.wait(timeout=60), 0)
+
+    def test_the_service_outlasts_a_slow_boot(self):
+        unit = self._unit()['Unit']
+        self.assertIn('time-sync.target', unit['After'].split())
+        self.assertEqual(unit['StartLimitIntervalSec'], '0')
+
+    def test_the_package_depends_on_the_program_that_reloads(self):
+        program = self._unit()['Service']['ExecReload'].split()[0]
+        depends = subprocess.check_output(['dpkg-deb', '--field', _DEB, 'Depends'], text=True)
+        self.assertIn({'/bin/kill': 'procps'}[program], depends.split(', '))
 
     @unittest.skipUnless(shutil.which('systemd-analyze'), 'there is no systemd')
     def test_systemd_understands_the_unit(self):

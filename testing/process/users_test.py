@@ -70,6 +70,29 @@ class UsersTest(unittest.TestCase):
         self.assertNotIn('toor', self.node.log())
         self.assertEqual(self.node.stop()[0], 0)
 
+    def test_a_blocked_client_is_disconnected_when_its_user_is_removed(self) -> None:
+        self.write(ROOT + 'user worker on nopass ~* +@all\n')
+        self.node.start()
+        with contextlib.closing(self.node.connect()) as worker:
+            worker.call('AUTH', 'worker', 'any')
+            worker.send(b'BLPOP jobs 0\r\n')
+            nodes.await_until('it is blocked', lambda: 'blocked_clients:1' in self.root('INFO'))
+            self.write(ROOT)
+            self.node.signal(signal.SIGHUP)
+            self.assertEqual(worker.read().word, 'NOAUTH')
+            self.assertRaises(OSError, worker.read)
+        self.assertIn('blocked_clients:0', self.root('INFO'))
+
+    def test_users_keep_their_own_sessions_across_a_restart(self) -> None:
+        self.write(ROOT + 'user alice on >secret ~app:* +@write\n')
+        self.node.flags.append('--machine=rocksdb')
+        self.node.start()
+        write = ('SESSION', 'worker', '1', 'INCR', 'app:n')
+        self.assertEqual((self.root(*write), self.alice(*write)), ('1', '2'))
+        self.node.stop()
+        self.node.start()
+        self.assertEqual((self.alice(*write), self.root(*write)), ('2', '1'))
+
     def test_the_node_ends_while_it_reads_the_file(self) -> None:
         self.write(ROOT)
         self.node.start()

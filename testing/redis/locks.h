@@ -1,4 +1,4 @@
-// Locks that expire, as in tools/node/README.md: nobody loses one before its time, no two clients
+// Locks that expire, as in tools/docs/commands.md: nobody loses one before its time, no two clients
 // hold one at once, and nobody finds one long after its end. True time decides, whatever the clocks
 // of the nodes show.
 #pragma once

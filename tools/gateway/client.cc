@@ -83,6 +83,10 @@ void client::on_timeout() {
   touch();
 }
 
+void client::on_tick() {
+  if (session_.on_tick()) touch();
+}
+
 void client::note_wait() {
   const auto* const what = session_.awaited();
   if (what != nullptr && wait_ == 0)
@@ -97,6 +101,7 @@ void client::ask(requests& of_round) {
   note_wait();
   if (socket_.idle() || lost_) replies_ = session_.take_output();
   for (auto& a : session_.take_actions()) of_round.add(shared_from_this(), std::move(a));
+  note_wait();  // revoked rights may just have ended it
 }
 
 void client::answer() {

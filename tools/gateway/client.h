@@ -54,6 +54,8 @@ class client : public std::enable_shared_from_this<client> {
   // The client may wait for elements: it is invited, or its time is over (waiting.h).
   void on_invited();
   void on_timeout();
+  // Every second or so.
+  void on_tick();
 
   // In each round every client asks before one answers, since the node is the slowest.
   void ask(requests& of_round);

@@ -152,6 +152,7 @@ void gateway::look() {
   const auto now = clock().now();
   requests_.look(now);
   requests_.about().look(now);
+  for (const auto& [socket, c] : clients_) c->on_tick();
   std::vector<connection_handle> leaving;
   for (const auto& [socket, c] : clients_)
     if (draining_ ? c->finished() : c->overstays(now, options_.deadline))

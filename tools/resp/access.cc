@@ -1,33 +1,9 @@
 #include "tools/resp/access.h"
 
-#include <algorithm>
 #include <utility>
-
-#include "tools/resp/text.h"
 
 namespace troupe::resp {
 namespace {
-
-// BITFIELD with nothing but GET, whose two words follow it.
-bool only_gets(words options) {
-  while (options.size() >= 3 && same_word(options[0], "get")) options = options.subspan(3);
-  return options.empty();
-}
-
-// What some commands do with their key depends on their options, as in Redis.
-key_use use_of(const permission& p, key_use use, words command) {
-  const auto is_get = [](std::string_view word) { return same_word(word, "get"); };
-  if (p.name == "set" && command.size() > 3 && std::ranges::any_of(command.subspan(3), is_get))
-    return key_use::read_and_write;
-  if (p.name == "bitfield" && only_gets(command.subspan(2))) return key_use::read;
-  return use;
-}
-
-bool may_use_keys(const user& who, const permission& p, words command) {
-  return kv::each_key(p, command, [&](size_t at, key_use use) {
-    return who.may_use(command[at], use_of(p, use, command));
-  });
-}
 
 std::string not_permitted(std::string_view name) {
   return "NOPERM this user has no permissions to run the '" + std::string(name) + "' command";
@@ -63,17 +39,32 @@ bool access::log_in(std::string_view name, std::string_view password) {
 }
 
 std::string access::refusal(words command) const {
+  required_rights needs;
+  return refusal(command, needs);
+}
+
+std::string access::refusal(words command, required_rights& needs) const {
   while (true) {
     const permission* p = find_permission(command);
     if (p == nullptr) return not_permitted(command[0].substr(0, 128));
     if (p->always) return {};
-    if (who_ == nullptr) return "NOAUTH Authentication required.";
+    if (who_ == nullptr) return std::string(not_logged_in);
     if (!who_->may_run(*p)) return not_permitted(p->name);
-    if (!may_use_keys(*who_, *p, command))
+    needs.add(*p, command);
+    if (!needs.held_by(*who_))
       return "NOPERM this user has no permissions to access one of the keys used as arguments";
     if (p->inner == 0 || command.size() <= p->inner) return {};
     command = command.subspan(p->inner);
   }
+}
+
+std::string_view permit::refusal_under(std::shared_ptr<const users> now) {
+  if (!refusal_.empty() || &sender_.all() == now.get()) return refusal_;
+  if (!sender_.adopt(std::move(now)))
+    refusal_ = not_logged_in;
+  else if (!needs_.held_by(who()))
+    refusal_ = rights_revoked;
+  return refusal_;
 }
 
 }  // namespace troupe::resp

@@ -6,9 +6,14 @@
 #include <string>
 #include <string_view>
 
+#include "tools/resp/required_rights.h"
 #include "tools/resp/users.h"
 
 namespace troupe::resp {
+
+inline constexpr std::string_view not_logged_in = "NOAUTH Authentication required.";
+inline constexpr std::string_view rights_revoked =
+    "NOPERM this user's permissions changed while the command waited; nothing happened";
 
 // The users that are in force. Any thread may ask for them and replace them.
 class current_users {
@@ -46,11 +51,36 @@ class access {
   // Why the client may not run this command, which begins with its name; empty: they may. A command
   // inside another one is checked too.
   std::string refusal(words command) const;
+  // The same, and adds what the command needs to `needs`.
+  std::string refusal(words command, required_rights& needs) const;
 
  private:
   std::shared_ptr<const users> all_ = users::everyone();
   const user* who_ = &all_->fallback();
   bool limited_ = false;
+};
+
+// Commands that were allowed when they were read, and who sent them. The connection may log in as
+// another user while they wait.
+class permit {
+ public:
+  // `sender` is logged in.
+  explicit permit(access sender) : sender_(std::move(sender)) {}
+
+  void add(const required_rights& more) { needs_.add(more); }
+  // Whether this is the same user under the same rules.
+  bool is_of(const access& rights) const {
+    return refusal_.empty() && sender_.who() == rights.who();
+  }
+  // Only while nothing was refused.
+  const user& who() const { return *sender_.who(); }
+  // Why the commands may no longer run; empty: they may. A refusal is final.
+  std::string_view refusal_under(std::shared_ptr<const users> now);
+
+ private:
+  access sender_;
+  required_rights needs_;
+  std::string_view refusal_;
 };
 
 }  // namespace troupe::resp

@@ -87,6 +87,26 @@ TEST(access, tells_reading_from_writing) {
   EXPECT_EQ(outcome(rules, {"MSET", "w", "v", "r", "v"}), "key");
 }
 
+TEST(access, a_comparison_reads_the_value) {
+  EXPECT_EQ(outcome("%W~k +@all", {"SET", "k", "v", "IFEQ", "guess"}), "key");
+  EXPECT_EQ(outcome("%W~k +@all", {"DELIFEQ", "k", "guess"}), "key");
+  EXPECT_EQ(outcome("~k +@all", {"SET", "k", "v", "IFEQ", "guess"}), "may");
+}
+
+TEST(access, a_pattern_of_sort_needs_every_key_that_it_can_name) {
+  const std::string rules = R"(~app:* %W~w:* ~a*z ~e\* ~[c* ~q? +@all)";
+  for (const char* option : {"BY", "get"}) {
+    for (const char* pattern : {"#", "nosort", "app:*", "app:h*->f"})
+      EXPECT_EQ(outcome(rules, {"SORT", "app:l", option, pattern}), "may") << pattern;
+    for (const char* pattern : {"*", "app*", "*app:", "*->f", "w:*", "az*", "e*", "c*", "q*"}) {
+      EXPECT_EQ(outcome(rules, {"READ", "stale", "SORT_RO", "app:l", option, pattern}), "key")
+          << pattern;
+      EXPECT_EQ(outcome(rules, {"SORT", "app:l", "GET", "by", option, pattern}), "key") << pattern;
+      EXPECT_EQ(outcome("%R~* +@all", {"SORT", "l", option, pattern}), "may") << pattern;
+    }
+  }
+}
+
 TEST(access, asks_for_a_password) {
   access rights;
   EXPECT_FALSE(rights.limited());

@@ -91,7 +91,7 @@ session::session(client who, session_limits limits, budget& shared, std::functio
 // to connect again.
 bool session::may_go_on() {
   if (users_ == nullptr || client_.rights.adopt(users_->get())) return true;
-  add_reply("-NOAUTH Authentication required.\r\n");
+  if (!patience_.on()) add_error(not_logged_in);  // else the blocked command gets it
   closing_ = true;
   return false;
 }
@@ -118,15 +118,14 @@ void session::read(std::string_view bytes) {
     const auto next = parser_.next(bytes);
     if (next == parser::step::need_more) break;
     if (next == parser::step::broken) {
-      std::string error;
-      kv::append_error(error, "ERR " + parser_.error());
-      add_reply(error);
+      add_error("ERR " + parser_.error());
       closing_ = true;
       break;
     }
     translate(parser_.arguments(), client_, scratch_);
     add(scratch_);
     if (scratch_.bytes.capacity() > keep_bytes) std::string().swap(scratch_.bytes);
+    if (scratch_.needs.bytes() > keep_bytes) scratch_.needs.drop_keys();
   }
   charge();
 }
@@ -164,16 +163,17 @@ void session::add(request& r) {
 void session::begin_watch(const request& r) {
   if (transaction_.is_open()) return add_reply("-ERR WATCH inside MULTI is not allowed\r\n");
   watch_.add(r.bytes);
-  begin_lone_read(r.bytes, watching::at_keys);
+  begin_lone_read(r, r.bytes, watching::at_keys);
 }
 
-session::run& session::begin_lone_read(std::string_view query, watching looks) {
+session::run& session::begin_lone_read(const request& r, std::string_view query, watching looks) {
   run& own = begin_run(request_kind::read);
   own.looks = looks;
   own.todo.commands.add(query);
   own.count = 1;
   own.bytes = query.size();
   request_bytes_ += own.bytes;
+  require(own, r.needs);
   return own;
 }
 
@@ -189,8 +189,12 @@ std::string session::unwatch() {
 void session::execute(const request& r) {
   std::string refusal;
   const auto watched = transaction_.is_open() ? std::exchange(watch_, {}) : watch();
+  auto needs = watched.needs();
+  needs.add(transaction_.needs());
+  needs.add(r.needs);
   auto whole = transaction_.take(watched.guards(), r.bytes, refusal);
   if (!whole) return add_reply(refusal);
+  if (!needs.held_by(*client_.rights.who())) return add_error(rights_revoked);
   if (whole->command.empty()) {
     std::string reply;
     append_reply(whole->reply(kv::empty_array_reply), client_.protocol, reply);
@@ -204,6 +208,7 @@ void session::execute(const request& r) {
   own.todo.commands.add(std::exchange(whole->command, {}));
   own.whole = std::move(whole);
   request_bytes_ += own.bytes;
+  require(own, needs);
 }
 
 session::run& session::begin_run(request_kind kind) {
@@ -217,7 +222,7 @@ session::run& session::begin_run(request_kind kind) {
 
 void session::add_to_run(request& r) {
   if (r.kind == request_kind::read && watch_.on()) {
-    begin_lone_read(watch_.guard(r.bytes), watching::at_keys_too).todo.mode = r.mode;
+    begin_lone_read(r, watch_.guard(r.bytes), watching::at_keys_too).todo.mode = r.mode;
     return;
   }
   if (r.waits) {
@@ -242,12 +247,14 @@ void session::add_to_run(request& r) {
   back.bytes += bytes;
   back.answers += r.answer;
   request_bytes_ += bytes;
+  require(back, r.needs);
 }
 
 bool session::joins(const run& back, const request& r) const {
   const bool of_machine = back.kind == request_kind::read || back.kind == request_kind::write;
   if (back.is != state::waiting || !of_machine || r.kind == request_kind::admin) return false;
   if (back.whole || back.protocol != client_.protocol || r.waits) return false;
+  if (back.rights && !back.rights->is_of(client_.rights)) return false;
   // Writes count as linearizable.
   if (back.todo.mode != r.mode || back.bytes + r.bytes.size() > limits_.max_run_bytes) return false;
   // One pipeline is under way at a time, so it has as many commands as all runs otherwise.
@@ -270,10 +277,17 @@ void session::add_reply(std::string_view reply) {
   reply_bytes_ += reply.size();
 }
 
+void session::add_error(std::string_view text) {
+  std::string reply;
+  kv::append_error(reply, text);
+  add_reply(reply);
+}
+
 // -- asking ---------------------------------------------------------------------------------------
 
 bool session::may_issue(const run& next) const {
   if (runs_outstanding() >= limits_.max_runs || out_.admins != 0 || out_.pipeline) return false;
+  if (out_.owners.at() != session_owners::stage::idle) return false;
   if (patience_.on() && !patience_.is_asked()) return false;
   switch (next.kind) {
     case request_kind::write:
@@ -293,13 +307,20 @@ std::vector<action> session::take_actions() {
     leaves_ = leaving::no;
   }
   stands_in_line_ = false;
-  if (!reads_.empty() && at(reads_.front()).asked == 0) ask(at(reads_.front()), actions);
-  for (; next_to_issue_ < next_id_; ++next_to_issue_) {
+  propose_next_stage(actions);
+  while (!reads_.empty() && at(reads_.front()).asked == 0) {
+    run& oldest = at(reads_.front());
+    if (!refuse_if_revoked(oldest, actions) && !ask(oldest, actions)) break;
+  }
+  while (next_to_issue_ < next_id_) {
     run& next = at(next_to_issue_);
-    if (next.kind == request_kind::local) continue;
-    if (!may_issue(next)) break;
-    if (next.kind == request_kind::read ? !ask(next, actions) : !find_room(next)) break;
-    issue(next, actions);
+    if (next.is != state::waiting) {
+      ++next_to_issue_;
+    } else if (!refuse_if_revoked(next, actions)) {
+      if (!may_issue(next)) break;
+      if (next.kind == request_kind::read ? !ask(next, actions) : !find_room(next)) break;
+      issue(next, actions);
+    }
   }
   if (!stands_in_line_) share_.leave_line();
   return actions;
@@ -325,12 +346,13 @@ void session::issue(run& next, std::vector<action>& actions) {
     out_.pipeline = true;
     next.asked = portion_of(next).count;
     actions.push_back({.id = id, .most = next.granted});
-    return actions.back().commands.add(
-        encode_pipeline(next.rest().first(next.asked), next.granted));
+    actions.back().commands.add(encode_pipeline(next.rest().first(next.asked), next.granted));
+  } else {
+    next.todo.most = next.answers;
+    actions.push_back(std::move(next.todo));
+    next.todo = {.id = id, .commands = {}};
   }
-  next.todo.most = next.answers;
-  actions.push_back(std::move(next.todo));
-  next.todo = {.id = id, .commands = {}};
+  if (next.rights) out_.owners.begin(next.rights->who().name(), id, actions.back().commands);
 }
 
 // As many commands as are expected to fit into one action, with a margin for larger replies.
@@ -393,6 +415,7 @@ session::run* session::find_issued(ticket id) {
 bool session::on_results(ticket id, frames_view replies) {
   run* r = find_issued(id);
   if (r == nullptr) return false;
+  if (out_.owners.handles(id)) return on_stage_results(id, replies);
   if (r->is_pipeline && replies.size() == 1) return on_pipeline(*r, *replies.begin()), true;
   if (r->kind == request_kind::read) return take_replies(*r, replies), true;
   if (r->is_pipeline || replies.size() != r->count) return on_failure(id, failure::unknown, misfit);
@@ -474,6 +497,7 @@ void session::split(run& r) {
     const auto kind = writes ? request_kind::write : request_kind::read;
     if (part == nullptr || part->kind != kind || part->answers >= usual_portion)
       part = &begin_run(kind);
+    part->rights = whole.rights;
     part->protocol = whole.protocol;
     part->todo.commands.add(command);
     ++part->count;
@@ -516,6 +540,7 @@ bool session::on_failure(ticket id, failure why, std::string_view detail) {
   if (id == of_leave && leaves_ == leaving::no) leaves_ = leaving::when_invited;
   run* r = find_issued(id);
   if (r == nullptr) return false;
+  if (out_.owners.handles(id)) return on_stage_failure(id, why, detail);
   // A full disk refuses only the writes.
   if (r->is_pipeline && why == failure::read_only) return split(*r), true;
   // The client may stand in line even so.
@@ -524,14 +549,17 @@ bool session::on_failure(ticket id, failure why, std::string_view detail) {
   // requests itself.
   if (why == failure::unknown && r->kind != request_kind::write)
     why = r->kind == request_kind::read ? failure::no_leader : failure::busy;
-  if (r->looks == watching::at_keys) watch_.on_failure();
   const auto [word, usual] = wording_of(why);
-  std::string line;
-  kv::append_error(
-      line, std::string(word) + ' ' + std::string(detail.empty() ? usual : detail.substr(0, 200)));
-  for (uint32_t i = 0; i < r->count; ++i) append(*r, line);
-  settle(*r);
+  fail(*r, std::string(word) + ' ' + std::string(detail.empty() ? usual : detail.substr(0, 200)));
   return true;
+}
+
+void session::fail(run& r, std::string_view error) {
+  if (r.looks == watching::at_keys) watch_.on_failure();
+  std::string line;
+  kv::append_error(line, error);
+  for (uint32_t i = 0; i < r.count; ++i) append(r, line);
+  settle(r);
 }
 
 bool session::on_passed_over(ticket id) {
@@ -559,7 +587,7 @@ void session::settle(run& r) {
     std::erase(reads_, r.todo.id);
   else if (was_issued)
     --(r.kind == request_kind::write ? out_.writes : out_.admins);
-  if (r.is_pipeline) out_.pipeline = false;
+  if (r.is_pipeline && was_issued) out_.pipeline = false;
   r.todo.commands = {};
   flush();
   charge();

@@ -17,7 +17,8 @@
 //     (pipeline.h). So does a write that returns a value. Everything after a pipeline waits for it,
 //     since a part of it may have to be issued again;
 //   - an admin request waits for everything before it, and everything after it waits for it.
-// A transaction is a write run of its own.
+// A transaction is a write run of its own. With users, everything waits behind a run with SESSION,
+// and a run is issued, or issued again, only if its user still has the rights for all of it.
 //
 // Writes that return a value are issued when the budget has enough left for their answers. A run of
 // reads is issued with a bound on the bytes of its answers, which follows the size of earlier
@@ -34,6 +35,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,6 +45,7 @@
 #include "tools/resp/budget.h"
 #include "tools/resp/parser.h"
 #include "tools/resp/patience.h"
+#include "tools/resp/session_owners.h"
 #include "tools/resp/transaction.h"
 #include "tools/resp/translate.h"
 #include "tools/resp/watch.h"
@@ -112,6 +115,10 @@ class session {
   // The run of reads was not looked at, because others' answers took the room. It is asked again.
   bool on_passed_over(ticket id);
 
+  // Call it every second or so. True: the users have changed while commands wait, so call
+  // take_actions().
+  bool on_tick();
+
   // The actions that may be issued now, in the order in which they must reach the leader.
   std::vector<action> take_actions();
   // Replies for the client. Taking them frees bytes, so call take_actions() afterwards. The budget
@@ -160,6 +167,7 @@ class session {
     std::optional<transaction::proposal> whole;  // of a transaction
     watching looks = watching::nowhere;
     bool is_pipeline = false;
+    std::shared_ptr<permit> rights;  // null without users; the parts of a split pipeline share it
 
     frames_view rest() const { return {todo.commands.view().bytes().substr(skip), count}; }
   };
@@ -175,7 +183,7 @@ class session {
   bool must_wait() const { return (watch_.on() || patience_.on()) && !runs_.empty(); }
   bool asks_again(run& r, frames_view replies);
   void begin_watch(const request& r);
-  run& begin_lone_read(std::string_view query, watching looks);
+  run& begin_lone_read(const request& r, std::string_view query, watching looks);
   std::string unwatch();
   void read(std::string_view bytes);
   void add(request& r);
@@ -183,6 +191,7 @@ class session {
   void add_to_run(request& r);
   run& begin_run(request_kind kind);
   void add_reply(std::string_view reply);
+  void add_error(std::string_view text);
   bool joins(const run& back, const request& r) const;
   bool may_issue(const run& next) const;
   void issue(run& next, std::vector<action>& actions);
@@ -199,10 +208,18 @@ class session {
   run& at(ticket id) { return runs_[id - runs_.front().todo.id]; }
   run* find_issued(ticket id);
   void append(run& r, std::string_view reply);
+  void fail(run& r, std::string_view error);
   void settle(run& r);
   void flush();
   void charge() { share_.hold(to_be_sent()); }
   size_t to_be_sent() const { return granted_ + reply_bytes_ + output_.size() + unsent_; }
+
+  // In session_users.cc.
+  void require(run& r, const required_rights& needs);
+  bool refuse_if_revoked(run& r, std::vector<action>& actions);
+  void propose_next_stage(std::vector<action>& actions);
+  bool on_stage_results(ticket id, frames_view replies);
+  bool on_stage_failure(ticket id, failure why, std::string_view detail);
 
   session_limits limits_;
   const current_users* users_;
@@ -225,6 +242,7 @@ class session {
   struct {
     size_t writes = 0, admins = 0;  // runs; reads are in reads_
     bool pipeline = false;          // the last of the writes is one
+    session_owners owners;          // handles the last of the writes, if that has SESSION
   } out_;
   std::deque<ticket> reads_;  // issued and not answered, oldest first
   bool stands_in_line_ = false;

@@ -28,8 +28,10 @@ struct own_budget {
 };
 class lone_session : own_budget, public session {
  public:
-  explicit lone_session(uint64_t id, session_limits limits = {})
-      : session({.id = id, .number = id}, limits, all, [] {}) {}
+  explicit lone_session(uint64_t id, session_limits limits = {},
+                        const current_users* users = nullptr)
+      : session(
+            {.id = id, .number = id}, limits, all, [] {}, users) {}
 };
 
 inline frames replies(uint32_t count, std::string_view reply) {
@@ -61,7 +63,6 @@ class served_session {
   lone_session session_{1};
   std::string shapes_;  // of all that the node was asked
 
- private:
   frames results_of(const action& a) {
     frames results;
     if (a.what == action::kind::propose) {
@@ -78,6 +79,7 @@ class served_session {
     return results;
   }
 
+ private:
   kv::machine machine_;
   log_index next_{1};
 };

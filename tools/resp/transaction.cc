@@ -58,6 +58,7 @@ std::string transaction::add(const request& r) {
   if (!spoilt_) {
     answers_.push_back(local ? std::optional(r.bytes) : std::nullopt);
     if (!local) commands_.add(r.bytes);
+    needs_.add(r.needs);
     returns_values_ |= returns_values(r);
   }
   return "+QUEUED\r\n";

@@ -27,6 +27,8 @@ class transaction {
   std::string discard();
   std::string add(const request& r);
 
+  const required_rights& needs() const { return needs_; }
+
   // What EXEC brings to the node.
   struct proposal {
     std::string command;  // empty: there is nothing to ask
@@ -50,6 +52,7 @@ class transaction {
   size_t bytes_ = 0;
   bool returns_values_ = false;
   frames commands_;
+  required_rights needs_;
   std::vector<std::optional<std::string>> answers_;
 };
 

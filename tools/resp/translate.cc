@@ -13,6 +13,12 @@ void refuse(std::string_view text, request& out) {
   out.refused = true;
 }
 
+// An EXEC that is refused ends the transaction all the same.
+bool is_exec(const row& r, words command) {
+  return r.kind == request_kind::exec || (r.encode == encode_session && command.size() > r.inner &&
+                                          same_word(command[r.inner], "exec"));
+}
+
 void set_unknown(words command, const client& who, request& out) {
   // A browser may be tricked into sending a form to this port. Its HTTP headers follow, and must
   // not run as commands.
@@ -36,6 +42,7 @@ void set_unknown(words command, const client& who, request& out) {
 void set_error(std::string_view text, request& out) {
   out.kind = request_kind::local;
   out.bytes.clear();
+  out.needs.drop_keys();
   kv::append_error(out.bytes, text);
 }
 
@@ -63,7 +70,9 @@ void translate(words command, client& who, request& out) {
     return r->kind == request_kind::exec ? set_abort(wrong_exec, out)
                                          : set_wrong_number(r->is.name, out);
   if (who.rights.limited()) {
-    if (const auto error = who.rights.refusal(command); !error.empty()) return refuse(error, out);
+    out.needs = {};
+    if (const auto error = who.rights.refusal(command, out.needs); !error.empty())
+      return is_exec(*r, command) ? set_abort("ERR " + error, out) : refuse(error, out);
   }
   if (r->answer != nullptr) {
     const permission& sub = *find_permission(command);

@@ -59,6 +59,7 @@ struct request {
   bool waits = false;    // of a write: while the reply is nil (patience.h)
   patience::time longest{};
   std::string bytes;
+  required_rights needs = {};  // only with users
 };
 
 // How often each command was sent, by its name in the table. An empty name counts all others.

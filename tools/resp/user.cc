@@ -169,6 +169,14 @@ bool user::may_use(std::string_view key, key_use use) const {
   });
 }
 
+// A final star takes whatever follows the prefix, unless it is escaped or inside a class.
+bool user::may_read_prefix(std::string_view prefix) const {
+  return std::ranges::any_of(patterns_, [&](const pattern& p) {
+    return p.read && p.keys.ends_with('*') && p.keys.find_first_of("[\\") == std::string::npos &&
+           kv::glob_match(p.keys, prefix.substr(0, kv::max_key_bytes));
+  });
+}
+
 std::string user::key_rules() const {
   std::string text;
   for (const pattern& p : patterns_) {

@@ -28,7 +28,12 @@ class user {
   bool logs_in_like(const user& other) const;
 
   bool may_run(const permission& command) const { return allowed_[&command - &permissions()[0]]; }
+  bool may_run_all(const std::bitset<max_permissions>& commands) const {
+    return (commands & ~allowed_).none();
+  }
   bool may_use(std::string_view key, key_use use) const;
+  // Whether one pattern lets the user read every key that begins with `prefix`.
+  bool may_read_prefix(std::string_view prefix) const;
 
   // Lower-case hexadecimal SHA-256.
   const std::vector<std::string>& password_hashes() const { return hashes_; }

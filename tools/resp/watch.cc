@@ -34,6 +34,13 @@ std::string watch::guards() const {
   return never;
 }
 
+required_rights watch::needs() const {
+  required_rights all;
+  for (kv::arguments rest(guards_); !rest.done(); rest.take())
+    all.add_key(rest.take(), key_use::presence);
+  return all;
+}
+
 std::string watch::guard(std::string_view query) const {
   const std::string_view args[] = {guards_, query};
   std::string out;

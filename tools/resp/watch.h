@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "tools/resp/required_rights.h"
+
 namespace troupe::resp {
 
 class watch {
@@ -25,6 +27,8 @@ class watch {
   bool on() const { return !asked_.empty() || !guards_.empty() || broken_; }
   // When a read has found a changed key, they are guards that never hold.
   std::string guards() const;
+  // The outcome of the transaction tells whether the keys have changed.
+  required_rights needs() const;
 
   // The query that also looks at the watched keys, and the reply to the query in the answer to
   // that.

@@ -65,6 +65,28 @@ class TlsTest(unittest.TestCase):
         self.assertIn('other nodes will refuse this certificate: it is for db1, not for 127.0.0.1',
                       node.log())
 
+    def check(self, *flags):
+        node = nodes.one_node(self)
+        node.flags += ['--check', *flags]
+        return node.launch().process.wait(timeout=20), node.log()
+
+    def test_check_refuses_a_certificate_that_other_nodes_would(self):
+        tls = certificates.flags(self.files)
+        for flag, why in (('--tls_name=db1', 'not for db1'),
+                          (certificates.flags(certificates.make())[2], 'unknown authority'),
+                          ('--tls_allowed_names=alice', 'none of --tls_allowed_names')):
+            code, said = self.check(*tls, flag)
+            self.assertEqual(code, 2, said)
+            self.assertIn(why, said)
+
+    def test_one_ca_for_both_ports_gets_a_warning_unless_names_are_listed(self):
+        same = certificates.flags(self.files, prefix='client_tls')
+        other = certificates.flags(certificates.make('node'), prefix='client_tls')
+        for flags, warns in ((same, True), (other, False),
+                             ((*same, '--tls_allowed_names=127.0.0.1'), False)):
+            code, said = self.check(*certificates.flags(self.files), *flags)
+            self.assertEqual((code, 'the same CA' in said), (0, warns), said)
+
     def test_only_the_allowed_names_use_the_raft_port(self):
         files = certificates.make('node=127.0.0.1', 'operator=alice', 'app=shop')
         node = nodes.three_nodes(self, *certificates.flags(files),

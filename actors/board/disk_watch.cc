@@ -1,7 +1,6 @@
 #include "actors/board/disk_watch.h"
 
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -11,6 +10,7 @@
 #include "actors/messages/end_after.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
+#include "storage/env/posix_env.h"
 
 namespace troupe {
 namespace {
@@ -42,17 +42,20 @@ disk_use look_at_files(const std::string& data_dir) {
   disk_use found;
   std::set<ino_t> seen;  // a checkpoint of the machine's database links its files
   std::error_code gone;
-  for (fs::recursive_directory_iterator at(data_dir, gone), end; !gone && at != end;
+  constexpr auto readable = fs::directory_options::skip_permission_denied;  // not lost+found
+  for (fs::recursive_directory_iterator at(data_dir, readable, gone), end; !gone && at != end;
        at.increment(gone)) {
+    if (at->path().filename() == "before-recovery") at.disable_recursion_pending();
     struct stat file {};
     if (::lstat(at->path().c_str(), &file) != 0 || !S_ISREG(file.st_mode)) continue;
     if (file.st_nlink > 1 && !seen.insert(file.st_ino).second) continue;
     constexpr uint64_t block = 512;  // of st_blocks
-    part_of(found, at->path().lexically_relative(data_dir)) += file.st_blocks * block;
+    // Some file systems count no blocks.
+    part_of(found, at->path().lexically_relative(data_dir)) +=
+        file.st_blocks != 0 ? file.st_blocks * block : file.st_size;
   }
-  struct statvfs disk {};
-  if (::statvfs(data_dir.c_str(), &disk) == 0)
-    found.free = byte_count(uint64_t{disk.f_bavail} * disk.f_frsize);
+  if (fs::exists(data_dir, gone))
+    found.free = byte_count(storage::make_posix_env()->free_space(data_dir));
   return found;
 }
 

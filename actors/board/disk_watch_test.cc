@@ -51,6 +51,15 @@ TEST_F(disk_watch_test, a_file_with_two_names_counts_once) {
   EXPECT_LT(look_at_files(dir_).state, MiB(7));
 }
 
+TEST_F(disk_watch_test, a_file_system_without_a_size_is_not_full) {
+  EXPECT_EQ(look_at_files("/proc/self/fdinfo").free, no_bound);
+}
+
+TEST_F(disk_watch_test, what_a_recovery_put_aside_is_not_the_log) {
+  write("before-recovery/log/1.segment", 1 << 20);
+  EXPECT_EQ(look_at_files(dir_).log, byte_count(0));
+}
+
 TEST_F(disk_watch_test, a_directory_that_is_gone_takes_no_room) {
   EXPECT_EQ(look_at_files(dir_), disk_use());
 }

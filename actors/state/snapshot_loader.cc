@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "actors/board/progress_log.h"
+#include "actors/state/seed_replay.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
@@ -27,15 +28,24 @@ class state_in_file final : public snapshot_source {
       : options_(o), from_(*o.from), log_("loads a snapshot", now()) {}
 
   absl::StatusOr<std::string> next() override {
-    if (*options_.stop) return absl::CancelledError("the node ends");
-    give_way(options_);
     auto block = from_.next();
+    if (auto wanted = go_on(); !wanted.ok()) return wanted;
+    return block;
+  }
+  log_index last() const override {
+    return from_.meta().seed_state.value_or(from_.meta().last.last.index);
+  }
+
+  // Reports the progress, once for each block.
+  absl::Status go_on() {
+    if (*options_.stop) return absl::CancelledError("the node ends");
+    if (std::exchange(reported_, from_.position()) == from_.position()) return absl::OkStatus();
+    give_way(options_);
     const snapshot_progress so_far{from_.position(), from_.size()};
     options_.board->post([&](metrics& m) { m.restoring = so_far; });
     log_.note(so_far, now());
-    return block;
+    return absl::OkStatus();
   }
-  log_index last() const override { return from_.meta().last.last.index; }
 
  private:
   // The loader blocks its thread, so it needs the real time and not the actors'.
@@ -44,6 +54,7 @@ class state_in_file final : public snapshot_source {
   const snapshot_loader::options& options_;
   storage::snapshot_reader& from_;
   progress_log log_;
+  uint64_t reported_ = 0;
 };
 
 }  // namespace
@@ -64,7 +75,9 @@ loaded_machine snapshot_loader::load() {
   if (auto whole = options_.from->verify(wanted); !whole.ok()) return {whole, false};
   state_in_file state(options_);
   try {
-    auto how = options_.into->restore(state);
+    auto how = state.last() ? options_.into->restore(state) : absl::OkStatus();
+    if (how.ok() && options_.from->meta().seed_state)
+      return {replay_seed(*options_.from, *options_.into, [&] { return state.go_on(); }), true};
     const bool untouched = how.ok() || absl::IsDataLoss(how);
     return {std::move(how), !untouched};
   } catch (const std::exception& e) {

@@ -24,6 +24,7 @@ void snapshot_maker::note(const batch& b) {
 
 void snapshot_maker::begin_behind(const storage::snapshot_meta& snapshot, byte_count size) {
   now_ = snapshot;
+  now_.seed_state.reset();
   since_ = {0, byte_count(0), size};
 }
 

@@ -1,0 +1,54 @@
+#include "actors/state/seed_replay.h"
+
+#include <algorithm>
+
+#include "storage/snapshots/seed.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+// Applies the entries of `b` that follow `applied`. Nobody waits for their results, so few are kept
+// at a time.
+absl::Status replay_batch(const batch& b, log_index applied, machine& to) {
+  constexpr uint32_t most_results = 256;
+  if (b.time() && b.first_index() > applied) to.set_time(b.time());
+  if (b.kind() != batch_kind::commands) {
+    to.skip(b.last_index());
+    return absl::OkStatus();
+  }
+  auto index = b.first_index();
+  for (auto rest = b.entries(); !rest.empty();) {
+    const auto some = rest.first(index <= applied ? 1 : std::min(rest.size(), most_results));
+    if (index > applied) {
+      frames results;
+      to.apply(index, some, results);
+      if (results.size() != some.size())
+        return absl::InternalError("did not give one result for each command");
+    }
+    index += some.size();
+    rest = {rest.bytes().substr(some.bytes().size()), rest.size() - some.size()};
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status replay_seed(storage::snapshot_reader& seed, machine& to,
+                         absl::FunctionRef<absl::Status()> go_on) {
+  // A machine with its state on a disk may have got part of the way before a crash.
+  auto applied = std::max(seed.meta().seed_state.value_or(log_index()), to.applied());
+  for (storage::seed_batches batches(seed);;) {
+    TROUPE_TRY(go_on());
+    TROUPE_TRY_LET(const auto b, batches.next());
+    if (!b) break;
+    if (b->last_index() <= applied) continue;
+    if (b->first_index() > applied.next()) to.begin_new_cluster(b->first_index() - 1);
+    TROUPE_TRY(replay_batch(*b, applied, to));
+    applied = b->last_index();
+  }
+  to.begin_new_cluster(seed.meta().last.last.index);
+  return absl::OkStatus();
+}
+
+}  // namespace troupe

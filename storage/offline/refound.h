@@ -1,24 +1,15 @@
-// Makes the data directory of a new cluster from that of a node whose cluster lost its quorum for
-// good: the new log has the commands of the old one, after the old snapshot if the log was purged.
-// A backup, which is a snapshot, becomes such a directory too.
-//
-// The new directory is built beside the old one and then takes its name:
-//
-//   <dir>.recovering       built here; has RECOVERED.new from the first moment
-//   <dir>                  the two directories exchange their names atomically
-//   <dir>.before-recovery  the old directory gets this name and stays
-//   <dir>/RECOVERED        describes what was done; the last step gives it this name
-//
-// After any interruption, <dir> is all of the old directory or all of the new one. No step removes
-// anything of the old one.
+// Makes the data directory of a new cluster from that of a stopped node, or from a backup. The new
+// log follows a seed (snapshots/seed.h) with all that the old directory or the backup held.
+// install.h says how the new files take their place.
 #pragma once
 
+#include <functional>
 #include <string>
 
-#include <absl/status/status.h>
-#include <absl/status/statusor.h>
-
+#include "absl/status/statusor.h"
 #include "storage/durable/durable_storage.h"
+#include "storage/offline/install.h"
+#include "storage/snapshots/snapshot_file.h"
 
 namespace troupe::storage {
 
@@ -28,28 +19,30 @@ struct refounding {
   batch_ptr first;           // entry 1 of the new log: a membership
   leader_id leader;    // of all later entries, above all leaders in the old log; its vote is saved
   std::string record;  // the text of RECOVERED
+  // Where the seed ends. 0: the indices go on without a gap, and a log that has its beginning is
+  // copied without a seed, as a node without snapshots needs it.
+  log_index seed_end{};
+  // Is told the size of the seed so far.
+  std::function<void(byte_count)> progress = [](byte_count) {};
 };
 
 inline constexpr char recovered_file[] = "RECOVERED";
-std::string put_aside(const std::string& dir);
 
-// Whether `dir` is a new directory whose last steps are missing. Its node's data is complete.
+// Whether `dir` is a new directory whose last steps are missing.
 absl::StatusOr<bool> refounding_interrupted(env& files, const std::string& dir);
 // Carries out the last steps. The caller keeps the directory locked.
 absl::Status finish_refounding(env& files, const std::string& dir);
 
-// Builds the directory and exchanges the two. `old` is the open storage of `dir`, which keeps it
-// locked. After an error nothing has changed, unless refounding_interrupted().
-//
-// kFailedPrecondition when <dir>.before-recovery exists, when something else made <dir>.recovering,
-// or when the beginning of the log was purged and no snapshot has it; kDataLoss when that snapshot
-// is corrupt; kUnimplemented when the file system cannot exchange names; otherwise the file
-// system's error.
+// `old` is the open storage of `dir`, which keeps it locked. Errors as of replace_content;
+// kFailedPrecondition also when the beginning of the log was purged and no snapshot has it, and
+// kDataLoss when that snapshot is corrupt.
 absl::Status refound(env& files, durable_storage& old, const std::string& dir,
                      const refounding& how, const log_options& log = {});
 
-// Makes a new directory for `node` from the backup in `file`. kFailedPrecondition when `dir`
-// exists.
+// Makes `dir`, which is missing or empty, the directory of `node`. Reads the backup once. Errors as
+// of fill_empty and of the reader.
+absl::Status found_with_backup(env& files, snapshot_reader& backup, const std::string& dir,
+                               node_id node, const refounding& how);
 absl::Status found_with_backup(env& files, const std::string& file, const std::string& dir,
                                node_id node, const refounding& how);
 

@@ -1,10 +1,12 @@
 // New clusters that begin with a snapshot: from a log whose beginning was purged, or from a backup.
 #include <gtest/gtest.h>
 
+#include "storage/engine_check.h"
 #include "storage/env/memory_env.h"
 #include "storage/offline/refound.h"
 #include "storage/offline/sample_refounding.h"
 #include "storage/offline/verify.h"
+#include "storage/snapshots/seed.h"
 #include "storage/snapshots/snapshot_store.h"
 #include "storage/test_batches.h"
 
@@ -62,7 +64,8 @@ class refound_snapshot_test : public testing::Test {
     const auto store = *snapshot_store::open(files, "disk/data/snapshots");
     ASSERT_TRUE(store->newest().has_value());
     const auto& meta = store->newest()->meta;
-    EXPECT_EQ(meta.last.last, (log_id{reborn, log_index(10)}));
+    EXPECT_EQ(meta.last.last, (log_id{reborn, log_index(1000)}));
+    EXPECT_EQ(meta.seed_state, log_index(10));
     EXPECT_EQ(meta.membership, "node 3 alone");
     EXPECT_EQ(meta.membership_at, (log_id{{}, log_index(1)}));
     EXPECT_EQ(meta.cluster, plan().first->checksum());
@@ -72,13 +75,16 @@ class refound_snapshot_test : public testing::Test {
     for (auto block = *from->next(); !block.empty(); block = *from->next()) found_state += block;
     EXPECT_TRUE(found_state == state);
     EXPECT_EQ(log.purged(), meta.last);
-    if (more == 0) {
-      EXPECT_EQ(log.tail(), meta.last);
-      return;
-    }
-    const auto rest = *log.read(log_index(11), no_bound);
-    EXPECT_EQ(rest.size(), more);
-    for (const auto& b : rest) EXPECT_EQ(b->leader(), reborn);
+    EXPECT_EQ(log.tail().last, (log_id{reborn, log_index(1001)}));
+    seed_batches rest(*from);
+    for (size_t i = 0; i < more; ++i)
+      EXPECT_EQ(rest.next().value()->first_index().value, 11 + 2 * i);
+    EXPECT_EQ(rest.next().value(), nullptr);
+  }
+  static refounding plan() {
+    auto how = storage::plan();
+    how.seed_end = log_index(1000);
+    return how;
   }
   static absl::Status recover(memory_env& files) {
     auto found = open_for_verification(files, dir);
@@ -121,7 +127,7 @@ TEST_F(refound_snapshot_test, a_damaged_backup_leaves_nothing_behind) {
   EXPECT_TRUE(absl::IsNotFound(files_.list("disk/new").status()));
 }
 
-TEST_F(refound_snapshot_test, a_power_cut_leaves_the_whole_directory_or_none) {
+TEST_F(refound_snapshot_test, a_power_cut_leaves_the_whole_directory_or_one_that_no_node_opens) {
   bool was_cut = true;
   for (uint64_t cut = 1; was_cut && !HasFailure(); ++cut) {
     for (uint64_t seed = 0; seed < 4; ++seed) {
@@ -133,9 +139,14 @@ TEST_F(refound_snapshot_test, a_power_cut_leaves_the_whole_directory_or_none) {
       const bool done = found_with_backup(disk, backup, dir, node_id(3), plan()).ok();
       was_cut = disk.power_is_off();
       disk.crash(seed);
-      const bool there = disk.list(dir).ok();
+      const bool there = open_for_verification(disk, dir).ok();
       EXPECT_TRUE(there || !done);
-      if (!there) {
+      if (!there && check_engine(disk, dir, engine::files).ok() && disk.list(dir).ok()) {
+        EXPECT_TRUE(disk.list(dir)->empty() && disk.list_dirs(dir)->empty());
+      }
+      if (refounding_interrupted(disk, dir).value_or(false)) {
+        ASSERT_TRUE(finish_refounding(disk, dir).ok());
+      } else if (!there) {
         const auto again = found_with_backup(disk, backup, dir, node_id(3), plan());
         ASSERT_TRUE(again.ok()) << again;
       }

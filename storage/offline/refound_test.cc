@@ -8,6 +8,7 @@
 #include "storage/offline/sample_refounding.h"
 #include "storage/offline/verify.h"
 #include "storage/test_batches.h"
+#include "storage/try.h"
 
 namespace troupe::storage {
 namespace {
@@ -68,12 +69,10 @@ class refound_test : public testing::Test {
 
   // Does all that `ctl recover` does, from the start.
   static absl::Status recover(memory_env& files) {
-    auto found = open_for_verification(files, dir);
-    if (!found.ok()) return found.status();
-    const auto interrupted = refounding_interrupted(files, dir);
-    if (!interrupted.ok()) return interrupted.status();
-    return *interrupted ? finish_refounding(files, dir)
-                        : refound(files, **found, dir, plan(), small);
+    TROUPE_TRY_LET(const bool interrupted, refounding_interrupted(files, dir));
+    if (interrupted) return finish_refounding(files, dir);
+    TROUPE_TRY_LET(const auto found, open_for_verification(files, dir));
+    return refound(files, *found, dir, plan(), small);
   }
 
   static void expect_old(memory_env& files, const std::string& at) {
@@ -113,7 +112,7 @@ TEST_F(refound_test, all_commands_keep_their_indices_and_nothing_else_of_the_old
   expect_new(files_);
   expect_old(files_, put_aside(dir));
   EXPECT_EQ(content(files_, "disk/data/RECOVERED"), "it was so");
-  EXPECT_TRUE(absl::IsNotFound(files_.list("disk/data.recovering").status()));
+  EXPECT_TRUE(absl::IsNotFound(files_.list("disk/data/ctl-built").status()));
 }
 
 TEST_F(refound_test, a_directory_that_was_put_aside_is_never_replaced) {
@@ -124,12 +123,15 @@ TEST_F(refound_test, a_directory_that_was_put_aside_is_never_replaced) {
   expect_old(files_, put_aside(dir));
 }
 
-TEST_F(refound_test, a_directory_that_it_did_not_make_is_left_alone) {
-  ASSERT_TRUE(files_.create_dirs("disk/data.recovering").ok());
-  ASSERT_TRUE(files_.open("disk/data.recovering/mine", open_mode::create).ok());
-  EXPECT_TRUE(absl::IsFailedPrecondition(recover(files_)));
-  EXPECT_EQ(files_.list("disk/data.recovering")->size(), 1u);
-  expect_old(files_, dir);
+TEST_F(refound_test, other_files_go_with_the_old_ones_and_those_of_the_volume_stay) {
+  for (const auto* below : {"/lost+found", "/.snapshot", "/machine/state"})
+    ASSERT_TRUE(files_.create_dirs(std::string(dir) + below).ok());
+  ASSERT_TRUE(files_.open("disk/data/mine", open_mode::create).ok());
+  ASSERT_TRUE(recover(files_).ok());
+  using names = std::vector<std::string>;
+  EXPECT_EQ(*files_.list_dirs(dir), (names{".snapshot", "log", "lost+found"}));
+  EXPECT_EQ(*files_.list(dir), (names{"RECOVERED", "identity", "vote"}));
+  EXPECT_EQ(*files_.list(put_aside(dir)), (names{"identity", "mine", "vote"}));
 }
 
 TEST_F(refound_test, a_disk_that_fills_is_given_back_what_was_written) {
@@ -142,19 +144,22 @@ TEST_F(refound_test, a_disk_that_fills_is_given_back_what_was_written) {
   expect_old(files_, dir);
 }
 
-TEST_F(refound_test, a_file_system_that_exchanges_no_names_changes_nothing) {
-  files_.set_fault([](std::string_view call, const std::string&) {
-    return call == "exchange" ? absl::UnimplementedError("none") : absl::OkStatus();
+TEST_F(refound_test, at_a_mount_point_the_old_files_stay_inside) {
+  const std::string inside = "disk/data/before-recovery";
+  files_.set_fault([&](std::string_view call, const std::string& path) {
+    const bool leaves = call == "rename" && (path == dir || path == inside);
+    return leaves || !(path + "/").starts_with("disk/data/") ? absl::PermissionDeniedError(path)
+                                                             : absl::OkStatus();
   });
-  EXPECT_TRUE(absl::IsUnimplemented(recover(files_)));
-  EXPECT_FALSE(refounding_interrupted(files_, dir).value());
-  expect_old(files_, dir);
-  files_.set_fault(nullptr);
-  EXPECT_TRUE(recover(files_).ok());
+  ASSERT_EQ(recover(files_), absl::OkStatus());
+  EXPECT_TRUE(absl::IsFailedPrecondition(recover(files_)));
   expect_new(files_);
+  expect_old(files_, inside);
 }
 
-bool is_new(memory_env& files) { return read_identity(files, dir).value()->incarnation == 815; }
+bool is_new(memory_env& files) {
+  return read_identity(files, dir)->value_or(identity()).incarnation == 815;
+}
 
 class interrupted_test : public refound_test, public testing::WithParamInterface<bool> {
  protected:
@@ -174,11 +179,14 @@ class interrupted_test : public refound_test, public testing::WithParamInterface
     return !done;
   }
   static void expect_one_of_both(memory_env& files) {
-    is_new(files) ? expect_new(files) : expect_old(files, dir);
+    if (refounding_interrupted(files, dir).value())
+      EXPECT_TRUE(absl::IsFailedPrecondition(open_for_verification(files, dir).status()));
+    else
+      is_new(files) ? expect_new(files) : expect_old(files, dir);
   }
 };
 
-TEST_P(interrupted_test, either_directory_is_whole_and_the_next_try_completes_it) {
+TEST_P(interrupted_test, the_directory_is_whole_or_refused_and_the_next_try_completes_it) {
   trace_nothing();
   uint64_t cuts = 0, news = 0;
   bool was_cut = true;
@@ -197,7 +205,7 @@ TEST_P(interrupted_test, either_directory_is_whole_and_the_next_try_completes_it
       expect_new(files);
       expect_old(files, put_aside(dir));
       EXPECT_EQ(content(files, "disk/data/RECOVERED"), "it was so");
-      EXPECT_TRUE(absl::IsNotFound(files.list("disk/data.recovering").status()));
+      EXPECT_TRUE(absl::IsNotFound(files.list("disk/data/ctl-built").status()));
     }
   }
   EXPECT_GT(cuts, 300u);

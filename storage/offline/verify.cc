@@ -5,6 +5,7 @@
 #include <absl/strings/str_cat.h>
 
 #include "storage/durable/segment_scan.h"
+#include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
 
@@ -12,6 +13,7 @@ namespace troupe::storage {
 
 absl::StatusOr<std::unique_ptr<durable_storage>> open_for_verification(env& files,
                                                                        const std::string& dir) {
+  TROUPE_TRY(check_engine(files, dir, engine::files));
   const auto names = files.list(dir);
   if (!names.ok() && !absl::IsNotFound(names.status())) return names.status();
   if (!names.ok() || names->empty())
@@ -25,6 +27,12 @@ absl::StatusOr<std::unique_ptr<durable_storage>> open_for_verification(env& file
   options.dir = dir;
   options.node = owner->node;
   return durable_storage::open(files, options);
+}
+
+absl::StatusOr<std::unique_ptr<snapshot_store>> open_snapshots_if_any(env& files,
+                                                                      const std::string& dir) {
+  if (absl::IsNotFound(files.list(snapshots_of(dir)).status())) return nullptr;
+  return snapshot_store::open(files, snapshots_of(dir));
 }
 
 // Marks are bound to the directory's identity. Without that, batches are found without marks.

@@ -9,6 +9,7 @@
 #include <absl/status/statusor.h>
 
 #include "storage/durable/durable_storage.h"
+#include "storage/snapshots/snapshot_store.h"
 
 namespace troupe::storage {
 
@@ -19,6 +20,10 @@ namespace troupe::storage {
 // durable_storage::open. `files` must outlive the result.
 absl::StatusOr<std::unique_ptr<durable_storage>> open_for_verification(env& files,
                                                                        const std::string& dir);
+
+// Null for a node that runs without snapshots, whose directory must stay without them.
+absl::StatusOr<std::unique_ptr<snapshot_store>> open_snapshots_if_any(env& files,
+                                                                      const std::string& dir);
 
 // Gives each intact batch in the log segments of `dir` to `visit`, in order, whatever is corrupt
 // around it. Changes nothing.

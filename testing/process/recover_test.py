@@ -48,10 +48,11 @@ class RecoverTest(unittest.TestCase):
 
     def test_what_is_left_serves_all_it_had_and_the_cluster_grows_again(self):
         self.stop_the_one_that_is_left()
+        before = self.commands(self.dir)
         code, out, said = self.recover(typed='3\n')
         self.assertEqual(code, ctl.DONE, said)
         self.assertIn('node 3 is a cluster of its own', out)
-        self.assertEqual(self.commands(self.dir), self.commands(f'{self.dir}.before-recovery'))
+        self.assertEqual(before, self.commands(f'{self.dir}.before-recovery'))
         with open(f'{self.dir}/RECOVERED', encoding='utf-8') as record:
             self.assertIn('majority(1,2,3)', record.read())
 
@@ -135,7 +136,7 @@ class RecoverTest(unittest.TestCase):
         self.assertIn(f'{self.dir}.before-recovery', said)
         self.assertEqual(self.evidence(), before)
 
-    def test_an_interrupted_one_is_completed_by_the_next(self):
+    def test_one_that_an_older_version_left_unfinished_is_completed(self):
         self.stop_the_one_that_is_left()
         self.assertEqual(self.recover('--yes')[0], ctl.DONE)
         os.rename(f'{self.dir}.before-recovery', f'{self.dir}.recovering')

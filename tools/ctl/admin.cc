@@ -62,6 +62,14 @@ node_id await_leader(session& s, node_id who) {
   return leads(last) ? last->leader : node_id{};
 }
 
+std::optional<log_index> confirmed_index(session& s) {
+  const read nothing{request_id(1), {}, read_mode::linearizable};
+  const auto confirms = [](const auto& o) { return o && o->code == raft_errc::none; };
+  const auto last = ask_until(
+      s, [&] { return s.node.ask<outcome>(nothing, s.chosen.patience); }, confirms);
+  return confirms(last) ? std::optional(last->index) : std::nullopt;
+}
+
 std::optional<admin_reply> ask_cluster(session& s, admin_command command) {
   const admin_request request{request_id(1), std::move(command), s.chosen.patience};
   return ask_until_led(

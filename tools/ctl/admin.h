@@ -22,6 +22,10 @@ std::optional<status> status_of_leader(session& s);
 // patience is over.
 node_id await_leader(session& s, node_id who = {});
 
+// An index that covers all acknowledged writes, from a leader that a quorum has just confirmed.
+// Nothing when there is none within the timeout.
+std::optional<log_index> confirmed_index(session& s);
+
 // Sends the command by way of the connected node to the node that carries it out. Nothing when no
 // answer came: the outcome is unknown.
 std::optional<admin_reply> ask_cluster(session& s, admin_command command);

@@ -1,7 +1,6 @@
-// Copies a member's snapshot into a local file.
+// Copies a member's snapshot into a local file, or to stdout.
 #pragma once
 
-#include <functional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -14,9 +13,7 @@ namespace troupe::tools {
 absl::Status check_backup_file(const std::string& file);
 
 // Copies the newest snapshot of the connected node into `file`, which check_backup_file() has
-// accepted. The file gets its name when it is complete, verified and durable. `progress` is called
-// with the bytes so far and in all.
-absl::StatusOr<snapshot_name> copy_snapshot(
-    session& s, const std::string& file, const std::function<void(uint64_t, uint64_t)>& progress);
+// accepted. The file gets its name when it is complete, verified and durable.
+absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file);
 
 }  // namespace troupe::tools

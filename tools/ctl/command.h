@@ -13,7 +13,7 @@
 
 namespace troupe::tools {
 
-enum exit_code { done = 0, refused = 1, usage = 2, unknown = 3 };
+enum exit_code { done = 0, refused = 1, usage = 2, unknown = 3, degraded = 4 };
 
 using words = std::span<const std::string>;
 
@@ -27,6 +27,9 @@ struct choices {
   std::optional<log_id> if_membership;       // change only this effective membership
   bool yes = false;                          // recover: without confirmation
   uint64_t request = 0;                      // trace: only this one
+  bool stale = false;                        // backup: without a leader
+  std::string owner;                         // restore, recover: of the new files
+  log_index after_index;                     // restore, recover: the old cluster stayed below it
 };
 
 struct session {
@@ -71,6 +74,8 @@ std::span<const offline_command> offline_commands();
 
 // Prints one line to stderr and returns `code`.
 exit_code say(exit_code code, absl::string_view why);
+// The same for an error: `usage` after kInvalidArgument, otherwise `refused`.
+exit_code say_why(const absl::Status& why);
 // Prints `text` to stdout as it is.
 void print(absl::string_view text);
 

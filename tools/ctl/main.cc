@@ -43,6 +43,15 @@ ABSL_FLAG(std::string, if_membership, "",
           "change the members only while this is the effective membership: its log id, as "
           "`members` prints it");
 ABSL_FLAG(bool, yes, false, "`recover` does not ask for confirmation");
+ABSL_FLAG(bool, stale, false,
+          "`backup` needs no quorum and saves what the node has applied, which may lack "
+          "acknowledged writes");
+ABSL_FLAG(std::string, owner, "",
+          "USER[:GROUP] who gets the files when root runs `restore` or `recover`; by default the "
+          "owner of the old files, of the directory or of its parent");
+ABSL_FLAG(uint64_t, after_index, 0,
+          "`restore` and `recover` begin the new log above this index too; needed only when the "
+          "clock is wrong");
 ABSL_FLAG(uint64_t, request, 0, "`trace` shows only the request with this id; 0: all");
 
 namespace troupe::tools {
@@ -65,7 +74,8 @@ std::string usage_text() {
   for (const auto& c : offline_commands()) absl::StrAppend(&text, "  ", c.name, c.arguments, "\n");
   return text +
          "Exit code: 0 done, 1 refused and nothing changed, 2 wrong use, 3 outcome unknown; of "
-         "verify and log: 0 clean, 1 mended, 2 corrupt, 3 could not be read.";
+         "verify and log: 0 clean, 1 mended, 2 corrupt, 3 could not be read; of health: 0 healthy, "
+         "1 unavailable, 4 degraded.";
 }
 
 struct system_config : caf::actor_system_config {
@@ -96,6 +106,9 @@ absl::StatusOr<choices> read_choices() {
   c.wait = absl::GetFlag(FLAGS_wait);
   c.retain = absl::GetFlag(FLAGS_retain);
   c.yes = absl::GetFlag(FLAGS_yes);
+  c.stale = absl::GetFlag(FLAGS_stale);
+  c.owner = absl::GetFlag(FLAGS_owner);
+  c.after_index = log_index(absl::GetFlag(FLAGS_after_index));
   c.request = absl::GetFlag(FLAGS_request);
   if (const auto text = absl::GetFlag(FLAGS_if_membership); !text.empty()) {
     auto id = parse_log_id(text);
@@ -124,10 +137,6 @@ absl::StatusOr<action> read_command(words line) {
   if (arguments.size() < c->least || arguments.size() > c->most)
     return wrong("use: ", c->name, c->arguments);
   return c->parse(arguments);
-}
-
-exit_code say_why(const absl::Status& why) {
-  return say(absl::IsInvalidArgument(why) ? usage : refused, as_given(std::string(why.message())));
 }
 
 exit_code run_ctl(int argc, char** argv) {

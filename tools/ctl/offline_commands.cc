@@ -1,15 +1,19 @@
 // Commands about the data directory of a node that is not running.
+#include <filesystem>
+
 #include "absl/strings/str_cat.h"
 #include "actors/log/log_join.h"
 #include "actors/messages/membership_codec.h"
 #include "proto/text_of.h"
-#include "storage/env/posix_env.h"
 #include "storage/offline/verify.h"
 #include "storage/snapshots/snapshot_store.h"
+#include "tools/ctl/backup_source.h"
 #include "tools/ctl/command.h"
+#include "tools/ctl/progress.h"
 #include "tools/ctl/recover_command.h"
 #include "tools/ctl/restore_command.h"
 #include "tools/ctl/trace_command.h"
+#include "tools/ctl/volume.h"
 #include "tools/node/json_text.h"
 
 namespace troupe::tools {
@@ -30,10 +34,10 @@ exit_code explain_status(const absl::Status& why) {
 // index.
 absl::StatusOr<log_index> verify_snapshot(storage::env& files, const std::string& dir,
                                           storage::log_storage& log) {
-  const auto store = storage::snapshot_store::open(files, storage::snapshots_of(dir));
+  const auto store = storage::open_snapshots_if_any(files, dir);
   if (!store.ok()) return store.status();
-  if (const auto& damaged = (*store)->damaged()) return absl::DataLossError(damaged->why);
-  const auto newest = (*store)->newest_meta();
+  if (*store && (*store)->damaged()) return absl::DataLossError((*store)->damaged()->why);
+  const auto newest = *store ? (*store)->newest_meta() : std::nullopt;
   if (newest) {
     const auto from = (*store)->read();
     if (!from.ok()) return from.status();
@@ -43,9 +47,8 @@ absl::StatusOr<log_index> verify_snapshot(storage::env& files, const std::string
   return newest ? newest->last.last.index : log_index();
 }
 
-exit_code verify(words args, const choices& chosen) {
-  const auto& dir = args[0];
-  const auto files = storage::make_posix_env(storage::sync_mode::always);
+exit_code verify_dir(const std::string& dir, const choices& chosen) {
+  const auto files = env_for_reading(dir);
   const auto found = storage::open_for_verification(*files, dir);
   if (!found.ok()) return explain_status(found.status());
   auto& s = **found;
@@ -73,8 +76,43 @@ exit_code verify(words args, const choices& chosen) {
         "node ", s.owner().node.value, ", vote ", voted,
         *snapshot ? absl::StrCat(", snapshot up to ", snapshot->value) : "", ", entries ",
         s.purged().last.index.next().value, " to ", text_of(s.tail().last), ": ",
-        s.repaired().empty() ? "clean" : absl::StrCat("mended: ", s.repaired()), "\n"));
+        s.repaired().empty()
+            ? "clean"
+            : absl::StrCat(is_read_only(dir) ? "can be mended: " : "mended: ", s.repaired()),
+        "\n"));
   return static_cast<exit_code>(s.repaired().empty() ? clean : mended);
+}
+
+exit_code verify_backup(const std::string& file, const choices& chosen) {
+  const auto opened = open_backup(file);
+  if (!opened.ok()) return explain_status(opened.status());
+  auto& backup = **opened;
+  progress shown("verifies");
+  const auto whole =
+      backup.verify([&] { return shown.show(backup.position(), backup.size()), true; });
+  if (whole.ok()) shown.show(backup.size(), backup.size());
+  shown.finish();
+  if (!whole.ok()) return explain_status(whole);
+  const auto& last = backup.meta().last.last;
+  const auto members =
+      text_of(decode_membership(backup.meta().membership).value_or(core::membership()));
+  if (chosen.json)
+    print(json_text({{"snapshot_index", last.index.value},
+                     {"last", text_of(last)},
+                     {"members", members},
+                     {"bytes", backup.size()}}) +
+          "\n");
+  else
+    print(absl::StrCat("backup of ", members, " up to ", text_of(last), ", ", backup.size(),
+                       " bytes: clean\n"));
+  return done;
+}
+
+exit_code verify(words args, const choices& chosen) {
+  const auto& path = args[0];
+  std::error_code missing;
+  const bool is_dir = path != standard_stream && std::filesystem::is_directory(path, missing);
+  return is_dir ? verify_dir(path, chosen) : verify_backup(path, chosen);
 }
 
 const char* word_for(batch_kind kind) {
@@ -110,7 +148,7 @@ void print_batch(const batch& b, bool json) {
 
 exit_code dump_log(words args, const choices& chosen) {
   const auto& dir = args[0];
-  const auto files = storage::make_posix_env(storage::sync_mode::always);
+  const auto files = env_for_reading(dir);
   const auto found = storage::open_for_verification(*files, dir);
   // The log is corrupt. People still want to see the batches that are intact.
   if (absl::IsDataLoss(found.status()))
@@ -132,10 +170,10 @@ exit_code dump_log(words args, const choices& chosen) {
 
 std::span<const offline_command> offline_commands() {
   static constexpr offline_command all[] = {
-      {"verify", " DATA_DIR", 1, 1, verify},
+      {"verify", " DATA_DIR|FILE|-", 1, 1, verify},
       {"log", " DATA_DIR", 1, 1, dump_log},
-      {"recover", " DATA_DIR", 1, 1, recover},
-      {"restore", " FILE DATA_DIR ID=HOST:PORT", 3, 3, restore},
+      {"recover", " DATA_DIR [HOST:PORT]", 1, 2, recover},
+      {"restore", " FILE|- DATA_DIR ID=HOST:PORT", 3, 3, restore},
       {"trace", " LOG…", 1, command::any, trace_requests},
   };
   return all;

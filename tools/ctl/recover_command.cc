@@ -1,6 +1,5 @@
 #include "tools/ctl/recover_command.h"
 
-#include <filesystem>
 #include <iostream>
 
 #include "absl/strings/ascii.h"
@@ -9,21 +8,18 @@
 #include "absl/time/clock.h"
 #include "actors/log/log_join.h"
 #include "proto/text_of.h"
-#include "storage/env/posix_env.h"
 #include "storage/offline/verify.h"
 #include "storage/on_disk.h"
+#include "storage/try.h"
+#include "tools/ctl/fencing.h"
+#include "tools/ctl/member_words.h"
+#include "tools/ctl/progress.h"
 #include "tools/ctl/recovery.h"
+#include "tools/ctl/volume.h"
 #include "tools/node/json_text.h"
 
 namespace troupe::tools {
 namespace {
-
-// The directory itself and not a link to it, because the directory is renamed.
-std::string resolved(const std::string& path) {
-  std::error_code failed;
-  const auto found = std::filesystem::canonical(path, failed);
-  return failed ? path : found.string();
-}
 
 // A closed stdin counts as a no.
 bool confirmed(node_id node) {
@@ -33,32 +29,26 @@ bool confirmed(node_id node) {
   return absl::StripAsciiWhitespace(typed) == absl::StrCat(node.value);
 }
 
-exit_code report(const remains& r, const std::string& dir, bool json) {
+exit_code report(storage::env& files, const remains& r, const std::string& dir,
+                 const std::string& address, bool json) {
+  const auto old = storage::find_old_content(files, dir).value_or("");
+  const auto advice = hand_over_dir(dir);
   if (json)
     print(json_text({{"node", r.node.value},
+                     {"address", address},
                      {"last", text_of(r.last)},
                      {"commands", r.commands},
                      {"members", text_of(r.members)},
                      {"data_dir", dir},
-                     {"put_aside", storage::put_aside(dir)}}) +
+                     {"put_aside", old}}) +
           "\n");
   else
-    print(absl::StrCat("node ", r.node.value, " is a cluster of its own: start it in ", dir,
-                       ", with the --machine that it had, then others with --join\n"));
+    print(absl::StrCat(
+        "node ", r.node.value, " is a cluster of its own: start it with --id=", r.node.value,
+        " --data_dir=", dir, " --raft_address=", address,
+        " and the --machine that it had, then others with --join\nthe old files are in ", old, "\n",
+        advice));
   return done;
-}
-
-exit_code fail(storage::env& files, const std::string& dir, const absl::Status& why) {
-  const auto begun = storage::refounding_interrupted(files, dir);
-  if (!begun.ok() || *begun)
-    return say(unknown,
-               absl::StrCat(why.message(), "; the new directory is there, but `ctl recover ", dir,
-                            "` must complete it"));
-  if (absl::IsUnimplemented(why))
-    return say(refused,
-               absl::StrCat(why.message(), ". Rename them yourself: ", dir, " to ",
-                            storage::put_aside(dir), ", then ", dir, ".recovering to ", dir));
-  return say(refused, why.message());
 }
 
 // When a node starts, it repairs a corrupt segment of its log, but no other corrupt file.
@@ -72,54 +62,88 @@ absl::string_view way_forward(const absl::Status& damage) {
 
 // Completes a recovery that was confirmed and then interrupted.
 exit_code complete(storage::env& files, const std::string& dir, bool json) {
-  if (const auto s = storage::finish_refounding(files, dir); !s.ok()) return fail(files, dir, s);
+  const auto lock = files.lock_dir(dir);
+  if (!lock.ok()) return say_why(lock.status());
+  if (const auto s = storage::finish_refounding(files, dir); !s.ok())
+    return explain_refounding(files, dir, {}, s);
+  const auto advice = hand_over_dir(dir);
   if (json)
     print(json_text({{"data_dir", dir}, {"completed", true}}) + "\n");
   else
-    print(absl::StrCat("an earlier recovery of ", dir, " was interrupted, and is complete now\n"));
+    print(absl::StrCat("an earlier recovery of ", dir, " was interrupted, and is complete now\n",
+                       advice));
   return done;
 }
 
-// Finds the snapshot that the log continues from, and makes the two one history.
-absl::StatusOr<std::optional<storage::snapshot_meta>> join_snapshot(storage::env& files,
-                                                                    const std::string& dir,
-                                                                    storage::log_storage& log) {
-  const auto store = storage::snapshot_store::open(files, storage::snapshots_of(dir));
-  if (!store.ok()) return store.status();
-  const auto beginning = find_beginning(log, store->get());
-  if (!beginning.ok()) return beginning.status();
-  if (!beginning->lost.empty()) return absl::DataLossError(beginning->lost);
-  if (const auto joined = join(log, beginning->newest); !joined.ok()) return joined;
-  return beginning->newest;
+// Makes the log and the snapshot that it continues one history, and reads that.
+absl::StatusOr<remains> read_history(storage::durable_storage& log,
+                                     const storage::snapshot_store* snapshots) {
+  TROUPE_TRY_LET(const auto beginning, find_beginning(log, snapshots));
+  if (!beginning.lost.empty()) return absl::DataLossError(beginning.lost);
+  TROUPE_TRY(join(log, beginning.newest));
+  return read_remains(log, log.owner().node, beginning.newest);
 }
+
+constexpr char without_snapshots[] =
+    "- The directory has no snapshots/, so its node cannot skip indices: FENCING TOKENS MAY "
+    "REPEAT.\n  If the node does support snapshots, create that directory first.\n";
 
 exit_code refuse(const absl::Status& why) {
   return say(refused, absl::StrCat(why.message(), absl::IsDataLoss(why) ? way_forward(why) : ""));
 }
 
+// An empty `address` keeps the node's old one.
+exit_code recover_at(storage::env& files, const std::string& dir, std::string address,
+                     const choices& chosen) {
+  // The directory is locked from here on, so no node can start in it.
+  const auto log = storage::open_for_verification(files, dir);
+  if (!log.ok()) return refuse(log.status());
+  if (const auto s = check_movable(files, dir); !s.ok()) return refuse(s);
+  const auto snapshots = storage::open_snapshots_if_any(files, dir);
+  if (!snapshots.ok()) return refuse(snapshots.status());
+  const auto found = read_history(**log, snapshots->get());
+  if (!found.ok()) return refuse(found.status());
+  std::cerr << explanation(*found, dir) << (*snapshots ? "" : without_snapshots);
+  if (!chosen.yes && !confirmed(found->node)) return say(refused, "nothing was changed");
+  const auto seed_end =
+      *snapshots ? index_for_new_cluster(found->last.index, chosen.after_index, absl::Now())
+                 : log_index();
+  if (!seed_end.ok()) return say_why(seed_end.status());
+  if (address.empty()) address = found->members.nodes().at(found->node).address;
+  auto how = new_cluster(*found, address, *seed_end, storage::draw_incarnation());
+  how.record = record_of(*found, dir, absl::Now());
+  progress shown("recovers", progress::in_logs::lines);
+  how.progress = [&](byte_count so_far) { shown.show(so_far.value, 0); };
+  const auto made = storage::refound(files, **log, dir, how);
+  shown.finish();
+  return made.ok() ? report(files, *found, dir, address, chosen.json)
+                   : explain_refounding(files, dir, how, made);
+}
+
 }  // namespace
 
+exit_code explain_refounding(storage::env& files, const std::string& dir,
+                             const storage::refounding& how, const absl::Status& why) {
+  if (storage::refounding_interrupted(files, dir).value_or(false))
+    return say(unknown, absl::StrCat(why.message(), "; the new files are there, but `ctl recover ",
+                                     dir, "` must complete the directory"));
+  const auto now = storage::read_identity(files, dir).value_or(std::nullopt);
+  if (now && now->incarnation == how.incarnation)
+    return say(unknown, absl::StrCat(why.message(),
+                                     "; the new directory is complete, but may not be durable"));
+  return say(refused, why.message());
+}
+
 exit_code recover(words args, const choices& chosen) {
-  const auto& path = args[0];
-  const auto dir = resolved(path);
-  const auto files = storage::make_posix_env(storage::sync_mode::always);
-  // The directory is locked from here on, so no node can start in it.
-  const auto opened = storage::open_for_verification(*files, dir);
-  if (!opened.ok()) return refuse(opened.status());
-  const auto interrupted = storage::refounding_interrupted(*files, dir);
-  if (!interrupted.ok()) return say(refused, interrupted.status().message());
-  if (*interrupted) return complete(*files, dir, chosen.json);
-  const auto snapshot = join_snapshot(*files, dir, **opened);
-  if (!snapshot.ok()) return refuse(snapshot.status());
-  const auto found = read_remains(**opened, (*opened)->owner().node, *snapshot);
-  if (!found.ok()) return refuse(found.status());
-  std::cerr << explanation(*found, dir);
-  if (!chosen.yes && !confirmed(found->node)) return say(refused, "nothing was changed");
-  auto how = new_cluster(*found, storage::draw_incarnation());
-  how.record = record_of(*found, dir, absl::Now());
-  if (const auto s = storage::refound(*files, **opened, dir, how); !s.ok())
-    return fail(*files, dir, s);
-  return report(*found, dir, chosen.json);
+  const auto address = args.size() > 1 ? parse_address(args[1]) : std::string();
+  if (!address.ok()) return say_why(address.status());
+  const auto dir = resolve_dir(args[0]);
+  if (!dir.ok()) return say_why(dir.status());
+  const auto files = env_for_writing(*dir, chosen.owner);
+  if (!files.ok()) return say_why(files.status());
+  if (storage::refounding_interrupted(**files, *dir).value_or(false))
+    return complete(**files, *dir, chosen.json);
+  return recover_at(**files, *dir, *address, chosen);
 }
 
 }  // namespace troupe::tools

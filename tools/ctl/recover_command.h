@@ -1,6 +1,7 @@
-// `ctl recover DATA_DIR`.
+// `ctl recover DATA_DIR [HOST:PORT]`.
 #pragma once
 
+#include "storage/offline/refound.h"
 #include "tools/ctl/command.h"
 
 namespace troupe::tools {
@@ -10,5 +11,9 @@ namespace troupe::tools {
 // node repairs as well. `unknown`: the new directory is there, but the last steps are missing; the
 // same command completes them.
 exit_code recover(words args, const choices& chosen);
+
+// Prints why `dir` was not made as `how` says, by `recover` or `restore`, and what to do.
+exit_code explain_refounding(storage::env& files, const std::string& dir,
+                             const storage::refounding& how, const absl::Status& why);
 
 }  // namespace troupe::tools

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "actors/messages/membership_codec.h"
 #include "proto/text_of.h"
+#include "tools/ctl/fencing.h"
 
 namespace troupe::tools {
 namespace {
@@ -93,13 +94,16 @@ absl::StatusOr<remains> read_remains(storage::log_storage& log, node_id node,
   return r;
 }
 
-storage::refounding new_cluster(const remains& r, uint64_t incarnation) {
-  const auto& address = r.members.nodes().at(r.node).address;
+storage::refounding new_cluster(const remains& r, const std::string& address, log_index seed_end,
+                                uint64_t incarnation) {
   const auto alone = core::membership::of_majority({{r.node, address}});
   storage::refounding made;
   made.incarnation = incarnation;
   made.first = first_batch({alone.configs(), {{r.node, core::member{address, incarnation}}}});
-  made.leader = {std::max(r.voted.leader.in, r.last.leader.in).next(), r.node};
+  made.leader = {
+      std::max({r.voted.leader.in, r.last.leader.in, term_for_new_cluster(seed_end)}).next(),
+      r.node};
+  made.seed_end = seed_end;
   return made;
 }
 
@@ -109,7 +113,8 @@ std::string explanation(const remains& r, const std::string& dir) {
       absl::StrCat("node ", r.node.value, ", data in ", dir, "\nIts log ends at ", text_of(r.last),
                    ", with ", commands_text(r), ".\n", lost_text(r), "The members in it, ",
                    text_of(r.members), " since ", text_of(r.members_at), ":\n", members_text(r),
-                   "Recover only a cluster whose quorum is lost for good. This means:\n"
+                   "Recover only a cluster whose quorum is lost for good, or a copy that is to "
+                   "become a separate cluster. This means:\n"
                    "- A NEW CLUSTER begins. Node ",
                    r.node.value,
                    " is its only voter, and it has all that this log holds.\n"
@@ -120,18 +125,19 @@ std::string explanation(const remains& r, const std::string& dir) {
   if (!others.empty())
     absl::StrAppend(&text, "- Never start nodes ", others,
                     " with their data again: enough of them would go on as the old cluster. Empty "
-                    "their data directories,\n  then start them with --join.\n");
-  return text + "- " + dir + " is kept as " + storage::put_aside(dir) + ".\n";
+                    "their data directories,\n  then start them with --join. If this directory is "
+                    "a copy, the original cluster may go on.\n");
+  return text + "- " + dir + " is kept as " + storage::put_aside(dir) + ", or as " + dir +
+         "/before-recovery where it cannot leave the directory.\n";
 }
 
 std::string record_of(const remains& r, const std::string& dir, absl::Time when) {
   return absl::StrCat("`ctl recover` began a new cluster here.\nwhen: ",
                       absl::FormatTime(absl::RFC3339_sec, when, absl::UTCTimeZone()),
-                      "\nwith the log of: node ", r.node.value, " in ", dir, ", kept as ",
-                      storage::put_aside(dir), "\nwhich ended at: ", text_of(r.last), ", with ",
-                      commands_text(r), "\n", lost_text(r),
-                      "the members were: ", text_of(r.members), " since ", text_of(r.members_at),
-                      "\n", members_text(r));
+                      "\nwith the log of: node ", r.node.value, " in ", dir,
+                      "\nwhich ended at: ", text_of(r.last), ", with ", commands_text(r), "\n",
+                      lost_text(r), "the members were: ", text_of(r.members), " since ",
+                      text_of(r.members_at), "\n", members_text(r));
 }
 
 }  // namespace troupe::tools

@@ -51,8 +51,8 @@ TEST_F(recovery_test, the_last_members_in_the_log_are_told_and_all_that_it_costs
         "/data/three is kept as /data/three.before-recovery"})
     EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
   const auto record = record_of(*found, "/data/three", absl::FromUnixSeconds(0));
-  for (const auto* part : {"1970-01-01T00:00:00", "/data/three.before-recovery", "T2.N1/7",
-                           "majority(1,2,3)", "  2 b:2 voter\n"})
+  for (const auto* part :
+       {"1970-01-01T00:00:00", "/data/three", "T2.N1/7", "majority(1,2,3)", "  2 b:2 voter\n"})
     EXPECT_NE(record.find(part), std::string::npos) << part << "\n" << record;
 }
 
@@ -62,7 +62,7 @@ TEST_F(recovery_test, the_new_cluster_is_this_node_alone_and_unlike_any_other) {
   ASSERT_TRUE(log_.save_vote({storage::leader_of(9, 2), false}).ok());
   const auto found = read_remains(log_, node_id(3));
   ASSERT_TRUE(found.ok()) << found.status();
-  const auto one = new_cluster(*found, 815), other = new_cluster(*found, 816);
+  const auto one = new_cluster(*found, "c:3", {}, 815), other = new_cluster(*found, "c:3", {}, 816);
   const auto members = decode_membership(*one.first->entries().begin());
   ASSERT_TRUE(members.has_value());
   EXPECT_EQ(members->voters(), std::set<node_id>{node_id(3)});

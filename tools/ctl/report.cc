@@ -43,6 +43,7 @@ std::string progress_text(const status& s, node_id id) {
       return ", came back with another data directory: remove it, then add it again";
     if (p.state == "refuses") return ", refuses what it is sent: its log says why";
     if (unheard_of(p)) return absl::StrCat(", ", p.state, ", nothing heard of its log yet");
+    if (!p.matched && s.purged) return absl::StrCat(", ", p.state, ", lacks everything");
     const auto lacks = s.last.value - std::min(s.last, p.matched).value;
     return absl::StrCat(", ", p.state, ", lacks ",
                         lacks == 0 ? "nothing" : absl::StrCat(lacks, " entries"));
@@ -90,12 +91,13 @@ std::vector<std::string> snapshots_under_way(const status& s) {
   return all;
 }
 
-std::string members_text(const status& s) {
+std::string members_text(const status& s, const std::map<node_id, std::string>& notes) {
   if (s.members.empty()) return "none yet\n";
   std::string out;
   for (const auto& [id, node] : s.members.nodes()) {
     absl::StrAppend(&out, id.value, " ", node.address,
                     s.members.is_voter(id) ? " voter" : " learner", progress_text(s, id));
+    if (notes.contains(id)) absl::StrAppend(&out, ", ", notes.at(id));
     if (node.priority != 0) absl::StrAppend(&out, ", priority ", node.priority);
     if (node.incarnation == 0) absl::StrAppend(&out, ", its data directory is not known yet");
     out += '\n';

@@ -1,6 +1,7 @@
 // What ctl prints: a node's status for people, and the results of commands.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -14,8 +15,8 @@ std::string status_text(const status& s);
 // What a node does with snapshots now, as in "makes a snapshot, 40 % of 1024 MiB".
 std::vector<std::string> snapshots_under_way(const status& s);
 // One line for each node, and one with the quorums. If `s` is the leader's status, the lines say
-// how many entries each node lacks.
-std::string members_text(const status& s);
+// how many entries each node lacks. `notes` are added to the lines of their nodes.
+std::string members_text(const status& s, const std::map<node_id, std::string>& notes = {});
 
 // A parsed RESP2 reply of the key-value machine.
 struct result {

@@ -1,18 +1,21 @@
 #include "tools/ctl/restore_command.h"
 
-#include <filesystem>
-
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "actors/network/dialer.h"
 #include "proto/text_of.h"
-#include "storage/env/posix_env.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
+#include "storage/try.h"
+#include "tools/ctl/backup_source.h"
 #include "tools/ctl/data_dirs.h"
+#include "tools/ctl/fencing.h"
+#include "tools/ctl/progress.h"
+#include "tools/ctl/recover_command.h"
 #include "tools/ctl/recovery.h"
+#include "tools/ctl/volume.h"
 #include "tools/node/json_text.h"
 
 namespace troupe::tools {
@@ -32,54 +35,59 @@ absl::StatusOr<founder> parse_founder(const std::string& text) {
   return founder{node_id(id), parts.second};
 }
 
-}  // namespace
-
-exit_code restore(words args, const choices& chosen) {
-  const auto& file = args[0];
-  auto dir = args[1];
-  while (dir.size() > 1 && dir.back() == '/') dir.pop_back();
-  const auto who = parse_founder(args[2]);
-  if (!who.ok()) return say(usage, who.status().message());
-  if (dir.empty()) return say(usage, "DATA_DIR: it is empty");
-  // A link says on which disk the data belongs.
-  std::error_code ignored;
-  if (std::filesystem::is_symlink(dir, ignored)) dir = std::filesystem::canonical(dir, ignored);
-  if (dir.empty()) return say(refused, absl::StrCat(args[1], ": the link leads nowhere"));
-  if (is_below_data_dir(dir))
-    return say(
-        refused,
-        absl::StrCat(dir, ": that is in the data directory of a node; choose another place"));
-  const auto files = storage::make_posix_env(storage::sync_mode::always);
-  const auto from = storage::snapshot_reader::open(*files, file);
-  if (!from.ok()) return say(refused, from.status().message());
-  const auto& end = (*from)->meta().last.last;
-  // An empty directory counts as one that does not exist.
-  if (std::filesystem::is_empty(dir, ignored)) std::filesystem::remove(dir, ignored);
+absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::string& file,
+                                                 const log_id& end, const choices& chosen) {
+  TROUPE_TRY_LET(const auto seed_end,
+                 index_for_new_cluster(end.index, chosen.after_index, absl::Now()));
   remains r;
-  r.node = who->id;
+  r.node = who.id;
   r.last = end;
-  r.members = core::membership::of_majority({{who->id, who->address}});
-  auto how = new_cluster(r, storage::draw_incarnation());
+  auto how = new_cluster(r, who.address, seed_end, storage::draw_incarnation());
   how.record = absl::StrCat("`ctl restore` began a new cluster here.\nwhen: ",
                             absl::FormatTime(absl::RFC3339_sec, absl::Now(), absl::UTCTimeZone()),
                             "\nwith the backup: ", file, ", up to ", text_of(end), "\n");
-  if (const auto s = storage::found_with_backup(*files, file, dir, who->id, how); !s.ok()) {
-    const auto begun = storage::refounding_interrupted(*files, dir);
-    if (!begun.ok() || !*begun) return say(refused, s.message());
-    return say(unknown, absl::StrCat(s.message(), "; the directory is there, but `ctl recover ",
-                                     dir, "` must complete it"));
-  }
-  if (chosen.json)
-    print(json_text(
-              {{"node", who->id.value}, {"snapshot_index", end.index.value}, {"data_dir", dir}}) +
+  return how;
+}
+
+exit_code report_restored(const founder& who, const std::string& dir, log_index end, bool json) {
+  const auto advice = hand_over_dir(dir);
+  if (json)
+    print(json_text({{"node", who.id.value}, {"snapshot_index", end.value}, {"data_dir", dir}}) +
           "\n");
   else
-    print(absl::StrCat("node ", who->id.value, " is a cluster of its own with all up to entry ",
-                       end.index.value, ": start it with --id=", who->id.value, " --data_dir=", dir,
-                       " --raft_address=", who->address,
+    print(absl::StrCat("node ", who.id.value, " is a cluster of its own with all up to entry ",
+                       end.value, ": start it with --id=", who.id.value, " --data_dir=", dir,
+                       " --raft_address=", who.address,
                        " and the --machine of the node that was backed up, then others with "
-                       "--join\n"));
+                       "--join\n",
+                       advice));
   return done;
+}
+
+}  // namespace
+
+exit_code restore(words args, const choices& chosen) {
+  const auto who = parse_founder(args[2]);
+  if (!who.ok()) return say_why(who.status());
+  const auto dir = resolve_dir(args[1]);
+  if (!dir.ok()) return say_why(dir.status());
+  if (is_below_data_dir(*dir))
+    return say(refused, *dir + ": that is in the data directory of a node; choose another place");
+  const auto files = env_for_writing(*dir, chosen.owner);
+  if (!files.ok()) return say_why(files.status());
+  const auto opened = open_backup(args[0]);
+  if (!opened.ok()) return say_why(opened.status());
+  auto& backup = **opened;
+  const auto& end = backup.meta().last.last;
+  auto how = plan_restore(*who, args[0], end, chosen);
+  if (!how.ok()) return say_why(how.status());
+  progress shown("restores", progress::in_logs::lines);
+  how->progress = [&](byte_count) { shown.show(backup.position(), backup.size()); };
+  const auto made = storage::found_with_backup(**files, backup, *dir, who->id, *how);
+  if (made.ok()) shown.show(backup.size(), backup.size());
+  shown.finish();
+  return made.ok() ? report_restored(*who, *dir, end.index, chosen.json)
+                   : explain_refounding(**files, *dir, *how, made);
 }
 
 }  // namespace troupe::tools

@@ -1,7 +1,4 @@
 // Commands that make and copy snapshots, and purge the log.
-#include <unistd.h>
-
-#include <algorithm>
 #include <iostream>
 #include <thread>
 #include <utility>
@@ -11,38 +8,13 @@
 #include "absl/strings/str_cat.h"
 #include "tools/ctl/admin.h"
 #include "tools/ctl/backup.h"
+#include "tools/ctl/backup_source.h"
 #include "tools/ctl/command.h"
 #include "tools/ctl/member_words.h"
+#include "tools/ctl/progress.h"
 
 namespace troupe::tools {
 namespace {
-
-// A progress bar on stderr, if that is a terminal.
-class bar {
- public:
-  explicit bar(std::string what) : what_(std::move(what)) {}
-  ~bar() {
-    if (shown_) std::cerr << std::endl;
-  }
-
-  void show(const snapshot_progress& p) {
-    if (!p || ::isatty(STDERR_FILENO) == 0) return;
-    shown_ = true;
-    const auto mib = p.bytes >> 20;
-    std::cerr << '\r' << what_ << ' ';
-    if (p.size == 0) {
-      std::cerr << mib << " MiB" << std::flush;
-      return;
-    }
-    const auto percent = std::min<uint64_t>(100, 100 * p.bytes / p.size);
-    std::cerr << std::string(percent / 2, '#') << std::string(50 - percent / 2, '.') << ' '
-              << percent << " % of " << (p.size >> 20) << " MiB" << std::flush;
-  }
-
- private:
-  const std::string what_;
-  bool shown_ = false;
-};
 
 exit_code explain_here(session& s, const std::optional<admin_reply>& reply) {
   if (!reply)
@@ -68,8 +40,8 @@ std::variant<log_index, exit_code> make(session& s, node_id who) {
   if (reply && reply->code == raft_errc::none) return reply->at.index;
   if (!reply || reply->code != raft_errc::outcome_unknown) return explain_here(s, reply);
   auto now = status_of_member(s, who);
-  for (bar shown("makes a snapshot"); now && now->making; now = status_of_member(s, who)) {
-    shown.show(now->making);
+  for (progress shown("makes a snapshot"); now && now->making; now = status_of_member(s, who)) {
+    shown.show(now->making.bytes, now->making.size);
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
   if (before && now && now->snapshot > before->snapshot) return now->snapshot;
@@ -110,30 +82,64 @@ std::optional<exit_code> await_applied(session& s, log_index wanted) {
                                    wanted.value, " entries; ask another node, or try again later"));
 }
 
-// The backup has everything that was committed when the command started.
+// A node learns only from a leader which entries are committed, so after a restart it applies none.
+std::string unapplied_text(const status& node, log_index applied) {
+  if (node.last <= applied) return "";
+  return absl::StrCat("; its log has ", node.last.value - applied.value,
+                      " more entries that it has not applied. To save them too, stop the node and "
+                      "copy its data directory: `ctl recover` makes a cluster of the copy");
+}
+
+// The entry up to which the backup must go, or an exit code.
+std::variant<log_index, exit_code> required_end(session& s, const status& node) {
+  if (s.chosen.stale) {
+    if (node.applied) return node.applied;
+    return say(refused, "the node has applied nothing" + unapplied_text(node, {}));
+  }
+  const auto committed = confirmed_index(s);
+  if (!committed)
+    return say(refused,
+               "no leader with a quorum answers; try again, or save what this node has with "
+               "`backup --stale`");
+  if (const auto behind = await_applied(s, *committed)) return *behind;
+  return *committed;
+}
+
+void report_backup(const choices& chosen, const std::string& file, const snapshot_name& copied) {
+  const bool piped = file == standard_stream;
+  const auto text =
+      chosen.json
+          ? absl::StrCat("{\"snapshot_index\":", copied.last.index.value,
+                         ",\"bytes\":", copied.size, chosen.stale ? ",\"stale\":true}\n" : "}\n")
+          : absl::StrCat(piped ? "the backup" : file, " has all up to entry ",
+                         copied.last.index.value, ", ", copied.size, " bytes\n");
+  if (piped)
+    std::cerr << text;
+  else
+    print(text);
+}
+
+// Without --stale, the backup has every write that was acknowledged when the command started.
 exit_code back_up(session& s, const std::string& file) {
   if (const auto checked = check_backup_file(file); !checked.ok())
     return say(absl::IsInvalidArgument(checked) ? usage : refused, checked.message());
   const auto known = status_of(s);
-  const auto leader = status_of_leader(s);
-  if (!known || !leader || !leader->leader || leader->id != leader->leader)
-    return say(refused, "the leader does not answer; try again, or ask another node");
-  if (const auto behind = await_applied(s, leader->committed)) return *behind;
+  if (!known) return say(refused, no_status);
+  const auto required = required_end(s, *known);
+  if (const auto* failed = std::get_if<exit_code>(&required)) return *failed;
   auto end = make(s, known->id);
   // A snapshot that was already under way may lack some of that. The next one does not.
-  if (const auto* upto = std::get_if<log_index>(&end); upto && *upto < leader->committed)
+  if (const auto* upto = std::get_if<log_index>(&end);
+      upto && *upto < std::get<log_index>(required))
     end = make(s, known->id);
   if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
-  bar shown("copies");
-  const auto copied = copy_snapshot(s, file, [&](uint64_t bytes, uint64_t size) {
-    shown.show({bytes, size});
-  });
+  const auto copied = copy_snapshot(s, file);
   if (!copied.ok()) return say(refused, copied.status().message());
-  print(s.chosen.json ? absl::StrCat("{\"snapshot_index\":", copied->last.index.value,
-                                     ",\"bytes\":", copied->size, "}\n")
-                      : absl::StrCat(file, " has all up to entry ", copied->last.index.value, ", ",
-                                     copied->size, " bytes\n"));
-  return done;
+  report_backup(s.chosen, file, *copied);
+  if (!s.chosen.stale) return done;
+  return say(done, absl::StrCat("this stale backup of node ", known->id.value,
+                                " may lack acknowledged writes",
+                                unapplied_text(*known, copied->last.index)));
 }
 
 absl::StatusOr<action> parse_backup(words args) {
@@ -144,7 +150,7 @@ absl::StatusOr<action> parse_backup(words args) {
 
 std::span<const command> snapshot_commands() {
   static constexpr command all[] = {
-      {"backup", " FILE", 1, 1, parse_backup},
+      {"backup", " FILE|-", 1, 1, parse_backup},
       {"snapshot", " ID", 1, 1, parse_snapshot},
       {"purge", " ID INDEX", 2, 2, parse_purge},
   };

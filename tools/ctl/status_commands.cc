@@ -2,6 +2,7 @@
 #include "absl/strings/str_cat.h"
 #include "tools/ctl/admin.h"
 #include "tools/ctl/command.h"
+#include "tools/ctl/health_commands.h"
 #include "tools/ctl/report.h"
 #include "tools/ctl/watch_command.h"
 #include "tools/node/status_json.h"
@@ -13,13 +14,6 @@ exit_code on_status(session& s) {
   const auto got = status_of(s);
   if (!got) return say(refused, no_status);
   print(s.chosen.json ? status_json(*got) + "\n" : status_text(*got));
-  return done;
-}
-
-exit_code on_members(session& s) {
-  const auto got = status_of_leader(s);
-  if (!got) return say(refused, no_status);
-  print(s.chosen.json ? members_json(*got) + "\n" : members_text(*got));
   return done;
 }
 
@@ -35,9 +29,8 @@ exit_code on_leader(session& s) {
 
 std::span<const command> status_commands() {
   static constexpr command all[] = {
-      {"status", "", 0, 0, just<on_status>},
-      {"watch", "", 0, 0, just<watch>},
-      {"members", "", 0, 0, just<on_members>},
+      {"status", "", 0, 0, just<on_status>},     {"watch", "", 0, 0, just<watch>},
+      {"members", "", 0, 0, just<show_members>}, {"health", "", 0, 0, just<show_health>},
       {"leader", "", 0, 0, just<on_leader>},
   };
   return all;

@@ -334,8 +334,6 @@ OLDER_FILES = [
     "storage/offline/refound_test.cc",
     "storage/offline/reseal.cc",
     "storage/offline/reseal.h",
-    "storage/offline/reseal_snapshot.cc",
-    "storage/offline/reseal_snapshot.h",
     "storage/offline/verify.cc",
     "storage/offline/verify.h",
     "storage/offline/verify_test.cc",

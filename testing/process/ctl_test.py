@@ -153,9 +153,9 @@ class CtlTest(unittest.TestCase):
         self.assertIn("did you mean 'members'?", self.ctl(1, 'memebrs', code=USAGE))
         for words in ((), ('frobnicate',), ('get',), ('get', 'a', 'b'), ('put', 'k'),
                       ('--bogus', 'status'), ('--timeout=x', 'status'), ('--timeout=0', 'status'),
-                      ('--node=nowhere', 'status'), ('--read=fast', 'get', 'k'), ('--node',),
+                      ('--node=no:port', 'status'), ('--read=fast', 'get', 'k'), ('--node',),
                       ('promote',), ('promote', '0'), ('remove', 'x'), ('set-voters', '1', '1'),
-                      ('add-learner', '1'), ('add-learner', '1', 'nowhere'),
+                      ('add-learner', '1'), ('add-learner', '1', 'no:port'),
                       ('add-learner', '1', '0.0.0.0:7101'),
                       ('set-address', '1', ':1'), ('set-priority', '1', '-1'), ('elect',),
                       ('transfer', '1', '2'), ('set-quorum', 'three of four'),

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "absl/flags/flag.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "actors/remote.h"
 #include "caf/actor_system.hpp"
@@ -13,6 +13,7 @@
 #include "proto/trace.h"
 #include "tools/ctl/command.h"
 #include "tools/ctl/member_words.h"
+#include "tools/flags/address.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
@@ -98,7 +99,7 @@ absl::StatusOr<choices> read_choices() {
   c.patience = absl::ToChronoNanoseconds(absl::GetFlag(FLAGS_timeout));
   if (c.patience < std::chrono::milliseconds(1) || c.patience > std::chrono::hours(1))
     return absl::InvalidArgumentError("--timeout: must be from 1ms to 1h");
-  const auto mode = parse_mode(absl::GetFlag(FLAGS_read));
+  const auto mode = parse_mode(absl::AsciiStrToLower(absl::GetFlag(FLAGS_read)));
   if (!mode)
     return absl::InvalidArgumentError("--read: must be linearizable, lease, follower or stale");
   c.mode = *mode;
@@ -159,12 +160,12 @@ exit_code run_ctl(int argc, char** argv) {
                              absl::GetFlag(FLAGS_tls_ca).text},
                             absl::GetFlag(FLAGS_tls_name), /*plain_too=*/false);
   if (!tls.ok()) return say_why(tls.status());
+  const auto addresses = complete_addresses(absl::GetFlag(FLAGS_node));
+  if (!addresses.ok())
+    return say(usage, as_given(absl::StrCat("--node: ", addresses.status().message())));
   system_config config;
   caf::actor_system system{config};
-  auto node = remote_node::connect_to_any(system, absl::StrSplit(absl::GetFlag(FLAGS_node), ','),
-                                          chosen->patience, *tls);
-  if (absl::IsInvalidArgument(node.status()))
-    return say(usage, as_given(absl::StrCat("--node: ", node.status().message())));
+  auto node = remote_node::connect_to_any(system, *addresses, chosen->patience, *tls);
   if (!node.ok()) return say_why(node.status());
   session s{&system, std::move(*node), *chosen};
   return (*act)(s);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "actors/network/dialer.h"
+#include "tools/flags/address.h"
 
 namespace troupe::tools {
 namespace {
@@ -24,10 +25,10 @@ absl::StatusOr<node_id> parse_id(absl::string_view word) {
 }
 
 absl::StatusOr<std::string> parse_address(absl::string_view word) {
-  const auto at = parse_endpoint(std::string(word));
-  if (!at || at->port == 0) return bad(word, "host:port");
-  if (is_wildcard(*at)) return bad(word, "an address at which other hosts reach the node");
-  return std::string(word);
+  auto address = complete_address(word);
+  if (address.ok() && is_wildcard(*parse_endpoint(*address)))
+    return bad(word, "an address at which other hosts reach the node");
+  return address;
 }
 
 absl::StatusOr<std::map<node_id, core::member>> parse_nodes(std::span<const std::string> words) {

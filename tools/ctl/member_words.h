@@ -15,7 +15,7 @@ namespace troupe::tools {
 
 // A node id, from 1.
 absl::StatusOr<node_id> parse_id(absl::string_view word);
-// host:port at which other hosts reach the node
+// host:port at which other hosts reach the node; a host alone gets the default port
 absl::StatusOr<std::string> parse_address(absl::string_view word);
 // Words ID or ID=host:port, with no id twice. The address is empty for a word without one.
 absl::StatusOr<std::map<node_id, core::member>> parse_nodes(std::span<const std::string> words);

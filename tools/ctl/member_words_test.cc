@@ -8,7 +8,7 @@ namespace troupe::tools {
 namespace {
 
 TEST(MemberWords, NodesWithAndWithoutAddress) {
-  const std::string words[] = {"2", "1=host:7101", "3=[::1]:7103"};
+  const std::string words[] = {"2", "1=host", "3=[::1]:7103"};
   const auto nodes = parse_nodes(words);
   ASSERT_TRUE(nodes.ok());
   ASSERT_EQ(nodes->size(), 3u);
@@ -19,8 +19,8 @@ TEST(MemberWords, NodesWithAndWithoutAddress) {
 
 TEST(MemberWords, WhatIsNoNodeIsSaid) {
   for (const std::string word :
-       {"", "0", "-1", "one", "1=", "1=host", "1=host:0", "=host:1", "1.5", "18446744073709551616",
-        "1=0.0.0.0:7101", "1=[::]:7101", "1=host:1 ", "1=a host:1"})
+       {"", "0", "-1", "one", "1=", "1=http://host:1", "1=host:0", "=host:1", "1.5",
+        "18446744073709551616", "1=0.0.0.0:7101", "1=[::]:7101", "1=a host:1"})
     EXPECT_FALSE(parse_nodes(std::span(&word, 1)).ok()) << word;
   const std::string twice[] = {"1", "1=host:1"};
   EXPECT_EQ(parse_nodes(twice).status().message(), "node 1 is listed twice");

@@ -4,7 +4,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
-#include "actors/network/dialer.h"
 #include "proto/text_of.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
@@ -16,6 +15,7 @@
 #include "tools/ctl/recover_command.h"
 #include "tools/ctl/recovery.h"
 #include "tools/ctl/volume.h"
+#include "tools/flags/address.h"
 #include "tools/node/json_text.h"
 
 namespace troupe::tools {
@@ -29,10 +29,10 @@ struct founder {
 absl::StatusOr<founder> parse_founder(const std::string& text) {
   const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits('=', 1));
   uint64_t id = 0;
-  const auto at = parse_endpoint(parts.second);
-  if (!absl::SimpleAtoi(parts.first, &id) || id == 0 || !at || at->port == 0)
+  const auto at = complete_address(parts.second);
+  if (!absl::SimpleAtoi(parts.first, &id) || id == 0 || !at.ok())
     return absl::InvalidArgumentError(absl::StrCat("'", text, "' is not ID=HOST:PORT"));
-  return founder{node_id(id), parts.second};
+  return founder{node_id(id), *at};
 }
 
 absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::string& file,

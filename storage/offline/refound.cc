@@ -44,8 +44,8 @@ absl::Status copy_log(durable_storage& from, const refounding& how, durable_stor
 }
 
 // At least one of `snapshot` and `log` is given.
-absl::Status build(env& files, snapshot_reader* snapshot, durable_storage* log,
-                   const durable_options& where, const refounding& how) {
+absl::Status write_directory(env& files, snapshot_reader* snapshot, durable_storage* log,
+                             const durable_options& where, const refounding& how) {
   TROUPE_TRY_LET(const auto made, durable_storage::open(files, where));
   if (snapshot != nullptr || how.seed_end) {
     TROUPE_TRY_LET(const auto store, snapshot_store::open(files, snapshots_of(where.dir)));
@@ -86,7 +86,8 @@ absl::Status refound(env& files, durable_storage& old, const std::string& dir,
     TROUPE_TRY_LET(snapshot, beginning_of(files, old, dir));
   }
   return replace_content(files, dir, [&](const std::string& in) {
-    return build(files, snapshot.get(), &old, {in, old.owner().node, how.incarnation, log}, how);
+    return write_directory(files, snapshot.get(), &old,
+                           {in, old.owner().node, how.incarnation, log}, how);
   });
 }
 
@@ -95,7 +96,7 @@ absl::Status found_with_backup(env& files, snapshot_reader& backup, const std::s
   const bool was_missing = absl::IsNotFound(files.list(dir).status());
   TROUPE_TRY(files.create_dirs(dir));
   auto status = fill_empty(files, dir, [&](const std::string& in) {
-    return build(files, &backup, nullptr, {in, node, how.incarnation, {}}, how);
+    return write_directory(files, &backup, nullptr, {in, node, how.incarnation, {}}, how);
   });
   // This removes only an empty directory.
   if (!status.ok() && was_missing) files.remove(dir).IgnoreError();

@@ -17,9 +17,9 @@
 namespace troupe::tools {
 namespace {
 
-// Gives each piece of the node's snapshot to `write`, with its offset, and verifies it on the way.
+// Gives each piece of the node's snapshot to `store`, with its offset, and verifies it on the way.
 absl::StatusOr<snapshot_name> receive(
-    session& s, absl::FunctionRef<absl::Status(uint64_t, std::string_view)> write) {
+    session& s, absl::FunctionRef<absl::Status(uint64_t, std::string_view)> store) {
   progress shown("copies");
   backup_request next;
   const auto fetch = [&]() -> absl::StatusOr<std::string> {
@@ -28,7 +28,7 @@ absl::StatusOr<snapshot_name> receive(
       return absl::UnavailableError(
           "no answer in time, or the snapshot was replaced meanwhile and its node started again; "
           "try again");
-    TROUPE_TRY(write(next.offset, piece->bytes));
+    TROUPE_TRY(store(next.offset, piece->bytes));
     next = {piece->of, next.offset + piece->bytes.size()};
     shown.show(next.offset, piece->of.size);
     return std::move(piece->bytes);

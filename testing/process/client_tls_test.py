@@ -113,7 +113,7 @@ class ClientTlsTest(unittest.TestCase):
             node.flags += flags
             node.launch()
             self.assertEqual(node.process.wait(timeout=20), 2)
-            self.assertIn(why, node.log())
+            node.await_said(why)
 
 
 if __name__ == '__main__':

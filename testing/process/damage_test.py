@@ -40,7 +40,7 @@ class DamageTest(unittest.TestCase):
     def expect_whole(self, node):
         nodes.await_same_log(self, self.cluster)
         self.assertEqual(node.call('READ', 'stale', 'GET', 'k199'), 'v199')
-        self.assertIn('as long again', node.log())
+        node.await_said('as long again')
         node.stop()
         code, _, said = ctl.run(0, 'verify', node.data_dir())
         self.assertEqual(code, CLEAN, said)
@@ -93,7 +93,7 @@ class LostVoteTest(unittest.TestCase):
             nodes.flip(f'{node.data_dir()}/vote', slot + 40)
         self.assertEqual(node.launch().process.wait(timeout=20), 2)
         for words in ('vote at offset 0', '`ctl remove 1`', '--join'):
-            self.assertIn(words, node.log())
+            node.await_said(words)
 
 
 class LoneNodeTest(unittest.TestCase):

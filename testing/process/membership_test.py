@@ -106,7 +106,7 @@ class ChangeTest(unittest.TestCase):
         nodes.await_until('it serves no more', lambda: not serves(leader))
         said = ctl.run(leader.raft_port, 'get', 'k', timeout='300ms')[2]
         self.assertRegex(said, f'node {number} is no member of its cluster; ask one .*: 127')
-        self.assertIn('was removed from the cluster', leader.log())
+        leader.await_said('was removed from the cluster')
         for node in staying:
             write(node, 'after', 'the removal')
         running.finish()

@@ -67,7 +67,7 @@ class RocksdbMachineTest(unittest.TestCase):
         for node in cluster:
             snapshot_process_test.compact(node, leader)
         joined = nodes.joining(self, 4, leader, *ON_ROCKSDB).start()
-        self.assertIn('installs a snapshot', joined.log())
+        joined.await_said('installs a snapshot')
         leader.call('INCR', 'counter')
         nodes.await_same_log(self, [*cluster, joined])
         expected = {f'after{i}': f'after {i}' for i in range(300)} | {'counter': '301'}
@@ -98,7 +98,7 @@ class RocksdbMachineTest(unittest.TestCase):
         for manifest in glob.glob(f'{node.data_dir()}/machine/state/MANIFEST-*'):
             nodes.flip(manifest, os.path.getsize(manifest) // 2)
         node.start()
-        self.assertIn("the machine's database is thrown away", node.log())
+        node.await_said("the machine's database is thrown away")
         self.assertEqual(node.call('GET', 'counter'), '200')
         self.assertEqual(contents(node), before)
 

@@ -17,6 +17,8 @@ class TraceTest(unittest.TestCase):
         follower = next(node for node in cluster if node is not leader)
         self.assertEqual(follower.call('SET', 'traced', 'yes'), 'OK')
         nodes.await_same_log(self, cluster)
+        for node in cluster:
+            node.stop()  # flushes its log
         request = re.search(r'forwards request=(\d+)', follower.log()).group(1)
         for where in ('leader.propose', 'leader.seal', 'replicator.send'):
             self.assertRegex(leader.log(), rf'{re.escape(where)}{{[^}}]*request={request}\b')

@@ -66,6 +66,7 @@ absl::Status check(const node_options& o) {
 
 absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options) {
   if (auto s = check(options); !s.ok()) return s;
+  if (auto s = options.storage->refusal(); !s.ok()) return s;
   const auto beginning = find_beginning(*options.storage, options.snapshots.get());
   if (!beginning.ok()) return beginning.status();
   const bool blocks = options.storage_blocks;

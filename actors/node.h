@@ -36,7 +36,7 @@ struct node_options : node_config {
 absl::Status check(const node_options& options);
 
 // Starts a node if check() accepts the options. `system` must outlive the node, and `prepare` must
-// have been called on its config.
+// have been called on its config. kFailedPrecondition when the storage was refused for good.
 absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options);
 
 // Registers the messages between nodes and configures the scheduler for Troupe. Does not load CAF's

@@ -12,6 +12,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <absl/status/status.h>
@@ -125,6 +126,16 @@ class log_storage {
   // Forgets the whole log and starts it again after `to`, the end of the snapshot that replaced it.
   // Durable when it returns; a crash before that leaves either the old log or the empty new one.
   virtual absl::Status reset(const log_tail& to) = 0;
+
+  // -- data that must not be used again ---------------------------------------------------------
+
+  // The node has learnt that this data is a copy, is out of date, or belongs to a cluster that was
+  // founded by mistake. `why` is one line for the operator. Durable when it returns. A storage that
+  // does not keep it lets its node start again, until the node learns the same once more.
+  virtual absl::Status refuse(std::string_view /*why*/) { return absl::OkStatus(); }
+  // kFailedPrecondition with that line, if refuse() was called before this storage was opened. No
+  // node starts with it; offline tools still read it.
+  virtual absl::Status refusal() const { return absl::OkStatus(); }
 
   // -- scrubbing --------------------------------------------------------------------------------
 

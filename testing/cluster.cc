@@ -9,7 +9,6 @@
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
 #include "proto/trace.h"
-#include "storage/durable/durable_storage.h"
 #include "testing/faulty_link.h"
 #include "testing/inside.h"
 #include "testing/rot.h"
@@ -63,7 +62,7 @@ peer_actor cluster::link(const endpoint& from, node_id to, const std::string& ad
 peer_actor cluster::dial(const endpoint& from, node_id to, const std::string& address) {
   for (const auto& [id, n] : nodes_)
     if (net_.address(id) == address) return link(from, id, address);
-  return link(from, to, address);
+  return link(from, address == net_.address(elsewhere(to)) ? elsewhere(to) : to, address);
 }
 
 log_time true_time(instant now) {
@@ -72,32 +71,36 @@ log_time true_time(instant now) {
          static_cast<uint64_t>(now.time_since_epoch() / std::chrono::milliseconds(1));
 }
 
-node_options cluster::options_for(node_id id, node& n) {
+node_options cluster::process_options(node_id id, const endpoint& at) {
   node_options o;
   o.id = id;
   o.timing = on_clock(options_.timing, chance_.uniform(options_.slowest, options_.fastest));
   o.mode = options_.mode;
   o.leader_restore = options_.leader_restore;
   o.limits = options_.limits;
-  o.storage = n.storage;
-  o.snapshots = n.snapshots;
   o.storage_blocks = false;
   o.compaction = options_.compaction;
-  o.machine = n.machine;
   const auto error = options_.clock_errors_ms.find(id);
   o.clock = wall_clock(
       true_time(scheduler_.now()) +
           static_cast<uint64_t>(error == options_.clock_errors_ms.end() ? 0 : error->second),
       scheduler_.now());
-  o.resolve = [this, me = endpoint{id, n.incarnation}](const server_actor&, node_id to,
-                                                       const std::string& address) {
-    return dial(me, to, address);
+  o.resolve = [this, at](const server_actor&, node_id to, const std::string& address) {
+    return dial(at, to, address);
   };
+  o.address = net_.address(at.id);
+  o.seed = chance_.any() | 1;
+  return o;
+}
+
+node_options cluster::options_for(node_id id, node& n) {
+  auto o = process_options(id, {id, n.incarnation});
+  o.storage = n.storage;
+  o.snapshots = n.snapshots;
+  o.machine = n.machine;
   const auto first = first_members(options_);
   const bool told = options_.genesis && (options_.genesis_again || n.disks == 1);
   if (told && first.contains(id)) o.genesis = first;
-  o.address = net_.address(id);
-  o.seed = chance_.any() | 1;
   return o;
 }
 
@@ -106,7 +109,7 @@ void cluster::start(node_id id) {
   TROUPE_CHECK(!n.handle, "a node runs once");
   // A killed process whose actors have not all ended yet holds the lock of its directory.
   if (!n.storage_in_use.expired() || !n.snapshots_in_use.expired()) return;
-  if (!open_storage(id, n)) return;
+  if (net_.current(id).is_impostor || !open_storage(id, n)) return;
   n.machine =
       std::make_shared<ledger>([this, id](log_index index, uint64_t command,
                                           const entry& e) { on_applied(id, index, command, e); },
@@ -143,14 +146,18 @@ bool cluster::open_storage(node_id id, node& n) {
   return false;
 }
 
-absl::Status cluster::try_open_storage(node_id id, node& n) {
+storage::durable_options cluster::storage_options(node_id id) const {
   storage::durable_options o;
   o.dir = "data";
   o.node = id;
-  o.incarnation = id.value << 8 | n.disks;
+  o.incarnation = id.value << 8 | nodes_.at(id).disks;
   o.log = {{options_.segment_size, KiB(1)}, KiB(64)};
   o.cut_damage = true;
-  auto opened = storage::durable_storage::open(*n.files, o);
+  return o;
+}
+
+absl::Status cluster::try_open_storage(node_id id, node& n) {
+  auto opened = storage::durable_storage::open(*n.files, storage_options(id));
   if (!opened.ok()) return opened.status();
   auto snapshots = storage::snapshot_store::open(*n.files, "data/snapshots");
   if (!snapshots.ok()) return snapshots.status();
@@ -218,6 +225,13 @@ void cluster::wipe(node_id id) {
   n.slow.reset();
   n.left = {};
   observer_.on_wiped(id);
+}
+
+std::shared_ptr<storage::memory_env> cluster::copy_disk(node_id id) {
+  auto copy = std::make_shared<storage::memory_env>(*nodes_.at(id).files);
+  copy->crash(chance_.any());
+  copy->set_capacity(no_bound.value);
+  return copy;
 }
 
 bool cluster::rot(node_id id) {

@@ -10,6 +10,7 @@
 #include "actors/core/acceptor.h"
 #include "actors/core/leadership.h"
 #include "actors/node.h"
+#include "storage/durable/durable_storage.h"
 #include "storage/env/memory_env.h"
 #include "testing/ledger.h"
 #include "testing/network.h"
@@ -70,7 +71,8 @@ class cluster {
   bool lost_disk(node_id id) const { return nodes_.at(id).disks > 1; }
   bool is_up(node_id id) const { return nodes_.at(id).handle.has_value(); }
 
-  // No effect while actors of a killed process still hold the files: try again then.
+  // No effect while actors of a killed process still hold the files, or while an impostor has the
+  // node's address: try again then.
   void start(node_id id);
   // The process ends; its files keep everything that was written.
   void kill(node_id id);
@@ -110,6 +112,15 @@ class cluster {
   void give_room(node_id id);
   // The node, which is down, will start at another address.
   void move(node_id id) { net_.move(id); }
+
+  // -- for impostors --
+  // What a snapshot of the node's volume holds now.
+  std::shared_ptr<storage::memory_env> copy_disk(node_id id);
+  storage::durable_options storage_options(node_id id) const;
+  // All options but storage, machine and first membership, for a process at `at`.
+  node_options process_options(node_id id, const endpoint& at);
+  caf::actor_system& system() { return scheduler_.system(); }
+  network& net() { return net_; }
 
   // Call it after every step with the actor that ran: reports what changed to the judge.
   void observe(caf::actor_id ran);

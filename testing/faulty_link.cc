@@ -116,6 +116,7 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
   void arrive(const Request& m) {
     const auto target = net_.current(to_);
     if (!target.server || !net_.connected(from_.id, to_) || net_.deserted(address_)) return lost();
+    if (target.is_impostor && from_.incarnation == 0) return lost();
     const endpoint there{to_, target.incarnation};
     self_->request(target.server, caf::infinite, m)
         .then([me = this->shared_from_this(), there](const Reply& r) { me->go_back(there, r); },
@@ -126,7 +127,7 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
   void go_back(const endpoint& there, const Answer& answer) {
     if (!net_.alive(there)) return lost();
     show(to_, from_.id, answer);
-    observe(net_, to_, answer);
+    if (!net_.current(to_).is_impostor) observe(net_, to_, answer);
     const auto arrivals = net_.fate(to_, from_.id, false);
     const auto line = net_.pass(to_, from_.id, size_of(answer), now());
     if (arrivals.empty()) return lost();

@@ -12,14 +12,15 @@ constexpr instant never = instant::max();
 
 }  // namespace
 
-nemesis::nemesis(const scenario& s, cluster& c, const judge& seen, network& net, dice& chance,
-                 instant now)
-    : scenario_(s), cluster_(c), seen_(seen), net_(net), chance_(chance) {
+nemesis::nemesis(const scenario& s, cluster& c, const judge& seen, network& net, mistakes& made,
+                 dice& chance, instant now)
+    : scenario_(s), cluster_(c), seen_(seen), net_(net), mistakes_(made), chance_(chance) {
   partition_at_ = after(now, s.partitions);
   crash_at_ = after(now, s.crashes);
   disk_at_ = after(now, s.disk_faults);
   wipe_at_ = after(now, s.wipes);
   rot_at_ = after(now, s.rots);
+  mistake_at_ = after(now, s.mistakes);
   restart_at_ = after(now, s.mean_downtime);
 }
 
@@ -28,7 +29,8 @@ instant nemesis::after(instant now, duration mean) {
 }
 
 instant nemesis::due() const {
-  return std::min({partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, restart_at_});
+  return std::min(
+      {partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, mistake_at_, restart_at_});
 }
 
 void nemesis::act(instant now) {
@@ -52,11 +54,16 @@ void nemesis::act(instant now) {
     rot();
     rot_at_ = after(now, scenario_.rots);
   }
+  if (now >= mistake_at_) {
+    mistakes_.make_one();
+    mistake_at_ = after(now, scenario_.mistakes);
+  }
   if (now >= restart_at_) restart(now);
 }
 
 void nemesis::stop() {
-  partition_at_ = crash_at_ = disk_at_ = wipe_at_ = rot_at_ = restart_at_ = never;
+  partition_at_ = crash_at_ = disk_at_ = wipe_at_ = rot_at_ = mistake_at_ = restart_at_ = never;
+  mistakes_.stop();
   net_.heal();
   for (const auto id : cluster_.up()) cluster_.break_disk(id, 0), cluster_.give_room(id);
   if (cluster_.options().fastest == cluster_.options().slowest) return;

@@ -1,14 +1,15 @@
 // Causes the faults of a simulation, at random times.
 #pragma once
 
+#include "testing/mistakes.h"
 #include "testing/scenario.h"
 
 namespace troupe::sim {
 
 class nemesis {
  public:
-  nemesis(const scenario& s, cluster& c, const judge& seen, network& net, dice& chance,
-          instant now);
+  nemesis(const scenario& s, cluster& c, const judge& seen, network& net, mistakes& made,
+          dice& chance, instant now);
 
   // When it wants to act next.
   instant due() const;
@@ -32,8 +33,9 @@ class nemesis {
   cluster& cluster_;
   const judge& seen_;
   network& net_;
+  mistakes& mistakes_;
   dice& chance_;
-  instant partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, restart_at_;
+  instant partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, mistake_at_, restart_at_;
 };
 
 }  // namespace troupe::sim

@@ -8,6 +8,15 @@ void network::join(node_id id, uint64_t incarnation, server_actor server) {
   servers_[id] = {incarnation, std::move(server)};
 }
 
+endpoint network::reserve_for_impostor(node_id place) {
+  constexpr uint64_t above_all_nodes = uint64_t{1} << 32;
+  return {place, above_all_nodes + ++impostors_};
+}
+
+void network::join_as_impostor(const endpoint& at, server_actor server) {
+  servers_[at.id] = {at.incarnation, std::move(server), /*is_impostor=*/true};
+}
+
 void network::leave(node_id id) { servers_.erase(id); }
 
 network::server_at network::current(node_id id) const {

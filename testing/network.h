@@ -22,6 +22,9 @@ class judge;
 // The first address of a node.
 inline std::string address_of(node_id id) { return "n" + std::to_string(id.value); }
 
+// The place in the network of a node's copy (impostor.h).
+inline node_id elsewhere(node_id id) { return id + 50; }
+
 // An incarnation of a node, or a client (incarnation 0, always alive).
 struct endpoint {
   node_id id;
@@ -56,9 +59,13 @@ class network {
 
   struct server_at {
     uint64_t incarnation = 0;
-    server_actor server;  // empty while the node is down
+    server_actor server;       // empty while the node is down
+    bool is_impostor = false;  // neither the judge nor clients know it (impostor.h)
   };
   void join(node_id id, uint64_t incarnation, server_actor server);
+  // `place` is a node that is down, or elsewhere() of any node.
+  endpoint reserve_for_impostor(node_id place);
+  void join_as_impostor(const endpoint& at, server_actor server);
   void leave(node_id id);
   server_at current(node_id id) const;
   bool alive(const endpoint& e) const;
@@ -114,6 +121,7 @@ class network {
   witness witness_;
   weather weather_;
   std::map<node_id, server_at> servers_;
+  uint64_t impostors_ = 0;
   std::map<node_id, uint64_t> moves_;
   std::set<std::string> deserted_;
   std::set<std::pair<node_id, node_id>> cut_;

@@ -21,15 +21,26 @@ double seconds_since(clock::time_point start) {
   return std::chrono::duration<double>(clock::now() - start).count();
 }
 
+// The numbers of a report that are summed up over all seeds.
+constexpr uint64_t report::*totals[] = {&report::steps,      &report::virtual_ms,
+                                        &report::operations, &report::ok_writes,
+                                        &report::ok_reads,   &report::refused,
+                                        &report::unknown,    &report::guests_answers,
+                                        &report::committed,  &report::elections,
+                                        &report::crashes,    &report::changes,
+                                        &report::transfers,  &report::wipes,
+                                        &report::rots,       &report::installs,
+                                        &report::regained,   &report::clones,
+                                        &report::rollbacks,  &report::wiped_founders,
+                                        &report::restores,   &report::refused_directories,
+                                        &report::given_up};
+
 // What the child that runs the seeds reports to its parent, readable after the child's death.
 struct shared_page {
   uint64_t seed;  // the one that runs
   bool running;
   uint64_t finished;
-  double seconds;
-  uint64_t steps, virtual_ms, operations, ok_writes, ok_reads, refused, unknown, committed,
-      guests_answers, elections, crashes, changes, transfers, wipes, rots, installs, regained,
-      given_up;
+  uint64_t sums[std::size(totals)];
   uint64_t failed_seed;  // 0: none
   char why[2000];
 };
@@ -48,27 +59,6 @@ class page {
   shared_page* at_;
 };
 
-void add(shared_page& p, const report& r) {
-  p.steps += r.steps;
-  p.virtual_ms += r.virtual_ms;
-  p.operations += r.operations;
-  p.ok_writes += r.ok_writes;
-  p.ok_reads += r.ok_reads;
-  p.refused += r.refused;
-  p.unknown += r.unknown;
-  p.guests_answers += r.guests_answers;
-  p.committed += r.committed;
-  p.elections += r.elections;
-  p.crashes += r.crashes;
-  p.changes += r.changes;
-  p.transfers += r.transfers;
-  p.wipes += r.wipes;
-  p.rots += r.rots;
-  p.installs += r.installs;
-  p.regained += r.regained;
-  p.given_up += r.given_up;
-}
-
 void run_child(shared_page& p, const runner_options& o, uint64_t from, double budget) {
   const auto start = clock::now();
   for (uint64_t seed = from; seed < o.first + o.seeds && seconds_since(start) < budget; ++seed) {
@@ -77,7 +67,7 @@ void run_child(shared_page& p, const runner_options& o, uint64_t from, double bu
     const report r = simulate(seed, o.each);
     p.running = false;
     ++p.finished;
-    add(p, r);
+    for (size_t i = 0; i < std::size(totals); ++i) p.sums[i] += r.*totals[i];
     if (o.verbose)
       std::fprintf(stderr, "seed %lu: %s; trace %016lx, %lu steps, %lu committed\n", seed,
                    r.scenario.c_str(), r.trace, r.steps, r.committed);
@@ -106,25 +96,7 @@ uint64_t run_some(const runner_options& o, uint64_t from, double budget, summary
                   WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "exit");
   }
   to.seeds += p->finished;
-  report& sum = to.sum;
-  sum.steps += p->steps;
-  sum.virtual_ms += p->virtual_ms;
-  sum.operations += p->operations;
-  sum.ok_writes += p->ok_writes;
-  sum.ok_reads += p->ok_reads;
-  sum.refused += p->refused;
-  sum.unknown += p->unknown;
-  sum.guests_answers += p->guests_answers;
-  sum.committed += p->committed;
-  sum.elections += p->elections;
-  sum.crashes += p->crashes;
-  sum.changes += p->changes;
-  sum.transfers += p->transfers;
-  sum.wipes += p->wipes;
-  sum.rots += p->rots;
-  sum.installs += p->installs;
-  sum.regained += p->regained;
-  sum.given_up += p->given_up;
+  for (size_t i = 0; i < std::size(totals); ++i) to.sum.*totals[i] += p->sums[i];
   if (p->failed_seed == 0) return o.first + o.seeds;
   to.failed.push_back({p->failed_seed, p->why});
   std::fprintf(stderr, "seed %lu FAILED: %s\n  replay: %s\n", p->failed_seed, p->why,
@@ -163,7 +135,10 @@ std::string to_string(const summary& s) {
       << s.sum.elections << " elections, " << s.sum.crashes << " crashes, " << s.sum.changes
       << " changes of the membership, " << s.sum.transfers << " transfers, " << s.sum.wipes
       << " disks lost, " << s.sum.rots << " damaged, " << s.sum.installs << " snapshots installed, "
-      << s.sum.regained << " states regained, " << s.sum.given_up << " given up";
+      << s.sum.regained << " states regained, " << s.sum.clones << " clones, " << s.sum.rollbacks
+      << " rollbacks, " << s.sum.wiped_founders << " wiped founders, " << s.sum.restores
+      << " restores, " << s.sum.refused_directories << " directories refused, " << s.sum.given_up
+      << " given up";
   return out.str();
 }
 

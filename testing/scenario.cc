@@ -169,6 +169,15 @@ void choose_moves(dice& chance, scenario& s) {
   if (chance.chance(0.3)) s.moves = any_of(chance, {0.1, 0.5, 1.0});
 }
 
+// A copy is known to be old once its node has started again. One whose cluster has moved on to
+// other addresses would never hear of that.
+void choose_mistakes(dice& chance, scenario& s) {
+  if (!chance.chance(0.6) || s.moves > 0) return;
+  s.mistakes = milliseconds(20);
+  if (s.operators != 0 && chance.chance(0.3)) s.cluster.voters = 1, s.cluster.quorum = {};
+  if (s.crashes == duration(0)) s.crashes = milliseconds(1200);
+}
+
 duration scenario::slowest() const {
   duration slowest{0};
   for (const auto& [id, takes] : slow_disks) slowest = std::max(slowest, takes.second);
@@ -184,11 +193,12 @@ std::string describe(const scenario& s) {
       << ", long delay " << s.weather_.long_delay << " up to " << ms(s.weather_.long_delay_max)
       << " ms, request " << s.cluster.limits.replication.request << " B, partitions "
       << ms(s.partitions) << ", crashes " << ms(s.crashes) << ", disk faults " << ms(s.disk_faults)
-      << ", wipes " << ms(s.wipes) << ", rots " << ms(s.rots) << ", snapshots after "
-      << s.cluster.compaction.snapshot_after_entries << ", clocks " << s.cluster.slowest << " to "
-      << s.cluster.fastest << ", " << s.slow_disks.size() << " slow disks up to " << ms(s.slowest())
-      << " ms, " << (s.disk_hangs ? "one hangs, " : "") << s.small_disks.size()
-      << " small disks, moves " << s.moves << ", for " << ms(s.trouble) << " ms";
+      << ", wipes " << ms(s.wipes) << ", rots " << ms(s.rots) << ", mistakes " << ms(s.mistakes)
+      << ", snapshots after " << s.cluster.compaction.snapshot_after_entries << ", clocks "
+      << s.cluster.slowest << " to " << s.cluster.fastest << ", " << s.slow_disks.size()
+      << " slow disks up to " << ms(s.slowest()) << " ms, " << (s.disk_hangs ? "one hangs, " : "")
+      << s.small_disks.size() << " small disks, moves " << s.moves << ", for " << ms(s.trouble)
+      << " ms";
   return out.str();
 }
 

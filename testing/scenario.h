@@ -22,7 +22,7 @@ struct scenario {
   size_t padding_max = 100;
   duration trouble = std::chrono::seconds(5);  // how long faults happen
   // The mean time between two events of a kind; zero: none.
-  duration partitions{0}, crashes{0}, disk_faults{0}, wipes{0}, rots{0};
+  duration partitions{0}, crashes{0}, disk_faults{0}, wipes{0}, rots{0}, mistakes{0};
   size_t operators = 0;
   duration order_every{0};  // the mean time between two orders of one
   std::vector<read_mode> reads{read_mode::linearizable, read_mode::linearizable,
@@ -41,11 +41,13 @@ struct scenario {
 
 // `nodes`: 3 or 5 for a fixed membership; 0 lets the seed choose and the operators change it.
 scenario choose_scenario(dice& chance, size_t nodes);
-// Slow disks of any degree on one, some or all nodes, or none; small ones; nodes that move. With
-// other dice than choose_scenario, so that a seed without them runs as if there were no such thing.
+// Slow disks of any degree on one, some or all nodes, or none; small ones; nodes that move;
+// mistakes with data directories. With other dice than choose_scenario, so that a seed without them
+// runs as if there were no such thing.
 void choose_slow_disks(dice& chance, scenario& s);
 void choose_small_disks(dice& chance, scenario& s);
 void choose_moves(dice& chance, scenario& s);
+void choose_mistakes(dice& chance, scenario& s);
 std::string describe(const scenario& s);
 
 }  // namespace troupe::sim

@@ -33,6 +33,7 @@ scenario choose(dice& chance, uint64_t seed, const simulation_options& o, guests
   choose_slow_disks(more, s);
   choose_small_disks(more, s);
   choose_moves(more, s);
+  choose_mistakes(more, s);
   s.cluster.machines_on_disk = o.machines_on_disk;
   if (visitors != nullptr) visitors->adapt(s, dice(seed ^ 0xc10c));
   return s;
@@ -53,7 +54,8 @@ class simulation {
                    }),
         net_(chance_, judge_),
         cluster_(scheduler_, net_, judge_, truth_, chance_, scenario_.cluster),
-        nemesis_(scenario_, cluster_, judge_, net_, chance_, scheduler_.now()) {
+        mistakes_(scenario_, cluster_, judge_, chance_),
+        nemesis_(scenario_, cluster_, judge_, net_, mistakes_, chance_, scheduler_.now()) {
     TROUPE_EVENT(debug) << "SIM " << describe(scenario_);
     scheduler_.set_impatience(scenario_.impatience);
     net_.set_weather(scenario_.weather_);
@@ -157,6 +159,7 @@ class simulation {
 
   void step(instant limit) {
     cluster_.observe(scheduler_.step(limit));
+    mistakes_.observe();
     if (!scenario_.cluster.genesis && scheduler_.now() >= initialize_at_) initialize_some();
     if (scheduler_.now() < nemesis_.due()) return;
     // The fault comes some messages after its time, not at the moment when all actors wait.
@@ -278,6 +281,7 @@ class simulation {
   bool agreed() {
     restart_all();
     if (!cluster_.down().empty() || cluster_.leading().size() != 1) return false;
+    if (mistakes_.impostor_runs()) return false;
     const auto* leading = cluster_.leadership_of(cluster_.leading().front());
     if (leading == nullptr || !leading->settled() || !leading->active(scheduler_.now()))
       return false;
@@ -316,6 +320,12 @@ class simulation {
     r.rots = judge_.rots();
     r.installs = judge_.installs();
     r.regained = judge_.regained();
+    const auto& made = mistakes_.count();
+    r.clones = made.clones;
+    r.rollbacks = made.rollbacks;
+    r.wiped_founders = made.founders;
+    r.restores = made.restores;
+    r.refused_directories = made.refused;
     r.given_up = given_up_ ? 1 : 0;
     return r;
   }
@@ -334,7 +344,8 @@ class simulation {
   uint64_t changes_ = 0, transfers_ = 0;
   uint64_t patience_ = 0;
   instant initialize_at_, restart_at_;
-  cluster cluster_;  // destroyed first, because it ends the actors
+  cluster cluster_;  // destroyed before those above, because it ends the actors
+  mistakes mistakes_;
   nemesis nemesis_;
 };
 

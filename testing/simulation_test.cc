@@ -47,6 +47,8 @@ TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
   EXPECT_GT(s.sum.wipes, s.seeds / 2);
   EXPECT_GT(s.sum.rots, s.seeds / 2);
   EXPECT_GT(s.sum.regained, s.seeds / 10);
+  EXPECT_GT(s.sum.refused_directories, s.seeds / 10);
+  EXPECT_GT(s.sum.rollbacks + s.sum.wiped_founders + s.sum.restores, s.seeds / 50);
 }
 
 // After a crash a machine has the state of some earlier moment.

@@ -94,6 +94,13 @@ absl::Status watched_storage::reset(const log_tail& to) {
   return absl::OkStatus();
 }
 
+// A directory that the judge watches is the only one of its member, and has lost nothing silently.
+absl::Status watched_storage::refuse(std::string_view why) {
+  if (auto s = present(); !s.ok()) return s;
+  observer_.complain("n" + std::to_string(node_.value) + " is refused: " + std::string(why));
+  return absl::OkStatus();
+}
+
 absl::StatusOr<std::vector<batch_ptr>> watched_storage::read(log_index from, byte_count most) {
   if (auto s = present(); !s.ok()) return s;
   return watched_->read(from, most);

@@ -38,6 +38,7 @@ class watched_storage final : public storage::log_storage {
     return watched_->purge_within(most, last);
   }
   absl::Status reset(const log_tail& to) override;
+  absl::Status refuse(std::string_view why) override;
   bool has_room() const override { return watched_->has_room(); }
   absl::Status make_room() override { return watched_->make_room(); }
   absl::Status lend_room() override { return watched_->lend_room(); }

@@ -12,6 +12,7 @@ acceptor::acceptor(state recovered, const timing& timing, vote_mode mode, instan
     : state_(std::move(recovered)),
       timing_(timing),
       mode_(mode),
+      started_(acknowledged()),
       leased_until_(now),
       timer_(timing, now, jitter) {
   committed_ = std::max(state_.log.purged().index, state_.compacted);
@@ -82,6 +83,7 @@ append_reply acceptor::reply_to(const append_request& request, verdict v) const 
   reply.verdict = v;
   reply.saved = state_.saved;
   reply.incarnation = state_.incarnation;
+  if (request.acknowledged <= started_ && state_.incarnation != 0) reply.started = started_;
   return reply;
 }
 

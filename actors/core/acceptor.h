@@ -151,6 +151,10 @@ class acceptor {
   // could otherwise elect one of themselves under an old membership. A candidate with a longer log
   // is granted, because it knows a later membership.
   bool newcomer() const;
+  // True when another node bootstrapped this log.
+  bool joined() const { return state_.joined; }
+  // What acknowledged() was when the node started.
+  const log_id& started() const { return started_; }
   // The end of the log, or its end before corruption. A candidate whose log ends before it gets no
   // vote.
   log_id acknowledged() const { return std::max(state_.log.last(), state_.promised); }
@@ -182,6 +186,7 @@ class acceptor {
   state state_;
   timing timing_;
   vote_mode mode_;
+  log_id started_;
   bool named_ = false;
   log_index committed_;
   log_index cluster_committed_;

@@ -19,7 +19,13 @@ candidacy::candidacy(uint64_t number, node_id self, const vote& seen, const memb
 }
 
 vote_request candidacy::request_to(node_id voter) const {
-  return {self_, voter, number_, wanted_, last_, /*handed_by=*/{}, cluster_};
+  return {.from = self_,
+          .to = voter,
+          .candidacy = number_,
+          .wanted = wanted_,
+          .last = last_,
+          .cluster = cluster_,
+          .voter = members_.directory_of(voter)};
 }
 
 std::set<node_id> candidacy::electorate() const {
@@ -30,9 +36,9 @@ std::set<node_id> candidacy::electorate() const {
 
 candidacy::result candidacy::on_vote_reply(const vote_reply& reply) {
   if (reply.candidacy != number_ || !members_.is_voter(reply.from)) return outcome();
-  // A voter that lost its data directory has forgotten what it promised before.
+  // A voter with another data directory, or an older copy, has forgotten what it promised before.
   const bool forgot =
-      let_go_.contains(reply.from) || !members_.admits(reply.from, reply.incarnation);
+      let_go_.contains(reply.from) || !members_.admits(reply.from, reply.incarnation, reply.last);
   if (forgot) return outcome();
   TROUPE_EVENT(debug) << "candidacy " << wanted_ << ": n" << reply.from
                       << (reply.granted ? " granted" : " refused, saved=") << reply.saved;

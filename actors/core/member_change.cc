@@ -26,7 +26,11 @@ std::set<node_id> ids_of(const nodes_by_id& nodes) {
 
 // Only the effective membership knows the data directory of each node.
 nodes_by_id with_incarnations_of(const membership& current, nodes_by_id nodes) {
-  for (auto& [id, node] : nodes) node.incarnation = current.incarnation_of(id);
+  for (auto& [id, node] : nodes) {
+    const auto known = current.directory_of(id);
+    node = {std::move(node.address), known.incarnation, node.priority, known.acknowledged,
+            known.founded};
+  }
   return nodes;
 }
 

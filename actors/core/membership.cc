@@ -33,6 +33,16 @@ bool membership::admits(node_id id, uint64_t incarnation) const {
   return known == 0 || known == incarnation;
 }
 
+bool membership::admits(node_id id, uint64_t incarnation, const log_id& last) const {
+  return admits(id, incarnation) && !directory_of(id).outdates(incarnation, last);
+}
+
+known_directory membership::directory_of(node_id id) const {
+  const auto it = nodes_.find(id);
+  if (it == nodes_.end()) return {};
+  return {it->second.incarnation, it->second.acknowledged, it->second.founded};
+}
+
 bool membership::is_voter(node_id id) const {
   return std::ranges::any_of(configs_, [id](const quorum& q) { return q.contains(id); });
 }

@@ -25,8 +25,27 @@ struct member {
   // is refused under its old id. 0: not known yet, any directory is accepted.
   uint64_t incarnation = 0;
   uint32_t priority = 0;  // a hint: nodes with a greater priority lead rather than others
+  // A committed entry that the node wrote after its last start. A directory that lacks it is an
+  // older copy, and is refused (registrar.h). Empty: none is registered.
+  log_id acknowledged = {};
+  // When the node was a cluster by itself, at this address; 0: it never was. Its configuration may
+  // found another one if its disk is lost.
+  log_time founded = {};
 
   bool operator==(const member&) const = default;
+};
+
+// What a membership says about the data directory of a node; the fields are those of `member`.
+struct known_directory {
+  uint64_t incarnation = 0;
+  log_id acknowledged;
+  log_time founded;
+
+  // Whether a directory with this incarnation, whose log has reached `last`, is an older copy.
+  bool outdates(uint64_t of, const log_id& last) const {
+    return of == incarnation && last < acknowledged;
+  }
+  bool operator==(const known_directory&) const = default;
 };
 
 class membership {
@@ -47,6 +66,10 @@ class membership {
   uint64_t incarnation_of(node_id id) const;
   // False when the cluster knows `id` with another data directory.
   bool admits(node_id id, uint64_t incarnation) const;
+  // False also when the directory, whose log has reached `last`, is an older copy.
+  bool admits(node_id id, uint64_t incarnation, const log_id& last) const;
+  // Empty when `id` is not a member.
+  known_directory directory_of(node_id id) const;
   std::set<node_id> voters() const;
   std::set<node_id> learners() const;
   const std::vector<quorum>& configs() const { return configs_; }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/membership.h"
 #include "proto/batch.h"
 #include "proto/ids.h"
 
@@ -30,8 +31,9 @@ struct vote_request {
   log_id last;           // of the candidate's log
   vote handed_by;        // the leader that transfers its leadership to the candidate; else empty
   uint64_t cluster = 0;  // checksum of the first membership; requests of other clusters are refused
-  uint64_t incarnation = 0;  // of the candidate, see member
-  std::string address;       // where the candidate is; empty: where the membership says
+  uint64_t incarnation = 0;    // of the candidate, see member
+  std::string address;         // where the candidate is; empty: where the membership says
+  known_directory voter = {};  // what the candidate's membership says about `to`
 };
 
 struct vote_reply {
@@ -56,6 +58,8 @@ struct append_request {
   uint64_t incarnation = 0;        // the data directory that the follower must have; 0: any
   std::vector<batch_ptr> batches;  // empty in a heartbeat and in a probe
   log_time time;                   // of the log, when the request was sent (log_clock.h)
+  log_id acknowledged = {};        // these two as in the follower's `member`
+  log_time founded = {};
 };
 
 enum class verdict : uint8_t {
@@ -76,6 +80,8 @@ struct append_reply {
   uint64_t incarnation = 0;  // of the follower
   // What the follower's clock shows. 0: its version cannot read a batch that has a time.
   log_time clock;
+  // Where the follower's log ended when it started. Empty once a later entry is registered.
+  log_id started = {};
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has

@@ -9,8 +9,11 @@ std::vector<vote_request> roll(const membership& members, node_id self, const lo
   std::vector<vote_request> requests;
   for (const auto voter : members.voters())
     if (voter != self)
-      requests.push_back(
-          {self, voter, /*candidacy=*/0, /*wanted=*/{}, last, /*handed_by=*/{}, cluster});
+      requests.push_back({.from = self,
+                          .to = voter,
+                          .last = last,
+                          .cluster = cluster,
+                          .voter = members.directory_of(voter)});
   return requests;
 }
 

@@ -56,8 +56,8 @@ class followers {
     std::string address;
   };
 
-  void begin(node_id id, const core::member& node, const log_id& members_at, const backlog& b,
-             const peer_actor& link);
+  void begin(node_id id, const core::membership& members, const log_id& members_at,
+             const backlog& b, const peer_actor& link);
   void end(const replicator_actor& actor);
 
   self_ptr self_;

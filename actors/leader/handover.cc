@@ -46,7 +46,7 @@ void leader::step_handover() {
   if (!h.closed) {
     if (!protocol_.keeps_up(h.to, limits().caught_up_within, now())) return;
     // The successor starts no election before its log names its data directory.
-    if (incarnations_.contains(h.to)) return;
+    if (directories_.is_unregistered(h.to)) return;
     h.closed = true;
     h.until = std::min(h.until, now() + timing().election_timeout_max);
     if (!gathering_.empty()) seal(batch_kind::commands);

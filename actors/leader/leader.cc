@@ -26,8 +26,10 @@ leader::leader(handle::pointer self, options o)
       relief_(timing().rpc_timeout()) {
   TROUPE_EVENT(info) << "n" << own_id() << " leads, vote " << options_.elected << ", log ends at "
                      << options_.tail.last;
-  for (const auto& [id, incarnation] : options_.voted) note_incarnation(id, incarnation);
-  note_incarnation(own_id(), options_.incarnation);
+  for (const auto& [id, incarnation] : options_.voted)
+    directories_.on_incarnation(options_.members, id, incarnation);
+  directories_.on_incarnation(options_.members, own_id(), options_.incarnation);
+  directories_.on_start(options_.members, own_id(), options_.started);
   followers_.follow(known_members(), options_.membership_at, backlog(), options_.peers);
   write_first_entry();
   if (!time_.runs()) time_.await_members(self_, now() + timing().election_timeout_max);
@@ -63,7 +65,7 @@ void leader::end(raft_errc why) {
 // know them. So before anything else is committed, none of these nodes can come back empty and vote
 // again. It also has the addresses of members that were found elsewhere.
 void leader::write_first_entry() {
-  if (!incarnations_.empty()) return tend_members();
+  if (directories_.knows_incarnations()) return tend_members();
   if (options_.moved) return write_membership(options_.members);
   gathering_.add_entry({});
   seal(batch_kind::blank);
@@ -230,7 +232,7 @@ void leader::tell_proposers(const claimed_batch& b) {
 void leader::on_acked(const acked& m) {
   if (!followers_.current(m.from, m.session)) return;
   replaced_.erase(m.from);
-  note_incarnation(m.from, m.incarnation);
+  directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
   protocol_.on_clock(m.from, m.clock, m.sent, now());
   const auto agreed = agreed_time();
   if (time_.learn(agreed)) on_seal();
@@ -248,7 +250,8 @@ void leader::on_acked(const acked& m) {
   // often.
   if (m.sent >= published_ + timing().heartbeat_interval / 2) publish();
   if (reads_.has_unconfirmed()) confirm_reads();
-  if (change_ || !incarnations_.empty()) tend_members();
+  note_start(m.from, m.started);
+  if (change_ || directories_.has_news()) tend_members();
   if (handover_) step_handover();
 }
 

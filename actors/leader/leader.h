@@ -23,6 +23,7 @@
 #include "actors/core/leadership.h"
 #include "actors/core/log_clock.h"
 #include "actors/core/log_view.h"
+#include "actors/core/registrar.h"
 #include "actors/leader/followers.h"
 #include "actors/leader/proposals.h"
 #include "actors/leader/read_queue.h"
@@ -49,6 +50,7 @@ class leader {
     vote elected;
     std::map<node_id, uint64_t> voted;  // the voters that granted, with their data directories
     uint64_t incarnation = 0;           // of this node's data directory
+    log_id started;                     // where this node's log ended at its start
     uint64_t cluster = 0;
     duration election{0};  // as in leadership::options
     uint64_t stream = 0;   // grows with each leadership of this process
@@ -136,13 +138,14 @@ class leader {
   void begin_change(change c);
   void step_change();
   void finish_change(raft_errc code, std::string why);
-  void write_membership(const core::membership& next);
+  void write_membership(const core::membership& wanted);
   followers::backlog backlog() const;
   bool can_vote(node_id id) const;
   void tend_members();
   void register_incarnations();
-  void note_incarnation(node_id id, uint64_t incarnation);
-  core::membership known_members() const;  // with the incarnations that are not registered yet
+  void note_start(node_id id, const log_id& last);
+  void register_starts();
+  core::membership known_members() const { return directories_.known(protocol_.members()); }
   std::string laggards() const;
   node_id replaced_in(const change_members& c) const;
   admin_reply refusal_of_replaced(node_id id) const;
@@ -197,8 +200,8 @@ class leader {
   bool lease_void_ = false;  // another leader may have been elected within the lease
 
   std::optional<change> change_;
-  std::set<node_id> replaced_;                // members that came back with another data directory
-  std::map<node_id, uint64_t> incarnations_;  // data directories that the membership lacks
+  std::set<node_id> replaced_;  // members that came back with another data directory
+  core::registrar directories_;
 
   way_here way_;
 

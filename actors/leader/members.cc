@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "actors/leader/leader.h"
 #include "actors/messages/membership_codec.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -123,7 +124,8 @@ void leader::finish_change(raft_errc code, std::string why) {
                               admin_reply{code, own_id(), finished->written, std::move(why)});
 }
 
-void leader::write_membership(const core::membership& next) {
+void leader::write_membership(const core::membership& wanted) {
+  const auto next = core::with_founder(protocol_.members(), wanted, options_.node->clock(now()));
   if (gathering_.has_entries()) seal(batch_kind::commands);
   gathering_.add_entry(encode_membership(next));
   seal(batch_kind::membership);
@@ -164,34 +166,35 @@ void leader::tend_members() {
     begin_change({core::way_out(protocol_.members()), instant::max(), {}, {}});
   } else if (!protocol_.members().is_voter(own_id())) {
     leave();
+  } else {
+    register_starts();
   }
 }
 
 void leader::register_incarnations() {
   const bool first = protocol_.members_at() == options_.membership_at;
-  if (incarnations_.empty() || (handover_ && handover_->closed)) return;
+  if (!directories_.knows_incarnations() || (handover_ && handover_->closed)) return;
   if (!protocol_.settled() && !first) return;
-  const auto known = known_members();
-  std::string whose;
-  for (const auto& [id, incarnation] : incarnations_) absl::StrAppend(&whose, " n", id.value);
-  TROUPE_EVENT(info) << "n" << own_id() << " registers the data directories of" << whose;
-  incarnations_.clear();
-  write_membership(known);
+  TROUPE_EVENT(info) << "n" << own_id() << " registers the data directories of n"
+                     << absl::StrJoin(directories_.unregistered(), " n", absl::StreamFormatter());
+  write_membership(directories_.take_incarnations(protocol_.members()));
 }
 
-// The first data directory of a node counts: with another disk it is not the node that voted.
-void leader::note_incarnation(node_id id, uint64_t incarnation) {
-  if (incarnation == 0) return;
-  const auto& members = protocol_.members();
-  if (members.contains(id) && members.incarnation_of(id) == 0)
-    incarnations_.emplace(id, incarnation);
+// In an idle cluster the node needs an entry that it can write.
+void leader::note_start(node_id id, const log_id& last) {
+  if (directories_.on_start(protocol_.members(), id, last) && protocol_.last().last <= last)
+    tell_time();
 }
 
-core::membership leader::known_members() const {
-  auto nodes = protocol_.members().nodes();
-  for (const auto& [id, incarnation] : incarnations_)
-    if (nodes.contains(id)) nodes[id].incarnation = incarnation;
-  return {protocol_.members().configs(), std::move(nodes)};
+// A sole member has nobody who could refuse its copy.
+void leader::register_starts() {
+  if (!directories_.has_news() || protocol_.members().nodes().size() == 1 || full_) return;
+  const auto held = [this](node_id id) {
+    const auto index = std::min(protocol_.durable(id).index, protocol_.committed());
+    return log_id{log_.leader_at(index).value_or(leader_id{}), index};
+  };
+  if (const auto next = directories_.take_starts(protocol_.members(), held))
+    write_membership(*next);
 }
 
 // The cluster must know a node's data directory before the node votes: otherwise it could come back
@@ -199,7 +202,8 @@ core::membership leader::known_members() const {
 bool leader::can_vote(node_id id) const {
   const bool votes = protocol_.members().is_voter(id);
   const auto lag = votes ? protocol_.last().last.index.value : limits().caught_up_within;
-  return protocol_.keeps_up(id, lag, now()) && (id == own_id() || !incarnations_.contains(id));
+  return protocol_.keeps_up(id, lag, now()) &&
+         (id == own_id() || !directories_.is_unregistered(id));
 }
 
 // -- changes that do not come to an end -----------------------------------------------------------

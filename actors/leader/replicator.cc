@@ -1,6 +1,7 @@
 #include "actors/leader/replicator.h"
 
 #include "actors/leader/snapshot_streamer.h"
+#include "actors/messages/membership_codec.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -14,7 +15,7 @@ replicator::replicator(handle::pointer self, options o)
       // The batches of one read must fit. The newest batch always stays: a follower that keeps up
       // needs it.
       recent_(std::max(MiB(16), options_.node->config.limits.replication.window), /*least=*/1),
-      incarnation_(options_.incarnation),
+      incarnation_(options_.directory.incarnation),
       last_sent_(now()),
       last_answer_(last_sent_) {
   heartbeat_.set(self_, last_sent_ + timing().heartbeat_interval);
@@ -27,8 +28,16 @@ void replicator::on_replicate(const replicate& m) {
   committed_ = std::max(committed_, m.committed);
   busy_ = now() < last_sent_ + timing().commit_notice();
   clock_.note(m.batch->time(), now());
+  if (m.batch->kind() == batch_kind::membership) note_membership(*m.batch);
   remember(m.batch);
   pump();
+}
+
+// A batch from before this session may be of a directory that the peer had before.
+void replicator::note_membership(const batch& b) {
+  if (b.last() <= options_.session.membership) return;
+  if (const auto members = decode_membership(*b.entries().begin()))
+    options_.directory = members->directory_of(options_.peer);
 }
 
 void replicator::on_confirm(const confirm& m) {
@@ -173,6 +182,8 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.round = round_;
   request.cluster = options_.cluster;
   request.incarnation = incarnation_;
+  request.acknowledged = options_.directory.acknowledged;
+  request.founded = options_.directory.founded;
   request.batches = std::move(batches);
   request.time = clock_.at(now());
   // This deadline is an upper bound. The progress gives up a payload earlier, by what it has
@@ -230,7 +241,7 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   last_answer_ = now();
   self_->send(options_.leader,
               acked{options_.session, options_.peer, matched ? reply.durable : log_id{}, *sent,
-                    reply.round, incarnation_, reply.clock});
+                    reply.round, incarnation_, reply.clock, reply.started});
   return true;
 }
 
@@ -244,8 +255,8 @@ bool replicator::is_replaced(const core::append_reply& reply) {
 void replicator::on_replaced(uint64_t ticket) {
   if (!std::exchange(replaced_, true)) {
     TROUPE_EVENT(warn) << "n" << options_.peer
-                       << " came back with another data directory and is not counted any more; "
-                          "remove it and add it again";
+                       << " came back with another data directory, or an older copy of its own, "
+                          "and is not counted any more; remove it and add it again";
     self_->send(options_.leader, forgot{options_.session, options_.peer, /*replaced=*/true});
   }
   on_error(ticket);

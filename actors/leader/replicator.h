@@ -32,8 +32,9 @@ class replicator {
     peer_actor link;
     core::session session;
     uint64_t cluster = 0;
-    uint64_t incarnation = 0;  // of the peer, as registered; 0: the first answer tells it
-    core::log_view log;        // the leader's, as far as it was committed
+    // Of the peer, as registered. Without an incarnation, the first answer tells it.
+    core::known_directory directory;
+    core::log_view log;  // the leader's, as far as it was committed
   };
 
   replicator(handle::pointer self, options o);
@@ -47,6 +48,7 @@ class replicator {
   bool untold() const;
   void tell_commit();
   void remember(const batch_ptr& b);
+  void note_membership(const batch& b);
 
   // -- sending --
   void pump();

@@ -200,6 +200,12 @@ absl::Status log_store::look_for_space() {
   return absl::OkStatus();
 }
 
+done log_store::on_refuse(const refuse_directory& m) {
+  if (const auto status = storage_->refuse(m.why); !status.ok())
+    TROUPE_EVENT(warn) << "cannot mark the data directory as refused: " << status.ToString();
+  return {};
+}
+
 // -- reading --------------------------------------------------------------------------------------
 
 caf::result<log_slice> log_store::on_read(const read_log& m) {
@@ -308,6 +314,7 @@ log_store_actor::behavior_type log_store::behavior() {
       [this](const find_batches& m) { return on_find(m); },
       [this](const purge_log& m) { return on_purge(m); },
       [this](const reset_log& m) { return on_reset(m); },
+      [this](const refuse_directory& m) { return on_refuse(m); },
       [this](const sync_now&) { on_sync(); },
       [this](const tick& t) { on_tick(t); },
   };

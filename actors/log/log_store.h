@@ -59,6 +59,7 @@ class log_store {
   caf::result<log_slice> on_find(const find_batches& m);
   caf::result<log_state> on_purge(const purge_log& m);
   caf::result<log_state> on_reset(const reset_log& m);
+  done on_refuse(const refuse_directory& m);
   void on_sync();
   void on_tick(const tick& t);
 

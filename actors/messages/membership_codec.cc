@@ -2,6 +2,7 @@
 
 #include "actors/core/quorum_text.h"
 #include "actors/messages/membership_proto.h"
+#include "actors/messages/wire_vocabulary.h"
 
 namespace troupe {
 namespace {
@@ -48,10 +49,15 @@ void to_proto(node_id id, const core::member& member, proto::Membership::Node* o
   out->set_address(member.address);
   out->set_incarnation(member.incarnation);
   out->set_priority(member.priority);
+  // Absent while it is empty: the bytes of the first membership identify the cluster.
+  if (member.acknowledged) wire::put(member.acknowledged, out->mutable_acknowledged());
+  out->set_founded(member.founded.value);
 }
 
 std::pair<node_id, core::member> from_proto(const proto::Membership::Node& message) {
-  return {node_id(message.id()), {message.address(), message.incarnation(), message.priority()}};
+  return {node_id(message.id()),
+          {message.address(), message.incarnation(), message.priority(),
+           wire::get(message.acknowledged()), log_time(message.founded())}};
 }
 
 proto::Membership to_proto(const core::membership& members) {

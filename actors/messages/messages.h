@@ -45,6 +45,9 @@ struct propose {
   leader_id only_under;  // not empty: any other leadership answers not_leader
   bool notify_commit = false;                    // the sender wants `committed`, if possible
   duration patience = std::chrono::seconds(10);  // then the client stops waiting for the outcome
+  // Set by a node that forwards it: the data directory that the receiver must have. A node of
+  // another cluster may be at the leader's address by now. 0: any.
+  uint64_t incarnation = 0;
 };
 // A plain message to the proposer, before the outcome: the commands are committed and will be
 // applied.
@@ -70,6 +73,7 @@ struct read {
   uint32_t hops = 0;
   duration patience = std::chrono::seconds(10);  // then the client stops waiting for the outcome
   byte_count most = no_bound;  // of results; where there are more, the last queries get none
+  uint64_t incarnation = 0;    // as in propose
 };
 
 // The answer to propose and read.
@@ -136,6 +140,11 @@ struct purge_log {
 struct reset_log {
   vote fence;
   storage::snapshot_meta to;
+};
+
+// See storage::log_storage::refuse. Only the server sends it, and ends then.
+struct refuse_directory {
+  std::string why;
 };
 
 struct read_log {
@@ -263,7 +272,8 @@ struct acked {
   instant sent;
   uint64_t round = 0;
   uint64_t incarnation = 0;  // of the follower
-  log_time clock;            // as in append_reply
+  log_time clock;            // these two as in append_reply
+  log_id started = {};
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.
@@ -359,6 +369,7 @@ struct admin_request {
   admin_command command;
   duration patience = std::chrono::seconds(10);  // for a node to catch up; then the order fails
   uint32_t hops = 0;
+  uint64_t incarnation = 0;  // as in propose
 };
 // With `none` the order is done: a change is committed, a new leader is known, or a candidate asks
 // for votes. After some errors a part is done, and `why` says which.
@@ -399,6 +410,9 @@ struct status {
   // How many writes that it led, and how many syncs of its log, took up to each of `time_bounds`
   // (board/measurements.h) and longer. Empty from a node of an older version.
   std::vector<uint64_t> write_times, sync_times;
+  // These two are 0 from a node of an older version.
+  uint64_t incarnation = 0;  // of its data directory
+  uint64_t run = 0;          // a random number, drawn at each start
 };
 
 }  // namespace troupe

@@ -48,6 +48,9 @@ parts encode(const core::vote_request& m) {
   h.set_cluster(m.cluster);
   h.set_incarnation(m.incarnation);
   h.set_address(m.address);
+  h.set_voter_incarnation(m.voter.incarnation);
+  if (m.voter.acknowledged) put(m.voter.acknowledged, h.mutable_voter_acknowledged());
+  h.set_voter_founded(m.voter.founded.value);
   return only(h);
 }
 
@@ -57,6 +60,7 @@ bool decode(received bytes, core::vote_request& m) {
   if (!parse(bytes, 0, h)) return false;
   m = {node_id(h.from()),  node_id(h.to()), h.candidacy(),   get(h.vote()), get(h.last()),
        get(h.handed_by()), h.cluster(),     h.incarnation(), h.address()};
+  m.voter = {h.voter_incarnation(), get(h.voter_acknowledged()), log_time(h.voter_founded())};
   return true;
 }
 
@@ -97,6 +101,8 @@ parts encode(const core::append_request& m) {
   h.set_cluster(m.cluster);
   h.set_incarnation(m.incarnation);
   h.set_time(m.time.value);
+  if (m.acknowledged) put(m.acknowledged, h.mutable_acknowledged());
+  h.set_founded(m.founded.value);
   return with_batches(h, m.batches);
 }
 
@@ -112,6 +118,8 @@ bool decode(received bytes, core::append_request& m) {
   m.cluster = h.cluster();
   m.incarnation = h.incarnation();
   m.time = log_time(h.time());
+  m.acknowledged = get(h.acknowledged());
+  m.founded = log_time(h.founded());
   return take_batches(bytes, m.batches);
 }
 
@@ -126,6 +134,7 @@ parts encode(const core::append_reply& m) {
   put(m.saved, h.mutable_saved());
   h.set_incarnation(m.incarnation);
   h.set_clock(m.clock.value);
+  if (m.started) put(m.started, h.mutable_started());
   return only(h);
 }
 
@@ -133,9 +142,9 @@ template <>
 bool decode(received bytes, core::append_reply& m) {
   proto::AppendReply h;
   if (!parse(bytes, 0, h) || !proto::AppendReply::Verdict_IsValid(h.verdict())) return false;
-  m = {get(h.session()), h.round(),          static_cast<core::verdict>(h.verdict()),
-       get(h.durable()), get(h.hint()),      get(h.saved()),
-       h.incarnation(),  log_time(h.clock())};
+  m = {get(h.session()), h.round(),           static_cast<core::verdict>(h.verdict()),
+       get(h.durable()), get(h.hint()),       get(h.saved()),
+       h.incarnation(),  log_time(h.clock()), get(h.started())};
   return true;
 }
 
@@ -212,6 +221,7 @@ parts encode(const propose& m) {
   if (m.only_under) put(m.only_under, h.mutable_only_under());
   h.set_notify_commit(m.notify_commit);
   h.set_patience_ms(ms_of(m.patience));
+  h.set_incarnation(m.incarnation);
   return {h.SerializeAsString(), {&m.commands.bytes()}};
 }
 
@@ -224,6 +234,7 @@ bool decode(received bytes, propose& m) {
   m.only_under = get(h.only_under());
   m.notify_commit = h.notify_commit();
   if (h.patience_ms() != 0) m.patience = of_ms(h.patience_ms());
+  m.incarnation = h.incarnation();
   return take(bytes, h.count(), m.commands);
 }
 
@@ -236,6 +247,7 @@ parts encode(const read& m) {
   h.set_mode(static_cast<uint32_t>(m.mode));
   h.set_patience_ms(ms_of(m.patience));
   if (m.most != no_bound) h.set_most(m.most.value);
+  h.set_incarnation(m.incarnation);
   return {h.SerializeAsString(), {&m.queries.bytes()}};
 }
 
@@ -248,6 +260,7 @@ bool decode(received bytes, read& m) {
   m.mode = static_cast<read_mode>(h.mode());
   if (h.patience_ms() != 0) m.patience = of_ms(h.patience_ms());
   m.most = h.most() != 0 ? byte_count(h.most()) : no_bound;
+  m.incarnation = h.incarnation();
   return take(bytes, h.count(), m.queries);
 }
 

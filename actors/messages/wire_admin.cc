@@ -128,6 +128,7 @@ parts encode(const admin_request& m) {
   h.set_request(m.id.value);
   h.set_hops(m.hops);
   h.set_patience_ms(ms_of(m.patience));
+  h.set_incarnation(m.incarnation);
   put(m.command, &h);
   return only(h);
 }
@@ -139,6 +140,7 @@ bool decode(received bytes, admin_request& m) {
   m.id = request_id(h.request());
   m.hops = h.hops();
   m.patience = of_ms(h.patience_ms());
+  m.incarnation = h.incarnation();
   return get(h, m.command);
 }
 
@@ -255,6 +257,8 @@ parts encode(const status& m) {
   if (m.disk) put(m.disk, h.mutable_disk());
   h.mutable_write_times()->Add(m.write_times.begin(), m.write_times.end());
   h.mutable_sync_times()->Add(m.sync_times.begin(), m.sync_times.end());
+  h.set_incarnation(m.incarnation);
+  h.set_run(m.run);
   return only(h);
 }
 
@@ -286,7 +290,9 @@ bool decode(received bytes, status& m) {
        h.state_lost(),
        get(h.disk()),
        {h.write_times().begin(), h.write_times().end()},
-       {h.sync_times().begin(), h.sync_times().end()}};
+       {h.sync_times().begin(), h.sync_times().end()},
+       h.incarnation(),
+       h.run()};
   for (const auto& p : h.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});

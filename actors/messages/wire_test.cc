@@ -373,5 +373,24 @@ TEST(wire, fuzzed_messages_are_refused_or_valid_and_never_crash) {
   }
 }
 
+TEST(wire_test, what_nodes_know_of_data_directories_arrives) {
+  const core::known_directory known{5, at_9, log_time(6)};
+  EXPECT_EQ(arrived(core::vote_request{.voter = known}, 0).voter, known);
+  const auto append =
+      arrived(core::append_request{.acknowledged = at_9, .founded = log_time(6)}, 0);
+  EXPECT_EQ(append.acknowledged, at_9);
+  EXPECT_EQ(append.founded, log_time(6));
+  EXPECT_EQ(arrived(core::append_reply{.started = at_11}, 0).started, at_11);
+  EXPECT_EQ(arrived(propose{.incarnation = 5}, 1).incarnation, 5u);
+  EXPECT_EQ(arrived(read{.incarnation = 5}, 1).incarnation, 5u);
+  EXPECT_EQ(arrived(admin_request{.incarnation = 5}, 0).incarnation, 5u);
+  status s{.incarnation = 5, .run = 7};
+  s.members = {{core::quorum::majority({node_id(1)})},
+               {{node_id(1), core::member{"a", 5, 0, at_9, log_time(6)}}}};
+  const auto told = arrived(s, 0);
+  EXPECT_EQ(told.members.directory_of(node_id(1)), known);
+  EXPECT_EQ(std::pair(told.incarnation, told.run), std::pair(s.incarnation, s.run));
+}
+
 }  // namespace
 }  // namespace troupe

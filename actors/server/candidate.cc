@@ -97,8 +97,9 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
            asked = now()](const core::vote_reply& reply) {
             if (reply.from != to) return;
             // The data directory proves that this is the member, and no node of another cluster.
-            if (reply.incarnation != 0 &&
-                reply.incarnation == members_.members().incarnation_of(to))
+            const auto known = members_.members().directory_of(to);
+            if (reply.incarnation != 0 && reply.incarnation == known.incarnation &&
+                !known.outdates(reply.incarnation, reply.last))
               peers_.on_answer(to, peer);
             if (binds) silent_.erase(to);
             if (saves && reply.granted) note_save(to, now() - asked);
@@ -115,7 +116,7 @@ void candidate::on_reply(const core::vote_reply& reply) {
     warn_of_removal(node_.id, ", says n" + std::to_string(reply.from.value));
   // Neither a node that lost its disk nor one that has no log yet counts here: it grants no vote.
   const bool votes = reply.granted || reply.last;
-  if (votes && members_.members().admits(reply.from, reply.incarnation))
+  if (votes && members_.members().admits(reply.from, reply.incarnation, reply.last))
     roll_.on_reply(reply, now());
   on_.told_time(reply.time);
   if (!candidacy_) return on_.changed();

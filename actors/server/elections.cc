@@ -28,7 +28,9 @@ void server::save_vote_then(const vote& wanted, then next) {
 // A leader that transfers its leadership ends before the successor's vote request is judged, so its
 // last writes are known when the logs are compared.
 caf::result<core::vote_reply> server::on_vote_request(const core::vote_request& m) {
-  if (m.cluster == voter_.cluster() && roster_.members().admits(m.from, m.incarnation))
+  if (m.to == node().id && guard_.on_addressed(m.cluster, m.voter, static_cast<bool>(leader_)))
+    return make_error(raft_errc::storage_failed);
+  if (m.cluster == voter_.cluster() && roster_.members().admits(m.from, m.incarnation, m.last))
     peers_.hear(m.from, m.address);
   // A node that may not campaign asks nobody by itself. It finds a member that moved in this way,
   // and may need it to repair its log.
@@ -84,7 +86,7 @@ caf::result<core::transfer_reply> server::on_transfer_request(const core::transf
 // -- elections ------------------------------------------------------------------------------------
 
 bool server::may_campaign() const {
-  return !voter_.newcomer() && !voter_.lacks_entries() &&
+  return !voter_.newcomer() && !voter_.lacks_entries() && !guard_.holds_back() &&
          roster_.members().admits(node().id, voter_.incarnation()) &&
          roster_.may_stand(node().id, voter_.committed());
 }
@@ -133,8 +135,9 @@ void server::lead() {
                         leader_.patience(voter_.committed(), node().config.timing));
   o.voted = candidate_.take_voters();
   o.incarnation = voter_.incarnation();
+  o.started = voter_.started();
   o.cluster = voter_.cluster();
-  o.members = peers_.located(roster_.members());
+  o.members = peers_.located(located_members());
   o.moved = o.members != roster_.members();
   o.membership_at = members_at_;
   o.tail = tail_;

@@ -35,6 +35,11 @@ caf::result<core::append_reply> server::on_append_request(const core::append_req
 }
 
 void server::judge_append(const core::append_request& m, append_promise promise) {
+  const core::known_directory known{m.incarnation, m.acknowledged, m.founded};
+  if (m.to == node().id && guard_.on_addressed(m.cluster, known, static_cast<bool>(leader_))) {
+    promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
+    return;
+  }
   auto decision = voter_.on_append_request(m, now(), node().board->disk_full());
   const auto clock = node().clock(now());
   if (auto* accepted = std::get_if<core::accepted_append>(&decision)) accepted->reply.clock = clock;

@@ -12,18 +12,29 @@ namespace troupe {
 // -- clients --------------------------------------------------------------------------------------
 
 template <class Message>
+Message server::onward(Message m, node_id to) const {
+  ++m.hops;
+  m.incarnation = roster_.members().incarnation_of(to);
+  return m;
+}
+
+// Whether a request was forwarded to the node that had this one's address before. A node without a
+// cluster can do nothing with it, and may say why.
+bool server::is_for_another(uint64_t incarnation) const {
+  return incarnation != 0 && incarnation != voter_.incarnation() && voter_.cluster() != 0;
+}
+
+template <class Message>
 caf::result<outcome> server::forward(const Message& m) {
   // A leader whose machine has no state cannot serve, and looks for another leader.
-  if (leader_ && state_repairer_.state_missing())
+  if ((leader_ && state_repairer_.state_missing()) || is_for_another(m.incarnation))
     return outcome{m.id, raft_errc::not_leader, {}, {}, {}};
   if (leader_) return self_->delegate(leader_.actor(), m);
   const auto leader = known_leader();
   const auto peer = peers_.find(leader);
   if (!peer || m.hops >= max_hops) return outcome{m.id, raft_errc::not_leader, leader, {}, {}};
   TROUPE_EVENT(debug) << "n" << node().id << " forwards request=" << m.id << " to n" << leader;
-  Message onward = m;
-  ++onward.hops;
-  return self_->delegate(peer, std::move(onward));
+  return self_->delegate(peer, onward(m, leader));
 }
 template caf::result<outcome> server::forward(const propose& m);
 
@@ -50,7 +61,7 @@ caf::result<outcome> server::read_here(const read& m) {
   const auto refuse = [this](const query& refused, raft_errc why) {
     refused.to.deliver(self_, outcome{refused.id, why, {}, {}, {}});
   };
-  read position{m.id, {}, read_mode::linearizable, m.hops + 1};
+  auto position = onward(read{m.id, {}, read_mode::linearizable, m.hops}, known_leader());
   self_->request(leader, patience, std::move(position))
       .then(
           [this, q, refuse](const outcome& o) mutable {
@@ -120,7 +131,10 @@ caf::result<status> server::on_status_request(const status_request& m) {
     return self_->delegate(peer, status_request{});
   }
   publish();  // a leader's lease may have ended since
-  return status_of(*node().board, now());
+  auto s = status_of(*node().board, now());
+  s.incarnation = voter_.incarnation();
+  s.run = guard_.run();
+  return s;
 }
 
 // -- operators ------------------------------------------------------------------------------------
@@ -143,6 +157,7 @@ done server::on_configure(const configure& m) {
 }
 
 caf::result<admin_reply> server::on_admin(const admin_request& m) {
+  if (is_for_another(m.incarnation)) return admin_reply{raft_errc::not_leader, {}, {}, ""};
   if (const auto* e = std::get_if<elect>(&m.command)) return on_elect(m, e->who);
   if (const auto* s = std::get_if<snapshot_now>(&m.command)) return on_snapshot_now(m, s->who);
   if (const auto* p = std::get_if<purge_now>(&m.command)) return on_purge_now(m, *p);
@@ -153,9 +168,7 @@ caf::result<admin_reply> server::on_admin(const admin_request& m) {
 caf::result<admin_reply> server::pass_on(const admin_request& m, node_id to) {
   const auto peer = peers_.find(to);
   if (!peer || m.hops >= max_hops) return admin_reply{raft_errc::not_leader, to, {}, ""};
-  admin_request onward = m;
-  ++onward.hops;
-  return self_->delegate(peer, std::move(onward));
+  return self_->delegate(peer, onward(m, to));
 }
 
 caf::result<admin_reply> server::pass_to_member(const admin_request& m, node_id who) {
@@ -175,6 +188,7 @@ caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
   if (voter_.lease_live(now()))
     return refuse(known_leader(),
                   absl::StrCat("another node leads; `ctl transfer ", who.value, "`"));
+  if (guard_.holds_back()) return refuse({}, "it has just started at a new address; try again");
   if (!may_campaign())
     return refuse({},
                   voter_.lacks_entries()

@@ -20,10 +20,7 @@ server::server(handle::pointer self, options o)
       options_(std::move(o)),
       chance_(options_.seed, node().config.timing),
       voter_(nobody(node())),
-      peers_(node().id,
-             [this](node_id id, const std::string& address) {
-               return options_.resolve(self_, id, address);
-             }),
+      peers_(node().id, finder()),
       candidate_(self, node(), voter_, roster_, peers_, chance_,
                  {[this](const vote& elected) { save_vote_then(elected, [this] { lead(); }); },
                   [this] { arm(); }, [this](log_time t) { clock_.catch_up(t, now()); }}),
@@ -34,7 +31,9 @@ server::server(handle::pointer self, options o)
                       [this](const storage::snapshot_meta& meta, std::function<void(bool)> next) {
                         install_fetched(meta, std::move(next));
                       }),
-      whereabouts_(self, node(), voter_, roster_, peers_) {
+      guard_(self, node(), voter_, roster_, options_.seed),
+      whereabouts_(self, node(), voter_, roster_, peers_,
+                   [this](const status& s) { return !leader_ && !guard_.on_status(s); }) {
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
   self_->link_to(node().store);
   self_->link_to(options_.machine);
@@ -44,6 +43,12 @@ server::server(handle::pointer self, options o)
       .await([this](const log_state& s) { start(s); },
              [this](const caf::error& e) { self_->quit(e); });
   watch_state();
+}
+
+peer_table::finder server::finder() {
+  return [this](node_id id, const std::string& address) {
+    return options_.resolve(self_, id, address);
+  };
 }
 
 // The machine may take any time to begin, while this node votes and follows.
@@ -78,9 +83,10 @@ void server::start(const log_state& s) {
   roster_ = roster(s.memberships);
   tail_ = s.tail;
   clock_ = core::log_clock(s.time);
+  guard_.begin(finder());
+  whereabouts_.begin(options_.genesis);
   adopt_membership();
   for (const auto& [id, member] : options_.genesis.nodes()) peers_.hear(id, member.address);
-  whereabouts_.begin();
   TROUPE_EVENT(info) << "n" << node().id << " starts, vote " << s.saved << ", log ends at "
                      << s.tail.last << ", members " << roster_.members();
   node().board->post([&](metrics& m) {
@@ -110,8 +116,8 @@ void server::know_others() {
 // leaves it to others to lead, if there are any: their log may take the place of its own.
 void server::settle() {
   const auto only_me = [this](node_id id) { return id == node().id; };
-  const bool alone =
-      node().now->elections() && roster_.members().satisfied(core::quorum_kind::read, only_me);
+  const bool alone = node().now->elections() && !guard_.holds_back() &&
+                     roster_.members().satisfied(core::quorum_kind::read, only_me);
   if (alone && !leader_ && !voter_.lease_live(now()) && !node().board->disk_full())
     campaign();
   else
@@ -151,7 +157,8 @@ void server::adopt_membership() {
   members_at_ = roster_.at();
   const auto& members = roster_.members();
   if (!members.empty()) founder_.on_membership();
-  peers_.update(members);
+  whereabouts_.on_membership();
+  peers_.update(located_members());
   const bool took_part = std::exchange(takes_part_, members.empty() || members.contains(node().id));
   // A log that comes in may contain a removal from long ago, which is committed.
   if (took_part && !takes_part_ && voter_.committed() < members_at_.index)
@@ -199,7 +206,8 @@ void server::on_tick(const tick& t) {
   founder_.on_tick(t);
   log_repairer_.on_tick(t);
   state_repairer_.on_tick(t);
-  whereabouts_.on_tick(t, static_cast<bool>(leader_));
+  if (guard_.on_tick(t, static_cast<bool>(leader_))) settle();
+  if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
   if (campaigns_by_itself()) campaign_in_time();
   arm();

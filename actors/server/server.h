@@ -18,6 +18,7 @@
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/server/candidate.h"
+#include "actors/server/directory_guard.h"
 #include "actors/server/founder.h"
 #include "actors/server/jitter.h"
 #include "actors/server/log_repairer.h"
@@ -76,6 +77,8 @@ class server {
   void settle();
   void note_membership(const core::accepted_append& written);
   void adopt_membership();
+  peer_table::finder finder();
+  core::membership located_members() const { return whereabouts_.relocated(roster_.members()); }
   caf::result<peer_handles> on_adopt(const adopt& m);
   void prefer();
   void on_tick(const tick& t);
@@ -126,6 +129,9 @@ class server {
   // -- clients and operators (requests.cc) --
   template <class Message>
   caf::result<outcome> forward(const Message& m);
+  template <class Message>
+  Message onward(Message m, node_id to) const;
+  bool is_for_another(uint64_t incarnation) const;
   caf::result<outcome> on_read(const read& m);
   caf::result<outcome> read_here(const read& m);
   query query_of(const read& m);
@@ -166,6 +172,7 @@ class server {
   founder founder_;
   log_repairer log_repairer_;
   state_repairer state_repairer_;
+  directory_guard guard_;
   whereabouts whereabouts_;
 };
 

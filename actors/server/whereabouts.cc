@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/roll_call.h"
+#include "actors/messages/membership_codec.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
@@ -15,25 +17,63 @@ constexpr duration long_alone = std::chrono::seconds(10);
 }  // namespace
 
 whereabouts::whereabouts(self_ptr self, const node_context& node, const core::acceptor& voter,
-                         const roster& members, const peer_table& peers)
+                         const roster& members, const peer_table& peers,
+                         std::function<bool(const status&)> trusts)
     : self_(self),
       node_(node),
       voter_(voter),
       members_(members),
       peers_(peers),
+      trusts_(std::move(trusts)),
       alone_since_(self->clock().now()) {}
 
-void whereabouts::begin() {
+// The membership that the cluster began with says nothing new, however the nodes have moved since.
+void whereabouts::begin(const core::membership& genesis) {
+  look_later();
+  const auto& named = genesis.nodes();
+  if (named.size() < 2 || named.at(node_.id).address != node_.address) return;
+  if (members_.members().empty() || first_batch(genesis)->checksum() == voter_.cluster()) return;
+  relocation_ = named;
+  on_membership();
+  if (relocation_.empty()) return;
+  TROUPE_EVENT(warn)
+      << "node " << node_.id
+      << ": --cluster has none of the addresses in the membership, so the node looks "
+         "for the others only there. If it has moved and they have not: `ctl "
+         "set-address`. If this directory is a copy: `ctl recover DATA_DIR "
+         "HOST:PORT` makes a separate cluster of it";
+}
+
+void whereabouts::on_membership() {
+  const auto is_known = [this](const auto& named) {
+    const auto& nodes = members_.members().nodes();
+    return nodes.contains(named.first) && nodes.at(named.first).address == named.second.address;
+  };
+  if (std::ranges::any_of(relocation_, is_known)) relocation_.clear();
+}
+
+core::membership whereabouts::relocated(const core::membership& members) const {
+  auto nodes = members.nodes();
+  for (const auto& [id, named] : relocation_)
+    if (nodes.contains(id)) nodes[id].address = named.address;
+  return {members.configs(), std::move(nodes)};
+}
+
+void whereabouts::look_later() {
   if (!node_.address.empty()) again_.set(self_, self_->clock().now() + patience());
 }
 
-void whereabouts::on_tick(const tick& t, bool leads) {
-  if (!again_.on_tick(self_, t)) return;
+bool whereabouts::on_tick(const tick& t, bool leads) {
+  if (!again_.on_tick(self_, t)) return false;
   if (!leads && !is_found()) {
     if (self_->clock().now() >= alone_since_ + long_alone) warn_of_solitude();
     for (const auto& [id, peer] : peers_.all()) ask(peer, {});
   }
-  begin();
+  look_later();
+  // A leader that had moved would have written the new addresses in its first entry.
+  const bool unmoved =
+      !hears(node_id()) && voter_.log().leader_at(voter_.committed()) == voter_.saved().leader;
+  return unmoved && !std::exchange(relocation_, {}).empty();
 }
 
 void whereabouts::warn_of_solitude() {
@@ -44,7 +84,8 @@ void whereabouts::warn_of_solitude() {
   TROUPE_EVENT(warn) << "n" << node_.id
                      << " came back at another address, and finds no other member "
                      << "at the address in the membership. If they have moved too, start each node "
-                     << "with their present addresses in --cluster";
+                     << "with their present addresses in --cluster. If this directory is a copy, "
+                        "`ctl recover DATA_DIR HOST:PORT` makes a separate cluster of it";
 }
 
 bool whereabouts::is_found() const {
@@ -63,10 +104,23 @@ void whereabouts::ask(const peer_actor& peer, node_id leader) {
       .then(
           [this, leader, peer](const status& s) {
             alone_since_ = self_->clock().now();
+            if (!trusts_(s)) return;
+            if (!leader) call_founder(s, peer);
             if (s.leader == s.id) return judge(s, peer);
             if (s.leader && !leader) ask(peer, s.leader);
           },
           [](const caf::error&) { /* it is asked again */ });
+}
+
+// A founder that lost its disk may lead a cluster of its own until a node of the old one addresses
+// it (directory_guard.h). Learners start no election, so nobody else may.
+void whereabouts::call_founder(const status& s, const peer_actor& peer) {
+  const auto& members = members_.members();
+  if (s.leader != s.id || members.admits(s.id, s.incarnation)) return;
+  for (const auto& call : core::roll(members, node_.id, voter_.log().last(), voter_.cluster()))
+    if (call.to == s.id)
+      self_->request(peer, node_.config.timing.rpc_timeout(), call)
+          .then([](const core::vote_reply&) {}, [](const caf::error&) {});
 }
 
 // The data directory proves that this leader is of the node's own cluster: another one may have
@@ -75,7 +129,8 @@ void whereabouts::judge(const status& s, const peer_actor& peer) {
   const auto mine = s.members.nodes().find(node_.id);
   const auto sought = std::ranges::find(s.replication, node_.id, &status::peer::id);
   if (mine == s.members.nodes().end() || sought == s.replication.end()) return;
-  const auto& [address, incarnation, priority] = mine->second;
+  const auto& address = mine->second.address;
+  const auto incarnation = mine->second.incarnation;
   if (incarnation == 0 || incarnation != voter_.incarnation()) return;
   if (hears(s.id)) found_at_ = address;
   const bool in_vain = std::chrono::milliseconds(sought->last_ack_ms) >= patience();

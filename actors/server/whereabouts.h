@@ -6,9 +6,14 @@
 // its flags may be older than the last change of its address. A leader that moved does the same
 // for itself (leader/address.cc).
 //
+// A first membership that shares no address with the log's says that the whole cluster is somewhere
+// else now: it has moved, or these directories are copies. The node then looks for the others only
+// there, so that copies never meet the original cluster.
+//
 // Part of the server actor.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "actors/board/node_context.h"
@@ -23,16 +28,24 @@ class whereabouts {
  public:
   using self_ptr = server_actor::pointer;
 
-  // All references are to parts of the same server.
+  // All references are to parts of the same server. `trusts` gets each status of another node
+  // first, and returns whether this node may act on it.
   whereabouts(self_ptr self, const node_context& node, const core::acceptor& voter,
-              const roster& members, const peer_table& peers);
+              const roster& members, const peer_table& peers,
+              std::function<bool(const status&)> trusts);
 
-  // Sets the alarm for the next look.
-  void begin();
-  // `leads`: this node itself does, so it looks after its address in another way.
-  void on_tick(const tick& t, bool leads);
+  // `genesis`: the first membership, as this node is configured.
+  void begin(const core::membership& genesis);
+  void on_membership();
+  // `members` with the addresses at which this node looks for them.
+  core::membership relocated(const core::membership& members) const;
+  // `leads`: this node itself does, so it looks after its address in another way. True when
+  // relocated() has changed.
+  bool on_tick(const tick& t, bool leads);
 
  private:
+  void look_later();
+  void call_founder(const status& s, const peer_actor& peer);
   bool is_found() const;
   void warn_of_solitude();
   void ask(const peer_actor& peer, node_id leader);
@@ -46,9 +59,11 @@ class whereabouts {
   const core::acceptor& voter_;
   const roster& members_;
   const peer_table& peers_;
-  std::string found_at_;  // by a leader, since the node started
-  std::string told_;      // the address that was wrong last, for people only
-  instant alone_since_;   // no other node has answered since
+  std::function<bool(const status&)> trusts_;
+  std::map<node_id, core::member> relocation_;  // empty: the membership's addresses hold
+  std::string found_at_;                        // by a leader, since the node started
+  std::string told_;                            // the address that was wrong last, for people only
+  instant alone_since_;                         // no other node has answered since
   bool warned_ = false;
   alarm again_;
 };

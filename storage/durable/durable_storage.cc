@@ -11,6 +11,7 @@
 #include "storage/durable/promise_file.h"
 #include "storage/durable/segment_format.h"
 #include "storage/env/files.h"
+#include "storage/refusal.h"
 #include "storage/snapshots/snapshot_store.h"
 #include "storage/try.h"
 
@@ -78,6 +79,7 @@ absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::open(
   if (!options.cut_damage) TROUPE_TRY(opened->open_log(options));
   TROUPE_TRY_LET(opened->vote_, vote_file::open(files, options.dir, *owner));
   if (options.cut_damage) TROUPE_TRY(opened->open_log(options));
+  opened->refusal_ = read_refusal(files, options.dir);
   TROUPE_EVENT(info) << "opened with vote " << opened->saved_vote();
   return opened;
 }
@@ -86,6 +88,8 @@ absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::set_up(
     env& files, const durable_options& options, std::unique_ptr<dir_lock> lock) {
   const identity owner{options.node, options.incarnation};
   TROUPE_TRY(clear_unfinished(files, options.dir));
+  // The refusal was of the data that the operator has removed.
+  TROUPE_TRY(remove_if_there(files, options.dir + "/" + refusal_file));
   TROUPE_TRY(begin_identity(files, options.dir, owner));
   auto made = std::unique_ptr<durable_storage>(
       new durable_storage(files, options.dir, std::move(lock), owner));
@@ -229,6 +233,15 @@ absl::Status durable_storage::reset(const log_tail& to) {
   TROUPE_TRY(outcome_of(vote_->forget_note()));
   TROUPE_TRY(outcome_of(log_->reset(to)));
   return outcome_of(forget_promise());
+}
+
+absl::Status durable_storage::refuse(std::string_view why) {
+  auto to = files_.open(dir_ + "/" + refusal_file, open_mode::create);
+  if (absl::IsAlreadyExists(to.status())) return files_.sync_dir(dir_);
+  TROUPE_TRY(to.status());
+  TROUPE_TRY(files_.sync_dir(dir_));
+  TROUPE_TRY((*to)->write(0, std::string(why) + "\n"));
+  return (*to)->sync();
 }
 
 absl::StatusOr<bool> durable_storage::scrub(byte_count most) {

@@ -3,6 +3,7 @@
 //   <dir>/identity              whose directory this is
 //   <dir>/vote                  the saved vote
 //   <dir>/promise               while entries are missing: how far the log went before corruption
+//   <dir>/REFUSED               if no node may start with the directory again: why
 //   <dir>/log/<number>.segment  the log
 //
 // FORMAT.md describes every byte, and what happens at every crash point.
@@ -74,6 +75,9 @@ class durable_storage final : public log_storage {
   }
   absl::Status reset(const log_tail& to) override;
 
+  absl::Status refuse(std::string_view why) override;
+  absl::Status refusal() const override { return refusal_; }
+
   absl::StatusOr<bool> scrub(byte_count most) override;
 
   bool has_room() const override { return log_->has_room(); }
@@ -111,6 +115,7 @@ class durable_storage final : public log_storage {
   std::optional<lost_entries> lost_;
   uint64_t first_ = 0;
   salvage salvage_;
+  absl::Status refusal_;
   absl::Status failure_;
 };
 

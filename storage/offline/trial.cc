@@ -14,6 +14,7 @@
 #include "storage/engine_check.h"
 #include "storage/env/posix_env.h"
 #include "storage/identity.h"
+#include "storage/refusal.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -104,6 +105,7 @@ absl::Status run(trial& t, const std::string& dir, node_id node) {
     t.log = *std::move(log);
   else if (!absl::IsCancelled(log.status()))
     return log.status();
+  if (node_of(dir)) TROUPE_TRY(read_refusal(t.files, dir));
   TROUPE_TRY_LET(t.snapshots, snapshot_store::open(t.files, snapshots_of(dir)));
   return absl::OkStatus();
 }

@@ -57,6 +57,18 @@ class trial_test : public testing::Test {
   const std::string dir_ = root_ + "/below/data";
 };
 
+TEST_F(trial_test, a_refused_directory_stays_refused_until_its_data_is_removed) {
+  set_up();
+  ASSERT_TRUE((*open_on_disk(dir_, node_id(7)))->refuse("it is a copy").ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(tried()));
+  EXPECT_TRUE(std::string(tried().message()).ends_with("refused for good: it is a copy"));
+  fs::resize_file(dir_ + "/REFUSED", 0);
+  EXPECT_NE(tried().message().find("ctl recover"), std::string::npos) << "as on a full disk";
+  for (const auto* name : {"identity", "vote", "log"}) fs::remove_all(dir_ + "/" + name);
+  set_up();
+  EXPECT_TRUE(tried().ok());
+}
+
 TEST_F(trial_test, a_directory_that_would_open_is_found_good) {
   EXPECT_EQ(tried(), absl::OkStatus()) << "a new one";
   set_up();

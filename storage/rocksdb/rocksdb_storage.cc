@@ -11,6 +11,7 @@
 #include "proto/trace.h"
 #include "storage/append_check.h"
 #include "storage/env/posix_env.h"
+#include "storage/refusal.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -38,6 +39,7 @@ absl::StatusOr<std::unique_ptr<rocksdb_storage>> rocksdb_storage::open(
   } else {
     TROUPE_TRY(status_of(found, db.GetName()));
     TROUPE_TRY(opened->recover(state));
+    TROUPE_TRY(opened->read_refusal());
   }
   TROUPE_EVENT(info) << "opened with vote " << opened->saved_vote();
   return opened;
@@ -94,6 +96,30 @@ absl::Status rocksdb_storage::recover(const std::string& state) {
   // synced.
   TROUPE_TRY(status_of(db_.Flush(rocksdb::FlushOptions(), &family_), path_));
   return mark_->move_to(number_, tail_.last.index);
+}
+
+// The incarnation is in the name, because an emptied column family keeps the files beside it.
+std::string rocksdb_storage::refusal_path() const {
+  return absl::StrCat(path_, "/", refusal_file, "-", absl::Hex(incarnation(), absl::kZeroPad16));
+}
+
+absl::Status rocksdb_storage::refuse(std::string_view why) {
+  const auto line = std::string(why) + "\n";
+  TROUPE_TRY(status_of(
+      rocksdb::WriteStringToFile(db_.GetEnv(), line, refusal_path(), /*should_sync=*/true), path_));
+  std::unique_ptr<rocksdb::Directory> dir;
+  TROUPE_TRY(status_of(db_.GetEnv()->NewDirectory(path_, &dir), path_));
+  return status_of(dir->Fsync(), path_);
+}
+
+absl::Status rocksdb_storage::read_refusal() {
+  const auto found = db_.GetEnv()->FileExists(refusal_path());
+  if (found.IsNotFound()) return absl::OkStatus();
+  TROUPE_TRY(status_of(found, path_));
+  std::string content;
+  TROUPE_TRY(status_of(rocksdb::ReadFileToString(db_.GetEnv(), refusal_path(), &content), path_));
+  refusal_ = refusal_in(refusal_path(), content);
+  return absl::OkStatus();
 }
 
 absl::Status rocksdb_storage::cut_off(const absl::Status& why) {

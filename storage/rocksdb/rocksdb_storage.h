@@ -72,6 +72,9 @@ class rocksdb_storage final : public log_storage {
   absl::Status purge(log_index last) override;
   absl::Status reset(const log_tail& to) override;
 
+  absl::Status refuse(std::string_view why) override;
+  absl::Status refusal() const override { return refusal_; }
+
   bool has_room() const override { return free_space() > byte_count(0); }
   absl::Status make_room() override { return failure_; }
   byte_count free_space() const override;
@@ -83,6 +86,8 @@ class rocksdb_storage final : public log_storage {
 
   absl::Status set_up();
   absl::Status recover(const std::string& state);
+  std::string refusal_path() const;
+  absl::Status read_refusal();
   // Removes all batches after tail(). After a power cut, the end of one write-ahead log may be
   // missing while the next one is there: neither was durable.
   absl::Status cut_off(const absl::Status& why);
@@ -116,6 +121,7 @@ class rocksdb_storage final : public log_storage {
   log_tail tail_;
   uint64_t number_ = 0;  // of the last write
   bool dirty_ = false;   // something was written since the last sync
+  absl::Status refusal_;
   absl::Status failure_;
 };
 

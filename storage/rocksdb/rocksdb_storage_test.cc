@@ -207,5 +207,21 @@ TEST(rocksdb_storage_test, a_database_whose_current_is_lost_is_not_begun_anew) {
   EXPECT_TRUE(absl::IsDataLoss(open_on_rocksdb(dir, node_id(1)).status()));
 }
 
+TEST(rocksdb_refusal_test, a_refusal_survives_a_power_cut) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    rocksdb_on_memory disk;
+    {
+      const auto log = disk.open();
+      ASSERT_TRUE(log.ok()) << log.status();
+      EXPECT_TRUE((*log)->refusal().ok());
+      ASSERT_TRUE((*log)->refuse("it is a copy").ok());
+    }
+    disk.files().crash(seed);
+    const auto again = disk.open();
+    ASSERT_TRUE(again.ok()) << again.status();
+    EXPECT_TRUE(std::string((*again)->refusal().message()).ends_with("it is a copy")) << seed;
+  }
+}
+
 }  // namespace
 }  // namespace troupe::storage

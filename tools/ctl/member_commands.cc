@@ -117,12 +117,40 @@ absl::StatusOr<action> parse_set_priority(words args) {
   };
 }
 
+exit_code init(session& s, const core::membership& first) {
+  if (s.node.ask<troupe::done>(initialize{first}, s.chosen.patience)) {
+    print(s.chosen.json ? "{}\n" : "done\n");
+    return done;
+  }
+  const auto now = status_of(s);
+  if (now && !first.contains(now->id))
+    return say(refused, absl::StrCat("this is node ", now->id.value, ", which is not listed"));
+  if (now && (now->last || now->vote.leader))
+    return say(refused, absl::StrCat("node ", now->id.value, " has a cluster already"));
+  return say(unknown,
+             "not every listed node has answered that it is empty; the cluster is created when "
+             "they do. Check with `members`");
+}
+
+absl::StatusOr<action> parse_init(words args) {
+  const auto nodes = parse_nodes(args);
+  if (!nodes.ok()) return nodes.status();
+  std::map<node_id, std::string> addresses;
+  for (const auto& [id, node] : *nodes) {
+    if (node.address.empty())
+      return absl::InvalidArgumentError(absl::StrCat("node ", id.value, " has no address"));
+    addresses[id] = node.address;
+  }
+  return [first = core::membership::of_majority(addresses)](session& s) { return init(s, first); };
+}
+
 exit_code on_abort_change(session& s) { return report_change(s, ask_cluster(s, abort_change{})); }
 
 }  // namespace
 
 std::span<const command> member_commands() {
   static constexpr command all[] = {
+      {"init", " ID=HOST:PORT…", 1, command::any, parse_init},
       {"add-learner", " ID HOST:PORT", 2, 2, parse_one_at<add_learner>},
       {"promote", " ID[=HOST:PORT]…", 1, command::any, parse_nodes_to<kind::add_voters>},
       {"remove", " ID…", 1, command::any, parse_remove},

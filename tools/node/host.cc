@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "actors/node.h"
 #include "actors/remote.h"
 #include "actors/server/server.h"
@@ -46,7 +47,7 @@ bool same_cluster(const core::membership& a, const core::membership& b) {
 // Warns about flags that a restarted node ignores.
 void warn_of_differences(const node_flags& flags, const core::membership& members) {
   if (!flags.join.empty() && !members.empty())
-    TROUPE_EVENT(warn) << "this node has a membership already; --join does not change it";
+    TROUPE_EVENT(info) << "this node has a membership already; --join does not change it";
   const bool learns = members.contains(flags.id) && !members.is_voter(flags.id);
   if (!flags.join.empty() && flags.voter && learns)
     TROUPE_EVENT(warn) << "this node is a learner; `ctl promote " << flags.id
@@ -75,6 +76,18 @@ void warn_of_address(const raft& node, const node_flags& flags) {
             });
 }
 
+// For a node with the flags of a single node. False while it is one.
+bool warn_of_founding(const node_flags& flags, const core::membership& members) {
+  if (members.nodes().size() < 2) return false;
+  std::vector<std::string> addresses;
+  for (const auto& [id, member] : members.nodes()) addresses.push_back(member.address);
+  TROUPE_EVENT(warn) << "with an empty data directory, node " << flags.id
+                     << " would bootstrap a second cluster; from its next start on give it --join="
+                     << absl::StrJoin(addresses, ",")
+                     << (flags.cluster_given ? " in place of --cluster" : "");
+  return true;
+}
+
 std::string why_it_ended(const metrics& m, raft_errc code) {
   return m.failure_text.empty() ? std::string(to_string(code)) : m.failure_text;
 }
@@ -91,6 +104,7 @@ class real_host final : public host {
   ~real_host() override {
     stopping_ = true;
     stall_checks_.reset();
+    founder_checks_.reset();
     if (node_) node_->shutdown();
   }
 
@@ -149,6 +163,10 @@ class real_host final : public host {
     const auto& s = known.value;
     warn_of_differences(flags_, s.members);
     warn_of_address(*node_, flags_);
+    if (flags_.cluster.nodes().size() == 1)
+      founder_checks_.emplace(std::chrono::seconds(1), [this, warned = false]() mutable {
+        warned = warned || warn_of_founding(flags_, node_->metrics().members);
+      });
     auto raft_port = publish(*node_, system_, flags_.listen_address, flags_.access.nodes);
     if (!raft_port.ok()) return raft_port.status();
     gateway_options g;
@@ -218,7 +236,7 @@ class real_host final : public host {
   std::atomic<bool> serving_ = false;  // the gateway accepts clients
   const std::shared_ptr<shown_traffic> traffic_ = std::make_shared<shown_traffic>();
   std::unique_ptr<http::server> pages_;
-  std::optional<periodic> stall_checks_;
+  std::optional<periodic> stall_checks_, founder_checks_;
   bool joining_ = false;
   std::atomic<bool> stopping_ = false;
 };

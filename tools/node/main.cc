@@ -89,8 +89,9 @@ void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
                first.client_address.host.c_str(), first.client_address.port);
   if (nodes.size() == 1 && hosts.front()->alone())
     std::fprintf(stderr,
-                 "a second node: start it with another --id, --join=%s and addresses of its own; "
-                 "or begin with several: --local_cluster=3 in one process, or the same "
+                 "a second node: start it with another --id, --join=%s and addresses of its own, "
+                 "and add a --join with its address to this node's flags; or begin with several: "
+                 "--local_cluster=3 in one process, or the same "
                  "--cluster=1=host:port,2=host:port,3=host:port on each machine\n",
                  first.raft_text.c_str());
 }

@@ -1,0 +1,139 @@
+#include "actors/server/directory_guard.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/messages/membership_codec.h"
+#include "caf/send.hpp"
+#include "caf/typed_event_based_actor.hpp"
+#include "proto/trace.h"
+
+namespace troupe {
+
+// A program may give each of its starts the same seed.
+directory_guard::directory_guard(self_ptr self, const node_context& node,
+                                 const core::acceptor& voter, const roster& members, uint64_t seed)
+    : self_(self),
+      node_(node),
+      voter_(voter),
+      members_(members),
+      run_((seed + node.clock(now()).value) << 1 | 1) {}
+
+// -- a copy whose original runs -------------------------------------------------------------------
+
+// The copy of a sole member knows no other node, so it harms none.
+void directory_guard::begin(const peer_table::finder& find) {
+  const auto& nodes = members_.members().nodes();
+  const auto own = nodes.find(node_.id);
+  if (nodes.size() < 2 || own == nodes.end() || voter_.incarnation() == 0) return;
+  if (node_.address.empty() || own->second.address == node_.address) return;
+  old_address_ = own->second.address;
+  original_ = find(node_.id, old_address_);
+  if (!original_) return;
+  holds_back_ = true;
+  held_until_ = now() + 2 * node_.config.timing.election_timeout_max;
+  ask_for_original();
+}
+
+bool directory_guard::on_tick(const tick& t, bool leads) {
+  if (!again_.on_tick(self_, t)) return false;
+  const bool led = leads || voter_.leader(now());
+  if (led)
+    caf::anon_send_exit(std::exchange(original_, {}), caf::exit_reason::normal);
+  else
+    ask_for_original();
+  return (led || now() >= held_until_) && std::exchange(holds_back_, false);
+}
+
+// The old address may be another name of this very node. A process there with a shorter log is the
+// directory that this node left behind, which stops by itself.
+void directory_guard::ask_for_original() {
+  const auto& timing = node_.config.timing;
+  self_->request(original_, timing.rpc_timeout(), status_request{})
+      .then(
+          [this](const status& s) {
+            // An older version tells only what its membership says.
+            const auto incarnation = s.run != 0 ? s.incarnation : s.members.incarnation_of(s.id);
+            if (s.id == node_.id && incarnation == voter_.incarnation() && s.run != run_ &&
+                s.last >= voter_.log().last_index())
+              refuse_copy(absl::StrCat("node ", s.id.value, " runs at ", old_address_));
+          },
+          [](const caf::error&) { /* nobody is there, as after a move */ });
+  again_.set(self_,
+             now() + (holds_back_ ? timing.heartbeat_interval : timing.election_timeout_max));
+}
+
+// -- what other nodes know ------------------------------------------------------------------------
+
+// While this node leads, the voter's view of the log is out of date.
+bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory& known,
+                                   bool leads) {
+  const auto id = node_.id.value;
+  if (!leads && known.outdates(voter_.incarnation(), voter_.acknowledged())) {
+    refuse_copy(absl::StrCat("node ", id, " has written entry ", known.acknowledged.index.value,
+                             ", which is not here"));
+  } else if (replaces_founder(cluster, known)) {
+    refuse(absl::StrCat(
+        "it was empty and bootstrapped a new cluster, but node ", id,
+        " at this address is the founder of a cluster that still exists. To return to that one: "
+        "`ctl remove ",
+        id,
+        "` there, empty this directory, and start with --join. To keep the new cluster instead: "
+        "`ctl recover` this directory, and remove the node from the old cluster"));
+  }
+  return refused_;
+}
+
+// A leader also knows what the member has acknowledged since its start. A node at the member's own
+// address may have lost that in a crash, and gets it again.
+bool directory_guard::on_status(const status& other) {
+  const auto known = other.members.directory_of(node_.id);
+  if (known.incarnation == 0 || known.incarnation != voter_.incarnation()) return false;
+  const auto seen = std::ranges::find(other.replication, node_.id, &status::peer::id);
+  const auto held =
+      seen == other.replication.end() ? log_index() : std::min(seen->matched, other.committed);
+  const auto& address = other.members.nodes().at(node_.id).address;
+  if (address != node_.address && voter_.acknowledged().index < held)
+    refuse_copy(absl::StrCat("node ", node_.id.value, " at ", address, " has written entry ",
+                             held.value, ", which is not here"));
+  return on_addressed(voter_.cluster(), known, /*leads=*/false);
+}
+
+// Only a cluster of one that began by itself gives way, and only to a cluster that was founded
+// earlier under the same id and address. An older version tells no time, but then both have the
+// same first membership.
+bool directory_guard::replaces_founder(uint64_t cluster, const core::known_directory& known) const {
+  const auto& nodes = members_.members().nodes();
+  if (known.incarnation == 0 || known.incarnation == voter_.incarnation()) return false;
+  if (nodes.size() != 1 || !nodes.contains(node_.id) || voter_.joined()) return false;
+  const auto& own = nodes.at(node_.id);
+  const auto alone = core::membership::of_majority({{node_.id, own.address}});
+  const bool younger = !voter_.started() || own.founded > known.founded;
+  return younger && (known.founded || cluster == voter_.cluster()) &&
+         first_batch(alone)->checksum() == voter_.cluster();
+}
+
+// -- the end --------------------------------------------------------------------------------------
+
+void directory_guard::refuse_copy(const std::string& proof) {
+  refuse(absl::StrCat("it is a copy, or was rolled back: ", proof,
+                      ". `ctl recover DATA_DIR HOST:PORT` makes a separate cluster of a copy. To "
+                      "replace the member instead: `ctl remove ",
+                      node_.id.value, "`, empty this directory, and start with --join"));
+}
+
+// The server handles nothing else any more.
+void directory_guard::refuse(const std::string& why) {
+  if (std::exchange(refused_, true)) return;
+  const auto text = "this data directory is refused for good: " + why;
+  TROUPE_EVENT(error) << "node " << node_.id << " exits: " << text;
+  const auto end = [this, text](const caf::error&) {
+    node_.board->fail(raft_errc::storage_failed, text);
+    self_->quit(make_error(raft_errc::storage_failed));
+  };
+  self_->request(node_.store, caf::infinite, refuse_directory{why})
+      .await([end](const done&) { end({}); }, end);
+}
+
+}  // namespace troupe

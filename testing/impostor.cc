@@ -1,0 +1,72 @@
+#include "testing/impostor.h"
+
+#include "actors/messages/membership_codec.h"
+#include "caf/send.hpp"
+#include "storage/offline/refound.h"
+#include "storage/try.h"
+#include "testing/inside.h"
+
+namespace troupe::sim {
+namespace {
+
+// Actors use it for some steps after their process has ended.
+struct open_directory {
+  std::shared_ptr<storage::memory_env> files;
+  std::unique_ptr<storage::durable_storage> log;
+  std::unique_ptr<storage::snapshot_store> snapshots;
+};
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<impostor>> impostor::start(cluster& c, const options& o) {
+  const auto dir = std::make_shared<open_directory>();
+  dir->files = o.files;
+  const auto how = c.storage_options(o.id);
+  TROUPE_TRY_LET(dir->log, storage::durable_storage::open(*o.files, how));
+  TROUPE_TRY_LET(dir->snapshots,
+                 storage::snapshot_store::open(*o.files, storage::snapshots_of(how.dir)));
+  auto made = std::unique_ptr<impostor>(new impostor(c.net(), o.place));
+  made->machine_ = std::make_shared<ledger>(nullptr);
+  if (c.options().guest) made->machine_->host(c.options().guest(o.id));
+  const auto at = c.net().reserve_for_impostor(o.place);
+  auto node = c.process_options(o.id, at);
+  node.storage = {dir, dir->log.get()};
+  node.snapshots = {dir, dir->snapshots.get()};
+  node.machine = made->machine_;
+  node.genesis = o.genesis;
+  TROUPE_TRY_LET(made->handle_, start_node(c.system(), std::move(node)));
+  c.net().join_as_impostor(at, made->handle_->server());
+  return made;
+}
+
+impostor::~impostor() {
+  if (!handle_) return;
+  net_.leave(place_);
+  caf::anon_send_exit(handle_->server(), caf::exit_reason::kill);
+}
+
+std::string impostor::failure() const {
+  return has_ended(handle_->server()) ? handle_->metrics().failure_text : "";
+}
+
+std::optional<log_id> end_of_log(const cluster& c, node_id id, storage::memory_env files) {
+  const auto log = storage::durable_storage::open(files, c.storage_options(id));
+  if (!log.ok()) return std::nullopt;
+  return std::max((*log)->tail().last, (*log)->lost().value_or(storage::lost_entries{}).last);
+}
+
+absl::Status recover(const cluster& c, node_id id, storage::memory_env& files,
+                     const std::string& address) {
+  const auto how = c.storage_options(id);
+  TROUPE_TRY_LET(const auto old, storage::durable_storage::open(files, how));
+  constexpr uint64_t far_above = uint64_t{1} << 40;
+  const auto alone = core::membership::of_majority({{id, address}});
+  storage::refounding next;
+  next.incarnation = far_above + id.value;
+  next.first = first_batch({alone.configs(), {{id, core::member{address, next.incarnation}}}});
+  next.leader = {term(far_above), id};
+  next.seed_end = log_index(far_above);
+  return storage::refound(files, *old, how.dir, next, how.log);
+}
+
+}  // namespace troupe::sim

@@ -1,0 +1,101 @@
+"""Real nodes on data directories that were copied, rolled back or lost."""
+
+import shutil
+import subprocess
+import unittest
+
+from testing.process import ctl, nodes
+
+
+def copy_of(test, node, *flags):
+    """Returns a node at other addresses with a copy of this stopped node's directory."""
+    copy = nodes.member(test, node.number, *flags)
+    shutil.copytree(f'{node.directory}/.local', f'{copy.directory}/.local')
+    return copy
+
+
+def addresses(node):
+    return ctl.members(node)['addresses']
+
+
+class CopiesTest(unittest.TestCase):
+
+    def assert_refused(self, node, *words):
+        """The node stops by itself, and does not start again."""
+        node.launch()
+        self.assertEqual(node.process.wait(timeout=60), 1, node.log())
+        for flags in [], ['--check']:
+            node.flags += flags
+            node.launch()
+            self.assertEqual(node.process.wait(timeout=60), 2, node.log())
+            for word in 'refused for good', 'ctl recover', *words:
+                self.assertIn(word, node.log())
+        node.flags.remove('--check')
+
+    def test_a_copy_beside_its_original_is_refused_and_can_become_a_separate_cluster(self):
+        cluster = nodes.three_nodes(self)
+        self.assertEqual(cluster[0].call('SET', 'order', 'real'), 'OK')
+        nodes.await_same_log(self, cluster)
+        before = addresses(cluster[0])
+        cluster[2].stop()
+        copy = copy_of(self, cluster[2])
+        cluster[2].start()
+        self.assert_refused(copy, 'it is a copy')
+        subprocess.run([nodes.CTL, '--yes', 'recover', copy.data_dir(),
+                        f'127.0.0.1:{copy.raft_port}'], check=True, capture_output=True)
+        self.assertEqual(copy.start().call('GET', 'order'), 'real')
+        self.assertEqual(copy.call('FLUSHALL'), 'OK')
+        self.assertEqual([node.call('GET', 'order') for node in cluster], ['real'] * 3)
+        self.assertEqual(addresses(cluster[0]), before)
+
+    def test_a_move_works_and_the_directory_that_it_leaves_behind_is_refused(self):
+        cluster = nodes.three_nodes(self)
+        self.assertEqual(cluster[0].call('SET', 'order', 'real'), 'OK')
+        nodes.await_same_log(self, cluster)
+        old = cluster.pop()
+        old.stop()
+        moved = copy_of(self, old).start()
+        self.assertEqual(moved.call('SET', 'moved', 'yes'), 'OK')
+        nodes.await_same_log(self, [*cluster, moved])
+        self.assert_refused(old, 'it is a copy')
+        self.assertEqual(addresses(moved)['3'], f'127.0.0.1:{moved.raft_port}')
+
+    def test_a_wiped_founder_stops_and_rejoins_as_its_log_says(self):
+        first = nodes.member(self, 1).start()
+        others = [nodes.joining(self, number, first).start() for number in (2, 3)]
+        self.assertEqual(first.call('SET', 'lock', 'held'), 'OK')
+        join = ','.join(f'127.0.0.1:{node.raft_port}' for node in (first, *others[:1]))
+        first.await_said('would bootstrap a second cluster', f'--join={join}')
+        first.kill()
+        first.wipe()
+        self.assert_refused(first, 'founder', 'ctl remove 1')
+        ctl.do(others[0], 'remove', '1')
+        first.wipe()
+        first.flags.append(f'--join={join}')
+        self.assertEqual(first.start().call('GET', 'lock'), 'held')
+
+    def test_no_node_of_a_cluster_from_ctl_init_bootstraps_on_an_empty_disk(self):
+        cluster = [nodes.member(self, number) for number in (1, 2)]
+        first, second = cluster
+        for node in cluster:
+            node.flags.append('--join=' + ','.join(f'127.0.0.1:{n.raft_port}' for n in cluster))
+            node.launch()
+        first.await_said('waits to join')
+        members = f'1=127.0.0.1:{first.raft_port}'
+        self.assertEqual(ctl.run(first.raft_port, 'init', '1')[0], ctl.USAGE)
+        self.assertIn('not listed', ctl.run(first.raft_port, 'init', '2=127.0.0.1:1')[2])
+        for _ in range(2):
+            self.assertEqual(ctl.do(first, 'init', members), 'done\n')
+        for node in cluster:
+            node.await_ready()
+        code, _, said = ctl.run(second.raft_port, 'init', f'2=127.0.0.1:{second.raft_port}')
+        self.assertEqual((code, 'has a cluster already' in said), (ctl.REFUSED, True))
+        for node in cluster:
+            node.kill()
+        first.wipe()
+        first.launch().await_said('waits to join')
+        self.assertEqual(first.status()['last_log_index'], 0)
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -70,8 +70,12 @@ class machine {
 
   // The time at which the leader put the next commands into the log. It is the same on every node,
   // never goes back, and runs on evenly whatever happens to a clock; so results may depend on it.
-  // Not called for commands from before all nodes knew the time.
+  // Not called for commands from before all nodes knew the time. It may be ahead of the calendar:
+  // see metrics::time_offset.
   virtual void set_time(log_time /*now*/) {}
+  // The last time that the machine was told, if its snapshots keep it. The log continues from there
+  // when it has no time of its own, as after a restore.
+  virtual log_time time_of_state() const { return {}; }
   // When the machine next wants to be told the time, though nobody may send a command until then;
   // 0: never. No linearizable query that comes later is answered before set_time was called.
   virtual log_time due() const { return {}; }

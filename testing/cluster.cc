@@ -84,7 +84,7 @@ node_options cluster::process_options(node_id id, const endpoint& at) {
   o.clock = wall_clock(
       true_time(scheduler_.now()) +
           static_cast<uint64_t>(error == options_.clock_errors_ms.end() ? 0 : error->second),
-      scheduler_.now());
+      scheduler_.now(), [jumps = nodes_.at(id).jumps] { return *jumps; });
   o.resolve = [this, at](const server_actor&, node_id to, const std::string& address) {
     return dial(at, to, address);
   };
@@ -124,6 +124,7 @@ void cluster::start(node_id id) {
   n.machine->remind_after(options_.remind_after_ms);
   if (options_.guest) n.machine->host(options_.guest(id));
   ++n.incarnation;
+  *n.jumps = {};
   n.handle = *start_node(scheduler_.system(), options_for(id, n));
   n.server = n.handle->server();
   n.committed = n.known = log_index(0);

@@ -110,6 +110,13 @@ class cluster {
   // Other files leave only a little free space, or are gone again.
   void fill_disk(node_id id);
   void give_room(node_id id);
+  // The system's clock of a running node is set, or its machine has been suspended for so long.
+  void set_clock(node_id id, std::chrono::milliseconds by) { nodes_.at(id).jumps->set += by; }
+  void resume(node_id id, std::chrono::milliseconds after) {
+    nodes_.at(id).jumps->suspended += after;
+  }
+  // From its next start on, the node's clock is wrong by so much.
+  void set_clock_error(node_id id, int64_t ms) { options_.clock_errors_ms[id] = ms; }
   // The node, which is down, will start at another address.
   void move(node_id id) { net_.move(id); }
 
@@ -153,6 +160,7 @@ class cluster {
   struct node {
     std::unique_ptr<storage::memory_env> files = std::make_unique<storage::memory_env>();
     uint64_t incarnation = 0;
+    std::shared_ptr<wall_clock::jumps> jumps = std::make_shared<wall_clock::jumps>();
     uint64_t disks = 1;  // how many it has had
     byte_count disk_size = no_bound;
     std::optional<std::pair<duration, duration>> slow;  // the disk, see slow_disk

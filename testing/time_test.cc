@@ -243,5 +243,118 @@ TEST(time_test, a_new_leader_whose_machine_is_late_answers_no_read_with_what_has
   }
 }
 
+// -- clocks that are set, and machines that are suspended -----------------------------------------
+
+void expect_offset(stage& s, std::chrono::seconds offset) {
+  s.run_for(3s);
+  for (const auto id : s.nodes().up())
+    EXPECT_EQ(s.nodes().handle_of(id).metrics().time_offset, offset) << id;
+}
+
+std::chrono::seconds skew_at(stage& s, node_id id) { return s.of(id).clock_skew; }
+
+cluster_options all_clocks_off_by(int64_t ms) {
+  cluster_options o;
+  for (uint64_t id = 1; id <= o.nodes; ++id) o.clock_errors_ms[node_id(id)] = ms;
+  return o;
+}
+
+TEST(time_test, the_offset_follows_the_majority_of_the_clocks_and_outlasts_leaders) {
+  stage s(all_clocks_off_by(hour));
+  lag_after_a_write(s);
+  expect_offset(s, 0s);
+  s.nodes().set_clock(node_id(1), -1h);
+  expect_offset(s, 0s);
+  EXPECT_EQ(skew_at(s, node_id(1)), -1h);
+  s.nodes().set_clock(node_id(2), -1h);
+  expect_offset(s, 1h);
+  EXPECT_EQ(skew_at(s, node_id(1)), 0s);
+  EXPECT_EQ(skew_at(s, node_id(3)), 1h);
+  // The two clocks that are left disagree.
+  s.nodes().kill(s.await_leader());
+  expect_offset(s, 1h);
+  EXPECT_LE(std::abs(lag_after_a_write(s) + hour), 50) << "the time of the log runs on evenly";
+}
+
+TEST(time_test, the_offset_is_known_before_a_restarted_cluster_serves_and_then_stays) {
+  stage s(all_clocks_off_by(hour));
+  lag_after_a_write(s);
+  for (const auto id : s.nodes().ids()) s.nodes().kill(id), s.nodes().set_clock_error(id, 0);
+  s.run_for(10ms);
+  for (const auto id : s.nodes().ids()) s.nodes().start(id);
+  const auto serves = [&] { return bool(s.nodes().handle_of(node_id(1)).metrics().committed); };
+  ASSERT_TRUE(s.run_until(serves, 10s));
+  const auto offset = s.nodes().handle_of(node_id(1)).metrics().time_offset;
+  ASSERT_TRUE(offset);
+  EXPECT_LE(std::chrono::abs(*offset - 1h), 1s);
+  for (int minutes = 0; minutes < 40; ++minutes) s.run_for(1min), lag_after_a_write(s);
+  expect_offset(s, *offset);
+}
+
+TEST(time_test, a_slow_clock_beside_a_node_that_is_down_makes_no_offset) {
+  cluster_options o;
+  o.clock_errors_ms[node_id(1)] = -hour;
+  stage s(o);
+  lag_after_a_write(s);
+  s.nodes().kill(node_id(2));
+  restart(s, node_id(3));
+  expect_offset(s, 0s);
+}
+
+TEST(time_test, clocks_that_are_set_forward_are_reported_until_restarts_bring_the_time_to_them) {
+  stage s(all_clocks_off_by(-hour));
+  lag_after_a_write(s);
+  for (const auto id : s.nodes().ids()) s.nodes().set_clock(id, 1h);
+  expect_offset(s, 0s);
+  for (const auto id : s.nodes().ids()) EXPECT_EQ(skew_at(s, id), 1h) << id;
+  for (const auto id : s.nodes().ids()) {
+    s.nodes().set_clock_error(id, 0);
+    restart(s, id);
+    s.run_for(3s);
+  }
+  EXPECT_LE(std::abs(lag_after_a_write(s)), 50);
+  for (const auto id : s.nodes().ids()) EXPECT_EQ(skew_at(s, id), 0s) << id;
+}
+
+// Another leader may have been elected while the steady clock stood still.
+TEST(time_test, a_lease_does_not_outlast_a_suspension_or_a_clock_that_jumps_forward) {
+  for (const std::string event : {"nothing", "suspension", "jump"}) {
+    SCOPED_TRACE(event);
+    stage s({});
+    lag_after_a_write(s);
+    const auto leader = s.await_leader();
+    for (const auto id : s.nodes().ids()) s.net().cut(leader, id);
+    s.run_for(5ms);
+    if (event == "suspension") s.nodes().resume(leader, 1min);
+    if (event == "jump") s.nodes().set_clock(leader, 1min);
+    EXPECT_EQ(s.read(leader, read_mode::lease).code == raft_errc::none, event == "nothing");
+  }
+}
+
+TEST(time_test, the_time_of_a_suspension_counts_before_the_next_read_or_write) {
+  for (const size_t nodes : {1, 3}) {
+    SCOPED_TRACE(nodes);
+    cluster_options o;
+    o.nodes = nodes;
+    o.remind_after_ms = 60'000;
+    stage s(o);
+    const auto leader = write_a_reminder(s);
+    const auto suspend = [&] {
+      for (const auto id : s.nodes().ids()) s.nodes().resume(id, 1h);
+    };
+    suspend();
+    EXPECT_EQ(s.read(leader, read_mode::lease).code, raft_errc::none);
+    EXPECT_FALSE(s.nodes().machine_of(leader).due());
+    suspend();
+    EXPECT_LE(std::abs(lag_after_a_write(s) + 2 * hour), 50);
+    expect_offset(s, 0s);
+    EXPECT_TRUE(s.nodes().machine_of(leader).due());
+    suspend();
+    expect_offset(s, 0s);
+    EXPECT_FALSE(s.nodes().machine_of(leader).due()) << "also when nobody asks";
+    for (const auto id : s.nodes().ids()) EXPECT_EQ(skew_at(s, id), 0s) << id;
+  }
+}
+
 }  // namespace
 }  // namespace troupe::sim

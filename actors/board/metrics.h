@@ -87,6 +87,13 @@ struct metrics {
 
   counts totals;
 
+  // How far the time of the log (machine::set_time) is ahead of the clocks of a quorum: add it to a
+  // date in a command, and subtract it from one in a result (core/time_offset.h). Empty until a
+  // leader has committed an entry since this node started.
+  std::optional<std::chrono::seconds> time_offset;
+  // How far this node's clock is ahead of the cluster time, which is the log's less that offset.
+  std::chrono::seconds clock_skew{0};
+
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.
   const core::membership& committed_members() const {
@@ -100,6 +107,11 @@ struct metrics {
     return life == node_life::running && committed >= found && applied >= found;
   }
 };
+
+// Whether operators are told of this metrics::clock_skew.
+constexpr bool is_wrong_clock(std::chrono::seconds skew) {
+  return std::chrono::abs(skew) >= std::chrono::seconds(5);
+}
 
 std::string_view to_string(node_role role);
 std::string_view to_string(node_life life);

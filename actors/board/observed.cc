@@ -45,6 +45,11 @@ bool observed::disk_full() const {
   return facts_.disk_full;
 }
 
+std::optional<std::chrono::seconds> observed::time_offset() const {
+  std::lock_guard lock(mutex_);
+  return facts_.time_offset;
+}
+
 bool observed::ended() const {
   std::lock_guard lock(mutex_);
   return facts_.life != node_life::starting && facts_.life != node_life::running;

@@ -65,8 +65,9 @@ class observed {
 
   metrics get() const;
   const measurements& measured() const { return measured_; }
-  // One fact of them, which is asked for with each request.
+  // Facts of them that are asked for with each request.
   bool disk_full() const;
+  std::optional<std::chrono::seconds> time_offset() const;
   // Whether the node has stopped taking requests.
   bool ended() const;
   // Why it has: what failed, or shutting_down.

@@ -44,6 +44,8 @@ status status_of(const metrics& m, instant now) {
   s.state_lost = m.state_lost;
   s.disk = m.disk;
   s.disk.full = m.disk_full;
+  s.time_offset = m.time_offset.value_or(std::chrono::seconds(0));
+  s.clock_skew = m.clock_skew;
   return s;
 }
 

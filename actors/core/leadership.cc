@@ -10,6 +10,7 @@ namespace troupe::core {
 namespace {
 
 uint64_t ticks(instant t) { return static_cast<uint64_t>(t.time_since_epoch().count()); }
+uint64_t ms(duration d) { return static_cast<uint64_t>(d / std::chrono::milliseconds(1)); }
 
 }  // namespace
 
@@ -99,10 +100,12 @@ std::optional<log_index> leadership::advance() {
 
 // -- the time of the log --------------------------------------------------------------------------
 
-void leadership::on_clock(node_id from, log_time clock, instant sent, instant now) {
+void leadership::on_clock(node_id from, log_time clock, instant sent, instant now,
+                          std::chrono::milliseconds set_by) {
   const auto it = peers_.find(from);
   if (it == peers_.end() || !clock) return;
   it->second.clock = clock;
+  it->second.shown = clock + static_cast<uint64_t>(set_by.count());
   it->second.clock_sent = sent;
   it->second.clock_at = now;
 }
@@ -114,9 +117,6 @@ node_id leadership::older_member() const {
 }
 
 log_time leadership::agreed_time(instant now, log_time own) const {
-  const auto ms = [](duration d) {
-    return static_cast<uint64_t>(d / std::chrono::milliseconds(1));
-  };
   return log_time(members().held_by(quorum_kind::write, [&](node_id id) {
     if (id == elected_.leader.node) return own.value;
     const auto it = peers_.find(id);
@@ -126,6 +126,20 @@ log_time leadership::agreed_time(instant now, log_time own) const {
     const uint64_t most = p.clock.value + ms(now - p.clock_sent) + 1;
     return least <= own.value && own.value <= most ? own.value : least;
   }));
+}
+
+clock_bounds leadership::shown_time(instant now, log_time own) const {
+  const auto bounds_of = [&](node_id id) -> clock_bounds {
+    if (id == elected_.leader.node) return {own, own};
+    const auto it = peers_.find(id);
+    if (it == peers_.end() || !it->second.clock) return {};
+    const peer& p = it->second;
+    return {p.shown + ms(now - p.clock_at), p.shown + ms(now - p.clock_sent)};
+  };
+  const auto least = [&](node_id id) { return bounds_of(id).least.value; };
+  const auto below_end = [&](node_id id) { return UINT64_MAX - bounds_of(id).most.value; };
+  return {log_time(members().held_by(quorum_kind::write, least)),
+          log_time(UINT64_MAX - members().held_by(quorum_kind::write, below_end))};
 }
 
 // -- membership -----------------------------------------------------------------------------------

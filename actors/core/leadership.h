@@ -13,6 +13,7 @@
 
 #include "actors/core/log_view.h"
 #include "actors/core/member_change.h"
+#include "actors/core/time_offset.h"
 #include "actors/core/timing.h"
 
 namespace troupe::core {
@@ -56,7 +57,9 @@ class leadership {
   // -- the time of the log ----------------------------------------------------------------------
 
   // A member's clock showed this at some time between `sent` and now. 0: the member does not tell.
-  void on_clock(node_id from, log_time clock, instant sent, instant now);
+  // `set_by` is as in append_reply.
+  void on_clock(node_id from, log_time clock, instant sent, instant now,
+                std::chrono::milliseconds set_by = {});
   // A member that has not told what its clock shows, so its version may read no batch with a time;
   // 0: there is none.
   node_id older_member() const;
@@ -64,6 +67,8 @@ class leadership {
   // that may show the same counts as such, however long its answer took. So the time does not jump
   // when a quicker answer comes.
   log_time agreed_time(instant now, log_time own) const;
+  // What the systems' clocks show, which may have been set since the members started.
+  clock_bounds shown_time(instant now, log_time own) const;
 
   // -- membership (thesis 4) --------------------------------------------------------------------
 
@@ -145,7 +150,7 @@ class leadership {
     // How long it took to write something that this node's disk does not have yet.
     std::optional<duration> wrote_in;
     uint64_t round = 0;
-    log_time clock;
+    log_time clock, shown;
     instant clock_sent, clock_at;
   };
   std::optional<log_index> hold(peer& p, const log_id& durable);

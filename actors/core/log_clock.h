@@ -40,10 +40,11 @@ class log_clock {
   log_time at(instant now) const { return in_ms(time_ + passed(now)); }
 
   // The time for a batch that is sealed now. `agreed`: the clocks of a quorum show at least this;
-  // 0: nobody knows. When the log is ahead of them, it goes a little slower.
-  log_time now(instant now, log_time agreed) {
+  // 0: nobody knows. When the log is ahead of them by more than `offset` (time_offset.h), it goes a
+  // little slower.
+  log_time now(instant now, log_time agreed, duration offset = {}) {
     const duration step = passed(now);
-    time_ += time_ > of(agreed) && agreed ? step - step / 1000 : step;
+    time_ += time_ - offset > of(agreed) && agreed ? step - step / 1000 : step;
     time_ = std::max(time_, of(agreed));
     at_ = now;
     return in_ms(time_);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,8 @@ struct append_request {
   log_time time;                   // of the log, when the request was sent (log_clock.h)
   log_id acknowledged = {};        // these two as in the follower's `member`
   log_time founded = {};
+  // See time_offset.h. Empty: the leader does not know it yet.
+  std::optional<std::chrono::seconds> time_offset = std::chrono::seconds(0);
 };
 
 enum class verdict : uint8_t {
@@ -82,6 +85,8 @@ struct append_reply {
   log_time clock;
   // Where the follower's log ended when it started. Empty once a later entry is registered.
   log_id started = {};
+  // The follower's system clock was set since it started, and shows so much more than `clock`.
+  std::chrono::milliseconds clock_set_by{0};
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has

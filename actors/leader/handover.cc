@@ -142,6 +142,8 @@ void leader::on_tick(const tick& t) {
   if (full_) make_room();  // a snapshot may have been under way the last time
   make_way();
   check_address();
+  compare_clocks();
+  if (time_.is_untold()) tell_time();
   watch();
 }
 

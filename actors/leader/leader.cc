@@ -18,7 +18,7 @@ leader::leader(handle::pointer self, options o)
       protocol_(options_.elected, options_.members, options_.membership_at, options_.tail,
                 {timing(), limits().rounds, options_.election}, self->clock().now()),
       log_(options_.log),
-      time_(options_.clock),
+      time_(*options_.node, options_.clock, static_cast<bool>(log_.purged()), self->clock().now()),
       followers_(self, options_.node, {options_.elected, {}, options_.stream}, options_.cluster),
       work_(limits().under_way),
       times_(options_.node->board->measured()),
@@ -140,8 +140,17 @@ log_time leader::time_of_batch() {
   return time_.seal(now(), agreed_time());
 }
 
-log_time leader::agreed_time() const {
-  return protocol_.agreed_time(now(), options_.node->clock(now()));
+log_time leader::agreed_time() {
+  return protocol_.agreed_time(now(), time_.read_clock(now()).time);
+}
+
+bool leader::heard_since_resume() const { return protocol_.quorum_heard(now()) >= time_.resumed(); }
+
+// With the first commit a quorum has told its clocks.
+void leader::compare_clocks() {
+  const auto own = time_.read_clock(now()).shown();
+  if (protocol_.committed() && !time_.awaits_state() && heard_since_resume())
+    time_.compare(protocol_.shown_time(now(), own), now());
 }
 
 // Why the machine cannot be told the time now. It is told even on a full disk, since what expires
@@ -174,7 +183,12 @@ void leader::on_applied(const applied& m) {
   work_.on_applied(m.upto);
   times_.reach(write_stage::applied, m.upto, now());
   // A machine that lacks entries of earlier leaders does not know yet what is due.
-  if (m.upto >= options_.tail.last.index) time_.on_due(self_, m.due);
+  if (m.upto < options_.tail.last.index) return;
+  if (time_.awaits_state()) {
+    time_.on_state(m.time, now());
+    compare_clocks();
+  }
+  time_.on_due(self_, m.due);
 }
 
 // Sends the batch to this node's disk and to the followers at the same time (thesis 10.2.1).
@@ -196,6 +210,8 @@ void leader::write(const batch_ptr& b) {
 
 void leader::commit(std::optional<log_index> committed) {
   if (!committed) return;
+  // Whoever sees that this node serves must find the offset.
+  if (!options_.node->board->time_offset()) compare_clocks();
   options_.node->board->post_committed(*committed);
   times_.reach(write_stage::committed, *committed, now());
   apply m{*committed, {}, {}, /*report=*/true};
@@ -233,7 +249,7 @@ void leader::on_acked(const acked& m) {
   if (!followers_.current(m.from, m.session)) return;
   replaced_.erase(m.from);
   directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
-  protocol_.on_clock(m.from, m.clock, m.sent, now());
+  protocol_.on_clock(m.from, m.clock, m.sent, now(), m.clock_set_by);
   const auto agreed = agreed_time();
   if (time_.learn(agreed)) on_seal();
   if (time_.is_behind(now(), agreed)) {

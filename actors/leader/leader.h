@@ -107,7 +107,9 @@ class leader {
   void on_seal();
   void seal(batch_kind kind);
   log_time time_of_batch();
-  log_time agreed_time() const;
+  log_time agreed_time();
+  void compare_clocks();
+  bool heard_since_resume() const;
   raft_errc why_no_time() const;
   bool heard_from_all() const;
   void tell_time();

@@ -12,6 +12,7 @@ caf::result<outcome> leader::on_read(const read& m) {
   TROUPE_SPAN(debug, "leader.read", "request=" << m.id << " queries=" << m.queries.size());
   query q{{}, {}, m.id, m.queries, now() + bounded(m.patience), m.most};
   if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return refusal(m.id, why);
+  time_.read_clock(now());
   // It would see what should have ended by now.
   if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
     return refusal(m.id, why);
@@ -19,8 +20,8 @@ caf::result<outcome> leader::on_read(const read& m) {
   q.to = route::of_current(self_, refusal(m.id, raft_errc::not_leader));
   // Once a transfer has asked a successor to campaign, another leader may be elected within the
   // lease.
-  const bool leased =
-      m.mode == read_mode::lease && !lease_void_ && protocol_.leased(now(), limits().clock_drift);
+  const bool leased = m.mode == read_mode::lease && !lease_void_ && heard_since_resume() &&
+                      protocol_.leased(now(), limits().clock_drift);
   if (leased) {
     if (time_.is_due(now())) tell_time();
     q.index = std::max(protocol_.leased_read_index(), time_.told_at());

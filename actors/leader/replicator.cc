@@ -186,6 +186,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.founded = options_.directory.founded;
   request.batches = std::move(batches);
   request.time = clock_.at(now());
+  request.time_offset = options_.node->board->time_offset();
   // This deadline is an upper bound. The progress gives up a payload earlier, by what it has
   // measured.
   const auto deadline = size ? timing().rpc_timeout(progress_.in_flight()) + timing().slowest_disk
@@ -241,7 +242,7 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   last_answer_ = now();
   self_->send(options_.leader,
               acked{options_.session, options_.peer, matched ? reply.durable : log_id{}, *sent,
-                    reply.round, incarnation_, reply.clock, reply.started});
+                    reply.round, incarnation_, reply.clock, reply.started, reply.clock_set_by});
   return true;
 }
 

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/board/clock_watch.h"
 #include "actors/core/log_clock.h"
+#include "actors/core/time_offset.h"
 #include "actors/messages/alarm.h"
 
 namespace troupe {
@@ -13,7 +15,14 @@ namespace troupe {
 class timekeeper {
  public:
   // Until the machine says otherwise, something of earlier leaders may be due at any moment.
-  explicit timekeeper(core::log_clock clock) : clock_(clock), due_(clock.runs() ? 1 : 0) {}
+  // `behind_snapshot`: the log does not go back to its beginning.
+  timekeeper(const node_context& node, core::log_clock clock, bool behind_snapshot, instant now)
+      : node_(node),
+        clock_(clock),
+        jumps_(node.clock.read(now).since_start),
+        offset_(node.board->time_offset().value_or(std::chrono::seconds(0))),
+        awaits_state_(behind_snapshot && !clock.runs()),
+        due_(clock.runs() ? 1 : 0) {}
 
   // Whether batches of the log have a time already.
   bool runs() const { return clock_.runs(); }
@@ -39,10 +48,49 @@ class timekeeper {
   // said what is due after it, something may be at any moment.
   log_time seal(instant now, log_time agreed) {
     learn(agreed);
-    const auto time = clock_.now(now, agreed);
+    untold_ = false;
+    const auto time = clock_.now(now, agreed, offset_);
     if (due_ && due_ <= time) due_ = time.next();
     return time;
   }
+
+  // -- this node's own clock --
+
+  // Reads it, and adds the time for which the machine was suspended to that of the log.
+  wall_clock::reading read_clock(instant now) {
+    constexpr std::chrono::milliseconds noise(2);
+    const auto reading = node_.clock.read(now);
+    const auto before = std::exchange(jumps_, reading.since_start);
+    const auto slept = jumps_.suspended - before.suspended;
+    if (slept > noise && runs()) {
+      clock_.catch_up(clock_.at(now) + slept.count(), now);
+      untold_ = true;
+    }
+    // A virtual machine that was paused may show that only by a clock that is set forward.
+    if (slept > noise || jumps_.set - before.set > noise) resumed_ = now;
+    return reading;
+  }
+  // The steady clock may have stood still just before this time, so older answers of followers say
+  // nothing about the present.
+  instant resumed() const { return resumed_; }
+  // No batch has been sealed since a suspension, so followers and alarms have the old time.
+  bool is_untold() const { return untold_; }
+
+  // -- the offset --
+
+  // The machine has the state of all earlier leaders, and this time in it.
+  void on_state(log_time time, instant now) {
+    awaits_state_ = false;
+    clock_.catch_up(time, now);
+  }
+  bool awaits_state() const { return awaits_state_; }
+  // Shows the offset on the board, where the replicators find it.
+  void compare(const core::clock_bounds& clocks, instant now) {
+    offset_ = core::next_offset(offset_, clock_.at(now), clocks);
+    watch_.look(node_, now, clock_.at(now), offset_);
+  }
+
+  // -- what is due --
 
   // What the machine says.
   template <class Self>
@@ -82,7 +130,14 @@ class timekeeper {
   bool may_use_reserve() const { return told_when_full_ < 50'000; }
 
  private:
+  const node_context& node_;
   core::log_clock clock_;
+  wall_clock::jumps jumps_;  // as last read
+  instant resumed_;
+  bool untold_ = false;
+  std::chrono::seconds offset_;
+  bool awaits_state_;
+  clock_watch watch_;
   bool agreed_ = false;
   log_time due_;
   log_index told_at_;

@@ -221,7 +221,8 @@ struct apply {
 // All entries up to `upto` are applied.
 struct applied {
   log_index upto;
-  log_time due;  // machine::due
+  log_time due;        // machine::due
+  log_time time = {};  // machine::time_of_state
 };
 
 // Asks for an answer when all entries up to `index` are applied.
@@ -272,8 +273,9 @@ struct acked {
   instant sent;
   uint64_t round = 0;
   uint64_t incarnation = 0;  // of the follower
-  log_time clock;            // these two as in append_reply
+  log_time clock;            // these three as in append_reply
   log_id started = {};
+  std::chrono::milliseconds clock_set_by{0};
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.
@@ -410,9 +412,10 @@ struct status {
   // How many writes that it led, and how many syncs of its log, took up to each of `time_bounds`
   // (board/measurements.h) and longer. Empty from a node of an older version.
   std::vector<uint64_t> write_times, sync_times;
-  // These two are 0 from a node of an older version.
+  // These are 0 from a node of an older version.
   uint64_t incarnation = 0;  // of its data directory
   uint64_t run = 0;          // a random number, drawn at each start
+  std::chrono::seconds time_offset{0}, clock_skew{0};
 };
 
 }  // namespace troupe

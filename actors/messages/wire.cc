@@ -103,6 +103,8 @@ parts encode(const core::append_request& m) {
   h.set_time(m.time.value);
   if (m.acknowledged) put(m.acknowledged, h.mutable_acknowledged());
   h.set_founded(m.founded.value);
+  if (m.time_offset) h.set_time_offset(m.time_offset->count());
+  h.set_time_offset_unknown(!m.time_offset);
   return with_batches(h, m.batches);
 }
 
@@ -120,6 +122,8 @@ bool decode(received bytes, core::append_request& m) {
   m.time = log_time(h.time());
   m.acknowledged = get(h.acknowledged());
   m.founded = log_time(h.founded());
+  m.time_offset = offset_of(h.time_offset());
+  if (h.time_offset_unknown()) m.time_offset.reset();
   return take_batches(bytes, m.batches);
 }
 
@@ -135,6 +139,7 @@ parts encode(const core::append_reply& m) {
   h.set_incarnation(m.incarnation);
   h.set_clock(m.clock.value);
   if (m.started) put(m.started, h.mutable_started());
+  h.set_clock_set_by(m.clock_set_by.count());
   return only(h);
 }
 
@@ -142,9 +147,16 @@ template <>
 bool decode(received bytes, core::append_reply& m) {
   proto::AppendReply h;
   if (!parse(bytes, 0, h) || !proto::AppendReply::Verdict_IsValid(h.verdict())) return false;
-  m = {get(h.session()), h.round(),           static_cast<core::verdict>(h.verdict()),
-       get(h.durable()), get(h.hint()),       get(h.saved()),
-       h.incarnation(),  log_time(h.clock()), get(h.started())};
+  m = {get(h.session()),
+       h.round(),
+       static_cast<core::verdict>(h.verdict()),
+       get(h.durable()),
+       get(h.hint()),
+       get(h.saved()),
+       h.incarnation(),
+       log_time(h.clock()),
+       get(h.started()),
+       std::chrono::milliseconds(h.clock_set_by())};
   return true;
 }
 

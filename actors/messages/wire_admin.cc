@@ -259,6 +259,8 @@ parts encode(const status& m) {
   h.mutable_sync_times()->Add(m.sync_times.begin(), m.sync_times.end());
   h.set_incarnation(m.incarnation);
   h.set_run(m.run);
+  h.set_time_offset(m.time_offset.count());
+  h.set_clock_skew(m.clock_skew.count());
   return only(h);
 }
 
@@ -292,7 +294,9 @@ bool decode(received bytes, status& m) {
        {h.write_times().begin(), h.write_times().end()},
        {h.sync_times().begin(), h.sync_times().end()},
        h.incarnation(),
-       h.run()};
+       h.run(),
+       offset_of(h.time_offset()),
+       std::chrono::seconds(h.clock_skew())};
   for (const auto& p : h.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});

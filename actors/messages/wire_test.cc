@@ -373,6 +373,15 @@ TEST(wire, fuzzed_messages_are_refused_or_valid_and_never_crash) {
   }
 }
 
+TEST(wire_test, what_nodes_know_of_their_clocks_arrives) {
+  using std::chrono::seconds;
+  for (const auto offset : {std::optional<seconds>(), {seconds(0)}, {seconds(7)}})
+    EXPECT_EQ(arrived(core::append_request{.time_offset = offset}, 0).time_offset, offset);
+  EXPECT_EQ(arrived(core::append_reply{.clock_set_by = seconds(-3)}, 0).clock_set_by, seconds(-3));
+  const auto told = arrived(status{.time_offset = seconds(7), .clock_skew = seconds(-8)}, 0);
+  EXPECT_EQ(std::pair(told.time_offset, told.clock_skew), std::pair(seconds(7), seconds(-8)));
+}
+
 TEST(wire_test, what_nodes_know_of_data_directories_arrives) {
   const core::known_directory known{5, at_9, log_time(6)};
   EXPECT_EQ(arrived(core::vote_request{.voter = known}, 0).voter, known);

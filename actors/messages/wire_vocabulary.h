@@ -1,6 +1,7 @@
 // Helpers for encoding and decoding messages. Only the wire's own files include this one.
 #pragma once
 
+#include "actors/core/time_offset.h"
 #include "actors/messages/errors.h"
 #include "actors/messages/wire.h"
 #include "proto/wire.pb.h"
@@ -52,6 +53,10 @@ inline uint64_t ms_of(duration patience) {
 inline duration of_ms(uint64_t patience) {
   return std::chrono::milliseconds(
       std::min(patience, static_cast<uint64_t>(longest_patience.count())));
+}
+
+inline std::chrono::seconds offset_of(uint64_t seconds) {
+  return std::chrono::seconds(std::min<uint64_t>(seconds, core::max_time_offset.count()));
 }
 
 // A later version may know more codes. This one takes them as "outcome unknown".

@@ -41,9 +41,12 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     return;
   }
   auto decision = voter_.on_append_request(m, now(), node().board->disk_full());
-  const auto clock = node().clock(now());
-  if (auto* accepted = std::get_if<core::accepted_append>(&decision)) accepted->reply.clock = clock;
-  if (auto* refused = std::get_if<core::append_refusal>(&decision)) refused->reply.clock = clock;
+  const auto tell_clock = [clock = node().clock.read(now())](core::append_reply& reply) {
+    reply.clock = clock.time;
+    reply.clock_set_by = clock.since_start.set;
+  };
+  if (auto* accepted = std::get_if<core::accepted_append>(&decision)) tell_clock(accepted->reply);
+  if (auto* refused = std::get_if<core::append_refusal>(&decision)) tell_clock(refused->reply);
   if (const auto heard = voter_.cluster_committed(); heard > voter_.committed())
     node().board->post([&](metrics& all) { all.cluster_committed = heard; });
   if (auto* first = std::get_if<core::save_vote_first>(&decision))
@@ -55,6 +58,7 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   candidate_.on_leader_alive(accepted.truncate_after || !accepted.batches.empty());
   if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), now());
   clock_.catch_up(m.time, now());
+  watch_clock(m);
   write(std::move(accepted), std::move(promise));
   hand_committed_over();
   if (campaigned || shown_leader_ != voter_.saved().leader) arm();
@@ -65,8 +69,10 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
   const auto verdict = refusal.reply.verdict;
   // The leader sent this request, which renewed its lease. The lease binds this node's own vote
   // too.
-  if (verdict == core::verdict::conflict || refusal.why == core::no_room)
+  if (verdict == core::verdict::conflict || refusal.why == core::no_room) {
     candidate_.on_leader_alive(false);
+    watch_clock(m);
+  }
   if (refusal.why == core::no_room) {
     hand_committed_over();
     purge(node().board->get().snapshot, [](const caf::error&) {});
@@ -77,6 +83,10 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
     TROUPE_EVENT(warn) << "n" << node().id << " refuses an append: " << refusal.why
                        << way_forward(m, refusal);
   promise.deliver(std::move(refusal.reply));
+}
+
+void server::watch_clock(const core::append_request& m) {
+  if (m.time_offset) clock_watch_.look(node(), now(), m.time, *m.time_offset);
 }
 
 // `wanted` is the vote of a leader that was elected.

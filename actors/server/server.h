@@ -12,6 +12,7 @@
 #include <functional>
 #include <memory>
 
+#include "actors/board/clock_watch.h"
 #include "actors/board/node_context.h"
 #include "actors/core/acceptor.h"
 #include "actors/core/log_clock.h"
@@ -107,6 +108,7 @@ class server {
                      append_promise promise);
   void write(core::accepted_append decision, append_promise promise);
   void follow_then(const vote& wanted, then next);
+  void watch_clock(const core::append_request& m);
   void hand_committed_over();
 
   // -- snapshots (snapshots.cc) --
@@ -157,6 +159,7 @@ class server {
   bool started_ = false;  // the log's state is known
   log_tail tail_;         // the end of the log, as the log store reported last
   core::log_clock clock_;
+  clock_watch clock_watch_;
 
   roster roster_;
   peer_table peers_;

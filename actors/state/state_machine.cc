@@ -63,7 +63,9 @@ void state_machine::on_apply(apply& m) {
 // be read first.
 void state_machine::report() {
   if (!listener_) return;
-  tell(self_, listener_, applied{applied_, usable() ? options_.hosted->due() : log_time()});
+  const auto& hosted = *options_.hosted;
+  tell(self_, listener_,
+       usable() ? applied{applied_, hosted.due(), hosted.time_of_state()} : applied{applied_, {}});
   if (applied_ >= committed_) listener_ = nullptr;
 }
 

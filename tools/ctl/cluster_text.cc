@@ -121,6 +121,7 @@ std::string troubles_text(const cluster_look& c) {
   for (const auto& [id, node] : c.nodes) {
     if (!node) continue;
     auto all = snapshots_under_way(*node);
+    for (auto& text : clock_problems(*node)) all.push_back(std::move(text));
     if (node->disk.quarantined) all.push_back("repairs what was corrupt on its disk");
     if (node->disk.full) all.push_back("takes no writes until there is disk space");
     if (!node->state_lost.empty()) all.push_back("has no state: " + node->state_lost);

@@ -91,6 +91,17 @@ std::vector<std::string> snapshots_under_way(const status& s) {
   return all;
 }
 
+std::vector<std::string> clock_problems(const status& s) {
+  std::vector<std::string> all;
+  if (s.time_offset.count() != 0)
+    all.push_back(absl::StrCat("has a log whose time is ", s.time_offset.count(),
+                               " s ahead of the clocks; absolute times are corrected for that"));
+  if (is_wrong_clock(s.clock_skew))
+    all.push_back(absl::StrCat("has a clock that differs from the cluster time by ",
+                               s.clock_skew.count(), " s"));
+  return all;
+}
+
 std::string members_text(const status& s, const std::map<node_id, std::string>& notes) {
   if (s.members.empty()) return "none yet\n";
   std::string out;
@@ -115,6 +126,7 @@ std::string status_text(const status& s) {
     absl::StrAppend(&out, "snapshot: up to ", s.snapshot.value,
                     s.purged ? absl::StrCat("; the log begins behind ", s.purged.value) : "", "\n");
   for (const auto& text : snapshots_under_way(s)) absl::StrAppend(&out, text, "\n");
+  for (const auto& text : clock_problems(s)) absl::StrAppend(&out, text, "\n");
   if (s.disk) absl::StrAppend(&out, "disk: ", text_of(s.disk), "\n");
   if (!s.state_lost.empty())
     absl::StrAppend(&out,

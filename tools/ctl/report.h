@@ -14,6 +14,8 @@ namespace troupe::tools {
 std::string status_text(const status& s);
 // What a node does with snapshots now, as in "makes a snapshot, 40 % of 1024 MiB".
 std::vector<std::string> snapshots_under_way(const status& s);
+// What is wrong with its time, in the same form.
+std::vector<std::string> clock_problems(const status& s);
 // One line for each node, and one with the quorums. If `s` is the leader's status, the lines say
 // how many entries each node lacks. `notes` are added to the lines of their nodes.
 std::string members_text(const status& s, const std::map<node_id, std::string>& notes = {});

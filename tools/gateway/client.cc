@@ -10,8 +10,11 @@ client::client(client_socket socket, options o)
     : options_(std::move(o)),
       socket_(std::move(socket)),
       session_(
-          {.id = options_.id, .counts = &options_.seen->commands, .number = options_.number}, {},
-          *options_.answers, [this] { touch(); }, options_.users) {}
+          {.id = options_.id,
+           .counts = &options_.seen->commands,
+           .number = options_.number,
+           .offset = options_.offset},
+          {}, *options_.answers, [this] { touch(); }, options_.users) {}
 
 void client::touch() {
   if (!gone_ && !std::exchange(touched_, true)) options_.touch(*this);

@@ -28,6 +28,7 @@ class client : public std::enable_shared_from_this<client> {
     std::shared_ptr<traffic> seen;  // counts the commands
     // Called when the next round should look at this client.
     std::function<void(client&)> touch;
+    std::function<resp::time_offset()> offset;
   };
 
   client(client_socket socket, options o);

@@ -104,7 +104,8 @@ void gateway::accept(connection_handle socket) {
                       options_.users ? &options_.users->users() : nullptr, &waiting_, seen_,
                       [this, alive = std::weak_ptr(alive_)](client& c) {
                         if (!alive.expired()) touch(c);
-                      }});
+                      },
+                      options_.time_offset});
 }
 
 void gateway::on_data(caf::io::new_data_msg& m) {
@@ -218,7 +219,8 @@ void gateway::on_round() {
 // -- for the node's process -----------------------------------------------------------------------
 
 absl::StatusOr<caf::actor> serve_redis(caf::actor_system& system, const raft& node,
-                                       const gateway_options& options) {
+                                       gateway_options options) {
+  options.time_offset = [board = node.board()] { return board->time_offset(); };
   // The door is opened here, so that a port in use is known before the node prints `ready`.
   auto& backend = system.middleman().backend();
   auto door = backend.new_tcp_doorman(options.at.port, options.at.host.c_str(), true);

@@ -36,10 +36,11 @@ struct gateway_options {
   std::shared_ptr<users_file> users;  // null: every client may do everything
   troupe::security security;          // of the connections
   size_t max_connections = 20000;
-  duration deadline = std::chrono::seconds(10);  // after it, a write's outcome is unknown
-  size_t answer_bytes = 128 << 20;               // of all connections, requested or not yet sent
-  std::shared_ptr<kv::invitations> invited;      // the machine's; null: BLPOP finds nothing later
-  std::shared_ptr<shown_traffic> traffic;        // gets the traffic ten times in `deadline`
+  duration deadline = std::chrono::seconds(10);    // after it, a write's outcome is unknown
+  size_t answer_bytes = 128 << 20;                 // of all connections, requested or not yet sent
+  std::shared_ptr<kv::invitations> invited;        // the machine's; null: BLPOP finds nothing later
+  std::shared_ptr<shown_traffic> traffic;          // gets the traffic ten times in `deadline`
+  std::function<resp::time_offset()> time_offset;  // serve_redis sets it to the node's
 };
 
 class gateway final : public caf::io::broker {
@@ -88,7 +89,7 @@ class gateway final : public caf::io::broker {
 
 // Serves until the node ends or drain() is called.
 absl::StatusOr<caf::actor> serve_redis(caf::actor_system& system, const raft& node,
-                                       const gateway_options& options);
+                                       gateway_options options);
 
 // Stops taking connections and commands, answers the commands that were read, and closes the
 // connections. Returns when that is done or when `patience` is over.

@@ -127,6 +127,19 @@ groups:
             has expired. Open connections outlive it; new ones fail.
           action: Replace the file. The node reloads it without a restart.
 
+      - alert: TroupeClockSkew
+        expr: abs(troupe_clock_skew_seconds) >= 5
+        for: 5m
+        annotations:
+          cause: The clock of {{ $labels.instance }} is {{ $value }} s ahead of the cluster time.
+          action: Set the clock right. If it is right and ahead, restart the nodes one by one.
+
+      - alert: TroupeClocksWentBack
+        expr: max by (job) (troupe_time_offset_seconds) - max by (job) (min_over_time(troupe_time_offset_seconds[1h])) >= 5
+        annotations:
+          cause: The clocks of {{ $labels.job }} have fallen {{ $value }} s behind the time in its log.
+          action: Check that the clocks are right now. Absolute expiry times and TIME follow them.
+
       - alert: TroupeLogLinesDropped
         expr: increase(troupe_stderr_dropped_lines_total[10m]) > 0
         annotations:

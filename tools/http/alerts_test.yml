@@ -29,6 +29,8 @@ tests:
       - {series: 'troupe_refusals_total{job="a",instance="1",answer="BUSY"}', values: '0x50 9x150'}
       - {series: 'troupe_certificate_expiry_timestamp_seconds{job="a",instance="1",flag="tls_cert"}', values: '1300000x200'}
       - {series: 'troupe_stderr_dropped_lines_total{job="a",instance="1"}', values: '7x200'}
+      - {series: 'troupe_clock_skew_seconds{job="a",instance="1"}', values: '1x50 -60x4 0x146'}
+      - {series: 'troupe_time_offset_seconds{job="a",instance="1"}', values: '3600x200'}
     promql_expr_test:
       - expr: sum by (alertname) (sum_over_time(ALERTS{alertstate="firing"}[30m]))
         eval_time: 30m
@@ -80,6 +82,8 @@ tests:
       - {series: 'troupe_log_sync_seconds_bucket{job="a",instance="1",le="1"}', values: '0+100x200'}
       - {series: 'troupe_log_sync_seconds_bucket{job="a",instance="1",le="+Inf"}', values: '0+100x200'}
       - {series: 'troupe_refusals_total{job="a",instance="1",answer="BUSY"}', values: '0+100x200'}
+      - {series: 'troupe_clock_skew_seconds{job="a",instance="1"}', values: '-60x200'}
+      - {series: 'troupe_time_offset_seconds{job="a",instance="1"}', values: '0x100 3600x100'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -87,3 +91,5 @@ tests:
           - {labels: '{alertname="TroupeLeaderUnstable"}', value: 1}
           - {labels: '{alertname="TroupeDiskSlow"}', value: 1}
           - {labels: '{alertname="TroupeBusy"}', value: 1}
+          - {labels: '{alertname="TroupeClockSkew"}', value: 1}
+          - {labels: '{alertname="TroupeClocksWentBack"}', value: 1}

@@ -33,6 +33,12 @@ void add_node(const measured_node& node, exposition& to) {
   to.gauge("troupe_members", "Members of the cluster, as far as the node knows.");
   to.add(m.members.voters().size(), {{"kind", "voter"}});
   to.add(m.members.learners().size(), {{"kind", "learner"}});
+  to.gauge("troupe_time_offset_seconds",
+           "How far the time in the log is ahead of the members' clocks; absolute times are "
+           "corrected by it.");
+  to.add_seconds(m.time_offset.value_or(std::chrono::seconds(0)));
+  to.gauge("troupe_clock_skew_seconds", "How far this node's clock is ahead of the cluster time.");
+  to.add_seconds(m.clock_skew);
 }
 
 void add_elections(const measured_node& node, exposition& to) {

@@ -26,6 +26,7 @@ class machine final : public troupe::machine {
   absl::Status restore(snapshot_source& from) override;
   void begin_new_cluster(log_index last) override { sessions_.skip_ids(last.value); }
   void set_time(log_time now) override { commands_.set_time(now); }
+  log_time time_of_state() const override { return data_.time(); }
   log_time due() const override { return commands_.due(); }
   void set_clock(log_time now) override { commands_.set_clock(now); }
 

@@ -61,6 +61,7 @@ class rocksdb_machine final : public troupe::machine {
   void skip(log_index last) override;
   void begin_new_cluster(log_index last) override;
   void set_time(log_time now) override;
+  log_time time_of_state() const override { return state_->data().time(); }
   log_time due() const override { return commands_->due(); }
   void set_clock(log_time now) override { commands_->set_clock(now); }
   bool blocks() const override { return true; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/board/metrics.h"
 #include "actors/core/quorum_text.h"
 #include "proto/text_of.h"
 #include "tools/node/json_text.h"
@@ -89,6 +90,8 @@ std::string status_json(const status& s, const std::string& machine) {
               {"replication", replication(s)},
               {"snapshots", snapshots(s)},
               {"version", s.version}};
+  if (s.time_offset.count() != 0) out["time_offset_s"] = s.time_offset.count();
+  if (is_wrong_clock(s.clock_skew)) out["clock_skew_s"] = s.clock_skew.count();
   if (s.disk) out["disk"] = disk(s.disk);
   if (!s.state_lost.empty()) out["state_lost"] = s.state_lost;
   if (!machine.empty()) out["machine"] = machine;

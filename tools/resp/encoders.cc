@@ -79,7 +79,8 @@ bool expiry_options::read(std::string_view& error, request& out) {
   if (unit_ == 0) return true;
   if (!kv::parse_integer(number_, when_)) return error = kv::not_an_integer, false;
   const bool fits = when_ > 0 && !__builtin_mul_overflow(when_, unit_, &when_);
-  if (fits && ((flags_ & kv::absolute) != 0 || when_ <= longest)) return true;
+  if (fits && (flags_ & kv::absolute) != 0) return to_log_time(when_, out);
+  if (fits && when_ <= longest) return true;
   return invalid_time(command_, out), false;
 }
 
@@ -204,7 +205,7 @@ std::string_view encode_getex(words command, request& out) {
     time = expiry.when();
   else if (error == kv::not_an_integer)
     time = kv::no_integer;
-  else if (!error.empty())
+  else if (!error.empty() || out.refused)
     return error;
   out.kind = request_kind::write;
   const std::string when = kv::encode_number(time);
@@ -237,6 +238,7 @@ std::string_view encode_expire(words command, request& out) {
   if (!kv::parse_integer(command[2], when)) return kv::not_an_integer;
   if (__builtin_mul_overflow(when, Unit, &when) || (!IsTime && when > longest))
     return invalid_time(command, out), "";
+  if (IsTime && !to_log_time(when, out)) return {};
   if (IsTime) flags |= kv::absolute;
   const std::string number = kv::encode_number(when);
   const std::string_view args[] = {command[1], number};

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "tools/kv/command.h"
+#include "tools/resp/dates.h"
 #include "tools/resp/translate.h"
 
 namespace troupe::resp {
@@ -53,6 +54,12 @@ std::string_view encode_setex(words command, request& out);
 std::string_view encode_getex(words command, request& out);
 template <int64_t Unit, bool IsTime>
 std::string_view encode_expire(words command, request& out);
+
+// Reads whose reply is a date.
+template <int64_t Unit, kv::op What, uint8_t Flags = 0>
+std::string_view returning_date(words command, request& out) {
+  return expect_date(Unit, out) ? plain<What, Flags>(command, out) : std::string_view();
+}
 
 // -- all keys -------------------------------------------------------------------------------------
 

@@ -169,6 +169,7 @@ void session::begin_watch(const request& r) {
 session::run& session::begin_lone_read(const request& r, std::string_view query, watching looks) {
   run& own = begin_run(request_kind::read);
   own.looks = looks;
+  own.shift = r.shift;
   own.todo.commands.add(query);
   own.count = 1;
   own.bytes = query.size();
@@ -225,6 +226,10 @@ void session::add_to_run(request& r) {
     begin_lone_read(r, watch_.guard(r.bytes), watching::at_keys_too).todo.mode = r.mode;
     return;
   }
+  if (r.shift != 0) {
+    begin_lone_read(r, r.bytes, watching::nowhere).todo.mode = r.mode;
+    return;
+  }
   if (r.waits) {
     patience_.begin(r.longest);
     kv::put_in_line(client_.number, r.bytes);
@@ -253,7 +258,7 @@ void session::add_to_run(request& r) {
 bool session::joins(const run& back, const request& r) const {
   const bool of_machine = back.kind == request_kind::read || back.kind == request_kind::write;
   if (back.is != state::waiting || !of_machine || r.kind == request_kind::admin) return false;
-  if (back.whole || back.protocol != client_.protocol || r.waits) return false;
+  if (back.whole || back.shift != 0 || back.protocol != client_.protocol || r.waits) return false;
   if (back.rights && !back.rights->is_of(client_.rights)) return false;
   // Writes count as linearizable.
   if (back.todo.mode != r.mode || back.bytes + r.bytes.size() > limits_.max_run_bytes) return false;
@@ -575,7 +580,10 @@ void session::append(run& r, std::string_view reply) {
   const bool first = &r == &runs_.front();
   std::string& out = first ? output_ : r.reply;
   const size_t before = out.size();
-  append_reply(reply, r.protocol, out);
+  if (r.shift == 0)
+    append_reply(reply, r.protocol, out);
+  else
+    append_reply(with_client_date(reply, r.shift), r.protocol, out);
   if (!first) reply_bytes_ += out.size() - before;
 }
 

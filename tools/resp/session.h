@@ -167,6 +167,7 @@ class session {
     std::optional<transaction::proposal> whole;  // of a transaction
     watching looks = watching::nowhere;
     bool is_pipeline = false;
+    int64_t shift = 0;               // of its only command, as in `request`
     std::shared_ptr<permit> rights;  // null without users; the parts of a split pipeline share it
 
     frames_view rest() const { return {todo.commands.view().bytes().substr(skip), count}; }

@@ -48,7 +48,7 @@ class served_session {
 
   // What the client reads when it sends these lines.
   std::string say(const std::string& lines) { return say(session_, lines); }
-  std::string say(lone_session& client, const std::string& lines) {
+  std::string say(session& client, const std::string& lines) {
     client.on_bytes(lines);
     for (auto actions = client.take_actions(); !actions.empty(); actions = client.take_actions()) {
       for (const action& a : actions) {

@@ -52,10 +52,11 @@ std::string transaction::add(const request& r) {
   if (r.refused) return spoil(r.bytes);
   if (r.kind == request_kind::admin)
     return spoil(error("ERR this command is not allowed inside a transaction"));
-  bytes_ += r.bytes.size() + overhead;
+  bytes_ += r.bytes.size() + overhead * (r.shift != 0 ? 2 : 1);
   if (bytes_ > max_bytes)
     return spoil(error("ERR transaction is longer than " + std::to_string(max_bytes) + " bytes"));
   if (!spoilt_) {
+    if (r.shift != 0) shifts_[answers_.size()] = r.shift;
     answers_.push_back(local ? std::optional(r.bytes) : std::nullopt);
     if (!local) commands_.add(r.bytes);
     needs_.add(r.needs);
@@ -73,7 +74,7 @@ std::optional<transaction::proposal> transaction::take(std::string_view guards,
                                 : "ERR EXEC without MULTI");
     return std::nullopt;
   }
-  proposal p{.answers = std::move(taken.answers_)};
+  proposal p{.answers = std::move(taken.answers_), .shifts = std::move(taken.shifts_)};
   // In a session, the answer may be that to an earlier command.
   if (!session.empty()) p.answer = old_value;
   if (taken.returns_values_) p.answer = kv::max_answers_in_log;
@@ -88,13 +89,18 @@ std::optional<transaction::proposal> transaction::take(std::string_view guards,
 // A refusal stays as it is, and so does what a session has kept of another command.
 std::string transaction::proposal::reply(std::string_view result) const {
   const auto asked = static_cast<size_t>(std::count(answers.begin(), answers.end(), std::nullopt));
-  if (asked == answers.size()) return std::string(result);
+  if (asked == answers.size() && shifts.empty()) return std::string(result);
   const auto results = replies_in(result);
   const bool fits = asked == 0 ? result == kv::empty_array_reply : results.size() == asked;
   if (!fits) return std::string(result);
   frames all;
   auto next = results.begin();
-  for (const auto& known : answers) all.add(known ? std::string_view(*known) : *next++);
+  for (const auto& known : answers) {
+    if (const auto shift = shifts.find(all.size()); shift != shifts.end())
+      all.add(with_client_date(*next++, shift->second));
+    else
+      all.add(known ? std::string_view(*known) : *next++);
+  }
   std::string reply;
   kv::append_replies(reply, all);
   return reply;

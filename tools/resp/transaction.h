@@ -2,6 +2,7 @@
 // them happen at once and with nothing in between, or none does.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +36,8 @@ class transaction {
     size_t answer = 0;    // bound on the bytes of the answer
     // For each command of the client its answer, if the gateway gave it.
     std::vector<std::optional<std::string>> answers;
+    std::map<size_t, int64_t>
+        shifts;  // request::shift by the place of the command, where it is not 0
 
     // The reply to EXEC, from the machine's reply to `command`.
     std::string reply(std::string_view result) const;
@@ -54,6 +57,7 @@ class transaction {
   frames commands_;
   required_rights needs_;
   std::vector<std::optional<std::string>> answers_;
+  std::map<size_t, int64_t> shifts_;
 };
 
 }  // namespace troupe::resp

@@ -63,6 +63,8 @@ void translate(words command, client& who, request& out) {
   out.answer = 0;
   out.refused = false;
   out.waits = false;
+  out.offset = who.offset ? &who.offset : nullptr;
+  out.shift = 0;
   const row* r = find_row(command[0]);
   if (who.counts != nullptr) ++(*who.counts)[r == nullptr ? std::string_view() : r->is.name];
   if (r == nullptr) return set_unknown(command, who, out);

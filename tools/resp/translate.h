@@ -5,7 +5,10 @@
 // as long as each thread has its own `client` and `request`.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -49,6 +52,10 @@ inline constexpr std::string_view redis_version = "7.0.0";
 inline constexpr std::string_view info_sections[] = {
     "server", "clients", "memory", "persistence", "stats", "replication", "keyspace"};
 
+// How far the machine's time is ahead of the dates that clients send and get
+// (metrics::time_offset). Empty: it is not known yet.
+using time_offset = std::optional<std::chrono::seconds>;
+
 struct request {
   request_kind kind = request_kind::local;
   read_mode mode = read_mode::linearizable;
@@ -59,7 +66,9 @@ struct request {
   bool waits = false;    // of a write: while the reply is nil (patience.h)
   patience::time longest{};
   std::string bytes;
-  required_rights needs = {};  // only with users
+  required_rights needs = {};                            // only with users
+  const std::function<time_offset()>* offset = nullptr;  // the client's, for the encoders
+  int64_t shift = 0;  // of a read: to be subtracted from the date in its reply
 };
 
 // How often each command was sent, by its name in the table. An empty name counts all others.
@@ -72,7 +81,8 @@ struct client {
   access rights = {};
   int protocol = 2;  // or 3; HELLO chooses
   command_counts* counts = nullptr;
-  uint64_t number = 0;  // in the whole cluster: kv::client_number
+  uint64_t number = 0;                       // in the whole cluster: kv::client_number
+  std::function<time_offset()> offset = {};  // empty: there is none
 };
 
 using kv::words;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -82,6 +83,15 @@ class machine {
   // What time it is for the next queries, about. It differs from node to node: use it only to say
   // how long something will take.
   virtual void set_clock(log_time /*now*/) {}
+
+  // -- for a machine whose commands may contain several operations -------------------------------
+
+  struct operations {
+    uint64_t writes = 0, reads = 0;  // in all commands so far; only their growth counts
+    uint64_t keys = 0;               // in the state now
+  };
+  // For monitors; called for each batch. Without it, each command counts as one write.
+  virtual std::optional<operations> operation_counts() const { return std::nullopt; }
 
   // -- for a machine whose state outlives the process ---------------------------------------------
 

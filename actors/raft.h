@@ -146,6 +146,11 @@ class raft {
   troupe::metrics metrics() const { return p_->board->get(); }
   // Where they are, for code that must not keep the node running as this handle does.
   std::shared_ptr<const observed> board() const { return p_->board; }
+  // What only the program knows, for `ctl watch` and other monitors of the node's status.
+  void report_usage(uint64_t clients, byte_count memory) {
+    p_->board->post(
+        [&](troupe::metrics& m) { m.usage.clients = clients, m.usage.memory = memory; });
+  }
   // Waits until a condition on the metrics (until.h) holds, for `patience` at most. The condition
   // is judged at once, after each change, and when the node ends. It must not throw.
   std::future<waited> wait(condition holds, duration patience) const;

@@ -10,6 +10,7 @@
 #include "actors/messages/disk_use.h"
 #include "actors/messages/errors.h"
 #include "actors/messages/snapshot_progress.h"
+#include "actors/messages/usage.h"
 #include "proto/ids.h"
 
 namespace troupe {
@@ -86,6 +87,7 @@ struct metrics {
   std::map<node_id, peer> replication;
 
   counts totals;
+  troupe::usage usage;
 
   // How far the time of the log (machine::set_time) is ahead of the clocks of a quorum: add it to a
   // date in a command, and subtract it from one in a result (core/time_offset.h). Empty until a

@@ -46,6 +46,7 @@ status status_of(const metrics& m, instant now) {
   s.disk.full = m.disk_full;
   s.time_offset = m.time_offset.value_or(std::chrono::seconds(0));
   s.clock_skew = m.clock_skew;
+  s.usage = m.usage;
   return s;
 }
 

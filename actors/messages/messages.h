@@ -24,6 +24,7 @@
 #include "actors/messages/route.h"
 #include "actors/messages/snapshot_messages.h"
 #include "actors/messages/snapshot_progress.h"
+#include "actors/messages/usage.h"
 #include "proto/batch.h"
 #include "proto/ids.h"
 #include "storage/log_storage.h"
@@ -412,10 +413,11 @@ struct status {
   // How many writes that it led, and how many syncs of its log, took up to each of `time_bounds`
   // (board/measurements.h) and longer. Empty from a node of an older version.
   std::vector<uint64_t> write_times, sync_times;
-  // These are 0 from a node of an older version.
+  // These are empty from a node of an older version.
   uint64_t incarnation = 0;  // of its data directory
   uint64_t run = 0;          // a random number, drawn at each start
   std::chrono::seconds time_offset{0}, clock_skew{0};
+  std::optional<troupe::usage> usage = {};
 };
 
 }  // namespace troupe

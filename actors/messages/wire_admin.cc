@@ -73,6 +73,20 @@ disk_use get(const proto::StatusReply::Disk& in) {
           duration(in.syncing_ns())};
 }
 
+void put(const usage& u, proto::StatusReply::Usage* out) {
+  out->set_writes(u.writes);
+  out->set_reads(u.reads);
+  if (u.keys) out->set_keys(*u.keys);
+  if (u.clients) out->set_clients(*u.clients);
+  out->set_memory_bytes(u.memory.value);
+}
+
+usage get(const proto::StatusReply::Usage& in) {
+  return {in.writes(), in.reads(), in.has_keys() ? std::optional(in.keys()) : std::nullopt,
+          in.has_clients() ? std::optional(in.clients()) : std::nullopt,
+          byte_count(in.memory_bytes())};
+}
+
 void put(const purge_now& p, proto::AdminRequest::Purge* out) {
   out->set_node(p.who.value);
   out->set_upto(p.upto.value);
@@ -261,6 +275,7 @@ parts encode(const status& m) {
   h.set_run(m.run);
   h.set_time_offset(m.time_offset.count());
   h.set_clock_skew(m.clock_skew.count());
+  if (m.usage) put(*m.usage, h.mutable_usage());
   return only(h);
 }
 
@@ -297,6 +312,7 @@ bool decode(received bytes, status& m) {
        h.run(),
        offset_of(h.time_offset()),
        std::chrono::seconds(h.clock_skew())};
+  if (h.has_usage()) m.usage = get(h.usage());
   for (const auto& p : h.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});

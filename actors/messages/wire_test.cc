@@ -373,6 +373,11 @@ TEST(wire, fuzzed_messages_are_refused_or_valid_and_never_crash) {
   }
 }
 
+TEST(wire_test, the_usage_arrives_with_what_is_unknown_of_it) {
+  for (const auto& u : {std::optional<usage>(), {usage{}}, {usage{1, 2, 0, 4, MiB(5)}}})
+    EXPECT_EQ(arrived(status{.usage = u}, 0).usage, u);
+}
+
 TEST(wire_test, what_nodes_know_of_their_clocks_arrives) {
   using std::chrono::seconds;
   for (const auto offset : {std::optional<seconds>(), {seconds(0)}, {seconds(7)}})

@@ -75,14 +75,21 @@ void state_machine::advance() {
     if (!next) break;
     apply_one(*std::move(next));
   }
-  options_.node->board->post([&](metrics& m) {
-    m.applied = applied_;
-    m.totals.batches = batches_, m.totals.commands = commands_;
-  });
+  publish();
   if (!usable()) return;
   want_answers();
   snapshots_.make_if_due();
   if (applied_ < committed_) read_gap();
+}
+
+void state_machine::publish() {
+  const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
+  options_.node->board->post([&](metrics& m) {
+    m.applied = applied_;
+    m.totals.batches = batches_, m.totals.commands = commands_;
+    m.usage.writes = writes_, m.usage.reads = reads_;
+    m.usage.keys = counted ? std::optional(counted->keys) : std::nullopt;
+  });
 }
 
 void state_machine::apply_one(apply_queue::item next) {
@@ -101,10 +108,23 @@ bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
     clock_.note(b.time(), self_->clock().now());
     if (!guarded(0, {}, [&] { options_.hosted->set_time(b.time()); })) return false;
   }
-  if (b.kind() == batch_kind::commands) return apply_commands(b, claims);
+  if (b.kind() == batch_kind::commands) return apply_and_count(b, claims);
   if (!guarded(0, {}, [&] { options_.hosted->skip(b.last_index()); })) return false;
   for (claim& c : claims)
     c.to.deliver(self_, outcome{c.id, raft_errc::none, {}, b.last_index(), {}, b.leader()});
+  return true;
+}
+
+// Every node runs the reads inside a command, but only one has their client.
+bool state_machine::apply_and_count(const batch& b, std::vector<claim>& claims) {
+  const auto so_far = [this] {
+    return options_.hosted->operation_counts().value_or(machine::operations{commands_});
+  };
+  const auto before = so_far();
+  if (!apply_commands(b, claims)) return false;
+  const auto after = so_far();
+  writes_ += after.writes - before.writes;
+  if (!claims.empty()) reads_ += after.reads - before.reads;
   return true;
 }
 
@@ -234,11 +254,12 @@ void state_machine::on_answer_more() {
   answering_ = false;
   auto now = self_->clock().now();
   for (const auto end = now + query_slice; now < end; now = self_->clock().now()) {
-    if (!usable() || !queries_.ready(applied_)) return;
+    if (!usable() || !queries_.ready(applied_)) break;
     const auto q = queries_.take();
     now < q.until ? answer(q) : refuse(q, raft_errc::busy);
   }
-  want_answers();
+  publish();
+  if (usable()) want_answers();
 }
 
 void state_machine::answer(const query& q) {
@@ -257,6 +278,7 @@ void state_machine::answer(const query& q) {
       break;
     }
   }
+  reads_ += results.size();
   q.to.deliver(self_, std::move(answer));
 }
 

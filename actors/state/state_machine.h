@@ -61,8 +61,10 @@ class state_machine {
   void on_apply(apply& m);
   void advance();
   void report();
+  void publish();
   void apply_one(apply_queue::item next);
   bool apply_new(const batch& b, std::vector<claim>& claims);
+  bool apply_and_count(const batch& b, std::vector<claim>& claims);
   bool apply_commands(const batch& b, std::vector<claim>& claims);
   bool apply_run(log_index first, frames_view commands, frames& results);
   bool apply_unclaimed(log_index first, frames_view commands);
@@ -102,6 +104,7 @@ class state_machine {
   const log_index held_;  // in the machine's state at the start
   apply_queue waiting_;
   uint64_t batches_ = 0, commands_ = 0;  // applied so far
+  uint64_t writes_ = 0, reads_ = 0;      // as in `usage`
   core::log_clock clock_;
   bool reading_ = false;            // the log, for a gap
   bool failed_ = false;             // the machine threw: it is not called any more

@@ -62,6 +62,23 @@ class MetricsTest(unittest.TestCase):
         only_with_tls = {'troupe_certificate_expiry_timestamp_seconds'}
         self.assertEqual(used - {re.sub('{.*', '', name) for name in now}, only_with_tls)
 
+    def test_commands_count_one_by_one_in_pipelines_and_transactions(self):
+        nodes.await_leader(self.cluster)
+        self.cluster[0].call('SET', 'a', 0)
+        connection = self.cluster[0].connect()
+        self.addCleanup(connection.close)
+        commands = [('INCR', 'a'), ('GET', 'a')] * 50
+        commands += [('MULTI',), ('SET', 'b', 1), ('SET', 'c', 1), ('GET', 'b'), ('EXEC',)]
+        self.assertEqual(connection.pipeline(commands)[-1], ['OK', 'OK', '1'])
+
+        def counted():
+            now = [samples(self.metrics(node)) for node in self.cluster]
+            usage = self.cluster[0].status()['usage']
+            return ({(s['troupe_commands_applied_total'], s['troupe_keys']) for s in now},
+                    sum(s['troupe_reads_answered_total'] for s in now),
+                    usage.get('clients', 0) >= 1, usage.get('memory_bytes', 0) > 1 << 20)
+        nodes.await_until('all is counted', lambda: counted() == ({(53, 3)}, 51, True, True))
+
     def test_the_alerts_are_as_their_own_tests_say(self):
         self.assertEqual(promtool('check', 'rules', RULES), '')
         self.assertEqual(promtool('test', 'rules', 'tools/http/alerts_test.yml'), '')

@@ -71,10 +71,11 @@ class PageTest(unittest.TestCase):
         self.assertEqual(self.shown('#quorum .voter.lost'), [lost.number])
         self.assertEqual(self.shown('#quorum .group.lost'), [])
         self.await_shown('#events li', f'no connection to n{lost.number}')
-        # Each line of each plot has points: writes a second, their median and slowest, the disk.
+        # Each line of each plot has points: writes, reads, median and slowest write, the disk.
         nodes.await_until('the plots are live', lambda: self.page.run(
             '[...document.querySelectorAll("#plots path")]'
-            '.filter(p => p.getAttribute("d").includes("L")).length') == 4)
+            '.filter(p => p.getAttribute("d").includes("L")).length') == 5)
+        self.await_shown('#nodes section', f'Node {leader.number} leader', 'keys', 'clients', 'MiB')
         self.look('failover')
         running.finish()
 

@@ -24,6 +24,22 @@ const status* answer_of(node_id id, const cluster_look& c) {
   return it != c.nodes.end() && it->second ? &*it->second : nullptr;
 }
 
+// How much a count of this node grew between the two looks; nothing when it did not tell twice. A
+// node that started again counts from 0.
+std::optional<uint64_t> growth(uint64_t usage::*count, const status* node,
+                               const cluster_look& before) {
+  const auto* old = node == nullptr ? nullptr : answer_of(node->id, before);
+  if (old == nullptr || !old->usage || !node->usage) return std::nullopt;
+  return (*node->usage).*count - std::min((*node->usage).*count, (*old->usage).*count);
+}
+
+uint64_t reads_between(const cluster_look& before, const cluster_look& now) {
+  uint64_t reads = 0;
+  for (const auto& [id, node] : now.nodes)
+    reads += growth(&usage::reads, answer_of(id, now), before).value_or(0);
+  return reads;
+}
+
 // 99 % of the writes between the two looks took at most so many nanoseconds. 0: there were none.
 uint64_t latency_between(const cluster_look& before, const cluster_look& now) {
   std::vector<uint64_t> counts(std::size(time_bounds));
@@ -70,7 +86,11 @@ void cluster_history::add(cluster_look now, const std::string& when) {
   for (const auto& [id, node] : now.nodes)
     if (node) committed_ = std::max(committed_, node->committed);
   if (before_) {
-    add_newest(past_.writes, earlier ? committed_.value - earlier.value : 0, plotted_seconds);
+    // A follower may be catching up. An older version tells only of log entries.
+    const auto writes = growth(&usage::writes, leader_of(now), *before_);
+    add_newest(past_.writes, writes.value_or(earlier ? committed_.value - earlier.value : 0),
+               plotted_seconds);
+    add_newest(past_.reads, reads_between(*before_, now), plotted_seconds);
     add_newest(past_.latencies, latency_between(*before_, now), plotted_seconds);
     for (const auto& event : events_between(*before_, now))
       add_newest(past_.events, absl::StrCat(when, " ", event), shown_events);

@@ -16,15 +16,6 @@ namespace {
 
 using row = std::vector<std::string>;
 
-const status* leader_of(const cluster_look& c) {
-  const status* found = nullptr;
-  for (const auto& [id, node] : c.nodes)
-    if (node && node->role == to_string(node_role::leader) &&
-        (found == nullptr || found->vote.leader.in < node->vote.leader.in))
-      found = &*node;
-  return found;
-}
-
 // Eighths of a line's height, the greatest number as a whole one.
 std::string plot(const std::vector<uint64_t>& numbers) {
   static constexpr const char* heights[] = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
@@ -115,6 +106,21 @@ std::string nodes_text(const cluster_look& c) {
   return aligned(table);
 }
 
+std::string usage_text(const cluster_look& c) {
+  std::string out;
+  for (const auto& [id, node] : c.nodes) {
+    if (!node || !node->usage) continue;
+    const usage& u = *node->usage;
+    std::vector<std::string> parts;
+    if (u.keys) parts.push_back(absl::StrCat(*u.keys, " keys"));
+    if (u.clients) parts.push_back(absl::StrCat(*u.clients, " clients"));
+    if (u.memory) parts.push_back(absl::StrCat(u.memory.value >> 20, " MiB of memory"));
+    if (!parts.empty())
+      absl::StrAppend(&out, "node ", id.value, ": ", absl::StrJoin(parts, ", "), "\n");
+  }
+  return out;
+}
+
 // What is not as it should be, and what takes long.
 std::string troubles_text(const cluster_look& c) {
   std::string out;
@@ -155,10 +161,19 @@ std::string plots_text(const cluster_past& past) {
   return absl::StrCat(
       "writes a second: ", past.writes.back(), " ", plot(past.writes),
       "\n99 % of them within: ", ms(std::chrono::nanoseconds(past.latencies.back())), " ",
-      plot(past.latencies), "\n");
+      plot(past.latencies), "\nreads a second: ", past.reads.back(), " ", plot(past.reads), "\n");
 }
 
 }  // namespace
+
+const status* leader_of(const cluster_look& c) {
+  const status* found = nullptr;
+  for (const auto& [id, node] : c.nodes)
+    if (node && node->role == to_string(node_role::leader) &&
+        (found == nullptr || found->vote.leader.in < node->vote.leader.in))
+      found = &*node;
+  return found;
+}
 
 std::string cluster_text(const cluster_look& now, const cluster_past& past) {
   const auto* leader = leader_of(now);
@@ -166,8 +181,8 @@ std::string cluster_text(const cluster_look& now, const cluster_past& past) {
   return absl::StrCat(
       leader == nullptr ? "no leader" : absl::StrCat("node ", leader->id.value, " leads"), ", ",
       answer, " of ", now.nodes.size(), " nodes answer\n", plots_text(past), nodes_text(now),
-      leader == nullptr ? "" : followers_text(*leader), quorums_text(now), troubles_text(now),
-      absl::StrJoin(past.events, "\n"), past.events.empty() ? "" : "\n");
+      usage_text(now), leader == nullptr ? "" : followers_text(*leader), quorums_text(now),
+      troubles_text(now), absl::StrJoin(past.events, "\n"), past.events.empty() ? "" : "\n");
 }
 
 std::string cluster_json(const cluster_look& now) {

@@ -20,7 +20,11 @@ struct cluster_past {
   std::vector<uint64_t> writes;     // of each second
   std::vector<uint64_t> latencies;  // 99 % of these took at most so many nanoseconds
   std::vector<std::string> events;
+  std::vector<uint64_t> reads = {};  // of each second
 };
+
+// The newest leader that answers; null when none does.
+const status* leader_of(const cluster_look& c);
 
 std::string cluster_text(const cluster_look& now, const cluster_past& past);
 // One line.

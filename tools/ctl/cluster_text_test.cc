@@ -34,10 +34,12 @@ TEST(ClusterText, ShowsAllMembersAtOneScale) {
   auto c = one_is_silent();
   c.nodes[node_id(1)]->replication = {
       {.id = node_id(2), .state = "streaming", .in_flight = KiB(1)}};
-  EXPECT_EQ(cluster_text(c, {{0, 50, 100}, {0, 2'000'000, 1'000'000}, {"an event"}}),
+  c.nodes[node_id(1)]->usage = usage{.keys = 7, .clients = 2, .memory = MiB(30)};
+  EXPECT_EQ(cluster_text(c, {{0, 50, 100}, {0, 2'000'000, 1'000'000}, {"an event"}, {8, 0, 4}}),
             "node 1 leads, 2 of 3 nodes answer\n"
             "writes a second: 100 ▁▄█\n"
             "99 % of them within: 1.0 ms ▁█▄\n"
+            "reads a second: 4 █▁▄\n"
             "node  role      votes for    log                   last  applied  lacks  snapshot  "
             "disk     free     sync, longest\n"
             "1     leader    1 in term 3  ####################  100   100      0      none      "
@@ -45,6 +47,7 @@ TEST(ClusterText, ShowsAllMembersAtOneScale) {
             "2     follower  1 in term 3  ##########..........  50    50       50     none      "
             "1.0 GiB  3.0 GiB  1.5 ms, 20.0 ms\n"
             "3     does not answer at c:3\n"
+            "node 1: 7 keys, 2 clients, 30 MiB of memory\n"
             "follower 2: streaming, 1024 bytes in its window\n"
             "quorum majority(1,2,3) answers\n"
             "an event\n");
@@ -82,6 +85,20 @@ TEST(ClusterText, JsonHasTheStatusOfEachNodeThatAnswers) {
   EXPECT_NE(text.find(R"("leader_id":1)"), std::string::npos) << text;
   EXPECT_NE(text.find(R"("3":null)"), std::string::npos) << text;
   EXPECT_NE(text.find(R"("last_log_index":50)"), std::string::npos) << text;
+}
+
+TEST(ClusterHistory, CountsTheWritesOfTheLeaderAndTheReadsOfAllNodes) {
+  cluster_history history;
+  auto c = one_is_silent();
+  c.nodes[node_id(1)]->usage = usage{1000, 50};
+  c.nodes[node_id(2)]->usage = usage{0, 5};
+  history.add(c, "12:00:00");
+  c.nodes[node_id(1)]->committed += 2;
+  c.nodes[node_id(1)]->usage = usage{1100, 150};
+  c.nodes[node_id(2)]->usage = usage{1100, 25};
+  history.add(c, "12:00:01");
+  EXPECT_EQ(history.past().writes, std::vector<uint64_t>{100});
+  EXPECT_EQ(history.past().reads, std::vector<uint64_t>{120});
 }
 
 TEST(ClusterHistory, TellsWhatHappenedBetweenTwoLooks) {

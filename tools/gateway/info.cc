@@ -4,11 +4,11 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "tools/node/resident_memory.h"
 #include "tools/resp/translate.h"
 
 namespace troupe::tools {
@@ -22,13 +22,6 @@ void add_line(std::string& to, const char* name, const Value&... value) {
 void add_bytes(std::string& to, const char* name, uint64_t bytes) {
   add_line(to, name, bytes);
   absl::StrAppendFormat(&to, "%s_human:%.2fM\r\n", name, static_cast<double>(bytes) / (1 << 20));
-}
-
-uint64_t resident_bytes() {
-  std::ifstream file("/proc/self/statm");
-  uint64_t all = 0, resident = 0;
-  file >> all >> resident;
-  return resident * static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
 }
 
 void add_server(const node_facts& f, std::string& to) {

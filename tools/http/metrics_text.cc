@@ -112,16 +112,22 @@ void add_snapshots(const metrics& m, exposition& to) {
 }
 
 void add_writes(const metrics& m, const measurements& counted, exposition& to) {
-  to.counter("troupe_commands_applied_total", "Commands that the state machine applied.");
-  to.add(m.totals.commands);
+  to.counter(
+      "troupe_commands_applied_total",
+      "Writes that the state machine applied. Each one in a pipeline or transaction counts.");
+  to.add(m.usage.writes);
   to.counter("troupe_batches_applied_total", "Batches in which they came.");
   to.add(m.totals.batches);
+  to.counter("troupe_reads_answered_total", "Reads that the state machine of this node answered.");
+  to.add(m.usage.reads);
+  to.gauge("troupe_keys", "Keys in the state of this node, while it has one.");
+  if (m.usage.keys) to.add(*m.usage.keys);
   to.histogram("troupe_write_seconds",
                "Time from the arrival of a write at this leader until it was appended, durable on "
                "this node, committed, and applied. A batch counts once, by its oldest command.");
   for (size_t stage = 0; stage < write_stages; ++stage)
     to.add_seconds(counted.writes[stage], {{"stage", stage_names[stage]}});
-  to.histogram("troupe_batch_commands", "Commands in a batch that this leader made.");
+  to.histogram("troupe_batch_commands", "Log entries in a batch that this leader made.");
   to.add(counted.batch_commands);
   to.histogram("troupe_batch_bytes", "Bytes of such a batch.");
   to.add(counted.batch_bytes);

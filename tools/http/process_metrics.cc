@@ -1,22 +1,14 @@
 #include "tools/http/process_metrics.h"
 
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include <filesystem>
-#include <fstream>
 
 #include "proto/logging/async_stderr.h"
+#include "tools/node/resident_memory.h"
 
 namespace troupe::http {
 namespace {
-
-uint64_t resident_bytes() {
-  std::ifstream file("/proc/self/statm");
-  uint64_t all = 0, resident = 0;
-  file >> all >> resident;
-  return resident * static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
-}
 
 duration processor_time() {
   rusage used{};
@@ -43,7 +35,7 @@ void add_process(exposition& to) {
   to.counter("process_cpu_seconds_total", "Processor time of this process.");
   to.add_seconds(processor_time());
   to.gauge("process_resident_memory_bytes", "Memory of this process.");
-  to.add(resident_bytes());
+  to.add(tools::resident_bytes());
   to.gauge("process_open_fds", "File descriptors that are open.");
   to.add(open_files());
   to.gauge("process_max_fds", "File descriptors that may be open.");

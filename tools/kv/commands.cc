@@ -26,6 +26,12 @@ constexpr uint64_t most_added = 4 << 20;
 // The reads of a transaction leave so much room for the replies of its writes.
 constexpr size_t kept_for_writes = 1 << 20;
 
+// Not a container of commands, and not what the gateway sends by itself for a client that waits.
+bool is_clients_write(const command& c) {
+  if (c.what == op::wait) return (c.flags & asked_before) == 0;
+  return c.what != op::transact && c.what != op::pipeline && c.what != op::leave;
+}
+
 }  // namespace
 
 void commands::set_time(log_time now) {
@@ -121,6 +127,7 @@ std::string_view commands::run_function(command& c) {
 
 std::string_view commands::execute(command& c) {
   busiest_.see(c);
+  writes_ += is_clients_write(c) ? 1 : 0;
   switch (c.what) {
     case op::del:
       return del(c);
@@ -264,6 +271,7 @@ std::string_view commands::run_part(const command& whole, command& part, size_t 
   const bool writes = is_write(part.what);
   if (room == 0 && !writes && !has_short_answer(part.what)) return too_long_in_log;
   clock_ = {};
+  reads_ += writes ? 0 : 1;
   size_t& bound = writes ? reply_.most_returned : reply_.most;
   const size_t usual = std::exchange(bound, room);
   const auto reply = writes ? execute(part) : answer(part);

@@ -12,6 +12,7 @@
 
 #include <string>
 
+#include "actors/machine.h"
 #include "proto/frames.h"
 #include "tools/kv/busiest.h"
 #include "tools/kv/call.h"
@@ -40,6 +41,7 @@ class commands {
   void set_time(log_time now);
   log_time due() const;
   void set_clock(log_time now) { clock_ = now; }
+  troupe::machine::operations counts() const { return {writes_, reads_, data_.size()}; }
 
  private:
   // Each returns a reply that is valid until the next one.
@@ -73,6 +75,7 @@ class commands {
   log_index now_;     // the log entry that is applied
   call::chance luck_;
   busiest busiest_;
+  uint64_t writes_ = 0, reads_ = 0;  // that clients sent; the reads inside commands only
 };
 
 }  // namespace troupe::kv

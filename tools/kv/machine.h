@@ -29,6 +29,7 @@ class machine final : public troupe::machine {
   log_time time_of_state() const override { return data_.time(); }
   log_time due() const override { return commands_.due(); }
   void set_clock(log_time now) override { commands_.set_clock(now); }
+  std::optional<operations> operation_counts() const override { return commands_.counts(); }
 
   table& data() { return data_; }
   const sessions& known_sessions() const { return sessions_; }

@@ -64,6 +64,7 @@ class rocksdb_machine final : public troupe::machine {
   log_time time_of_state() const override { return state_->data().time(); }
   log_time due() const override { return commands_->due(); }
   void set_clock(log_time now) override { commands_->set_clock(now); }
+  std::optional<operations> operation_counts() const override { return commands_->counts(); }
   bool blocks() const override { return true; }
   // Deletes the whole state, for a log that no longer has the entries that were applied.
   absl::Status start_anew();

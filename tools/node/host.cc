@@ -22,6 +22,7 @@
 #include "tools/kv/snapshot.h"
 #include "tools/node/join.h"
 #include "tools/node/periodic.h"
+#include "tools/node/resident_memory.h"
 #include "tools/node/status_page.h"
 
 namespace troupe::tools {
@@ -104,7 +105,7 @@ class real_host final : public host {
   ~real_host() override {
     stopping_ = true;
     stall_checks_.reset();
-    founder_checks_.reset();
+    each_second_.reset();
     if (node_) node_->shutdown();
   }
 
@@ -163,10 +164,7 @@ class real_host final : public host {
     const auto& s = known.value;
     warn_of_differences(flags_, s.members);
     warn_of_address(*node_, flags_);
-    if (flags_.cluster.nodes().size() == 1)
-      founder_checks_.emplace(std::chrono::seconds(1), [this, warned = false]() mutable {
-        warned = warned || warn_of_founding(flags_, node_->metrics().members);
-      });
+    each_second_.emplace(std::chrono::seconds(1), [this] { look_at_node(); });
     auto raft_port = publish(*node_, system_, flags_.listen_address, flags_.access.nodes);
     if (!raft_port.ok()) return raft_port.status();
     gateway_options g;
@@ -191,6 +189,11 @@ class real_host final : public host {
   }
 
  private:
+  void look_at_node() {
+    node_->report_usage(traffic_->get().connections, byte_count(resident_bytes()));
+    if (may_found_) may_found_ = !warn_of_founding(flags_, node_->metrics().members);
+  }
+
   void begin_to_join(uint64_t incarnation, std::function<void()> joined) {
     const auto link_to =
         remote_resolver(system_, flags_.config.timing, flags_.id, flags_.access.nodes);
@@ -236,7 +239,8 @@ class real_host final : public host {
   std::atomic<bool> serving_ = false;  // the gateway accepts clients
   const std::shared_ptr<shown_traffic> traffic_ = std::make_shared<shown_traffic>();
   std::unique_ptr<http::server> pages_;
-  std::optional<periodic> stall_checks_, founder_checks_;
+  std::optional<periodic> stall_checks_, each_second_;
+  bool may_found_ = flags_.cluster.nodes().size() == 1;  // and has not said so
   bool joining_ = false;
   std::atomic<bool> stopping_ = false;
 };

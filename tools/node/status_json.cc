@@ -68,6 +68,14 @@ json disk(const disk_use& d) {
           {"takes_writes", !d.full}};
 }
 
+json usage_json(const usage& u) {
+  json out = {{"writes", u.writes}, {"reads", u.reads}};
+  if (u.keys) out["keys"] = *u.keys;
+  if (u.clients) out["clients"] = *u.clients;
+  if (u.memory) out["memory_bytes"] = u.memory.value;
+  return out;
+}
+
 }  // namespace
 
 std::string status_json(const status& s, const std::string& machine) {
@@ -92,6 +100,7 @@ std::string status_json(const status& s, const std::string& machine) {
               {"version", s.version}};
   if (s.time_offset.count() != 0) out["time_offset_s"] = s.time_offset.count();
   if (is_wrong_clock(s.clock_skew)) out["clock_skew_s"] = s.clock_skew.count();
+  if (s.usage) out["usage"] = usage_json(*s.usage);
   if (s.disk) out["disk"] = disk(s.disk);
   if (!s.state_lost.empty()) out["state_lost"] = s.state_lost;
   if (!machine.empty()) out["machine"] = machine;

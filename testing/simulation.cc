@@ -226,7 +226,9 @@ class simulation {
     if (guests_) guests_->inspect();
     const auto leader = look().leader;
     run_until(scheduler_.now() + quiet_time, [] { return false; });
-    if (good() && (look().leader != leader || !agreed()))
+    // The leader registers the start of a node when a slow disk has written an entry.
+    const bool agrees = run_until(scheduler_.now() + quiet_time, [&] { return agreed(); });
+    if (good() && (look().leader != leader || !agrees))
       complain("the leader is deposed although nothing is wrong");
   }
 

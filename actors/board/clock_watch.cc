@@ -1,7 +1,9 @@
 #include "actors/board/clock_watch.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "actors/core/time_offset.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -34,9 +36,10 @@ void log_skew(node_id id, seconds skew) {
 void clock_watch::look(const node_context& node, instant now, log_time time, seconds offset) {
   if (std::exchange(offset_, offset) == offset && now < next_) return;
   next_ = now + seconds(1);
-  const auto ms = static_cast<int64_t>(node.clock.read(now).shown().value - time.value);
+  constexpr std::chrono::milliseconds most = core::max_time_offset;
+  const std::chrono::milliseconds ahead(node.clock.read(now).shown().value - time.value);
   const auto skew =
-      time ? std::chrono::round<seconds>(std::chrono::milliseconds(ms)) + offset : seconds(0);
+      time ? std::chrono::round<seconds>(std::clamp(ahead, -most, most)) + offset : seconds(0);
   const auto last = std::exchange(skew_, skew);
   const bool is_steady = last && std::chrono::abs(skew - *last) <= seconds(1);
   seconds offset_before = offset, skew_before = skew;

@@ -36,6 +36,8 @@ inline std::chrono::seconds next_offset(std::chrono::seconds offset, log_time ti
     return milliseconds(std::min(time.value - std::min(time, clock).value, most));
   };
   const auto least = ahead_of(clocks.most), most = ahead_of(clocks.least);
+  // Write quorums need not intersect, so two may disagree. Then neither counts.
+  if (least > most) return offset;
   if (least >= offset + tolerance) return std::chrono::round<std::chrono::seconds>(least);
   if (most <= offset - tolerance) return std::chrono::round<std::chrono::seconds>(most);
   return offset;

@@ -240,9 +240,12 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
     on_conflict(ticket, reply.hint);
   }
   last_answer_ = now();
-  self_->send(options_.leader,
-              acked{options_.session, options_.peer, matched ? reply.durable : log_id{}, *sent,
-                    reply.round, incarnation_, reply.clock, reply.started, reply.clock_set_by});
+  // After a conflict the leader may still count entries that the follower has lost, and must not
+  // register one of those for its start.
+  const auto durable = matched ? reply.durable : log_id{};
+  const auto started = matched ? reply.started : log_id{};
+  self_->send(options_.leader, acked{options_.session, options_.peer, durable, *sent, reply.round,
+                                     incarnation_, reply.clock, started, reply.clock_set_by});
   return true;
 }
 

@@ -15,13 +15,14 @@ namespace troupe {
 class timekeeper {
  public:
   // Until the machine says otherwise, something of earlier leaders may be due at any moment.
-  // `behind_snapshot`: the log does not go back to its beginning.
+  // `behind_snapshot`: the log does not go back to its beginning, so after a restore the state may
+  // have a later time than any batch.
   timekeeper(const node_context& node, core::log_clock clock, bool behind_snapshot, instant now)
       : node_(node),
         clock_(clock),
         jumps_(node.clock.read(now).since_start),
         offset_(node.board->time_offset().value_or(std::chrono::seconds(0))),
-        awaits_state_(behind_snapshot && !clock.runs()),
+        awaits_state_(behind_snapshot),
         due_(clock.runs() ? 1 : 0) {}
 
   // Whether batches of the log have a time already.

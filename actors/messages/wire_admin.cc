@@ -311,7 +311,8 @@ bool decode(received bytes, status& m) {
        h.incarnation(),
        h.run(),
        offset_of(h.time_offset()),
-       std::chrono::seconds(h.clock_skew())};
+       std::clamp(std::chrono::seconds(h.clock_skew()), -core::max_time_offset,
+                  core::max_time_offset)};
   if (h.has_usage()) m.usage = get(h.usage());
   for (const auto& p : h.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),

@@ -59,6 +59,9 @@ class ClocksTest(unittest.TestCase):
             done = ctl.pipe('restore', backup, f'{new.directory}/data',
                             f'1=127.0.0.1:{new.raft_port}')
             self.assertEqual(done.returncode, 0, done.stderr)
+            # No write has brought the time of the state into the log.
+            self.assertIsNone(new.start().call('GET', 'nothing'))
+            new.kill()
             self.assert_dates_are_right(new.start())
 
     def test_a_slow_clock_that_is_set_right_is_reported_and_a_restart_corrects_the_time(self):

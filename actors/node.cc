@@ -73,6 +73,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   const node_config& config = options;
   node_context shared{.id = options.id, .config = config, .storage_blocks = blocks};
   shared.address = options.address;
+  shared.genesis_is_complete = options.genesis_is_complete;
   shared.clock = options.clock.value_or(wall_clock(system.clock().now()));
   shared.board = std::make_shared<observed>(options.id);
   shared.store =

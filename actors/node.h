@@ -30,6 +30,9 @@ struct node_options : node_config {
   // take (metrics::disk).
   std::string data_dir;
   std::string address;  // where other nodes reach this one; empty: where the membership says
+  // Nodes at other addresses than all of their membership look for each other only where `genesis`
+  // says, if it has several nodes. With this flag, a genesis of one node counts, too.
+  bool genesis_is_complete = false;
 };
 
 // Whether a node can run with these options; errors as of check(node_config).

@@ -167,6 +167,20 @@ TEST_F(copies_test, copies_for_staging_that_start_first_never_meet_the_original_
   EXPECT_EQ(s.applied_at(node_id(1)), 2u) << "the two writes at the originals";
 }
 
+TEST_F(copies_test, copies_for_staging_never_meet_a_member_that_they_do_not_list) {
+  auto& s = play(5, 5);
+  s.run_for(100ms);
+  for (const auto id : ids({1, 2, 3, 4, 5})) s.nodes().kill(id);
+  for (const auto id : ids({4, 5})) up_again(id);
+  for (const auto id : ids({1, 2, 3})) launch_elsewhere(id, copy_of(id), staging());
+  s.run_for(5s);
+  EXPECT_EQ(write_at(*impostors_.front()), raft_errc::none);
+  s.run_for(5s);
+  for (const auto id : ids({4, 5})) EXPECT_EQ(s.applied_at(id), 0u) << "they have no leader";
+  for (const auto id : ids({1, 2, 3})) up_again(id);
+  expect_original_addresses();
+}
+
 // -- rollbacks ------------------------------------------------------------------------------------
 
 TEST_F(copies_test, a_directory_that_was_rolled_back_over_a_restart_is_refused_and_can_rejoin) {
@@ -241,6 +255,32 @@ TEST_F(copies_test, a_wiped_founder_stops_although_it_restarted_before_it_was_re
   auto& again = launch({node_id(1), files, node_id(1), members_of(1)});
   up_again(node_id(2));
   expect_refusal(again, "founder");
+}
+
+TEST_F(copies_test, a_wiped_founder_stops_although_it_has_moved) {
+  auto& s = grow(kind::add_voters, {2, 3});
+  const node_id id(1);
+  s.nodes().kill(id);
+  s.nodes().move(id);
+  up_again(id);
+  s.run_for(10s);
+  const auto there = core::membership::of_majority({{id, s.nodes().address(id)}});
+  ASSERT_EQ(s.nodes().members_at(node_id(2)).nodes().at(id).address, s.nodes().address(id));
+  expect_refusal(launch_in_place(id, std::make_shared<storage::memory_env>(), there), "founder");
+}
+
+TEST_F(copies_test, a_founder_that_was_rolled_back_to_when_it_was_alone_stops) {
+  auto& s = play(3, 1);
+  const node_id id(1);
+  const auto files = copy_of(id);
+  ASSERT_EQ(order(change(kind::add_voters, {2, 3})), raft_errc::none) << reply_.why;
+  s.run_for(1s);
+  for (const auto other : ids({2, 3})) s.nodes().kill(other);
+  auto& alone = launch_in_place(id, files);
+  s.run_for(1s);
+  for (int i = 0; i < 20; ++i) ASSERT_EQ(write_at(alone), raft_errc::none);
+  up_again(node_id(2));
+  expect_refusal(alone, "had other members");
 }
 
 // The follower still takes node 1 for the leader.

@@ -75,7 +75,9 @@ class network {
   std::string address(node_id id) const;
   // The node gets another address. Whoever looks for it at the old one finds nobody.
   void move(node_id id);
-  bool deserted(const std::string& address) const { return deserted_.contains(address); }
+  bool deserted(const std::string& address) const {
+    return deserted_.contains(address) || address.starts_with("unknown-");
+  }
 
   // -- faults -----------------------------------------------------------------------------------
 

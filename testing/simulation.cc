@@ -227,7 +227,7 @@ class simulation {
     const auto leader = look().leader;
     run_until(scheduler_.now() + quiet_time, [] { return false; });
     // The leader registers the start of a node when a slow disk has written an entry.
-    const bool agrees = run_until(scheduler_.now() + quiet_time, [&] { return agreed(); });
+    const bool agrees = run_until(limit + quiet_time, [&] { return agreed(); });
     if (good() && (look().leader != leader || !agrees))
       complain("the leader is deposed although nothing is wrong");
   }

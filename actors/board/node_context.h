@@ -21,7 +21,8 @@ struct node_context {
   snapshot_sink_actor sink;     // empty: the node has no snapshots, and keeps its whole log
   bool storage_blocks = false;  // an actor that reads files gets a thread of its own
   wall_clock clock{instant()};
-  std::string address;  // see node_options
+  std::string address;  // these two as in node_options
+  bool genesis_is_complete = false;
 };
 
 using context_ptr = std::shared_ptr<const node_context>;

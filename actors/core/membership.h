@@ -28,8 +28,9 @@ struct member {
   // A committed entry that the node wrote after its last start. A directory that lacks it is an
   // older copy, and is refused (registrar.h). Empty: none is registered.
   log_id acknowledged = {};
-  // When the node was a cluster by itself, at this address; 0: it never was. Its configuration may
-  // found another one if its disk is lost.
+  // Of a node that once was a cluster by itself, and may found another one if its disk is lost:
+  // since when it is at this address. 0: it never was. `moved`: it was not found there yet.
+  static constexpr log_time moved{UINT64_MAX};
   log_time founded = {};
 
   bool operator==(const member&) const = default;

@@ -55,9 +55,14 @@ membership with_founder(const membership& current, const membership& next, log_t
   for (auto& [id, node] : nodes) {
     const auto before = current.nodes().find(id);
     if (before == current.nodes().end()) continue;
-    if (before->second.address != node.address)
-      node.founded = {};
-    else if (current.nodes().size() == 1 && !node.founded)
+    const auto& old = before->second;
+    const bool alone = current.nodes().size() == 1;
+    if (!alone && !old.founded) continue;
+    // Only a node that has answered gets a start registered.
+    const bool found = alone || old.acknowledged != node.acknowledged;
+    if (old.address != node.address)
+      node.founded = member::moved;
+    else if (found && (!old.founded || old.founded == member::moved))
       node.founded = now;
   }
   return {next.configs(), std::move(nodes)};

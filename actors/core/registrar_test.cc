@@ -57,7 +57,7 @@ TEST(registrar_test, operators_neither_set_nor_clear_what_is_registered) {
   EXPECT_EQ(goal->directory_of(node_id(3)), known_directory{});
 }
 
-TEST(registrar_test, a_sole_member_is_the_founder_for_as_long_as_it_keeps_its_address) {
+TEST(registrar_test, a_sole_member_is_the_founder_at_each_address_where_it_is_found) {
   const auto alone = membership::of_majority({{first_node, "a"}});
   const auto grown = with_founder(alone, pair_with({}), log_time(5));
   EXPECT_EQ(grown.directory_of(first_node).founded, log_time(5));
@@ -66,7 +66,11 @@ TEST(registrar_test, a_sole_member_is_the_founder_for_as_long_as_it_keeps_its_ad
   auto nodes = grown.nodes();
   nodes[first_node].address = "c";
   const auto moved = with_founder(grown, {grown.configs(), nodes}, log_time(6));
-  EXPECT_FALSE(moved.directory_of(first_node).founded);
+  EXPECT_EQ(moved.directory_of(first_node).founded, member::moved);
+  nodes = moved.nodes();
+  nodes[first_node].acknowledged.index = log_index(9);
+  const auto found = with_founder(moved, {moved.configs(), nodes}, log_time(7));
+  EXPECT_EQ(found.directory_of(first_node).founded, log_time(7));
 }
 
 }  // namespace

@@ -127,6 +127,9 @@ void leader::finish_change(raft_errc code, std::string why) {
 void leader::write_membership(const core::membership& wanted) {
   const auto next = core::with_founder(protocol_.members(), wanted, options_.node->clock(now()));
   if (gathering_.has_entries()) seal(batch_kind::commands);
+  // A copy from the time when this node was alone would serve alone, so growth counts as a start.
+  if (protocol_.members().nodes().size() == 1 && next.nodes().size() > 1)
+    directories_.on_start(protocol_.members(), own_id(), protocol_.last().last);
   gathering_.add_entry(encode_membership(next));
   seal(batch_kind::membership);
   const auto at = protocol_.last().last;

@@ -199,12 +199,16 @@ bool decode(received, done&) {
   return true;
 }
 template <>
-// Whoever gets it over the wire is asked itself.
-parts encode(const status_request&) {
-  return {};
+parts encode(const status_request& m) {
+  proto::StatusRequest h;
+  h.set_of(m.of.value);
+  return only(h);
 }
 template <>
-bool decode(received, status_request&) {
+bool decode(received bytes, status_request& m) {
+  proto::StatusRequest h;
+  if (!parse(bytes, 0, h)) return false;
+  m.of = node_id(h.of());
   return true;
 }
 

@@ -201,7 +201,7 @@ TEST(wire, administration_arrives) {
   EXPECT_EQ(arrived(initialize{members}, 0).members, members);
   arrived(done{}, 0);
   EXPECT_EQ(arrived(admin_reply{raft_errc::none, {}, at_9, "done"}, 0).at, at_9);
-  arrived(status_request{}, 0);
+  EXPECT_EQ(arrived(status_request{node_id(3)}, 0).of, node_id(3));
   EXPECT_EQ(arrived(hash_log{log_index(6)}, 0).index, log_index(6));
   EXPECT_EQ(arrived(log_hash{0}, 0).hash, std::optional<uint64_t>(0));
   EXPECT_EQ(arrived(log_hash{}, 0).hash, std::nullopt);

@@ -73,6 +73,8 @@ bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory
   if (!leads && known.outdates(voter_.incarnation(), voter_.acknowledged())) {
     refuse_copy(absl::StrCat("node ", id, " has written entry ", known.acknowledged.index.value,
                              ", which is not here"));
+  } else if (missed_growth(known)) {
+    refuse_copy(absl::StrCat("it is from before the cluster of node ", id, " had other members"));
   } else if (replaces_founder(cluster, known)) {
     refuse(absl::StrCat(
         "it was empty and bootstrapped a new cluster, but node ", id,
@@ -100,6 +102,15 @@ bool directory_guard::on_status(const status& other) {
   return on_addressed(voter_.cluster(), known, /*leads=*/false);
 }
 
+// A sole member may have written other entries since, so the end of its log proves nothing. But
+// entries are registered only behind a membership of several nodes.
+bool directory_guard::missed_growth(const core::known_directory& known) const {
+  const auto& nodes = members_.members().nodes();
+  return known.incarnation == voter_.incarnation() && nodes.size() == 1 &&
+         nodes.contains(node_.id) && !voter_.joined() && !voter_.lacks_entries() &&
+         members_.at().index < known.acknowledged.index;
+}
+
 // Only a cluster of one that began by itself gives way, and only to a cluster that was founded
 // earlier under the same id and address. An older version tells no time, but then both have the
 // same first membership.
@@ -107,6 +118,7 @@ bool directory_guard::replaces_founder(uint64_t cluster, const core::known_direc
   const auto& nodes = members_.members().nodes();
   if (known.incarnation == 0 || known.incarnation == voter_.incarnation()) return false;
   if (nodes.size() != 1 || !nodes.contains(node_.id) || voter_.joined()) return false;
+  if (known.founded == core::member::moved) return false;
   const auto& own = nodes.at(node_.id);
   const auto alone = core::membership::of_majority({{node_.id, own.address}});
   const bool younger = !voter_.started() || own.founded > known.founded;

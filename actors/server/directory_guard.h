@@ -47,6 +47,7 @@ class directory_guard {
 
  private:
   void ask_for_original();
+  bool missed_growth(const core::known_directory& known) const;
   bool replaces_founder(uint64_t cluster, const core::known_directory& known) const;
   void refuse_copy(const std::string& proof);
   void refuse(const std::string& why);

@@ -31,7 +31,9 @@ whereabouts::whereabouts(self_ptr self, const node_context& node, const core::ac
 void whereabouts::begin(const core::membership& genesis) {
   look_later();
   const auto& named = genesis.nodes();
-  if (named.size() < 2 || named.at(node_.id).address != node_.address) return;
+  if (named.size() < (node_.genesis_is_complete ? 1 : 2) ||
+      named.at(node_.id).address != node_.address)
+    return;
   if (members_.members().empty() || first_batch(genesis)->checksum() == voter_.cluster()) return;
   relocation_ = named;
   on_membership();
@@ -53,9 +55,12 @@ void whereabouts::on_membership() {
 }
 
 core::membership whereabouts::relocated(const core::membership& members) const {
+  if (relocation_.empty()) return members;
   auto nodes = members.nodes();
-  for (const auto& [id, named] : relocation_)
-    if (nodes.contains(id)) nodes[id].address = named.address;
+  // A member that is not listed may be an original. A leader writes the placeholder into the log.
+  for (auto& [id, node] : nodes)
+    node.address = relocation_.contains(id) ? relocation_.at(id).address
+                                            : "unknown-" + std::to_string(id.value);
   return {members.configs(), std::move(nodes)};
 }
 

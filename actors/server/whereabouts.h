@@ -8,7 +8,8 @@
 //
 // A first membership that shares no address with the log's says that the whole cluster is somewhere
 // else now: it has moved, or these directories are copies. The node then looks for the others only
-// there, so that copies never meet the original cluster.
+// there, and nowhere for those that it does not list, so that copies never meet the original
+// cluster.
 //
 // Part of the server actor.
 #pragma once

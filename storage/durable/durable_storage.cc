@@ -80,6 +80,7 @@ absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::open(
   TROUPE_TRY_LET(opened->vote_, vote_file::open(files, options.dir, *owner));
   if (options.cut_damage) TROUPE_TRY(opened->open_log(options));
   opened->refusal_ = read_refusal(files, options.dir);
+  if (!absl::IsFailedPrecondition(opened->refusal_)) TROUPE_TRY(opened->refusal_);
   TROUPE_EVENT(info) << "opened with vote " << opened->saved_vote();
   return opened;
 }

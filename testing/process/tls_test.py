@@ -23,8 +23,11 @@ class TlsTest(unittest.TestCase):
         for more in (['--tls_plain_too'], []):
             for node in cluster:
                 self.restart(node, *certificates.flags(self.files), *more)
-                nodes.await_same_log(self, cluster)
+                last = nodes.await_leader(cluster).status()['last_log_index']
+                nodes.await_until('it has caught up',
+                                  lambda: node.status()['applied_index'] >= last)
         running.finish()
+        nodes.await_same_log(self, cluster)
         load.check_writes(self, cluster, running.writers)
         code, _, said = ctl.run(cluster[0].raft_port, 'members')
         self.assertEqual(code, ctl.REFUSED)

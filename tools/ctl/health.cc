@@ -24,6 +24,11 @@ std::string problem_of(const survey& s, node_id id) {
     if (peer->state == "unreachable") return "is not reached by the leader";
   }
   if (own.members.empty()) return "has no data";
+  // A node that has applied as much as this would have the same membership, or a later one.
+  const auto& at = s.view.membership_at;
+  if (s.confirmed && at.index <= std::min(*s.confirmed, own.applied) &&
+      own.membership_at.index <= at.index && own.membership_at != at)
+    return "has another log than the leader";
   if (s.confirmed && own.applied < *s.confirmed)
     return absl::StrCat("is behind: it has applied up to entry ", own.applied.value, " of ",
                         s.confirmed->value);

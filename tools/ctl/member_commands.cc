@@ -117,8 +117,21 @@ absl::StatusOr<action> parse_set_priority(words args) {
   };
 }
 
+// A node that has not been told of the cluster grants no vote.
+exit_code init_others(session& s, const core::membership& first) {
+  for (const auto& [id, member] : first.nodes()) {
+    auto other = s.node.connect_to(member.address, s.chosen.patience);
+    if (!other.ok() || !other->ask<troupe::done>(initialize{first}, s.chosen.patience))
+      return say(unknown, absl::StrCat("node ", id.value, " at ", member.address,
+                                       " has not confirmed; run the same command there"));
+  }
+  return done;
+}
+
 exit_code init(session& s, const core::membership& first) {
   if (s.node.ask<troupe::done>(initialize{first}, s.chosen.patience)) {
+    if (first.nodes().size() > 1)
+      if (const auto code = init_others(s, first); code != done) return code;
     print(s.chosen.json ? "{}\n" : "done\n");
     return done;
   }

@@ -147,6 +147,7 @@ class real_host final : public host {
     o.machine = std::move(machine);
     o.resolve = remote_resolver(system_, flags_.config.timing, flags_.id, flags_.access.nodes);
     o.genesis = flags_.cluster;
+    o.genesis_is_complete = flags_.cluster_given;
     o.data_dir = flags_.data_dir;
     o.address = flags_.raft_text;
     auto started = start_node(system_, std::move(o));

@@ -104,6 +104,9 @@ class machine {
   // log and no other, so a machine keeps `log_storage::incarnation` with its state. 0, as of a
   // machine in memory: everything is applied.
   virtual log_index applied() const { return {}; }
+  // For a machine that wraps another one, and needs the log again for itself: what the inner one
+  // has applied. The node refuses a log that ends before it.
+  virtual log_index applied_inside() const { return applied(); }
   // The next entries, up to `last`, hold no commands. The machine only counts them as applied.
   virtual void skip(log_index /*last*/) {}
   // Whether calls wait for a disk, so that the state_machine actor needs a thread of its own.

@@ -1,14 +1,15 @@
 #include "actors/node.h"
 
 #include <random>
-#include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "actors/board/disk_watch.h"
 #include "actors/board/herald.h"
 #include "actors/board/node_context.h"
 #include "actors/edge/edge.h"
+#include "actors/edge/watchdog.h"
 #include "actors/log/log_store.h"
+#include "actors/messages/lifetime.h"
 #include "actors/messages/message_name.h"
 #include "actors/server/server.h"
 #include "actors/state/snapshot_sink.h"
@@ -36,17 +37,23 @@ typename Class::handle spawn(caf::actor_system& system, bool blocks, typename Cl
                 : system.spawn(as_actor<Class>, std::move(o));
 }
 
+// A log that has entries may be shorter than the machine's state for a while, after corruption. The
+// state_machine actor notices if the node ever leads with such a log.
+absl::Status check_machine(const node_options& o, const log_beginning& found) {
+  const auto applied = o.machine->applied_inside();
+  const bool is_new = !o.storage->tail().last && !o.storage->saved_vote().leader && !found.newest;
+  if (!applied || !is_new) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("the state machine has applied entry ", applied.value,
+                   ", but the log is empty: they belong to different nodes, or the log is lost"));
+}
+
 }  // namespace
 
 void prepare(caf::actor_system_config& config) {
   add_messages(config, exchanges());
-  // CAF starts at least four threads on any machine. More threads than cores only wake each other,
-  // but a user's machine may keep one for itself.
-  config.set("scheduler.max-threads", size_t{std::max(2u, std::thread::hardware_concurrency())});
-  // Without a bound, an actor that always has mail starves the others and their timers.
-  config.set("scheduler.max-throughput", size_t{100});
-  // A message from a foreign thread wakes an idle worker in 10 instead of 60 µs.
-  config.set("work-stealing.moderate-poll-attempts", size_t{0});
+  add_error_texts(config);
+  lifetime::prepare(config);
 }
 
 absl::Status check(const node_options& o) {
@@ -69,6 +76,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   if (auto s = options.storage->refusal(); !s.ok()) return s;
   const auto beginning = find_beginning(*options.storage, options.snapshots.get());
   if (!beginning.ok()) return beginning.status();
+  if (auto s = check_machine(options, *beginning); !s.ok()) return s;
   const bool blocks = options.storage_blocks;
   const node_config& config = options;
   node_context shared{.id = options.id, .config = config, .storage_blocks = blocks};
@@ -94,11 +102,21 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   auto inputs = std::make_shared<intakes>();
   const auto edge =
       spawn<troupe::edge>(system, false, {inputs, server, node->id, node->board, company});
-  const auto herald = spawn<troupe::herald>(system, false, {node->board, company});
+  // These two keep deadlines, whatever the program's actors do to the scheduler.
+  const bool threads = lifetime::has_threads(system);
+  const auto herald = spawn<troupe::herald>(system, threads, {node->board, company});
+  const auto watchdog = spawn<troupe::watchdog>(system, threads, {inputs, company});
   if (!options.data_dir.empty())
     spawn<disk_watch>(system, blocks, {std::move(options.data_dir), node->board, company});
-  return raft(
-      {&system, node->id, config, server, node->store, machine, edge, herald, inputs, node->board});
+  lifetime::stop_at_exit(caf::actor_cast<caf::actor>(server));
+  company.insert(company.end(),
+                 {caf::actor_cast<caf::actor>(edge), caf::actor_cast<caf::actor>(herald),
+                  caf::actor_cast<caf::actor>(watchdog)});
+  raft::parts parts{&system, node->id, config, server, node->store,
+                    machine, edge,     herald, inputs, node->board};
+  parts.watchdog = watchdog.address();
+  parts.exits = exits(company);
+  return raft(std::move(parts));
 }
 
 }  // namespace troupe

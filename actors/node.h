@@ -38,12 +38,13 @@ struct node_options : node_config {
 // Whether a node can run with these options; errors as of check(node_config).
 absl::Status check(const node_options& options);
 
-// Starts a node if check() accepts the options. `system` must outlive the node, and `prepare` must
-// have been called on its config. kFailedPrecondition when the storage was refused for good.
+// Starts a node if check() accepts the options. `prepare` must have been called on the config
+// of `system`, whose destructor stops the node at the latest. kFailedPrecondition when the storage
+// was refused for good, or is empty although the machine has applied entries.
 absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options);
 
-// Registers the messages between nodes and configures the scheduler for Troupe. Does not load CAF's
-// middleman; see remote.h for nodes that talk over TCP.
+// Registers Troupe's messages and errors, and changes no setting. Does not load CAF's middleman;
+// see remote.h for nodes that talk over TCP.
 void prepare(caf::actor_system_config& config);
 
 }  // namespace troupe

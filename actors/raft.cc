@@ -2,10 +2,11 @@
 // raft_admin.cc.
 #include "actors/raft.h"
 
+#include <limits>
+
 #include "actors/edge/ask.h"
 #include "actors/machine.h"
 #include "caf/actor_system.hpp"
-#include "caf/scoped_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 
@@ -22,13 +23,15 @@ outcome_callback fulfil(std::shared_ptr<std::promise<outcome>> promise) {
   return [promise = std::move(promise)](const outcome& o) { promise->set_value(o); };
 }
 
-// Wakes the edge if necessary. Returns why nothing was taken, or `none`.
+// Wakes edge and watchdog if necessary. Returns why nothing was taken, or `none`.
 raft_errc settle(const raft::parts& p, intake::pushed how) {
   switch (how) {
     case intake::pushed::first:
       caf::anon_send(p.edge, wake{});
-      return raft_errc::none;
+      [[fallthrough]];
     case intake::pushed::more:
+      if (auto& watched = p.inputs->watched; !watched && !watched.exchange(true))
+        caf::anon_send(caf::actor_cast<watchdog_actor>(p.watchdog), wake{});
       return raft_errc::none;
     case intake::pushed::full:
       return raft_errc::busy;
@@ -112,8 +115,9 @@ void raft::read(std::string_view query, callback done, read_mode mode, duration 
 std::future<result<log_index>> raft::ensure_linearizable(duration deadline, read_mode how) {
   auto promise = std::make_shared<std::promise<result<log_index>>>();
   auto future = promise->get_future();
-  if (how != read_mode::linearizable && how != read_mode::lease) {
-    promise->set_value({raft_errc::invalid, {}});
+  const bool valid = how == read_mode::linearizable || how == read_mode::lease;
+  if (!valid || p_->board->ended()) {
+    promise->set_value({valid ? p_->board->why_ended() : raft_errc::invalid, {}});
     return future;
   }
   const auto& clock = p_->system->clock();
@@ -159,8 +163,8 @@ std::future<raft_errc> raft::with_state_machine(std::function<void(const machine
   once->look = std::move(look);
   auto future = once->promise.get_future();
   ask<done>(
-      *p_, p_->machine, visit{[once](const machine& m) { once->run(m); }}, deadline,
-      [](const done&) {},
+      *p_, caf::actor_cast<state_machine_actor>(p_->machine_address),
+      visit{[once](const machine& m) { once->run(m); }}, deadline, [](const done&) {},
       // After the deadline the call is not run any more. CAF's other errors mean that it never was.
       [once](raft_errc why) {
         once->give_up(why == raft_errc::outcome_unknown ? raft_errc::busy : why);
@@ -173,24 +177,39 @@ std::future<raft_errc> raft::with_state_machine(std::function<void(const machine
 // The server is linked to machine and store; edge and herald end after all of them.
 void raft::stop() { caf::anon_send_exit(p_->server, caf::exit_reason::user_shutdown); }
 
+// The end of an actor system waits until no handle of a detached actor is left, so none is kept.
+raft::shared::shared(parts p) : parts(std::move(p)), machine_address(machine.address()) {
+  store = nullptr, machine = nullptr, herald = nullptr;
+}
+
 raft::shared::~shared() { caf::anon_send_exit(server, caf::exit_reason::user_shutdown); }
 
-bool raft::shutdown(duration patience) {
-  stop();
-  caf::scoped_actor self{*p_->system};
-  self->monitor(p_->server);
-  self->monitor(p_->machine);
-  self->monitor(p_->store);
-  self->monitor(p_->edge);
-  self->monitor(p_->herald);
+void raft::hand_over(duration patience) {
+  if (!is_leader() || voter_ids().size() < 2 || !lifetime::has_threads(*p_->system)) return;
+  patience = std::min<duration>(patience, 2 * config().timing.election_timeout_max);
   const auto until = std::chrono::steady_clock::now() + bounded(patience);
-  size_t left = 5;
-  bool late = false;
-  while (left > 0 && !late)
-    self->receive(
-        [&](const caf::down_msg&) { --left; },
-        caf::after(bounded(until - std::chrono::steady_clock::now())) >> [&] { late = true; });
-  return !late;
+  // The request must stay here: another node that leads by now is not to give up its leadership.
+  constexpr auto no_more_hops = std::numeric_limits<uint32_t>::max();
+  const auto done = std::make_shared<std::promise<bool>>();
+  auto transferred = done->get_future();
+  ask<admin_reply>(
+      *p_, p_->server,
+      admin_request{request_id(id().value << 48), transfer{}, patience, no_more_hops}, patience,
+      [done](const admin_reply& r) { done->set_value(r.code == raft_errc::none); },
+      [done](raft_errc) { done->set_value(false); });
+  if (!transferred.get()) return;
+  // The successor may need this node's vote.
+  const auto another_leads = [](const troupe::metrics& m) {
+    return m.leader && m.leader.node != m.id;
+  };
+  wait(another_leads, until - std::chrono::steady_clock::now()).wait_until(until);
+}
+
+bool raft::shutdown(duration patience) {
+  const auto until = std::chrono::steady_clock::now() + bounded(patience);
+  hand_over(patience / 2);
+  stop();
+  return p_->exits.await(until - std::chrono::steady_clock::now());
 }
 
 }  // namespace troupe

@@ -29,9 +29,11 @@
 // reads run one at a time (intake.h), and so do those of waits and listeners (observed.h). When a
 // call is refused at once, its callback runs on the caller's thread, before the call returns.
 //
-// The node runs until shutdown() or stop() is called or the last handle is destroyed.
+// The node runs until shutdown() or stop() is called, or the last handle or the actor system is
+// destroyed. A handle may outlive the system; its calls are then answered with `shutting_down`.
 #pragma once
 
+#include <concepts>
 #include <future>
 #include <memory>
 #include <set>
@@ -39,12 +41,13 @@
 
 #include "actors/board/progress_watch.h"
 #include "actors/board/until.h"
+#include "actors/edge/exits.h"
 #include "actors/edge/extensions.h"
 #include "actors/edge/intake.h"
 #include "actors/edge/slots.h"
 #include "actors/messages/interfaces.h"
 #include "actors/node_config.h"
-#include "caf/fwd.hpp"
+#include "caf/actor_system.hpp"
 
 namespace troupe {
 
@@ -72,13 +75,15 @@ struct result {
 // How long a call waits for its answer unless the caller says otherwise. Any duration is valid,
 // also max().
 inline constexpr duration default_deadline = std::chrono::seconds(10);
+// How long a session (exactly_once.h) or a replicated actor retries a request.
+inline constexpr duration default_request_timeout = std::chrono::seconds(30);
 
 struct write_options {
   // If set, any other leadership answers not_leader: what a program decided under one leadership
   // never takes effect under another.
   leader_id only_under = {};
-  // After this time the outcome is unknown. The time starts when the edge takes the command, which
-  // it does not do while four earlier messages have no answer.
+  // Counts from the call. After it the answer is `outcome_unknown`, or `busy` if the command has
+  // not left the handle.
   duration deadline = default_deadline;
   // Called when the write is committed, before it is applied and before its own callback; or never.
   commit_callback on_commit = {};
@@ -98,6 +103,8 @@ class raft {
     std::shared_ptr<intakes> inputs;
     std::shared_ptr<observed> board;
     slots asked = slots(most_asked);
+    caf::actor_addr watchdog = {};
+    troupe::exits exits = troupe::exits();  // of all these actors
   };
   // How many calls of with_state_machine and of the functions under "the node" may be under way at
   // once. Further ones are answered with `busy`. So are waits beyond observed::most_waits, and
@@ -175,15 +182,38 @@ class raft {
     instant quorum_acked;
   };
   std::optional<leadership> as_leader() const;
-  // The herald calls all three callbacks one after the other, until the node has ended. Any code
+  // The herald calls all these callbacks one after the other, until the node has ended. Any code
   // but `none` means that it never will: too many listen (`busy`), or the node has ended.
   //
   // The leadership that this node knows of, and the one before; empty for none. The first call
   // tells the present one, if any.
   raft_errc on_cluster_leader_change(std::function<void(leader_id before, leader_id now)> changed);
-  // Tells of this node's own leaderships. Each `start` is followed by its `stop` before the next
-  // `start`, and before the node has ended. A leadership that ended before it could be told is left
-  // out.
+  // For work that one node at a time may do. `start` comes when this node leads, its machine has
+  // applied everything of earlier leaders, and their leases are over. `stop` comes when its own
+  // lease is over or earlier, and before the node has ended. So, with equal timeouts and within the
+  // bound on clock drift, no two nodes are between `start` and `stop` at once. A leader that
+  // regains its lease starts again.
+  //
+  // A process that is paused hears `stop` late. Give other systems the fencing token with each
+  // request, and let them refuse a smaller one than they have seen.
+  raft_errc while_leading(std::function<void(const leader_lease&)> start,
+                          std::function<void(const leader_lease&)> stop);
+  // The same for an actor, which is spawned with `args` and the fencing token, and killed at
+  // `stop`. It must be event-based, and not use `await`, during which CAF holds back even a kill.
+  // The actor system does not wait for it.
+  template <class Behavior, class... Args>
+  raft_errc spawn_while_leading(Behavior behavior, Args... args) {
+    return keep_while_leading([=, system = p_->system](uint64_t token) {
+      return caf::actor_cast<caf::actor>(system->spawn<caf::hidden>(behavior, args..., token));
+    });
+  }
+  template <std::derived_from<caf::local_actor> Actor, class... Args>
+  raft_errc spawn_while_leading(Args... args) {
+    return keep_while_leading([=, system = p_->system](uint64_t token) {
+      return caf::actor_cast<caf::actor>(system->spawn<Actor, caf::hidden>(args..., token));
+    });
+  }
+  // The same as while_leading, with the leadership alone.
   raft_errc on_leader_change(std::function<void(leader_id)> start,
                              std::function<void(leader_id)> stop);
 
@@ -243,19 +273,26 @@ class raft {
 
   // -- the end ----------------------------------------------------------------------------------
 
-  // Ends the node's actors and answers everything that waits. True when the log store has ended, so
-  // that its files are closed; false after `patience`, and the actors end later. Idempotent. Never
-  // call it from a callback or an actor, which it would wait for: they call stop().
+  // If this node leads, transfers the leadership and waits until another node has it, for two
+  // election timeouts or `patience` at most. It blocks, like shutdown().
+  void hand_over(duration patience = duration::max());
+  // Hands over, ends the node's actors and answers everything that waits. True when the log store
+  // has ended, so that its files are closed; false after `patience`, and the actors end later.
+  // Idempotent. Never call it from a callback or an actor, which it would wait for: they call
+  // stop().
   bool shutdown(duration patience = duration::max());
-  // The same without waiting. The destructor of the last handle does this, too.
+  // Ends the actors without a handover and without waiting, as the last handle's destructor does.
   void stop();
 
  private:
   struct shared : parts {
-    explicit shared(parts p) : parts(std::move(p)) {}
+    explicit shared(parts p);
     ~shared();
+    caf::actor_addr machine_address;
     extensions program;
   };
+
+  raft_errc keep_while_leading(std::function<caf::actor(uint64_t fencing_token)> make);
 
   std::shared_ptr<shared> p_;
 };

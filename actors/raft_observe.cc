@@ -1,5 +1,6 @@
 // What the handle reads from the board: metrics, waits, leaderships.
 #include "actors/raft.h"
+#include "caf/send.hpp"
 
 namespace troupe {
 
@@ -41,14 +42,6 @@ progress_watch<log_index> raft::watch_apply() const {
 
 // -- leadership -----------------------------------------------------------------------------------
 
-namespace {
-
-leader_id own_leadership(const metrics& m) {
-  return m.role == node_role::leader ? m.vote.leader : leader_id{};
-}
-
-}  // namespace
-
 std::optional<raft::leadership> raft::as_leader() const {
   const auto m = metrics();
   if (m.role != node_role::leader) return std::nullopt;
@@ -63,16 +56,35 @@ raft_errc raft::on_cluster_leader_change(std::function<void(leader_id, leader_id
       });
 }
 
+raft_errc raft::while_leading(std::function<void(const leader_lease&)> start,
+                              std::function<void(const leader_lease&)> stop) {
+  return p_->board->follow(
+      [start = std::move(start), stop = std::move(stop),
+       held = std::optional<leader_lease>()](const troupe::metrics& m) mutable {
+        const auto now = m.role == node_role::leader ? m.lease : std::nullopt;
+        if (now && held && now->id == held->id) return;
+        if (held) stop(*held);
+        held = now;
+        if (held) start(*held);
+      });
+}
+
+// The exit message overtakes whatever waits in the actor's mailbox.
+raft_errc raft::keep_while_leading(std::function<caf::actor(uint64_t)> make) {
+  const auto worker = std::make_shared<caf::actor>();
+  return while_leading([worker, make = std::move(make)](
+                           const leader_lease& lease) { *worker = make(lease.fencing_token); },
+                       [worker](const leader_lease&) {
+                         const auto old = std::exchange(*worker, {});
+                         caf::anon_send<caf::message_priority::high>(
+                             old, caf::exit_msg{old.address(), caf::exit_reason::kill});
+                       });
+}
+
 raft_errc raft::on_leader_change(std::function<void(leader_id)> start,
                                  std::function<void(leader_id)> stop) {
-  return p_->board->follow([start = std::move(start), stop = std::move(stop),
-                            held = leader_id()](const troupe::metrics& m) mutable {
-    const auto now = own_leadership(m);
-    if (now == held) return;
-    if (held) stop(held);
-    held = now;
-    if (held) start(held);
-  });
+  return while_leading([start = std::move(start)](const leader_lease& l) { start(l.id); },
+                       [stop = std::move(stop)](const leader_lease& l) { stop(l.id); });
 }
 
 }  // namespace troupe

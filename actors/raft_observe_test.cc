@@ -130,6 +130,8 @@ TEST_F(raft_observe_test, starts_and_stops_alternate_over_many_leaders_and_at_th
   for (size_t i = 0; i < 3; ++i) heard[i].listen_to(nodes_[i]);
   run();
   for (int changes = 0; changes < 60; ++changes) {
+    const auto& own = heard[leader()->id().value - 1].own;
+    ASSERT_TRUE(run_until([&] { return !own.empty() && own.back().start; }));
     raft* old = leader();
     const auto was = old->metrics().leader;
     ASSERT_EQ(got(old->enable_heartbeats(false)), raft_errc::none);
@@ -145,7 +147,7 @@ TEST_F(raft_observe_test, starts_and_stops_alternate_over_many_leaders_and_at_th
     heard[i].expect_in_order(node_id(i + 1));
     for (const auto& e : heard[i].own) starts += e.start;
   }
-  EXPECT_GE(starts, 61u);
+  EXPECT_GE(starts, 60u);
 }
 
 TEST_F(raft_observe_test, a_late_listener_is_told_of_the_present_leader) {

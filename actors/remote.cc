@@ -1,30 +1,38 @@
 #include "actors/remote.h"
 
+#include <algorithm>
 #include <random>
+#include <thread>
 
 #include "actors/network/listener.h"
-#include "actors/network/middleman.h"
 #include "actors/network/peer_link.h"
 #include "actors/network/scheduler.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
+#include "caf/io/middleman.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
 
 namespace troupe {
 
-void prepare_remote(caf::actor_system_config& config, const core::timing& timing) {
+// Of two modules of one kind CAF keeps the later, so a middleman that the program loads wins.
+void prepare_remote(caf::actor_system_config& config, const core::timing&) {
   prepare(config);
-  config.load<scheduler>().load<middleman>();
-  // A shorter interval breaks handshakes. The timeout allows for a busy machine: what is on its way
-  // when a connection ends is lost, as a value of many MiB.
-  config.set("middleman.heartbeat-interval", caf::timespan(std::chrono::milliseconds(100)));
-  config.set("middleman.connection-timeout",
-             caf::timespan(std::max<duration>(timing.rpc_timeout(), std::chrono::seconds(3))));
+  auto& modules = config.load<caf::io::middleman>().module_factories;
+  std::ranges::rotate(modules, std::prev(modules.end()));
+}
+
+void tune(caf::actor_system_config& config) {
+  config.load<scheduler>();
+  // CAF starts at least four threads on any machine. More threads than cores only wake each other,
+  // but a user's machine may keep one for itself.
+  config.set("scheduler.max-threads", size_t{std::max(2u, std::thread::hardware_concurrency())});
+  // Without a bound, an actor that always has mail starves the others and their timers.
+  config.set("scheduler.max-throughput", size_t{100});
+  // A message from a foreign thread wakes an idle worker in 10 instead of 60 µs.
+  config.set("work-stealing.moderate-poll-attempts", size_t{0});
   // A read takes what there is. By default CAF reads again, only to hear that there is no more.
   config.set("middleman.max-consecutive-reads", size_t{1});
-  // Deserialise in the middleman's thread, which saves each message a hop.
-  config.set("middleman.workers", size_t{0});
 }
 
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing) {
@@ -60,6 +68,7 @@ absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, co
     const auto it = members.nodes().find(id);
     return it == members.nodes().end() ? "" : it->second.address;
   };
+  here.timeout = connection_timeout(node.config().timing);
   if (how.tls) tls_settings::keep_fresh(how.tls);
   return listen(system, at, std::make_shared<network_identity>(std::move(here)));
 }

@@ -13,9 +13,13 @@
 
 namespace troupe {
 
-// Does what `prepare` does, and loads CAF's middleman with heartbeats, so that a silent peer is
-// noticed. The program may use the middleman for actors of its own, too.
-void prepare_remote(caf::actor_system_config& config, const core::timing& timing);
+// Does what `prepare` does, and loads CAF's middleman unless the program loads one, before or after
+// this call. It changes no setting. `timing` is unused: each node has its own.
+void prepare_remote(caf::actor_system_config& config, const core::timing& timing = {});
+
+// For a program whose main work is its nodes. Replaces CAF's scheduler (network/scheduler.h), and
+// sets its threads, throughput and polling for low latency. Later settings override these.
+void tune(caf::actor_system_config& config);
 
 // Spawns a peer_link for each peer. `system` must outlive the resolver, and its config must have
 // been passed to `prepare_remote`.

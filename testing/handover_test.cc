@@ -351,5 +351,20 @@ TEST_F(handover_test, a_leader_that_was_held_up_hears_the_others_before_it_gives
   }
 }
 
+TEST(leader_only_work_test, it_starts_again_when_a_transfer_is_given_up) {
+  stage s({});
+  const auto leader = s.await_leader();
+  const auto told = std::make_shared<std::string>();
+  auto node = s.nodes().handle_of(leader);
+  node.on_leader_change([told](leader_id) { *told += "+"; }, [told](leader_id) { *told += "-"; });
+  ASSERT_TRUE(s.run_until([&] { return *told == "+"; }, 1s));
+  const node_id next(leader.value % 3 + 1);
+  s.nodes().kill(next);
+  EXPECT_EQ(s.admin(leader, transfer{next}).code, raft_errc::not_ready);
+  s.run_for(1s);
+  EXPECT_EQ(s.leader(), leader);
+  EXPECT_TRUE(told->ends_with("+")) << *told;
+}
+
 }  // namespace
 }  // namespace troupe::sim

@@ -27,6 +27,26 @@ TEST_F(hung_machine_test, who_transfers_the_leadership_votes_and_follows_at_once
   EXPECT_EQ(s.write(next, 50ms).code, raft_errc::none);
 }
 
+TEST_F(hung_machine_test, a_leader_whose_machine_hangs_hands_over_even_if_nobody_writes) {
+  auto& s = play(3, 3);
+  s.run_for(200ms);
+  s.nodes().hang_machine(leader_, true);
+  s.run_for(1s);
+  EXPECT_EQ(s.leader(), leader_) << "one long command is no reason";
+  ASSERT_TRUE(s.run_until([&] { return s.leader() && s.leader() != leader_; }, 3s));
+  s.run_for(100ms);
+  EXPECT_EQ(s.write(leader_).code, raft_errc::none);
+}
+
+TEST_F(hung_machine_test, a_leader_stays_while_all_machines_hang) {
+  auto& s = play(3, 3);
+  s.run_for(200ms);
+  for (const auto id : s.nodes().ids()) s.nodes().hang_machine(id, true);
+  const auto vote = s.nodes().voter_of(leader_).saved();
+  s.run_for(20s);
+  EXPECT_EQ(s.nodes().voter_of(leader_).saved(), vote);
+}
+
 TEST_F(hung_machine_test, who_was_cut_off_follows_the_new_leader_at_once) {
   auto& s = play(3, 3);
   s.run_for(200ms);

@@ -44,6 +44,7 @@ TEST_F(new_address_test, a_learner_does_the_same) {
   auto& s = play(3, 2);
   ASSERT_EQ(order(change(kind::add_nodes, {3})), raft_errc::none) << reply_.why;
   ASSERT_TRUE(s.run_until([&] { return has_all(node_id(3)); }, 10s));
+  s.run_for(10ms);  // until the membership is on its disk, too
   come_back_elsewhere(node_id(3));
   EXPECT_EQ(s.write(leader_).code, raft_errc::none);
   EXPECT_TRUE(s.run_until([&] { return has_all(node_id(3)); }, 10s));

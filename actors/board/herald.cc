@@ -53,9 +53,22 @@ size_t herald::give_up() {
   return over;
 }
 
+// Removes a lease that is not valid now. The board does not wake this actor for each renewal.
+void herald::watch_lease(metrics& facts) {
+  constexpr std::chrono::milliseconds interval(100);
+  if (!facts.lease) return lease_.cancel();
+  const auto now = self_->clock().now();
+  auto next = now + interval;
+  for (const auto change : {facts.lease->from, facts.lease->until})
+    if (change > now) next = std::min(next, change);
+  if (!listeners_.empty()) lease_.set(self_, next);
+  if (now < facts.lease->from || now >= facts.lease->until) facts.lease.reset();
+}
+
 void herald::on_stir() {
   auto news = board_->take();
   add(news);
+  watch_lease(news.facts);
   const auto held = tell(news.facts);
   board_->answered(held + give_up());
 }
@@ -64,7 +77,7 @@ herald_actor::behavior_type herald::behavior() {
   return {
       [this](const stir&) { on_stir(); },
       [this](const tick& t) {
-        if (next_.on_tick(self_, t)) on_stir();
+        if (next_.on_tick(self_, t) || lease_.on_tick(self_, t)) on_stir();
       },
   };
 }

@@ -37,12 +37,13 @@ class herald {
   void add(observed::news& news);
   size_t tell(const metrics& facts);
   size_t give_up();
+  void watch_lease(metrics& facts);
 
   handle::pointer self_;
   std::shared_ptr<observed> board_;
   std::vector<pending> waits_;
   std::vector<observed::listener> listeners_;
-  alarm next_;
+  alarm next_, lease_;
 };
 
 }  // namespace troupe

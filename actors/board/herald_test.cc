@@ -163,11 +163,12 @@ class leaderships_test : public herald_test {
   ~leaderships_test() override { end(); }  // the listeners are told of the end
 
   // Much may happen before the herald looks again.
-  void lead(uint64_t t) {
+  void lead(uint64_t t, instant from = {}, instant until = instant::max()) {
     board_->post([&](metrics& m) {
       m.role = node_role::leader;
       m.vote = {{term(t), node_id(1)}, true};
       m.leader = m.vote.leader;
+      m.lease = leader_lease{m.leader, t, from, until};
     });
   }
   void follow(uint64_t t) {
@@ -203,6 +204,17 @@ TEST_F(leaderships_test, one_that_nobody_saw_is_left_out) {
   lead(3), run();
   lead(3), run();
   EXPECT_EQ(told_, "+3 ");
+}
+
+TEST_F(leaderships_test, start_and_stop_come_at_the_bounds_of_the_lease_without_any_post) {
+  const auto began = now();
+  lead(1, began + 1s, began + 1250ms);
+  ASSERT_TRUE(run_until([&] { return told_ == "+1 "; }));
+  EXPECT_EQ(now(), began + 1s);
+  ASSERT_TRUE(run_until([&] { return told_ == "+1 -1 "; }));
+  EXPECT_EQ(now(), began + 1250ms);
+  lead(1, began + 1s, began + 2s);
+  EXPECT_TRUE(run_until([&] { return told_ == "+1 -1 +1 "; }, 500ms)) << "the lease was regained";
 }
 
 TEST_F(leaderships_test, the_end_of_the_node_stops_the_last_one) {

@@ -34,6 +34,7 @@ struct measurements {
   std::atomic<uint64_t> bytes_under_way{0};         // in batches that are not applied yet
   histogram syncs{time_bounds};                     // of the log
   std::atomic<instant> sync_began{instant::max()};  // of the one that runs now; max: none does
+  std::atomic<log_index> applied{};                 // the last batch that the machine has finished
   // What the disk can still take, as of the last sync of the log; 0 while writes are refused.
   std::atomic<byte_count> room{no_bound};
 

@@ -22,6 +22,14 @@ enum class node_role : uint8_t { learner, follower, candidate, leader, outsider 
 // or its machine failed; metrics::failure has the reason.
 enum class node_life : uint8_t { starting, running, stopping, stopped, failed };
 
+// The time in which one leader, and no other, may do work that must not be done twice at once.
+struct leader_lease {
+  leader_id id;
+  // Greater than that of every earlier leadership: the index of this one's first entry.
+  uint64_t fencing_token = 0;
+  instant from, until;  // `until` grows while a quorum answers
+};
+
 struct metrics {
   struct peer {
     log_index matched;             // this much of the leader's log is on the peer's disk
@@ -95,6 +103,9 @@ struct metrics {
   std::optional<std::chrono::seconds> time_offset;
   // How far this node's clock is ahead of the cluster time, which is the log's less that offset.
   std::chrono::seconds clock_skew{0};
+  // At a leader whose machine has applied everything of earlier ones. Listeners of the board get it
+  // only while it is valid.
+  std::optional<leader_lease> lease;
 
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.

@@ -130,6 +130,7 @@ observed::news observed::close() {
   if (facts_.role == node_role::leader) facts_.role = node_role::follower;
   facts_.leader = {};
   facts_.quorum_acked.reset();
+  facts_.lease.reset();
   facts_.replication.clear();
   return take_locked();
 }

@@ -5,7 +5,7 @@
 // for each, the waits hold 4 MiB at most.
 //
 // Thread safe. A post takes one lock for a few assignments. It calls nobody, and wakes the herald
-// only when somebody waits, or when role, life or leader changed.
+// only when somebody waits, or when role, life, leader or lease changed.
 #pragma once
 
 #include <functional>
@@ -36,8 +36,8 @@ class observed {
     duration patience;  // from the moment that the herald takes it
     absl::AnyInvocable<void(waited)> done;
   };
-  // Called first with the present metrics, then after each change of role, leader or life, and at
-  // other times. Two changes in quick succession may make one call. It must not throw.
+  // Called first with the present metrics, then after each change of role, leader, lease or life,
+  // and at other times. Two changes in quick succession may make one call. It must not throw.
   using listener = absl::AnyInvocable<void(const metrics&)>;
 
   explicit observed(node_id id = {}) { facts_.id = id; }
@@ -98,10 +98,12 @@ class observed {
  private:
   // The changes that listeners are called for.
   struct summary {
-    explicit summary(const metrics& m) : role(m.role), life(m.life), leader(m.leader) {}
+    explicit summary(const metrics& m)
+        : role(m.role), life(m.life), leader(m.leader), leased(m.lease) {}
     node_role role;
     node_life life;
     leader_id leader;
+    bool leased;
     bool operator==(const summary&) const = default;
   };
 

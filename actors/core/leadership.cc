@@ -238,11 +238,14 @@ instant leadership::in_touch(instant now) const {
 
 bool leadership::leased(instant now) const { return leased(now, 1); }
 
+bool leadership::leased(instant now, double drift) const { return now < lease_end(drift); }
+
 // A follower measures the lease by its own clock, which may run faster than this one.
-bool leadership::leased(instant now, double drift) const {
+instant leadership::lease_end(double drift) const {
   const duration safe(
       static_cast<int64_t>(static_cast<double>(duration(options_.timing.lease()).count()) / drift));
-  return now < reached(&peer::heard, now) + safe;
+  const auto heard = reached(&peer::heard, instant::max());
+  return heard == instant::max() ? heard : heard + safe;
 }
 
 bool leadership::active(instant now) const { return now < in_touch(now) + options_.timing.lease(); }

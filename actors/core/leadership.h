@@ -133,6 +133,10 @@ class leadership {
   bool leased(instant now) const;
   // The same when the fastest clock runs at most `drift` times as fast as the slowest.
   bool leased(instant now, double drift) const;
+  // When that ends without further answers; max() if this node alone is a write quorum.
+  instant lease_end(double drift) const;
+  // The index of this leadership's first entry.
+  log_index first_own() const { return first_own_; }
   // When the leader gives up if no quorum answers: one lease after it became inactive.
   instant deadline(instant now) const;
 

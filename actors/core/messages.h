@@ -87,6 +87,7 @@ struct append_reply {
   log_id started = {};
   // The follower's system clock was set since it started, and shows so much more than `clock`.
   std::chrono::milliseconds clock_set_by{0};
+  log_index applied = {};  // by the follower's state machine; 0: not known
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has

@@ -1,28 +1,70 @@
 // How the handle asks an actor of its node for an ordinary thread.
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "actors/edge/edge.h"
+#include "actors/edge/watchdog.h"
 #include "actors/messages/patience.h"
-#include "caf/actor_system.hpp"
-#include "caf/event_based_actor.hpp"
-#include "caf/typed_event_based_actor.hpp"
+#include "caf/send.hpp"
 
 namespace troupe {
 
-// A small actor asks `to`, then calls `told` with the reply or `failed` with the reason, once.
-// `failed` gets `busy`, at once, when too many such questions are under way. `p` is raft::parts.
+// Calls `told` with the reply or `failed` with the reason, once; from the destructor if the
+// watchdog has exited.
+template <class Reply, class To, class Request, class Told, class Failed, class Slot>
+class question final
+    : public errand,
+      public std::enable_shared_from_this<question<Reply, To, Request, Told, Failed, Slot>> {
+ public:
+  struct terms {
+    To to;
+    Request request;
+    duration deadline;
+    Told told;
+    Failed failed;
+    Slot slot;
+    std::shared_ptr<const observed> board;
+  };
+
+  explicit question(terms t) : t_(std::move(t)) {}
+  ~question() override {
+    if (!answered_) t_.failed(sent_ ? raft_errc::outcome_unknown : t_.board->why_ended());
+  }
+
+  void run(watchdog_actor::pointer self) override {
+    sent_ = true;
+    const auto me = this->shared_from_this();
+    self->request(t_.to, bounded(t_.deadline), t_.request)
+        .then(
+            [me](const Reply& r) { me->answer().told(r); },
+            [me](const caf::error& e) { me->answer().failed(code_of_failure(e, *me->t_.board)); });
+  }
+
+ private:
+  terms& answer() {
+    answered_ = true;
+    return t_;
+  }
+
+  terms t_;
+  bool sent_ = false, answered_ = false;
+};
+
+// `failed` gets `busy`, at once, when too many questions are pending. `p` is raft::parts.
 template <class Reply, class Parts, class To, class Request, class Told, class Failed>
 void ask(const Parts& p, const To& to, Request request, duration deadline, Told told,
          Failed failed) {
+  const auto watchdog = caf::actor_cast<watchdog_actor>(p.watchdog);
+  if (!watchdog || !to) return failed(p.board->why_ended());
   auto slot = p.asked.take();
   if (!slot) return failed(raft_errc::busy);
-  p.system->spawn([=, board = p.board](caf::event_based_actor* self) {
-    self->request(to, bounded(deadline), request)
-        .then([slot, told](const Reply& r) { told(r); },
-              [board, failed](const caf::error& e) { failed(code_of_failure(e, *board)); });
-  });
+  using type = question<Reply, To, Request, Told, Failed, decltype(slot)>;
+  caf::anon_send(watchdog, errand_ptr(std::make_shared<type>(typename type::terms{
+                               to, std::move(request), deadline, std::move(told), std::move(failed),
+                               std::move(slot), p.board})));
 }
 
 }  // namespace troupe

@@ -20,7 +20,6 @@ void tell_committed(intake::load& load, const log_id& last) {
     told(load.whole ? last : log_id{last.leader, log_index(first + item)});
 }
 
-// `consecutive`: the items are next to each other in the log.
 void answer_each(intake::load& load, const outcome& o, bool consecutive) {
   answer a{o.code, o.leader, o.index, {}, o.under};
   const size_t count = load.callbacks.size();
@@ -36,6 +35,8 @@ void answer_each(intake::load& load, const outcome& o, bool consecutive) {
   }
 }
 
+}  // namespace
+
 void answer_load(intake::load& load, const outcome& o, bool consecutive) {
   // The load is committed, even if the notice of that never came.
   if (o.code == raft_errc::none) tell_committed(load, {o.under, o.index});
@@ -44,8 +45,6 @@ void answer_load(intake::load& load, const outcome& o, bool consecutive) {
   else
     answer_each(load, o, consecutive);
 }
-
-}  // namespace
 
 // A request that no actor took did nothing, neither at this node nor at the leader. After the
 // deadline its outcome is unknown.
@@ -74,28 +73,30 @@ edge::edge(handle::pointer self, options o) : self_(self), options_(std::move(o)
 
 edge::~edge() {
   const auto why = options_.board->why_ended();
-  for (auto* in : {&options_.from->writes, &options_.from->reads})
+  auto& from = *options_.from;
+  const std::lock_guard lock(from.answering);
+  for (auto* in : {&from.writes, &from.reads})
     for (auto& load : in->close()) answer_load(load, outcome{{}, why, {}, {}, {}}, false);
-  for (auto* under_way : {&writes_, &reads_})
-    for (auto& [id, load] : *under_way)
-      answer_load(load, outcome{id, raft_errc::outcome_unknown, {}, {}, {}}, false);
+  for (auto& [id, load] : std::exchange(from.sent, {}))
+    answer_load(load, outcome{id, raft_errc::outcome_unknown, {}, {}, {}}, false);
 }
 
 request_id edge::next_id() { return request_id(options_.node.value << 48 | ++requests_); }
 
+// Under the mutex, the watchdog finds a load either in its intake or among the sent ones.
 void edge::on_wake() {
+  const std::lock_guard lock(options_.from->answering);
   send_writes();
   send_reads();
 }
 
 void edge::send_writes() {
-  while (writes_.size() < most_under_way) {
+  while (writes_ < most_under_way) {
     auto load = options_.from->writes.take();
     if (!load) return;
     propose m{next_id(), std::move(load->items)};
     m.only_under = load->under.only_under;
     m.notify_commit = !load->on_commit.empty();
-    m.patience = load->under.deadline;
     const bool last = load->last;
     submit(std::move(*load), writes_, std::move(m));
     if (last) return;
@@ -103,11 +104,10 @@ void edge::send_writes() {
 }
 
 void edge::send_reads() {
-  while (reads_.size() < most_under_way) {
+  while (reads_ < most_under_way) {
     auto load = options_.from->reads.take();
     if (!load) return;
     read m{next_id(), std::move(load->items), load->under.mode};
-    m.patience = load->under.deadline;
     const bool last = load->last;
     submit(std::move(*load), reads_, std::move(m));
     if (last) return;
@@ -115,35 +115,44 @@ void edge::send_reads() {
 }
 
 template <class Message>
-void edge::submit(intake::load load, loads& under_way, Message message) {
+void edge::submit(intake::load load, size_t& in_flight, Message message) {
   const auto id = message.id;
-  const auto deadline = bounded(load.under.deadline);
-  under_way.emplace(id, std::move(load));
+  const auto now = self_->clock().now();
+  const auto until = load.until.value_or(now + bounded(load.under.deadline));
+  load.until = until;
+  message.patience = bounded(until - now);
+  options_.from->sent.emplace(id, std::move(load));
+  ++in_flight;
   const auto sent = self_->request(options_.server, caf::infinite, std::move(message));
-  deadlines_.add(self_, sent.id(), self_->clock().now() + deadline);
+  deadlines_.add(self_, sent.id(), until);
   sent.then(
-      [this, id, &under_way, request = sent.id()](const outcome& o) {
+      [this, id, &in_flight, request = sent.id()](const outcome& o) {
         deadlines_.remove(request);
-        finish(under_way, id, o);
+        finish(in_flight, id, o);
       },
-      [this, id, &under_way, request = sent.id()](const caf::error& e) {
+      [this, id, &in_flight, request = sent.id()](const caf::error& e) {
         deadlines_.remove(request);
-        finish(under_way, id, outcome{id, code_of_failure(e, *options_.board), {}, {}, {}});
+        finish(in_flight, id, outcome{id, code_of_failure(e, *options_.board), {}, {}, {}});
       });
 }
 
 // The notice comes from the leader before the machine's outcome, or not at all.
 void edge::on_committed(const committed& m) {
-  const auto it = writes_.find(m.id);
-  if (it != writes_.end()) tell_committed(it->second, m.at);
+  auto& from = *options_.from;
+  const std::lock_guard lock(from.answering);
+  if (const auto it = from.sent.find(m.id); it != from.sent.end()) tell_committed(it->second, m.at);
 }
 
-void edge::finish(loads& under_way, request_id id, const outcome& o) {
-  auto load = std::move(under_way.extract(id).mapped());
+void edge::finish(size_t& in_flight, request_id id, const outcome& o) {
+  --in_flight;
+  auto& from = *options_.from;
   // Clients often send their next request from the callback.
-  options_.from->writes.rouse();
-  options_.from->reads.rouse();
-  answer_load(load, o, &under_way == &writes_);
+  from.writes.rouse();
+  from.reads.rouse();
+  {
+    const std::lock_guard lock(from.answering);
+    if (auto load = from.sent.extract(id)) answer_load(load.mapped(), o, &in_flight == &writes_);
+  }
   on_wake();
 }
 

@@ -6,7 +6,6 @@
 // never waits for others; concurrent puts form batches.
 #pragma once
 
-#include <map>
 #include <memory>
 
 #include "actors/board/observed.h"
@@ -37,25 +36,24 @@ class edge {
   handle::behavior_type behavior();
 
  private:
-  using loads = std::map<request_id, intake::load>;
-
   void on_wake();
   void on_committed(const committed& m);
   void send_writes();
   void send_reads();
   template <class Message>
-  void submit(intake::load load, loads& under_way, Message message);
-  void finish(loads& under_way, request_id id, const outcome& o);
+  void submit(intake::load load, size_t& in_flight, Message message);
+  void finish(size_t& in_flight, request_id id, const outcome& o);
   request_id next_id();
 
   handle::pointer self_;
   options options_;
   uint64_t requests_ = 0;
-  loads writes_;
-  loads reads_;
+  size_t writes_ = 0, reads_ = 0;  // messages in flight
   deadlines deadlines_;
 };
 
+// Makes the callbacks of a load. `consecutive`: its items are next to each other in the log.
+void answer_load(intake::load& load, const outcome& o, bool consecutive);
 // The code for a request that failed with a CAF error.
 raft_errc code_of_failure(const caf::error& e, const observed& board);
 // The code for a wait that ended like this.

@@ -1,5 +1,9 @@
 #include "actors/edge/intake.h"
 
+#include <algorithm>
+
+#include "actors/messages/patience.h"
+
 namespace troupe {
 namespace {
 
@@ -32,7 +36,8 @@ intake::pushed intake::taken(size_t cost) {
 intake::pushed intake::push(std::string_view item, const terms& t, callback&& done,
                             commit_callback&& on_commit) {
   std::lock_guard lock(mutex_);
-  const bool joins = !loads_.empty() && !loads_.back().whole && loads_.back().under == t;
+  const bool joins =
+      !loads_.empty() && !loads_.back().whole && !loads_.back().until && loads_.back().under == t;
   const size_t cost =
       item.size() + item_cost + (on_commit ? notice_cost : 0) + (joins ? 0 : load_cost);
   if (const auto refused = refuse(item.size(), cost)) return *refused;
@@ -66,6 +71,25 @@ std::optional<intake::load> intake::take() {
   oldest->last = loads_.empty();
   bytes_ -= cost_of(*oldest);
   return oldest;
+}
+
+std::vector<intake::load> intake::expire(instant now) {
+  std::lock_guard lock(mutex_);
+  std::vector<load> late;
+  for (auto& l : loads_)
+    if (!l.until) l.until = now + bounded(l.under.deadline);
+  const auto in_time = [now](const load& l) { return now < *l.until; };
+  if (std::ranges::all_of(loads_, in_time)) return late;
+  const auto first_late = std::stable_partition(loads_.begin(), loads_.end(), in_time);
+  std::move(first_late, loads_.end(), std::back_inserter(late));
+  loads_.erase(first_late, loads_.end());
+  for (const auto& l : late) bytes_ -= cost_of(l);
+  return late;
+}
+
+bool intake::empty() {
+  std::lock_guard lock(mutex_);
+  return loads_.empty();
 }
 
 std::deque<intake::load> intake::close() {

@@ -2,7 +2,9 @@
 // and each load becomes one message.
 #pragma once
 
+#include <atomic>
 #include <deque>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -21,8 +23,8 @@ struct answer {
   std::string_view result;
   leader_id under;  // of an applied command: the leadership that put it into the log
 };
-// Each callback runs once: on a scheduler thread or, when nothing was taken, on the caller's thread
-// before the call returns. Keep it short and never block in it. It may be empty.
+// Each callback runs once: on a thread of the actor system or, when nothing was taken, on the
+// caller's thread before the call returns. Keep it short and never block in it. It may be empty.
 using callback = absl::AnyInvocable<void(const answer&)>;
 using outcome_callback = absl::AnyInvocable<void(const outcome&)>;
 // The command is committed under this log id, but not applied yet.
@@ -47,6 +49,9 @@ class intake {
     // By the item's place in the load; only few items have one.
     std::vector<std::pair<uint32_t, commit_callback>> on_commit;
     bool last = false;  // no load came behind it before it was taken
+    // Set by the watchdog, if the load waits that long. A push reads no clock, which would cost a
+    // tenth of its time.
+    std::optional<instant> until = {};
   };
 
   // The most bytes that may wait: items, and for each closure its own size and a guess of what it
@@ -63,6 +68,10 @@ class intake {
   std::optional<load> take();
   // The edge is at work: it takes further loads without being woken.
   void rouse();
+  // For the watchdog: gives new loads their deadlines, and returns those that are late. Later items
+  // begin another load, so that no deadline comes early.
+  std::vector<load> expire(instant now);
+  bool empty();
   // Returns what waits, and takes nothing from now on.
   std::deque<load> close();
 
@@ -82,6 +91,12 @@ class intake {
 struct intakes {
   intake writes;
   intake reads;
+  // The loads that the edge has sent and that have no outcome yet. Whoever removes one makes its
+  // callbacks, and holds the mutex meanwhile.
+  std::mutex answering;
+  std::map<request_id, intake::load> sent;
+  // The watchdog will look again without being woken.
+  std::atomic<bool> watched = false;
 };
 
 }  // namespace troupe

@@ -59,7 +59,8 @@ void leader::step_handover() {
 // lease of this leadership is void for good.
 void leader::ask_successor() {
   auto& h = *handover_;
-  h.asked = lease_void_ = true;
+  h.asked = lease_.is_void = true;
+  publish();
   self_->send(options_.server, handing_over{h.to});
   const core::transfer_request request{h.to, options_.elected, protocol_.last().last,
                                        options_.cluster};

@@ -23,7 +23,7 @@ leader::leader(handle::pointer self, options o)
       work_(limits().under_way),
       times_(options_.node->board->measured()),
       state_missing_(options_.state_missing),
-      relief_(timing().rpc_timeout()) {
+      relief_(timing().rpc_timeout(), timing()) {
   TROUPE_EVENT(info) << "n" << own_id() << " leads, vote " << options_.elected << ", log ends at "
                      << options_.tail.last;
   for (const auto& [id, incarnation] : options_.voted)
@@ -189,6 +189,10 @@ void leader::on_applied(const applied& m) {
     compare_clocks();
   }
   time_.on_due(self_, m.due);
+  if (m.upto >= protocol_.first_own() && !lease_.applied) {
+    lease_.applied = true;
+    publish();
+  }
 }
 
 // Sends the batch to this node's disk and to the followers at the same time (thesis 10.2.1).
@@ -248,6 +252,7 @@ void leader::tell_proposers(const claimed_batch& b) {
 void leader::on_acked(const acked& m) {
   if (!followers_.current(m.from, m.session)) return;
   replaced_.erase(m.from);
+  relief_.machine().on_follower(m.from, m.applied);
   directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
   protocol_.on_clock(m.from, m.clock, m.sent, now(), m.clock_set_by);
   const auto agreed = agreed_time();
@@ -277,13 +282,30 @@ void leader::on_forgot(const forgot& m) {
   if (m.replaced) replaced_.insert(m.from);
 }
 
+// After a transfer, the lease of an earlier leader may last beyond this one's election. Since every
+// leader waits for that, a transfer that was given up does not void this lease as it does for
+// reads.
+std::optional<leader_lease> leader::shown_lease() const {
+  if (!lease_.applied || (handover_ && handover_->closed) || !heard_since_resume())
+    return std::nullopt;
+  const auto before = options_.tail.last.leader.node;
+  const bool was_alone = options_.members.nodes().size() == 1 && (!before || before == own_id());
+  const auto earlier_lease =
+      std::chrono::duration_cast<duration>(timing().lease() * limits().clock_drift);
+  return leader_lease{options_.elected.leader, protocol_.first_own().value,
+                      lease_.began + (was_alone ? duration() : earlier_lease),
+                      protocol_.lease_end(limits().clock_drift)};
+}
+
 // Updates the board (observed.h). The server clears this part when the leadership is over.
 void leader::publish() {
   published_ = now();
   const auto acked = protocol_.quorum_heard(published_);
   const auto peers = followers_.actors();
+  const auto lease = shown_lease();
   options_.node->board->post([&](metrics& m) {
     if (m.vote != options_.elected) return;
+    m.lease = lease;
     m.quorum_acked = acked;
     std::erase_if(m.replication, [&](const auto& p) { return !peers.contains(p.first); });
     for (const auto& [id, actor] : peers) m.replication[id].heard = protocol_.last_heard(id);

@@ -42,6 +42,7 @@ class leader {
  public:
   static constexpr const char* actor_name = "leader";
   static constexpr bool is_quick = true;
+  static constexpr raft_errc after_exit = raft_errc::not_leader;
   using handle = leader_actor;
   struct options {
     context_ptr node;
@@ -92,6 +93,11 @@ class leader {
     bool closed = false;  // writes are refused, so that `to` can get the whole log
     bool asked = false;
   };
+  struct lease_state {
+    instant began;         // the leadership
+    bool applied = false;  // the machine has everything of earlier leaders
+    bool is_void = false;  // another leader may have been elected within the lease
+  };
   // How other nodes fared that passed a message on to this leader.
   struct way_here {
     instant next;  // then they are asked again
@@ -121,6 +127,7 @@ class leader {
   outcome refusal(request_id id, raft_errc code) const { return {id, code, {}, {}, {}}; }
   void on_acked(const acked& m);
   void on_forgot(const forgot& m);
+  std::optional<leader_lease> shown_lease() const;
   void publish();
   void end(raft_errc why);
 
@@ -178,6 +185,7 @@ class leader {
   void make_room();
   void refuse_gathered(raft_errc why);
   void on_machine_state(const machine_state& m);
+  bool watch_machine();
   void make_way();
 
   const core::timing& timing() const { return options_.node->config.timing; }
@@ -199,7 +207,7 @@ class leader {
   write_times times_;
   read_queue reads_;
   bool round_wanted_ = false;
-  bool lease_void_ = false;  // another leader may have been elected within the lease
+  lease_state lease_{now()};
 
   std::optional<change> change_;
   std::set<node_id> replaced_;  // members that came back with another data directory

@@ -20,7 +20,7 @@ caf::result<outcome> leader::on_read(const read& m) {
   q.to = route::of_current(self_, refusal(m.id, raft_errc::not_leader));
   // Once a transfer has asked a successor to campaign, another leader may be elected within the
   // lease.
-  const bool leased = m.mode == read_mode::lease && !lease_void_ && heard_since_resume() &&
+  const bool leased = m.mode == read_mode::lease && !lease_.is_void && heard_since_resume() &&
                       protocol_.leased(now(), limits().clock_drift);
   if (leased) {
     if (time_.is_due(now())) tell_time();

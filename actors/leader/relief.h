@@ -1,17 +1,22 @@
 // The search for another leader while this node cannot serve, or another one is better off: its
-// disk is full, its machine has no state, or its disk is far slower than that of another voter. A
-// node that is no better off declines. When all have declined, they are asked again after a pause.
+// disk is full, its machine has no state or is stalled, or its disk is far slower than that of
+// another voter. A node that is no better off declines. When all have declined, they are asked
+// again after a pause.
 #pragma once
 
 #include <set>
 
 #include "actors/core/backoff.h"
+#include "actors/leader/machine_watch.h"
 
 namespace troupe {
 
 class relief {
  public:
-  explicit relief(duration shortest_pause) : backoff_(shortest_pause, std::chrono::minutes(1)) {}
+  relief(duration shortest_pause, const core::timing& timing)
+      : backoff_(shortest_pause, std::chrono::minutes(1)), machine_(timing) {}
+
+  machine_watch& machine() { return machine_; }
 
   bool may_ask(instant now) const { return now >= next_; }
   const std::set<node_id>& declined() const { return declined_; }
@@ -31,6 +36,7 @@ class relief {
   std::set<node_id> declined_;
   instant next_;
   core::backoff backoff_;
+  machine_watch machine_;
 };
 
 }  // namespace troupe

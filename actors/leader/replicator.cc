@@ -244,8 +244,9 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   // register one of those for its start.
   const auto durable = matched ? reply.durable : log_id{};
   const auto started = matched ? reply.started : log_id{};
-  self_->send(options_.leader, acked{options_.session, options_.peer, durable, *sent, reply.round,
-                                     incarnation_, reply.clock, started, reply.clock_set_by});
+  self_->send(options_.leader,
+              acked{options_.session, options_.peer, durable, *sent, reply.round, incarnation_,
+                    reply.clock, started, reply.clock_set_by, reply.applied});
   return true;
 }
 

@@ -1,5 +1,6 @@
 #include "actors/messages/errors.h"
 
+#include "caf/actor_system_config.hpp"
 #include "caf/atom.hpp"
 #include "caf/sec.hpp"
 
@@ -54,7 +55,15 @@ std::string_view to_string(raft_errc code) {
   return "unknown error";
 }
 
-caf::error make_error(raft_errc code) { return caf::error{static_cast<uint8_t>(code), category}; }
+caf::error make_error(raft_errc code) {
+  return {static_cast<uint8_t>(code), category, caf::make_message(std::string(to_string(code)))};
+}
+
+void add_error_texts(caf::actor_system_config& config) {
+  config.add_error_category(category, [](uint8_t code, caf::atom_value, const caf::message&) {
+    return "raft: " + std::string(to_string(static_cast<raft_errc>(code)));
+  });
+}
 
 raft_errc code_of(const caf::error& error, raft_errc otherwise) {
   // An actor of an older version, which has no handler for the message.

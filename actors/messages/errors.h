@@ -40,8 +40,11 @@ inline constexpr raft_errc last_raft_errc = raft_errc::read_only;  // the greate
 // One or two plain words, for logs and error texts.
 std::string_view to_string(raft_errc code);
 
-// The code as a CAF error of category "raft".
+// The code as a CAF error of category "raft". Its context is the code's text, so that programs
+// without Troupe can print it.
 caf::error make_error(raft_errc code);
+// Lets actor_system::render print such errors as "raft: outcome unknown".
+void add_error_texts(caf::actor_system_config& config);
 // The code in a CAF error of category "raft"; `otherwise` for any other error.
 raft_errc code_of(const caf::error& error, raft_errc otherwise);
 

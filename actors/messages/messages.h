@@ -274,9 +274,10 @@ struct acked {
   instant sent;
   uint64_t round = 0;
   uint64_t incarnation = 0;  // of the follower
-  log_time clock;            // these three as in append_reply
+  log_time clock;            // the rest as in append_reply
   log_id started = {};
   std::chrono::milliseconds clock_set_by{0};
+  log_index applied = {};
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.

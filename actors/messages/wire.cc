@@ -140,6 +140,7 @@ parts encode(const core::append_reply& m) {
   h.set_clock(m.clock.value);
   if (m.started) put(m.started, h.mutable_started());
   h.set_clock_set_by(m.clock_set_by.count());
+  h.set_applied(m.applied.value);
   return only(h);
 }
 
@@ -156,7 +157,8 @@ bool decode(received bytes, core::append_reply& m) {
        h.incarnation(),
        log_time(h.clock()),
        get(h.started()),
-       std::chrono::milliseconds(h.clock_set_by())};
+       std::chrono::milliseconds(h.clock_set_by()),
+       log_index(h.applied())};
   return true;
 }
 

@@ -395,6 +395,7 @@ TEST(wire_test, what_nodes_know_of_data_directories_arrives) {
   EXPECT_EQ(append.acknowledged, at_9);
   EXPECT_EQ(append.founded, log_time(6));
   EXPECT_EQ(arrived(core::append_reply{.started = at_11}, 0).started, at_11);
+  EXPECT_EQ(arrived(core::append_reply{.applied = log_index(4)}, 0).applied, log_index(4));
   EXPECT_EQ(arrived(propose{.incarnation = 5}, 1).incarnation, 5u);
   EXPECT_EQ(arrived(read{.incarnation = 5}, 1).incarnation, 5u);
   EXPECT_EQ(arrived(admin_request{.incarnation = 5}, 0).incarnation, 5u);

@@ -6,13 +6,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/messages/errors.h"
-#include "actors/network/middleman.h"
+#include "actors/messages/lifetime.h"
+#include "actors/network/proxy.h"
 #include "actors/network/vocabulary.h"
-#include "caf/actor_registry.hpp"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/defaults.hpp"
 #include "caf/io/basp/version.hpp"
+#include "caf/io/middleman.hpp"
 #include "proto/batch.h"
 #include "proto/trace.h"
 
@@ -23,8 +24,6 @@ using caf::io::basp::message_type;
 
 // The largest message is one batch of entries, or several small ones.
 constexpr byte_count most_message(2 * batch::max_size);
-// CAF keeps an object for each actor that the other side speaks for.
-constexpr size_t most_proxies = 10'000;
 // What the other side does not read is kept up to here.
 constexpr byte_count most_unsent = MiB(256);
 
@@ -34,14 +33,21 @@ constexpr size_t large_read = 256 << 10, small_read = 16 << 10;
 // How long the last bytes may take on their way out: an empty socket takes them at once.
 constexpr auto linger = std::chrono::milliseconds(20);
 
-std::set<std::string> interface_of(caf::actor_system& system, const server_actor& server) {
-  return server ? system.message_types<peer_actor>() : std::set<std::string>();
+constexpr auto heartbeat_interval = std::chrono::milliseconds(100);
+
+// Releases that use CAF's broker insist on an identifier that they know: CAF's default, or that of
+// their host program.
+std::vector<std::string> applications_of(const caf::actor_system_config& config) {
+  const auto& usual = caf::defaults::middleman::app_identifiers;
+  auto all = get_or(config, "middleman.app-identifiers", usual);
+  if (all != usual) all.insert(all.end(), usual.begin(), usual.end());
+  return all;
 }
 
 }  // namespace
 
 channel::channel(caf::actor_config& config, options o)
-    : basp_broker(config),
+    : broker(config),
       options_(std::move(o)),
       accepted_(options_.socket == nullptr),
       encryption_(accepted_ ? encryption::accept(options_.here->security)
@@ -50,15 +56,11 @@ channel::channel(caf::actor_config& config, options o)
       last_heard_(clock().now()) {}
 
 caf::behavior channel::make_behavior() {
-  auto of_caf = basp_broker::make_behavior();
+  lifetime::manage(this);
   if (options_.socket) add_scribe(std::exchange(options_.socket, nullptr));
   set_exit_handler([this](caf::exit_msg&) { end("closed"); });
   if (options_.here->server) monitor(options_.here->server);
-  set_down_handler([this](caf::down_msg& m) {
-    if (options_.here->server && m.source == options_.here->server.address())
-      return end("the node has ended");
-    handle_down_msg(m);
-  });
+  set_down_handler([this](const caf::down_msg& m) { on_down(m); });
   if (num_connections() == 0) {
     end("closed");
   } else {
@@ -67,24 +69,23 @@ caf::behavior channel::make_behavior() {
     configure_read(socket_, caf::io::receive_policy::at_most(small_read));
     ack_writes(socket_, true);
     if (!accepted_) greet();
+    on_tick(clock().now());
   }
-  // The first handler that fits a message takes it.
-  return caf::message_handler{
+  return {
       [this](const caf::io::new_data_msg& m) { on_data(m); },
       [this](const caf::io::data_transferred_msg& m) { caf_sends_ = m.remaining != 0; },
       [this](const caf::io::connection_closed_msg&) { on_closed(); },
-      [this](caf::tick_atom, caf::actor_clock::time_point due, caf::timespan interval,
-             caf::timespan patience) { on_tick(due, interval, patience); },
+      [this](caf::tick_atom, instant due) { on_tick(due); },
       [this](caf::connect_atom) -> caf::result<greeting> {
         if (greeting_) return *std::exchange(greeting_, std::nullopt);
         return opener_ = make_response_promise();
       },
       [this](caf::close_atom) { hang_up(); },
-      [this](caf::forward_atom, const caf::strong_actor_ptr& from,
-             const std::vector<caf::strong_actor_ptr>&, const caf::strong_actor_ptr& to,
-             caf::message_id id, const caf::message& m) { forward(from, to, id, m); },
-  }
-      .or_else(std::move(of_caf));
+      [this](const outgoing& m) {
+        forward(m.message);
+        return caf::delegated<void>();
+      },
+  };
 }
 
 // -- what arrives ---------------------------------------------------------------------------------
@@ -98,10 +99,11 @@ void channel::on_data(const caf::io::new_data_msg& m) {
     const auto whole = reader_.read(bytes);
     if (!whole.ok()) return end(std::string(whole.status().message()));
     if (!*whole) break;
-    on_frame();
+    if (!(stage_ == stage::greeting ? on_handshake() : on_message()))
+      end("what was sent is not CAF's protocol");
   }
   if (!encryption_.status().ok()) return end(std::string(encryption_.status().message()));
-  if (encryption_.on()) flush(socket_);  // what the session itself has to say
+  if (encryption_.on()) send_output();  // what the session itself has to say
   const bool large = reader_.missing() > small_read;
   configure_read(socket_, caf::io::receive_policy::at_most(large ? large_read : small_read));
 }
@@ -112,43 +114,31 @@ void channel::on_closed() {
                    " TLS?"));
 }
 
-void channel::on_frame() {
-  const bool sound = stage_ == stage::greeting ? on_handshake() : on_message();
-  // CAF keeps a pointer to what it has just parsed.
-  set_last_hop(nullptr);
-  if (!sound) end("what was sent is not CAF's protocol");
-}
-
 // Each side sends one handshake. The one who has connected speaks first.
 bool channel::on_handshake() {
+  const auto& header = reader_.header();
   const auto expected = accepted_ ? message_type::client_handshake : message_type::server_handshake;
-  if (reader_.header().operation != expected) return false;
-  const auto theirs = their_hello();
-  if (!theirs.refusal.empty()) return end(theirs.refusal), true;
-  if (const auto why = objection_to(theirs); !why.empty()) return greet(why), end(why), true;
-  if (requires_shutdown(instance.handle(context(), socket_, reader_.header(), &reader_.payload())))
-    return false;
-  other_ = instance.tbl().lookup_direct(socket_);
-  if (!other_ || other_ == this_node()) return false;
+  if (header.operation != expected) return false;
+  if (!accepted_ && header.operation_data != caf::io::basp::version) return false;
+  auto theirs =
+      basp::read_handshake(reader_.payload(), accepted_ ? basp::side::client : basp::side::server);
+  if (!theirs) return false;
+  if (const auto& why = theirs->greeting.refusal; !why.empty()) return end(why), true;
+  if (const auto why = objection_to(theirs->greeting); !why.empty())
+    return greet(why), end(why), true;
+  other_ = theirs->node;
   stage_ = stage::open;
   if (accepted_) {
     greet();
     send(options_.listener, greeted{options_.number});
+  } else if (theirs->server == 0) {
+    answer({nullptr, {}, "nobody is published there"});
+  } else {
+    // CAF compares handles by node and id. Under the alias, the proxies of two connections differ.
+    remote_server_ = proxy::make(system(), address(), alias_, theirs->server);
+    answer({remote_server_, std::move(theirs->interface), {}});
   }
   return true;
-}
-
-// Older versions say nothing behind CAF's handshake.
-hello channel::their_hello() {
-  caf::node_id node;
-  std::vector<std::string> applications;
-  caf::actor_id server;
-  std::set<std::string> interface;
-  std::string text;
-  caf::binary_deserializer source(context(), reader_.payload());
-  if (accepted_ ? source(node) : source(node, applications, server, interface)) return {};
-  if (source.remaining() == 0 || source(text)) return {};
-  return decode_hello(text).value_or(hello{});
 }
 
 // Empty for a welcome caller. A server's certificate was judged before it could say anything.
@@ -169,164 +159,132 @@ std::string channel::objection_to(const hello& theirs) const {
 }
 
 bool channel::on_message() {
-  auto& header = reader_.header();
+  const auto& header = reader_.header();
   switch (header.operation) {
     case message_type::direct_message:
-      // Older versions look for CAF's service to spawn actors, by its name.
-      if (header.has(header.named_receiver_flag)) return true;
-      switch (kind_of(reader_.payload())) {
-        case spoken::unknown:
-          refuse_request();
-          break;
-        case spoken::request:
-          deliver_request();
-          break;
-        case spoken::reply:
-          if (message_id().is_response()) deliver(asker());
-          break;
-        case spoken::notice:
-          if (message_id().is_async()) deliver(asker());
-          break;
-      }
-      return true;
-    case message_type::monitor_message:
+      break;
     case message_type::down_message:
-      return !requires_shutdown(instance.handle(context(), socket_, header, &reader_.payload()));
+      if (remote_server_ && header.source_actor == remote_server_->id()) end("the node has ended");
+      return true;
+    case message_type::monitor_message:   // it hears of the end of each asker anyway
     case message_type::client_handshake:  // CAF repeats it to select a connection
     case message_type::heartbeat:
       return true;
     default:
       return false;
   }
-}
-
-caf::message_id channel::message_id() {
-  return caf::make_message_id(reader_.header().operation_data);
-}
-
-void channel::deliver_request() {
+  // CAF's broker looks for a service to spawn actors, by its name.
+  if (header.has(header.named_receiver_flag)) return true;
+  const auto id = caf::make_message_id(header.operation_data);
+  const auto kind = kind_of(reader_.payload());
   const auto& server = options_.here->server;
-  if (!server) return refuse_request();
-  if (!message_id().is_response()) deliver(caf::actor_cast<caf::strong_actor_ptr>(server));
-}
-
-// Null for an actor that has sent no request: it would take the reply for another one's, and end
-// itself if that was an error.
-caf::strong_actor_ptr channel::asker() {
-  const auto id = reader_.header().dest_actor;
-  return middleman::of(system()).askers().contains(id) ? system().registry().get(id) : nullptr;
+  if (kind == spoken::unknown || (kind == spoken::request && !server)) {
+    refuse_request();
+  } else if (kind == spoken::request) {
+    if (!id.is_response()) deliver(caf::actor_cast<caf::strong_actor_ptr>(server));
+  } else if (kind == spoken::reply ? id.is_response() : id.is_async()) {
+    // Any other actor would take a reply for that of its own request, or exit on an error.
+    if (const auto it = askers_.find(header.dest_actor); it != askers_.end()) deliver(it->second);
+  }
+  return true;
 }
 
 void channel::deliver(const caf::strong_actor_ptr& receiver) {
-  if (!receiver) return;
-  const auto& header = reader_.header();
-  caf::mailbox_element::forwarding_stack none;
-  caf::message content;
-  caf::binary_deserializer source(context(), reader_.payload());
-  if (source(none, content)) return refuse_request();
-  if (proxies().count_proxies(other_) > most_proxies) return end("it speaks for too many actors");
-  auto sender = header.source_actor ? proxies().get_or_put(other_, header.source_actor) : nullptr;
-  receiver->enqueue(caf::make_mailbox_element(std::move(sender), message_id(), std::move(none),
-                                              std::move(content)),
-                    context());
+  auto content = basp::read_content(reader_.payload(), context());
+  if (!content) return refuse_request();
+  receiver->enqueue(remote_sender(), caf::make_message_id(reader_.header().operation_data),
+                    *std::move(content), context());
 }
 
 // Whoever sent a request gets an answer, also when this version does not know the request.
 void channel::refuse_request() {
   const auto& header = reader_.header();
-  const auto id = message_id();
+  const auto id = caf::make_message_id(header.operation_data);
   if (!id.is_request() || header.source_actor == 0) return;
-  if (const auto sender = proxies().get_or_put(other_, header.source_actor))
-    sender->enqueue(nullptr, id.response_id(), caf::make_message(make_error(raft_errc::invalid)),
-                    context());
+  forward({0, header.source_actor, id.response_id(),
+           caf::make_message(make_error(raft_errc::invalid))});
+}
+
+// A proxy lives as long as the request that names it, so the other side cannot fill a table here.
+// Most connections have one sender.
+caf::strong_actor_ptr channel::remote_sender() {
+  const auto id = reader_.header().source_actor;
+  if (id == 0) return nullptr;
+  if (!last_sender_ || last_sender_->id() != id)
+    last_sender_ = proxy::make(system(), address(), alias_, id);
+  return last_sender_;
 }
 
 // -- what is sent ---------------------------------------------------------------------------------
 
-// Does what CAF's broker does, but names only those to the other side who ask, and who may get a
-// reply. CAF keeps alive whom it names: an actor that had answered would keep its process alive.
-void channel::forward(const caf::strong_actor_ptr& from, const caf::strong_actor_ptr& to,
-                      caf::message_id id, const caf::message& content) {
-  if (!to || to->node() == this_node()) return;
-  const auto asker = id.is_request() ? from : nullptr;
-  if (asker) {
-    system().registry().put(asker->id(), asker);
-    middleman::of(system()).askers().insert(asker->id());
-  }
-  if (!instance.dispatch(context(), asker, {}, to->node(), to->id(), 0, id, content) && asker)
-    asker->enqueue(nullptr, id.response_id(),
-                   caf::make_message(make_error(caf::sec::request_receiver_down)), context());
+void channel::forward(const basp::envelope& m) {
+  auto error = stage_ == stage::open ? basp::write_message(output(), context(), m)
+                                     : make_error(caf::sec::request_receiver_down);
+  if (m.from != 0 && error)
+    make_response_promise().deliver(std::move(error));
+  else if (m.from != 0 && askers_.try_emplace(m.from, current_sender()).second)
+    monitor(current_sender());
+  send_output();
 }
 
-std::vector<char>& channel::get_buffer(caf::io::connection_handle socket) {
-  return encryption_.on() ? unencrypted_ : wr_buf(socket);
+// CAF's broker keeps the proxy of an asker until it hears of its end.
+void channel::on_down(const caf::down_msg& m) {
+  if (options_.here->server && m.source == options_.here->server.address())
+    return end("the node has ended");
+  if (askers_.erase(m.source.id()) == 0) return;
+  basp::write_down(output(), alias_, other_, m.source.id());
+  send_output();
 }
 
-void channel::flush(caf::io::connection_handle socket) {
-  if (encryption_.on() && !unencrypted_.empty()) {
-    const auto s = encryption_.encrypt({unencrypted_.data(), unencrypted_.size()}, wr_buf(socket));
+basp::buffer& channel::output() { return encryption_.on() ? unencrypted_ : wr_buf(socket_); }
+
+// A round of CAF's loop for each message would cost more than the message. CAF sends only what the
+// kernel does not take at once.
+void channel::send_output() {
+  if (!valid(socket_)) return;
+  auto& bytes = wr_buf(socket_);
+  if (!unencrypted_.empty()) {
+    const auto s = encryption_.encrypt({unencrypted_.data(), unencrypted_.size()}, bytes);
     unencrypted_.clear();
     if (!s.ok()) end(std::string(s.message()));
   }
-  if (!caf_sends_) push_to_kernel();
-  caf_sends_ |= !wr_buf(socket).empty();
-  if (caf_sends_) basp_broker::flush(socket);
-}
-
-// A round of CAF's loop for each message would cost more than the message. CAF sends what the
-// kernel does not take.
-void channel::push_to_kernel() {
-  if (!valid(socket_)) return;
-  auto& bytes = wr_buf(socket_);
-  if (bytes.empty()) return;
-  const auto sent = ::send(static_cast<int>(socket_.id()), bytes.data(), bytes.size(),
-                           MSG_DONTWAIT | MSG_NOSIGNAL);
-  if (sent > 0) bytes.erase(bytes.begin(), bytes.begin() + sent);
-}
-
-// Writes this side's handshake, which CAF knows, and the hello behind it.
-void channel::greet(const std::string& refusal) {
-  const auto text = encode({options_.here->self, options_.to, refusal});
-  const auto& server = refusal.empty() ? options_.here->server : server_actor();
-  auto payload = caf::make_callback([&](caf::serializer& sink) -> caf::error {
-    if (!accepted_) return sink(this_node(), text);
-    const auto applications =
-        get_or(config(), "middleman.app-identifiers", caf::defaults::middleman::app_identifiers);
-    const caf::actor_id id = server ? server.id() : 0;
-    return sink(this_node(), applications, id, interface_of(system(), server), text);
-  });
-  caf::io::basp::header header{message_type::client_handshake, 0, 0, 0, 0, 0};
-  if (accepted_) {
-    header.operation = message_type::server_handshake;
-    header.operation_data = caf::io::basp::version;
+  if (!caf_sends_ && !bytes.empty()) {
+    const auto sent = ::send(static_cast<int>(socket_.id()), bytes.data(), bytes.size(),
+                             MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent > 0) bytes.erase(bytes.begin(), bytes.begin() + sent);
   }
-  caf::io::basp::instance::write(context(), get_buffer(socket_), header, &payload);
-  flush(socket_);
+  caf_sends_ |= !bytes.empty();
+  if (caf_sends_) flush(socket_);
+}
+
+void channel::greet(const std::string& refusal) {
+  basp::handshake mine{.node = alias_, .greeting = {options_.here->self, options_.to, refusal}};
+  mine.applications = applications_of(config());
+  if (options_.here->server && refusal.empty()) {
+    mine.server = options_.here->server.id();
+    mine.interface = system().message_types<peer_actor>();
+  }
+  basp::write_handshake(output(), accepted_ ? basp::side::server : basp::side::client, mine);
+  send_output();
 }
 
 // What arrived while this process was held up is not read yet, so only the time until the tick was
 // due counts as silence.
-void channel::on_tick(instant due, caf::timespan interval, caf::timespan patience) {
+void channel::on_tick(instant due) {
   if (stage_ == stage::ending) return;
-  const auto now = clock().now();
   // The opener of a channel has a deadline of its own for the greeting.
-  if (due - last_heard_ > patience && (accepted_ || stage_ == stage::open))
+  if (due - last_heard_ > options_.here->timeout && (accepted_ || stage_ == stage::open))
     return end("silent for too long");
   if (wr_buf(socket_).size() > most_unsent.value) return end("it does not read what it is sent");
   if (stage_ == stage::open) {
-    instance.write_heartbeat(context(), get_buffer(socket_));
-    flush(socket_);
+    basp::write_heartbeat(output());
+    send_output();
   }
-  scheduled_send(this, now + interval, caf::tick_atom_v, now + interval, interval, patience);
+  const instant next = clock().now() + heartbeat_interval;
+  scheduled_send(this, next, caf::tick_atom_v, next);
 }
 
 // -- begin and end --------------------------------------------------------------------------------
-
-void channel::finalize_handshake(const caf::node_id& node, caf::actor_id server,
-                                 std::set<std::string>& interface) {
-  answer({server ? proxies().get_or_put(node, server) : nullptr, std::move(interface),
-          server ? "" : "nobody is published there"});
-}
 
 void channel::answer(greeting g) {
   if (opener_.pending())
@@ -342,7 +300,8 @@ void channel::end(const std::string& why) {
   if (stage_ == stage::greeting) answer({nullptr, {}, why});
   if (stage_ == stage::greeting && accepted_) send(options_.listener, refused{who_, why});
   stage_ = stage::ending;
-  proxies().clear();
+  askers_.clear();
+  proxy::disconnect(std::exchange(remote_server_, nullptr), context());
   delayed_send(this, linger, caf::close_atom_v);
 }
 

@@ -5,25 +5,31 @@
 //
 // CAF has one broker for all connections of a process. When two nodes connect to each other at
 // once, it moves their messages from one connection to the other, and what was under way is lost
-// without a notice. A channel is such a broker for one connection alone. All proxies of a channel
-// end with it, so whoever waits for an answer learns that it will not come.
+// without a notice. A channel is a broker for one connection alone. The server's proxy ends with
+// it, so whoever monitors that learns that no answer will come.
+//
+// A channel uses none of the middleman's settings or routes. It has its own heartbeats and timeout,
+// and its own CAF node id, so no broker takes it for another connection of the same process.
 //
 // The channel checks each frame before CAF parses it: a stranger can send requests to the node's
 // server, replies to those who have asked other nodes, and nothing else. A connection is alive
 // while bytes arrive, however large the message is that they belong to.
 #pragma once
 
+#include <algorithm>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
 
+#include "actors/core/timing.h"
 #include "actors/messages/interfaces.h"
+#include "actors/network/basp.h"
 #include "actors/network/encryption.h"
 #include "actors/network/frame_reader.h"
-#include "actors/network/hello.h"
 #include "actors/network/refusals.h"
-#include "caf/io/basp_broker.hpp"
+#include "caf/io/broker.hpp"
 
 namespace troupe {
 
@@ -40,6 +46,11 @@ struct greeted {
   uint64_t number = 0;
 };
 
+// It allows for a busy machine: what is in flight when a connection ends is lost.
+inline duration connection_timeout(const core::timing& timing) {
+  return std::max<duration>(timing.rpc_timeout(), std::chrono::seconds(3));
+}
+
 // What the channels of a node have in common.
 struct network_identity {
   node_id self;  // 0: an operator's tool
@@ -48,9 +59,10 @@ struct network_identity {
   troupe::security security;
   // A member's address; empty: it is none, or this side does not know its members.
   std::function<std::string(node_id)> address_of = [](node_id) { return std::string(); };
+  duration timeout = connection_timeout({});  // for a connection on which nothing arrives
 };
 
-class channel final : public caf::io::basp_broker {
+class channel final : public caf::io::broker {
  public:
   struct options {
     std::shared_ptr<const network_identity> here;
@@ -69,34 +81,22 @@ class channel final : public caf::io::basp_broker {
   const char* name() const override { return "channel"; }
   caf::behavior make_behavior() override;
 
-  // -- called by CAF's protocol --
-  void finalize_handshake(const caf::node_id& node, caf::actor_id server,
-                          std::set<std::string>& interface) override;
-  // CAF would ask each new node for a service to spawn actors.
-  void learned_new_node_directly(const caf::node_id&, bool) override {}
-  void learned_new_node_indirectly(const caf::node_id&) override {}
-  std::vector<char>& get_buffer(caf::io::connection_handle socket) override;
-  void flush(caf::io::connection_handle socket) override;
-
  private:
   enum class stage { greeting, open, ending };
 
   void on_data(const caf::io::new_data_msg& m);
   void on_closed();
-  void on_frame();
   bool on_handshake();
-  hello their_hello();
   std::string objection_to(const hello& theirs) const;
   bool on_message();
-  caf::message_id message_id();
-  caf::strong_actor_ptr asker();
-  void deliver_request();
   void deliver(const caf::strong_actor_ptr& receiver);
   void refuse_request();
-  void forward(const caf::strong_actor_ptr& from, const caf::strong_actor_ptr& to,
-               caf::message_id id, const caf::message& content);
-  void push_to_kernel();
-  void on_tick(instant due, caf::timespan interval, caf::timespan patience);
+  caf::strong_actor_ptr remote_sender();
+  void forward(const basp::envelope& m);
+  void on_down(const caf::down_msg& m);
+  basp::buffer& output();
+  void send_output();
+  void on_tick(instant due);
   void greet(const std::string& refusal = {});
   void end(const std::string& why);
   void hang_up();
@@ -107,11 +107,15 @@ class channel final : public caf::io::basp_broker {
   caf::io::connection_handle socket_;
   std::string who_;  // the other side's address
   encryption encryption_;
-  std::vector<char> unencrypted_;  // to be sent
-  bool caf_sends_ = false;         // what the kernel did not take
+  basp::buffer unencrypted_;  // to be sent
+  bool caf_sends_ = false;    // what the kernel did not take
   stage stage_ = stage::greeting;
   frame_reader reader_;
+  const caf::node_id alias_ = basp::random_node_id();  // of this side
   caf::node_id other_;
+  // Local actors that have sent a request over this connection, and may get replies.
+  std::map<caf::actor_id, caf::strong_actor_ptr> askers_;
+  caf::strong_actor_ptr remote_server_, last_sender_;  // proxies
   instant last_heard_;
   std::optional<greeting> greeting_;  // that nobody has asked for yet
   caf::response_promise opener_;

@@ -12,6 +12,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "actors/messages/lifetime.h"
 #include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
@@ -91,6 +92,7 @@ absl::StatusOr<std::unique_ptr<socket_holder>> dial(const endpoint& to, duration
 }
 
 dialer_actor::behavior_type dialer(dialer_actor::pointer self) {
+  lifetime::manage(self);
   return {[self](const dial_request& m) -> dialed {
     self->quit();
     auto socket = dial(m.to, m.patience);

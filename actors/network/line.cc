@@ -64,9 +64,7 @@ void line::on_greeting(const greeting& g) {
 }
 
 bool line::on_down(const caf::down_msg& m) {
-  // CAF's own comparison takes the proxies of two connections to one server for the same.
-  const auto* ended = caf::actor_cast<caf::actor_control_block*>(m.source);
-  if (!remote_ || ended != caf::actor_cast<caf::actor_control_block*>(remote_)) return false;
+  if (!remote_ || m.source != remote_.address()) return false;
   remote_ = nullptr;
   retry("the connection was lost");
   return true;

@@ -7,8 +7,7 @@
 //      └────────────────────────── down ◄─────────────────────────────────┘
 //
 // The line dials in a separate thread, so a peer that does not answer delays no other. It backs off
-// with a cap and jitter. It never uses a handle after the connection was lost, because a dead proxy
-// of CAF swallows requests.
+// with a cap and jitter. It never uses a handle after the connection was lost.
 #pragma once
 
 #include <random>

@@ -1,7 +1,7 @@
 #include "actors/network/listener.h"
 
 #include "absl/strings/str_cat.h"
-#include "caf/actor_registry.hpp"
+#include "actors/messages/lifetime.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/send.hpp"
@@ -12,10 +12,8 @@ namespace troupe {
 listener::listener(caf::actor_config& config, options o) : broker(config), options_(std::move(o)) {}
 
 caf::behavior listener::make_behavior() {
+  lifetime::manage(this);
   add_doorman(std::exchange(options_.door, nullptr));
-  // CAF looks here for actors that others want to hear the end of.
-  system().registry().put(options_.here->server.id(),
-                          caf::actor_cast<caf::strong_actor_ptr>(options_.here->server));
   monitor(options_.here->server);
   set_down_handler([this](const caf::down_msg& m) {
     if (m.source == options_.here->server.address()) return quit();

@@ -107,7 +107,10 @@ peer_link::peer_link(handle::pointer self, options o)
     : self_(self),
       options_(std::move(o)),
       here_(std::make_shared<network_identity>(
-          network_identity{options_.self, options_.owner, options_.security})),
+          network_identity{.self = options_.self,
+                           .server = options_.owner,
+                           .security = options_.security,
+                           .timeout = connection_timeout(options_.timing)})),
       urgent_(self, way(/*logged=*/true)),
       bulk_(self, way(/*logged=*/false)) {
   self_->set_exit_handler([this](caf::exit_msg& m) { on_exit(m); });

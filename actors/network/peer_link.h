@@ -28,6 +28,7 @@ class peer_link {
  public:
   static constexpr const char* actor_name = "peer_link";
   static constexpr bool is_quick = true;
+  static constexpr raft_errc after_exit = raft_errc::not_leader;
   using handle = peer_link_actor;
   struct options {
     server_actor owner;   // the link ends with this server

@@ -41,12 +41,13 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     return;
   }
   auto decision = voter_.on_append_request(m, now(), node().board->disk_full());
-  const auto tell_clock = [clock = node().clock.read(now())](core::append_reply& reply) {
+  const auto describe = [this, clock = node().clock.read(now())](core::append_reply& reply) {
+    reply.applied = node().board->measured().applied.load(std::memory_order_relaxed);
     reply.clock = clock.time;
     reply.clock_set_by = clock.since_start.set;
   };
-  if (auto* accepted = std::get_if<core::accepted_append>(&decision)) tell_clock(accepted->reply);
-  if (auto* refused = std::get_if<core::append_refusal>(&decision)) tell_clock(refused->reply);
+  if (auto* accepted = std::get_if<core::accepted_append>(&decision)) describe(accepted->reply);
+  if (auto* refused = std::get_if<core::append_refusal>(&decision)) describe(refused->reply);
   if (const auto heard = voter_.cluster_committed(); heard > voter_.committed())
     node().board->post([&](metrics& all) { all.cluster_committed = heard; });
   if (auto* first = std::get_if<core::save_vote_first>(&decision))

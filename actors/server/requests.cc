@@ -120,6 +120,7 @@ void server::publish() {
     }
     if (leader_) return;
     m.quorum_acked.reset();
+    m.lease.reset();
     m.replication.clear();
   });
 }

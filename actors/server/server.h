@@ -40,6 +40,7 @@ class server {
 
   static constexpr const char* actor_name = "server";
   static constexpr bool is_quick = true;
+  static constexpr raft_errc after_exit = raft_errc::shutting_down;
   using handle = server_actor;
   struct options {
     context_ptr node;
@@ -126,6 +127,7 @@ class server {
   std::vector<log_index> needed_by_followers() const;
   caf::result<backup_reply> on_backup_request(const backup_request& m);
   caf::result<admin_reply> on_snapshot_now(const admin_request& m, node_id who);
+  void snapshot_for(const route& to, instant until);
   caf::result<admin_reply> on_purge_now(const admin_request& m, const purge_now& p);
 
   // -- clients and operators (requests.cc) --

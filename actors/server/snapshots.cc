@@ -169,7 +169,22 @@ caf::result<admin_reply> server::on_snapshot_now(const admin_request& m, node_id
   if (!node().sink) return refusal("this node has no snapshots");
   const auto to =
       route::of_current(self_, admin_reply{raft_errc::outcome_unknown, {}, {}, "no answer"});
-  self_->request(options_.machine, bounded(m.patience), make_snapshot{})
+  const auto until = now() + bounded(m.patience);
+  if (leader_ || !known_leader()) {
+    snapshot_for(to, until);
+    return caf::delegated<admin_reply>{};
+  }
+  // A follower first applies what the leader has acknowledged. If it cannot, it gives what it has.
+  read catch_up{{}, {}, read_mode::follower};
+  catch_up.patience = bounded(m.patience) / 2;
+  self_->request(server_actor{self_}, catch_up.patience, catch_up)
+      .then([this, to, until](const outcome&) { snapshot_for(to, until); },
+            [this, to, until](const caf::error&) { snapshot_for(to, until); });
+  return caf::delegated<admin_reply>{};
+}
+
+void server::snapshot_for(const route& to, instant until) {
+  self_->request(options_.machine, bounded(until - now()), make_snapshot{})
       .then(
           [this, to](const made_snapshot& s) {
             to.deliver(self_, admin_reply{{}, node().id, {{}, s.last}, ""});
@@ -186,7 +201,6 @@ caf::result<admin_reply> server::on_snapshot_now(const admin_request& m, node_id
                                  : why_no_snapshot(code);
             to.deliver(self_, admin_reply{code, {}, {}, why});
           });
-  return caf::delegated<admin_reply>{};
 }
 
 caf::result<admin_reply> server::on_purge_now(const admin_request& m, const purge_now& p) {

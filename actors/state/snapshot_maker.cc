@@ -69,7 +69,8 @@ caf::result<made_snapshot> snapshot_maker::on_make_snapshot() {
     if (!ready_()) return make_error(raft_errc::busy);
     if (const auto why = begin(); why != raft_errc::none) return make_error(why);
   }
-  return waiting_.emplace_back(self_->make_response_promise<made_snapshot>());
+  auto& waiting = build_->meta().last.last == now_.last.last ? waiting_ : waiting_next_;
+  return waiting.emplace_back(self_->make_response_promise<made_snapshot>());
 }
 
 std::unique_ptr<snapshot_source> snapshot_maker::begin_source() {
@@ -120,10 +121,19 @@ void snapshot_maker::on_end(raft_errc how) {
     since_.entries += before_.entries;
     since_.bytes += before_.bytes.value;
   }
+  answer(how);
+  waiting_ = std::exchange(waiting_next_, {});
+  if (!waiting_.empty()) {
+    const auto why = how != raft_errc::none ? how : ready_() ? begin() : raft_errc::busy;
+    if (why != raft_errc::none) answer(why);
+  }
+  begin_if_due();  // another one may have become due meanwhile
+}
+
+void snapshot_maker::answer(raft_errc how) {
   for (auto& promise : std::exchange(waiting_, {}))
     how == raft_errc::none ? promise.deliver(made_snapshot{newest_})
                            : promise.deliver(make_error(how));
-  begin_if_due();  // another one may have become due meanwhile
 }
 
 }  // namespace troupe

@@ -50,6 +50,7 @@ class snapshot_maker {
   raft_errc begin();
   void make_later();
   void on_end(raft_errc how);
+  void answer(raft_errc how);
 
   self_ptr self_;
   context_ptr node_;
@@ -60,7 +61,8 @@ class snapshot_maker {
   core::growth since_;   // since the newest snapshot
   core::growth before_;  // up to the snapshot that is being made
   std::shared_ptr<snapshot_build> build_;
-  std::vector<caf::typed_response_promise<made_snapshot>> waiting_;
+  // For the snapshot that is being made, and for the next one because that is too old.
+  std::vector<caf::typed_response_promise<made_snapshot>> waiting_, waiting_next_;
   core::backoff backoff_{std::chrono::seconds(1), std::chrono::seconds(10)};
   instant not_before_{};  // no snapshot begins by itself before
   bool wanted_ = false;   // due, whatever the policy says

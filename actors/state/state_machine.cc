@@ -31,6 +31,7 @@ state_machine::state_machine(handle::pointer self, options o)
     : self_(self),
       options_(std::move(o)),
       held_(options_.hosted->applied()),
+      stored_(options_.hosted->applied_inside()),
       snapshots_(self, options_.node, *options_.hosted,
                  [this] { return usable() && applied_ >= held_; }) {
   const auto& [newest, damaged, lost] = options_.beginning;
@@ -49,6 +50,9 @@ state_machine::state_machine(handle::pointer self, options o)
 
 void state_machine::on_apply(apply& m) {
   TROUPE_SPAN(trace, "state_machine.apply", "upto=" << m.upto << " applied=" << applied_);
+  // Batches with claims are new: this node has just written them as leader.
+  if (!m.claims.empty() && m.batches.front()->first_index() <= stored_)
+    return fail("it has applied entry " + std::to_string(stored_.value) + ", which the log lacks");
   committed_ = std::max(committed_, m.upto);
   for (size_t i = 0; i < m.batches.size(); ++i)
     waiting_.add(m.batches[i], m.claims.empty() ? std::vector<claim>{} : std::move(m.claims[i]),
@@ -98,6 +102,7 @@ void state_machine::apply_one(apply_queue::item next) {
                       << " request=" << b.request();
   if (b.last_index() > held_ && !apply_new(b, next.claims)) return;
   applied_ = b.last_index();
+  options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
   ++batches_;
 }

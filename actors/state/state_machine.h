@@ -101,7 +101,8 @@ class state_machine {
   options options_;
   log_index applied_;
   log_index committed_;
-  const log_index held_;  // in the machine's state at the start
+  const log_index held_;    // in the machine's state at the start
+  const log_index stored_;  // at the start, by the machine or one inside it
   apply_queue waiting_;
   uint64_t batches_ = 0, commands_ = 0;  // applied so far
   uint64_t writes_ = 0, reads_ = 0;      // as in `usage`

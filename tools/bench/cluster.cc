@@ -29,6 +29,7 @@ class counter : public machine {
 struct system_config : caf::actor_system_config {
   explicit system_config(const cluster_options& o) {
     o.tcp ? prepare_remote(*this, {}) : prepare(*this);
+    if (o.tuned) tune(*this);
     if (o.threads != 0) set("scheduler.max-threads", o.threads);
   }
 };
@@ -44,6 +45,7 @@ class real_cluster final : public cluster {
  public:
   explicit real_cluster(const cluster_options& options) : options_(options) {}
   ~real_cluster() override {
+    for (auto& n : nodes_) n.stop();  // so that none hands over
     for (auto& n : nodes_) n.shutdown();
   }
 

@@ -16,6 +16,7 @@ struct cluster_options {
   bool tcp = false;      // each node has its own actor system, and they talk over loopback TCP
   std::string disk_dir;  // the durable engine keeps its data below it; empty: in memory
   size_t threads = 0;    // of each scheduler; 0: one for each core
+  bool tuned = true;     // false: CAF's default scheduler and settings
 };
 
 class cluster {

@@ -94,19 +94,23 @@ std::string why_it_ended(const metrics& m, raft_errc code) {
 }
 
 struct system_config : caf::actor_system_config {
-  explicit system_config(const core::timing& timing) { prepare_remote(*this, timing); }
+  system_config() {
+    prepare_remote(*this);
+    tune(*this);
+  }
 };
 
 class real_host final : public host {
  public:
-  explicit real_host(const node_flags& flags)
-      : flags_(flags), config_(flags.config.timing), system_(config_) {}
+  explicit real_host(const node_flags& flags) : flags_(flags), system_(config_) {}
 
   ~real_host() override {
     stopping_ = true;
     stall_checks_.reset();
     each_second_.reset();
-    if (node_) node_->shutdown();
+    if (!node_) return;
+    node_->stop();  // retire() has handed over, where that is of use
+    node_->shutdown();
   }
 
   bool leader_known() override {
@@ -130,7 +134,7 @@ class real_host final : public host {
   void retire() override {
     const duration patience = 2 * flags_.config.timing.election_timeout_max;
     // With --local_cluster the other nodes end as well, and none could take the leadership.
-    if (flags_.nodes_in_process == 1) hand_over(patience);
+    if (flags_.nodes_in_process == 1) node_->hand_over();
     serving_ = false;
     drain(system_, gateway_, patience);
   }

@@ -1,0 +1,46 @@
+// Tells a leader that its state machine is stalled, and which followers' machines are ahead of it.
+// The machine may hang, or get no thread because other actors of the program occupy them all.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "actors/core/timing.h"
+
+namespace troupe {
+
+class machine_watch {
+ public:
+  // A transfer interrupts clients, so one long command or query must not cause it.
+  explicit machine_watch(const core::timing& timing)
+      : timeout_(std::max<duration>(2 * timing.lease(), std::chrono::seconds(2))) {}
+
+  // `applied`: how far the machine is now. True: send it a probe, and report the answer.
+  bool look(log_index applied, instant now) {
+    const bool idle = !waiting_since_;
+    if (std::exchange(applied_, applied) != applied || idle) waiting_since_ = now;
+    return idle;
+  }
+  void on_probe_answered() { waiting_since_.reset(); }
+  void on_follower(node_id id, log_index applied) { followers_[id] = applied; }
+
+  // It has neither answered nor applied anything for long.
+  bool stalled(instant now) const { return waiting_since_ && now >= *waiting_since_ + timeout_; }
+  log_index applied() const { return applied_; }
+  std::set<node_id> ahead() const {
+    std::set<node_id> ids;
+    for (const auto& [id, applied] : followers_)
+      if (applied > applied_) ids.insert(id);
+    return ids;
+  }
+
+ private:
+  duration timeout_;
+  log_index applied_;
+  std::optional<instant> waiting_since_;
+  std::map<node_id, log_index> followers_;
+};
+
+}  // namespace troupe

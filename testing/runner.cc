@@ -121,7 +121,7 @@ std::string replay_command(const runner_options& o, uint64_t seed) {
   return "bazel run //testing:simulate -- --seed=" + std::to_string(seed) +
          (o.each.nodes != 0 ? " --nodes=" + std::to_string(o.each.nodes) : "") +
          (o.each.machines_on_disk ? " --machines_on_disk" : "") +
-         (o.each.guests ? " --redis" : "") + " --verbose";
+         (o.each.guests ? " " + o.guests_flag : "") + " --verbose";
 }
 
 std::string to_string(const summary& s) {
@@ -131,8 +131,8 @@ std::string to_string(const summary& s) {
       << " virtual seconds, " << s.sum.steps << " steps, " << s.sum.operations << " operations ("
       << s.sum.ok_writes << " writes and " << s.sum.ok_reads << " reads ok, " << s.sum.refused
       << " refused, " << s.sum.unknown << " unknown), " << s.sum.guests_answers
-      << " answers to Redis clients, " << s.sum.committed << " entries committed, "
-      << s.sum.elections << " elections, " << s.sum.crashes << " crashes, " << s.sum.changes
+      << " answers to guests, " << s.sum.committed << " entries committed, " << s.sum.elections
+      << " elections, " << s.sum.crashes << " crashes, " << s.sum.changes
       << " changes of the membership, " << s.sum.transfers << " transfers, " << s.sum.wipes
       << " disks lost, " << s.sum.rots << " damaged, " << s.sum.installs << " snapshots installed, "
       << s.sum.regained << " states regained, " << s.sum.clones << " clones, " << s.sum.rollbacks

@@ -14,6 +14,7 @@ struct runner_options {
   uint64_t first = 1;
   uint64_t seeds = 100;
   simulation_options each;
+  std::string guests_flag = "--redis";  // with which //testing:simulate has those of `each`
   bool verbose = false;
   bool stop_at_failure = true;
   double seconds = 1e9;  // begins no more seeds after this real time

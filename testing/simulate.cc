@@ -4,11 +4,13 @@
 //   simulate --seed=42 --verbose                  one, with everything that happens
 //   --machines_on_disk                            machines keep their state over restarts
 //   --redis                                       with Redis clients
+//   --bank                                        with a replicated actor and its callers
 #include <cstdio>
 #include <cstring>
 #include <string>
 
 #include "proto/trace.h"
+#include "testing/bank/customers.h"
 #include "testing/redis/visitors.h"
 #include "testing/runner.h"
 
@@ -36,12 +38,15 @@ int main(int argc, char** argv) {
       o.each.machines_on_disk = true;
     } else if (std::strcmp(argv[i], "--redis") == 0) {
       o.each.guests = troupe::sim::redis_clients;
+    } else if (std::strcmp(argv[i], "--bank") == 0) {
+      o.each.guests = troupe::sim::bank_customers;
+      o.guests_flag = "--bank";
     } else if (std::strcmp(argv[i], "--verbose") == 0) {
       o.verbose = true;
     } else {
       std::fprintf(stderr,
                    "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
-                   "[--machines_on_disk | --redis] [--verbose]\n",
+                   "[--machines_on_disk | --redis | --bank] [--verbose]\n",
                    argv[0]);
       return 2;
     }

@@ -11,12 +11,29 @@ ABSL_FLAG(uint64_t, threads, 0, "threads of each scheduler; 0: one for each core
 ABSL_FLAG(std::string, transport, "in-process",
           "in-process, or tcp: CAF's remote actors over loopback");
 ABSL_FLAG(std::string, store, "memory", "memory, or disk: the durable engine with fdatasync");
+ABSL_FLAG(std::string, handle, "raw",
+          "raw: calls of troupe::raft; typed: actors that ask a replicated actor; or both");
+ABSL_FLAG(std::string, scheduler, "tuned", "tuned, or default: CAF's own, with its own settings");
 
 namespace troupe::bench {
 namespace {
 
 uint64_t usual_operations(size_t clients) {
   return clients == 1 ? 100'000 : clients < 256 ? 2'000'000 : 5'000'000;
+}
+
+absl::Status measure_handle(cluster_options options, bool disk) {
+  const scratch_dir dir(disk);
+  options.disk_dir = dir.path();
+  if (disk && options.typed) options.disk_dir += "/typed";
+  const auto c = cluster::start(options);
+  if (!c.ok()) return c.status();
+  const uint64_t slower = options.tcp || disk ? 20 : options.typed ? 4 : 1;
+  return print_table({options.typed ? "request" : "put",
+                      [&](const work& w) {
+                        return options.typed ? run((*c)->actor(), w) : run((*c)->leader(), w);
+                      },
+                      [&](size_t clients) { return usual_operations(clients) / slower; }});
 }
 
 }  // namespace
@@ -28,13 +45,18 @@ absl::Status measure_calls(size_t members) {
     return absl::InvalidArgumentError("--transport must be in-process or tcp");
   if (store != "memory" && store != "disk")
     return absl::InvalidArgumentError("--store must be memory or disk");
-  const bool tcp = transport == "tcp", disk = store == "disk";
-  const scratch_dir dir(disk);
-  const auto c = cluster::start({members, tcp, dir.path(), absl::GetFlag(FLAGS_threads)});
-  if (!c.ok()) return c.status();
-  return print_table(
-      {"put", [&](const work& w) { return run((*c)->leader(), w); },
-       [&](size_t clients) { return usual_operations(clients) / (tcp || disk ? 20 : 1); }});
+  const auto handle = absl::GetFlag(FLAGS_handle);
+  const auto scheduler = absl::GetFlag(FLAGS_scheduler);
+  if (handle != "raw" && handle != "typed" && handle != "both")
+    return absl::InvalidArgumentError("--handle must be raw, typed or both");
+  if (scheduler != "tuned" && scheduler != "default")
+    return absl::InvalidArgumentError("--scheduler must be tuned or default");
+  cluster_options options{
+      members, transport == "tcp", {}, absl::GetFlag(FLAGS_threads), scheduler == "tuned"};
+  if (handle != "typed")
+    if (auto s = measure_handle(options, store == "disk"); !s.ok()) return s;
+  options.typed = true;
+  return handle == "raw" ? absl::OkStatus() : measure_handle(options, store == "disk");
 }
 
 }  // namespace troupe::bench

@@ -50,6 +50,7 @@ class real_cluster final : public cluster {
   }
 
   raft& leader() override { return nodes_[leader_]; }
+  const replicated<put_counter>& actor() override { return actors_.at(leader_); }
 
   absl::Status run() {
     for (size_t i = 0; i < options_.members; ++i)
@@ -67,6 +68,13 @@ class real_cluster final : public cluster {
     return storage::open_on_disk(absl::StrCat(options_.disk_dir, "/node-", id.value), id);
   }
 
+  absl::StatusOr<raft> start(caf::actor_system& system, node_options o) {
+    if (!options_.typed) return start_node(system, std::move(o));
+    const auto actor = spawn_replicated_on<put_counter>(system, std::move(o));
+    if (!actor.ok()) return actor.status();
+    return node_of(actors_.emplace_back(*actor)).value();
+  }
+
   absl::Status add(node_id id) {
     if (worlds_.empty() || options_.tcp) worlds_.push_back(std::make_unique<world>(options_));
     auto& system = worlds_.back()->system;
@@ -79,7 +87,7 @@ class real_cluster final : public cluster {
     o.machine = std::make_shared<counter>();
     o.resolve = options_.tcp ? remote_resolver(system, o.timing)
                              : in_process_network::resolver_of(network_);
-    auto node = start_node(system, std::move(o));
+    auto node = start(system, std::move(o));
     if (!node.ok()) return node.status();
     nodes_.push_back(*std::move(node));
     network_->add(nodes_.back());
@@ -106,6 +114,7 @@ class real_cluster final : public cluster {
   std::shared_ptr<in_process_network> network_ = std::make_shared<in_process_network>();
   std::map<node_id, std::string> addresses_;
   std::vector<raft> nodes_;
+  std::vector<replicated<put_counter>> actors_;
   size_t leader_ = 0;
 };
 

@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/raft.h"
+#include "tools/bench/actors.h"
 
 namespace troupe::bench {
 
@@ -17,6 +18,7 @@ struct cluster_options {
   std::string disk_dir;  // the durable engine keeps its data below it; empty: in memory
   size_t threads = 0;    // of each scheduler; 0: one for each core
   bool tuned = true;     // false: CAF's default scheduler and settings
+  bool typed = false;    // each node has a replicated actor in place of a plain machine
 };
 
 class cluster {
@@ -27,6 +29,8 @@ class cluster {
 
   // The node that leads.
   virtual raft& leader() = 0;
+  // Its replicated actor, with `typed`.
+  virtual const replicated<put_counter>& actor() = 0;
 };
 
 }  // namespace troupe::bench

@@ -88,7 +88,8 @@ class DocsTest(unittest.TestCase):
 
     def test_the_reference_lists_exactly_the_exported_metrics(self):
         name = r'(?:troupe|process)_\w+'
-        http = {path: text for path, text in self.tree.items() if path.startswith('tools/http/')}
+        http = {path: text for path, text in self.tree.items()
+                if path.startswith(('tools/http/', 'actors/prometheus/'))}
         exported = {string for string in product_strings(http) if re.fullmatch(name, string)}
         listed = set(re.findall(f'`({name})[`{{]', self.tree['tools/docs/monitoring.md']))
         self.assertIn('troupe_info', exported)

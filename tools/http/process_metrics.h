@@ -1,7 +1,7 @@
 // What every Prometheus client tells of its process, under the usual names.
 #pragma once
 
-#include "tools/http/exposition.h"
+#include "actors/prometheus/exposition.h"
 
 namespace troupe::http {
 

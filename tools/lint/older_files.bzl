@@ -567,8 +567,6 @@ OLDER_FILES = [
     "tools/node/gateway.h",
     "tools/node/host.cc",
     "tools/node/host.h",
-    "tools/node/join.cc",
-    "tools/node/join.h",
     "tools/node/main.cc",
     "tools/node/options.cc",
     "tools/node/options.h",

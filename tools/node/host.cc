@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/join/join.h"
 #include "actors/node.h"
 #include "actors/remote.h"
 #include "actors/server/server.h"
@@ -20,7 +21,6 @@
 #include "tools/kv/machine.h"
 #include "tools/kv/rocksdb_machine.h"
 #include "tools/kv/snapshot.h"
-#include "tools/node/join.h"
 #include "tools/node/periodic.h"
 #include "tools/node/resident_memory.h"
 #include "tools/node/status_page.h"
@@ -205,35 +205,10 @@ class real_host final : public host {
     const auto connect = [link_to, server = node_->server()](const std::string& address) {
       return link_to(server, node_id{}, address);
     };
+    const auto print = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
     system_.spawn(join_behavior,
                   join_options{flags_.id, flags_.raft_text, incarnation, flags_.voter,
-                               node_->server(), flags_.join, connect, std::move(joined)});
-  }
-
-  void hand_over(duration patience) {
-    const auto until = std::chrono::steady_clock::now() + patience;
-    if (!transferred(patience)) return;
-    // The new leader may need this node's vote, so this node stays until the other one is elected.
-    while (!led_by_another() && std::chrono::steady_clock::now() < until)
-      std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  }
-
-  // `max_hops` keeps the request on this node. Another node that leads by now must not be asked to
-  // transfer the leadership.
-  bool transferred(duration patience) {
-    bool done = false;
-    caf::scoped_actor self{system_};
-    self->request(node_->server(), patience,
-                  admin_request{request_id(flags_.id.value << 48), transfer{}, patience,
-                                server::max_hops})
-        .receive([&](const admin_reply& reply) { done = reply.code == raft_errc::none; },
-                 [](const caf::error&) {});
-    return done;
-  }
-
-  bool led_by_another() {
-    const auto leader = node_->current_leader();
-    return leader && leader != flags_.id;
+                               node_->server(), flags_.join, connect, std::move(joined), print});
   }
 
   const node_flags flags_;

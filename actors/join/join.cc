@@ -1,16 +1,16 @@
-#include "tools/node/join.h"
+#include "actors/join/join.h"
 
 #include <algorithm>
-#include <cstdio>
 
 #include "absl/strings/str_cat.h"
+#include "actors/messages/lifetime.h"
 #include "caf/send.hpp"
 
-namespace troupe::tools {
+namespace troupe {
 namespace {
 
 constexpr duration first_wait = std::chrono::milliseconds(50);
-// Failures at the very start are not printed: at first there is no connection yet.
+// Failures at the very start are not reported: at first there is no connection yet.
 constexpr duration silent_at_first = std::chrono::milliseconds(500);
 constexpr duration longest_wait = std::chrono::seconds(1);
 // A node that answers at all answers long before this.
@@ -126,8 +126,8 @@ void join::on_answer(const admin_reply& reply, step next, step otherwise) {
 void join::again(step next, const std::string& why) {
   const bool early = self_->clock().now() < began_ + silent_at_first;
   if (!early && std::exchange(contacts_.front().said, why) != why)
-    std::fprintf(stderr, "node %lu: waits to join through %s: %s\n", options_.id.value,
-                 contacts_.front().address.c_str(), why.c_str());
+    options_.on_waiting(absl::StrCat("node ", options_.id.value, ": waits to join through ",
+                                     contacts_.front().address, ": ", why));
   if (next == &join::look) std::ranges::rotate(contacts_, contacts_.begin() + 1);
   next_ = next;
   retry_.set(self_, self_->clock().now() + backoff_.next());
@@ -138,9 +138,10 @@ void join::on_tick(const tick& t) {
 }
 
 caf::behavior join_behavior(caf::stateful_actor<join_state>* self, join_options options) {
+  lifetime::manage(self);
   self->state.me = std::make_unique<join>(self, std::move(options));
   auto* me = self->state.me.get();
   return {[me](const tick& t) { me->on_tick(t); }};
 }
 
-}  // namespace troupe::tools
+}  // namespace troupe

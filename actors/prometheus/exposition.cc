@@ -1,9 +1,9 @@
-#include "tools/http/exposition.h"
+#include "actors/prometheus/exposition.h"
 
 #include <array>
 #include <charconv>
 
-namespace troupe::http {
+namespace troupe {
 namespace {
 
 // The shortest text that is this number.
@@ -53,4 +53,4 @@ void exposition::add(const troupe::histogram& h, double per_unit, labels of) {
   add_line("_count", of, {}, text_of(count));
 }
 
-}  // namespace troupe::http
+}  // namespace troupe

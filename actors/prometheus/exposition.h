@@ -10,7 +10,7 @@
 
 #include "actors/board/histogram.h"
 
-namespace troupe::http {
+namespace troupe {
 
 class exposition {
  public:
@@ -40,4 +40,4 @@ class exposition {
   std::string text_;
 };
 
-}  // namespace troupe::http
+}  // namespace troupe

@@ -1,7 +1,7 @@
-// How an empty node becomes a member of a running cluster (--join).
+// How an empty node becomes a member of a running cluster.
 //
 // The node asks any member to add it as a learner, waits until it has the cluster's log, and then
-// asks to become a voter. When a step fails, the node prints the reason once and tries again, for
+// asks to become a voter. When a step fails, the node reports the reason once and tries again, for
 // ever: a node that waits is easier to operate than one that gave up.
 #pragma once
 
@@ -14,7 +14,7 @@
 #include "caf/event_based_actor.hpp"
 #include "caf/stateful_actor.hpp"
 
-namespace troupe::tools {
+namespace troupe {
 
 struct join_options {
   node_id id;
@@ -22,9 +22,11 @@ struct join_options {
   uint64_t incarnation = 0;          // of its data directory
   bool voter = true;                 // false: the node stays a learner
   server_actor server;               // this node's own
-  std::vector<std::string> members;  // the addresses of --join, which are asked in turn
-  std::function<peer_actor(const std::string& address)> connect;
-  std::function<void()> on_joined;  // called once, from any thread
+  std::vector<std::string> members;  // their addresses, which are asked in turn
+  std::function<peer_actor(const std::string& address)> connect = {};
+  // These two are called from any thread: once, and with each new reason for a delay.
+  std::function<void()> on_joined = {};
+  std::function<void(const std::string& line)> on_waiting = {};
 };
 
 class join {
@@ -37,11 +39,10 @@ class join {
 
  private:
   using step = void (join::*)();
-  // A member that --join names.
   struct contact {
     std::string address;
     peer_actor link;   // closed when the node has joined
-    std::string said;  // the last reason that was printed for it
+    std::string said;  // the last reason that was reported for it
   };
 
   // The steps, in this order.
@@ -56,7 +57,8 @@ class join {
   template <class Reply, class Target, class Request, class Then>
   void ask(const Target& whom, Request request, step otherwise, const char* failed, Then then);
   void on_answer(const admin_reply& reply, step next, step otherwise);
-  // Runs `next` later. Prints `why`, unless it was the last line or the node has only just started.
+  // Runs `next` later. Reports `why`, unless it was the last line or the node has only just
+  // started.
   void again(step next, const std::string& why);
 
   self_ptr self_;
@@ -76,4 +78,4 @@ struct join_state {
 // The actor ends when the node has joined as its options say, or with the server.
 caf::behavior join_behavior(caf::stateful_actor<join_state>* self, join_options options);
 
-}  // namespace troupe::tools
+}  // namespace troupe

@@ -1,0 +1,36 @@
+// Exactly-once requests for any state machine, across failovers.
+//
+//   options.machine = exactly_once(std::make_shared<my_machine>());  // on every node
+//   auto node = start_node(system, std::move(options));
+//   self->request(spawn_session(system, *node), 60s, propose{id, commands}).then(…);
+//
+// replicated.h builds on this, and needs neither call.
+#pragma once
+
+#include <memory>
+
+#include "actors/machine.h"
+#include "actors/raft.h"
+
+namespace troupe {
+
+// The machine, with a bounded table of sessions in front of it and in its snapshots. The table
+// takes log entries of its own, which `inner` skips. Writes without a session reach `inner` as
+// before; they must not begin with `run_magic` (replicated/run.h). Stop the whole cluster to
+// introduce it.
+std::shared_ptr<machine> exactly_once(std::shared_ptr<machine> inner);
+
+using session_actor =
+    caf::typed_actor<caf::replies_to<propose>::with<outcome>, caf::replies_to<read>::with<outcome>>;
+
+// An actor that takes writes and reads like raft::server(), and repeats them until they are
+// answered. Those of one sender take effect once each, in the order in which it sent them. It uses
+// only their ids and their commands or queries: all reads are linearizable.
+//
+// The only errors: `busy` and `too_large` at once, `outcome_unknown` after `timeout`, and
+// `shutting_down` or `outcome_unknown` when the node exits. The actor exits with the node, or
+// with its last handle.
+session_actor spawn_session(caf::actor_system& system, const raft& node,
+                            duration timeout = default_request_timeout);
+
+}  // namespace troupe

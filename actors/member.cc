@@ -1,0 +1,185 @@
+#include "actors/member.h"
+
+#include <map>
+#include <set>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "actors/join/join.h"
+#include "caf/actor_system.hpp"
+#include "caf/config_option_adder.hpp"
+#include "proto/trace.h"
+#include "storage/on_disk.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+absl::Status invalid(std::string_view option, const std::string& why) {
+  return absl::InvalidArgumentError(absl::StrCat(std::string(option), ": ", why));
+}
+
+std::vector<std::string> items_of(const std::string& list) {
+  std::vector<std::string> items = absl::StrSplit(list, ',', absl::SkipWhitespace());
+  for (auto& item : items) absl::StripAsciiWhitespace(&item);
+  return items;
+}
+
+absl::StatusOr<std::map<node_id, std::string>> parse_cluster(const std::string& text) {
+  std::map<node_id, std::string> members;
+  std::set<std::string> addresses;
+  for (const auto& item : items_of(text)) {
+    const std::pair<std::string, std::string> parts = absl::StrSplit(item, absl::MaxSplits('=', 1));
+    uint64_t id = 0;
+    if (!absl::SimpleAtoi(parts.first, &id) || id == 0)
+      return invalid("cluster", absl::StrCat("'", item, "' is not ID=HOST:PORT"));
+    TROUPE_TRY(check_addresses("cluster", {parts.second}));
+    if (!addresses.insert(parts.second).second)
+      return invalid("cluster", absl::StrCat("has ", parts.second, " twice"));
+    if (!members.emplace(node_id(id), parts.second).second)
+      return invalid("cluster", absl::StrCat("has node ", id, " twice"));
+  }
+  return members;
+}
+
+// All but storage, machine and network.
+absl::StatusOr<node_options> node_options_of(const member_options& m) {
+  node_options o{m.node};
+  o.id = node_id(m.id);
+  o.data_dir = m.data_dir;
+  if (!o.id) return invalid("id", "must be at least 1");
+  if (o.data_dir.empty()) return invalid("data-dir", "is missing");
+  if (m.request_timeout <= duration()) return invalid("request-timeout", "must be above 0");
+  TROUPE_TRY(check(m.node));
+  TROUPE_TRY_LET(auto members, parse_cluster(m.cluster));
+  if (!members.empty() && !m.join.empty()) return invalid("join", "does not go with cluster");
+  if (!members.empty() && !members.contains(o.id))
+    return invalid("cluster", absl::StrCat("does not have node ", m.id));
+  if (members.empty() && m.address.empty())
+    return invalid("address", "is missing, and so is cluster");
+  o.address = m.address.empty() ? members[o.id] : m.address;
+  TROUPE_TRY(check_addresses("address", {o.address}));
+  if (!m.listen.empty()) TROUPE_TRY(check_addresses("listen", {m.listen}));
+  if (!m.join.empty()) TROUPE_TRY(check_addresses("join", items_of(m.join)));
+  o.genesis_is_complete = !members.empty();
+  if (members.empty() && m.join.empty()) members[o.id] = o.address;
+  if (!members.empty()) o.genesis = core::membership::of_majority(members);
+  return o;
+}
+
+void begin_to_join(caf::actor_system& system, const raft& node, const node_options& o,
+                   const std::string& contacts) {
+  join_options j{o.id, o.address,     o.storage->incarnation(),
+                 true, node.server(), items_of(contacts)};
+  std::erase(j.members, o.address);
+  if (j.members.empty()) return;  // it waits for `ctl init`
+  j.connect = [link_to = o.resolve, server = node.server()](const std::string& address) {
+    return link_to(server, node_id(), address);
+  };
+  j.on_joined = [id = o.id] { TROUPE_EVENT(info) << "node " << id << " has joined"; };
+  j.on_waiting = [](const std::string& line) { TROUPE_EVENT(warn) << line; };
+  system.spawn(join_behavior, std::move(j));
+}
+
+// CAF checks the command line, but takes any name from a configuration file.
+absl::Status check_settings(const caf::actor_system_config& config) {
+  const auto given = caf::get_if<caf::settings>(&config.content, "troupe");
+  if (!given) return absl::OkStatus();
+  caf::config_option_set known;
+  add_options(known);
+  for (const auto& [name, value] : *given)
+    if (known.qualified_name_lookup("troupe", name) == nullptr)
+      return invalid(name, "is no option of the group troupe");
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status check_prepared(caf::actor_system& system) {
+  if (system.has_middleman() && system.config().value_factories_by_rtti.contains(typeid(propose)))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "the actor system's config needs troupe::prepare_remote, or troupe::host_config as its base");
+}
+
+absl::Status check_addresses(std::string_view option, const std::vector<std::string>& addresses) {
+  if (addresses.empty()) return invalid(option, "has no address");
+  for (const auto& address : addresses)
+    if (const auto at = parse_endpoint(address);
+        !at || at->port == 0 || at->host.find('/') != std::string::npos)
+      return invalid(option, absl::StrCat("'", address, "' is not HOST:PORT"));
+  return absl::OkStatus();
+}
+
+absl::StatusOr<security> load_security(const tls_files& files) {
+  const auto given = !files.certificate.empty() + !files.key.empty() + !files.authorities.empty();
+  if (given == 0) return security();
+  if (given < 3) return invalid("tls", "needs a certificate, its key and the CA");
+  TROUPE_TRY_LET(auto settings, tls_settings::load(files));
+  return security{.tls = std::move(settings), .name = {}};
+}
+
+absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,
+                                  std::shared_ptr<machine> machine) {
+  TROUPE_TRY(check_prepared(system));
+  TROUPE_TRY_LET(auto o, node_options_of(options));
+  TROUPE_TRY_LET(const auto how, load_security(options.tls));
+  if (const auto why = how.tls ? how.tls->own_fault(how.name_at(o.address)) : ""; !why.empty())
+    return invalid("tls", "other nodes will refuse this certificate: " + why);
+  TROUPE_TRY_LET(o.storage, storage::open_on_disk(o.data_dir, o.id));
+  TROUPE_TRY_LET(o.snapshots, storage::open_snapshots(o.data_dir));
+  o.machine = std::move(machine);
+  o.resolve = remote_resolver(system, o.timing, o.id, how);
+  const bool joins = !options.join.empty() && !o.storage->tail().last;
+  TROUPE_TRY_LET(auto node, start_node(system, o));
+  const auto at = parse_endpoint(options.listen.empty() ? o.address : options.listen);
+  if (const auto port = publish(node, system, at.value_or(endpoint()), how); !port.ok()) {
+    node.shutdown(std::chrono::seconds(10));
+    return port.status();
+  }
+  if (joins) begin_to_join(system, node, o, options.join);
+  return node;
+}
+
+void add_options(caf::config_option_set& custom_options) {
+  caf::config_option_adder(custom_options, "troupe")
+      .add<uint64_t>("id", "the id of this node (1)")
+      .add<std::string>("cluster", "the first members: ID=HOST:PORT,...")
+      .add<std::string>("data-dir", "where this node keeps its log and snapshots")
+      .add<std::string>("join", "members of a running cluster to join: HOST:PORT,...")
+      .add<std::string>("address", "where others reach this node (its entry in cluster)")
+      .add<std::string>("listen", "where this node listens (its address)")
+      .add<std::string>("tls-cert", "PEM file with this node's certificate")
+      .add<std::string>("tls-key", "PEM file with the key of that certificate")
+      .add<std::string>("tls-ca", "PEM file with the CAs of all nodes, clients and operators")
+      .add<caf::timespan>("election-timeout", "the shortest; the other timeouts follow from it")
+      .add<caf::timespan>("request-timeout", "how long a request is retried (30s)");
+}
+
+absl::StatusOr<member_options> options_of(const caf::actor_system_config& config) {
+  TROUPE_TRY(check_settings(config));
+  const auto text = [&](const char* name) {
+    return get_or(config, std::string("troupe.") + name, "");
+  };
+  member_options o{get_or(config, "troupe.id", uint64_t{1}),
+                   text("cluster"),
+                   text("data-dir"),
+                   text("join"),
+                   text("address"),
+                   text("listen"),
+                   {text("tls-cert"), text("tls-key"), text("tls-ca")}};
+  o.request_timeout = get_or(config, "troupe.request-timeout", caf::timespan(o.request_timeout));
+  if (const auto given = caf::get_if<caf::timespan>(&config, "troupe.election-timeout")) {
+    if (*given < std::chrono::milliseconds(3))
+      return invalid("election-timeout", "must be at least 3ms");
+    const auto least = std::chrono::ceil<std::chrono::milliseconds>(*given);
+    o.node.timing.election_timeout_min = least;
+    o.node.timing.election_timeout_max = 2 * least;
+    o.node.timing.heartbeat_interval = least / 3;
+  }
+  return o;
+}
+
+}  // namespace troupe

@@ -1,0 +1,17 @@
+// The metrics that every node has, for Prometheus. tools/docs/monitoring.md lists them.
+#pragma once
+
+#include <string>
+
+#include "actors/prometheus/exposition.h"
+#include "actors/raft.h"
+
+namespace troupe {
+
+// The body of a response to GET /metrics. It asks no actor, so any thread may call it.
+std::string prometheus_text(const raft& node);
+
+// The same as a part of a program's own exposition.
+void add_raft_metrics(const metrics& m, const measurements& counted, instant now, exposition& to);
+
+}  // namespace troupe

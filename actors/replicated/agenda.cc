@@ -1,0 +1,98 @@
+#include "actors/replicated/agenda.h"
+
+#include <tuple>
+
+#include "actors/replicated/codec.h"
+
+namespace troupe {
+namespace {
+
+size_t cost_of(const std::string& entry) { return entry.size() + 128; }
+
+}  // namespace
+
+uint64_t agenda::add_output(std::string entry) {
+  output_bytes_ += cost_of(entry);
+  outputs_.emplace_hint(outputs_.end(), ++last_id_, std::move(entry));
+  return last_id_;
+}
+
+std::vector<agenda::output> agenda::outputs_after(uint64_t id) const {
+  constexpr size_t enough = 64 << 10;
+  std::vector<output> some;
+  size_t bytes = 0;
+  for (auto it = outputs_.upper_bound(id); it != outputs_.end() && bytes < enough; ++it) {
+    some.emplace_back(*it);
+    bytes += cost_of(it->second);
+  }
+  return some;
+}
+
+void agenda::acknowledge(uint64_t up_to) {
+  while (!outputs_.empty() && outputs_.begin()->first <= up_to)
+    output_bytes_ -= cost_of(outputs_.extract(outputs_.begin()).mapped());
+}
+
+// With a delay of at least a millisecond, a timer that sets itself again cannot loop.
+uint64_t agenda::add_timer(duration delay, std::string entry) {
+  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(delay).count();
+  const auto due = now_ + static_cast<uint64_t>(std::max<int64_t>(ms, 1));
+  timer_bytes_ += cost_of(entry);
+  timers_.emplace_hint(timers_.end(), ++last_id_, timer{due, std::move(entry)});
+  by_time_.emplace(due, last_id_);
+  return last_id_;
+}
+
+bool agenda::cancel_timer(uint64_t id) {
+  const auto cancelled = timers_.extract(id);
+  if (!cancelled) return false;
+  by_time_.erase({cancelled.mapped().first, id});
+  timer_bytes_ -= cost_of(cancelled.mapped().second);
+  return true;
+}
+
+// The log has no time until a leader has heard from every member. Earlier timers count from then.
+void agenda::set_time(log_time now) {
+  if (now_ == 0) {
+    for (auto& [id, t] : timers_) t.first += now.value;
+    index();
+  }
+  now_ = std::max(now_, now.value);
+}
+
+log_time agenda::due() const {
+  return log_time(by_time_.empty() || output_bytes_ >= max_output_bytes ? 0
+                                                                        : by_time_.begin()->first);
+}
+
+std::optional<std::string> agenda::take_due() {
+  if (!due() || due() > now()) return std::nullopt;
+  const auto id = by_time_.begin()->second;
+  auto entry = timers_.at(id).second;
+  cancel_timer(id);
+  return entry;
+}
+
+void agenda::index() {
+  by_time_.clear();
+  output_bytes_ = timer_bytes_ = 0;
+  for (const auto& [id, entry] : outputs_) output_bytes_ += cost_of(entry);
+  for (const auto& [id, t] : timers_) {
+    by_time_.emplace(t.first, id);
+    timer_bytes_ += cost_of(t.second);
+  }
+}
+
+std::string agenda::save() const {
+  return codec::encode(std::tie(now_, last_id_, outputs_, timers_));
+}
+
+std::optional<agenda> agenda::load(std::string_view bytes) {
+  agenda a;
+  auto parts = std::tie(a.now_, a.last_id_, a.outputs_, a.timers_);
+  if (!codec::reader(bytes).get_all(parts)) return std::nullopt;
+  a.index();
+  return a;
+}
+
+}  // namespace troupe

@@ -1,0 +1,82 @@
+#include "actors/replicated/codec.h"
+
+#include <array>
+#include <limits>
+#include <map>
+#include <set>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "absl/strings/escaping.h"
+#include "caf/meta/type_name.hpp"
+
+namespace troupe::codec {
+namespace {
+
+enum class color : uint8_t { red, green };
+
+struct sample {
+  int32_t number = 0;
+  std::string text;
+  std::optional<color> shade;
+  std::map<std::string, std::vector<bool>> flags;
+  std::variant<uint16_t, float> either;
+  std::chrono::milliseconds time{0};
+  std::array<char, 2> letters{};
+
+  bool operator==(const sample&) const = default;
+};
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, sample& s) {
+  return f(caf::meta::type_name("sample"), s.number, s.text, s.shade, s.flags, s.either, s.time,
+           s.letters);
+}
+
+sample filled() {
+  return {
+      -200,         "ab", color::green, {{"k", {true, false}}}, 1.0F, std::chrono::milliseconds(3),
+      {'x', '\xff'}};
+}
+
+struct tree {
+  std::vector<tree> children;
+};
+auto inspect(auto& f, tree& t) { return f(t.children); }
+
+// Logs and snapshots hold these bytes, so they must never change.
+TEST(codec_test, the_bytes_are_those_of_the_readme) {
+  const auto bytes = absl::HexStringToBytes(
+      "8f03"
+      "026162"
+      "0101"
+      "01016b020100"
+      "01808080fc03"
+      "06"
+      "78ff01");
+  EXPECT_EQ(encode(filled()), bytes);
+  EXPECT_EQ(decode<sample>(bytes), filled());
+}
+
+TEST(codec_test, the_limits_of_numbers_come_back) {
+  for (const auto n : {std::numeric_limits<int64_t>::min(), std::numeric_limits<int64_t>::max()})
+    EXPECT_EQ(decode<int64_t>(encode(n)), n);
+  EXPECT_EQ(decode<uint64_t>(encode(UINT64_MAX)), UINT64_MAX);
+  EXPECT_EQ(decode<double>(encode(-0.1)), -0.1);
+}
+
+TEST(codec_test, fields_that_were_appended_later_keep_their_defaults) {
+  const auto older = decode<sample>(encode(std::pair<int32_t, std::string>(7, "x")));
+  EXPECT_EQ(older, (sample{.number = 7, .text = "x"}));
+}
+
+TEST(codec_test, bytes_of_a_newer_type_or_of_none_are_refused) {
+  EXPECT_FALSE(decode<sample>(encode(filled()) + "x"));
+  EXPECT_FALSE(decode<sample>(encode(filled()).substr(0, 4)));
+  EXPECT_FALSE(decode<std::set<int>>(encode(uint64_t{1} << 60)));
+  EXPECT_FALSE((decode<std::variant<int, bool>>(encode(std::pair<uint8_t, int>(2, 0)))));
+  EXPECT_FALSE(decode<tree>(std::string(1 << 20, '\1')));
+}
+
+}  // namespace
+}  // namespace troupe::codec

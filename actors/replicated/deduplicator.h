@@ -1,0 +1,62 @@
+// A machine around another one, which gets the commands of each run (run.h) at most once. Commands
+// outside a run pass through.
+//
+// The session table is in memory and in snapshots. If the inner machine keeps its state over a
+// restart, the log is replayed for the table alone up to where that state ends.
+#pragma once
+
+#include <memory>
+
+#include "actors/machine.h"
+#include "actors/replicated/session_table.h"
+
+namespace troupe {
+
+class deduplicator final : public machine {
+ public:
+  explicit deduplicator(std::shared_ptr<machine> inner)
+      : inner_(std::move(inner)), held_(inner_->applied()) {}
+
+  void apply(log_index first, frames_view commands, frames& results) override;
+  void query(std::string_view question, frames& results) override {
+    inner_->query(question, results);
+  }
+  std::unique_ptr<snapshot_source> begin_snapshot() override;
+  absl::Status restore(snapshot_source& from) override;
+  void begin_new_cluster(log_index last) override;
+  void set_time(log_time now) override {
+    if (reached_ >= held_) inner_->set_time(now);
+  }
+  log_time time_of_state() const override { return inner_->time_of_state(); }
+  log_time due() const override { return inner_->due(); }
+  void set_clock(log_time now) override { inner_->set_clock(now); }
+  std::optional<operations> operation_counts() const override {
+    return inner_->operation_counts().value_or(operations{.writes = commands_});
+  }
+  log_index applied_inside() const override { return held_; }
+  void skip(log_index last) override;
+  bool blocks() const override { return inner_->blocks(); }
+
+ private:
+  // The node may divide a run among several calls of apply().
+  struct open_run {
+    log_index header_at;
+    uint32_t left = 0;
+    bool is_new = false;
+    frames results;        // so far, of a new run
+    frames_view repeated;  // the rest of those of an earlier one
+  };
+
+  void begin_run(const run_header& h, log_index at, frames& results);
+  void continue_run(log_index first, frames_view commands, frames& results);
+  void pass(log_index first, frames_view commands, frames& results);
+
+  std::shared_ptr<machine> inner_;
+  const log_index held_;  // the inner machine had applied this much at the start
+  log_index reached_;
+  session_table table_;
+  open_run run_;
+  uint64_t commands_ = 0;
+};
+
+}  // namespace troupe

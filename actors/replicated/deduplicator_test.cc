@@ -1,0 +1,130 @@
+#include "actors/replicated/deduplicator.h"
+
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "actors/replicated/snapshot_section.h"
+#include "actors/replicated/take_front.h"
+
+namespace troupe {
+namespace {
+
+// Appends each command to a text, which is its result.
+class recorder final : public machine {
+ public:
+  void apply(log_index first, frames_view commands, frames& results) override {
+    EXPECT_GT(first, reached);
+    for (const auto c : commands) results.add(text += c);
+    reached = first + (commands.size() - 1);
+  }
+  void query(std::string_view, frames& results) override { results.add(text); }
+  std::unique_ptr<snapshot_source> begin_snapshot() override {
+    return with_section("RECORDER", text, nullptr);
+  }
+  absl::Status restore(snapshot_source& from) override {
+    text = section_reader(from).take("RECORDER").value().value_or("no section");
+    return absl::OkStatus();
+  }
+  void skip(log_index last) override { reached = last; }
+  log_index applied() const override { return persistent ? reached : log_index(); }
+
+  std::string text;
+  log_index reached;
+  bool persistent = false;
+};
+
+class deduplicator_test : public testing::Test {
+ protected:
+  // One command for each letter, in calls of one entry each, as the node may divide them.
+  run_status run(run_header h, std::string_view letters) {
+    h.count = static_cast<uint32_t>(letters.size());
+    frames results;
+    apply(header_entry(h), results);
+    for (const char& letter : letters) apply({&letter, 1}, results);
+    frames_view rest = results;
+    const auto verdict = codec::decode<run_verdict>(*take_front(rest, 1).begin());
+    answers_.assign(rest.begin(), rest.end());
+    return verdict.value_or(run_verdict{run_status::expired}).status;
+  }
+  void apply(std::string_view entry, frames& results) {
+    frames one;
+    one.add(entry);
+    outer_->apply(last_ = last_.next(), one, results);
+  }
+  void reload() {
+    const auto source = outer_->begin_snapshot();
+    const auto inner = std::make_shared<recorder>();
+    auto outer = std::make_unique<deduplicator>(inner);
+    ASSERT_TRUE(outer->restore(*source).ok());
+    inner_ = inner, outer_ = std::move(outer);
+  }
+
+  using texts = std::vector<std::string>;
+  std::shared_ptr<recorder> inner_ = std::make_shared<recorder>();
+  std::unique_ptr<deduplicator> outer_ = std::make_unique<deduplicator>(inner_);
+  log_index last_;
+  texts answers_;
+};
+
+TEST_F(deduplicator_test, a_repeated_run_gets_its_first_results_also_after_a_snapshot) {
+  ASSERT_EQ(run({7, 1, 1}, "ab"), run_status::applied);
+  ASSERT_EQ(run({7, 2, 1}, "c"), run_status::applied);
+  reload();
+  EXPECT_EQ(run({7, 1, 1}, "ab"), run_status::applied);
+  EXPECT_EQ(answers_, (texts{"a", "ab"}));
+  EXPECT_EQ(inner_->text, "abc");
+}
+
+TEST_F(deduplicator_test, a_run_waits_for_the_one_before_unless_that_was_given_up) {
+  ASSERT_EQ(run({7, 1, 1}, "a"), run_status::applied);
+  EXPECT_EQ(run({7, 3, 2}, "c"), run_status::out_of_order);
+  EXPECT_EQ(run({7, 3, 3}, "c"), run_status::applied);
+  EXPECT_EQ(run({7, 2, 2}, "b"), run_status::results_lost);
+  EXPECT_EQ(inner_->text, "ac");
+}
+
+TEST_F(deduplicator_test, an_evicted_session_cannot_repeat_a_run_and_can_go_on) {
+  ASSERT_EQ(run({7, 1, 1}, "a"), run_status::applied);
+  for (uint64_t other = 0; other < session_table::max_sessions; ++other)
+    ASSERT_EQ(run({100 + other, 1, 1, last_.value}, ""), run_status::applied);
+  reload();
+  EXPECT_EQ(run({7, 1, 1}, "a"), run_status::expired);
+  EXPECT_EQ(run({7, 2, 2, last_.value}, "b"), run_status::applied);
+  EXPECT_EQ(inner_->text, "ab");
+}
+
+TEST_F(deduplicator_test, results_beyond_the_bound_are_dropped_and_their_run_is_not_repeated) {
+  inner_->text.assign(session_table::max_result_bytes / 2, '.');
+  ASSERT_EQ(run({7, 1, 1}, "a"), run_status::applied);
+  ASSERT_EQ(run({8, 1, 1}, "b"), run_status::applied);
+  EXPECT_EQ(run({7, 1, 1}, "a"), run_status::results_lost);
+  EXPECT_EQ(run({8, 1, 1}, "b"), run_status::applied);
+  EXPECT_TRUE(inner_->text.ends_with(".ab"));
+}
+
+TEST_F(deduplicator_test, commands_outside_a_run_pass_and_an_older_snapshot_loads) {
+  frames entries, results;
+  for (const auto& entry : texts{"x", header_entry({7, 1, 1, 0, 1}), "a", "y"}) entries.add(entry);
+  outer_->apply(log_index(1), entries, results);
+  EXPECT_EQ(results.size(), 4U);
+  EXPECT_EQ(inner_->text, "xay");
+  ASSERT_TRUE(outer_->restore(*with_section("RECORDER", "old", nullptr)).ok());
+  EXPECT_EQ(inner_->text, "old");
+}
+
+TEST_F(deduplicator_test, a_machine_with_its_own_disk_gets_no_command_twice_after_a_restart) {
+  inner_->persistent = true;
+  ASSERT_EQ(run({7, 1, 1}, "ab"), run_status::applied);
+  outer_ = std::make_unique<deduplicator>(inner_);
+  EXPECT_EQ(outer_->applied_inside(), std::exchange(last_, {}));
+  EXPECT_EQ(outer_->begin_snapshot(), nullptr) << "table and state are of different entries";
+  run({7, 1, 1}, "ab");
+  EXPECT_EQ(run({7, 1, 1}, "ab"), run_status::results_lost);
+  EXPECT_EQ(run({7, 2, 2}, "c"), run_status::applied);
+  EXPECT_EQ(inner_->text, "abc");
+  EXPECT_NE(outer_->begin_snapshot(), nullptr);
+}
+
+}  // namespace
+}  // namespace troupe

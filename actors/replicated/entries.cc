@@ -1,0 +1,69 @@
+#include "actors/replicated/entries.h"
+
+#include <cxxabi.h>
+
+#include <cstdlib>
+#include <memory>
+#include <tuple>
+
+#include "actors/messages/errors.h"
+#include "caf/atom.hpp"
+#include "caf/message.hpp"
+
+namespace troupe {
+namespace {
+
+constexpr char entry_mark = '\xe7', error_follows = 1;
+constexpr size_t entry_head = 1 + sizeof(type_hash);
+
+// Code, category and text.
+using saved_error = std::tuple<uint8_t, std::string, std::string>;
+
+}  // namespace
+
+// FNV-1a.
+type_hash id_of_name(std::string_view name) {
+  type_hash hash = 2166136261U;
+  for (const char c : name) hash = (hash ^ static_cast<uint8_t>(c)) * 16777619U;
+  return hash == own_message ? 1 : hash;
+}
+
+std::string name_of_type(const std::type_info& type) {
+  int status = 0;
+  const std::unique_ptr<char, decltype(&std::free)> name(
+      abi::__cxa_demangle(type.name(), nullptr, nullptr, &status), &std::free);
+  return name ? name.get() : type.name();
+}
+
+void begin_entry(type_hash id, std::string& out) {
+  out.assign(1, entry_mark);
+  for (int shift = 0; shift < 32; shift += 8) out.push_back(static_cast<char>(id >> shift));
+}
+
+std::optional<message_entry> parse_entry(std::string_view bytes) {
+  if (bytes.size() < entry_head || bytes.front() != entry_mark) return std::nullopt;
+  type_hash id = 0;
+  for (size_t i = entry_head - 1; i > 0; --i) id = id << 8 | static_cast<uint8_t>(bytes[i]);
+  return message_entry{id, bytes.substr(entry_head)};
+}
+
+std::string error_result(const caf::error& error) {
+  if (!error) return error_result(make_error(raft_errc::invalid));
+  const auto& context = error.context();
+  const auto text = context.match_elements<std::string>() ? context.get_as<std::string>(0) : "";
+  return error_follows +
+         codec::encode(saved_error{error.code(), to_string(error.category()), text});
+}
+
+caf::error error_in(std::string_view result) {
+  const auto saved = result.starts_with(error_follows)
+                         ? codec::decode<saved_error>(result.substr(1))
+                         : std::nullopt;
+  // The request was applied, but its result is of another version of the program.
+  if (!saved) return make_error(raft_errc::outcome_unknown);
+  const auto& [code, category, text] = *saved;
+  return {code, caf::atom_from_string(category),
+          text.empty() ? caf::message() : caf::make_message(text)};
+}
+
+}  // namespace troupe

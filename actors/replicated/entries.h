@@ -1,0 +1,74 @@
+// The commands, queries and results of a replicated actor, as bytes (README.md has the format).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <typeinfo>
+
+#include "actors/replicated/codec.h"
+#include "caf/error.hpp"
+
+namespace troupe {
+
+// Identifies a type of message in the log: a hash of its name.
+using type_hash = uint32_t;
+// Of the commands and queries that are for the library.
+inline constexpr type_hash own_message = 0;
+
+type_hash id_of_name(std::string_view name);
+std::string name_of_type(const std::type_info& type);
+
+template <class M>
+std::string log_name_of() {
+  if constexpr (requires { M::log_name; })
+    return std::string(M::log_name);
+  else if constexpr (codec::protobuf<M>)
+    return std::string(M().GetTypeName());
+  else
+    return name_of_type(typeid(M));
+}
+
+template <class M>
+type_hash id_of() {
+  static const auto id = id_of_name(log_name_of<M>());
+  return id;
+}
+
+struct message_entry {
+  type_hash id;
+  std::string_view body;
+};
+// Nothing for bytes that no replicated actor wrote.
+std::optional<message_entry> parse_entry(std::string_view bytes);
+// Replaces the content of `out`.
+void begin_entry(type_hash id, std::string& out);
+
+template <class M>
+void write_entry(const M& m, std::string& out, type_hash id = id_of<M>()) {
+  begin_entry(id, out);
+  codec::append(out, m);
+}
+
+template <class M>
+std::string entry_of(const M& m, type_hash id = id_of<M>()) {
+  std::string bytes;
+  write_entry(m, bytes, id);
+  return bytes;
+}
+
+// Not all that can be encoded can be decoded: a Protobuf string that is no UTF-8, a value that is
+// nested too deeply or that its load callback refuses. In the log, it would stop every node.
+template <class M>
+bool is_readable(std::string_view entry) {
+  const auto parsed = parse_entry(entry);
+  return parsed && codec::decode<M>(parsed->body);
+}
+
+// A result is this byte and the value, or an error.
+inline constexpr char value_follows = 0;
+std::string error_result(const caf::error& error);
+// For a result that has no value.
+caf::error error_in(std::string_view result);
+
+}  // namespace troupe

@@ -1,0 +1,32 @@
+// How one type of CAF message becomes commands or queries, and their results a response.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/messages/errors.h"
+#include "caf/message.hpp"
+#include "caf/type_erased_tuple.hpp"
+#include "proto/frames.h"
+#include "proto/ids.h"
+
+namespace troupe {
+
+struct request_result {
+  raft_errc code = raft_errc::none;
+  uint64_t tag = 0;     // what `encode` returned
+  log_index index;      // of the last command, or of the state that answered
+  frames_view results;  // with `none`, one for each command or query
+};
+
+struct request_kind {
+  bool (*matches)(const caf::type_erased_tuple& message);
+  bool is_read;
+  // Appends to `out`, and returns a tag; nothing if the message is invalid. `scratch` saves an
+  // allocation.
+  std::optional<uint64_t> (*encode)(const caf::type_erased_tuple& message, std::string& scratch,
+                                    frames& out);
+  caf::message (*respond)(const request_result& result);
+};
+
+}  // namespace troupe

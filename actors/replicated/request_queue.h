@@ -1,0 +1,90 @@
+// The requests that a front (front.h) has not answered yet, gathered in rounds. Each round becomes
+// one `propose` or `read`.
+//
+// Writes and reads have a lane each, in which rounds are answered in order. A round waits for a
+// round of the other lane only if that has an earlier request of one of its senders. So each
+// sender's requests take effect in the order in which it sent them, and different senders share
+// rounds.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "actors/replicated/request_kind.h"
+#include "caf/response_promise.hpp"
+
+namespace troupe {
+
+class request_queue {
+ public:
+  // Of all requests, each with a guess of what its promise holds. Beyond it the answer is `busy`.
+  static constexpr size_t max_bytes = 32 << 20;
+
+  struct call {
+    caf::response_promise promise;
+    const request_kind* kind;
+    uint64_t tag;
+    uint32_t count;  // of its items
+  };
+  struct answer {
+    raft_errc code = raft_errc::none;
+    log_index before;  // of writes: the entry before the first command. Of reads: the state
+    frames results;
+  };
+  struct round {
+    uint64_t number = 0;  // in its lane, from 1
+    instant deadline;
+    frames items;
+    std::vector<call> calls;
+    uint64_t after = 0;  // the round of the other lane that must be answered first
+    bool closed = false;
+    // Its callers got `outcome_unknown`, and it has no items any more. It is still sent, and reads
+    // wait for it, so that an earlier attempt cannot take effect after them.
+    bool given_up = false;
+    // -- for the front --
+    bool in_flight = false;
+    bool may_be_applied = false;
+    std::optional<log_index> since;  // see run_header
+    frames results;                  // of reads, so far
+    std::optional<answer> answered;
+  };
+  enum lane { writes, reads };
+
+  explicit request_queue(duration timeout) : timeout_(timeout) {}
+
+  // Answers at once if the request does not fit.
+  void add(const request_kind& kind, const caf::type_erased_tuple& message,
+           caf::response_promise promise, instant now);
+
+  std::deque<round>& rounds(lane l) { return lanes_[l]; }
+  // Null when it has been answered.
+  round* find(lane l, uint64_t number);
+  bool may_send(lane l, const round& r) const;
+  // Responds for the oldest rounds that have their answer or are late.
+  void respond(instant now);
+  // The same for all rounds, when the front exits.
+  void abandon();
+  bool has_callers() const { return !senders_.empty(); }
+
+ private:
+  struct sender_state {
+    size_t calls = 0;
+    uint64_t newest[2] = {0, 0};  // round, by lane
+  };
+
+  round& open_round(lane l, instant now);
+  bool settle_oldest(lane l, instant now);
+  void respond_to(lane l, round& r, const answer& a);
+
+  duration timeout_;
+  std::deque<round> lanes_[2];
+  uint64_t numbers_[2] = {0, 0};
+  absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
+  size_t bytes_ = 0;
+  std::string scratch_;
+  frames encoded_;
+};
+
+}  // namespace troupe

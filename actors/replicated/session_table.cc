@@ -1,0 +1,87 @@
+#include "actors/replicated/session_table.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace troupe {
+namespace {
+
+using saved_results = std::tuple<uint64_t, uint32_t, std::string>;
+
+}  // namespace
+
+session_table::decision session_table::admit(const run_header& h, log_index at) {
+  if (!sessions_.contains(h.session)) {
+    // Only the oldest run opens a session, since `since` says nothing of earlier ones.
+    if (h.number != h.oldest) return {{run_status::out_of_order}};
+    if (h.since < evicted_up_to_) return {{run_status::expired}};
+  }
+  auto& s = use(h, at);
+  if (h.oldest > s.last) {
+    keep_newest(s, 0);
+    s.last = h.oldest - 1;
+  }
+  if (h.number > s.last + 1) return {{run_status::out_of_order}};
+  if (h.number == s.last + 1) {
+    s.last = h.number;
+    s.runs.push_back(at.value);
+    keep_newest(s, std::min<uint64_t>(max_runs, h.number - h.oldest + 1));
+    return {{run_status::applied, at.value}, /*is_new=*/true};
+  }
+  const auto age = s.last - h.number;
+  const auto kept =
+      age < s.runs.size() ? results_.find(s.runs[s.runs.size() - 1 - age]) : results_.end();
+  if (kept == results_.end() || kept->second.size() != h.count) return {{run_status::results_lost}};
+  return {{run_status::applied, kept->first}, /*is_new=*/false, &kept->second};
+}
+
+session_table::session& session_table::use(const run_header& h, log_index at) {
+  auto& s = sessions_[h.session];
+  by_use_.erase(std::exchange(s.used_at, at.value));
+  by_use_.emplace_hint(by_use_.end(), at.value, h.session);
+  if (sessions_.size() > max_sessions) {
+    const auto oldest = by_use_.extract(by_use_.begin());
+    evicted_up_to_ = oldest.key();
+    keep_newest(sessions_.extract(oldest.mapped()).mapped(), 0);
+  }
+  return s;
+}
+
+void session_table::keep_newest(session& s, size_t runs) {
+  for (; s.runs.size() > runs; s.runs.pop_front()) drop_results(s.runs.front());
+}
+
+void session_table::drop_results(uint64_t index) {
+  if (const auto dropped = results_.extract(index))
+    result_bytes_ -= dropped.mapped().bytes().size();
+}
+
+void session_table::keep(log_index header_at, frames results) {
+  result_bytes_ += results.bytes().size();
+  results_.emplace_hint(results_.end(), header_at.value, std::move(results));
+  while (result_bytes_ > max_result_bytes) drop_results(results_.begin()->first);
+}
+
+std::string session_table::save() const {
+  std::vector<saved_results> results;
+  results.reserve(results_.size());
+  for (const auto& [index, r] : results_) results.emplace_back(index, r.size(), r.bytes());
+  return codec::encode(std::tie(sessions_, evicted_up_to_, results));
+}
+
+std::optional<session_table> session_table::load(std::string_view bytes) {
+  session_table t;
+  std::vector<saved_results> results;
+  auto parts = std::tie(t.sessions_, t.evicted_up_to_, results);
+  if (!codec::reader(bytes).get_all(parts)) return std::nullopt;
+  for (const auto& [id, s] : t.sessions_) t.by_use_.emplace(s.used_at, id);
+  for (auto& [index, count, kept] : results) {
+    if (!frames_view::well_formed(kept, count)) return std::nullopt;
+    t.keep(log_index(index), frames(std::move(kept), count));
+  }
+  return t;
+}
+
+}  // namespace troupe

@@ -1,0 +1,71 @@
+"""Programs that answer lines on their standard input, such as the examples."""
+
+import subprocess
+import threading
+import time
+import unittest
+from typing import IO, Self
+
+from testing.process import nodes
+
+
+class Program:
+    """`lines` has what it printed in all of its runs."""
+
+    def __init__(self, test: unittest.TestCase, *command: str) -> None:
+        self.command = list(command)
+        self.directory = nodes.make_dir()
+        self.process: subprocess.Popen[str] | None = None
+        self.lines: list[str] = []
+        self.killed_at: list[int] = []  # microseconds of the steady clock
+        self._reader = threading.Thread()
+        test.addCleanup(self.kill)
+
+    def start(self) -> Self:
+        with open(f'{self.directory}/log', 'a', encoding='utf-8') as log:
+            self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE, text=True,
+                                            stdout=subprocess.PIPE, stderr=log)
+        self._reader = threading.Thread(target=self._read, args=[self.process.stdout], daemon=True)
+        self._reader.start()
+        return self
+
+    def _read(self, output: IO[str]) -> None:
+        with output:
+            for line in output:
+                self.lines.append(line.strip())
+
+    def tell(self, line: str) -> None:
+        assert self.process is not None and self.process.stdin is not None
+        self.process.stdin.write(line + '\n')
+        self.process.stdin.flush()
+
+    def ask(self, line: str) -> str:
+        before = len(self.lines)
+        self.tell(line)
+        nodes.await_until(f'an answer to {line}', lambda: len(self.lines) > before, 60)
+        return self.lines[before]
+
+    def end(self) -> int:
+        """Closes its input, and returns its exit code."""
+        assert self.process is not None and self.process.stdin is not None
+        self.process.stdin.close()
+        code = self.process.wait(timeout=25)
+        self._reader.join()
+        return code
+
+    def kill(self) -> None:
+        if self.process is not None and self.process.poll() is None:
+            self.process.kill()
+            self.end()
+            self.killed_at.append(time.monotonic_ns() // 1000)
+
+
+class Member(Program):
+    """A program with the options of troupe::add_options."""
+
+    def __init__(self, test: unittest.TestCase, program: str, number: int, raft_port: int,
+                 *flags: str) -> None:
+        super().__init__(test, program, f'--troupe.id={number}', '--troupe.election-timeout=400ms',
+                         '--troupe.request-timeout=120s', *flags)
+        self.command.append(f'--troupe.data-dir={self.directory}/data')
+        self.number, self.raft_port = number, raft_port

@@ -1,0 +1,75 @@
+#include "tools/bench/actors.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+
+namespace troupe::bench {
+namespace {
+
+using steady = std::chrono::steady_clock;
+
+// One latency of so many is measured, since reading the clock costs a part of a request.
+constexpr uint64_t sample_every = 8;
+
+struct caller {
+  caf::event_based_actor* self = nullptr;
+  replicated<put_counter> target;
+  put message;
+  size_t batch = 1;
+  uint64_t rounds = 0;
+  size_t outstanding = 0;
+  steady::time_point sent;
+  measured result;
+
+  void send() {
+    if (rounds-- == 0) return;
+    if (rounds % sample_every == 0) sent = steady::now();
+    for (outstanding = 0; outstanding < batch; ++outstanding)
+      self->request(target, caf::infinite, message)
+          .then([this](uint64_t) { on_response(); },
+                [this](const caf::error&) { ++result.failures, on_response(); });
+  }
+
+  void on_response() {
+    ++result.operations;
+    if (--outstanding > 0) return;
+    if (rounds % sample_every == 0)
+      result.latencies.push_back(static_cast<uint64_t>((steady::now() - sent).count()));
+    send();
+  }
+};
+
+}  // namespace
+
+measured run(const replicated<put_counter>& target, const work& w) {
+  const auto rounds = std::max<uint64_t>(1, w.operations / w.clients / w.batch);
+  std::vector<caller> callers(
+      w.clients, {nullptr, target, {std::string(w.value_bytes, 'x')}, w.batch, rounds});
+  const caf::scoped_actor self(target.home_system());
+  const std::vector<int> process = {::getpid()};
+  const auto before = usage_of(process);
+  const auto start = steady::now();
+  std::vector<caf::actor> actors;
+  actors.reserve(callers.size());
+  for (auto& c : callers)
+    actors.push_back(self->spawn([&c](caf::event_based_actor* actor) {
+      c.self = actor;
+      c.send();
+    }));
+  self->wait_for(actors);
+  measured m;
+  m.seconds = std::chrono::duration<double>(steady::now() - start).count();
+  m.used = usage_of(process);
+  m.used.cpu_seconds -= before.cpu_seconds;
+  for (const auto& c : callers) {
+    m.operations += c.result.operations;
+    m.failures += c.result.failures;
+    m.latencies.insert(m.latencies.end(), c.result.latencies.begin(), c.result.latencies.end());
+  }
+  std::ranges::sort(m.latencies);
+  return m;
+}
+
+}  // namespace troupe::bench

@@ -72,8 +72,7 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
     return absl::InvalidArgumentError("the actor has outputs, and needs a receiver for them");
   TROUPE_TRY_LET(auto node,
                  start(exactly_once(std::make_shared<actor_machine>(what.make_state()))));
-  if (what.decode_output != nullptr)
-    node.spawn_while_leading<courier>(node, receiver, what.decode_output);
+  if (what.decode_output != nullptr) courier::attach(system, node, receiver, what.decode_output);
   return front::start(system, {.kinds = what.kinds,
                                .servers = {node.server()},
                                .timeout = timeout,

@@ -21,8 +21,16 @@ frames own_entry(own_request::kind what, uint64_t id) {
 
 }  // namespace
 
-courier::courier(caf::actor_config& config, raft node, caf::actor receiver, output_decoder decode,
-                 uint64_t /*fencing_token*/)
+void courier::attach(caf::actor_system& system, raft node, const caf::actor& receiver,
+                     output_decoder decode) {
+  node.on_cluster_leader_change(
+      [&system, node, receiver, decode, running = caf::actor()](leader_id, leader_id now) mutable {
+        caf::anon_send_exit(std::exchange(running, {}), caf::exit_reason::kill);
+        if (now.node == node.id()) running = system.spawn<courier>(node, receiver, decode);
+      });
+}
+
+courier::courier(caf::actor_config& config, raft node, caf::actor receiver, output_decoder decode)
     : event_based_actor(config),
       node_(std::move(node)),
       receiver_(std::move(receiver)),

@@ -15,8 +15,11 @@ namespace troupe {
 
 class courier final : public caf::event_based_actor {
  public:
-  courier(caf::actor_config& config, raft node, caf::actor receiver, output_decoder decode,
-          uint64_t fencing_token);
+  // Keeps a courier at the node whenever it leads. It needs no lease: two at once only repeat.
+  static void attach(caf::actor_system& system, raft node, const caf::actor& receiver,
+                     output_decoder decode);
+
+  courier(caf::actor_config& config, raft node, caf::actor receiver, output_decoder decode);
 
   const char* name() const override { return "courier"; }
   caf::behavior make_behavior() override;

@@ -207,6 +207,30 @@ TEST_F(replicated_test, a_write_that_was_given_up_cannot_take_effect_after_a_lat
   EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "2");
 }
 
+class worker final : public caf::event_based_actor {
+ public:
+  worker(caf::actor_config& config, std::shared_ptr<std::set<uint64_t>> running, uint64_t token)
+      : event_based_actor(config) {
+    running->insert(token);
+    attach_functor([running = std::move(running), token] { running->erase(token); });
+  }
+  caf::behavior make_behavior() override {
+    return {[](int) {}};
+  }
+};
+
+TEST_F(replicated_test, a_leader_only_actor_moves_with_the_leadership_and_gets_a_greater_token) {
+  start_stores();
+  const auto running = std::make_shared<std::set<uint64_t>>();
+  for (auto& node : nodes_) node.spawn_while_leading<worker>(running);
+  ASSERT_TRUE(run_until([&] { return !running->empty(); }));
+  const auto first = *running->begin();
+  ASSERT_EQ(got(leader()->order(transfer{})).code, raft_errc::none);
+  EXPECT_TRUE(running->empty());
+  ASSERT_TRUE(run_until([&] { return !running->empty(); }));
+  EXPECT_GT(*running->begin(), first);
+}
+
 TEST_F(replicated_test, actor_and_node_exit_together) {
   start_stores();
   bool down = false;

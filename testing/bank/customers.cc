@@ -92,7 +92,9 @@ class customers final : public guests {
   bool served() const override { return answered_at_ > calm_since_; }
   bool at_rest() const override { return pending_ == 0 && received_.size() == deposits_; }
   void inspect() override {
-    if (fencing_token_ == 0 && checks_leases()) complain("no leader ever started its work");
+    // With a greater drift, a lease may be shorter than the time between heartbeats.
+    const bool has_leases = checks_leases() && where_->plan.cluster.limits.clock_drift < 2;
+    if (fencing_token_ == 0 && has_leases) complain("no leader ever started its work");
   }
   void leave() override {
     later_.reset();
@@ -150,7 +152,7 @@ class customers final : public guests {
     for (const auto id : where_->nodes.up()) {
       auto node = where_->nodes.handle_of(id);
       if (!attended_.insert(node.server().id()).second) continue;
-      node.spawn_while_leading<courier>(node, actors_.front(), description_.decode_output);
+      courier::attach(where_->time.system(), node, actors_.front(), description_.decode_output);
       if (!checks_leases()) continue;
       node.while_leading(
           [this, present = present_](const leader_lease& l) { *present ? on_start(l) : void(); },

@@ -27,7 +27,7 @@ class FailoverTest(unittest.TestCase):
         port, real = nodes.free_ports(3), nodes.free_ports(3)
         cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(3))
         self.members = [example(self, program, i + 1, port + i, f'--troupe.cluster={cluster}',
-                               f'--troupe.listen=127.0.0.1:{real + i}') for i in range(3)]
+                                f'--troupe.listen=127.0.0.1:{real + i}') for i in range(3)]
         for i, member in enumerate(self.members):
             self.network.add(member, port + i, real + i)
             member.start()
@@ -125,7 +125,7 @@ class FailoverTest(unittest.TestCase):
         for order in ('snapshot', '1'), ('purge', '1', '2'):
             self.assertEqual(ctl.run(port, *operator, *order)[0], ctl.DONE, order)
         second = example(self, 'bank', 2, port + 1, f'--troupe.address=127.0.0.1:{port + 1}',
-                        f'--troupe.join=127.0.0.1:{port}', *tls).start()
+                         f'--troupe.join=127.0.0.1:{port}', *tls).start()
         nodes.await_until('it leads', lambda: ctl.run(port, *operator, 'transfer', '2')[0] == 0)
         self.assertEqual(second.ask('ann 2'), '7')
         self.assertEqual(ctl.run(port, 'members')[0], ctl.REFUSED)

@@ -4,17 +4,18 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <climits>
 #include <cstdio>
 #include <cstdlib>
-#include <string>
 
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): libc's names are reserved
 extern "C" int clock_gettime(clockid_t clock, timespec* time) {
   const auto code = static_cast<int>(::syscall(SYS_clock_gettime, clock, time));
   if (code != 0 || (clock != CLOCK_BOOTTIME && clock != CLOCK_REALTIME)) return code;
-  static const auto* path = new std::string(std::string(std::getenv("HOME")) + "/clock");
+  char path[PATH_MAX];
+  std::snprintf(path, sizeof path, "%s/clock", std::getenv("HOME"));
   long suspended = 0, set = 0;
-  if (std::FILE* file = std::fopen(path->c_str(), "r")) {
+  if (std::FILE* file = std::fopen(path, "r")) {
     if (std::fscanf(file, "%ld %ld", &suspended, &set) != 2) suspended = set = 0;
     std::fclose(file);
   }

@@ -43,6 +43,12 @@ struct caller {
 
 }  // namespace
 
+replicated<put_counter> spawn_unreplicated(caf::actor_system& system) {
+  return system.spawn([]() -> replicated<put_counter>::behavior_type {
+    return {[state = put_counter()](const put& m) mutable { return state.on(m); }};
+  });
+}
+
 measured run(const replicated<put_counter>& target, const work& w) {
   const auto rounds = std::max<uint64_t>(1, w.operations / w.clients / w.batch);
   std::vector<caller> callers(

@@ -23,6 +23,9 @@ struct put_counter {
 auto inspect(auto& f, put& m) { return f(m.value); }
 auto inspect(auto& f, put_counter& c) { return f(c.count); }
 
+// The same handler in an ordinary actor: what CAF itself allows.
+replicated<put_counter> spawn_unreplicated(caf::actor_system& system);
+
 measured run(const replicated<put_counter>& target, const work& w);
 
 }  // namespace troupe::bench

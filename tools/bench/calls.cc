@@ -29,11 +29,14 @@ absl::Status measure_handle(cluster_options options, bool disk) {
   const auto c = cluster::start(options);
   if (!c.ok()) return c.status();
   const uint64_t slower = options.tcp || disk ? 20 : options.typed ? 4 : 1;
-  return print_table({options.typed ? "request" : "put",
-                      [&](const work& w) {
-                        return options.typed ? run((*c)->actor(), w) : run((*c)->leader(), w);
-                      },
-                      [&](size_t clients) { return usual_operations(clients) / slower; }});
+  const auto operations = [&](size_t clients) { return usual_operations(clients) / slower; };
+  if (!options.typed)
+    return print_table({"put", [&](const work& w) { return run((*c)->leader(), w); }, operations});
+  const auto measure = [&](const char* unit, const replicated<put_counter>& target) {
+    return print_table({unit, [&](const work& w) { return run(target, w); }, operations});
+  };
+  if (auto s = measure("request", (*c)->actor()); !s.ok()) return s;
+  return measure("plain request", spawn_unreplicated((*c)->actor().home_system()));
 }
 
 }  // namespace

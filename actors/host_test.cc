@@ -77,12 +77,41 @@ TEST(host_test, deadlines_fire_while_the_program_occupies_the_scheduler) {
   const occupation busy(host.system);
   const auto began = std::chrono::steady_clock::now();
   auto write = node.write("x", {.deadline = 200ms});
+  std::promise<raft_errc> called;
+  node.write("y", [&](const answer& a) { called.set_value(a.code); }, {.deadline = 200ms});
   auto status = node.status(200ms);
   auto never = node.wait([](const metrics&) { return false; }, 200ms);
   EXPECT_EQ(got(std::move(write)).code, raft_errc::busy) << "it has not left the handle";
   EXPECT_GE(std::chrono::steady_clock::now() - began, 200ms);
+  EXPECT_EQ(got(called.get_future()), raft_errc::busy);
   EXPECT_EQ(got(std::move(status)).code, raft_errc::outcome_unknown);
   EXPECT_EQ(got(std::move(never)), waited::timed_out);
+}
+
+TEST(host_test, deadlines_of_futures_fire_while_callbacks_block) {
+  std::latch blocked(2), released(1);
+  host_system host;
+  auto node = host.start();
+  const auto block = [&](const auto&) {
+    blocked.count_down();
+    released.wait();
+  };
+  node.write("x", block);
+  node.when([](const metrics&) { return true; }, patience, block);
+  blocked.wait();
+  std::promise<raft_errc> called;
+  node.write("y", [&](const answer& a) { called.set_value(a.code); }, {.deadline = 50ms});
+  auto write = node.write("z", {.deadline = 200ms});
+  auto read = node.read("", read_mode::linearizable, 200ms);
+  auto never = node.wait([](const metrics&) { return false; }, 200ms);
+  for (auto* late : {&write, &read})
+    EXPECT_TRUE(late->wait_for(patience) == std::future_status::ready && !late->get().ok());
+  EXPECT_TRUE(never.wait_for(patience) == std::future_status::ready &&
+              never.get() == waited::timed_out);
+  auto code = called.get_future();
+  EXPECT_EQ(code.wait_for(0s), std::future_status::timeout) << "callbacks run one at a time";
+  released.count_down();
+  got(std::move(code));
 }
 
 TEST(host_test, a_plain_message_to_a_stopped_node_gets_an_outcome) {

@@ -15,6 +15,7 @@
 #include "actors/state/snapshot_sink.h"
 #include "actors/state/state_machine.h"
 #include "caf/actor_system.hpp"
+#include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
@@ -105,7 +106,10 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   // These two keep deadlines, whatever the program's actors do to the scheduler.
   const bool threads = lifetime::has_threads(system);
   const auto herald = spawn<troupe::herald>(system, threads, {node->board, company});
-  const auto watchdog = spawn<troupe::watchdog>(system, threads, {inputs, company});
+  const auto watchdog = spawn<troupe::watchdog>(system, threads, {inputs, node->board, company});
+  node->board->watch_timeout = [address = watchdog.address()](observed::timeout t) {
+    caf::anon_send(caf::actor_cast<watchdog_actor>(address), std::move(t));
+  };
   if (!options.data_dir.empty())
     spawn<disk_watch>(system, blocks, {std::move(options.data_dir), node->board, company});
   lifetime::stop_at_exit(caf::actor_cast<caf::actor>(server));

@@ -2,8 +2,6 @@
 // raft_admin.cc.
 #include "actors/raft.h"
 
-#include <limits>
-
 #include "actors/edge/ask.h"
 #include "actors/machine.h"
 #include "caf/actor_system.hpp"
@@ -44,7 +42,7 @@ raft_errc settle(const raft::parts& p, intake::pushed how) {
 }
 
 void push(const raft::parts& p, intake& in, std::string_view item, const intake::terms& under,
-          callback& done, commit_callback&& on_commit) {
+          callback&& done, commit_callback&& on_commit) {
   const auto why = settle(p, in.push(item, under, std::move(done), std::move(on_commit)));
   if (why != raft_errc::none && done) done({why, {}, {}, {}});
 }
@@ -54,6 +52,17 @@ void push_whole(const raft::parts& p, intake& in, intake::load load) {
   if (why != raft_errc::none) load.whole(outcome{{}, why, {}, {}, {}});
 }
 
+intake::terms terms_of(const write_options& how, bool has_future) {
+  return {how.only_under, read_mode::linearizable, how.deadline, has_future};
+}
+
+void push_many(const raft::parts& p, frames commands, outcome_callback done, write_options how,
+               bool has_future) {
+  intake::load load{terms_of(how, has_future), std::move(commands), {}, std::move(done), {}};
+  if (how.on_commit) load.on_commit.emplace_back(0, std::move(how.on_commit));
+  push_whole(p, p.inputs->writes, std::move(load));
+}
+
 }  // namespace
 
 // -- writes ---------------------------------------------------------------------------------------
@@ -61,13 +70,14 @@ void push_whole(const raft::parts& p, intake& in, intake::load load) {
 std::future<reply> raft::write(std::string_view command, write_options how) {
   auto promise = std::make_shared<std::promise<reply>>();
   auto future = promise->get_future();
-  write(command, fulfil(std::move(promise)), std::move(how));
+  push(*p_, p_->inputs->writes, command, terms_of(how, true), fulfil(std::move(promise)),
+       std::move(how.on_commit));
   return future;
 }
 
 void raft::write(std::string_view command, callback done, write_options how) {
-  push(*p_, p_->inputs->writes, command, {how.only_under, read_mode::linearizable, how.deadline},
-       done, std::move(how.on_commit));
+  push(*p_, p_->inputs->writes, command, terms_of(how, false), std::move(done),
+       std::move(how.on_commit));
 }
 
 raft_errc raft::write_and_forget(std::string_view command) {
@@ -79,18 +89,12 @@ raft_errc raft::write_and_forget(std::string_view command) {
 std::future<outcome> raft::write_many(frames commands, write_options how) {
   auto promise = std::make_shared<std::promise<outcome>>();
   auto future = promise->get_future();
-  write_many(std::move(commands), fulfil(std::move(promise)), std::move(how));
+  push_many(*p_, std::move(commands), fulfil(std::move(promise)), std::move(how), true);
   return future;
 }
 
 void raft::write_many(frames commands, outcome_callback done, write_options how) {
-  intake::load load{{how.only_under, read_mode::linearizable, how.deadline},
-                    std::move(commands),
-                    {},
-                    std::move(done),
-                    {}};
-  if (how.on_commit) load.on_commit.emplace_back(0, std::move(how.on_commit));
-  push_whole(*p_, p_->inputs->writes, std::move(load));
+  push_many(*p_, std::move(commands), std::move(done), std::move(how), false);
 }
 
 std::future<outcome> raft::write_blank(duration deadline) {
@@ -102,12 +106,12 @@ std::future<outcome> raft::write_blank(duration deadline) {
 std::future<reply> raft::read(std::string_view query, read_mode mode, duration deadline) {
   auto promise = std::make_shared<std::promise<reply>>();
   auto future = promise->get_future();
-  read(query, fulfil(std::move(promise)), mode, deadline);
+  push(*p_, p_->inputs->reads, query, {{}, mode, deadline, true}, fulfil(std::move(promise)), {});
   return future;
 }
 
 void raft::read(std::string_view query, callback done, read_mode mode, duration deadline) {
-  push(*p_, p_->inputs->reads, query, {{}, mode, deadline}, done, {});
+  push(*p_, p_->inputs->reads, query, {{}, mode, deadline}, std::move(done), {});
 }
 
 // Sends an empty read. Its outcome names the index that includes every acknowledged write, and this
@@ -127,9 +131,9 @@ std::future<result<log_index>> raft::ensure_linearizable(duration deadline, read
     const auto applied = [promise, board, index = o.index](waited end) {
       promise->set_value({code_of(end, *board), index});
     };
-    board->when({until::applied_at_least(o.index), until - clock.now(), applied});
+    board->fulfil_when(until::applied_at_least(o.index), until - clock.now(), applied);
   };
-  push_whole(*p_, p_->inputs->reads, {{{}, how, deadline}, {}, {}, std::move(on_index), {}});
+  push_whole(*p_, p_->inputs->reads, {{{}, how, deadline, true}, {}, {}, std::move(on_index), {}});
   return future;
 }
 
@@ -183,27 +187,6 @@ raft::shared::shared(parts p) : parts(std::move(p)), machine_address(machine.add
 }
 
 raft::shared::~shared() { caf::anon_send_exit(server, caf::exit_reason::user_shutdown); }
-
-void raft::hand_over(duration patience) {
-  if (!is_leader() || voter_ids().size() < 2 || !lifetime::has_threads(*p_->system)) return;
-  patience = std::min<duration>(patience, 2 * config().timing.election_timeout_max);
-  const auto until = std::chrono::steady_clock::now() + bounded(patience);
-  // The request must stay here: another node that leads by now is not to give up its leadership.
-  constexpr auto no_more_hops = std::numeric_limits<uint32_t>::max();
-  const auto done = std::make_shared<std::promise<bool>>();
-  auto transferred = done->get_future();
-  ask<admin_reply>(
-      *p_, p_->server,
-      admin_request{request_id(id().value << 48), transfer{}, patience, no_more_hops}, patience,
-      [done](const admin_reply& r) { done->set_value(r.code == raft_errc::none); },
-      [done](raft_errc) { done->set_value(false); });
-  if (!transferred.get()) return;
-  // The successor may need this node's vote.
-  const auto another_leads = [](const troupe::metrics& m) {
-    return m.leader && m.leader.node != m.id;
-  };
-  wait(another_leads, until - std::chrono::steady_clock::now()).wait_until(until);
-}
 
 bool raft::shutdown(duration patience) {
   const auto until = std::chrono::steady_clock::now() + bounded(patience);

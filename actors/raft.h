@@ -27,7 +27,8 @@
 //
 // Callbacks must not throw, block, or wait for a future of this handle. Callbacks of writes and
 // reads run one at a time (intake.h), and so do those of waits and listeners (observed.h). When a
-// call is refused at once, its callback runs on the caller's thread, before the call returns.
+// call is refused at once, its callback runs on the caller's thread, before the call returns. A
+// callback that blocks anyway delays other callbacks, but not the deadline of any future.
 //
 // The node runs until shutdown() or stop() is called, or the last handle or the actor system is
 // destroyed. A handle may outlive the system; its calls are then answered with `shutting_down`.

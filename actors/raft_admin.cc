@@ -1,4 +1,6 @@
 // The handle's requests to its server: status, members and leadership, settings.
+#include <limits>
+
 #include "actors/edge/ask.h"
 #include "actors/raft.h"
 
@@ -24,6 +26,15 @@ std::future<raft_errc> tell(const raft::parts& p, Request request, duration dead
       [](raft_errc why) { return why; });
 }
 
+std::future<admin_reply> ask_admin(const raft::parts& p, admin_request request, duration deadline) {
+  request.id = request_id(p.id.value << 48);
+  return ask_server<admin_reply, admin_reply>(
+      p, std::move(request), deadline, [](const admin_reply& r) { return r; },
+      [](raft_errc why) {
+        return admin_reply{why, {}, {}, std::string(to_string(why))};
+      });
+}
+
 }  // namespace
 
 std::future<result<status>> raft::status(duration deadline) { return status_of(id(), deadline); }
@@ -46,12 +57,22 @@ std::future<raft_errc> raft::initialize(core::membership members, duration deadl
 
 std::future<admin_reply> raft::order(admin_command command, duration patience, duration deadline) {
   patience = bounded(patience);
-  return ask_server<admin_reply, admin_reply>(
-      *p_, admin_request{request_id(p_->id.value << 48), std::move(command), patience},
-      patience + bounded(deadline), [](const admin_reply& r) { return r; },
-      [](raft_errc why) {
-        return admin_reply{why, {}, {}, std::string(to_string(why))};
-      });
+  return ask_admin(*p_, {{}, std::move(command), patience}, patience + bounded(deadline));
+}
+
+void raft::hand_over(duration patience) {
+  if (!is_leader() || voter_ids().size() < 2 || !lifetime::has_threads(*p_->system)) return;
+  patience = std::min<duration>(patience, 2 * config().timing.election_timeout_max);
+  const auto until = std::chrono::steady_clock::now() + bounded(patience);
+  // The request must stay here: another node that leads by now is not to give up its leadership.
+  constexpr auto no_more_hops = std::numeric_limits<uint32_t>::max();
+  auto transferred = ask_admin(*p_, {{}, transfer{}, patience, no_more_hops}, patience);
+  if (transferred.get().code != raft_errc::none) return;
+  // The successor may need this node's vote.
+  const auto another_leads = [](const troupe::metrics& m) {
+    return m.leader && m.leader.node != m.id;
+  };
+  wait(another_leads, until - std::chrono::steady_clock::now()).wait_until(until);
 }
 
 std::future<raft_errc> raft::enable_elections(bool on, duration deadline) {

@@ -61,6 +61,13 @@ class frames_view {
   uint32_t count_ = 0;
 };
 
+// Removes up to `count` frames from `rest`, and returns them.
+inline frames_view take_front(frames_view& rest, uint32_t count) {
+  const auto front = count >= rest.size() ? rest : rest.first(count);
+  rest = {rest.bytes().substr(front.bytes().size()), rest.size() - front.size()};
+  return front;
+}
+
 // An owning, growing sequence of frames.
 class frames {
  public:

@@ -69,8 +69,10 @@ void herald::on_stir() {
   auto news = board_->take();
   add(news);
   watch_lease(news.facts);
+  board_->calling_back = true;
   const auto held = tell(news.facts);
   board_->answered(held + give_up());
+  board_->calling_back = false;
 }
 
 herald_actor::behavior_type herald::behavior() {

@@ -82,6 +82,13 @@ void observed::when(wait w) {
   if (!awake_) wake(lock);
 }
 
+void observed::fulfil_when(condition holds, duration patience, std::function<void(waited)> fulfil) {
+  const auto once = std::make_shared<future_wait>();
+  once->fulfil = std::move(fulfil);
+  when({std::move(holds), patience, [once](waited how) { once->end(how); }});
+  if (!once->ended) watch_timeout({patience, once});
+}
+
 raft_errc observed::follow(listener l) {
   std::unique_lock lock(mutex_);
   if (closed_) return why_ended_locked();

@@ -8,7 +8,9 @@
 // only when somebody waits, or when role, life, leader or lease changed.
 #pragma once
 
+#include <atomic>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <vector>
 
@@ -35,6 +37,18 @@ class observed {
     condition holds;
     duration patience;  // from the moment that the herald takes it
     absl::AnyInvocable<void(waited)> done;
+  };
+  // Fulfils the future of a wait, once. The herald and the watchdog may both try.
+  struct future_wait {
+    void end(waited how) {
+      if (!ended.exchange(true)) fulfil(how);
+    }
+    std::function<void(waited)> fulfil;
+    std::atomic<bool> ended = false;
+  };
+  struct timeout {
+    duration after;
+    std::weak_ptr<future_wait> of;
   };
   // Called first with the present metrics, then after each change of role, leader, lease or life,
   // and at other times. Two changes in quick succession may make one call. It must not throw.
@@ -75,6 +89,9 @@ class observed {
   // `done` is called once: by the herald or, when the node has ended or too many wait, before this
   // call returns. It must not throw.
   void when(wait w);
+  // The same for a function that only fulfils a future. It times out even while the herald is held
+  // up by a callback.
+  void fulfil_when(condition holds, duration patience, std::function<void(waited)> fulfil);
   // The herald calls the listener until the node has ended. Any code but `none` means that it never
   // will: too many listen (`busy`), or the node has ended.
   raft_errc follow(listener l);
@@ -94,6 +111,9 @@ class observed {
   void answered(size_t count);
   // The node has ended: the board does not change any more.
   news close();
+  std::atomic<bool> calling_back = false;
+  // Tells the watchdog. Set before any wait.
+  std::function<void(timeout)> watch_timeout = [](const timeout&) {};
 
  private:
   // The changes that listeners are called for.

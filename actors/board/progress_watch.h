@@ -15,7 +15,7 @@ namespace troupe {
 inline std::future<waited> wait_on(observed& board, condition holds, duration patience) {
   auto promise = std::make_shared<std::promise<waited>>();
   auto future = promise->get_future();
-  board.when({std::move(holds), patience, [promise](waited how) { promise->set_value(how); }});
+  board.fulfil_when(std::move(holds), patience, [promise](waited how) { promise->set_value(how); });
   return future;
 }
 

@@ -1,8 +1,8 @@
 // How the handle asks an actor of its node for an ordinary thread.
 #pragma once
 
+#include <functional>
 #include <memory>
-#include <optional>
 #include <utility>
 
 #include "actors/edge/edge.h"
@@ -13,19 +13,18 @@
 namespace troupe {
 
 // Calls `told` with the reply or `failed` with the reason, once; from the destructor if the
-// watchdog has exited.
-template <class Reply, class To, class Request, class Told, class Failed, class Slot>
-class question final
-    : public errand,
-      public std::enable_shared_from_this<question<Reply, To, Request, Told, Failed, Slot>> {
+// watchdog has exited. Both run on the watchdog's thread, so they only fulfil futures.
+template <class Reply, class To, class Request>
+class question final : public errand,
+                       public std::enable_shared_from_this<question<Reply, To, Request>> {
  public:
   struct terms {
     To to;
     Request request;
     duration deadline;
-    Told told;
-    Failed failed;
-    Slot slot;
+    std::function<void(const Reply&)> told;
+    std::function<void(raft_errc)> failed;
+    std::shared_ptr<void> slot;
     std::shared_ptr<const observed> board;
   };
 
@@ -61,7 +60,7 @@ void ask(const Parts& p, const To& to, Request request, duration deadline, Told 
   if (!watchdog || !to) return failed(p.board->why_ended());
   auto slot = p.asked.take();
   if (!slot) return failed(raft_errc::busy);
-  using type = question<Reply, To, Request, Told, Failed, decltype(slot)>;
+  using type = question<Reply, To, Request>;
   caf::anon_send(watchdog, errand_ptr(std::make_shared<type>(typename type::terms{
                                to, std::move(request), deadline, std::move(told), std::move(failed),
                                std::move(slot), p.board})));

@@ -14,10 +14,13 @@ constexpr size_t most_under_way = 4;
 // The index of the first of `count` commands when the last one is at `last`.
 uint64_t first_of(log_index last, size_t count) { return last.value + 1 - count; }
 
-void tell_committed(intake::load& load, const log_id& last) {
-  const auto first = first_of(last.index, load.callbacks.size());
-  for (auto& [item, told] : std::exchange(load.on_commit, {}))
-    told(load.whole ? last : log_id{last.leader, log_index(first + item)});
+// Takes the commit callbacks of a load. The function that is returned calls them.
+auto take_notices(intake::load& load, const log_id& last) {
+  return [notices = std::exchange(load.on_commit, {}), whole = static_cast<bool>(load.whole), last,
+          first = first_of(last.index, load.callbacks.size())]() mutable {
+    for (auto& [item, told] : notices)
+      told(whole ? last : log_id{last.leader, log_index(first + item)});
+  };
 }
 
 void answer_each(intake::load& load, const outcome& o, bool consecutive) {
@@ -39,7 +42,7 @@ void answer_each(intake::load& load, const outcome& o, bool consecutive) {
 
 void answer_load(intake::load& load, const outcome& o, bool consecutive) {
   // The load is committed, even if the notice of that never came.
-  if (o.code == raft_errc::none) tell_committed(load, {o.under, o.index});
+  if (o.code == raft_errc::none) take_notices(load, {o.under, o.index})();
   if (load.whole)
     load.whole(o);
   else
@@ -77,7 +80,10 @@ edge::~edge() {
   const std::lock_guard lock(from.answering);
   for (auto* in : {&from.writes, &from.reads})
     for (auto& load : in->close()) answer_load(load, outcome{{}, why, {}, {}, {}}, false);
-  for (auto& [id, load] : std::exchange(from.sent, {}))
+  std::unique_lock table(from.sending);
+  auto sent = std::exchange(from.sent, {});
+  table.unlock();
+  for (auto& [id, load] : sent)
     answer_load(load, outcome{id, raft_errc::outcome_unknown, {}, {}, {}}, false);
 }
 
@@ -85,7 +91,7 @@ request_id edge::next_id() { return request_id(options_.node.value << 48 | ++req
 
 // Under the mutex, the watchdog finds a load either in its intake or among the sent ones.
 void edge::on_wake() {
-  const std::lock_guard lock(options_.from->answering);
+  const std::lock_guard lock(options_.from->sending);
   send_writes();
   send_reads();
 }
@@ -140,7 +146,12 @@ void edge::submit(intake::load load, size_t& in_flight, Message message) {
 void edge::on_committed(const committed& m) {
   auto& from = *options_.from;
   const std::lock_guard lock(from.answering);
-  if (const auto it = from.sent.find(m.id); it != from.sent.end()) tell_committed(it->second, m.at);
+  std::unique_lock table(from.sending);
+  const auto it = from.sent.find(m.id);
+  if (it == from.sent.end()) return;
+  auto notify = take_notices(it->second, m.at);
+  table.unlock();
+  notify();
 }
 
 void edge::finish(size_t& in_flight, request_id id, const outcome& o) {
@@ -151,7 +162,10 @@ void edge::finish(size_t& in_flight, request_id id, const outcome& o) {
   from.reads.rouse();
   {
     const std::lock_guard lock(from.answering);
-    if (auto load = from.sent.extract(id)) answer_load(load.mapped(), o, &in_flight == &writes_);
+    std::unique_lock table(from.sending);
+    auto load = from.sent.extract(id);
+    table.unlock();
+    if (load) answer_load(load.mapped(), o, &in_flight == &writes_);
   }
   on_wake();
 }

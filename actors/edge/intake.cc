@@ -73,18 +73,21 @@ std::optional<intake::load> intake::take() {
   return oldest;
 }
 
-std::vector<intake::load> intake::expire(instant now) {
+void intake::set_deadlines(instant now) {
   std::lock_guard lock(mutex_);
-  std::vector<load> late;
   for (auto& l : loads_)
     if (!l.until) l.until = now + bounded(l.under.deadline);
-  const auto in_time = [now](const load& l) { return now < *l.until; };
-  if (std::ranges::all_of(loads_, in_time)) return late;
-  const auto first_late = std::stable_partition(loads_.begin(), loads_.end(), in_time);
-  std::move(first_late, loads_.end(), std::back_inserter(late));
-  loads_.erase(first_late, loads_.end());
-  for (const auto& l : late) bytes_ -= cost_of(l);
-  return late;
+}
+
+std::vector<intake::load> intake::take_if(absl::FunctionRef<bool(const load&)> wanted) {
+  std::lock_guard lock(mutex_);
+  std::vector<load> taken;
+  if (std::ranges::none_of(loads_, wanted)) return taken;
+  const auto first = std::stable_partition(loads_.begin(), loads_.end(), std::not_fn(wanted));
+  std::move(first, loads_.end(), std::back_inserter(taken));
+  loads_.erase(first, loads_.end());
+  for (const auto& l : taken) bytes_ -= cost_of(l);
+  return taken;
 }
 
 bool intake::empty() {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/functional/any_invocable.h"
+#include "absl/functional/function_ref.h"
 #include "actors/messages/messages.h"
 
 namespace troupe {
@@ -38,6 +39,7 @@ class intake {
     leader_id only_under;                      // of commands
     read_mode mode = read_mode::linearizable;  // of queries
     duration deadline{};
+    bool only_futures = false;  // its callbacks fulfil futures, and run no code of the program
 
     bool operator==(const terms&) const = default;
   };
@@ -49,8 +51,7 @@ class intake {
     // By the item's place in the load; only few items have one.
     std::vector<std::pair<uint32_t, commit_callback>> on_commit;
     bool last = false;  // no load came behind it before it was taken
-    // Set by the watchdog, if the load waits that long. A push reads no clock, which would cost a
-    // tenth of its time.
+    // Set by the watchdog, if the load waits that long, so that a push need not read the clock.
     std::optional<instant> until = {};
   };
 
@@ -68,9 +69,10 @@ class intake {
   std::optional<load> take();
   // The edge is at work: it takes further loads without being woken.
   void rouse();
-  // For the watchdog: gives new loads their deadlines, and returns those that are late. Later items
-  // begin another load, so that no deadline comes early.
-  std::vector<load> expire(instant now);
+  // Gives new loads their deadlines. Later items begin another load, so that none comes early.
+  void set_deadlines(instant now);
+  // Removes the loads for which `wanted` holds.
+  std::vector<load> take_if(absl::FunctionRef<bool(const load&)> wanted);
   bool empty();
   // Returns what waits, and takes nothing from now on.
   std::deque<load> close();
@@ -91,10 +93,11 @@ class intake {
 struct intakes {
   intake writes;
   intake reads;
-  // The loads that the edge has sent and that have no outcome yet. Whoever removes one makes its
-  // callbacks, and holds the mutex meanwhile.
-  std::mutex answering;
+  // The loads that the edge has sent and that have no outcome yet. Whoever removes one answers it.
+  std::mutex sending;
   std::map<request_id, intake::load> sent;
+  // Held around the program's callbacks, which run one at a time. Taken before `sending`.
+  std::mutex answering;
   // The watchdog will look again without being woken.
   std::atomic<bool> watched = false;
 };

@@ -2,49 +2,103 @@
 
 #include "actors/edge/edge.h"
 #include "actors/messages/end_after.h"
+#include "caf/send.hpp"
 
 namespace troupe {
+namespace {
 
-watchdog::watchdog(handle::pointer self, options o) : self_(self), calls_(std::move(o.calls)) {
+// Answers the late loads of one kind, and returns whether any of the other kind is late.
+bool expire(intakes& calls, instant now, bool only_futures) {
+  bool others = false;
+  const auto is_late = [&](const intake::load& l) {
+    if (!l.until || now < *l.until) return false;
+    others |= l.under.only_futures != only_futures;
+    return l.under.only_futures == only_futures;
+  };
+  std::vector<std::pair<intake::load, outcome>> late;
+  std::unique_lock table(calls.sending);
+  for (auto* in : {&calls.writes, &calls.reads})
+    for (auto& load : in->take_if(is_late))
+      late.emplace_back(std::move(load), outcome{{}, raft_errc::busy, {}, {}, {}});
+  for (auto it = calls.sent.begin(); it != calls.sent.end();) {
+    const auto at = it++;
+    if (!is_late(at->second)) continue;
+    late.emplace_back(std::move(at->second),
+                      outcome{at->first, raft_errc::outcome_unknown, {}, {}, {}});
+    calls.sent.erase(at);
+  }
+  table.unlock();
+  for (auto& [load, why] : late) answer_load(load, why, false);
+  return others;
+}
+
+bool has_calls(intakes& calls) {
+  const std::lock_guard table(calls.sending);
+  return !calls.sent.empty() || !calls.writes.empty() || !calls.reads.empty();
+}
+
+}  // namespace
+
+watchdog::watchdog(handle::pointer self, options o)
+    : self_(self), calls_(std::move(o.calls)), board_(std::move(o.board)) {
   end_after(self_, o.outlives);
   // Nobody else holds a handle (raft.cc). CAF drops this one when the actor exits.
   self_->attach_functor([alive = watchdog_actor(self_)] {});
 }
 
 // The flag is cleared first: a later push either wakes this actor or is seen by it.
-void watchdog::look() {
+void watchdog::look_at_calls() {
   calls_->watched = false;
-  if (!expire()) return;
+  const auto now = self_->clock().now();
+  for (auto* in : {&calls_->writes, &calls_->reads}) in->set_deadlines(now);
+  if (expire(*calls_, now, /*only_futures=*/true)) ask_herald(now);
+  if (!has_calls(*calls_)) return;
   calls_->watched = true;
-  next_.set_by(self_, self_->clock().now() + interval);
+  next_call_.set_by(self_, now + interval);
 }
 
-// Returns whether calls are left.
-bool watchdog::expire() {
+// The herald must not wait for a callback that the edge makes. It is asked again at the next look.
+void watchdog::ask_herald(instant now) {
+  if (!herald_asked_.expired()) return;
+  const auto asked = std::make_shared<bool>();
+  herald_asked_ = asked;
+  const auto call_back = [asked, calls = calls_, now](waited how) {
+    const std::unique_lock lock(calls->answering, std::try_to_lock);
+    if (lock && how == waited::ok) expire(*calls, now, /*only_futures=*/false);
+  };
+  board_->when({[](const metrics&) { return true; }, duration::max(), call_back});
+}
+
+void watchdog::on_timeout(const observed::timeout& t) {
+  if (waits_.size() >= 2 * observed::most_waits)
+    std::erase_if(waits_, [](const auto& wait) { return wait.second.expired(); });
+  if (t.of.expired()) return;
+  waits_.emplace(self_->clock().now() + bounded(t.after) + interval, t.of);
+  next_wait_.set_by(self_, waits_.begin()->first);
+}
+
+// A herald that is merely late may still find that the condition holds.
+void watchdog::look_at_waits() {
   const auto now = self_->clock().now();
-  const std::lock_guard lock(calls_->answering);
-  for (auto* in : {&calls_->writes, &calls_->reads})
-    for (auto& load : in->expire(now))
-      answer_load(load, outcome{{}, raft_errc::busy, {}, {}, {}}, false);
-  auto& sent = calls_->sent;
-  for (auto it = sent.begin(); it != sent.end();) {
-    if (now < *it->second.until) {
-      ++it;
-      continue;
+  while (!waits_.empty() && waits_.begin()->first <= now) {
+    if (const auto wait = waits_.begin()->second.lock()) {
+      if (!board_->calling_back) return next_wait_.set(self_, now + interval);
+      wait->end(waited::timed_out);
     }
-    answer_load(it->second, outcome{it->first, raft_errc::outcome_unknown, {}, {}, {}}, false);
-    it = sent.erase(it);
+    waits_.erase(waits_.begin());
   }
-  return !sent.empty() || !calls_->writes.empty() || !calls_->reads.empty();
+  if (!waits_.empty()) next_wait_.set(self_, waits_.begin()->first);
 }
 
 watchdog_actor::behavior_type watchdog::behavior() {
   return {
       // Most calls are answered before the first look.
-      [this](const wake&) { next_.set_by(self_, self_->clock().now() + interval); },
+      [this](const wake&) { next_call_.set_by(self_, self_->clock().now() + interval); },
       [this](const errand_ptr& e) { e->run(self_); },
+      [this](const observed::timeout& t) { on_timeout(t); },
       [this](const tick& t) {
-        if (next_.on_tick(self_, t)) look();
+        if (next_call_.on_tick(self_, t)) look_at_calls();
+        if (next_wait_.on_tick(self_, t)) look_at_waits();
       },
   };
 }

@@ -1,13 +1,16 @@
 // The watchdog actor: keeps the deadlines of calls from ordinary threads.
 //
-// It has a thread of its own, so a call is answered in time even while the program's actors occupy
-// every thread of the scheduler. It looks at the writes and reads of the edge while there are any,
-// and makes the handle's other requests itself (ask.h).
+// It has a thread of its own and runs no code of the program. So a future is ready in time even
+// while the program's actors occupy the scheduler, or one of its callbacks blocks. It watches the
+// edge's writes and reads and the board's waits, and makes the handle's other requests itself
+// (ask.h). The herald makes the callbacks of late writes and reads.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <vector>
 
+#include "actors/board/observed.h"
 #include "actors/edge/intake.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
@@ -19,8 +22,8 @@ namespace troupe {
 class errand;
 using errand_ptr = std::shared_ptr<errand>;
 
-using watchdog_actor =
-    caf::typed_actor<caf::reacts_to<wake>, caf::reacts_to<errand_ptr>, caf::reacts_to<tick>>;
+using watchdog_actor = caf::typed_actor<caf::reacts_to<wake>, caf::reacts_to<errand_ptr>,
+                                        caf::reacts_to<observed::timeout>, caf::reacts_to<tick>>;
 
 // A request that the watchdog makes for a caller.
 class errand {
@@ -37,6 +40,7 @@ class watchdog {
   using handle = watchdog_actor;
   struct options {
     std::shared_ptr<intakes> calls;
+    std::shared_ptr<observed> board;
     std::vector<caf::actor> outlives;
   };
 
@@ -44,12 +48,17 @@ class watchdog {
   handle::behavior_type behavior();
 
  private:
-  void look();
-  bool expire();
+  void look_at_calls();
+  void ask_herald(instant now);
+  void on_timeout(const observed::timeout& t);
+  void look_at_waits();
 
   handle::pointer self_;
   std::shared_ptr<intakes> calls_;
-  alarm next_;
+  std::shared_ptr<observed> board_;
+  std::weak_ptr<void> herald_asked_;  // expires when the herald has made the callbacks
+  std::multimap<instant, std::weak_ptr<observed::future_wait>> waits_;
+  alarm next_call_, next_wait_;
 };
 
 }  // namespace troupe

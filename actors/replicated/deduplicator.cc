@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "actors/replicated/snapshot_section.h"
-#include "actors/replicated/take_front.h"
 #include "storage/try.h"
 
 namespace troupe {

@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "actors/replicated/snapshot_section.h"
-#include "actors/replicated/take_front.h"
 
 namespace troupe {
 namespace {

@@ -7,7 +7,6 @@
 
 #include "actors/messages/lifetime.h"
 #include "actors/replicated/run.h"
-#include "actors/replicated/take_front.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 

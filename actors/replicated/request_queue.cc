@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "actors/messages/patience.h"
-#include "actors/replicated/take_front.h"
 
 namespace troupe {
 namespace {

@@ -19,7 +19,7 @@ absl::Status replay_batch(const batch& b, log_index applied, machine& to) {
   }
   auto index = b.first_index();
   for (auto rest = b.entries(); !rest.empty();) {
-    const auto some = rest.first(index <= applied ? 1 : std::min(rest.size(), most_results));
+    const auto some = take_front(rest, index <= applied ? 1 : most_results);
     if (index > applied) {
       frames results;
       to.apply(index, some, results);
@@ -27,7 +27,6 @@ absl::Status replay_batch(const batch& b, log_index applied, machine& to) {
         return absl::InternalError("did not give one result for each command");
     }
     index += some.size();
-    rest = {rest.bytes().substr(some.bytes().size()), rest.size() - some.size()};
   }
   return absl::OkStatus();
 }

@@ -160,12 +160,10 @@ bool state_machine::apply_commands(const batch& b, std::vector<claim>& claims) {
 bool state_machine::apply_unclaimed(log_index first, frames_view commands) {
   frames results;
   while (!commands.empty()) {
-    const auto some =
-        commands.size() <= unclaimed_slice ? commands : commands.first(unclaimed_slice);
+    const auto some = take_front(commands, unclaimed_slice);
     if (!apply_run(first, some, results)) return false;
     results.clear();
     first += some.size();
-    commands = {commands.bytes().substr(some.bytes().size()), commands.size() - some.size()};
   }
   return true;
 }

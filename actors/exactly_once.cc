@@ -24,8 +24,8 @@ request_kind plain_kind() {
 
 }  // namespace
 
-std::shared_ptr<machine> exactly_once(std::shared_ptr<machine> inner) {
-  return std::make_shared<deduplicator>(std::move(inner));
+std::shared_ptr<machine> exactly_once(std::shared_ptr<machine> inner, machine_version since) {
+  return std::make_shared<deduplicator>(std::move(inner), since);
 }
 
 session_actor spawn_session(caf::actor_system& system, const raft& node, duration timeout) {

@@ -16,9 +16,11 @@ namespace troupe {
 
 // The machine, with a bounded table of sessions in front of it and in its snapshots. The table
 // takes log entries of its own, which `inner` skips. Writes without a session reach `inner` as
-// before; they must not begin with `run_magic` (replicated/run.h). Stop the whole cluster to
-// introduce it.
-std::shared_ptr<machine> exactly_once(std::shared_ptr<machine> inner);
+// before; they must not begin with `run_magic` (replicated/run.h).
+//
+// To introduce it in a rolling upgrade, give `inner` a new version and pass that as `since`. Use no
+// session before the cluster has switched (until::version_at_least).
+std::shared_ptr<machine> exactly_once(std::shared_ptr<machine> inner, machine_version since = {});
 
 using session_actor =
     caf::typed_actor<caf::replies_to<propose>::with<outcome>, caf::replies_to<read>::with<outcome>>;

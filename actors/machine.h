@@ -13,6 +13,8 @@
 #include "absl/status/statusor.h"
 #include "proto/frames.h"
 #include "proto/ids.h"
+#include "proto/machine_entries.h"
+#include "proto/state_digest.h"
 
 namespace troupe {
 
@@ -33,6 +35,22 @@ class snapshot_source {
   // node passes to `restore` knows it.
   virtual log_index last() const { return {}; }
 };
+
+// Computes the digest of a machine's state in steps.
+class digest_source {
+ public:
+  virtual ~digest_source() = default;
+
+  // Does a millisecond's work or less, and returns the digest when it is complete. An exception
+  // gives the digest up.
+  virtual std::optional<state_digest> next() = 0;
+};
+
+// For a small state: the hash of these bytes, which equal states must have in common.
+std::unique_ptr<digest_source> digest_of(std::string_view bytes, uint64_t scheme = 0);
+// For a large one whose snapshot has such bytes. Null for null.
+std::unique_ptr<digest_source> digest_of(std::unique_ptr<snapshot_source> bytes,
+                                         uint64_t scheme = 0);
 
 // Only one thread at a time calls a machine, so it needs no lock of its own.
 class machine {
@@ -66,6 +84,24 @@ class machine {
   // `last`, above every index of the old cluster. The old cluster may have gone on beyond this
   // state: a machine that hands out numbers from a counter raises that counter to `last` here.
   virtual void begin_new_cluster(log_index last) { skip(last); }
+
+  // The digest of the state as of the last `apply`, under the rules of begin_snapshot: the two
+  // have one source at a time between them. It must be equal on all replicas that are right,
+  // however they store their state. Null, the default: this replica takes no part in the
+  // comparison.
+  virtual std::unique_ptr<digest_source> begin_digest() { return nullptr; }
+
+  // -- for a machine whose rules change after a release -------------------------------------------
+
+  // The versions whose rules it has. The node asks once, at its start. The cluster switches at one
+  // log entry, when all members support the new version (node_config::auto_upgrade). A node whose
+  // log or snapshot has another version stops applying.
+  virtual version_range supported_versions() const { return {}; }
+  // Follow the rules of this version from now on; until the first call, those of the oldest. Called
+  // before `restore` with the snapshot's version, and at each switch. It must not change the state.
+  virtual void set_version(machine_version /*now*/) {}
+  // Converts the state at a switch, after set_version: once for each version on the way.
+  virtual void migrate(machine_version /*to*/) {}
 
   // -- for a machine in which things happen by themselves, such as keys that expire ---------------
 

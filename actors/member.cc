@@ -155,6 +155,8 @@ void add_options(caf::config_option_set& custom_options) {
       .add<std::string>("tls-key", "PEM file with the key of that certificate")
       .add<std::string>("tls-ca", "PEM file with the CAs of all nodes, clients and operators")
       .add<caf::timespan>("election-timeout", "the shortest; the other timeouts follow from it")
+      .add<bool>("manual-upgrade", "switch to a new machine version only on `ctl upgrade`")
+      .add<caf::timespan>("check-interval", "how often the members compare their states (60min)")
       .add<caf::timespan>("request-timeout", "how long a request is retried (30s)");
 }
 
@@ -171,6 +173,8 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
                    text("listen"),
                    {text("tls-cert"), text("tls-key"), text("tls-ca")}};
   o.request_timeout = get_or(config, "troupe.request-timeout", caf::timespan(o.request_timeout));
+  o.node.auto_upgrade = !get_or(config, "troupe.manual-upgrade", false);
+  o.node.check_interval = get_or(config, "troupe.check-interval", o.node.check_interval);
   if (const auto given = caf::get_if<caf::timespan>(&config, "troupe.election-timeout")) {
     if (*given < std::chrono::milliseconds(3))
       return invalid("election-timeout", "must be at least 3ms");

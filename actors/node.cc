@@ -64,6 +64,9 @@ absl::Status check(const node_options& o) {
   if (!o.id) return bad("id", "must be at least 1");
   if (!o.storage) return bad("storage", "is missing");
   if (!o.machine) return bad("machine", "is missing");
+  if (const auto v = o.machine->supported_versions();
+      v.oldest > v.newest || v.newest > max_machine_version)
+    return bad("machine", "its versions must be a range within 0 to 65535");
   if (!o.resolve) return bad("resolve", "is missing");
   if (!o.genesis.empty()) {
     if (auto s = o.genesis.check(o.mode); !s.ok()) return bad("genesis", s.message());
@@ -84,7 +87,10 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.address = options.address;
   shared.genesis_is_complete = options.genesis_is_complete;
   shared.clock = options.clock.value_or(wall_clock(system.clock().now()));
+  shared.versions = {options.machine->supported_versions(), !config.auto_upgrade};
   shared.board = std::make_shared<observed>(options.id);
+  shared.board->post([&](metrics& m) { m.machine.offer = shared.versions; });
+  shared.board->measured().checked = system.clock().now();
   shared.store =
       spawn<log_store>(system, blocks, {options.storage, *beginning, shared.board, config.scrub});
   if (options.snapshots)

@@ -103,6 +103,13 @@ absl::StatusOr<replicated<T>> connect(caf::actor_system& system,
   return untyped::as<T>(untyped::connect(system, typed_state<T>::describe(), addresses, options));
 }
 
+// The state machine of `T` without sessions, for //testing/kit. Its commands are
+// `entry_of(message)`.
+template <class T>
+std::shared_ptr<machine> machine_of() {
+  return std::make_shared<actor_machine>(std::make_unique<typed_state<T>>());
+}
+
 // The node behind a handle from spawn_replicated in this process; nothing for any other handle.
 template <class... Signatures>
 std::optional<raft> node_of(const caf::typed_actor<Signatures...>& handle) {

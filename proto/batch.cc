@@ -47,7 +47,7 @@ bool genesis(const header& h) {
 }
 
 // False for what a newer Troupe may write in these fields.
-bool known(const header& h) { return h.version == format_version && h.kind <= 3; }
+bool known(const header& h) { return h.version == format_version && h.kind <= 4; }
 
 bool plausible(const header& h) {
   const bool commands = h.kind == static_cast<uint8_t>(batch_kind::commands);

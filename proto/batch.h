@@ -34,9 +34,10 @@
 namespace troupe {
 
 enum class batch_kind : uint8_t {
-  blank = 1,       // one empty entry: the first of a leadership
+  blank = 1,       // one entry that changes no state, such as the first of a leadership
   commands = 2,    // one entry for each command of a state machine
   membership = 3,  // one entry: a serialised proto::membership
+  version = 4,     // one entry: a version_switch (machine_entries.h)
 };
 
 class batch;

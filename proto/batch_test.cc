@@ -141,7 +141,7 @@ TEST(batch_test, only_a_membership_at_index_1_is_written_by_nobody) {
 TEST(batch_test, what_a_newer_writer_may_write_is_told_from_damage) {
   const std::string bytes = sealed({"a"})->bytes();
   const std::string newer[] = {forged(bytes, at_version, uint8_t{2}),
-                               forged(bytes, at_kind, uint8_t{4})};
+                               forged(bytes, at_kind, uint8_t{5})};
   for (const auto& each : newer) EXPECT_EQ(code_of(each), absl::StatusCode::kUnimplemented);
 }
 

@@ -80,6 +80,7 @@ node_options cluster::process_options(node_id id, const endpoint& at) {
   o.limits = options_.limits;
   o.storage_blocks = false;
   o.compaction = options_.compaction;
+  o.check_interval = options_.check_interval;
   const auto error = options_.clock_errors_ms.find(id);
   o.clock = wall_clock(
       true_time(scheduler_.now()) +

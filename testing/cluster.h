@@ -45,6 +45,7 @@ struct cluster_options {
   uint64_t remind_after_ms = 0;   // of the machines, see ledger
   std::map<node_id, int64_t> clock_errors_ms;
   std::function<std::shared_ptr<machine>(node_id)> guest;  // of each machine, see ledger
+  duration check_interval{0};                              // as in node_config
 };
 
 // The time in a simulation, which a right clock shows.

@@ -50,6 +50,7 @@ void ledger::apply(log_index first, frames_view commands, frames& results) {
 void ledger::apply_one(log_index at, std::string_view command, frames& results) {
   last_ = {last_.position + 1, XXH3_64bits_withSeed(command.data(), command.size(), last_.state)};
   last_index_ = at;
+  if (guest_) guest_->skip(at);
   if (observer_) observer_(at, decode_command(command), last_);
   results.add(encode_entry(last_));
   if (remind_after_ != 0) due_ = time_ + remind_after_;
@@ -71,6 +72,7 @@ void ledger::set_clock(log_time now) {
 }
 
 void ledger::skip(log_index last) {
+  if (guest_) guest_->skip(last);
   applied_ = last;
   note();
 }
@@ -96,8 +98,11 @@ namespace {
 // The snapshot is read in pieces; the last one may be short. The guest's pieces follow.
 class ledger_state final : public snapshot_source {
  public:
-  explicit ledger_state(std::string bytes, std::unique_ptr<snapshot_source> guest = nullptr)
-      : bytes_(std::move(bytes)), guest_(std::move(guest)) {}
+  explicit ledger_state(std::string bytes, std::unique_ptr<snapshot_source> guest = nullptr,
+                        log_index last = {})
+      : bytes_(std::move(bytes)), guest_(std::move(guest)), last_(last) {}
+
+  log_index last() const override { return last_; }
 
   absl::StatusOr<std::string> next() override {
     if (bytes_.empty() && guest_) return guest_->next();
@@ -109,6 +114,7 @@ class ledger_state final : public snapshot_source {
  private:
   std::string bytes_;
   std::unique_ptr<snapshot_source> guest_;
+  log_index last_;
 };
 
 }  // namespace
@@ -116,7 +122,11 @@ class ledger_state final : public snapshot_source {
 std::unique_ptr<snapshot_source> ledger::begin_snapshot() {
   auto bytes = encode_entry(last_);
   bytes.append(reinterpret_cast<const char*>(&last_index_.value), sizeof last_index_.value);
-  if (guest_) return std::make_unique<ledger_state>(std::move(bytes), guest_->begin_snapshot());
+  if (guest_) {
+    auto of_guest = guest_->begin_snapshot();
+    return of_guest ? std::make_unique<ledger_state>(std::move(bytes), std::move(of_guest))
+                    : nullptr;
+  }
   if (last_.state % 8 == 0) bytes.append(last_.state % padding_, '.');
   bytes.resize(std::max(bytes.size(), least_), '.');
   return std::make_unique<ledger_state>(std::move(bytes));
@@ -133,7 +143,7 @@ absl::Status ledger::restore(snapshot_source& from) {
   constexpr size_t own = sizeof(entry) + sizeof(uint64_t);
   if (bytes.size() < own) return absl::DataLossError("it is no list");
   if (guest_) {
-    ledger_state of_guest(bytes.substr(own));
+    ledger_state of_guest(bytes.substr(own), nullptr, from.last());
     if (auto how = guest_->restore(of_guest); !how.ok()) return how;
   }
   last_ = decode_entry(std::string_view(bytes).substr(0, sizeof(entry)));

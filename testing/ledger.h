@@ -59,6 +59,17 @@ class ledger final : public machine {
   // A snapshot has the last entry and its index.
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
+  // The digest and the versions are the guest's.
+  std::unique_ptr<digest_source> begin_digest() override {
+    return guest_ ? guest_->begin_digest() : nullptr;
+  }
+  version_range supported_versions() const override {
+    return guest_ ? guest_->supported_versions() : version_range();
+  }
+  void set_version(machine_version now) override {
+    if (guest_) guest_->set_version(now);
+  }
+  void migrate(machine_version to) override { guest_->migrate(to); }
   log_index applied() const override { return keeps_ ? applied_ : log_index(); }
   void skip(log_index last) override;
   void set_time(log_time now) override;

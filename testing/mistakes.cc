@@ -67,12 +67,18 @@ bool mistakes::may_replace(node_id id) const {
          all_others_know(judge_.seen(), id, knows) && can_lose(cluster_, judge_.seen(), id);
 }
 
+// A snapshot is kept before the log starts again behind it.
+log_index mistakes::end_of(const copy& c) {
+  const auto snapshot = storage::newest_by_name(*c.files, storage::snapshots_of("data"));
+  return std::max(c.last.index, snapshot.value_or(log_id()).index);
+}
+
 void mistakes::start_copy(node_id id, bool in_place) {
   const auto old = copies_.extract(id).mapped();
   TROUPE_EVENT(debug) << "SIM an old copy of n" << id << " starts "
                       << (in_place ? "in its place" : "beside it");
   if (in_place) cluster_.wipe(id);
-  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, old.last.index))
+  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, end_of(old)))
     ++(in_place ? counts_.rollbacks : counts_.clones);
 }
 
@@ -88,10 +94,11 @@ void mistakes::wipe_founder() {
 void mistakes::restore(node_id id) {
   if (!copies_.contains(id) || !may_replace(id)) return;
   const auto old = copies_.extract(id).mapped();
+  const auto last = end_of(old);
   if (!recover(cluster_, id, *old.files, cluster_.address(id)).ok()) return;
   TROUPE_EVENT(debug) << "SIM a restored cluster takes the address of n" << id;
   cluster_.wipe(id);
-  if (start({id, old.files, id, {}}, old.last.index, /*is_separate=*/true)) ++counts_.restores;
+  if (start({id, old.files, id, {}}, last, /*is_separate=*/true)) ++counts_.restores;
 }
 
 bool mistakes::start(const impostor::options& o, log_index last, bool is_separate) {

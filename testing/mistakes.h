@@ -42,6 +42,7 @@ class mistakes {
     core::membership members;
   };
 
+  static log_index end_of(const copy& c);
   void take_copy(node_id id);
   bool is_known_as_old(node_id id, const copy& c) const;
   bool may_replace(node_id id) const;

@@ -118,6 +118,7 @@ summary run_seeds(const runner_options& o) {
 }
 
 std::string replay_command(const runner_options& o, uint64_t seed) {
+  if (!o.replay.empty()) return o.replay + std::to_string(seed);
   return "bazel run //testing:simulate -- --seed=" + std::to_string(seed) +
          (o.each.nodes != 0 ? " --nodes=" + std::to_string(o.each.nodes) : "") +
          (o.each.machines_on_disk ? " --machines_on_disk" : "") +

@@ -15,6 +15,7 @@ struct runner_options {
   uint64_t seeds = 100;
   simulation_options each;
   std::string guests_flag = "--redis";  // with which //testing:simulate has those of `each`
+  std::string replay;  // if not empty, this and the seed repeat a failure, in place of that program
   bool verbose = false;
   bool stop_at_failure = true;
   double seconds = 1e9;  // begins no more seeds after this real time

@@ -35,7 +35,10 @@ scenario choose(dice& chance, uint64_t seed, const simulation_options& o, guests
   choose_moves(more, s);
   choose_mistakes(more, s);
   s.cluster.machines_on_disk = o.machines_on_disk;
-  if (visitors != nullptr) visitors->adapt(s, dice(seed ^ 0xc10c));
+  if (visitors == nullptr) return s;
+  // A replica that is wrongly found to have diverged halts, so the nodes do not come to one state.
+  s.cluster.check_interval = 4 * s.cluster.timing.lease() + 10 * s.slowest();
+  visitors->adapt(s, dice(seed ^ 0xc10c));
   return s;
 }
 

@@ -35,6 +35,8 @@ struct measurements {
   histogram syncs{time_bounds};                     // of the log
   std::atomic<instant> sync_began{instant::max()};  // of the one that runs now; max: none does
   std::atomic<log_index> applied{};                 // the last batch that the machine has finished
+  std::atomic<instant> checked{
+      instant()};  // when the states were last compared, or the node started
   // What the disk can still take, as of the last sync of the log; 0 while writes are refused.
   std::atomic<byte_count> room{no_bound};
 

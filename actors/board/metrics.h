@@ -9,6 +9,7 @@
 #include "actors/core/membership.h"
 #include "actors/messages/disk_use.h"
 #include "actors/messages/errors.h"
+#include "actors/messages/machine_status.h"
 #include "actors/messages/snapshot_progress.h"
 #include "actors/messages/usage.h"
 #include "proto/ids.h"
@@ -106,6 +107,7 @@ struct metrics {
   // At a leader whose machine has applied everything of earlier ones. Listeners of the board get it
   // only while it is valid.
   std::optional<leader_lease> lease;
+  machine_status machine;
 
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.

@@ -23,6 +23,7 @@ struct node_context {
   wall_clock clock{instant()};
   std::string address;  // these two as in node_options
   bool genesis_is_complete = false;
+  core::version_offer versions = {};
 };
 
 using context_ptr = std::shared_ptr<const node_context>;

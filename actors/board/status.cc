@@ -47,6 +47,7 @@ status status_of(const metrics& m, instant now) {
   s.time_offset = m.time_offset.value_or(std::chrono::seconds(0));
   s.clock_skew = m.clock_skew;
   s.usage = m.usage;
+  s.machine = m.machine;
   return s;
 }
 

@@ -89,6 +89,11 @@ inline condition purged_at_least(log_index i) {
   return [i](const metrics& m) { return m.purged >= i; };
 }
 
+// This node's machine has switched to this version or a later one.
+inline condition version_at_least(machine_version v) {
+  return [v](const metrics& m) { return m.machine.version >= v; };
+}
+
 // -- life -----------------------------------------------------------------------------------------
 
 // The node has read what is on its disk.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/core/membership.h"
+#include "actors/core/versions.h"
 #include "proto/batch.h"
 #include "proto/ids.h"
 
@@ -88,6 +89,7 @@ struct append_reply {
   // The follower's system clock was set since it started, and shows so much more than `clock`.
   std::chrono::milliseconds clock_set_by{0};
   log_index applied = {};  // by the follower's state machine; 0: not known
+  version_offer versions = {};
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has

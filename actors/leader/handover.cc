@@ -144,6 +144,7 @@ void leader::on_tick(const tick& t) {
   make_way();
   check_address();
   compare_clocks();
+  check_if_due();
   if (time_.is_untold()) tell_time();
   watch();
 }

@@ -22,6 +22,8 @@ leader::leader(handle::pointer self, options o)
       followers_(self, options_.node, {options_.elected, {}, options_.stream}, options_.cluster),
       work_(limits().under_way),
       times_(options_.node->board->measured()),
+      machines_{{own_id(), options_.node->versions, timing().lease()},
+                options_.node->board->get().machine.version},
       state_missing_(options_.state_missing),
       relief_(timing().rpc_timeout(), timing()) {
   TROUPE_EVENT(info) << "n" << own_id() << " leads, vote " << options_.elected << ", log ends at "
@@ -33,6 +35,8 @@ leader::leader(handle::pointer self, options o)
   followers_.follow(known_members(), options_.membership_at, backlog(), options_.peers);
   write_first_entry();
   if (!time_.runs()) time_.await_members(self_, now() + timing().election_timeout_max);
+  machines_.known = machines_.is_new = options_.tail.last.index == log_index(1);
+  switch_if_agreed();
   way_.next = now() + timing().rpc_timeout();
   watch();
 }
@@ -84,6 +88,9 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   if (full_) return refusal(m.id, raft_errc::read_only);
   if (handover_ && handover_->closed) return refusal(m.id, raft_errc::busy);
   if (const auto why = refuse_now(bytes); why != raft_errc::none) return refusal(m.id, why);
+  // No machine could apply a command from before its oldest version.
+  if (machines_.version < options_.node->versions.supported.oldest)
+    return refusal(m.id, raft_errc::busy);
   if (m.only_under && m.only_under != options_.elected.leader)
     return outcome{m.id, raft_errc::not_leader, own_id(), {}, {}};
   if (gathering_.size() + bytes > batch::max_size) {
@@ -119,6 +126,7 @@ void leader::on_seal() {
 void leader::seal(batch_kind kind) {
   const auto time = time_of_batch();
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
+  if (kind == batch_kind::commands) machines_.is_new = false;
   if (!time)
     for (auto& c : sealed.claims) c.older = protocol_.older_member();
   const auto b = sealed.what;
@@ -184,6 +192,9 @@ void leader::on_applied(const applied& m) {
   times_.reach(write_stage::applied, m.upto, now());
   // A machine that lacks entries of earlier leaders does not know yet what is due.
   if (m.upto < options_.tail.last.index) return;
+  machines_.version = std::max(machines_.version, m.version);
+  machines_.known = true;
+  switch_if_agreed();
   if (time_.awaits_state()) {
     time_.on_state(m.time, now());
     compare_clocks();
@@ -233,6 +244,7 @@ void leader::commit(std::optional<log_index> committed) {
   want_seal();
   release_reads();
   tend_members();
+  answer_machine_orders();
   // The next batch tells the followers. When there is none, a notice soon does.
   if (uncommitted_.empty() && gathering_.empty())
     followers_.tell(confirm{protocol_.round(), *committed});
@@ -255,6 +267,8 @@ void leader::on_acked(const acked& m) {
   relief_.machine().on_follower(m.from, m.applied);
   directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
   protocol_.on_clock(m.from, m.clock, m.sent, now(), m.clock_set_by);
+  machines_.offers.hear(m.from, m.versions, now());
+  switch_if_agreed();
   const auto agreed = agreed_time();
   if (time_.learn(agreed)) on_seal();
   if (time_.is_behind(now(), agreed)) {
@@ -269,7 +283,7 @@ void leader::on_acked(const acked& m) {
   }
   // An idle leader hears from each follower once in a heartbeat; a busy one need not post more
   // often.
-  if (m.sent >= published_ + timing().heartbeat_interval / 2) publish();
+  if (m.sent >= lease_.published + timing().heartbeat_interval / 2) publish();
   if (reads_.has_unconfirmed()) confirm_reads();
   note_start(m.from, m.started);
   if (change_ || directories_.has_news()) tend_members();
@@ -299,8 +313,8 @@ std::optional<leader_lease> leader::shown_lease() const {
 
 // Updates the board (observed.h). The server clears this part when the leadership is over.
 void leader::publish() {
-  published_ = now();
-  const auto acked = protocol_.quorum_heard(published_);
+  lease_.published = now();
+  const auto acked = protocol_.quorum_heard(lease_.published);
   const auto peers = followers_.actors();
   const auto lease = shown_lease();
   options_.node->board->post([&](metrics& m) {

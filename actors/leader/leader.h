@@ -9,8 +9,8 @@
 // machine answers them.
 //
 // Reads are in reads.cc, changes of the membership in members.cc, this node's own address in
-// address.cc, the end of a leadership in handover.cc, and the search for another leader while this
-// one cannot serve in relief.cc.
+// address.cc, machine versions and digests in machine_orders.cc, the end of a leadership in
+// handover.cc, and the search for another leader while this one cannot serve in relief.cc.
 #pragma once
 
 #include <deque>
@@ -25,6 +25,7 @@
 #include "actors/core/log_view.h"
 #include "actors/core/registrar.h"
 #include "actors/leader/followers.h"
+#include "actors/leader/machine_orders.h"
 #include "actors/leader/proposals.h"
 #include "actors/leader/read_queue.h"
 #include "actors/leader/relief.h"
@@ -97,6 +98,7 @@ class leader {
     instant began;         // the leadership
     bool applied = false;  // the machine has everything of earlier leaders
     bool is_void = false;  // another leader may have been elected within the lease
+    instant published = {};
   };
   // How other nodes fared that passed a message on to this leader.
   struct way_here {
@@ -161,6 +163,15 @@ class leader {
   bool way_back_helps();
   void give_up_change_in_time();
 
+  // -- machine versions and digests (machine_orders.cc) --
+  caf::result<admin_reply> on_machine_order(const admin_command& command);
+  void answer_machine_orders();
+  void write_entry(batch_kind kind, std::string_view entry);
+  void write_switch(machine_version to);
+  void switch_if_agreed();
+  void write_check();
+  void check_if_due();
+
   // -- its address (address.cc) --
   void check_address();
   void ask_for_way(node_id id);
@@ -214,13 +225,13 @@ class leader {
   core::registrar directories_;
 
   way_here way_;
+  machine_orders machines_;
 
   std::optional<handover> handover_;
   bool full_ = false;   // the disk is full, as the log store reported last
   bool state_missing_;  // see machine_state
   relief relief_;
   alarm watch_;
-  instant published_;
   // At the end, the answer to writes that were never appended and to reads that were not answered.
   raft_errc why_refused_ = raft_errc::not_leader;
 };

@@ -21,6 +21,9 @@ caf::result<admin_reply> leader::on_admin(const admin_request& m) {
   if (const auto* t = std::get_if<transfer>(&m.command)) return on_transfer(m, t->to);
   if (std::holds_alternative<abort_change>(m.command)) return on_abort_change();
   if (std::holds_alternative<abort_transfer>(m.command)) return on_abort_transfer();
+  if (std::holds_alternative<switch_version>(m.command) ||
+      std::holds_alternative<check_states>(m.command))
+    return on_machine_order(m.command);
   return admin_reply{raft_errc::none, own_id(), {}, "it leads already"};
 }
 

@@ -246,7 +246,7 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   const auto started = matched ? reply.started : log_id{};
   self_->send(options_.leader,
               acked{options_.session, options_.peer, durable, *sent, reply.round, incarnation_,
-                    reply.clock, started, reply.clock_set_by, reply.applied});
+                    reply.clock, started, reply.clock_set_by, reply.applied, reply.versions});
   return true;
 }
 

@@ -17,6 +17,7 @@ struct log_beginning {
   std::optional<storage::snapshot_meta> damaged;
   // Why neither the newest snapshot nor the log has all of the state; empty: they have it.
   std::string lost;
+  std::string diverged = {};  // see snapshot_store::diverged
 };
 
 // `snapshots` may be null. Errors as of check_joint, but with a snapshot store missing entries are

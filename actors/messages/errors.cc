@@ -60,8 +60,10 @@ caf::error make_error(raft_errc code) {
 }
 
 void add_error_texts(caf::actor_system_config& config) {
-  config.add_error_category(category, [](uint8_t code, caf::atom_value, const caf::message&) {
-    return "raft: " + std::string(to_string(static_cast<raft_errc>(code)));
+  config.add_error_category(category, [](uint8_t code, caf::atom_value, const caf::message& text) {
+    return "raft: " + (text.match_elements<std::string>()
+                           ? text.get_as<std::string>(0)
+                           : std::string(to_string(static_cast<raft_errc>(code))));
   });
 }
 

@@ -25,7 +25,8 @@ using peer_actor = exchanges::apply<caf::typed_actor>;
 using server_actor =
     peer_actor::extend<reacts_to<outvoted>, reacts_to<led>, replies_to<adopt>::with<peer_handles>,
                        replies_to<configure>::with<done>, reacts_to<handing_over>,
-                       reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<tick>>;
+                       reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
+                       reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =
@@ -60,16 +61,15 @@ using snapshot_sink_actor = caf::typed_actor<
     replies_to<begin_snapshot>::with<done>, replies_to<add_to_snapshot>::with<done>,
     replies_to<stage>::with<staged>, replies_to<open_snapshot>::with<opened_snapshot>,
     replies_to<backup_request>::with<backup_reply>, replies_to<quarantine>::with<done>,
-    reacts_to<watch_snapshots>, reacts_to<tick>>;
+    reacts_to<watch_snapshots>, reacts_to<diverged>, reacts_to<tick>>;
 
 // Hosts the user's machine.
-using state_machine_actor =
-    caf::typed_actor<reacts_to<apply>, reacts_to<query>, replies_to<visit>::with<done>,
-                     replies_to<hash_log>::with<log_hash>,
-                     replies_to<make_snapshot>::with<made_snapshot>, reacts_to<load_snapshot>,
-                     reacts_to<snapshot_quarantined>,
-                     replies_to<watch_machine>::with<machine_state>, reacts_to<configure>,
-                     reacts_to<snapshot_more>, reacts_to<answer_more>, reacts_to<tick>>;
+using state_machine_actor = caf::typed_actor<
+    reacts_to<apply>, reacts_to<query>, replies_to<visit>::with<done>,
+    replies_to<hash_log>::with<log_hash>, replies_to<make_snapshot>::with<made_snapshot>,
+    reacts_to<load_snapshot>, reacts_to<snapshot_quarantined>,
+    replies_to<watch_machine>::with<machine_state>, reacts_to<configure>, reacts_to<snapshot_more>,
+    reacts_to<answer_more>, reacts_to<digest_more>, reacts_to<diverged>, reacts_to<tick>>;
 
 // Brings what ordinary threads want to their node.
 using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, reacts_to<tick>>;

@@ -21,6 +21,7 @@
 #include "actors/core/messages.h"
 #include "actors/messages/disk_use.h"
 #include "actors/messages/errors.h"
+#include "actors/messages/machine_status.h"
 #include "actors/messages/route.h"
 #include "actors/messages/snapshot_messages.h"
 #include "actors/messages/snapshot_progress.h"
@@ -224,6 +225,7 @@ struct applied {
   log_index upto;
   log_time due;        // machine::due
   log_time time = {};  // machine::time_of_state
+  machine_version version = {};
 };
 
 // Asks for an answer when all entries up to `index` are applied.
@@ -244,6 +246,18 @@ struct hash_log {
 };
 struct log_hash {
   std::optional<uint64_t> hash;  // none: the entry is not applied, or was purged
+};
+// Internal to state_machine: compute more of a digest.
+struct digest_more {};
+// To the server: the machine had this digest at an entry that asked for one.
+struct digested {
+  log_index at;
+  state_digest digest;
+};
+// To the machine, and from there to the sink: the majority had another digest at this entry.
+struct diverged {
+  log_index at;
+  std::string why;
 };
 // Internal to state_machine: it has served everything from its mailbox, and can answer more
 // queries.
@@ -278,6 +292,7 @@ struct acked {
   log_id started = {};
   std::chrono::milliseconds clock_set_by{0};
   log_index applied = {};
+  core::version_offer versions = {};
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.
@@ -363,8 +378,17 @@ struct purge_now {  // the node `who` purges its log up to `upto`, as far as its
   node_id who;
   log_index upto;
 };
+struct switch_version {  // for good; refused unless all members support it
+  machine_version to;
+};
+// All members compare the digests of their states at a new entry, which the answer names. The
+// results come later, in each member's machine_status.
+struct check_states {};
+struct rebuild {  // the node `who`, which has diverged, begins to fetch another member's snapshot
+  node_id who;
+};
 using admin_command = std::variant<change_members, abort_change, transfer, abort_transfer, elect,
-                                   snapshot_now, purge_now>;
+                                   snapshot_now, purge_now, switch_version, check_states, rebuild>;
 
 // Any member takes this request and forwards it to the leader, or to the node that the command
 // names.
@@ -419,6 +443,7 @@ struct status {
   uint64_t run = 0;          // a random number, drawn at each start
   std::chrono::seconds time_offset{0}, clock_skew{0};
   std::optional<troupe::usage> usage = {};
+  machine_status machine = {};
 };
 
 }  // namespace troupe

@@ -79,8 +79,15 @@ struct load_snapshot {};
 // Asks whether the machine has its state. The last sender is told of each change, too.
 struct watch_machine {};
 struct machine_state {
-  bool missing = false;  // neither this node's snapshot nor its log has the state any more
+  enum class cause : uint8_t {
+    lost,         // neither this node's snapshot nor its log has the state any more
+    unsupported,  // the program lacks the machine version
+    diverged,
+  };
+  bool missing = false;  // it has no state that it can use
   std::string why;
+  cause because = cause::lost;
+  log_index reached = {};  // only a snapshot beyond this entry can replace the state
 };
 // Internal to state_machine: continue the snapshot that is being made, or check whether one is due.
 struct snapshot_more {};

@@ -141,6 +141,7 @@ parts encode(const core::append_reply& m) {
   if (m.started) put(m.started, h.mutable_started());
   h.set_clock_set_by(m.clock_set_by.count());
   h.set_applied(m.applied.value);
+  if (m.versions != core::version_offer()) put(m.versions, h.mutable_versions());
   return only(h);
 }
 
@@ -158,7 +159,8 @@ bool decode(received bytes, core::append_reply& m) {
        log_time(h.clock()),
        get(h.started()),
        std::chrono::milliseconds(h.clock_set_by()),
-       log_index(h.applied())};
+       log_index(h.applied()),
+       get(h.versions())};
   return true;
 }
 

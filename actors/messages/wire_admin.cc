@@ -87,6 +87,30 @@ usage get(const proto::StatusReply::Usage& in) {
           byte_count(in.memory_bytes())};
 }
 
+void put(const machine_status& m, proto::StatusReply::Machine* out) {
+  out->set_version(m.version.value);
+  put(m.offer, out->mutable_offer());
+  out->set_halted(m.halted);
+  out->set_diverged(m.diverged);
+  out->set_digest_at(m.check.at.value);
+  out->set_digest_pending(m.check.pending);
+  out->set_disputed(m.disputed);
+  if (!m.check.digest) return;
+  out->set_digest(m.check.digest->value);
+  out->set_digest_scheme(m.check.digest->scheme);
+}
+
+machine_status get(const proto::StatusReply::Machine& in) {
+  digest_report check{log_index(in.digest_at()), in.digest_pending()};
+  if (in.has_digest()) check.digest = {in.digest(), in.digest_scheme()};
+  return {machine_version(in.version()),
+          get(in.offer()),
+          in.halted(),
+          in.diverged(),
+          check,
+          in.disputed()};
+}
+
 void put(const purge_now& p, proto::AdminRequest::Purge* out) {
   out->set_node(p.who.value);
   out->set_upto(p.upto.value);
@@ -105,6 +129,12 @@ void put(const admin_command& command, proto::AdminRequest* out) {
     out->set_elect(e->who.value);
   else if (const auto* s = std::get_if<snapshot_now>(&command))
     out->set_snapshot(s->who.value);
+  else if (const auto* v = std::get_if<switch_version>(&command))
+    out->set_switch_version(v->to.value);
+  else if (std::holds_alternative<check_states>(command))
+    out->mutable_check_states();
+  else if (const auto* r = std::get_if<rebuild>(&command))
+    out->set_rebuild(r->who.value);
   else
     put(std::get<purge_now>(command), out->mutable_purge());
 }
@@ -130,6 +160,15 @@ bool get(const proto::AdminRequest& in, admin_command& command) {
       return true;
     case proto::AdminRequest::kPurge:
       command = purge_now{node_id(in.purge().node()), log_index(in.purge().upto())};
+      return true;
+    case proto::AdminRequest::kSwitchVersion:
+      command = switch_version{machine_version(in.switch_version())};
+      return true;
+    case proto::AdminRequest::kCheckStates:
+      command = check_states{};
+      return true;
+    case proto::AdminRequest::kRebuild:
+      command = rebuild{node_id(in.rebuild())};
       return true;
     default:
       return false;
@@ -280,6 +319,7 @@ parts encode(const status& m) {
   h.set_time_offset(m.time_offset.count());
   h.set_clock_skew(m.clock_skew.count());
   if (m.usage) put(*m.usage, h.mutable_usage());
+  put(m.machine, h.mutable_machine());
   return only(h);
 }
 
@@ -318,6 +358,7 @@ bool decode(received bytes, status& m) {
        std::clamp(std::chrono::seconds(h.clock_skew()), -core::max_time_offset,
                   core::max_time_offset)};
   if (h.has_usage()) m.usage = get(h.usage());
+  m.machine = get(h.machine());
   for (const auto& p : h.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});

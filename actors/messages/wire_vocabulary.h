@@ -26,6 +26,15 @@ inline void put(const core::session& s, proto::Session* out) {
   out->set_stream(s.stream);
 }
 
+inline void put(const core::version_offer& v, proto::VersionOffer* out) {
+  out->set_oldest(v.supported.oldest.value);
+  out->set_newest(v.supported.newest.value);
+  out->set_on_order(v.on_order);
+}
+
+inline core::version_offer get(const proto::VersionOffer& in) {
+  return {{in.oldest(), in.newest()}, in.on_order()};
+}
 inline leader_id get(const proto::LeaderId& in) { return {term(in.term()), node_id(in.node())}; }
 inline log_id get(const proto::LogId& in) { return {get(in.leader()), log_index(in.index())}; }
 inline vote get(const proto::Vote& in) { return {get(in.leader()), in.committed()}; }

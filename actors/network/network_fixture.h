@@ -71,6 +71,7 @@ inline server_actor::behavior_type echo(server_actor::pointer self, node_id lead
       [](const core::snapshot_request&) { return core::snapshot_reply{}; },
       [](const backup_request&) { return backup_reply{}; },
       [](const snapshot_kept&) {},
+      [](const digested&) {},
       [](const tick&) {},
   };
 }

@@ -56,6 +56,21 @@ void add_log(const metrics& m, const measurements& counted, exposition& to) {
   to.add_seconds(counted.syncs);
 }
 
+void add_machine(const machine_status& m, exposition& to) {
+  to.gauge("troupe_machine_version", "The machine version of the last entry that was applied.");
+  to.add(m.version.value);
+  to.gauge("troupe_machine_supported_version", "The machine versions that this program has.");
+  to.add(m.offer.supported.oldest.value, {{"bound", "oldest"}});
+  to.add(m.offer.supported.newest.value, {{"bound", "newest"}});
+  to.gauge("troupe_machine_halted", "1 while the state machine neither applies nor answers.");
+  to.add(!m.halted.empty() && !m.diverged, {{"reason", "version"}});
+  to.add(m.diverged, {{"reason", "diverged"}});
+  to.gauge("troupe_digest_index", "The last entry at which the members' states were compared.");
+  to.add(m.check.at.value);
+  to.gauge("troupe_digests_disputed", "1 if they differed there, and none had a majority.");
+  to.add(m.disputed);
+}
+
 void add_disk(const metrics& m, exposition& to) {
   to.gauge("troupe_disk_full", "1 while the node takes no commands, since the disk is full.");
   to.add(m.disk_full);
@@ -141,6 +156,7 @@ void add_followers(const metrics& m, instant now, exposition& to) {
 void add_raft_metrics(const metrics& m, const measurements& counted, instant now, exposition& to) {
   add_role(m, to);
   add_log(m, counted, to);
+  add_machine(m.machine, to);
   add_disk(m, to);
   add_snapshots(m, to);
   add_writes(m, counted, to);

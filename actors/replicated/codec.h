@@ -4,6 +4,7 @@
 // (README.md), so the bytes do not depend on the version of CAF or on the machine.
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <chrono>
 #include <concepts>
@@ -15,6 +16,7 @@
 #include <tuple>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "caf/error.hpp"
 #include "caf/meta/annotation.hpp"
@@ -50,7 +52,9 @@ class writer {
   using result_type = caf::error;
   static constexpr bool reads_state = true, writes_state = false;
 
-  explicit writer(std::string& out) : out_(out) {}
+  // `canonical`: equal values get equal bytes, for digests. It is cleared where that cannot be
+  // done.
+  explicit writer(std::string& out, bool* canonical = nullptr) : out_(out), canonical_(canonical) {}
 
   template <class... Ts>
   caf::error operator()(const Ts&... values) {
@@ -84,6 +88,7 @@ class writer {
       put_number(x.size());
       out_.append(x);
     } else if constexpr (protobuf<T>) {
+      if (canonical_ != nullptr) *canonical_ = false;  // its maps come in any order
       put(x.SerializeAsString());
     } else {
       put_compound(x);
@@ -109,13 +114,24 @@ class writer {
     } else if constexpr (std::ranges::sized_range<T>) {
       static_assert(!std::is_empty_v<std::ranges::range_value_t<T>>, "an element needs a field");
       put_number(std::ranges::size(x));
+      if constexpr (requires { typename T::hasher; })
+        if (canonical_ != nullptr) return put_sorted(x);
       for (const auto& element : x) put<std::ranges::range_value_t<T>>(element);
     } else {
       static_assert(std::is_empty_v<T>, "this type needs an inspect function");
     }
   }
 
+  template <class T>
+  void put_sorted(const T& unordered) {
+    std::vector<std::string> elements;
+    for (const auto& element : unordered) writer(elements.emplace_back(), canonical_).put(element);
+    std::ranges::sort(elements);
+    for (const auto& element : elements) out_.append(element);
+  }
+
   std::string& out_;
+  bool* canonical_;
 };
 
 class reader {
@@ -256,6 +272,15 @@ std::string encode(const T& value) {
   std::string bytes;
   append(bytes, value);
   return bytes;
+}
+
+// The same bytes for equal values; nothing for one that has a Protobuf message.
+template <class T>
+std::optional<std::string> encode_canonically(const T& value) {
+  std::string bytes;
+  bool canonical = true;
+  static_cast<void>(writer(bytes, &canonical)(value));
+  return canonical ? std::optional(std::move(bytes)) : std::nullopt;
 }
 
 template <class T>

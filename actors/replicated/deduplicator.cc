@@ -18,6 +18,7 @@ void add_empty(uint32_t count, frames& results) {
 }  // namespace
 
 void deduplicator::apply(log_index first, frames_view commands, frames& results) {
+  if (!active_) return pass(first, commands, results);
   const auto is_header = [](std::string_view entry) { return header_in(entry).has_value(); };
   while (!commands.empty()) {
     const auto before = commands.size();
@@ -88,7 +89,8 @@ void deduplicator::begin_new_cluster(log_index last) {
 std::unique_ptr<snapshot_source> deduplicator::begin_snapshot() {
   if (reached_ < held_ || run_.left > 0) return nullptr;
   auto state = inner_->begin_snapshot();
-  return state ? with_section(sessions_section, table_.save(), std::move(state)) : nullptr;
+  if (!state || !active_) return state;
+  return with_section(sessions_section, table_.save(), std::move(state));
 }
 
 // A snapshot without the section is from before the program wrapped its machine.

@@ -14,8 +14,12 @@ namespace troupe {
 
 class deduplicator final : public machine {
  public:
-  explicit deduplicator(std::shared_ptr<machine> inner)
-      : inner_(std::move(inner)), held_(inner_->applied()) {}
+  // Before version `since` it passes everything through, and its snapshots are the inner machine's.
+  explicit deduplicator(std::shared_ptr<machine> inner, machine_version since = {})
+      : inner_(std::move(inner)),
+        held_(inner_->applied()),
+        since_(since),
+        active_(inner_->supported_versions().oldest >= since) {}
 
   void apply(log_index first, frames_view commands, frames& results) override;
   void query(std::string_view question, frames& results) override {
@@ -23,6 +27,13 @@ class deduplicator final : public machine {
   }
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
+  std::unique_ptr<digest_source> begin_digest() override { return inner_->begin_digest(); }
+  version_range supported_versions() const override { return inner_->supported_versions(); }
+  void set_version(machine_version now) override {
+    active_ = now >= since_;
+    inner_->set_version(now);
+  }
+  void migrate(machine_version to) override { inner_->migrate(to); }
   void begin_new_cluster(log_index last) override;
   void set_time(log_time now) override {
     if (reached_ >= held_) inner_->set_time(now);
@@ -53,6 +64,8 @@ class deduplicator final : public machine {
 
   std::shared_ptr<machine> inner_;
   const log_index held_;  // the inner machine had applied this much at the start
+  const machine_version since_;
+  bool active_;
   log_index reached_;
   session_table table_;
   open_run run_;

@@ -37,7 +37,10 @@ constexpr auto outputs_of() {
 template <class T>
 class effects {
  public:
-  explicit effects(agenda& of) : agenda_(of) {}
+  effects(agenda& of, machine_version version) : agenda_(of), version_(version) {}
+
+  // The machine version whose rules apply to this message.
+  uint64_t version() const { return version_.value; }
 
   // Milliseconds of log time (machine::set_time): the same on every node, and never going back.
   log_time now() const { return agenda_.now(); }
@@ -64,6 +67,7 @@ class effects {
 
  private:
   agenda& agenda_;
+  machine_version version_;
 };
 
 }  // namespace troupe

@@ -13,7 +13,7 @@
 namespace troupe {
 namespace {
 
-constexpr char entry_mark = '\xe7', error_follows = 1;
+constexpr char entry_mark = '\xe7', versioned_mark = '\xe8', error_follows = 1;
 constexpr size_t entry_head = 1 + sizeof(type_hash);
 
 // Code, category and text.
@@ -35,16 +35,21 @@ std::string name_of_type(const std::type_info& type) {
   return name ? name.get() : type.name();
 }
 
-void begin_entry(type_hash id, std::string& out) {
-  out.assign(1, entry_mark);
-  for (int shift = 0; shift < 32; shift += 8) out.push_back(static_cast<char>(id >> shift));
+void begin_entry(type_hash id, machine_version since, std::string& out) {
+  out.assign(1, since ? versioned_mark : entry_mark);
+  const uint64_t head = since.value << 32 | id;
+  for (int shift = 0; shift < (since ? 48 : 32); shift += 8)
+    out.push_back(static_cast<char>(head >> shift));
 }
 
 std::optional<message_entry> parse_entry(std::string_view bytes) {
-  if (bytes.size() < entry_head || bytes.front() != entry_mark) return std::nullopt;
-  type_hash id = 0;
-  for (size_t i = entry_head - 1; i > 0; --i) id = id << 8 | static_cast<uint8_t>(bytes[i]);
-  return message_entry{id, bytes.substr(entry_head)};
+  const bool versioned = bytes.starts_with(versioned_mark);
+  const size_t size = versioned ? entry_head + sizeof(uint16_t) : entry_head;
+  if (bytes.size() < size || (!versioned && bytes.front() != entry_mark)) return std::nullopt;
+  uint64_t head = 0;
+  for (size_t i = size - 1; i > 0; --i) head = head << 8 | static_cast<uint8_t>(bytes[i]);
+  return message_entry{static_cast<type_hash>(head), bytes.substr(size),
+                       machine_version(head >> 32)};
 }
 
 std::string error_result(const caf::error& error) {

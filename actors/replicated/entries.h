@@ -8,6 +8,7 @@
 
 #include "actors/replicated/codec.h"
 #include "caf/error.hpp"
+#include "proto/machine_entries.h"
 
 namespace troupe {
 
@@ -35,18 +36,28 @@ type_hash id_of() {
   return id;
 }
 
+// The first machine version in which a message is accepted.
+template <class M>
+constexpr machine_version since_version() {
+  if constexpr (requires { M::since_version; })
+    return machine_version(M::since_version);
+  else
+    return {};
+}
+
 struct message_entry {
   type_hash id;
   std::string_view body;
+  machine_version since = {};
 };
 // Nothing for bytes that no replicated actor wrote.
 std::optional<message_entry> parse_entry(std::string_view bytes);
 // Replaces the content of `out`.
-void begin_entry(type_hash id, std::string& out);
+void begin_entry(type_hash id, machine_version since, std::string& out);
 
 template <class M>
 void write_entry(const M& m, std::string& out, type_hash id = id_of<M>()) {
-  begin_entry(id, out);
+  begin_entry(id, since_version<M>(), out);
   codec::append(out, m);
 }
 

@@ -27,30 +27,30 @@ template <class T, class M>
 struct handler {
   static constexpr bool is_read = requires(const T& state, const M& m) { state.on(m); };
 
-  static auto call(auto& state, const M& m, agenda* asked) {
+  static auto call(auto& state, const M& m, write_context in) {
     if constexpr (is_read || requires { state.on(m); }) {
       return state.on(m);
     } else {
-      effects<T> fx(*asked);
+      effects<T> fx(*in.asked, in.version);
       return state.on(m, fx);
     }
   }
 
-  using returned = decltype(call(std::declval<T&>(), std::declval<const M&>(), nullptr));
+  using returned = decltype(call(std::declval<T&>(), std::declval<const M&>(), {}));
   using value = typename value_in<returned>::type;
   using signature = std::conditional_t<std::is_void_v<value>, caf::reacts_to<M>,
                                        typename caf::replies_to<M>::template with<value>>;
 
   // Returns false when the entry is not for this handler, or cannot be read.
-  static bool run(auto& state, const message_entry& entry, agenda* asked, std::string& result) {
+  static bool run(auto& state, const message_entry& entry, write_context in, std::string& result) {
     const auto m = entry.id == id_of<M>() ? codec::decode<M>(entry.body) : std::nullopt;
     if (!m) return false;
     result.push_back(value_follows);
     if constexpr (std::is_void_v<returned>) {
-      call(state, *m, asked);
+      call(state, *m, in);
     } else if constexpr (std::is_same_v<returned, value>) {
-      codec::append(result, call(state, *m, asked));
-    } else if (const auto r = call(state, *m, asked); !r) {
+      codec::append(result, call(state, *m, in));
+    } else if (const auto r = call(state, *m, in); !r) {
       result = error_result(r.error());
     } else if constexpr (!std::is_void_v<value>) {
       codec::append(result, *r);
@@ -110,9 +110,9 @@ class typed_state<T, types<Ms...>, types<Timers...>, types<Outputs...>> final
             []() -> std::unique_ptr<erased_state> { return std::make_unique<typed_state>(); }};
   }
 
-  bool write(const message_entry& entry, agenda& asked, std::string& result) override {
-    return (handler<T, Ms>::run(state_, entry, &asked, result) || ...) ||
-           (handler<T, Timers>::run(state_, entry, &asked, result) || ...);
+  bool write(const message_entry& entry, write_context in, std::string& result) override {
+    return (handler<T, Ms>::run(state_, entry, in, result) || ...) ||
+           (handler<T, Timers>::run(state_, entry, in, result) || ...);
   }
   bool read(const message_entry& entry, std::string& result) const override {
     return (read_as<Ms>(entry, result) || ...);
@@ -140,13 +140,34 @@ class typed_state<T, types<Ms...>, types<Timers...>, types<Outputs...>> final
     return absl::FailedPreconditionError("the snapshot is of another version of the program");
   }
 
+  // A field that a later program appends changes the bytes of the empty state, and so the scheme.
+  std::unique_ptr<digest_source> begin_digest() override {
+    if constexpr (requires { state_.begin_digest(); }) {
+      return state_.begin_digest();
+    } else if constexpr (streams) {
+      return nullptr;
+    } else {
+      const auto bytes = codec::encode_canonically(state_);
+      const auto empty = codec::encode_canonically(T{});
+      return bytes && empty ? digest_of(*bytes, id_of_name(*empty)) : nullptr;
+    }
+  }
+
+  version_range versions() const override {
+    if constexpr (requires { T::versions; }) return T::versions;
+    return {};
+  }
+  void migrate([[maybe_unused]] machine_version to) override {
+    if constexpr (requires { state_.migrate(to.value); }) state_.migrate(to.value);
+  }
+
  private:
   static constexpr bool streams = requires(T & state) { state.begin_snapshot(); };
   static constexpr std::string_view state_section = "TROUPEV1";
 
   template <class M>
   bool read_as(const message_entry& entry, std::string& result) const {
-    if constexpr (handler<T, M>::is_read) return handler<T, M>::run(state_, entry, nullptr, result);
+    if constexpr (handler<T, M>::is_read) return handler<T, M>::run(state_, entry, {}, result);
     return false;
   }
 

@@ -43,6 +43,7 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   auto decision = voter_.on_append_request(m, now(), node().board->disk_full());
   const auto describe = [this, clock = node().clock.read(now())](core::append_reply& reply) {
     reply.applied = node().board->measured().applied.load(std::memory_order_relaxed);
+    reply.versions = node().versions;
     reply.clock = clock.time;
     reply.clock_set_by = clock.since_start.set;
   };

@@ -162,6 +162,7 @@ caf::result<admin_reply> server::on_admin(const admin_request& m) {
   if (const auto* e = std::get_if<elect>(&m.command)) return on_elect(m, e->who);
   if (const auto* s = std::get_if<snapshot_now>(&m.command)) return on_snapshot_now(m, s->who);
   if (const auto* p = std::get_if<purge_now>(&m.command)) return on_purge_now(m, *p);
+  if (const auto* r = std::get_if<rebuild>(&m.command)) return on_rebuild(m, r->who);
   if (leader_) return self_->delegate(leader_.actor(), m);
   return pass_on(m, known_leader());
 }

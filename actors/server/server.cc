@@ -31,6 +31,7 @@ server::server(handle::pointer self, options o)
                       [this](const storage::snapshot_meta& meta, std::function<void(bool)> next) {
                         install_fetched(meta, std::move(next));
                       }),
+      checker_(self, node(), roster_, peers_, options_.machine),
       guard_(self, node(), voter_, roster_, options_.seed),
       whereabouts_(self, node(), voter_, roster_, peers_,
                    [this](const status& s) { return !leader_ && !guard_.on_status(s); }) {
@@ -206,6 +207,7 @@ void server::on_tick(const tick& t) {
   founder_.on_tick(t);
   log_repairer_.on_tick(t);
   state_repairer_.on_tick(t);
+  checker_.on_tick(t);
   if (guard_.on_tick(t, static_cast<bool>(leader_))) settle();
   if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
@@ -237,6 +239,7 @@ server_actor::behavior_type server::behavior() {
       [this](const led& m) { on_led(m); },
       [this](const snapshot_kept& m) { on_snapshot_kept(m); },
       [this](const machine_state& m) { on_machine_state(m); },
+      [this](const digested& m) { checker_.begin(m); },
       [this](const tick& t) { on_tick(t); },
   };
 }

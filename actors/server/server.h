@@ -19,6 +19,7 @@
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/server/candidate.h"
+#include "actors/server/digest_checker.h"
 #include "actors/server/directory_guard.h"
 #include "actors/server/founder.h"
 #include "actors/server/jitter.h"
@@ -129,6 +130,7 @@ class server {
   caf::result<admin_reply> on_snapshot_now(const admin_request& m, node_id who);
   void snapshot_for(const route& to, instant until);
   caf::result<admin_reply> on_purge_now(const admin_request& m, const purge_now& p);
+  caf::result<admin_reply> on_rebuild(const admin_request& m, node_id who);
 
   // -- clients and operators (requests.cc) --
   template <class Message>
@@ -177,6 +179,7 @@ class server {
   founder founder_;
   log_repairer log_repairer_;
   state_repairer state_repairer_;
+  digest_checker checker_;
   directory_guard guard_;
   whereabouts whereabouts_;
 };

@@ -196,11 +196,17 @@ void server::snapshot_for(const route& to, instant until) {
                                                    {},
                                                    "it is still being made; `status` shows it"});
             const auto code = code_of(e, raft_errc::outcome_unknown);
-            const auto why = state_repairer_.state_missing()
-                                 ? "its machine has no state until another node sends one"
-                                 : why_no_snapshot(code);
+            const auto why = state_repairer_.state_missing() ? state_repairer_.why_missing()
+                                                             : why_no_snapshot(code);
             to.deliver(self_, admin_reply{code, {}, {}, why});
           });
+}
+
+caf::result<admin_reply> server::on_rebuild(const admin_request& m, node_id who) {
+  if (who != node().id) return pass_to_member(m, who);
+  if (!node().sink) return refusal("this node has no snapshots; a restart replays its log");
+  if (!state_repairer_.rebuild()) return refusal("it has not diverged");
+  return admin_reply{};
 }
 
 caf::result<admin_reply> server::on_purge_now(const admin_request& m, const purge_now& p) {

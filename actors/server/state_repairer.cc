@@ -25,21 +25,45 @@ state_repairer::state_repairer(self_ptr self, const node_context& node, const co
       backoff_(node.config.timing.election_timeout_max, longest_fetch_pause) {}
 
 void state_repairer::on_machine_state(const machine_state& m) {
-  why_ = m.missing ? std::optional(m.why) : std::nullopt;
-  if (m.missing) return fetch_later();
+  state_ = m;
+  const bool rebuilds = wanted_ && m.because == machine_state::cause::diverged;
+  wanted_ = m.missing && (rebuilds || m.because == machine_state::cause::lost);
+  if (wanted_) return fetch_later();
   end_fetcher();
   again_.cancel();
   backoff_.reset();
   told_.clear();
 }
 
+std::string state_repairer::why_missing() const {
+  return state_.because == machine_state::cause::lost
+             ? "its machine has no state until another node sends one"
+             : state_.why;
+}
+
+bool state_repairer::rebuild() {
+  if (state_.because != machine_state::cause::diverged) return false;
+  if (!std::exchange(wanted_, true)) write_then_fetch();
+  return true;
+}
+
+// The snapshot must end after the wrong state, and an idle cluster has no such entry.
+void state_repairer::write_then_fetch() {
+  propose barrier;
+  barrier.patience = node_.config.timing.rpc_timeout();
+  self_->request(server_actor{self_}, barrier.patience, barrier)
+      .then([this](const outcome&) { fetch(); }, [this](const caf::error&) { fetch(); });
+}
+
 void state_repairer::fetch() {
-  if (!why_ || fetcher_) return;
+  if (!wanted_ || fetcher_) return;
   auto members = peers_.all();
   if (members.empty() || voter_.cluster() == 0) return end_node();
   snapshot_fetcher::options o;
   o.cluster = voter_.cluster();
   o.least = voter_.log().purged().index;
+  if (state_.because == machine_state::cause::diverged)
+    o.least = std::max(o.least, state_.reached.next());
   o.greatest = voter_.saved().leader;
   o.timing = node_.config.timing;
   o.members.assign(members.begin(), members.end());
@@ -63,7 +87,7 @@ void state_repairer::fetch() {
 }
 
 void state_repairer::on_fetched(const fetched_snapshot& f) {
-  if (!why_) return;
+  if (!wanted_) return;
   if (f.meta)
     return install_(*f.meta, [this](bool done) {
       if (done) return;
@@ -80,7 +104,8 @@ void state_repairer::on_fetched(const fetched_snapshot& f) {
 void state_repairer::fetch_later() { again_.set(self_, self_->clock().now() + backoff_.next()); }
 
 void state_repairer::on_tick(const tick& t) {
-  if (again_.on_tick(self_, t)) fetch();
+  if (!again_.on_tick(self_, t)) return;
+  state_.because == machine_state::cause::diverged ? write_then_fetch() : fetch();
 }
 
 void state_repairer::end_fetcher() {
@@ -91,7 +116,7 @@ void state_repairer::end_fetcher() {
 }
 
 void state_repairer::leave_it_to_leader() {
-  if (!why_) return;
+  if (!wanted_) return;
   end_fetcher();
   again_.set(self_, self_->clock().now() + longest_fetch_pause);
 }
@@ -105,7 +130,7 @@ void state_repairer::end_node() {
                            ? ". Nothing on this disk tells any more which cluster it is of"
                            : ". No other node is known that could have the state";
   const auto why = absl::StrCat(
-      *why_, unknown,
+      state_.why, unknown,
       ": restore the directory from a copy, or a new one from a backup with `ctl restore`. Where "
       "other nodes have the state, `ctl remove ",
       node_.id.value, "` there, empty the directory, and start it with --join");

@@ -1,5 +1,6 @@
 // Fetches a snapshot from another member when this node's machine has no state: the node's own
-// snapshot was corrupt, and the log does not go back to its beginning.
+// snapshot was corrupt, and the log does not go back to its beginning. A state that has diverged is
+// evidence of a fault, so it is replaced only on an operator's order.
 //
 // The log itself is intact, so the node follows and votes meanwhile. When no other node has all of
 // the log, this node leads as well, until another one can.
@@ -8,7 +9,6 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "actors/board/node_context.h"
@@ -30,7 +30,10 @@ class state_repairer {
   state_repairer(self_ptr self, const node_context& node, const core::acceptor& voter,
                  const peer_table& peers, installer install);
 
-  bool state_missing() const { return why_.has_value(); }
+  bool state_missing() const { return state_.missing; }
+  std::string why_missing() const;
+  // False unless the state has diverged.
+  bool rebuild();
   void on_machine_state(const machine_state& m);
   // A leader sends a snapshot by itself. If that one is not completed, the repairer goes on.
   void leave_it_to_leader();
@@ -38,6 +41,7 @@ class state_repairer {
 
  private:
   void fetch();
+  void write_then_fetch();
   void fetch_later();
   void on_fetched(const fetched_snapshot& f);
   void end_fetcher();
@@ -49,7 +53,8 @@ class state_repairer {
   const core::acceptor& voter_;
   const peer_table& peers_;
   installer install_;
-  std::optional<std::string> why_;  // why the state is missing
+  machine_state state_;
+  bool wanted_ = false;  // a snapshot is
   snapshot_fetcher_actor fetcher_;
   size_t rounds_ = 0;  // how often all members were asked
   alarm again_;

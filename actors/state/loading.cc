@@ -1,4 +1,4 @@
-// How the state machine loads a snapshot.
+// How the state machine loads a snapshot, and halts without a state that it can use.
 #include "actors/messages/tell.h"
 #include "actors/state/state_machine.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -8,27 +8,55 @@ namespace troupe {
 
 machine_state state_machine::on_watch_machine() {
   watcher_ = self_->current_sender();
-  return {missing_.has_value(), missing_.value_or("")};
+  return shown_;
 }
 
-// A missing state counts as missing until the snapshot is loaded.
-void state_machine::become(state next, const std::string& why) {
-  state_ = next;
-  if (next == state::loading || (next == state::usable && !missing_)) return;
-  missing_.reset();
-  if (next == state::missing) {
-    missing_ = why;
+void state_machine::show(machine_state now) {
+  using cause = machine_state::cause;
+  shown_ = std::move(now);
+  options_.node->board->post([&](metrics& m) {
+    const bool lost = shown_.because == cause::lost;
+    m.state_lost = lost ? shown_.why : "";
+    m.machine.halted = lost ? "" : shown_.why;
+    m.machine.diverged = shown_.because == cause::diverged;
+  });
+  tell(self_, watcher_, shown_);
+}
+
+void state_machine::halt(machine_state::cause because, std::string why) {
+  state_ = state::missing;
+  digests_.give_up();
+  snapshots_.give_up();
+  if (because == machine_state::cause::lost)
     TROUPE_EVENT(warn) << "the machine has no state: " << why;
-  }
-  options_.node->board->post([&](metrics& m) { m.state_lost = missing_.value_or(""); });
-  tell(self_, watcher_, machine_state{missing_.has_value(), why});
+  else
+    TROUPE_EVENT(error) << "state machine halted: " << why;
+  show({true, std::move(why), because, std::max(applied_, stored_)});
+  want_answers();
 }
 
-void state_machine::continue_as(state next, const std::string& why) {
-  become(next, why);
+// Only a snapshot ends a divergence (on_loaded).
+void state_machine::resume() {
+  if (shown_.because == machine_state::cause::diverged) return halt(shown_.because, shown_.why);
+  state_ = state::usable;
+  if (shown_.missing) show({});
+}
+
+void state_machine::go_on() {
   if (std::exchange(load_again_, false)) return on_load_snapshot();
   advance();
   report();
+}
+
+void state_machine::on_digest(const digest_report& r) {
+  if (r.digest) tell(self_, watcher_, digested{r.at, *r.digest});
+  snapshots_.make_if_due();
+}
+
+void state_machine::on_diverged(const diverged& m) {
+  if (!usable() || m.at != digests_.at()) return;
+  halt(machine_state::cause::diverged, m.why);
+  if (options_.node->sink) self_->send(options_.node->sink, m);
 }
 
 // A snapshot that is being made would come too late, and must not be read any more.
@@ -37,7 +65,8 @@ void state_machine::on_load_snapshot() {
     load_again_ = true;
     return;
   }
-  become(state::loading);
+  state_ = state::loading;
+  digests_.forget();
   snapshots_.give_up();
   self_->request(options_.node->sink, caf::infinite, open_snapshot{})
       .then([this](const opened_snapshot& o) { load(o); },
@@ -55,6 +84,11 @@ void state_machine::load(const opened_snapshot& o) {
   // Comes first: the snapshot may be quarantined while it is loaded.
   snapshots_.on_newest(end);
   if (end <= std::max(applied_, held_)) return on_loaded({}, *o.from);
+  if (const auto why = rules_.obstacle(o.from->meta().version);
+      !why.empty() && end > stored_ && o.from->meta().seed_state != log_index()) {
+    halt(machine_state::cause::unsupported, "the snapshot " + why);
+    return go_on();
+  }
   const bool own_thread = options_.node->storage_blocks || options_.hosted->blocks();
   const snapshot_loader::options how{options_.hosted, o.from, stop_loading_, options_.node->board,
                                      own_thread};
@@ -70,20 +104,28 @@ void state_machine::on_loaded(const loaded_machine& r, const storage::snapshot_r
   if (!r.how.ok()) {
     const std::string why(r.how.message());
     if (r.touched) return fail(why);
+    if (!guarded(0, {}, [this] { rules_.set(rules_.version()); })) return;
     if (absl::IsDataLoss(r.how)) return on_corrupt(from.meta().last.last, why);
     TROUPE_EVENT(error) << "the newest snapshot cannot be used: " << why;
     options_.node->board->fail(raft_errc::storage_failed, why);
     self_->quit(make_error(raft_errc::storage_failed));
     return;
   }
-  if (from.meta().last.last.index > applied_) begin_behind(from.meta(), byte_count(from.size()));
-  continue_as(state::usable);
+  if (from.meta().last.last.index > applied_) {
+    auto reached = from.meta();
+    reached.version = std::max(reached.version, r.version);
+    begin_behind(reached, byte_count(from.size()));
+    if (shown_.missing && applied_ > shown_.reached) show({});
+  }
+  resume();
+  go_on();
 }
 
 void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_count size) {
   applied_ = snapshot.last.last.index;
   committed_ = std::max(committed_, applied_);
   snapshots_.begin_behind(snapshot, size);
+  guarded(0, {}, [&] { rules_.set(snapshot.version); });
   TROUPE_EVENT(info) << "the machine has the state of the snapshot up to " << snapshot.last.last
                      << (applied_ >= held_ ? "" : ", and of later entries");
 }
@@ -92,8 +134,8 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
 void state_machine::on_corrupt(const log_id& snapshot, const std::string& why) {
   const auto ask_log = [this, why] {
     self_->request(options_.node->store, caf::infinite, read_log{applied_.next(), byte_count(0)})
-        .then([this](const log_slice&) { continue_as(state::usable); },
-              [this, why](const caf::error&) { continue_as(state::missing, why); });
+        .then([this](const log_slice&) { resume(), go_on(); },
+              [this, why](const caf::error&) { halt(shown_.because, why), go_on(); });
   };
   self_->request(options_.node->sink, caf::infinite, quarantine{snapshot, why})
       .then([ask_log](const done&) { ask_log(); }, [ask_log](const caf::error&) { ask_log(); });

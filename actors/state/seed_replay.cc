@@ -10,10 +10,11 @@ namespace {
 
 // Applies the entries of `b` that follow `applied`. Nobody waits for their results, so few are kept
 // at a time.
-absl::Status replay_batch(const batch& b, log_index applied, machine& to) {
+absl::Status replay_batch(const batch& b, log_index applied, machine& to, machine_rules& rules) {
   constexpr uint32_t most_results = 256;
   if (b.time() && b.first_index() > applied) to.set_time(b.time());
   if (b.kind() != batch_kind::commands) {
+    rules.follow(b, b.last_index() <= to.applied_inside());
     to.skip(b.last_index());
     return absl::OkStatus();
   }
@@ -33,7 +34,7 @@ absl::Status replay_batch(const batch& b, log_index applied, machine& to) {
 
 }  // namespace
 
-absl::Status replay_seed(storage::snapshot_reader& seed, machine& to,
+absl::Status replay_seed(storage::snapshot_reader& seed, machine& to, machine_rules& rules,
                          absl::FunctionRef<absl::Status()> go_on) {
   // A machine with its state on a disk may have got part of the way before a crash.
   auto applied = std::max(seed.meta().seed_state.value_or(log_index()), to.applied());
@@ -41,9 +42,15 @@ absl::Status replay_seed(storage::snapshot_reader& seed, machine& to,
     TROUPE_TRY(go_on());
     TROUPE_TRY_LET(const auto b, batches.next());
     if (!b) break;
-    if (b->last_index() <= applied) continue;
+    const bool held = b->last_index() <= std::max(applied, to.applied_inside());
+    if (const auto why = rules.obstacle(*b, held); !why.empty())
+      return absl::FailedPreconditionError("the restored log " + why);
+    if (b->last_index() <= applied) {
+      rules.follow(*b, held);
+      continue;
+    }
     if (b->first_index() > applied.next()) to.begin_new_cluster(b->first_index() - 1);
-    TROUPE_TRY(replay_batch(*b, applied, to));
+    TROUPE_TRY(replay_batch(*b, applied, to, rules));
     applied = b->last_index();
   }
   to.begin_new_cluster(seed.meta().last.last.index);

@@ -75,9 +75,13 @@ loaded_machine snapshot_loader::load() {
   if (auto whole = options_.from->verify(wanted); !whole.ok()) return {whole, false};
   state_in_file state(options_);
   try {
+    machine_rules rules(*options_.into);
+    rules.set(options_.from->meta().version);
     auto how = state.last() ? options_.into->restore(state) : absl::OkStatus();
-    if (how.ok() && options_.from->meta().seed_state)
-      return {replay_seed(*options_.from, *options_.into, [&] { return state.go_on(); }), true};
+    if (how.ok() && options_.from->meta().seed_state) {
+      how = replay_seed(*options_.from, *options_.into, rules, [&] { return state.go_on(); });
+      return {std::move(how), true, rules.version()};
+    }
     const bool untouched = how.ok() || absl::IsDataLoss(how);
     return {std::move(how), !untouched};
   } catch (const std::exception& e) {

@@ -19,7 +19,8 @@ namespace troupe {
 struct load_machine {};
 struct loaded_machine {
   absl::Status how;
-  bool touched = false;  // the machine's state was changed: after an error it is unknown
+  bool touched = false;          // the machine's state was changed: after an error it is unknown
+  machine_version version = {};  // that the batches of a seed switched to
 };
 
 using snapshot_loader_actor = caf::typed_actor<caf::replies_to<load_machine>::with<loaded_machine>>;

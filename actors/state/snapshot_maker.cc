@@ -18,6 +18,7 @@ void snapshot_maker::note(const batch& b) {
     now_.membership_at = b.last();
     now_.membership = std::string(*b.entries().begin());
   }
+  if (const auto next = switch_in(b)) now_.version = std::max(now_.version, next->to);
   since_.entries += b.last_index().next().value - b.first_index().value;
   since_.bytes += b.size().value;
 }

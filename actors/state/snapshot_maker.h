@@ -31,6 +31,7 @@ class snapshot_maker {
   // The machine now has the state of this snapshot, which has `size` bytes.
   void begin_behind(const storage::snapshot_meta& snapshot, byte_count size);
 
+  bool busy() const { return build_ != nullptr; }
   void make_if_due();
   // Continues the snapshot that is being made, or checks whether one is due.
   void on_more();

@@ -189,6 +189,16 @@ done snapshot_sink::on_quarantine(const quarantine& m) {
   return {};
 }
 
+// No other node and no backup may get a snapshot of the wrong state.
+void snapshot_sink::on_diverged(const diverged& m) {
+  if (own_) give_up();
+  verified_.reset();
+  copied_.reset();
+  if (auto s = store_->mark_diverged(m.why); !s.ok())
+    TROUPE_EVENT(warn) << "cannot record the divergence on disk: " << s.message();
+  board_->post([](metrics& b) { b.snapshot = {}; });
+}
+
 // A corrupt snapshot may have been found before.
 void snapshot_sink::on_watch(const watch_snapshots& m) {
   watchers_ = m;
@@ -242,6 +252,7 @@ snapshot_sink_actor::behavior_type snapshot_sink::behavior() {
       [this](const open_snapshot&) { return on_open(); },
       [this](const backup_request& m) { return on_backup(m); },
       [this](const quarantine& m) { return on_quarantine(m); },
+      [this](const diverged& m) { on_diverged(m); },
       [this](const watch_snapshots& m) { on_watch(m); },
       [this](const tick& t) { on_tick(t); },
   };

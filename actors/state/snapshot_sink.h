@@ -64,6 +64,7 @@ class snapshot_sink {
 
   // -- corruption --
   done on_quarantine(const quarantine& m);
+  void on_diverged(const diverged& m);
   void on_watch(const watch_snapshots& m);
   absl::Status verify_some();
   void on_unreadable(const absl::Status& how);

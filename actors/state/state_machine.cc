@@ -32,17 +32,23 @@ state_machine::state_machine(handle::pointer self, options o)
       options_(std::move(o)),
       held_(options_.hosted->applied()),
       stored_(options_.hosted->applied_inside()),
-      snapshots_(self, options_.node, *options_.hosted,
-                 [this] { return usable() && applied_ >= held_; }) {
-  const auto& [newest, damaged, lost] = options_.beginning;
-  if (lost.empty()) {
+      rules_(*options_.hosted),
+      digests_(self, *options_.node->board, [this](const digest_report& r) { on_digest(r); }),
+      snapshots_(self, options_.node, *options_.hosted, [this] {
+        return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy();
+      }) {
+  const auto& [newest, damaged, lost, diverged] = options_.beginning;
+  // A machine that begins empty, with the whole log, has nothing of the wrong state.
+  if (!diverged.empty() && (stored_ || !lost.empty())) {
+    halt(machine_state::cause::diverged, diverged);
+  } else if (lost.empty()) {
     if (newest) on_load_snapshot();
   } else if (damaged && damaged->last.last.index <= held_) {
     // The machine itself still has what the corrupt snapshot had.
     begin_behind(*damaged, byte_count(0));
     snapshots_.want_another();
   } else {
-    become(state::missing, lost);
+    halt(machine_state::cause::lost, lost);
   }
 }
 
@@ -67,9 +73,9 @@ void state_machine::on_apply(apply& m) {
 // be read first.
 void state_machine::report() {
   if (!listener_) return;
-  const auto& hosted = *options_.hosted;
-  tell(self_, listener_,
-       usable() ? applied{applied_, hosted.due(), hosted.time_of_state()} : applied{applied_, {}});
+  applied news{applied_, {}, {}, rules_.version()};
+  if (usable()) news.due = options_.hosted->due(), news.time = options_.hosted->time_of_state();
+  tell(self_, listener_, news);
   if (applied_ >= committed_) listener_ = nullptr;
 }
 
@@ -90,8 +96,9 @@ void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
   options_.node->board->post([&](metrics& m) {
     m.applied = applied_;
-    m.totals.batches = batches_, m.totals.commands = commands_;
-    m.usage.writes = writes_, m.usage.reads = reads_;
+    m.machine.version = rules_.version();
+    m.totals.batches = done_.batches, m.totals.commands = done_.commands;
+    m.usage.writes = done_.writes, m.usage.reads = done_.reads;
     m.usage.keys = counted ? std::optional(counted->keys) : std::nullopt;
   });
 }
@@ -100,11 +107,19 @@ void state_machine::apply_one(apply_queue::item next) {
   const batch& b = *next.what;
   TROUPE_EVENT(debug) << "applies " << b.first_index() << ".." << b.last_index()
                       << " request=" << b.request();
-  if (b.last_index() > held_ && !apply_new(b, next.claims)) return;
+  if (const auto why = rules_.obstacle(b, b.last_index() <= stored_); !why.empty())
+    return halt(machine_state::cause::unsupported,
+                "entry " + std::to_string(b.first_index().value) + " " + why);
+  const bool done = b.last_index() > held_ ? apply_new(b, next.claims)
+                                           : guarded(0, {}, [&] { rules_.follow(b, true); });
+  if (!done) return;
   applied_ = b.last_index();
   options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
-  ++batches_;
+  ++done_.batches;
+  if (!asks_for_digest(b)) return;
+  const bool can = applied_ >= stored_ && !snapshots_.busy();
+  digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
 }
 
 bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
@@ -114,7 +129,14 @@ bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
     if (!guarded(0, {}, [&] { options_.hosted->set_time(b.time()); })) return false;
   }
   if (b.kind() == batch_kind::commands) return apply_and_count(b, claims);
-  if (!guarded(0, {}, [&] { options_.hosted->skip(b.last_index()); })) return false;
+  const auto pass = [&] {
+    rules_.follow(b, b.last_index() <= stored_);
+    options_.hosted->skip(b.last_index());
+  };
+  if (!guarded(0, {}, pass)) return false;
+  if (b.kind() == batch_kind::version)
+    TROUPE_EVENT(info) << "machine version " << rules_.version() << " from entry "
+                       << b.last_index();
   for (claim& c : claims)
     c.to.deliver(self_, outcome{c.id, raft_errc::none, {}, b.last_index(), {}, b.leader()});
   return true;
@@ -123,13 +145,13 @@ bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
 // Every node runs the reads inside a command, but only one has their client.
 bool state_machine::apply_and_count(const batch& b, std::vector<claim>& claims) {
   const auto so_far = [this] {
-    return options_.hosted->operation_counts().value_or(machine::operations{commands_});
+    return options_.hosted->operation_counts().value_or(machine::operations{done_.commands});
   };
   const auto before = so_far();
   if (!apply_commands(b, claims)) return false;
   const auto after = so_far();
-  writes_ += after.writes - before.writes;
-  if (!claims.empty()) reads_ += after.reads - before.reads;
+  done_.writes += after.writes - before.writes;
+  if (!claims.empty()) done_.reads += after.reads - before.reads;
   return true;
 }
 
@@ -170,7 +192,7 @@ bool state_machine::apply_unclaimed(log_index first, frames_view commands) {
 
 bool state_machine::apply_run(log_index first, frames_view commands, frames& results) {
   if (commands.empty()) return true;  // a barrier, or nothing is left
-  commands_ += commands.size();
+  done_.commands += commands.size();
   return guarded(commands.size(), results,
                  [&] { options_.hosted->apply(first, commands, results); });
 }
@@ -257,12 +279,12 @@ void state_machine::on_answer_more() {
   answering_ = false;
   auto now = self_->clock().now();
   for (const auto end = now + query_slice; now < end; now = self_->clock().now()) {
-    if (!usable() || !queries_.ready(applied_)) break;
+    if (state_ == state::loading || failed_ || !queries_.ready(applied_)) break;
     const auto q = queries_.take();
-    now < q.until ? answer(q) : refuse(q, raft_errc::busy);
+    now < q.until&& usable() ? answer(q) : refuse(q, raft_errc::busy);
   }
   publish();
-  if (usable()) want_answers();
+  if (state_ != state::loading && !failed_) want_answers();
 }
 
 void state_machine::answer(const query& q) {
@@ -281,7 +303,7 @@ void state_machine::answer(const query& q) {
       break;
     }
   }
-  reads_ += results.size();
+  done_.reads += results.size();
   q.to.deliver(self_, std::move(answer));
 }
 
@@ -309,12 +331,18 @@ state_machine_actor::behavior_type state_machine::behavior() {
       [this](const hash_log& m) { return on_hash_log(m); },
       [this](const make_snapshot&) -> caf::result<made_snapshot> {
         if (!usable()) return make_error(raft_errc::busy);
+        digests_.give_up();
         return snapshots_.on_make_snapshot();
       },
       [this](const load_snapshot&) { on_load_snapshot(); },
       [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
       [this](const watch_machine&) { return on_watch_machine(); },
-      [this](const configure&) { snapshots_.make_if_due(); },
+      [this](const configure&) {
+        if (options_.node->board->disk_full()) digests_.give_up();  // a snapshot makes room
+        snapshots_.make_if_due();
+      },
+      [this](const digest_more&) { digests_.on_more(); },
+      [this](const diverged& m) { on_diverged(m); },
       [this](const snapshot_more&) { snapshots_.on_more(); },
       [this](const answer_more&) { on_answer_more(); },
       [this](const tick& t) { on_tick(t); },

@@ -12,6 +12,9 @@
 // corrupt and the log does not go back to its beginning, the state is missing. The server is told,
 // and fetches a snapshot from another node.
 //
+// A machine that lacks the log's version, or has diverged, halts: for the rest of the node its
+// state is missing, but no snapshot is fetched without an order.
+//
 // A machine that keeps its state over restarts says which entries that state includes. The actor
 // reads these entries, because the next snapshot must describe them, but does not apply them again.
 //
@@ -31,6 +34,8 @@
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/state/apply_queue.h"
+#include "actors/state/digest_maker.h"
+#include "actors/state/machine_rules.h"
 #include "actors/state/query_queue.h"
 #include "actors/state/snapshot_loader.h"
 #include "actors/state/snapshot_maker.h"
@@ -56,6 +61,11 @@ class state_machine {
   // Whether the machine has its state. While a snapshot is loaded, only the loader uses the
   // machine.
   enum class state { usable, loading, missing };
+  // Since the start.
+  struct counts {
+    uint64_t batches = 0, commands = 0;
+    uint64_t writes = 0, reads = 0;  // as in `usage`
+  };
 
   // -- applying --
   void on_apply(apply& m);
@@ -86,15 +96,19 @@ class state_machine {
   void on_tick(const tick& t);
   caf::result<log_hash> on_hash_log(const hash_log& m);
 
-  // -- loading a snapshot --
+  // -- loading a snapshot, and halting --
   bool usable() const { return state_ == state::usable && !failed_; }
   void on_load_snapshot();
   void load(const opened_snapshot& o);
   void on_loaded(const loaded_machine& r, const storage::snapshot_reader& from);
+  void on_digest(const digest_report& r);
+  void on_diverged(const diverged& m);
+  void halt(machine_state::cause because, std::string why);
   void begin_behind(const storage::snapshot_meta& snapshot, byte_count size);
   void on_corrupt(const log_id& snapshot, const std::string& why);
-  void become(state next, const std::string& why = {});
-  void continue_as(state next, const std::string& why = {});
+  void resume();
+  void show(machine_state now);
+  void go_on();
   machine_state on_watch_machine();
 
   handle::pointer self_;
@@ -104,8 +118,8 @@ class state_machine {
   const log_index held_;    // in the machine's state at the start
   const log_index stored_;  // at the start, by the machine or one inside it
   apply_queue waiting_;
-  uint64_t batches_ = 0, commands_ = 0;  // applied so far
-  uint64_t writes_ = 0, reads_ = 0;      // as in `usage`
+  counts done_;
+  machine_rules rules_;
   core::log_clock clock_;
   bool reading_ = false;            // the log, for a gap
   bool failed_ = false;             // the machine threw: it is not called any more
@@ -113,12 +127,13 @@ class state_machine {
   query_queue queries_;
   alarm expiry_;            // of queries
   bool answering_ = false;  // answer_more is under way
+  digest_maker digests_;
   snapshot_maker snapshots_;
 
   state state_ = state::usable;
   bool load_again_ = false;
-  std::optional<std::string> missing_;  // why the state is missing; empty: it is not
-  caf::strong_actor_ptr watcher_;       // gets machine_state
+  machine_state shown_;            // a missing state counts as missing until a snapshot is loaded
+  caf::strong_actor_ptr watcher_;  // gets machine_state
   std::shared_ptr<std::atomic<bool>> stop_loading_ = std::make_shared<std::atomic<bool>>();
 };
 

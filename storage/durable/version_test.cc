@@ -112,7 +112,7 @@ TEST_F(version_test, a_batch_of_an_unknown_version_or_kind_is_refused) {
                             {segment(2), start + step, batch_length, true}};  // the last write
   for (const auto& b : batches) {
     expect_refused(b, 12, 2);  // version
-    expect_refused(b, 13, 4);  // kind
+    expect_refused(b, 13, 5);  // kind
   }
 }
 

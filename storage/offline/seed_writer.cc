@@ -21,7 +21,10 @@ snapshot_meta seed_meta(const seed_source& from, const refounding& how) {
   meta.membership_at = how.first->last();
   meta.membership = std::string(*how.first->entries().begin());
   meta.cluster = how.first->checksum();
-  if (from.snapshot != nullptr) meta.seed_state = from.snapshot->meta().seed_state;
+  if (from.snapshot != nullptr) {
+    meta.seed_state = from.snapshot->meta().seed_state;
+    meta.version = from.snapshot->meta().version;
+  }
   if (!meta.seed_state) meta.seed_state = end_of(from.snapshot);
   return meta;
 }
@@ -56,10 +59,13 @@ class seed_writer {
 
   // Of the last batch that has one.
   log_time time() const { return time_; }
+  // The last one that a batch switches to.
+  machine_version version() const { return version_; }
 
  private:
   absl::Status add(const batch& b) {
     if (b.time()) time_ = b.time();
+    if (const auto next = switch_in(b)) version_ = std::max(version_, next->to);
     return add(b.bytes());
   }
 
@@ -72,6 +78,7 @@ class seed_writer {
   snapshot_writer& to_;
   const refounding& how_;
   log_time time_;
+  machine_version version_;
 };
 
 }  // namespace
@@ -86,10 +93,13 @@ absl::Status begin_with_seed(const seed_source& from, const refounding& how,
   TROUPE_TRY(file->finish());
   TROUPE_TRY(snapshots.keep());
   TROUPE_TRY(log.reset(meta.last));
-  // A node takes the cluster's time from the end of its log.
-  batch_builder blank;
-  blank.add("");
-  return log.append({{blank.seal(batch_kind::blank, how.leader, meta.last, {}, seed.time())}});
+  // A node takes the cluster's time from the end of its log. One whose machine has the seed on its
+  // own disk reads only the seed's header, so the log restates a later version.
+  const auto version = seed.version();
+  batch_builder first;
+  first.add(version ? entry_of_switch({version, version}) : "");
+  const auto kind = version ? batch_kind::version : batch_kind::blank;
+  return log.append({{first.seal(kind, how.leader, meta.last, {}, seed.time())}});
 }
 
 }  // namespace troupe::storage

@@ -18,6 +18,8 @@ constexpr uint32_t whole = 0, without_state = 1;
 // snapshot_meta::seed_state follows the membership and counts in its length, so that a version
 // without this flag finds the header intact and refuses it as a newer one.
 constexpr uint32_t of_a_seed = 2;
+// The machine version is above 0, so a release that knows no versions must refuse the snapshot.
+constexpr uint32_t versioned = 4;
 // A longer one cannot be a membership.
 constexpr uint32_t longest_membership = 1 << 20;
 
@@ -35,7 +37,7 @@ struct header_bytes {
   uint64_t membership_node;
   uint64_t membership_index;
   uint32_t membership_length;
-  uint32_t zero;
+  uint32_t machine_version;
 };
 static_assert(sizeof(header_bytes) == 88);
 
@@ -71,6 +73,7 @@ header_bytes header_of(const snapshot_meta& m) {
   h.membership_node = m.membership_at.leader.node.value;
   h.membership_index = m.membership_at.index.value;
   h.membership_length = static_cast<uint32_t>(m.membership.size());
+  h.machine_version = static_cast<uint32_t>(m.version.value);
   return h;
 }
 
@@ -78,7 +81,9 @@ snapshot_meta meta_of(const header_bytes& h, std::string membership) {
   return {{{{term(h.last_term), node_id(h.last_node)}, log_index(h.last_index)}, h.last_checksum},
           {{term(h.membership_term), node_id(h.membership_node)}, log_index(h.membership_index)},
           std::move(membership),
-          h.cluster};
+          h.cluster,
+          std::nullopt,
+          machine_version(h.machine_version)};
 }
 
 }  // namespace
@@ -103,7 +108,7 @@ absl::Status snapshot_writer::write_header(env& files, const std::string& path,
 
 absl::Status snapshot_writer::begin(const snapshot_meta& meta, uint32_t flags) {
   auto fields = header_of(meta);
-  fields.flags = flags;
+  fields.flags = meta.version ? flags | versioned : flags;
   if (meta.seed_state) {
     fields.flags |= of_a_seed;
     fields.membership_length += sizeof(uint64_t);
@@ -210,7 +215,7 @@ absl::Status snapshot_reader::read_header(uint32_t flags) {
   header.append(rest, 0, h.membership_length);
   std::memcpy(&seed_, rest.data() + h.membership_length, sizeof seed_);
   if (seed_ != XXH3_64bits(header.data(), header.size())) return damaged("the header is damaged");
-  if (h.version != format_version || h.flags > (without_state | of_a_seed))
+  if (h.version != format_version || h.flags > (without_state | of_a_seed | versioned))
     return absl::UnimplementedError(absl::StrCat(file_->path(), " at offset 0: unknown version ",
                                                  h.version, " (flags ", h.flags,
                                                  "): a newer Troupe wrote it"));

@@ -18,6 +18,7 @@
 #include <absl/status/statusor.h>
 
 #include "proto/ids.h"
+#include "proto/machine_entries.h"
 #include "storage/env/env.h"
 
 namespace troupe::storage {
@@ -31,6 +32,7 @@ struct snapshot_meta {
   // Set in the seed of a restored or recovered cluster (seed.h): its state ends at this entry of
   // the old cluster, and a second section has the batches that followed. 0: the state is empty.
   std::optional<log_index> seed_state = std::nullopt;
+  machine_version version = {};  // of the state; the batches of a seed may switch to later ones
 
   bool operator==(const snapshot_meta&) const = default;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
@@ -20,6 +21,7 @@ constexpr const char* complete = ".snapshot";
 constexpr const char* unfinished = ".part";
 constexpr const char* aside = ".damaged";
 constexpr const char* beginning = "beginning";
+constexpr const char* diverged_file = "DIVERGED";
 
 // Sorted by these names, the newest snapshot is the last.
 std::string name_of(const log_id& last) {
@@ -69,6 +71,7 @@ absl::StatusOr<std::unique_ptr<snapshot_store>> snapshot_store::open(env& files,
   TROUPE_TRY_LET(auto names, files.list(dir));
   std::ranges::sort(names, std::greater());
   TROUPE_TRY(opened->read_beginning());
+  TROUPE_TRY(opened->read_diverged());
   for (const auto& name : names)
     if (parse_name(name) && !opened->newest_) TROUPE_TRY(opened->look_at(dir + "/" + name));
   const auto& known = opened->beginning_;
@@ -88,6 +91,27 @@ absl::Status snapshot_store::read_beginning() {
   if (found.ok()) beginning_ = *found;
   return absl::IsNotFound(found.status()) || absl::IsDataLoss(found.status()) ? absl::OkStatus()
                                                                               : found.status();
+}
+
+// The file counts even if a crash has left it empty.
+absl::Status snapshot_store::read_diverged() {
+  const auto from = files_.open(absl::StrCat(dir_, "/", diverged_file), open_mode::reading);
+  if (!from.ok()) return absl::IsNotFound(from.status()) ? absl::OkStatus() : from.status();
+  TROUPE_TRY_LET(diverged_, (*from)->read(0, 1024));
+  diverged_.erase(std::ranges::find_if_not(diverged_, absl::ascii_isprint), diverged_.end());
+  if (diverged_.empty()) diverged_ = "its state differs from that of the majority";
+  return absl::OkStatus();
+}
+
+absl::Status snapshot_store::mark_diverged(const std::string& why) {
+  TROUPE_TRY(set_aside(why));
+  const auto path = absl::StrCat(dir_, "/", diverged_file);
+  TROUPE_TRY(remove_if_there(files_, path));
+  TROUPE_TRY_LET(const auto to, files_.open(path, open_mode::create));
+  diverged_ = why;
+  TROUPE_TRY(files_.sync_dir(dir_));
+  TROUPE_TRY(to->write(0, why + "\n"));
+  return to->sync();
 }
 
 absl::Status snapshot_store::write_beginning(const snapshot_meta& meta) {
@@ -132,7 +156,8 @@ absl::Status snapshot_store::tidy_up() {
   // While a newer snapshot is missing, `beginning` keeps the header of that one.
   if (!damaged_) copy_header();
   TROUPE_TRY_LET(const auto names, files_.list(dir_));
-  bool removed = false;
+  bool removed = newest_ && !std::exchange(diverged_, {}).empty();
+  if (removed) TROUPE_TRY(remove_if_there(files_, absl::StrCat(dir_, "/", diverged_file)));
   for (const auto& name : names) {
     const auto path = dir_ + "/" + name;
     const auto id = parse_name(name);

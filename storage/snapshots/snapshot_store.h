@@ -6,6 +6,7 @@
 //                                          header may still be readable
 //   <dir>/beginning                        a copy of the newest header, in case that snapshot is
 //                                          corrupt or gone
+//   <dir>/DIVERGED                         why the node's state is wrong, until there is a snapshot
 //
 // A snapshot gets its name when all of it is durable, so a crash at any point leaves the old one or
 // the new one. After that, older ones lose their names at once and their bytes a piece at a time.
@@ -82,6 +83,12 @@ class snapshot_store {
   // The corrupt or missing snapshot, until another one is kept.
   const std::optional<damaged_snapshot>& damaged() const { return damaged_; }
 
+  // The node's state differs from the majority's, and so may its snapshot, which is quarantined.
+  // Durable when it returns.
+  absl::Status mark_diverged(const std::string& why);
+  // That reason, until another snapshot is kept; otherwise empty.
+  const std::string& diverged() const { return diverged_; }
+
   // Begins a new snapshot, which does not count before keep(). Drops an unfinished one.
   // `likely_size`: see snapshot_writer::reserve.
   absl::StatusOr<std::unique_ptr<snapshot_writer>> begin(const snapshot_meta& meta,
@@ -106,6 +113,7 @@ class snapshot_store {
   std::string path_of(const log_id& last) const;
   std::string part_of(const log_id& last) const;
   absl::Status read_beginning();
+  absl::Status read_diverged();
   absl::Status write_beginning(const snapshot_meta& meta);
   void copy_header();
   absl::Status look_at(const std::string& path);
@@ -117,6 +125,7 @@ class snapshot_store {
   std::optional<stored_snapshot> newest_;
   std::optional<damaged_snapshot> damaged_;
   std::optional<snapshot_meta> beginning_;
+  std::string diverged_;
   std::optional<log_id> begun_;
   std::map<log_id, std::weak_ptr<const void>> readers_;  // of the snapshots that have a name
   retired_files removed_;

@@ -140,6 +140,9 @@ struct in_words {
   std::string operator()(const purge_now& p) const {
     return absl::StrCat("purge the log of ", name_of(p.who));
   }
+  std::string operator()(const switch_version&) const { return "switch the machine version"; }
+  std::string operator()(const check_states&) const { return "compare the states"; }
+  std::string operator()(const rebuild& r) const { return "rebuild " + name_of(r.who); }
   std::string operator()(const abort_change&) const { return "abort the change"; }
   std::string operator()(const abort_transfer&) const { return "abort the transfer"; }
 
@@ -231,6 +234,8 @@ std::string brief(const batch& b) {
       return absl::StrCat(at, " ", letters_of(b.entries()));
     case batch_kind::membership:
       return at + " members";
+    case batch_kind::version:
+      return at + " version";
   }
   return at;
 }

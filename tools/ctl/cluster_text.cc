@@ -131,6 +131,7 @@ std::string troubles_text(const cluster_look& c) {
     if (node->disk.quarantined) all.push_back("repairs what was corrupt on its disk");
     if (node->disk.full) all.push_back("takes no writes until there is disk space");
     if (!node->state_lost.empty()) all.push_back("has no state: " + node->state_lost);
+    if (!node->machine.halted.empty()) all.push_back("has halted: " + node->machine.halted);
     for (const auto& text : all) absl::StrAppend(&out, "node ", id.value, " ", text, "\n");
   }
   return out;

@@ -69,6 +69,7 @@ std::span<const command> status_commands();
 std::span<const command> member_commands();
 std::span<const command> leader_commands();
 std::span<const command> snapshot_commands();
+std::span<const command> machine_commands();
 std::span<const command> kv_commands();
 std::span<const offline_command> offline_commands();
 

@@ -61,7 +61,7 @@ namespace {
 std::vector<command> all_commands() {
   std::vector<command> all;
   for (const auto group : {status_commands(), member_commands(), leader_commands(),
-                           snapshot_commands(), kv_commands()})
+                           snapshot_commands(), machine_commands(), kv_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }
@@ -76,7 +76,7 @@ std::string usage_text() {
   return text +
          "Exit code: 0 done, 1 refused and nothing changed, 2 wrong use, 3 outcome unknown; of "
          "verify and log: 0 clean, 1 mended, 2 corrupt, 3 could not be read; of health: 0 healthy, "
-         "1 unavailable, 4 degraded.";
+         "1 unavailable, 4 degraded; of check: 0 equal, 1 different, 4 incomplete.";
 }
 
 struct system_config : caf::actor_system_config {

@@ -121,6 +121,8 @@ const char* word_for(batch_kind kind) {
       return "commands";
     case batch_kind::membership:
       return "members";
+    case batch_kind::version:
+      return "version";
     case batch_kind::blank:
       break;
   }

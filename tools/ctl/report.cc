@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "actors/board/metrics.h"
 #include "proto/text_of.h"
+#include "tools/ctl/machine_text.h"
 #include "tools/kv/command.h"
 #include "tools/node/json_text.h"
 
@@ -132,6 +133,10 @@ std::string status_text(const status& s) {
     absl::StrAppend(&out,
                     "THE MACHINE'S STATE IS LOST on this node, which fetches it from other nodes: ",
                     s.state_lost, "\n");
+  if (s.machine.version || s.machine.offer.supported.newest)
+    absl::StrAppend(&out, "machine: ", version_text(s.machine), "\n");
+  if (!s.machine.halted.empty())
+    absl::StrAppend(&out, "THE STATE MACHINE HAS HALTED: ", s.machine.halted, "\n");
   if (s.members.empty()) return out + "members: none yet\n";
   absl::StrAppend(&out, "members", s.members.joint() ? ", joint" : "",
                   s.membership_committed ? "" : ", not committed", ": ", configs_text(s.members),

@@ -57,7 +57,7 @@ class ExamplesTest(unittest.TestCase):
         self.assertLess(len(_text(_PROGRAM).splitlines()), 60)
 
     def test_the_readme_shows_them(self):
-        for source in (_PROGRAM, 'tools/examples/tally.cc', 'tools/examples/BUILD.bazel'):
+        for source in {_PROGRAM, *re.findall(r'<!-- from: (\S+) -->', _text(_README))}:
             shown = re.findall(rf'<!-- from: {source} -->\n```\w+\n(.*?)```', _text(_README), re.DOTALL)
             self.assertTrue(shown)
             program = {line.strip() for line in _text(source).splitlines()}

@@ -49,6 +49,7 @@ class tally final : public machine {
   std::unique_ptr<snapshot_source> begin_snapshot() override {
     return std::make_unique<tally_snapshot>(counts_);
   }
+  std::unique_ptr<digest_source> begin_digest() override { return digest_of(begin_snapshot()); }
   absl::Status restore(snapshot_source& from) override {
     std::stringstream lines;
     for (;;) {

@@ -101,6 +101,27 @@ groups:
             back. The node waits for a snapshot of another one.
           action: Keep the other nodes running, and start those that are down. Check the disk.
 
+      - alert: TroupeReplicaDiverged
+        expr: troupe_machine_halted{reason="diverged"} == 1
+        annotations:
+          cause: >-
+            The state of {{ $labels.instance }} differs from that of most voters. The node answers nothing
+            from it any more.
+          action: Keep a copy of its data directory to find the cause, and run `ctl rebuild` with its id.
+
+      - alert: TroupeStatesDisputed
+        expr: max by (job) (troupe_digests_disputed) == 1
+        for: 1m
+        annotations:
+          cause: The members of {{ $labels.job }} have different states, and none has a majority.
+          action: Start all members and run `ctl check`. If they still differ, follow tools/docs/divergence.md.
+
+      - alert: TroupeVersionUnsupported
+        expr: troupe_machine_halted{reason="version"} == 1
+        annotations:
+          cause: The program of {{ $labels.instance }} lacks the machine version of the log, and applies nothing.
+          action: Run a program that supports the version; `ctl versions` shows it.
+
       - alert: TroupeConnectionsNearLimit
         expr: troupe_client_connections > 0.9 * troupe_client_connections_max
         for: 5m

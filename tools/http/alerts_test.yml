@@ -24,6 +24,9 @@ tests:
       - {series: 'troupe_follower_lag_entries{job="a",instance="1",follower="2"}', values: '0x50 9000x4 0x146'}
       - {series: 'troupe_log_incomplete{job="a",instance="1"}', values: '0x200'}
       - {series: 'troupe_state_lost{job="a",instance="1"}', values: '0x200'}
+      - {series: 'troupe_machine_halted{job="a",instance="1",reason="diverged"}', values: '0x200'}
+      - {series: 'troupe_machine_halted{job="a",instance="1",reason="version"}', values: '0x200'}
+      - {series: 'troupe_digests_disputed{job="a",instance="1"}', values: '0x200'}
       - {series: 'troupe_client_connections{job="a",instance="1"}', values: '50x200'}
       - {series: 'troupe_client_connections_max{job="a",instance="1"}', values: '100x200'}
       - {series: 'troupe_refusals_total{job="a",instance="1",answer="BUSY"}', values: '0x50 9x150'}
@@ -52,6 +55,9 @@ tests:
       - {series: 'troupe_follower_lag_entries{job="a",instance="1",follower="2"}', values: '9000x40'}
       - {series: 'troupe_log_incomplete{job="a",instance="1"}', values: '1x40'}
       - {series: 'troupe_state_lost{job="a",instance="1"}', values: '1x40'}
+      - {series: 'troupe_machine_halted{job="a",instance="1",reason="diverged"}', values: '1x40'}
+      - {series: 'troupe_machine_halted{job="a",instance="2",reason="version"}', values: '1x40'}
+      - {series: 'troupe_digests_disputed{job="a",instance="1"}', values: '1x40'}
       - {series: 'troupe_client_connections{job="a",instance="1"}', values: '95x40'}
       - {series: 'troupe_client_connections_max{job="a",instance="1"}', values: '100x40'}
       - {series: 'troupe_certificate_expiry_timestamp_seconds{job="a",instance="1",flag="tls_cert"}', values: '1210000x40'}
@@ -69,6 +75,9 @@ tests:
           - {labels: '{alertname="TroupeFollowerBehind"}', value: 1}
           - {labels: '{alertname="TroupeLogIncomplete"}', value: 1}
           - {labels: '{alertname="TroupeStateLost"}', value: 1}
+          - {labels: '{alertname="TroupeReplicaDiverged"}', value: 1}
+          - {labels: '{alertname="TroupeStatesDisputed"}', value: 1}
+          - {labels: '{alertname="TroupeVersionUnsupported"}', value: 1}
           - {labels: '{alertname="TroupeConnectionsNearLimit"}', value: 1}
           - {labels: '{alertname="TroupeCertificateExpiring"}', value: 1}
           - {labels: '{alertname="TroupeLogLinesDropped"}', value: 1}

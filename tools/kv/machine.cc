@@ -5,6 +5,7 @@
 #include <span>
 
 #include "tools/kv/command.h"
+#include "tools/kv/digest.h"
 #include "tools/kv/snapshot.h"
 
 namespace troupe::kv {
@@ -65,6 +66,10 @@ void machine::query(std::string_view question, frames& results) {
 
 std::unique_ptr<snapshot_source> machine::begin_snapshot() {
   return std::make_unique<snapshot>(data_, pages_, sessions_, lines_);
+}
+
+std::unique_ptr<digest_source> machine::begin_digest() {
+  return digest_in_memory(data_, pages_, sessions_, lines_);
 }
 
 absl::Status machine::restore(snapshot_source& from) {

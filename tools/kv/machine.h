@@ -24,6 +24,7 @@ class machine final : public troupe::machine {
   void query(std::string_view question, frames& results) override;
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
+  std::unique_ptr<digest_source> begin_digest() override;
   void begin_new_cluster(log_index last) override { sessions_.skip_ids(last.value); }
   void set_time(log_time now) override { commands_.set_time(now); }
   log_time time_of_state() const override { return data_.time(); }

@@ -10,6 +10,7 @@
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
 #include "storage/env/posix_env.h"
+#include "tools/kv/rocksdb_digest.h"
 #include "tools/kv/rocksdb_error.h"
 #include "tools/kv/rocksdb_files.h"
 #include "tools/kv/rocksdb_snapshot.h"
@@ -237,6 +238,10 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
   if (absl::IsDataLoss(source.status())) on_damage(source.status());
   TROUPE_EVENT(warn) << "the machine cannot begin a snapshot: " << source.status().message();
   return nullptr;
+}
+
+std::unique_ptr<digest_source> rocksdb_machine::begin_digest() {
+  return digest_on_rocksdb(*state_);
 }
 
 absl::Status rocksdb_machine::restore(snapshot_source& from) {

@@ -57,6 +57,7 @@ class rocksdb_machine final : public troupe::machine {
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   // Takes both forms of snapshots: those of this machine and those of the one in memory.
   absl::Status restore(snapshot_source& from) override;
+  std::unique_ptr<digest_source> begin_digest() override;
   log_index applied() const override { return state_->applied(); }
   void skip(log_index last) override;
   void begin_new_cluster(log_index last) override;

@@ -98,6 +98,7 @@ void rocksdb_state::commit(log_index applied) {
   rocksdb::WriteBatch batch;
   // Keys and pages are cleared together, and one of them may have been few records.
   const bool cleared = data_.cleared() || pages_.cleared();
+  clears_ += cleared;
   data_.move_to(batch);
   pages_.move_to(batch);
   for (const auto& id : std::exchange(forgotten_, {}))

@@ -44,6 +44,8 @@ class rocksdb_state {
   // Takes effect with the next commit.
   void set_incarnation(uint64_t of_log) { header_.incarnation = of_log; }
   rocksdb::DB& database() { return *db_; }
+  // How many commits have deleted all keys.
+  uint64_t clears() const { return clears_; }
 
   // Writes all changes since the last commit at once. Commits and reads throw the errors of
   // rocksdb_error.h.
@@ -65,6 +67,7 @@ class rocksdb_state {
   uint64_t written_uses_ = 0;  // sessions up to this use are in the database
   std::set<uint64_t> moved_;   // clients whose places have changed since the last commit
   lines waiting_;
+  uint64_t clears_ = 0;
   uint64_t most_keys_ = 0;  // since the database last shrank
 };
 

@@ -30,11 +30,13 @@ rocksdb::ReadOptions strict_reads() {
 // the first one may have lost. It skips the tables that the first one did not need, since after a
 // range deletion there may be many with deleted records only.
 rocksdb::Status walk(rocksdb::DB& database, std::string_view begin, std::string_view end,
-                     absl::FunctionRef<bool(std::string_view key, std::string_view record)> visit) {
+                     absl::FunctionRef<bool(std::string_view key, std::string_view record)> visit,
+                     const rocksdb::Snapshot* as_of) {
   const rocksdb::Slice bound(end);
   absl::flat_hash_set<uint64_t> needed;
   rocksdb::ReadOptions finding, proving = strict_reads();
   finding.iterate_upper_bound = proving.iterate_upper_bound = &bound;
+  finding.snapshot = proving.snapshot = as_of;
   finding.table_filter = [&](const rocksdb::TableProperties& table) {
     needed.insert(table.orig_file_number);
     return true;

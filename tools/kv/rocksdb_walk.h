@@ -21,6 +21,7 @@ rocksdb::ReadOptions strict_reads();
 // The result is OK only if no record was left out before the last one that was visited. `begin` and
 // `end` must stay as they are meanwhile.
 rocksdb::Status walk(rocksdb::DB& database, std::string_view begin, std::string_view end,
-                     absl::FunctionRef<bool(std::string_view key, std::string_view record)> visit);
+                     absl::FunctionRef<bool(std::string_view key, std::string_view record)> visit,
+                     const rocksdb::Snapshot* as_of = nullptr);
 
 }  // namespace troupe::kv

@@ -49,6 +49,11 @@ ABSL_FLAG(bool, leader_restore, true,
 ABSL_FLAG(byte_size, scrub, {troupe::MiB(1)},
           "bytes per second at which log and snapshot are checked for corruption in the "
           "background; 0: off");
+ABSL_FLAG(bool, auto_upgrade, true,
+          "switch to a new machine version when all members support it; false: only on `ctl "
+          "upgrade`, so that nodes can be rolled back until then");
+ABSL_FLAG(absl::Duration, check_interval, absl::Hours(1),
+          "how often the members compare the digests of their states; 0: only on `ctl check`");
 
 namespace troupe::tools {
 namespace {
@@ -101,6 +106,8 @@ absl::StatusOr<node_config> read_config() {
   c.compaction.send_rate = absl::GetFlag(FLAGS_send_rate).bytes;
   c.compaction.compression = absl::GetFlag(FLAGS_compression);
   c.scrub = absl::GetFlag(FLAGS_scrub).bytes;
+  c.auto_upgrade = absl::GetFlag(FLAGS_auto_upgrade);
+  c.check_interval = absl::ToChronoNanoseconds(absl::GetFlag(FLAGS_check_interval));
   if (const auto s = check(c); !s.ok())
     return absl::InvalidArgumentError(in_terms_of_flags(s.message()));
   return c;

@@ -78,6 +78,18 @@ json usage_json(const usage& u) {
 
 }  // namespace
 
+json machine_json(const machine_status& m) {
+  json out = {{"version", m.version.value},
+              {"oldest_version", m.offer.supported.oldest.value},
+              {"newest_version", m.offer.supported.newest.value},
+              {"auto_upgrade", !m.offer.on_order},
+              {"checked_index", m.check.at.value}};
+  if (!m.halted.empty()) out["halted"] = m.halted;
+  if (m.diverged) out["diverged"] = true;
+  if (m.disputed) out["disputed"] = true;
+  return out;
+}
+
 std::string status_json(const status& s, const std::string& machine) {
   json out = {{"id", s.id.value},
               {"role", s.role},
@@ -103,6 +115,7 @@ std::string status_json(const status& s, const std::string& machine) {
   if (s.usage) out["usage"] = usage_json(*s.usage);
   if (s.disk) out["disk"] = disk(s.disk);
   if (!s.state_lost.empty()) out["state_lost"] = s.state_lost;
+  out["state_machine"] = machine_json(s.machine);
   if (!machine.empty()) out["machine"] = machine;
   return json_text(out);
 }

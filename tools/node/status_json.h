@@ -3,6 +3,8 @@
 
 #include <string>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "actors/messages/messages.h"
 
 namespace troupe::tools {
@@ -11,5 +13,8 @@ namespace troupe::tools {
 std::string status_json(const status& s, const std::string& machine = {});
 // The membership alone; on the leader also how many log entries each other member lacks.
 std::string members_json(const status& s);
+
+// The part "state_machine" of a status.
+nlohmann::ordered_json machine_json(const machine_status& m);
 
 }  // namespace troupe::tools

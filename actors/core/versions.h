@@ -1,0 +1,45 @@
+// When a cluster may switch to another machine version: once every member supports it.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "actors/core/membership.h"
+#include "proto/machine_entries.h"
+
+namespace troupe::core {
+
+// What a node says about its program. A release without versions says nothing, which means this
+// default.
+struct version_offer {
+  version_range supported;
+  bool on_order = false;  // the cluster must not switch by itself
+
+  bool operator==(const version_offer&) const = default;
+};
+
+// The offers of the members, as a leader has heard them.
+class version_offers {
+ public:
+  // An offer counts for `lifetime`: a member that is silent may be on its way to an older program.
+  version_offers(node_id self, version_offer own, duration lifetime)
+      : self_(self), own_(own), lifetime_(lifetime) {}
+
+  void hear(node_id from, const version_offer& offer, instant now) { heard_[from] = {offer, now}; }
+
+  // Why the cluster cannot switch to `to`; empty: it can.
+  std::string obstacle(machine_version to, const membership& members, instant now) const;
+  // The newest version that it switches to by itself; 0: none. A new cluster has nothing to roll
+  // back to, so it needs no order.
+  machine_version automatic(const membership& members, bool is_new, instant now) const;
+
+ private:
+  const version_offer* offer_of(node_id id, instant now) const;
+
+  node_id self_;
+  version_offer own_;
+  duration lifetime_;
+  std::map<node_id, std::pair<version_offer, instant>> heard_;
+};
+
+}  // namespace troupe::core

@@ -1,0 +1,49 @@
+#include "actors/core/versions.h"
+
+#include <gtest/gtest.h>
+
+namespace troupe::core {
+namespace {
+
+struct versions_test : testing::Test {
+  machine_version automatic(bool is_new = false) const {
+    return offers.automatic(with_learner, is_new, at);
+  }
+
+  const membership with_learner{
+      membership::of_majority({{node_id(1), "a"}, {node_id(2), "b"}}).configs(),
+      std::map<node_id, std::string>{{node_id(1), "a"}, {node_id(2), "b"}, {node_id(3), "c"}}};
+  version_offers offers{node_id(1), {{0, 3}}, std::chrono::seconds(1)};
+  instant at;
+};
+
+TEST_F(versions_test, the_cluster_switches_to_the_newest_version_of_all_members) {
+  offers.hear(node_id(2), {{1, 2}}, at);
+  EXPECT_FALSE(automatic());
+  offers.hear(node_id(3), {}, at);
+  EXPECT_FALSE(automatic());
+  EXPECT_EQ(offers.obstacle(machine_version(2), with_learner, at),
+            "requires version 2; node 3 supports version 0");
+  offers.hear(node_id(3), {{0, 5}}, at);
+  EXPECT_EQ(automatic(), machine_version(2));
+  EXPECT_EQ(offers.obstacle(machine_version(1), with_learner, at), "");
+}
+
+TEST_F(versions_test, the_offer_of_a_silent_member_does_not_count) {
+  offers.hear(node_id(2), {{0, 3}}, at);
+  at += std::chrono::seconds(2);
+  offers.hear(node_id(3), {{0, 3}}, at);
+  EXPECT_FALSE(automatic());
+  EXPECT_EQ(offers.obstacle(machine_version(1), with_learner, at),
+            "requires version 1; node 2 does not answer");
+}
+
+TEST_F(versions_test, one_member_that_wants_an_order_holds_back_all_but_a_new_cluster) {
+  offers.hear(node_id(2), {{0, 3}, true}, at);
+  offers.hear(node_id(3), {{0, 3}}, at);
+  EXPECT_FALSE(automatic());
+  EXPECT_EQ(automatic(/*is_new=*/true), machine_version(3));
+}
+
+}  // namespace
+}  // namespace troupe::core

@@ -34,6 +34,8 @@ class question final : public errand,
   }
 
   void run(watchdog_actor::pointer self) override {
+    // The watchdog may exit before it hears that the request was not taken.
+    if (t_.board->ended()) return answer().failed(t_.board->why_ended());
     sent_ = true;
     const auto me = this->shared_from_this();
     self->request(t_.to, bounded(t_.deadline), t_.request)

@@ -10,23 +10,24 @@
 namespace troupe::sim {
 
 void twin::apply(log_index first, frames_view commands, frames& results) {
-  frames own;
-  real_.apply(first, commands, own);
-  auto command = commands.begin();
-  for (const auto result : own) {
+  // One at a time, since the turns are judged by the state after each.
+  while (!commands.empty()) {
+    const auto command = take_front(commands, 1);
+    frames own;
+    real_.apply(first, command, own);
+    const auto result = *own.begin();
     const auto hash = XXH3_64bits(result.data(), result.size());
     const auto [known, is_first] = of_all_.hashes.try_emplace(first, hash);
     if (is_first)
-      of_all_.order.on_applied(first, now_, *command, result, real_.waiting(),
+      of_all_.order.on_applied(first, now_, *command.begin(), result, real_.waiting(),
                                [this](const std::string& key) { return list(key).size(); });
     if (known->second != hash)
       complaint_("n" + std::to_string(node_.value) + " answers entry " +
                  std::to_string(first.value) +
                  " in another way than other nodes: " + std::string(result));
     first = first.next();
-    ++command;
+    results.add(result);
   }
-  results.add_all(own);
 }
 
 std::vector<std::string> twin::list(std::string_view key) {

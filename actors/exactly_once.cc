@@ -19,6 +19,7 @@ request_kind plain_kind() {
         return caf::make_message(
             outcome{request_id(r.tag), r.code, {}, r.index, frames(r.results)});
       },
+      [](const caf::type_erased_tuple& m) { return m.get_as<Message>(0).trace; },
   };
 }
 

@@ -27,7 +27,7 @@ using session_actor =
 
 // An actor that takes writes and reads like raft::server(), and repeats them until they are
 // answered. Those of one sender take effect once each, in the order in which it sent them. It uses
-// only their ids and their commands or queries: all reads are linearizable.
+// only their ids, trace contexts and commands or queries: all reads are linearizable.
 //
 // The only errors: `busy` and `too_large` at once, `outcome_unknown` after `timeout`, and
 // `shutting_down` or `outcome_unknown` when the node exits. The actor exits with the node, or

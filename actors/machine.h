@@ -100,7 +100,9 @@ class machine {
   // Follow the rules of this version from now on; until the first call, those of the oldest. Called
   // before `restore` with the snapshot's version, and at each switch. It must not change the state.
   virtual void set_version(machine_version /*now*/) {}
-  // Converts the state at a switch, after set_version: once for each version on the way.
+  // Converts the state at a switch, after set_version: once for each version on the way. An empty
+  // state must stay equal to a new one. A machine on its own disk makes the change durable together
+  // with the `skip` that follows, or it would convert twice after a crash.
   virtual void migrate(machine_version /*to*/) {}
 
   // -- for a machine in which things happen by themselves, such as keys that expire ---------------
@@ -128,6 +130,14 @@ class machine {
   };
   // For monitors; called for each batch. Without it, each command counts as one write.
   virtual std::optional<operations> operation_counts() const { return std::nullopt; }
+
+  // -- for a machine that keeps commands from another one inside it -------------------------------
+
+  // Whether this command, which it has applied, was passed on. Subscribers get only those that
+  // were. Neither function may throw.
+  virtual bool took_effect(log_index /*at*/, std::string_view /*command*/) const { return true; }
+  // For subscribers, earlier entries count as purged.
+  virtual log_index effects_known_from() const { return {}; }
 
   // -- for a machine whose state outlives the process ---------------------------------------------
 

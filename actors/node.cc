@@ -88,7 +88,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.genesis_is_complete = options.genesis_is_complete;
   shared.clock = options.clock.value_or(wall_clock(system.clock().now()));
   shared.versions = {options.machine->supported_versions(), !config.auto_upgrade};
-  shared.board = std::make_shared<observed>(options.id);
+  shared.board = std::make_shared<observed>(options.id, config.tracing);
   shared.board->post([&](metrics& m) { m.machine.offer = shared.versions; });
   shared.board->measured().checked = system.clock().now();
   shared.store =

@@ -54,6 +54,8 @@ absl::Status check(const node_config& config) {
   if (config.check_interval != duration() &&
       config.check_interval < config.timing.heartbeat_interval)
     return bad("check_interval", "must be 0, or at least heartbeat_interval");
+  if (const auto ratio = config.tracing.sample_ratio; !(ratio >= 0 && ratio <= 1))
+    return bad("sample_ratio", "must be from 0 to 1");
   return check_limits(config.limits);
 }
 

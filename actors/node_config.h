@@ -6,6 +6,7 @@
 #include "actors/core/progress.h"
 #include "actors/core/timing.h"
 #include "actors/core/vote_order.h"
+#include "actors/spans.h"
 
 namespace troupe {
 
@@ -39,6 +40,7 @@ struct node_config {
   // How often this node, as leader, has the members compare the digests of their states; 0: only
   // on `check_states`.
   duration check_interval = std::chrono::hours(1);
+  tracing_options tracing = {};
 };
 
 // Whether a node can run with this config. The error is kInvalidArgument with one line, "NAME:

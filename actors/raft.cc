@@ -41,15 +41,29 @@ raft_errc settle(const raft::parts& p, intake::pushed how) {
   return p.board->why_ended();
 }
 
-void push(const raft::parts& p, intake& in, std::string_view item, const intake::terms& under,
-          callback&& done, commit_callback&& on_commit) {
-  const auto why = settle(p, in.push(item, under, std::move(done), std::move(on_commit)));
-  if (why != raft_errc::none && done) done({why, {}, {}, {}});
-}
-
 void push_whole(const raft::parts& p, intake& in, intake::load load) {
   const auto why = settle(p, in.push(std::move(load)));
-  if (why != raft_errc::none) load.whole(outcome{{}, why, {}, {}, {}});
+  if (why != raft_errc::none) answer_load(load, outcome{{}, why, {}, {}, {}}, false);
+}
+
+trace_context context_of(const raft::parts& p, std::string_view traceparent) {
+  const bool wanted = !traceparent.empty() && p.board->tracing() != nullptr;
+  return wanted ? trace_context::parse(traceparent) : trace_context();
+}
+
+void push(const raft::parts& p, intake& in, std::string_view item, const intake::terms& under,
+          callback&& done, commit_callback&& on_commit, std::string_view traceparent) {
+  // A message has one trace context, so a sampled item begins a load. Where many loads wait, the
+  // trace is given up and not the batching.
+  if (const auto trace = context_of(p, traceparent); trace.sampled && !in.is_crowded()) {
+    intake::load load{.under = under, .trace = trace};
+    load.items.add(item);
+    load.callbacks.push_back(std::move(done));
+    if (on_commit) load.on_commit.emplace_back(0, std::move(on_commit));
+    return push_whole(p, in, std::move(load));
+  }
+  const auto why = settle(p, in.push(item, under, std::move(done), std::move(on_commit)));
+  if (why != raft_errc::none && done) done({why, {}, {}, {}});
 }
 
 intake::terms terms_of(const write_options& how, bool has_future) {
@@ -60,6 +74,7 @@ void push_many(const raft::parts& p, frames commands, outcome_callback done, wri
                bool has_future) {
   intake::load load{terms_of(how, has_future), std::move(commands), {}, std::move(done), {}};
   if (how.on_commit) load.on_commit.emplace_back(0, std::move(how.on_commit));
+  load.trace = context_of(p, how.traceparent);
   push_whole(p, p.inputs->writes, std::move(load));
 }
 
@@ -71,13 +86,13 @@ std::future<reply> raft::write(std::string_view command, write_options how) {
   auto promise = std::make_shared<std::promise<reply>>();
   auto future = promise->get_future();
   push(*p_, p_->inputs->writes, command, terms_of(how, true), fulfil(std::move(promise)),
-       std::move(how.on_commit));
+       std::move(how.on_commit), how.traceparent);
   return future;
 }
 
 void raft::write(std::string_view command, callback done, write_options how) {
   push(*p_, p_->inputs->writes, command, terms_of(how, false), std::move(done),
-       std::move(how.on_commit));
+       std::move(how.on_commit), how.traceparent);
 }
 
 raft_errc raft::write_and_forget(std::string_view command) {
@@ -103,15 +118,18 @@ std::future<outcome> raft::write_blank(duration deadline) {
 
 // -- reads ----------------------------------------------------------------------------------------
 
-std::future<reply> raft::read(std::string_view query, read_mode mode, duration deadline) {
+std::future<reply> raft::read(std::string_view query, read_mode mode, duration deadline,
+                              std::string_view traceparent) {
   auto promise = std::make_shared<std::promise<reply>>();
   auto future = promise->get_future();
-  push(*p_, p_->inputs->reads, query, {{}, mode, deadline, true}, fulfil(std::move(promise)), {});
+  push(*p_, p_->inputs->reads, query, {{}, mode, deadline, true}, fulfil(std::move(promise)), {},
+       traceparent);
   return future;
 }
 
-void raft::read(std::string_view query, callback done, read_mode mode, duration deadline) {
-  push(*p_, p_->inputs->reads, query, {{}, mode, deadline}, std::move(done), {});
+void raft::read(std::string_view query, callback done, read_mode mode, duration deadline,
+                std::string_view traceparent) {
+  push(*p_, p_->inputs->reads, query, {{}, mode, deadline}, std::move(done), {}, traceparent);
 }
 
 // Sends an empty read. Its outcome names the index that includes every acknowledged write, and this
@@ -172,6 +190,27 @@ std::future<raft_errc> raft::with_state_machine(std::function<void(const machine
       // After the deadline the call is not run any more. CAF's other errors mean that it never was.
       [once](raft_errc why) {
         once->give_up(why == raft_errc::outcome_unknown ? raft_errc::busy : why);
+      });
+  return future;
+}
+
+// -- subscriptions --------------------------------------------------------------------------------
+
+subscription raft::subscribe(log_index from) const { return {p_, from}; }
+
+std::future<entry_slice> subscription::next(duration wait, byte_count most) {
+  auto promise = std::make_shared<std::promise<entry_slice>>();
+  auto future = promise->get_future();
+  const log_index from = *position_;
+  ask<entry_slice>(
+      *node_, node_->server, read_entries{from, wait, most},
+      bounded(wait) + std::chrono::seconds(1),
+      [promise, position = position_](const entry_slice& slice) {
+        if (slice.code == raft_errc::none) *position = slice.next;
+        promise->set_value(slice);
+      },
+      [promise, from](raft_errc why) {
+        promise->set_value({why == raft_errc::outcome_unknown ? raft_errc::busy : why, {}, from});
       });
   return future;
 }

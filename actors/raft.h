@@ -88,7 +88,11 @@ struct write_options {
   duration deadline = default_deadline;
   // Called when the write is committed, before it is applied and before its own callback; or never.
   commit_callback on_commit = {};
+  // The W3C header of the caller's trace, for the write's spans (spans.h). Read during the call.
+  std::string_view traceparent = {};
 };
+
+class subscription;
 
 class raft {
  public:
@@ -133,9 +137,9 @@ class raft {
   // Asks the machine. A linearizable answer reflects every write that was acknowledged before the
   // call.
   std::future<reply> read(std::string_view query, read_mode mode = read_mode::linearizable,
-                          duration deadline = default_deadline);
+                          duration deadline = default_deadline, std::string_view traceparent = {});
   void read(std::string_view query, callback done, read_mode mode = read_mode::linearizable,
-            duration deadline = default_deadline);
+            duration deadline = default_deadline, std::string_view traceparent = {});
   // Afterwards this node's own machine reflects every write that was acknowledged before the call.
   // The value is an index that the machine has reached. With `lease` the leader does not ask its
   // followers, which is safe within the bound on clock drift. Other modes than `linearizable` and
@@ -148,6 +152,9 @@ class raft {
   // call waits for its end.
   std::future<raft_errc> with_state_machine(std::function<void(const machine&)> look,
                                             duration deadline = default_deadline);
+
+  // The committed commands from the index `from` on, as this node applies them.
+  subscription subscribe(log_index from) const;
 
   // -- what is known, without asking an actor -----------------------------------------------------
 
@@ -296,6 +303,23 @@ class raft {
   raft_errc keep_while_leading(std::function<caf::actor(uint64_t fencing_token)> make);
 
   std::shared_ptr<shared> p_;
+};
+
+// A position in the log. Nothing is queued for it: a slow reader falls behind in the log, and holds
+// nothing up. It keeps the node running, like a `raft`. Actors send `read_entries` to
+// raft::server() instead.
+class subscription {
+ public:
+  subscription(std::shared_ptr<const raft::parts> node, log_index from)
+      : node_(std::move(node)), position_(std::make_shared<std::atomic<log_index>>(from)) {}
+
+  // The commands after those of the last call, which must have been answered; none if none come
+  // within `wait`. A second later at most, the answer is `busy`. After an error the position stays.
+  std::future<entry_slice> next(duration wait = default_deadline, byte_count most = MiB(1));
+
+ private:
+  std::shared_ptr<const raft::parts> node_;
+  std::shared_ptr<std::atomic<log_index>> position_;
 };
 
 }  // namespace troupe

@@ -110,6 +110,13 @@ std::shared_ptr<machine> machine_of() {
   return std::make_shared<actor_machine>(std::make_unique<typed_state<T>>());
 }
 
+// The message in a command of a subscription; nothing if it is of another type.
+template <class M>
+std::optional<M> message_in(std::string_view command) {
+  const auto entry = parse_entry(command);
+  return entry && entry->id == id_of<M>() ? codec::decode<M>(entry->body) : std::nullopt;
+}
+
 // The node behind a handle from spawn_replicated in this process; nothing for any other handle.
 template <class... Signatures>
 std::optional<raft> node_of(const caf::typed_actor<Signatures...>& handle) {

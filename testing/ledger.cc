@@ -37,12 +37,13 @@ bool ledger::is_for_guest(std::string_view command) const {
 }
 
 void ledger::apply(log_index first, frames_view commands, frames& results) {
-  for (const auto bytes : commands) {
-    frames one;
-    one.add(bytes);
-    is_for_guest(bytes) ? guest_->apply(first, one, results) : apply_one(first, bytes, results);
-    applied_ = first;
-    first = first.next();
+  const auto is_own = [this](std::string_view command) { return !is_for_guest(command); };
+  while (!commands.empty()) {
+    const auto of_guest = std::distance(commands.begin(), std::ranges::find_if(commands, is_own));
+    const auto some = take_front(commands, std::max(static_cast<uint32_t>(of_guest), 1U));
+    of_guest > 0 ? guest_->apply(first, some, results) : apply_one(first, *some.begin(), results);
+    first += some.size();
+    applied_ = first - 1;
   }
   note();
 }

@@ -72,7 +72,7 @@ void observed::when(wait w) {
     w.done(w.holds(facts) ? waited::ok : waited::shutting_down);
     return;
   }
-  if (open_ == most_waits) {
+  if (open_ >= most_waits && !w.exempt) {
     lock.unlock();
     w.done(waited::busy);
     return;

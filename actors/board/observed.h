@@ -17,6 +17,8 @@
 #include "absl/functional/any_invocable.h"
 #include "actors/board/measurements.h"
 #include "actors/board/metrics.h"
+#include "actors/board/tracer.h"
+#include "proto/trace.h"
 
 namespace troupe {
 
@@ -37,6 +39,7 @@ class observed {
     condition holds;
     duration patience;  // from the moment that the herald takes it
     absl::AnyInvocable<void(waited)> done;
+    bool exempt = false;  // from most_waits: the watchdog's one
   };
   // Fulfils the future of a wait, once. The herald and the watchdog may both try.
   struct future_wait {
@@ -54,7 +57,10 @@ class observed {
   // and at other times. Two changes in quick succession may make one call. It must not throw.
   using listener = absl::AnyInvocable<void(const metrics&)>;
 
-  explicit observed(node_id id = {}) { facts_.id = id; }
+  explicit observed(node_id id = {}, const tracing_options& tracing = {})
+      : tracer_(tracing.sink ? std::make_unique<tracer>(id, tracing) : nullptr) {
+    facts_.id = id;
+  }
 
   // -- for the node's actors --------------------------------------------------------------------
 
@@ -72,6 +78,8 @@ class observed {
   void post_committed(log_index index);
   // What they count without a post.
   measurements& measured() { return measured_; }
+  // Null without a sink. Where the level `debug` is removed at compile time, so are the spans.
+  tracer* tracing() const { return trace::compiled(trace::level::debug) ? tracer_.get() : nullptr; }
   // Says why the node ends; the first reason stays.
   void fail(raft_errc why, std::string text);
 
@@ -131,6 +139,7 @@ class observed {
   news take_locked();
   raft_errc why_ended_locked() const;
 
+  const std::unique_ptr<tracer> tracer_;
   measurements measured_;
   mutable std::mutex mutex_;
   metrics facts_;

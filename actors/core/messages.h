@@ -11,6 +11,7 @@
 #include "actors/core/versions.h"
 #include "proto/batch.h"
 #include "proto/ids.h"
+#include "proto/trace_context.h"
 
 namespace troupe::core {
 
@@ -64,6 +65,7 @@ struct append_request {
   log_time founded = {};
   // See time_offset.h. Empty: the leader does not know it yet.
   std::optional<std::chrono::seconds> time_offset = std::chrono::seconds(0);
+  std::vector<traced_write> traces = {};  // in the batches
 };
 
 enum class verdict : uint8_t {

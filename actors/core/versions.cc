@@ -21,6 +21,14 @@ std::string version_offers::obstacle(machine_version to, const membership& membe
   return "";
 }
 
+bool version_offers::is_unopposed(machine_version to, const membership& members,
+                                  instant now) const {
+  return std::ranges::all_of(members.nodes(), [&](const auto& member) {
+    const auto* offer = offer_of(member.first, now);
+    return offer == nullptr || offer->supported.contains(to);
+  });
+}
+
 machine_version version_offers::automatic(const membership& members, bool is_new,
                                           instant now) const {
   auto common = own_.supported;

@@ -32,6 +32,8 @@ class version_offers {
   // The newest version that it switches to by itself; 0: none. A new cluster has nothing to roll
   // back to, so it needs no order.
   machine_version automatic(const membership& members, bool is_new, instant now) const;
+  // Whether no member that answers lacks this version.
+  bool is_unopposed(machine_version to, const membership& members, instant now) const;
 
  private:
   const version_offer* offer_of(node_id id, instant now) const;

@@ -102,6 +102,7 @@ void edge::send_writes() {
     if (!load) return;
     propose m{next_id(), std::move(load->items)};
     m.only_under = load->under.only_under;
+    m.trace = load->trace;
     m.notify_commit = !load->on_commit.empty();
     const bool last = load->last;
     submit(std::move(*load), writes_, std::move(m));
@@ -114,6 +115,7 @@ void edge::send_reads() {
     auto load = options_.from->reads.take();
     if (!load) return;
     read m{next_id(), std::move(load->items), load->under.mode};
+    m.trace = load->trace;
     const bool last = load->last;
     submit(std::move(*load), reads_, std::move(m));
     if (last) return;

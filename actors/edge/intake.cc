@@ -95,6 +95,12 @@ bool intake::empty() {
   return loads_.empty();
 }
 
+bool intake::is_crowded() {
+  constexpr size_t many_loads = 16;
+  std::lock_guard lock(mutex_);
+  return loads_.size() >= many_loads;
+}
+
 std::deque<intake::load> intake::close() {
   std::lock_guard lock(mutex_);
   closed_ = true;

@@ -53,6 +53,7 @@ class intake {
     bool last = false;  // no load came behind it before it was taken
     // Set by the watchdog, if the load waits that long, so that a push need not read the clock.
     std::optional<instant> until = {};
+    trace_context trace = {};
   };
 
   // The most bytes that may wait: items, and for each closure its own size and a guess of what it
@@ -63,7 +64,7 @@ class intake {
   // `first`: the edge must be woken. `full`: over the bound for now. `too_large`: over it in any
   // case. `closed`: the node has ended. With the last three nothing was taken, callbacks included.
   pushed push(std::string_view item, const terms& t, callback&& done, commit_callback&& on_commit);
-  // Items that belong together: either all are taken or none. `one` has a `whole`.
+  // Items that belong together: either all are taken or none.
   pushed push(load&& one);
   // The oldest load. When it was the last one, the next push must wake the edge.
   std::optional<load> take();
@@ -74,6 +75,8 @@ class intake {
   // Removes the loads for which `wanted` holds.
   std::vector<load> take_if(absl::FunctionRef<bool(const load&)> wanted);
   bool empty();
+  // So many loads wait that a further one would cost throughput.
+  bool is_crowded();
   // Returns what waits, and takes nothing from now on.
   std::deque<load> close();
 
@@ -97,7 +100,7 @@ struct intakes {
   std::mutex sending;
   std::map<request_id, intake::load> sent;
   // Held around the program's callbacks, which run one at a time. Taken before `sending`.
-  std::mutex answering;
+  std::timed_mutex answering;
   // The watchdog will look again without being woken.
   std::atomic<bool> watched = false;
 };

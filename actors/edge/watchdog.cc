@@ -57,16 +57,17 @@ void watchdog::look_at_calls() {
   next_call_.set_by(self_, now + interval);
 }
 
-// The herald must not wait for a callback that the edge makes. It is asked again at the next look.
+// The herald must not wait long for a callback that the edge makes. It is asked again at the next
+// look.
 void watchdog::ask_herald(instant now) {
   if (!herald_asked_.expired()) return;
   const auto asked = std::make_shared<bool>();
   herald_asked_ = asked;
   const auto call_back = [asked, calls = calls_, now](waited how) {
-    const std::unique_lock lock(calls->answering, std::try_to_lock);
+    const std::unique_lock lock(calls->answering, interval / 4);
     if (lock && how == waited::ok) expire(*calls, now, /*only_futures=*/false);
   };
-  board_->when({[](const metrics&) { return true; }, duration::max(), call_back});
+  board_->when({[](const metrics&) { return true; }, duration::max(), call_back, /*exempt=*/true});
 }
 
 void watchdog::on_timeout(const observed::timeout& t) {

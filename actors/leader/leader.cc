@@ -1,5 +1,6 @@
 #include "actors/leader/leader.h"
 
+#include "actors/leader/write_spans.h"
 #include "actors/messages/membership_codec.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
@@ -100,6 +101,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
   if (gathering_.empty()) times_.on_arrived(now());
   gathering_.add(m, route::of_current(self_, refusal(m.id, raft_errc::outcome_unknown)));
+  if (tracing()) write_spans::on_arrived(*tracing(), m, gathering_.newest());
   work_.add(work_bound::cost(bytes));
   if (gathering_.size() >= limits().batch.value && time_.is_right())
     seal(batch_kind::commands);
@@ -129,6 +131,7 @@ void leader::seal(batch_kind kind) {
   if (kind == batch_kind::commands) machines_.is_new = false;
   if (!time)
     for (auto& c : sealed.claims) c.older = protocol_.older_member();
+  if (tracing()) write_spans::on_sealed(*tracing(), sealed);
   const auto b = sealed.what;
   TROUPE_SPAN(debug, "leader.seal",
               "batch=" << b->first_index() << ".." << b->last() << " request=" << b->request()
@@ -234,6 +237,7 @@ void leader::commit(std::optional<log_index> committed) {
     auto& b = uncommitted_.front();
     size_t bytes = 0;
     for (const auto& c : b.claims) bytes += work_bound::cost(c.bytes);
+    if (tracing()) write_spans::on_committed(b);
     tell_proposers(b);
     work_.on_committed(b.what->last_index(), bytes);
     m.batches.push_back(std::move(b.what));

@@ -84,6 +84,7 @@ class leader {
     instant until;    // by then the new voters must be caught up
     route who_asked;  // empty when this leader finishes a change that an earlier one began
     log_id written;
+    span_ptr span = {};
   };
   // A transfer of the leadership to another node.
   struct handover {
@@ -201,6 +202,7 @@ class leader {
 
   const core::timing& timing() const { return options_.node->config.timing; }
   const leader_limits& limits() const { return options_.node->config.limits; }
+  tracer* tracing() const { return options_.node->board->tracing(); }
   node_id own_id() const { return options_.node->id; }
   instant now() const { return self_->clock().now(); }
 

@@ -28,7 +28,15 @@ void leader::write_switch(machine_version to) {
 void leader::switch_if_agreed() {
   if (!machines_.known || machines_.version >= options_.node->versions.supported.newest) return;
   if (why_no_time() != raft_errc::none) return;
-  const auto to = machines_.offers.automatic(protocol_.members(), machines_.is_new, now());
+  // A machine gets through a log below its oldest version only if that has no command. Nothing can
+  // be written until the switch, so it does not wait for members that are down.
+  const auto oldest = options_.node->versions.supported.oldest;
+  const bool blocked = machines_.version < oldest;
+  const auto& members = protocol_.members();
+  auto to = machines_.offers.automatic(members, machines_.is_new || blocked, now());
+  if (!to && blocked && now() >= lease_.began + timing().lease() &&
+      machines_.offers.is_unopposed(oldest, members, now()))
+    to = oldest;
   if (to > machines_.version) write_switch(to);
 }
 

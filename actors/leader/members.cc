@@ -95,6 +95,8 @@ void leader::begin_change(change c) {
   if (!core::reached(protocol_.members(), c.goal))
     TROUPE_EVENT(info) << "n" << own_id() << " changes the members from " << protocol_.members()
                        << " to " << c.goal;
+  if (tracing())
+    c.span = tracing()->begin("raft.membership_change", "raft.voters", c.goal.voters().size());
   change_ = std::move(c);
   step_change();
   watch();
@@ -123,6 +125,7 @@ void leader::step_change() {
 
 void leader::finish_change(raft_errc code, std::string why) {
   auto finished = std::exchange(change_, std::nullopt);
+  if (code == raft_errc::none) finish(finished->span);
   finished->who_asked.deliver(self_,
                               admin_reply{code, own_id(), finished->written, std::move(why)});
 }

@@ -22,6 +22,7 @@ class proposals {
         {std::move(to), m.id, m.commands.size(), m.commands.bytes().size(), m.notify_commit});
     if (!first_request_) first_request_ = m.id;
   }
+  claim& newest() { return claims_.back(); }
   // Adds an entry of the leader itself.
   void add_entry(std::string_view entry) { entries_.add(entry); }
 

@@ -16,6 +16,7 @@ caf::result<outcome> leader::on_read(const read& m) {
   // It would see what should have ended by now.
   if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
     return refusal(m.id, why);
+  if (tracing()) q.span = tracing()->begin("raft.read", m.trace);
   work_.add(q.cost());
   q.to = route::of_current(self_, refusal(m.id, raft_errc::not_leader));
   // Once a transfer has asked a successor to campaign, another leader may be elected within the

@@ -184,6 +184,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.incarnation = incarnation_;
   request.acknowledged = options_.directory.acknowledged;
   request.founded = options_.directory.founded;
+  if (const auto* t = options_.node->board->tracing()) request.traces = t->writes_in(batches);
   request.batches = std::move(batches);
   request.time = clock_.at(now());
   request.time_offset = options_.node->board->time_offset();

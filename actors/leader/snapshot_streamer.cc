@@ -21,6 +21,8 @@ snapshot_streamer::snapshot_streamer(handle::pointer self, options o)
       pace_(how_.send_rate),
       backoff_(timing().heartbeat_interval, longest_backoff),
       log_("sends n" + std::to_string(options_.peer.value) + " a snapshot", self->clock().now()) {
+  if (const auto* t = options_.node->board->tracing())
+    span_ = t->begin("raft.snapshot.send", "raft.peer", options_.peer.value);
   open();
 }
 
@@ -102,6 +104,7 @@ void snapshot_streamer::on_reply(uint64_t ticket, const core::snapshot_reply& re
   if (reply.installed) {
     TROUPE_EVENT(info) << "n" << options_.peer << " has installed the snapshot up to "
                        << from_->name().last;
+    finish(span_);
     self_->send(options_.replicator, streamed{from_->name().last});
     self_->quit();
     return;

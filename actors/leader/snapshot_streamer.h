@@ -72,6 +72,7 @@ class snapshot_streamer {
   uint64_t furthest_ = 0;  // the most bytes that the follower has had
   std::string told_;       // why it does not go on, as reported last
   progress_log log_;
+  span_ptr span_;
   alarm again_;
 };
 

@@ -125,6 +125,7 @@ caf::result<flushed> log_store::on_append(const append& m) {
     TROUPE_EVENT(debug) << "fenced " << m.fence << ", saved=" << storage_->saved_vote();
     return make_error(raft_errc::fenced);
   }
+  if (const auto* t = board_->tracing()) t->begin_each("raft.fsync", m.batches, spans_);
   if (auto status = write(m); !status.ok()) return fail(status);
   TROUPE_EVENT(trace) << "written up to " << storage_->tail().last;
   auto promise = self_->make_response_promise<flushed>();
@@ -166,6 +167,7 @@ void log_store::on_sync() {
     fail(status);
     return;
   }
+  finish(spans_);
   const flushed fact{storage_->tail().last};
   board_->post([&](metrics& b) {
     b.last = fact.last;

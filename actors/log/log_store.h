@@ -82,6 +82,7 @@ class log_store {
   log_index compacted_;  // a snapshot of this node covers everything up to here
   log_time time_;        // of the last batch
   std::vector<caf::typed_response_promise<flushed>> unsynced_;  // written, not yet durable
+  std::vector<span_ptr> spans_;                                 // of the sampled writes in them
   purge_in_parts purging_;
   bool full_ = false;  // the disk is full
   alarm space_;

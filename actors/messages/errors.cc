@@ -51,6 +51,8 @@ std::string_view to_string(raft_errc code) {
       return "the state machine failed";
     case raft_errc::read_only:
       return "the disk is full";
+    case raft_errc::purged:
+      return "purged from the log";
   }
   return "unknown error";
 }

@@ -34,8 +34,9 @@ enum class raft_errc : uint8_t {
   precondition_failed = 16,  // the cluster is not in the state that the caller asked for
   // -- the node --
   machine_failed = 17,  // the user's state machine threw, and its node ends
+  purged = 19,          // the log no longer has the entry
 };
-inline constexpr raft_errc last_raft_errc = raft_errc::read_only;  // the greatest
+inline constexpr raft_errc last_raft_errc = raft_errc::purged;  // the greatest
 
 // One or two plain words, for logs and error texts.
 std::string_view to_string(raft_errc code);

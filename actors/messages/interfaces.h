@@ -26,7 +26,7 @@ using server_actor =
     peer_actor::extend<reacts_to<outvoted>, reacts_to<led>, replies_to<adopt>::with<peer_handles>,
                        replies_to<configure>::with<done>, reacts_to<handing_over>,
                        reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
-                       reacts_to<tick>>;
+                       replies_to<read_entries>::with<entry_slice>, reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =
@@ -69,7 +69,8 @@ using state_machine_actor = caf::typed_actor<
     replies_to<hash_log>::with<log_hash>, replies_to<make_snapshot>::with<made_snapshot>,
     reacts_to<load_snapshot>, reacts_to<snapshot_quarantined>,
     replies_to<watch_machine>::with<machine_state>, reacts_to<configure>, reacts_to<snapshot_more>,
-    reacts_to<answer_more>, reacts_to<digest_more>, reacts_to<diverged>, reacts_to<tick>>;
+    reacts_to<answer_more>, reacts_to<digest_more>, replies_to<read_entries>::with<entry_slice>,
+    reacts_to<diverged>, reacts_to<tick>>;
 
 // Brings what ordinary threads want to their node.
 using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, reacts_to<tick>>;

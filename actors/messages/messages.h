@@ -25,6 +25,7 @@
 #include "actors/messages/route.h"
 #include "actors/messages/snapshot_messages.h"
 #include "actors/messages/snapshot_progress.h"
+#include "actors/messages/subscription_messages.h"
 #include "actors/messages/usage.h"
 #include "proto/batch.h"
 #include "proto/ids.h"
@@ -34,6 +35,7 @@
 namespace troupe {
 
 class machine;
+class open_span;
 
 // -- clients → server → leader -------------------------------------------------------------------
 
@@ -50,6 +52,7 @@ struct propose {
   // Set by a node that forwards it: the data directory that the receiver must have. A node of
   // another cluster may be at the leader's address by now. 0: any.
   uint64_t incarnation = 0;
+  trace_context trace = {};
 };
 // A plain message to the proposer, before the outcome: the commands are committed and will be
 // applied.
@@ -76,6 +79,7 @@ struct read {
   duration patience = std::chrono::seconds(10);  // then the client stops waiting for the outcome
   byte_count most = no_bound;  // of results; where there are more, the last queries get none
   uint64_t incarnation = 0;    // as in propose
+  trace_context trace = {};
 };
 
 // The answer to propose and read.
@@ -209,6 +213,8 @@ struct claim {
   size_t bytes = 0;     // of their frames
   bool notify = false;  // of the commit
   node_id older;        // as in outcome
+  // Of a sampled write: its whole way, and the stage that it is in.
+  std::shared_ptr<open_span> span = {}, stage = {};
 };
 
 // All entries up to `upto` are committed. `batches` has those that the sender has at hand, in
@@ -236,6 +242,7 @@ struct query {
   frames queries;
   instant until = instant::max();  // then the query is refused
   byte_count most = no_bound;      // as in read
+  std::shared_ptr<open_span> span = {};
 
   // The memory that a waiting query takes: a barrier has no bytes of its own.
   size_t cost() const { return queries.bytes().size() + 64; }
@@ -384,7 +391,8 @@ struct switch_version {  // for good; refused unless all members support it
 // All members compare the digests of their states at a new entry, which the answer names. The
 // results come later, in each member's machine_status.
 struct check_states {};
-struct rebuild {  // the node `who`, which has diverged, begins to fetch another member's snapshot
+struct rebuild {  // the node `who`, whose machine has halted, begins to fetch another member's
+                  // snapshot
   node_id who;
 };
 using admin_command = std::variant<change_members, abort_change, transfer, abort_transfer, elect,

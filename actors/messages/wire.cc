@@ -105,6 +105,11 @@ parts encode(const core::append_request& m) {
   h.set_founded(m.founded.value);
   if (m.time_offset) h.set_time_offset(m.time_offset->count());
   h.set_time_offset_unknown(!m.time_offset);
+  for (const auto& write : m.traces) {
+    auto* out = h.add_traces();
+    put(write.batch, out->mutable_batch());
+    put(write.context, out->mutable_context());
+  }
   return with_batches(h, m.batches);
 }
 
@@ -124,6 +129,9 @@ bool decode(received bytes, core::append_request& m) {
   m.founded = log_time(h.founded());
   m.time_offset = offset_of(h.time_offset());
   if (h.time_offset_unknown()) m.time_offset.reset();
+  m.traces.clear();
+  for (const auto& write : h.traces())
+    m.traces.push_back({get(write.batch()), get(write.context())});
   return take_batches(bytes, m.batches);
 }
 
@@ -238,6 +246,7 @@ parts encode(const propose& m) {
   h.set_notify_commit(m.notify_commit);
   h.set_patience_ms(ms_of(m.patience));
   h.set_incarnation(m.incarnation);
+  if (m.trace.sampled) put(m.trace, h.mutable_trace());
   return {h.SerializeAsString(), {&m.commands.bytes()}};
 }
 
@@ -251,6 +260,7 @@ bool decode(received bytes, propose& m) {
   m.notify_commit = h.notify_commit();
   if (h.patience_ms() != 0) m.patience = of_ms(h.patience_ms());
   m.incarnation = h.incarnation();
+  m.trace = get(h.trace());
   return take(bytes, h.count(), m.commands);
 }
 
@@ -264,6 +274,7 @@ parts encode(const read& m) {
   h.set_patience_ms(ms_of(m.patience));
   if (m.most != no_bound) h.set_most(m.most.value);
   h.set_incarnation(m.incarnation);
+  if (m.trace.sampled) put(m.trace, h.mutable_trace());
   return {h.SerializeAsString(), {&m.queries.bytes()}};
 }
 
@@ -277,6 +288,7 @@ bool decode(received bytes, read& m) {
   if (h.patience_ms() != 0) m.patience = of_ms(h.patience_ms());
   m.most = h.most() != 0 ? byte_count(h.most()) : no_bound;
   m.incarnation = h.incarnation();
+  m.trace = get(h.trace());
   return take(bytes, h.count(), m.queries);
 }
 

@@ -32,6 +32,17 @@ inline void put(const core::version_offer& v, proto::VersionOffer* out) {
   out->set_on_order(v.on_order);
 }
 
+inline void put(const trace_context& t, proto::TraceContext* out) {
+  out->set_trace_high(t.trace_high);
+  out->set_trace_low(t.trace_low);
+  out->set_span(t.span);
+}
+
+inline trace_context get(const proto::TraceContext& in) {
+  trace_context t{in.trace_high(), in.trace_low(), in.span()};
+  t.sampled = t.exists();
+  return t;
+}
 inline core::version_offer get(const proto::VersionOffer& in) {
   return {{in.oldest(), in.newest()}, in.on_order()};
 }

@@ -22,6 +22,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <typeindex>
 
 #include "actors/core/timing.h"
 #include "actors/messages/interfaces.h"
@@ -38,6 +39,8 @@ struct greeting {
   caf::strong_actor_ptr server;     // null: there is no connection
   std::set<std::string> interface;  // of the server
   std::string why;                  // there is no connection
+  // In place of `interface`, from a connection that is no channel: the requests that it lacks.
+  std::set<std::type_index> unknown = {};
 };
 
 // A channel's notice to its listener that the other side has greeted. If it was refused, the notice

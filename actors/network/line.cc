@@ -24,6 +24,7 @@ line::line(peer_link_actor::pointer self, options o)
 line::~line() { caf::anon_send_exit(channel_, caf::exit_reason::user_shutdown); }
 
 void line::connect() {
+  if (options_.connect) return greet(options_.connect());
   const auto to = parse_endpoint(options_.address);
   if (!to) return retry("not a host:port: " + options_.address);
   self_
@@ -32,16 +33,17 @@ void line::connect() {
       .then(
           [this](const dialed& d) {
             if (d.socket)
-              greet(d.socket->take());
+              greet(open_channel(self_->system(), d.socket->take(),
+                                 try_plain_ ? plain_ : options_.here, options_.peer,
+                                 options_.address));
             else
               retry(d.why);
           },
           [this](const caf::error&) { retry("the dialer ended"); });
 }
 
-void line::greet(int socket) {
-  channel_ = open_channel(self_->system(), socket, try_plain_ ? plain_ : options_.here,
-                          options_.peer, options_.address);
+void line::greet(caf::actor channel) {
+  channel_ = std::move(channel);
   self_->request(channel_, options_.timing.rpc_timeout(), caf::connect_atom_v)
       .then([this](const greeting& g) { on_greeting(g); },
             [this](const caf::error&) { retry("no handshake in time"); });
@@ -52,7 +54,7 @@ void line::on_greeting(const greeting& g) {
     try_plain_ = plain_ != nullptr && !try_plain_;
     return retry(g.why);
   }
-  unknown_ = requests_missing_in(self_->system(), g.interface);
+  unknown_ = options_.connect ? g.unknown : requests_missing_in(self_->system(), g.interface);
   if (unknown_.contains(typeid(core::vote_request)))
     return retry("what is published there is not a Troupe server");
   if (!options_.name.empty()) TROUPE_EVENT(info) << "connected to " << options_.name;

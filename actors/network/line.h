@@ -10,6 +10,7 @@
 // with a cap and jitter. It never uses a handle after the connection was lost.
 #pragma once
 
+#include <functional>
 #include <random>
 #include <set>
 #include <string>
@@ -36,6 +37,7 @@ class line {
     duration backoff_min;
     duration backoff_max;
     uint64_t seed;
+    std::function<caf::actor()> connect;  // in place of TCP; see transport/connections.h
   };
 
   line(peer_link_actor::pointer self, options o);
@@ -54,7 +56,7 @@ class line {
 
  private:
   void connect();
-  void greet(int socket);
+  void greet(caf::actor channel);
   void on_greeting(const greeting& g);
   void retry(const std::string& why);
 

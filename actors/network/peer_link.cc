@@ -111,8 +111,8 @@ peer_link::peer_link(handle::pointer self, options o)
                            .server = options_.owner,
                            .security = options_.security,
                            .timeout = connection_timeout(options_.timing)})),
-      urgent_(self, way(/*logged=*/true)),
-      bulk_(self, way(/*logged=*/false)) {
+      urgent_(self, way(/*urgent=*/true)),
+      bulk_(self, way(/*urgent=*/false)) {
   self_->set_exit_handler([this](caf::exit_msg& m) { on_exit(m); });
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
   self_->monitor(options_.owner);
@@ -122,16 +122,18 @@ peer_link::~peer_link() {
   for (auto& [ticket, f] : flights_) f.fail(raft_errc::outcome_unknown);
 }
 
-line::options peer_link::way(bool logged) const {
+line::options peer_link::way(bool urgent) const {
   const auto id = options_.peer ? absl::StrCat("n", options_.peer.value, " at ") : "";
   return {.here = here_,
           .peer = options_.peer,
-          .name = logged ? id + options_.address : "",
+          .name = urgent ? id + options_.address : "",
           .address = options_.address,
           .timing = options_.timing,
           .backoff_min = options_.backoff_min,
           .backoff_max = options_.backoff_max,
-          .seed = options_.seed + logged};
+          .seed = options_.seed + urgent,
+          .connect = options_.connect ? std::bind_front(options_.connect, urgent)
+                                      : std::function<caf::actor()>()};
 }
 
 void peer_link::on_exit(const caf::exit_msg& m) {

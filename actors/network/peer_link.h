@@ -42,6 +42,8 @@ class peer_link {
     uint64_t seed = 0;
     node_id self = {};  // the owner's
     troupe::security security = {};
+    // Opens a connection over a transport of the program; empty: over TCP.
+    std::function<caf::actor(bool urgent)> connect = {};
   };
 
   peer_link(handle::pointer self, options o);
@@ -66,7 +68,7 @@ class peer_link {
     caf::strong_actor_ptr proposer;
   };
 
-  line::options way(bool logged) const;
+  line::options way(bool urgent) const;
   template <class Request>
   const line* line_for(const Request& m) const;
   void on_exit(const caf::exit_msg& m);

@@ -110,7 +110,7 @@ std::unique_ptr<snapshot_source> actor_machine::begin_snapshot() {
 std::unique_ptr<digest_source> actor_machine::begin_digest() {
   auto state = state_->begin_digest();
   if (!state) return nullptr;
-  const auto of_agenda = digest_of(agenda_.save())->next().value_or(state_digest());
+  const auto of_agenda = digest_of(agenda_.outline())->next().value_or(state_digest());
   return std::make_unique<combined_digest>(of_agenda, std::move(state));
 }
 

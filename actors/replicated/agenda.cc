@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "actors/replicated/codec.h"
+#include "actors/replicated/entries.h"
 
 namespace troupe {
 namespace {
@@ -81,6 +82,17 @@ void agenda::index() {
     by_time_.emplace(t.first, id);
     timer_bytes_ += cost_of(t.second);
   }
+}
+
+std::string agenda::outline() const {
+  const auto type_of = [](const std::string& entry) {
+    return parse_entry(entry).value_or(message_entry{}).id;
+  };
+  auto bytes = codec::encode(std::tie(now_, last_id_));
+  for (const auto& [id, entry] : outputs_) codec::append(bytes, std::pair(id, type_of(entry)));
+  for (const auto& [id, t] : timers_)
+    codec::append(bytes, std::tuple(id, t.first, type_of(t.second)));
+  return bytes;
 }
 
 std::string agenda::save() const {

@@ -42,6 +42,8 @@ class agenda {
   std::optional<std::string> take_due();
 
   void raise_ids(uint64_t least) { last_id_ = std::max(last_id_, least); }
+  // Ids, due times and types. Equal messages may have different bytes, so these are left out.
+  std::string outline() const;
   std::string save() const;
   static std::optional<agenda> load(std::string_view bytes);
 

@@ -274,6 +274,39 @@ std::string encode(const T& value) {
   return bytes;
 }
 
+// Encodes each field of a struct by itself.
+struct field_writer {
+  using result_type = caf::error;
+  static constexpr bool reads_state = true, writes_state = false;
+
+  template <class... Ts>
+  caf::error operator()(const Ts&... values) {
+    (fields.push_back(encode(values)), ...);
+    return {};
+  }
+  std::vector<std::string> fields;
+};
+
+// Leaves out the last fields while they have their defaults, as a reader then assumes. So a program
+// from before a field was appended reads the value until that field is used.
+template <class T>
+std::string encode_without_defaults(T& value) {
+  if constexpr (inspectable<T, field_writer>) {
+    field_writer own, defaults;
+    T empty{};
+    static_cast<void>(inspect(own, value)), static_cast<void>(inspect(defaults, empty));
+    auto& fields = own.fields;
+    if (fields.size() == defaults.fields.size())
+      while (fields.size() > 1 && fields.back() == defaults.fields[fields.size() - 1])
+        fields.pop_back();
+    std::string bytes;
+    for (auto& field : fields) bytes += std::exchange(field, {});
+    return bytes;
+  } else {
+    return encode(value);
+  }
+}
+
 // The same bytes for equal values; nothing for one that has a Protobuf message.
 template <class T>
 std::optional<std::string> encode_canonically(const T& value) {

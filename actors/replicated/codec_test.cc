@@ -4,6 +4,7 @@
 #include <limits>
 #include <map>
 #include <set>
+#include <unordered_set>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -68,6 +69,24 @@ TEST(codec_test, the_limits_of_numbers_come_back) {
 TEST(codec_test, fields_that_were_appended_later_keep_their_defaults) {
   const auto older = decode<sample>(encode(std::pair<int32_t, std::string>(7, "x")));
   EXPECT_EQ(older, (sample{.number = 7, .text = "x"}));
+}
+
+TEST(codec_test, an_older_type_reads_a_state_until_a_new_field_is_used) {
+  using older = std::pair<int32_t, std::string>;
+  sample state{.number = 7, .text = "x"};
+  EXPECT_EQ(decode<older>(encode_without_defaults(state)), older(7, "x"));
+  state.time = std::chrono::milliseconds(1);
+  EXPECT_FALSE(decode<older>(encode_without_defaults(state)));
+  EXPECT_EQ(decode<sample>(encode_without_defaults(state)), state);
+}
+
+TEST(codec_test, equal_unordered_containers_have_equal_canonical_bytes) {
+  std::unordered_set<int> rising, falling;
+  for (int n = 0; n < 100; ++n) rising.insert(n), falling.insert(99 - n);
+  ASSERT_NE(encode(rising), encode(falling));
+  EXPECT_EQ(encode_canonically(rising), encode_canonically(falling));
+  falling.erase(5), falling.insert(100);
+  EXPECT_NE(encode_canonically(rising), encode_canonically(falling));
 }
 
 TEST(codec_test, bytes_of_a_newer_type_or_of_none_are_refused) {

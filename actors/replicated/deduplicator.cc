@@ -9,7 +9,7 @@
 namespace troupe {
 namespace {
 
-constexpr std::string_view sessions_section = "TROUPEX1";
+constexpr std::string_view sessions_section = "TROUPEX1", repeats_section = "TROUPEX2";
 
 void add_empty(uint32_t count, frames& results) {
   while (count-- > 0) results.add({});
@@ -46,6 +46,7 @@ void deduplicator::begin_run(const run_header& h, log_index at, frames& results)
           {},
           decision.results ? decision.results->view() : frames_view()};
   if (run_.is_new && run_.left == 0) table_.keep(at, {});
+  if (!run_.is_new && h.count > 0) repeats_.add(at.next(), at + h.count);
 }
 
 void deduplicator::continue_run(log_index first, frames_view commands, frames& results) {
@@ -90,6 +91,8 @@ std::unique_ptr<snapshot_source> deduplicator::begin_snapshot() {
   if (reached_ < held_ || run_.left > 0) return nullptr;
   auto state = inner_->begin_snapshot();
   if (!state || !active_) return state;
+  if (!repeats_.runs.empty())
+    state = with_section(repeats_section, codec::encode(repeats_), std::move(state));
   return with_section(sessions_section, table_.save(), std::move(state));
 }
 
@@ -98,7 +101,9 @@ absl::Status deduplicator::restore(snapshot_source& from) {
   section_reader rest(from);
   TROUPE_TRY_LET(const auto saved, rest.take(sessions_section));
   auto table = saved ? session_table::load(*saved) : session_table();
-  if (!table) return absl::DataLossError("the sessions in the snapshot cannot be read");
+  TROUPE_TRY_LET(const auto saved_repeats, rest.take(repeats_section));
+  auto repeats = saved_repeats ? codec::decode<repeat_log>(*saved_repeats) : repeat_log();
+  if (!table || !repeats) return absl::DataLossError("the sessions in the snapshot cannot be read");
   if (!from.last() || from.last() > held_) {
     TROUPE_TRY(inner_->restore(rest));
   } else {
@@ -109,6 +114,7 @@ absl::Status deduplicator::restore(snapshot_source& from) {
     }
   }
   table_ = *std::move(table);
+  repeats_ = *std::move(repeats);
   reached_ = from.last();
   run_ = {};
   return absl::OkStatus();

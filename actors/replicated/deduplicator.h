@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "actors/machine.h"
+#include "actors/replicated/repeat_log.h"
 #include "actors/replicated/session_table.h"
 
 namespace troupe {
@@ -44,6 +45,10 @@ class deduplicator final : public machine {
   std::optional<operations> operation_counts() const override {
     return inner_->operation_counts().value_or(operations{.writes = commands_});
   }
+  bool took_effect(log_index at, std::string_view command) const override {
+    return !header_in(command) && !repeats_.has(at);
+  }
+  log_index effects_known_from() const override { return log_index(repeats_.known_from); }
   log_index applied_inside() const override { return held_; }
   void skip(log_index last) override;
   bool blocks() const override { return inner_->blocks(); }
@@ -68,6 +73,7 @@ class deduplicator final : public machine {
   bool active_;
   log_index reached_;
   session_table table_;
+  repeat_log repeats_;
   open_run run_;
   uint64_t commands_ = 0;
 };

@@ -108,6 +108,7 @@ void front::send_round(lane l, round& r, Message m) {
   r.closed = r.in_flight = true;
   m.id = request_id(options_.session + r.number);
   m.patience = options_.attempt_timeout;
+  m.trace = r.trace;
   const auto sent = request(options_.servers[server_], caf::infinite, std::move(m));
   attempts_.add(this, sent.id(), clock().now() + options_.attempt_timeout);
   const auto land = [this, l, number = r.number, server = server_,

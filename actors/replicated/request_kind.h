@@ -9,6 +9,7 @@
 #include "caf/type_erased_tuple.hpp"
 #include "proto/frames.h"
 #include "proto/ids.h"
+#include "proto/trace_context.h"
 
 namespace troupe {
 
@@ -20,13 +21,14 @@ struct request_result {
 };
 
 struct request_kind {
-  bool (*matches)(const caf::type_erased_tuple& message);
-  bool is_read;
+  bool (*matches)(const caf::type_erased_tuple& message) = nullptr;
+  bool is_read = false;
   // Appends to `out`, and returns a tag; nothing if the message is invalid. `scratch` saves an
   // allocation.
   std::optional<uint64_t> (*encode)(const caf::type_erased_tuple& message, std::string& scratch,
-                                    frames& out);
-  caf::message (*respond)(const request_result& result);
+                                    frames& out) = nullptr;
+  caf::message (*respond)(const request_result& result) = nullptr;
+  trace_context (*trace_of)(const caf::type_erased_tuple& message) = nullptr;  // null: it has none
 };
 
 }  // namespace troupe

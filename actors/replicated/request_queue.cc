@@ -9,7 +9,7 @@ namespace troupe {
 namespace {
 
 constexpr size_t call_cost = sizeof(request_queue::call) + 64;
-constexpr size_t full_round = 256 << 10;
+constexpr size_t full_round = 256 << 10, many_rounds = 8;
 // The requests of a round have one deadline, so a round takes new ones for this long only.
 constexpr std::chrono::milliseconds gathering_time(50);
 
@@ -38,7 +38,13 @@ void request_queue::add(const request_kind& kind, const caf::type_erased_tuple& 
   }
   bytes_ += cost;
   const auto l = kind.is_read ? reads : writes;
+  const auto trace = kind.trace_of != nullptr ? kind.trace_of(message) : trace_context();
+  // A round has one trace context. Where many rounds wait, the trace is given up.
+  auto& all = lanes_[l];
+  if (trace.sampled && !all.empty() && all.size() < many_rounds)
+    all.back().closed |= all.back().trace.sampled;
   auto& r = open_round(l, now);
+  if (trace.sampled && !r.trace.sampled) r.trace = trace;
   auto& sender = senders_[promise.source().get()];
   ++sender.calls;
   sender.newest[l] = r.number;

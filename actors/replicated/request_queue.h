@@ -40,6 +40,7 @@ class request_queue {
     std::vector<call> calls;
     uint64_t after = 0;  // the round of the other lane that must be answered first
     bool closed = false;
+    trace_context trace;  // of its one traced request, if any
     // Its callers got `outcome_unknown`, and it has no items any more. It is still sent, and reads
     // wait for it, so that an earlier attempt cannot take effect after them.
     bool given_up = false;

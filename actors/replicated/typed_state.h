@@ -71,13 +71,18 @@ struct handler {
   }
 
   static request_kind kind() {
-    return {[](const caf::type_erased_tuple& m) { return m.match_elements<M>(); }, is_read,
-            [](const caf::type_erased_tuple& m, std::string& scratch, frames& out) {
-              write_entry(m.get_as<M>(0), scratch);
-              out.add(scratch);
-              return is_readable<M>(scratch) ? std::optional(uint64_t{0}) : std::nullopt;
-            },
-            respond};
+    request_kind k{[](const caf::type_erased_tuple& m) { return m.match_elements<M>(); }, is_read,
+                   [](const caf::type_erased_tuple& m, std::string& scratch, frames& out) {
+                     write_entry(m.get_as<M>(0), scratch);
+                     out.add(scratch);
+                     return is_readable<M>(scratch) ? std::optional(uint64_t{0}) : std::nullopt;
+                   },
+                   respond};
+    if constexpr (requires(const M& m) { trace_context::parse(m.traceparent); })
+      k.trace_of = [](const caf::type_erased_tuple& m) {
+        return trace_context::parse(m.get_as<M>(0).traceparent);
+      };
+    return k;
   }
 };
 
@@ -123,7 +128,7 @@ class typed_state<T, types<Ms...>, types<Timers...>, types<Outputs...>> final
     if constexpr (streams)
       return state_.begin_snapshot();
     else
-      return with_section(state_section, codec::encode(state_), nullptr);
+      return with_section(state_section, codec::encode_without_defaults(state_), nullptr);
   }
 
   // A struct that has got its own snapshots still reads those from before, while it has `inspect`.

@@ -24,6 +24,8 @@ void candidate::campaign(const vote& handed_by) {
   repeats_ = std::exchange(asked_for_, candidacy_->wanted()) == candidacy_->wanted();
   if (!repeats_) ask_anew();
   TROUPE_EVENT(debug) << "n" << node_.id << " campaigns with " << candidacy_->wanted();
+  if (const auto* t = node_.board->tracing())
+    span_ = t->begin("raft.election", "raft.term", candidacy_->wanted().leader.in.value);
   node_.board->post([](metrics& m) { ++m.totals.candidacies; });
   voter_.timer().on_stood(now(), chance_());
   for_transfer_ = handed_by != vote{};
@@ -130,8 +132,10 @@ void candidate::conclude(core::candidacy::result result) {
     const vote elected{candidacy_->wanted().leader, true};
     voters_ = candidacy_->granted();
     candidacy_.reset();
+    finish(span_);
     on_.won(elected);
   } else if (result == core::candidacy::result::lost) {
+    span_.reset();
     seen_ = candidacy_->seen();
     if (!seen_.committed) voter_.timer().on_outvoted(now(), chance_());
   }

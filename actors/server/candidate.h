@@ -37,7 +37,7 @@ class candidate {
   bool campaigns() const { return candidacy_.has_value(); }
   // `handed_by`: the leader that transfers its leadership to this node; else empty.
   void campaign(const vote& handed_by);
-  void cancel() { candidacy_.reset(); }
+  void cancel() { candidacy_.reset(), span_.reset(); }
   // The leader's lease binds this node's own vote too. Only a candidacy that the leader itself
   // asked for goes on: a heartbeat that crosses that request changes nothing. Every candidacy ends
   // when the log changes.
@@ -98,6 +98,7 @@ class candidate {
   vote seen_;                  // the greatest vote that a refusal reported
   std::map<node_id, uint64_t> voters_;
   node_id removed_by_;
+  span_ptr span_;
 };
 
 // `source`: how this node knows, as in ", says n2".

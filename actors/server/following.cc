@@ -61,6 +61,8 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), now());
   clock_.catch_up(m.time, now());
   watch_clock(m);
+  if (auto* t = node().board->tracing())
+    for (const auto& traced : m.traces) t->note(traced);
   write(std::move(accepted), std::move(promise));
   hand_committed_over();
   if (campaigned || shown_leader_ != voter_.saved().leader) arm();

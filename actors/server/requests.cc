@@ -3,7 +3,9 @@
 #include "actors/board/status.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/messages/patience.h"
+#include "actors/server/forward_span.h"
 #include "actors/server/server.h"
+#include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
@@ -24,24 +26,54 @@ bool server::is_for_another(uint64_t incarnation) const {
   return incarnation != 0 && incarnation != voter_.incarnation() && voter_.cluster() != 0;
 }
 
+// Only the first node samples.
+template <class Message>
+trace_context server::trace_of(const Message& m) const {
+  const auto* t = node().board->tracing();
+  return t == nullptr || m.trace.sampled || m.hops > 0 ? m.trace : t->sample();
+}
+
+template <class Message>
+caf::result<outcome> server::forward_traced(Message m, const peer_actor& leader) {
+  const auto* t = node().board->tracing();
+  const auto span = t != nullptr ? t->begin("raft.forward", m.trace) : nullptr;
+  if (!span) return self_->delegate(leader, std::move(m));
+  m.trace = span->context();
+  const auto lost =
+      std::is_same_v<Message, read> ? raft_errc::not_leader : raft_errc::outcome_unknown;
+  const auto client = route::of_current(self_, outcome{m.id, lost, {}, {}, {}});
+  const auto relay = self_->spawn(forward_span, client, span, m.patience);
+  caf::send_as(relay, caf::actor_cast<caf::actor>(leader), std::move(m));
+  return caf::delegated<outcome>{};
+}
+
 template <class Message>
 caf::result<outcome> server::forward(const Message& m) {
   // A leader whose machine has no state cannot serve, and looks for another leader.
   if ((leader_ && state_repairer_.state_missing()) || is_for_another(m.incarnation))
     return outcome{m.id, raft_errc::not_leader, {}, {}, {}};
-  if (leader_) return self_->delegate(leader_.actor(), m);
+  auto traced = m;
+  traced.trace = trace_of(m);
+  if (leader_) return self_->delegate(leader_.actor(), std::move(traced));
   const auto leader = known_leader();
   const auto peer = peers_.find(leader);
   if (!peer || m.hops >= max_hops) return outcome{m.id, raft_errc::not_leader, leader, {}, {}};
   TROUPE_EVENT(debug) << "n" << node().id << " forwards request=" << m.id << " to n" << leader;
-  return self_->delegate(peer, onward(m, leader));
+  return forward_traced(onward(std::move(traced), leader), peer);
 }
 template caf::result<outcome> server::forward(const propose& m);
 
 // A read without an answer did nothing, so its route answers `not_leader`.
 query server::query_of(const read& m) {
   auto to = route::of_current(self_, outcome{m.id, raft_errc::not_leader, {}, {}, {}});
-  return {{}, std::move(to), m.id, m.queries, now() + bounded(m.patience), m.most};
+  const auto* t = node().board->tracing();
+  return {{},
+          std::move(to),
+          m.id,
+          m.queries,
+          now() + bounded(m.patience),
+          m.most,
+          t != nullptr ? t->begin("raft.read", trace_of(m)) : nullptr};
 }
 
 caf::result<outcome> server::on_read(const read& m) {

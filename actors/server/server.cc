@@ -230,6 +230,9 @@ server_actor::behavior_type server::behavior() {
       [this](const hash_log& m) -> caf::result<log_hash> {
         return self_->delegate(options_.machine, m);
       },
+      [this](const read_entries& m) -> caf::result<entry_slice> {
+        return self_->delegate(options_.machine, m);
+      },
       [this](const fetch_request& m) { return on_fetch_request(m); },
       [this](const backup_request& m) { return on_backup_request(m); },
       [this](const configure& m) { return on_configure(m); },

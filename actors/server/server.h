@@ -136,6 +136,10 @@ class server {
   template <class Message>
   caf::result<outcome> forward(const Message& m);
   template <class Message>
+  caf::result<outcome> forward_traced(Message m, const peer_actor& leader);
+  template <class Message>
+  trace_context trace_of(const Message& m) const;
+  template <class Message>
   Message onward(Message m, node_id to) const;
   bool is_for_another(uint64_t incarnation) const;
   caf::result<outcome> on_read(const read& m);

@@ -204,8 +204,9 @@ void server::snapshot_for(const route& to, instant until) {
 
 caf::result<admin_reply> server::on_rebuild(const admin_request& m, node_id who) {
   if (who != node().id) return pass_to_member(m, who);
-  if (!node().sink) return refusal("this node has no snapshots; a restart replays its log");
-  if (!state_repairer_.rebuild()) return refusal("it has not diverged");
+  if (!node().sink)
+    return refusal("this node has no snapshots; restart it with an empty state machine");
+  if (!state_repairer_.rebuild()) return refusal("its state machine has not halted");
   return admin_reply{};
 }
 

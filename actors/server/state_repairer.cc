@@ -42,7 +42,8 @@ std::string state_repairer::why_missing() const {
 }
 
 bool state_repairer::rebuild() {
-  if (state_.because != machine_state::cause::diverged) return false;
+  if (state_.because == machine_state::cause::lost) return false;
+  ordered_at_ = node_.board->get().cluster_committed;
   if (!std::exchange(wanted_, true)) write_then_fetch();
   return true;
 }
@@ -62,8 +63,8 @@ void state_repairer::fetch() {
   snapshot_fetcher::options o;
   o.cluster = voter_.cluster();
   o.least = voter_.log().purged().index;
-  if (state_.because == machine_state::cause::diverged)
-    o.least = std::max(o.least, state_.reached.next());
+  if (state_.because != machine_state::cause::lost)
+    o.least = std::max({o.least, state_.reached.next(), ordered_at_});
   o.greatest = voter_.saved().leader;
   o.timing = node_.config.timing;
   o.members.assign(members.begin(), members.end());
@@ -105,7 +106,7 @@ void state_repairer::fetch_later() { again_.set(self_, self_->clock().now() + ba
 
 void state_repairer::on_tick(const tick& t) {
   if (!again_.on_tick(self_, t)) return;
-  state_.because == machine_state::cause::diverged ? write_then_fetch() : fetch();
+  state_.because == machine_state::cause::lost ? fetch() : write_then_fetch();
 }
 
 void state_repairer::end_fetcher() {

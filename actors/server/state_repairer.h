@@ -32,7 +32,7 @@ class state_repairer {
 
   bool state_missing() const { return state_.missing; }
   std::string why_missing() const;
-  // False unless the state has diverged.
+  // False unless the machine has halted.
   bool rebuild();
   void on_machine_state(const machine_state& m);
   // A leader sends a snapshot by itself. If that one is not completed, the repairer goes on.
@@ -54,7 +54,8 @@ class state_repairer {
   const peer_table& peers_;
   installer install_;
   machine_state state_;
-  bool wanted_ = false;  // a snapshot is
+  log_index ordered_at_;  // the commit index at the order to rebuild
+  bool wanted_ = false;   // a snapshot is
   snapshot_fetcher_actor fetcher_;
   size_t rounds_ = 0;  // how often all members were asked
   alarm again_;

@@ -1,5 +1,7 @@
 #include "actors/state/apply_queue.h"
 
+#include <algorithm>
+
 namespace troupe {
 namespace {
 
@@ -23,6 +25,11 @@ std::optional<apply_queue::item> apply_queue::take_next(log_index applied, log_i
   if (waiting_.empty() || waiting_.begin()->first != applied.next()) return std::nullopt;
   if (waiting_.begin()->second.what->last_index() > committed) return std::nullopt;
   return take_first();
+}
+
+bool apply_queue::asks_for_digest() const {
+  return std::ranges::any_of(waiting_,
+                             [](const auto& w) { return troupe::asks_for_digest(*w.second.what); });
 }
 
 apply_queue::item apply_queue::take_first() {

@@ -24,6 +24,7 @@ class apply_queue {
   std::optional<item> take_next(log_index applied, log_index committed);
   // Whether the batch that begins at `index` is here.
   bool has(log_index index) const { return waiting_.contains(index); }
+  bool asks_for_digest() const;
 
  private:
   item take_first();

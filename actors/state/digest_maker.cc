@@ -6,9 +6,7 @@
 namespace troupe {
 
 void digest_maker::begin(log_index at, machine* of) {
-  from_.reset();
   report_ = {at};
-  board_.measured().checked = self_->clock().now();
   run([&] { from_ = of != nullptr ? of->begin_digest() : nullptr; });
   publish();
 }

@@ -20,7 +20,7 @@ class digest_maker {
   digest_maker(self_ptr self, observed& board, std::function<void(const digest_report&)> ended)
       : self_(self), board_(board), ended_(std::move(ended)) {}
 
-  // `of` has the state as of `at`. Null: it cannot be asked now.
+  // `of` has the state as of `at`. Null: it cannot be asked now. Precondition: !busy().
   void begin(log_index at, machine* of);
   void on_more();
   void give_up();

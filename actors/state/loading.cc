@@ -104,7 +104,7 @@ void state_machine::on_loaded(const loaded_machine& r, const storage::snapshot_r
   if (!r.how.ok()) {
     const std::string why(r.how.message());
     if (r.touched) return fail(why);
-    if (!guarded(0, {}, [this] { rules_.set(rules_.version()); })) return;
+    if (!guarded(0, {}, [this] { rules_.remind(); })) return;
     if (absl::IsDataLoss(r.how)) return on_corrupt(from.meta().last.last, why);
     TROUPE_EVENT(error) << "the newest snapshot cannot be used: " << why;
     options_.node->board->fail(raft_errc::storage_failed, why);
@@ -125,7 +125,7 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
   applied_ = snapshot.last.last.index;
   committed_ = std::max(committed_, applied_);
   snapshots_.begin_behind(snapshot, size);
-  guarded(0, {}, [&] { rules_.set(snapshot.version); });
+  guarded(0, {}, [&] { rules_.restore(snapshot.version); });
   TROUPE_EVENT(info) << "the machine has the state of the snapshot up to " << snapshot.last.last
                      << (applied_ >= held_ ? "" : ", and of later entries");
 }

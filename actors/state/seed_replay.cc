@@ -13,8 +13,8 @@ namespace {
 absl::Status replay_batch(const batch& b, log_index applied, machine& to, machine_rules& rules) {
   constexpr uint32_t most_results = 256;
   if (b.time() && b.first_index() > applied) to.set_time(b.time());
+  rules.follow(b, b.last_index() <= to.applied_inside());
   if (b.kind() != batch_kind::commands) {
-    rules.follow(b, b.last_index() <= to.applied_inside());
     to.skip(b.last_index());
     return absl::OkStatus();
   }

@@ -35,6 +35,8 @@ snapshot_build::~snapshot_build() {
 
 void snapshot_build::begin() {
   TROUPE_EVENT(info) << "makes a snapshot up to " << meta_.last.last;
+  if (const auto* t = node_->board->tracing())
+    span_ = t->begin("raft.snapshot.build", "raft.index", meta_.last.last.index.value);
   self_->request(node_->sink, caf::infinite, begin_snapshot{meta_, since_})
       .then(
           [me = weak_from_this()](const done&) {
@@ -105,6 +107,7 @@ void snapshot_build::end(raft_errc how) {
   if (!ended) return;
   from_.reset();
   if (how == raft_errc::none) {
+    finish(span_);
     const std::chrono::duration<double> took = self_->clock().now() - began_;
     TROUPE_EVENT(info) << "made a snapshot up to " << meta_.last.last << ", of " << bytes_
                        << " bytes of state, in " << took.count() << " s";

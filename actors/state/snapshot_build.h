@@ -56,6 +56,7 @@ class snapshot_build : public std::enable_shared_from_this<snapshot_build> {
   instant began_;
   core::pace pace_;
   progress_log log_;
+  span_ptr span_;
 };
 
 }  // namespace troupe

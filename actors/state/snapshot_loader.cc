@@ -76,7 +76,7 @@ loaded_machine snapshot_loader::load() {
   state_in_file state(options_);
   try {
     machine_rules rules(*options_.into);
-    rules.set(options_.from->meta().version);
+    if (state.last()) rules.restore(options_.from->meta().version);
     auto how = state.last() ? options_.into->restore(state) : absl::OkStatus();
     if (how.ok() && options_.from->meta().seed_state) {
       how = replay_seed(*options_.from, *options_.into, rules, [&] { return state.go_on(); });
@@ -94,7 +94,12 @@ loaded_machine snapshot_loader::load() {
 snapshot_loader_actor::behavior_type snapshot_loader::behavior() {
   return {
       [this](const load_machine&) {
+        const auto* t = options_.board->tracing();
+        auto span = t != nullptr
+                        ? t->begin("raft.snapshot.load", "raft.bytes", options_.from->size())
+                        : nullptr;
         auto done = load();
+        if (done.how.ok()) finish(span);
         options_.board->post([](metrics& b) { b.restoring = {}; });
         self_->quit();
         return done;

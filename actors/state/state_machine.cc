@@ -43,6 +43,7 @@ state_machine::state_machine(handle::pointer self, options o)
     halt(machine_state::cause::diverged, diverged);
   } else if (lost.empty()) {
     if (newest) on_load_snapshot();
+    if (!diverged.empty()) snapshots_.want_another();  // which removes the mark
   } else if (damaged && damaged->last.last.index <= held_) {
     // The machine itself still has what the corrupt snapshot had.
     begin_behind(*damaged, byte_count(0));
@@ -88,6 +89,7 @@ void state_machine::advance() {
   publish();
   if (!usable()) return;
   want_answers();
+  subscribers_.serve(applied_);
   snapshots_.make_if_due();
   if (applied_ < committed_) read_gap();
 }
@@ -110,14 +112,26 @@ void state_machine::apply_one(apply_queue::item next) {
   if (const auto why = rules_.obstacle(b, b.last_index() <= stored_); !why.empty())
     return halt(machine_state::cause::unsupported,
                 "entry " + std::to_string(b.first_index().value) + " " + why);
+  std::vector<span_ptr> spans;
+  if (const auto* t = options_.node->board->tracing())
+    t->begin_each("raft.apply", {&next.what, 1}, spans);
   const bool done = b.last_index() > held_ ? apply_new(b, next.claims)
                                            : guarded(0, {}, [&] { rules_.follow(b, true); });
   if (!done) return;
+  finish(spans);
+  for (auto& c : next.claims) finish(c.span);
   applied_ = b.last_index();
   options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
   ++done_.batches;
-  if (!asks_for_digest(b)) return;
+  if (asks_for_digest(b)) begin_digest();
+}
+
+// A digest that is in progress is finished, or a large state would never get one. Of many entries
+// that ask for one, as in a replay, only the last counts.
+void state_machine::begin_digest() {
+  options_.node->board->measured().checked = self_->clock().now();
+  if (digests_.busy() || waiting_.asks_for_digest()) return;
   const bool can = applied_ >= stored_ && !snapshots_.busy();
   digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
 }
@@ -128,12 +142,9 @@ bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
     clock_.note(b.time(), self_->clock().now());
     if (!guarded(0, {}, [&] { options_.hosted->set_time(b.time()); })) return false;
   }
+  if (!guarded(0, {}, [&] { rules_.follow(b, b.last_index() <= stored_); })) return false;
   if (b.kind() == batch_kind::commands) return apply_and_count(b, claims);
-  const auto pass = [&] {
-    rules_.follow(b, b.last_index() <= stored_);
-    options_.hosted->skip(b.last_index());
-  };
-  if (!guarded(0, {}, pass)) return false;
+  if (!guarded(0, {}, [&] { options_.hosted->skip(b.last_index()); })) return false;
   if (b.kind() == batch_kind::version)
     TROUPE_EVENT(info) << "machine version " << rules_.version() << " from entry "
                        << b.last_index();
@@ -244,7 +255,7 @@ void state_machine::fail(const std::string& why) {
 }
 
 caf::result<done> state_machine::on_visit(const visit& m) {
-  if (!usable()) return make_error(raft_errc::busy);
+  if (!usable() || applied_ < version_known_from()) return make_error(raft_errc::busy);
   m.what(*options_.hosted);
   return done{};
 }
@@ -253,6 +264,7 @@ caf::result<done> state_machine::on_visit(const visit& m) {
 
 void state_machine::on_query(query& m) {
   if (state_ == state::missing || !queries_.has_space_for(m)) return refuse(m, raft_errc::busy);
+  m.index = std::max(m.index, version_known_from());
   queries_.add(std::move(m));
   watch_expiry();
   want_answers();
@@ -263,6 +275,7 @@ void state_machine::watch_expiry() {
 }
 
 void state_machine::on_tick(const tick& t) {
+  subscribers_.on_tick(t);
   if (!expiry_.on_tick(self_, t)) return;
   for (const query& q : queries_.take_expired(self_->clock().now()))
     refuse(q, q.index <= applied_ ? raft_errc::busy : raft_errc::not_leader);
@@ -290,6 +303,8 @@ void state_machine::on_answer_more() {
 void state_machine::answer(const query& q) {
   outcome answer{q.id, raft_errc::none, {}, applied_, {}};
   frames& results = answer.results;
+  const auto* t = options_.node->board->tracing();
+  auto span = t != nullptr && q.span ? t->begin("raft.query", q.span->context()) : nullptr;
   options_.hosted->set_clock(clock_.at(self_->clock().now()));
   for (const auto question : q.queries) {
     const auto count = results.size();
@@ -304,11 +319,19 @@ void state_machine::answer(const query& q) {
     }
   }
   done_.reads += results.size();
+  if (span && answer.code == raft_errc::none) finish(span), q.span->succeed();
   q.to.deliver(self_, std::move(answer));
 }
 
 void state_machine::refuse(const query& q, raft_errc why) {
   q.to.deliver(self_, outcome{q.id, why, {}, {}, {}});
+}
+
+caf::result<entry_slice> state_machine::on_read_entries(const read_entries& m) {
+  if (state_ == state::missing) return entry_slice{raft_errc::busy, {}, m.from};
+  subscribers_.add(m);
+  if (usable()) subscribers_.serve(applied_);
+  return caf::delegated<entry_slice>{};
 }
 
 caf::result<log_hash> state_machine::on_hash_log(const hash_log& m) {
@@ -328,6 +351,7 @@ state_machine_actor::behavior_type state_machine::behavior() {
       [this](apply& m) { on_apply(m); },
       [this](query& m) { on_query(m); },
       [this](const visit& m) { return on_visit(m); },
+      [this](const read_entries& m) { return on_read_entries(m); },
       [this](const hash_log& m) { return on_hash_log(m); },
       [this](const make_snapshot&) -> caf::result<made_snapshot> {
         if (!usable()) return make_error(raft_errc::busy);

@@ -39,6 +39,7 @@
 #include "actors/state/query_queue.h"
 #include "actors/state/snapshot_loader.h"
 #include "actors/state/snapshot_maker.h"
+#include "actors/state/subscribers.h"
 
 namespace troupe {
 
@@ -78,7 +79,10 @@ class state_machine {
   bool apply_commands(const batch& b, std::vector<claim>& claims);
   bool apply_run(log_index first, frames_view commands, frames& results);
   bool apply_unclaimed(log_index first, frames_view commands);
+  void begin_digest();
   void read_gap();
+  // A state on the machine's own disk may have a later version than the log has shown so far.
+  log_index version_known_from() const { return rules_.is_newest() ? log_index() : stored_; }
 
   // -- the user's code --
   template <class Call>
@@ -94,6 +98,7 @@ class state_machine {
   void answer(const query& q);
   void refuse(const query& q, raft_errc why);
   void on_tick(const tick& t);
+  caf::result<entry_slice> on_read_entries(const read_entries& m);
   caf::result<log_hash> on_hash_log(const hash_log& m);
 
   // -- loading a snapshot, and halting --
@@ -129,6 +134,7 @@ class state_machine {
   bool answering_ = false;  // answer_more is under way
   digest_maker digests_;
   snapshot_maker snapshots_;
+  subscribers subscribers_{self_, *options_.node, *options_.hosted, [this] { return usable(); }};
 
   state state_ = state::usable;
   bool load_again_ = false;

@@ -31,7 +31,9 @@ class storyteller final : public machine {
     reached = from.last();
     return absl::OkStatus();
   }
-  std::unique_ptr<digest_source> begin_digest() override { return digest_of(begin_snapshot()); }
+  std::unique_ptr<digest_source> begin_digest() override {
+    return ++digests, digest_of(begin_snapshot());
+  }
   version_range supported_versions() const override { return range_; }
   void set_version(machine_version now) override {
     EXPECT_TRUE(range_.contains(now)) << now;
@@ -42,6 +44,7 @@ class storyteller final : public machine {
 
   std::string story;
   log_index reached;
+  int digests = 0;
   bool on_disk = false;
 
  private:
@@ -63,6 +66,10 @@ class versions_test : public virtual_raft_test {
   }
 
   void start_all(std::initializer_list<uint64_t> ids, version_range range) {
+    create(ids, range);
+    await_leader();
+  }
+  void create(std::initializer_list<uint64_t> ids, version_range range) {
     genesis = members_of(ids);
     for (const auto id : ids) {
       disks.push_back(
@@ -70,7 +77,6 @@ class versions_test : public virtual_raft_test {
       machines.emplace_back();
       nodes_.push_back(open(id, range));
     }
-    await_leader();
   }
   // Peers in one process keep the handle of a node, so all are restarted together.
   void restart(const std::vector<version_range>& ranges) {
@@ -138,6 +144,39 @@ TEST_F(versions_test, a_machine_on_disk_learns_its_version_again_and_does_not_mi
   EXPECT_NE(nodes_[0].metrics().machine.halted, "");
   restart({{1, 1}});
   EXPECT_EQ(write("c"), "a0 >1 b1 c1 ");
+}
+
+TEST_F(versions_test, a_state_on_disk_is_not_taken_for_one_of_a_later_version) {
+  on_disk = true;
+  start_all({1, 2, 3}, {0, 0});
+  write("a");
+  await_leader();
+  const auto before_switch = std::make_shared<storyteller>(*machines[2]);
+  restart({{0, 1}, {0, 1}, {0, 1}});
+  machines[2] = before_switch;
+  restart({{0, 1}, {0, 1}, {1, 1}});
+  EXPECT_NE(nodes_[2].metrics().machine.halted.find("requires machine version 0"),
+            std::string::npos);
+  ASSERT_EQ(order(rebuild{node_id(3)}).code, raft_errc::none);
+  EXPECT_TRUE(run_until([&] { return nodes_[2].metrics().machine.halted.empty(); }, 10s));
+  EXPECT_EQ(machines[2]->story, "a0 >1 ");
+}
+
+TEST_F(versions_test, a_replay_computes_no_digest_for_each_old_check) {
+  start_all({1, 2, 3}, {0, 0});
+  run_until([] { return false; }, 20min);
+  EXPECT_GE(machines[0]->digests, 19);
+  restart({{}, {}, {}});
+  EXPECT_LE(machines[0]->digests, 1);
+}
+
+TEST_F(versions_test, a_new_cluster_without_the_first_rules_serves_without_a_founder) {
+  automatic = false;
+  create({1, 2, 3}, {2, 3});
+  run_until([&] { return std::ranges::all_of(nodes_, &raft::is_initialized); });
+  nodes_[2].stop();
+  await_leader();
+  EXPECT_EQ(write("a"), "a2 ");
 }
 
 TEST_F(versions_test, a_new_cluster_begins_with_the_newest_version_even_without_the_first_ones) {

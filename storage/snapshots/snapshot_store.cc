@@ -74,6 +74,7 @@ absl::StatusOr<std::unique_ptr<snapshot_store>> snapshot_store::open(env& files,
   TROUPE_TRY(opened->read_diverged());
   for (const auto& name : names)
     if (parse_name(name) && !opened->newest_) TROUPE_TRY(opened->look_at(dir + "/" + name));
+  if (!opened->diverged_.empty()) TROUPE_TRY(opened->set_aside(opened->diverged_));
   const auto& known = opened->beginning_;
   const auto& newest = opened->newest_;
   const bool is_there =
@@ -103,14 +104,20 @@ absl::Status snapshot_store::read_diverged() {
   return absl::OkStatus();
 }
 
+// The mark comes first: with it, open() quarantines the snapshot after a crash.
 absl::Status snapshot_store::mark_diverged(const std::string& why) {
-  TROUPE_TRY(set_aside(why));
+  diverged_ = why;
+  auto status = write_diverged();
+  status.Update(set_aside(why));
+  return status;
+}
+
+absl::Status snapshot_store::write_diverged() {
   const auto path = absl::StrCat(dir_, "/", diverged_file);
   TROUPE_TRY(remove_if_there(files_, path));
   TROUPE_TRY_LET(const auto to, files_.open(path, open_mode::create));
-  diverged_ = why;
   TROUPE_TRY(files_.sync_dir(dir_));
-  TROUPE_TRY(to->write(0, why + "\n"));
+  TROUPE_TRY(to->write(0, diverged_ + "\n"));
   return to->sync();
 }
 

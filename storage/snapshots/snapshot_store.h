@@ -114,6 +114,7 @@ class snapshot_store {
   std::string part_of(const log_id& last) const;
   absl::Status read_beginning();
   absl::Status read_diverged();
+  absl::Status write_diverged();
   absl::Status write_beginning(const snapshot_meta& meta);
   void copy_header();
   absl::Status look_at(const std::string& path);

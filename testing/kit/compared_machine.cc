@@ -19,7 +19,8 @@ std::string difference(const replica_history::observation& a,
     return absl::StrCat("the result ", quoted_bytes(*a.result), " for ", quoted_bytes(*b.result));
   if (a.digest && b.digest && a.digest->scheme == b.digest->scheme && a.digest != b.digest)
     return "another digest";
-  for (auto i = a.answers.begin(), j = b.answers.begin(); i != a.answers.end(); ++i, ++j)
+  if (!a.answers || !b.answers) return "";
+  for (auto i = a.answers->begin(), j = b.answers->begin(); i != a.answers->end(); ++i, ++j)
     if (*i != *j) return absl::StrCat("the answer ", quoted_bytes(*i), " for ", quoted_bytes(*j));
   return "";
 }
@@ -43,12 +44,19 @@ class finished_digest final : public digest_source {
   state_digest digest_;
 };
 
+std::optional<state_digest> finished(std::unique_ptr<digest_source> source) {
+  std::optional<state_digest> digest;
+  while (source && !digest) digest = source->next();
+  return digest;
+}
+
 }  // namespace
 
 void replica_history::compare(log_index at, observation seen, std::string_view how) {
   const auto [first, is_new] = first_.try_emplace(at, seen);
   if (is_new) return;
   if (!first->second.digest) first->second.digest = seen.digest;
+  if (!first->second.answers) first->second.answers = seen.answers;
   if (const auto what = difference(seen, first->second); !what.empty())
     fail(absl::StrCat("replicas first differ at index ", at.value, ": after ", std::string(how),
                       ", node ", seen.by.value, " has ", what, " (first seen at node ",
@@ -59,21 +67,36 @@ void replica_history::fail(const std::string& why) {
   if (failure_.empty()) failure_ = why;
 }
 
+// Nodes divide the log into runs in different ways. Those that take single commands find the exact
+// index.
 void compared_machine::apply(log_index first, frames_view commands, frames& results) {
-  for (const auto command : commands) {
-    frames one, result;
-    one.add(command.substr(prefix.size()));
-    const auto how = "the command " + quoted_bytes(*one.begin());
-    try {
-      inner_->apply(first, one, result);
-      if (result.size() != 1) throw std::length_error("it did not add exactly one result");
-    } catch (const std::exception& e) {
-      history_->fail(
-          absl::StrCat("the machine fails at index ", first.value, ", ", how, ": ", e.what()));
-      return results.add({});
-    }
-    results.add_all(result);
-    observe(first, std::string(*result.begin()), how);
+  while (!commands.empty()) {
+    const auto run = take_front(commands, id_.value % 3 == 0 ? commands.size() : 1);
+    apply_run(first, run, results);
+    first += run.size();
+  }
+}
+
+void compared_machine::apply_run(log_index first, frames_view commands, frames& results) {
+  frames bare, own;
+  for (const auto command : commands) bare.add(command.substr(prefix.size()));
+  try {
+    inner_->apply(first, bare, own);
+    if (own.size() != bare.size())
+      throw std::length_error("it did not add one result for each command");
+  } catch (const std::exception& e) {
+    history_->fail(absl::StrCat("the machine fails in the commands from index ", first.value,
+                                " on: ", e.what()));
+    return results.add_all(commands);
+  }
+  results.add_all(own);
+  const auto last = first + (bare.size() - 1);
+  auto result = own.begin();
+  for (const auto command : bare) {
+    const auto how = "the command " + quoted_bytes(command);
+    first == last ? observe(first, std::string(*result), how)
+                  : history_->compare(first, {id_, std::string(*result), {}, {}}, how);
+    ++result;
     first = first.next();
   }
 }
@@ -84,6 +107,7 @@ void compared_machine::skip(log_index last) {
 }
 
 absl::Status compared_machine::restore(snapshot_source& from) {
+  finish_late_digest();
   auto status = inner_->restore(from);
   if (status.ok())
     observe(from.last(), std::nullopt, "loading a snapshot");
@@ -94,6 +118,7 @@ absl::Status compared_machine::restore(snapshot_source& from) {
 }
 
 std::unique_ptr<snapshot_source> compared_machine::begin_snapshot() {
+  finish_late_digest();
   auto source = inner_->begin_snapshot();
   if (!source) return nullptr;
   auto marked = std::make_unique<marked_snapshot>(std::move(source));
@@ -108,19 +133,27 @@ std::unique_ptr<digest_source> compared_machine::begin_digest() {
 }
 
 std::optional<state_digest> compared_machine::digest_now() {
-  const auto source = snapshot_.expired() ? inner_->begin_digest() : nullptr;
-  std::optional<state_digest> digest;
-  while (source && !digest) digest = source->next();
-  return digest;
+  finish_late_digest();
+  return finished(snapshot_.expired() ? inner_->begin_digest() : nullptr);
+}
+
+void compared_machine::finish_late_digest() {
+  if (!late_digest_) return;
+  history_->compare(late_digest_at_, {id_, {}, finished(std::move(late_digest_)), {}},
+                    "later entries were applied during its digest");
 }
 
 void compared_machine::observe(log_index at, std::optional<std::string> result,
                                std::string_view how) {
   replica_history::observation seen{id_, std::move(result), digest_now(), {}};
-  for (const auto& question : queries_) inner_->query(question, seen.answers);
-  if (seen.answers.size() != queries_.size())
+  auto& answers = seen.answers.emplace();
+  for (const auto& question : queries_) inner_->query(question, answers);
+  if (answers.size() != queries_.size())
     return history_->fail("the machine did not add exactly one result for a query");
   history_->compare(at, std::move(seen), how);
+  if (!snapshot_.expired() || at.value % 8 != id_.value % 8) return;
+  late_digest_ = inner_->begin_digest();
+  late_digest_at_ = at;
 }
 
 }  // namespace troupe::sim

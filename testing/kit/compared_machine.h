@@ -18,7 +18,7 @@ class replica_history {
     node_id by;
     std::optional<std::string> result;  // of a command
     std::optional<state_digest> digest;
-    frames answers;
+    std::optional<frames> answers;
   };
 
   // `how` the replica got there.
@@ -60,6 +60,8 @@ class compared_machine final : public machine {
   log_time due() const override { return inner_->due(); }
 
  private:
+  void apply_run(log_index first, frames_view commands, frames& results);
+  void finish_late_digest();
   void observe(log_index at, std::optional<std::string> result, std::string_view how);
   std::optional<state_digest> digest_now();
 
@@ -67,6 +69,9 @@ class compared_machine final : public machine {
   node_id id_;
   std::vector<std::string> queries_;
   std::shared_ptr<replica_history> history_;
+  // Begun at an earlier entry, to show that later ones do not get into it.
+  std::unique_ptr<digest_source> late_digest_;
+  log_index late_digest_at_;
   std::weak_ptr<void> snapshot_;  // lives as long as the node reads one
 };
 

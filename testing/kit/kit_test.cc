@@ -75,6 +75,22 @@ struct forgets_a_field_and_has_no_digest final : forgets_a_field {
   std::unique_ptr<digest_source> begin_digest() override { return nullptr; }
 };
 
+struct depends_on_its_runs final : adder {
+  void apply(log_index first, frames_view commands, frames& results) override {
+    adder::apply(first, commands, results);
+    sum() += first.value;
+  }
+};
+
+struct digests_its_later_state final : adder {
+  struct live final : digest_source {
+    explicit live(const uint64_t* of) : sum(of) {}
+    std::optional<state_digest> next() override { return state_digest{*sum}; }
+    const uint64_t* sum;
+  };
+  std::unique_ptr<digest_source> begin_digest() override { return std::make_unique<live>(&sum()); }
+};
+
 struct has_no_snapshots final : adder {
   std::unique_ptr<snapshot_source> begin_snapshot() override { return nullptr; }
 };
@@ -126,6 +142,14 @@ TEST(kit_test, a_machine_that_forgets_a_field_in_its_snapshot_is_caught) {
   auto by_queries = trial_of<forgets_a_field_and_has_no_digest>();
   by_queries.queries = {"all"};
   expect_caught(by_queries, "has the answer");
+}
+
+TEST(kit_test, a_machine_that_depends_on_how_the_log_is_divided_is_caught) {
+  expect_caught(trial_of<depends_on_its_runs>(), "after the command");
+}
+
+TEST(kit_test, a_digest_that_sees_later_commands_is_caught) {
+  expect_caught(trial_of<digests_its_later_state>(), "during its digest");
 }
 
 TEST(kit_test, replicas_stay_equal_while_nodes_are_upgraded_and_rolled_back) {

@@ -30,6 +30,7 @@ struct choices {
   bool stale = false;                        // backup: without a leader
   std::string owner;                         // restore, recover: of the new files
   log_index after_index;                     // restore, recover: the old cluster stayed below it
+  trace_context trace;                       // of get, put, del and cas
 };
 
 struct session {

@@ -60,7 +60,9 @@ frames encoded(kv::op what, words args, uint8_t flags = 0) {
 action write(kv::op what, words args) {
   return [command = encoded(what, args)](session& s) {
     const auto o = ask_until_led(s, [&] {
-      return s.node.ask<outcome>(propose{any_request(), command}, s.chosen.patience);
+      return s.node.ask<outcome>(
+          propose{.id = any_request(), .commands = command, .trace = s.chosen.trace},
+          s.chosen.patience);
     });
     return o ? print_outcome(s, *o)
              : say(unknown, "no answer in time; the write may or may not take effect");
@@ -69,7 +71,11 @@ action write(kv::op what, words args) {
 
 std::optional<outcome> ask_machine(session& s, const frames& queries) {
   return ask_until_led(s, [&] {
-    return s.node.ask<outcome>(read{any_request(), queries, s.chosen.mode}, s.chosen.patience);
+    return s.node.ask<outcome>(read{.id = any_request(),
+                                    .queries = queries,
+                                    .mode = s.chosen.mode,
+                                    .trace = s.chosen.trace},
+                               s.chosen.patience);
   });
 }
 

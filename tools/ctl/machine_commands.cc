@@ -75,7 +75,8 @@ absl::StatusOr<action> parse_upgrade(words args) {
   return [to](session& s) { return upgrade(s, machine_version(to)); };
 }
 
-// A member gives no digest while it makes a snapshot, so the next round waits for that one's end.
+// A member gives no digest during a snapshot or another digest, so the next round waits for its
+// end.
 exit_code on_check(session& s) {
   constexpr int max_rounds = 3;
   for (int round = 1;; ++round) {
@@ -85,7 +86,8 @@ exit_code on_check(session& s) {
     if (!known) return say(refused, no_status);
     const auto at = reply->at.index;
     const auto finished = [at](const status& m) {
-      return !m.machine.owes_digest(at, m.applied) && (m.machine.check.digest || !m.making);
+      const auto& check = m.machine.check;
+      return !m.machine.owes_digest(at, m.applied) && !check.pending && (check.digest || !m.making);
     };
     member_statuses all;
     for (const auto& [id, member] : known->members.nodes())
@@ -93,8 +95,8 @@ exit_code on_check(session& s) {
           await_member(s, id, finished, [](const status& m) { return m.machine.check.pending; });
     const auto result = assess_digests(all, known->members.voters(), at);
     const bool missed = std::ranges::any_of(all, [at](const auto& m) {
-      return m.second && m.second->machine.check.at >= at &&
-             (m.second->machine.check.at > at || !m.second->machine.check.digest);
+      return m.second && m.second->machine.check.at &&
+             (m.second->machine.check.at != at || !m.second->machine.check.digest);
     });
     if (result.is == check_result::level::incomplete && missed && round < max_rounds) continue;
     show(s, result.shown);
@@ -107,10 +109,10 @@ exit_code rebuild_member(session& s, node_id who) {
   const auto reply = ask_cluster(s, rebuild{who});
   if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
   const auto last = await_member(
-      s, who, [](const status& m) { return !m.machine.diverged; },
+      s, who, [](const status& m) { return m.machine.halted.empty(); },
       [](const status& m) { return m.receiving || m.restoring; });
-  if (!last || last->machine.diverged)
-    return say(unknown, "the node still waits for a snapshot; check with `health`");
+  if (!last || !last->machine.halted.empty())
+    return say(unknown, "the node has no snapshot yet that it can use; check with `health`");
   show(s, {absl::StrCat("node ", who.value, " has the snapshot up to entry ", last->snapshot.value,
                         "\n"),
            absl::StrCat("{\"node_id\":", who.value, ",\"snapshot_index\":", last->snapshot.value,

@@ -15,7 +15,7 @@ std::string why_no_digest(const std::optional<status>& s, log_index at) {
   if (!s->machine.halted.empty()) return "has halted: " + s->machine.halted;
   if (s->applied < at) return "has not applied that entry";
   if (!s->machine.check.at) return "gives no digest: its version has none, or it loaded a snapshot";
-  if (s->machine.check.at != at) return "has begun another check";
+  if (s->machine.check.at != at) return "was busy with another check";
   return "gives no digest: its machine has none, or was making a snapshot";
 }
 

@@ -54,6 +54,8 @@ ABSL_FLAG(uint64_t, after_index, 0,
           "`restore` and `recover` begin the new log above this index too; needed only when the "
           "clock is wrong");
 ABSL_FLAG(uint64_t, request, 0, "`trace` shows only the request with this id; 0: all");
+ABSL_FLAG(std::string, traceparent, "",
+          "the W3C header of a trace to which the spans of `get`, `put`, `del` or `cas` belong");
 
 namespace troupe::tools {
 namespace {
@@ -111,6 +113,9 @@ absl::StatusOr<choices> read_choices() {
   c.owner = absl::GetFlag(FLAGS_owner);
   c.after_index = log_index(absl::GetFlag(FLAGS_after_index));
   c.request = absl::GetFlag(FLAGS_request);
+  c.trace = trace_context::parse(absl::GetFlag(FLAGS_traceparent));
+  if (!c.trace.exists() && !absl::GetFlag(FLAGS_traceparent).empty())
+    return absl::InvalidArgumentError("--traceparent: must be 00-TRACE_ID-SPAN_ID-FLAGS");
   if (const auto text = absl::GetFlag(FLAGS_if_membership); !text.empty()) {
     auto id = parse_log_id(text);
     if (!id.ok())

@@ -57,6 +57,15 @@ TEST(digest_test, it_is_equal_while_many_keys_and_pages_wait_for_their_removal) 
   }
 }
 
+TEST(digest_test, no_number_of_digests_that_were_given_up_hides_a_key) {
+  any_machine one(machine_kind::memory), twin(machine_kind::memory);
+  for (int round = 0; round < 9000; ++round) {
+    one.get().begin_digest();
+    for (auto* m : {&one, &twin}) m->run(op::set, {std::to_string(round), "v"});
+  }
+  EXPECT_EQ(digest_value(one), digest_value(twin));
+}
+
 using digest_of_machine_test = machine_test;
 
 TEST_P(digest_of_machine_test, it_is_of_the_state_at_its_beginning_and_takes_short_steps) {

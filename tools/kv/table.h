@@ -73,7 +73,8 @@ class table final : public store {
   static void destroy(buckets& all);
 
   table_view* view_ = nullptr;
-  uint16_t views_ = 0;  // the number of the newest view; entry::view has room for it
+  uint16_t unfinished_views_ = 0;  // in a row
+  uint16_t views_ = 0;             // the number of the newest view; entry::view has room for it
   int bits_ = min_bits;
   size_t size_ = 0;
   buckets buckets_;

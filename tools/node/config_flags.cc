@@ -4,6 +4,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
+#include "actors/otlp/otlp.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/values.h"
 
@@ -54,6 +55,11 @@ ABSL_FLAG(bool, auto_upgrade, true,
           "upgrade`, so that nodes can be rolled back until then");
 ABSL_FLAG(absl::Duration, check_interval, absl::Hours(1),
           "how often the members compare the digests of their states; 0: only on `ctl check`");
+ABSL_FLAG(std::string, otlp_endpoint, "",
+          "URL of an OpenTelemetry collector that takes spans as OTLP over HTTP, such as "
+          "http://127.0.0.1:4318; empty: no tracing");
+ABSL_FLAG(double, sample_ratio, 0.001,
+          "with --otlp_endpoint: the share of this node's writes and reads that are traced");
 
 namespace troupe::tools {
 namespace {
@@ -108,6 +114,13 @@ absl::StatusOr<node_config> read_config() {
   c.scrub = absl::GetFlag(FLAGS_scrub).bytes;
   c.auto_upgrade = absl::GetFlag(FLAGS_auto_upgrade);
   c.check_interval = absl::ToChronoNanoseconds(absl::GetFlag(FLAGS_check_interval));
+  c.tracing.sample_ratio = absl::GetFlag(FLAGS_sample_ratio);
+  if (const auto endpoint = absl::GetFlag(FLAGS_otlp_endpoint); !endpoint.empty()) {
+    auto sink = otlp_sink(endpoint);
+    if (!sink.ok())
+      return absl::InvalidArgumentError(absl::StrCat("--otlp_endpoint: ", sink.status().message()));
+    c.tracing.sink = *std::move(sink);
+  }
   if (const auto s = check(c); !s.ok())
     return absl::InvalidArgumentError(in_terms_of_flags(s.message()));
   return c;

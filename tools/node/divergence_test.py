@@ -40,7 +40,7 @@ class DivergenceTest(unittest.TestCase):
         self.start()
         other, _, wrong = self.nodes
         self.assertEqual(self.check()['result'], 'equal')
-        self.assertIn('has not diverged', ctl.run(other.raft_port, 'rebuild', '3')[2])
+        self.assertIn('has not halted', ctl.run(other.raft_port, 'rebuild', '3')[2])
         # Otherwise it would repeat that check at its start, and halt before it can lead.
         other.call('SET', 'after', 'the check')
         nodes.await_same_log(self, self.nodes)

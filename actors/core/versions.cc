@@ -4,6 +4,12 @@
 
 namespace troupe::core {
 
+void version_offers::hear(node_id from, const version_offer& offer, instant now) {
+  auto& last = heard_[from];
+  if (last.first != offer) changed_ = now;
+  last = {offer, now};
+}
+
 const version_offer* version_offers::offer_of(node_id id, instant now) const {
   if (id == self_) return &own_;
   const auto it = heard_.find(id);
@@ -35,6 +41,7 @@ machine_version version_offers::automatic(const membership& members, bool is_new
   for (const auto& [id, member] : members.nodes()) {
     const auto* offer = offer_of(id, now);
     if (offer == nullptr || (offer->on_order && !is_new)) return {};
+    if (id != self_ && !is_new && heard_.at(id).second < changed_) return {};
     common.oldest = std::max(common.oldest, offer->supported.oldest);
     common.newest = std::min(common.newest, offer->supported.newest);
   }

@@ -25,11 +25,12 @@ class version_offers {
   version_offers(node_id self, version_offer own, duration lifetime)
       : self_(self), own_(own), lifetime_(lifetime) {}
 
-  void hear(node_id from, const version_offer& offer, instant now) { heard_[from] = {offer, now}; }
+  void hear(node_id from, const version_offer& offer, instant now);
 
   // Why the cluster cannot switch to `to`; empty: it can.
   std::string obstacle(machine_version to, const membership& members, instant now) const;
-  // The newest version that it switches to by itself; 0: none. A new cluster has nothing to roll
+  // The newest version that it switches to by itself; 0: none. All members must have answered since
+  // the last offer changed: one may have stopped just before. A new cluster has nothing to roll
   // back to, so it needs no order.
   machine_version automatic(const membership& members, bool is_new, instant now) const;
   // Whether no member that answers lacks this version.
@@ -41,6 +42,7 @@ class version_offers {
   node_id self_;
   version_offer own_;
   duration lifetime_;
+  instant changed_ = {};
   std::map<node_id, std::pair<version_offer, instant>> heard_;
 };
 

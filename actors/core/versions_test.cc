@@ -38,6 +38,15 @@ TEST_F(versions_test, the_offer_of_a_silent_member_does_not_count) {
             "requires version 1; node 2 does not answer");
 }
 
+TEST_F(versions_test, a_member_that_stopped_just_before_the_last_upgrade_holds_back_the_switch) {
+  offers.hear(node_id(2), {{0, 3}}, at);
+  at += std::chrono::milliseconds(100);
+  offers.hear(node_id(3), {{0, 3}}, at);
+  EXPECT_FALSE(automatic());
+  offers.hear(node_id(2), {{0, 3}}, at);
+  EXPECT_EQ(automatic(), machine_version(3));
+}
+
 TEST_F(versions_test, one_member_that_wants_an_order_holds_back_all_but_a_new_cluster) {
   offers.hear(node_id(2), {{0, 3}, true}, at);
   offers.hear(node_id(3), {{0, 3}}, at);

@@ -106,13 +106,17 @@ exit_code on_check(session& s) {
 }
 
 exit_code rebuild_member(session& s, node_id who) {
+  if (const auto known = status_of(s);
+      known && known->members.contains(who) && !status_through_node(s, who))
+    return say(refused, absl::StrCat("node ", who.value, " does not answer"));
   const auto reply = ask_cluster(s, rebuild{who});
   if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
   const auto last = await_member(
       s, who, [](const status& m) { return m.machine.halted.empty(); },
       [](const status& m) { return m.receiving || m.restoring; });
-  if (!last || !last->machine.halted.empty())
-    return say(unknown, "the node has no snapshot yet that it can use; check with `health`");
+  if (!last) return say(unknown, "the node does not answer any more; check with `health`");
+  if (!last->machine.halted.empty())
+    return say(unknown, "the node has no snapshot yet that it can use: " + last->machine.halted);
   show(s, {absl::StrCat("node ", who.value, " has the snapshot up to entry ", last->snapshot.value,
                         "\n"),
            absl::StrCat("{\"node_id\":", who.value, ",\"snapshot_index\":", last->snapshot.value,

@@ -4,6 +4,7 @@
 #include <iostream>
 #include <syncstream>
 
+#include "absl/strings/numbers.h"
 #include "actors/replicated.h"
 #include "actors/transport_network.h"
 #include "storage/on_disk.h"
@@ -52,14 +53,17 @@ T or_exit(absl::StatusOr<T> made) {
 
 int main(int argc, char** argv) {
   const std::vector<std::string> args(argv, argv + argc);
-  if (args.size() < 5) return std::cerr << "usage: feed ID DATA_DIR FROM_INDEX ADDRESS...\n", 2;
+  uint64_t id = 0, from = 0;
+  if (args.size() < 5 || !absl::SimpleAtoi(args[1], &id) || id == 0 || id > args.size() - 4 ||
+      !absl::SimpleAtoi(args[3], &from))
+    return std::cerr << "usage: feed ID DATA_DIR FROM_INDEX tcp://HOST:PORT|ipc://PATH...\n", 2;
   caf::actor_system_config config;
   prepare(config);
   caf::actor_system system(config);
   std::map<node_id, std::string> members;
   for (size_t i = 4; i < args.size(); ++i) members[node_id(i - 3)] = args[i];
   node_options o;
-  o.id = node_id(std::strtoull(args[1].c_str(), nullptr, 10));
+  o.id = node_id(id);
   o.genesis = core::membership::of_majority(members);
   o.storage = or_exit(storage::open_on_disk(args[2], o.id));
   o.snapshots = or_exit(storage::open_snapshots(args[2]));
@@ -71,7 +75,7 @@ int main(int argc, char** argv) {
   auto node = node_of(posts).value();  // NOLINT(bugprone-unchecked-optional-access): it is local
   network.publish(node);
 
-  std::thread printer(print_posts, node, log_index(std::strtoull(args[3].c_str(), nullptr, 10)));
+  std::thread printer(print_posts, node, log_index(from));
   const caf::scoped_actor self(system);
   for (std::string line; std::getline(std::cin, line);) {
     const auto header = line.substr(0, trace_context::parse(line.substr(0, 55)).exists() ? 56 : 0);

@@ -1,6 +1,8 @@
 // The settings that a node is started with; named as in openraft where openraft has them.
 #pragma once
 
+#include <set>
+
 #include "absl/status/status.h"
 #include "actors/core/compaction.h"
 #include "actors/core/progress.h"
@@ -41,6 +43,11 @@ struct node_config {
   // on `check_states`.
   duration check_interval = std::chrono::hours(1);
   tracing_options tracing = {};
+  // For a committed command that kills its machine at every start. With `log_each_entry` the last
+  // line of the node's log names it. The machine never gets `skip_entries`, which must be the same
+  // on all members, and stay until each has a later snapshot.
+  bool log_each_entry = false;
+  std::set<log_index> skip_entries = {};
 };
 
 // Whether a node can run with this config. The error is kInvalidArgument with one line, "NAME:

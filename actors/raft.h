@@ -90,6 +90,9 @@ struct write_options {
   commit_callback on_commit = {};
   // The W3C header of the caller's trace, for the write's spans (spans.h). Read during the call.
   std::string_view traceparent = {};
+  // The command makes the state smaller. On a full disk it goes into the log's reserve, and a
+  // snapshot follows. A few MiB of such commands fit, and the shortest fit longest.
+  bool frees_space = false;
 };
 
 class subscription;

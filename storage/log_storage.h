@@ -157,6 +157,9 @@ class log_storage {
   // has allocated, until there is room again. A snapshot may fit into it, after which the log can
   // be purged.
   virtual absl::Status lend_room() { return absl::OkStatus(); }
+  // While the disk is full: how many bytes of batches may still go into the reserve. Enough is left
+  // then for the few entries that keep a cluster alive.
+  virtual byte_count reserve_left() const { return {}; }
   // How much more the disk can take, beside the reserve; no_bound when that is unknown.
   virtual byte_count free_space() const { return no_bound; }
 

@@ -136,6 +136,45 @@ TEST_F(small_disk_test, a_full_disk_gets_room_from_its_own_log) {
     ASSERT_TRUE(s.write_somewhere(10s)) << i << ": the other files stay, and the log gives way";
 }
 
+// The state stays larger than what the log can lend, so no snapshot makes room.
+class outgrown_disk_test : public small_disk_test {
+ protected:
+  void fill_with_state(const std::vector<node_id>& ids) {
+    auto& s = *stage_;
+    for (const auto id : ids) s.nodes().fill_disk(id);
+    for (int i = 0; i < 100 && s.write(s.leader(), 1s, 20'000).code == raft_errc::none;) ++i;
+    s.run_for(3s);
+    ASSERT_EQ(s.write(s.await_leader()).code, raft_errc::read_only);
+  }
+  raft_errc free_space(size_t bytes) {
+    const auto answer = stage_->begin_write(stage_->leader(), bytes, 1, /*frees_space=*/true);
+    stage_->run_until([&] { return answer->has_value(); }, 5s);
+    return answer->value_or(outcome{{}, raft_errc::outcome_unknown, {}, {}, {}}).code;
+  }
+};
+
+TEST_F(outgrown_disk_test, commands_that_free_space_go_into_the_reserve_and_the_shortest_longest) {
+  auto& s = play_on(MiB(16), MiB(1), 2 << 20);
+  fill_with_state(s.nodes().ids());
+  int taken = 0;
+  while (taken < 2000 && free_space(1000) == raft_errc::none) ++taken;
+  EXPECT_GT(taken, 0);
+  EXPECT_EQ(free_space(1000), raft_errc::read_only);
+  EXPECT_EQ(free_space(16), raft_errc::none);
+  EXPECT_EQ(s.nodes().up(), s.nodes().ids());
+}
+
+TEST_F(outgrown_disk_test, a_leader_whose_followers_are_full_takes_only_commands_that_free_space) {
+  auto& s = play_on(MiB(16), MiB(1), 2 << 20);
+  auto followers = s.nodes().ids();
+  std::erase(followers, leader_);
+  fill_with_state(followers);
+  EXPECT_EQ(s.read(s.leader()).code, raft_errc::none);
+  EXPECT_EQ(free_space(16), raft_errc::none);
+  for (const auto id : followers) s.nodes().give_room(id);
+  EXPECT_TRUE(s.write_somewhere(10s));
+}
+
 // One vote elects, so each start of the second node adds an entry to its log that nobody commits.
 // The first one's log can take the place of these entries.
 TEST(full_disk_of_elections_test, it_is_left_to_others_to_lead) {

@@ -70,9 +70,10 @@ peer_actor stage::door(node_id at) {
   return door;
 }
 
-pending<outcome> stage::begin_write(node_id at, size_t bytes, size_t count) {
+pending<outcome> stage::begin_write(node_id at, size_t bytes, size_t count, bool frees_space) {
   const auto op = truth_.begin_write(count);
   propose m{request_id(++requests_), {}};
+  m.frees_space = frees_space;
   for (const auto command : truth_.commands_of(op)) m.commands.add(encode_command(command, bytes));
   auto answer = std::make_shared<std::optional<outcome>>();
   scheduler_.system().spawn([this, op, answer, m, to = door(at)](caf::event_based_actor* self) {

@@ -41,7 +41,8 @@ class stage {
 
   // -- requests of clients and operators, over links that are never cut --
   // `count` commands of `bytes` bytes each, in one message.
-  pending<outcome> begin_write(node_id at, size_t bytes = 16, size_t count = 1);
+  pending<outcome> begin_write(node_id at, size_t bytes = 16, size_t count = 1,
+                               bool frees_space = false);
   pending<outcome> begin_read(node_id at, read_mode mode = read_mode::linearizable);
   pending<admin_reply> begin(node_id at, admin_command command,
                              duration patience = std::chrono::seconds(5));

@@ -42,6 +42,7 @@ class watched_storage final : public storage::log_storage {
   bool has_room() const override { return watched_->has_room(); }
   absl::Status make_room() override { return watched_->make_room(); }
   absl::Status lend_room() override { return watched_->lend_room(); }
+  byte_count reserve_left() const override { return watched_->reserve_left(); }
   byte_count free_space() const override { return watched_->free_space(); }
   absl::StatusOr<std::vector<batch_ptr>> read(log_index from, byte_count most) override;
   absl::StatusOr<std::vector<batch_ptr>> find(const storage::missing_batches& wanted,

@@ -39,6 +39,17 @@ struct measurements {
       instant()};  // when the states were last compared, or the node started
   // What the disk can still take, as of the last sync of the log; 0 while writes are refused.
   std::atomic<byte_count> room{no_bound};
+  // While writes are refused: what commands may take of the log's reserve until the next sync.
+  std::atomic<uint64_t> spare{0};
+  // This node leads, and takes only commands that free space.
+  std::atomic<bool> short_of_space{false};
+
+  // False, and nothing is taken, unless `least` bytes are spare.
+  bool take_spare(uint64_t bytes, uint64_t least) {
+    for (auto left = spare.load(); left >= std::max(bytes, least);)
+      if (spare.compare_exchange_weak(left, left - bytes)) return true;
+    return false;
+  }
 
   // How long the sync has taken so far that runs now; 0: none does.
   duration syncing(instant now) const { return std::max(duration(), now - sync_began.load()); }

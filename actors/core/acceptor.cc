@@ -109,7 +109,8 @@ const char* acceptor::malformed(const append_request& request) const {
   return nullptr;
 }
 
-append_decision acceptor::on_append_request(const append_request& request, instant now, bool full) {
+append_decision acceptor::on_append_request(const append_request& request, instant now, bool full,
+                                            byte_count spare) {
   TROUPE_SPAN(trace, "acceptor.append",
               "n" << state_.id << " previous=" << request.previous
                   << " batches=" << request.batches.size());
@@ -136,10 +137,12 @@ append_decision acceptor::on_append_request(const append_request& request, insta
     return append_refusal{reply, "its previous entry is not in our log"};
   }
   const auto commands = [](const batch_ptr& b) { return b->kind() == batch_kind::commands; };
-  if (full && std::ranges::any_of(request.batches, commands)) {
+  if (full && std::ranges::any_of(request.batches, commands) &&
+      !(request.use_reserve && fit(request.batches, spare))) {
     // What is applied can make way for a snapshot, so the node must learn what is committed.
     on_committed(std::min(request.committed, request.previous.index));
-    const auto reply = reply_to(request, verdict::failed);
+    auto reply = reply_to(request, verdict::failed);
+    reply.disk_full = true;
     const auto missing =
         std::ranges::find_if(request.batches, [&](const batch_ptr& b) { return lacks(b->last()); });
     if (missing == request.batches.end()) return accept(request);
@@ -151,6 +154,12 @@ append_decision acceptor::on_append_request(const append_request& request, insta
     return accepted_append{before, {}, reply, /*wait_for_flush=*/true};
   }
   return accept(request);
+}
+
+bool acceptor::fit(const std::vector<batch_ptr>& batches, byte_count spare) const {
+  byte_count size;
+  for (const auto& b : batches) size += lacks(b->last()) ? b->size().value : 0;
+  return size <= spare;
 }
 
 append_decision acceptor::accept(const append_request& request) {

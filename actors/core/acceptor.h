@@ -106,8 +106,9 @@ class acceptor {
 
   // `full`: the disk has no space for commands. Requests with commands are refused, but still count
   // as a sign of the leader's life. The small entries that elect a leader, change the members or
-  // tell the time still fit.
-  append_decision on_append_request(const append_request& request, instant now, bool full = false);
+  // tell the time still fit, and so do `spare` bytes of commands if the request may use them.
+  append_decision on_append_request(const append_request& request, instant now, bool full = false,
+                                    byte_count spare = {});
 
   // -- snapshots --------------------------------------------------------------------------------
 
@@ -182,6 +183,8 @@ class acceptor {
   const char* malformed(const append_request& request) const;
   void hear_of_leader(instant now);
   void keep_promise();
+
+  bool fit(const std::vector<batch_ptr>& batches, byte_count spare) const;
 
   state state_;
   timing timing_;

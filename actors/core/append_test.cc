@@ -263,6 +263,20 @@ TEST(append_test, who_has_no_room_for_commands_still_learns_what_is_committed) {
   EXPECT_EQ(a.committed(), log_index(3));
 }
 
+TEST(append_test, a_full_follower_takes_commands_that_may_use_its_reserve_and_fit) {
+  auto request = from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)}, 4);
+  const auto takes = [&](byte_count spare) {
+    auto a = follower(log_of({{one, 3}}), won(3, 3));
+    a.on_append_request(request, time_zero, /*full=*/true, spare);
+    return a.log().last_index() == log_index(4);
+  };
+  const auto size = request.batches[0]->size();
+  EXPECT_FALSE(takes(size));
+  request.use_reserve = true;
+  EXPECT_TRUE(takes(size));
+  EXPECT_FALSE(takes(byte_count(size.value - 1)));
+}
+
 TEST(append_test, who_has_no_room_for_commands_removes_what_they_would_replace) {
   auto a = follower(log_of({{one, 3}, {two, 9}}), won(3, 3));
   const auto request = from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)}, 4);

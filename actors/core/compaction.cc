@@ -25,12 +25,15 @@ uint64_t entries_within(byte_count bytes, const growth& since) {
 
 }  // namespace
 
+bool is_automatic(const compaction& policy) {
+  return policy.snapshot_after_entries != 0 || policy.snapshot_after_bytes;
+}
+
 bool snapshot_is_due(const compaction& policy, const growth& since) {
   const bool entries =
       policy.snapshot_after_entries != 0 && since.entries >= policy.snapshot_after_entries;
   const bool bytes = policy.snapshot_after_bytes && since.bytes >= policy.snapshot_after_bytes;
-  const bool by_itself = policy.snapshot_after_entries != 0 || policy.snapshot_after_bytes;
-  const bool room = by_itself && room_runs_short(since) && is_worth_its_room(since);
+  const bool room = is_automatic(policy) && room_runs_short(since) && is_worth_its_room(since);
   return since.entries > 0 && (room || ((entries || bytes) && since.bytes >= since.size));
 }
 

@@ -41,6 +41,9 @@ struct growth {
   byte_count room = no_bound;
 };
 
+// Whether a node takes snapshots without an order.
+bool is_automatic(const compaction& policy);
+
 // A snapshot costs its size, so none is due for less log than that, whatever the policy says. But
 // the log may not take the room that the next snapshot needs: where it would, one is due earlier.
 bool snapshot_is_due(const compaction& policy, const growth& since);

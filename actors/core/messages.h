@@ -66,6 +66,7 @@ struct append_request {
   // See time_offset.h. Empty: the leader does not know it yet.
   std::optional<std::chrono::seconds> time_offset = std::chrono::seconds(0);
   std::vector<traced_write> traces = {};  // in the batches
+  bool use_reserve = false;               // the leader takes only commands that free space
 };
 
 enum class verdict : uint8_t {
@@ -92,6 +93,8 @@ struct append_reply {
   std::chrono::milliseconds clock_set_by{0};
   log_index applied = {};  // by the follower's state machine; 0: not known
   version_offer versions = {};
+  // With `failed`: that is the only reason, and the follower follows the leader all the same.
+  bool disk_full = false;
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has

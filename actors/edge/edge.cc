@@ -91,6 +91,8 @@ request_id edge::next_id() { return request_id(options_.node.value << 48 | ++req
 
 // Under the mutex, the watchdog finds a load either in its intake or among the sent ones.
 void edge::on_wake() {
+  // The destructor refuses what was not sent; of the rest it cannot tell whether it happened.
+  if (options_.board->ended()) return;
   const std::lock_guard lock(options_.from->sending);
   send_writes();
   send_reads();
@@ -102,6 +104,7 @@ void edge::send_writes() {
     if (!load) return;
     propose m{next_id(), std::move(load->items)};
     m.only_under = load->under.only_under;
+    m.frees_space = load->under.frees_space;
     m.trace = load->trace;
     m.notify_commit = !load->on_commit.empty();
     const bool last = load->last;

@@ -40,6 +40,7 @@ class intake {
     read_mode mode = read_mode::linearizable;  // of queries
     duration deadline{};
     bool only_futures = false;  // its callbacks fulfil futures, and run no code of the program
+    bool frees_space = false;
 
     bool operator==(const terms&) const = default;
   };

@@ -70,6 +70,7 @@ void leader::end(raft_errc why) {
 // know them. So before anything else is committed, none of these nodes can come back empty and vote
 // again. It also has the addresses of members that were found elsewhere.
 void leader::write_first_entry() {
+  note_space();
   if (directories_.knows_incarnations()) return tend_members();
   if (options_.moved) return write_membership(options_.members);
   gathering_.add_entry({});
@@ -86,7 +87,7 @@ raft_errc leader::refuse_now(size_t bytes) const {
 caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_SPAN(debug, "leader.propose", "request=" << m.id << " commands=" << m.commands.size());
   const size_t bytes = m.commands.bytes().size();
-  if (full_) return refusal(m.id, raft_errc::read_only);
+  if (!has_space_for(m)) return refusal(m.id, raft_errc::read_only);
   if (handover_ && handover_->closed) return refusal(m.id, raft_errc::busy);
   if (const auto why = refuse_now(bytes); why != raft_errc::none) return refusal(m.id, why);
   // No machine could apply a command from before its oldest version.
@@ -269,6 +270,8 @@ void leader::on_acked(const acked& m) {
   if (!followers_.current(m.from, m.session)) return;
   replaced_.erase(m.from);
   relief_.machine().on_follower(m.from, m.applied);
+  relief_.on_follower_disk(m.from, m.disk_full);
+  note_space();
   directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
   protocol_.on_clock(m.from, m.clock, m.sent, now(), m.clock_set_by);
   machines_.offers.hear(m.from, m.versions, now());

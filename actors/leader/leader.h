@@ -194,6 +194,8 @@ class leader {
   // -- while it cannot serve (relief.cc) --
   bool can_serve() const { return !full_ && !state_missing_; }
   void note_disk(bool full);
+  void note_space();
+  bool has_space_for(const propose& m);
   void make_room();
   void refuse_gathered(raft_errc why);
   void on_machine_state(const machine_state& m);

@@ -1,6 +1,7 @@
 // A leader that cannot serve transfers its leadership to a node that can, and one with a slow disk
 // or a stalled machine to a node that is better off. Otherwise it goes on. With a full disk it
-// refuses commands and answers reads; heartbeats and its own few entries use the storage's reserve.
+// answers reads and refuses commands, as it does when so many followers are full that none could be
+// committed. Its own few entries, and commands that free space, use the storage's reserve.
 // Without a state in its machine it applies nothing: it leads because no other node has all of its
 // log, and brings the others up to date.
 #include "actors/leader/relief.h"
@@ -13,11 +14,30 @@ namespace troupe {
 
 void leader::note_disk(bool full) {
   if (full == std::exchange(full_, full)) return;
+  note_space();
   relief_.begin_anew(now());
   if (!full) return;
   refuse_gathered(raft_errc::read_only);
   make_room();
   watch();
+}
+
+void leader::note_space() {
+  const auto& full = relief_.full_followers();
+  const auto has_space = [&](node_id id) { return !full.contains(id); };
+  options_.node->board->measured().short_of_space =
+      full_ ||
+      (!full.empty() && !protocol_.members().satisfied(core::quorum_kind::write, has_space));
+}
+
+// The margin grows with the commands, so that the shortest, which may clear the whole state, still
+// fit when others have used up the reserve.
+bool leader::has_space_for(const propose& m) {
+  auto& measured = options_.node->board->measured();
+  if (!full_ && !measured.short_of_space.load(std::memory_order_relaxed)) return true;
+  const uint64_t bytes = m.commands.bytes().size(), with_header = bytes + 256;
+  const uint64_t margin = std::min<uint64_t>(bytes, 64) * 256;
+  return m.frees_space && (!full_ || measured.take_spare(with_header, with_header + margin));
 }
 
 // The log gives up what it keeps for followers behind the newest snapshot, and another one is due.
@@ -40,6 +60,7 @@ void leader::refuse_gathered(raft_errc why) {
 void leader::on_machine_state(const machine_state& m) {
   state_missing_ = m.missing;
   relief_.begin_anew(now());
+  if (state_missing_) make_way();
   watch();
 }
 

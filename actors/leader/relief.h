@@ -17,6 +17,10 @@ class relief {
       : backoff_(shortest_pause, std::chrono::minutes(1)), machine_(timing) {}
 
   machine_watch& machine() { return machine_; }
+  void on_follower_disk(node_id id, bool full) {
+    full ? void(full_.insert(id)) : void(full_.erase(id));
+  }
+  const std::set<node_id>& full_followers() const { return full_; }
 
   bool may_ask(instant now) const { return now >= next_; }
   const std::set<node_id>& declined() const { return declined_; }
@@ -33,7 +37,7 @@ class relief {
   }
 
  private:
-  std::set<node_id> declined_;
+  std::set<node_id> declined_, full_;
   instant next_;
   core::backoff backoff_;
   machine_watch machine_;

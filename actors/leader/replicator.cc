@@ -188,6 +188,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.batches = std::move(batches);
   request.time = clock_.at(now());
   request.time_offset = options_.node->board->time_offset();
+  request.use_reserve = options_.node->board->measured().short_of_space;
   // This deadline is an upper bound. The progress gives up a payload earlier, by what it has
   // measured.
   const auto deadline = size ? timing().rpc_timeout(progress_.in_flight()) + timing().slowest_disk
@@ -225,7 +226,10 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   if (!sent) return false;
   // The sender may not even be the follower: an address may lead to another node by mistake.
   refuses_ = reply.verdict == core::verdict::failed;
-  if (refuses_) return on_error(ticket), false;
+  if (refuses_) {
+    if (reply.disk_full && reply.incarnation == incarnation_) tell_leader(reply, *sent);
+    return on_error(ticket), false;
+  }
   if (is_replaced(reply)) return on_replaced(ticket), false;
   paused_ = unreachable_ = replaced_ = false;
   if (reply.verdict == core::verdict::rejected) {
@@ -241,14 +245,19 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
     on_conflict(ticket, reply.hint);
   }
   last_answer_ = now();
-  // After a conflict the leader may still count entries that the follower has lost, and must not
-  // register one of those for its start.
+  tell_leader(reply, *sent);
+  return true;
+}
+
+// After a conflict the leader may still count entries that the follower has lost, and must not
+// register one of those for its start.
+void replicator::tell_leader(const core::append_reply& reply, instant sent) {
+  const bool matched = reply.verdict == core::verdict::matched;
   const auto durable = matched ? reply.durable : log_id{};
   const auto started = matched ? reply.started : log_id{};
-  self_->send(options_.leader,
-              acked{options_.session, options_.peer, durable, *sent, reply.round, incarnation_,
-                    reply.clock, started, reply.clock_set_by, reply.applied, reply.versions});
-  return true;
+  self_->send(options_.leader, acked{options_.session, options_.peer, durable, sent, reply.round,
+                                     incarnation_, reply.clock, started, reply.clock_set_by,
+                                     reply.applied, reply.versions, reply.disk_full});
 }
 
 // The follower is the node with the registered data directory or, without one, with the first that

@@ -62,6 +62,7 @@ class replicator {
   // -- from the follower --
   void on_reply(uint64_t ticket, const core::append_reply& reply);
   bool take(uint64_t ticket, const core::append_reply& reply);
+  void tell_leader(const core::append_reply& reply, instant sent);
   void on_conflict(uint64_t ticket, const log_id& hint);
   void on_error(uint64_t ticket);
   bool is_replaced(const core::append_reply& reply);

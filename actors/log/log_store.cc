@@ -193,6 +193,8 @@ absl::Status log_store::look_for_space() {
     looked_ = now;
     board_->measured().room = full ? byte_count(0) : storage_->free_space();
   }
+  // Half of it, since what was taken may not have been appended yet.
+  board_->measured().spare = full ? storage_->reserve_left().value / 2 : 0;
   if (full == std::exchange(full_, full)) return absl::OkStatus();
   board_->post([&](metrics& b) { b.disk_full = full; });
   if (full)
@@ -296,6 +298,7 @@ void log_store::on_tick(const tick& t) {
     auto status = look_for_space();
     if (status.ok() && full_ && self_->clock().now() >= appended_ + last_writes)
       status = storage_->lend_room();
+    if (status.ok()) status = look_for_space();
     if (!status.ok()) fail(status);
   }
   if (!scrub_again_.on_tick(self_, t)) return;

@@ -53,6 +53,7 @@ struct propose {
   // another cluster may be at the leader's address by now. 0: any.
   uint64_t incarnation = 0;
   trace_context trace = {};
+  bool frees_space = false;  // as in write_options
 };
 // A plain message to the proposer, before the outcome: the commands are committed and will be
 // applied.
@@ -300,6 +301,7 @@ struct acked {
   std::chrono::milliseconds clock_set_by{0};
   log_index applied = {};
   core::version_offer versions = {};
+  bool disk_full = false;
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.

@@ -110,6 +110,7 @@ parts encode(const core::append_request& m) {
     put(write.batch, out->mutable_batch());
     put(write.context, out->mutable_context());
   }
+  h.set_use_reserve(m.use_reserve);
   return with_batches(h, m.batches);
 }
 
@@ -129,6 +130,7 @@ bool decode(received bytes, core::append_request& m) {
   m.founded = log_time(h.founded());
   m.time_offset = offset_of(h.time_offset());
   if (h.time_offset_unknown()) m.time_offset.reset();
+  m.use_reserve = h.use_reserve();
   m.traces.clear();
   for (const auto& write : h.traces())
     m.traces.push_back({get(write.batch()), get(write.context())});
@@ -149,6 +151,7 @@ parts encode(const core::append_reply& m) {
   if (m.started) put(m.started, h.mutable_started());
   h.set_clock_set_by(m.clock_set_by.count());
   h.set_applied(m.applied.value);
+  h.set_disk_full(m.disk_full);
   if (m.versions != core::version_offer()) put(m.versions, h.mutable_versions());
   return only(h);
 }
@@ -168,7 +171,8 @@ bool decode(received bytes, core::append_reply& m) {
        get(h.started()),
        std::chrono::milliseconds(h.clock_set_by()),
        log_index(h.applied()),
-       get(h.versions())};
+       get(h.versions()),
+       h.disk_full()};
   return true;
 }
 
@@ -244,6 +248,7 @@ parts encode(const propose& m) {
   h.set_hops(m.hops);
   if (m.only_under) put(m.only_under, h.mutable_only_under());
   h.set_notify_commit(m.notify_commit);
+  h.set_frees_space(m.frees_space);
   h.set_patience_ms(ms_of(m.patience));
   h.set_incarnation(m.incarnation);
   if (m.trace.sampled) put(m.trace, h.mutable_trace());
@@ -258,6 +263,7 @@ bool decode(received bytes, propose& m) {
   m.hops = h.hops();
   m.only_under = get(h.only_under());
   m.notify_commit = h.notify_commit();
+  m.frees_space = h.frees_space();
   if (h.patience_ms() != 0) m.patience = of_ms(h.patience_ms());
   m.incarnation = h.incarnation();
   m.trace = get(h.trace());

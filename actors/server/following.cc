@@ -40,14 +40,21 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
     return;
   }
-  auto decision = voter_.on_append_request(m, now(), node().board->disk_full());
+  const bool full = node().board->disk_full();
+  auto& measured = node().board->measured();
+  auto decision = voter_.on_append_request(m, now(), full, byte_count(measured.spare));
   const auto describe = [this, clock = node().clock.read(now())](core::append_reply& reply) {
     reply.applied = node().board->measured().applied.load(std::memory_order_relaxed);
     reply.versions = node().versions;
     reply.clock = clock.time;
     reply.clock_set_by = clock.since_start.set;
   };
-  if (auto* accepted = std::get_if<core::accepted_append>(&decision)) describe(accepted->reply);
+  if (auto* accepted = std::get_if<core::accepted_append>(&decision)) {
+    describe(accepted->reply);
+    accepted->reply.disk_full |= full;
+    if (full)
+      for (const auto& b : accepted->batches) measured.take_spare(b->size().value, 0);
+  }
   if (auto* refused = std::get_if<core::append_refusal>(&decision)) describe(refused->reply);
   if (const auto heard = voter_.cluster_committed(); heard > voter_.committed())
     node().board->post([&](metrics& all) { all.cluster_committed = heard; });

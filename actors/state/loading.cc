@@ -90,7 +90,7 @@ void state_machine::load(const opened_snapshot& o) {
     return go_on();
   }
   const bool own_thread = options_.node->storage_blocks || options_.hosted->blocks();
-  const snapshot_loader::options how{options_.hosted, o.from, stop_loading_, options_.node->board,
+  const snapshot_loader::options how{options_.hosted, o.from, stop_loading_, options_.node,
                                      own_thread};
   const auto loader =
       own_thread ? self_->spawn<caf::linked + caf::detached>(as_actor<snapshot_loader>, how)

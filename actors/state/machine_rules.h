@@ -1,11 +1,13 @@
-// The version that a machine follows as it goes through snapshots and log.
+// What a machine gets as it goes through snapshots and log: its version, and the commands.
 #pragma once
 
 #include <algorithm>
 #include <string>
 
 #include "actors/machine.h"
+#include "actors/node_config.h"
 #include "proto/batch.h"
+#include "proto/trace.h"
 
 namespace troupe {
 
@@ -13,7 +15,9 @@ namespace troupe {
 // already.
 class machine_rules {
  public:
-  explicit machine_rules(machine& of) : machine_(&of), supported_(of.supported_versions()) {}
+  // Both outlive this object.
+  machine_rules(machine& of, const node_config& config)
+      : machine_(&of), config_(&config), supported_(of.supported_versions()) {}
 
   machine_version version() const { return version_; }
   // False in a new log, until it has switched to the oldest version of the machine.
@@ -53,6 +57,23 @@ class machine_rules {
       machine_->migrate(version_);
     }
   }
+  // The result of a skipped entry is empty.
+  void apply(log_index first, frames_view commands, frames& results) {
+    const auto& skipped = config_->skip_entries;
+    if (!config_->log_each_entry && skipped.lower_bound(first) == skipped.end())
+      return machine_->apply(first, commands, results);
+    for (; !commands.empty(); first = first.next()) {
+      const auto one = take_front(commands, 1);
+      if (skipped.contains(first)) {
+        TROUPE_EVENT(warn) << "skipping entry " << first;
+        machine_->skip(first);
+        results.add({});
+        continue;
+      }
+      if (config_->log_each_entry) TROUPE_EVENT(warn) << "applying entry " << first;
+      machine_->apply(first, one, results);
+    }
+  }
 
  private:
   void set(machine_version v) {
@@ -61,6 +82,7 @@ class machine_rules {
   }
 
   machine* machine_;
+  const node_config* config_;
   version_range supported_;
   machine_version version_;
   bool has_state_ = false;

@@ -23,7 +23,7 @@ absl::Status replay_batch(const batch& b, log_index applied, machine& to, machin
     const auto some = take_front(rest, index <= applied ? 1 : most_results);
     if (index > applied) {
       frames results;
-      to.apply(index, some, results);
+      rules.apply(index, some, results);
       if (results.size() != some.size())
         return absl::InternalError("did not give one result for each command");
     }

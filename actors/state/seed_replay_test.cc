@@ -51,7 +51,8 @@ std::string calls_of_replay(log_index on_disk) {
   EXPECT_TRUE(to->finish().ok());
   call_recorder recorder;
   recorder.on_disk = on_disk;
-  machine_rules rules(recorder);
+  const node_config config;
+  machine_rules rules(recorder, config);
   EXPECT_EQ(replay_seed(**storage::snapshot_reader::open(files, "d/seed"), recorder, rules,
                         [] { return absl::OkStatus(); }),
             absl::OkStatus());

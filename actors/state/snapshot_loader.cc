@@ -17,7 +17,7 @@ namespace {
 // the normal priority.
 void give_way(const snapshot_loader::options& o) {
   constexpr int a_tenth_of_a_busy_core = 10;
-  if (o.own_thread && others_serve(o.board->get()))
+  if (o.own_thread && others_serve(o.node->board->get()))
     ::setpriority(PRIO_PROCESS, static_cast<id_t>(::syscall(SYS_gettid)), a_tenth_of_a_busy_core);
 }
 
@@ -42,7 +42,7 @@ class state_in_file final : public snapshot_source {
     if (std::exchange(reported_, from_.position()) == from_.position()) return absl::OkStatus();
     give_way(options_);
     const snapshot_progress so_far{from_.position(), from_.size()};
-    options_.board->post([&](metrics& m) { m.restoring = so_far; });
+    options_.node->board->post([&](metrics& m) { m.restoring = so_far; });
     log_.note(so_far, now());
     return absl::OkStatus();
   }
@@ -75,7 +75,7 @@ loaded_machine snapshot_loader::load() {
   if (auto whole = options_.from->verify(wanted); !whole.ok()) return {whole, false};
   state_in_file state(options_);
   try {
-    machine_rules rules(*options_.into);
+    machine_rules rules(*options_.into, options_.node->config);
     if (state.last()) rules.restore(options_.from->meta().version);
     auto how = state.last() ? options_.into->restore(state) : absl::OkStatus();
     if (how.ok() && options_.from->meta().seed_state) {
@@ -94,13 +94,13 @@ loaded_machine snapshot_loader::load() {
 snapshot_loader_actor::behavior_type snapshot_loader::behavior() {
   return {
       [this](const load_machine&) {
-        const auto* t = options_.board->tracing();
+        const auto* t = options_.node->board->tracing();
         auto span = t != nullptr
                         ? t->begin("raft.snapshot.load", "raft.bytes", options_.from->size())
                         : nullptr;
         auto done = load();
         if (done.how.ok()) finish(span);
-        options_.board->post([](metrics& b) { b.restoring = {}; });
+        options_.node->board->post([](metrics& b) { b.restoring = {}; });
         self_->quit();
         return done;
       },

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "absl/status/status.h"
-#include "actors/board/observed.h"
+#include "actors/board/node_context.h"
 #include "actors/machine.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/messages.h"
@@ -38,7 +38,7 @@ class snapshot_loader {
     std::shared_ptr<machine> into;
     std::shared_ptr<storage::snapshot_reader> from;
     std::shared_ptr<std::atomic<bool>> stop;  // set when the node ends
-    std::shared_ptr<observed> board;
+    context_ptr node;
     bool own_thread = false;
   };
 

@@ -21,6 +21,13 @@ void snapshot_maker::note(const batch& b) {
   if (const auto next = switch_in(b)) now_.version = std::max(now_.version, next->to);
   since_.entries += b.last_index().next().value - b.first_index().value;
   since_.bytes += b.size().value;
+  // These commands free space, which only a smaller snapshot gives back.
+  if (b.kind() == batch_kind::commands && node_->board->measured().spare != 0 &&
+      core::is_automatic(node_->now->compaction())) {
+    wanted_ = true;
+    backoff_.reset();
+    if (not_before_ > self_->clock().now() + std::chrono::seconds(1)) make_later();
+  }
 }
 
 void snapshot_maker::begin_behind(const storage::snapshot_meta& snapshot, byte_count size) {

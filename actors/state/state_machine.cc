@@ -32,7 +32,7 @@ state_machine::state_machine(handle::pointer self, options o)
       options_(std::move(o)),
       held_(options_.hosted->applied()),
       stored_(options_.hosted->applied_inside()),
-      rules_(*options_.hosted),
+      rules_(*options_.hosted, options_.node->config),
       digests_(self, *options_.node->board, [this](const digest_report& r) { on_digest(r); }),
       snapshots_(self, options_.node, *options_.hosted, [this] {
         return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy();
@@ -123,6 +123,9 @@ void state_machine::apply_one(apply_queue::item next) {
   applied_ = b.last_index();
   options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
+  if (const auto& skipped = options_.node->config.skip_entries;
+      skipped.lower_bound(b.first_index()) != skipped.upper_bound(b.last_index()))
+    snapshots_.want_another();
   ++done_.batches;
   if (asks_for_digest(b)) begin_digest();
 }
@@ -204,8 +207,7 @@ bool state_machine::apply_unclaimed(log_index first, frames_view commands) {
 bool state_machine::apply_run(log_index first, frames_view commands, frames& results) {
   if (commands.empty()) return true;  // a barrier, or nothing is left
   done_.commands += commands.size();
-  return guarded(commands.size(), results,
-                 [&] { options_.hosted->apply(first, commands, results); });
+  return guarded(commands.size(), results, [&] { rules_.apply(first, commands, results); });
 }
 
 void state_machine::read_gap() {

@@ -57,7 +57,8 @@ entry_slice subscribers::slice_of(const request& r, const log_slice& found,
       if (at < r.from) continue;
       if (at > applied || (bytes > 0 && bytes + command.size() > r.most.value)) return slice;
       slice.next = index;
-      if (b->kind() != batch_kind::commands || !machine_.took_effect(at, command)) continue;
+      if (b->kind() != batch_kind::commands || node_.config.skip_entries.contains(at)) continue;
+      if (!machine_.took_effect(at, command)) continue;
       slice.commands.push_back({{b->leader(), at}, b->time(), std::string(command)});
       bytes += command.size() + sizeof(logged_command);
     }

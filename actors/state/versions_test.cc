@@ -16,6 +16,7 @@ class storyteller final : public machine {
 
   void apply(log_index first, frames_view commands, frames& results) override {
     for (const auto command : commands) {
+      if (command == "poison") throw std::runtime_error("poisoned");
       story += std::string(command) + std::to_string(version_.value) + " ";
       results.add(story);
     }
@@ -102,6 +103,7 @@ class versions_test : public virtual_raft_test {
     o.genesis = genesis;
     o.auto_upgrade = automatic;
     o.check_interval = 1min;
+    o.skip_entries = skipped;
     o.compaction.keep_entries = 0;
     auto node = start_node(system_, std::move(o)).value();
     network_->add(node);
@@ -119,6 +121,7 @@ class versions_test : public virtual_raft_test {
   core::membership genesis;
   bool automatic = true, on_disk = false;
   machine_version sessions_since;
+  std::set<log_index> skipped;
 };
 
 TEST_F(versions_test, old_entries_replay_under_their_rules_and_each_migration_runs_once) {
@@ -131,6 +134,19 @@ TEST_F(versions_test, old_entries_replay_under_their_rules_and_each_migration_ru
   ASSERT_EQ(order(snapshot_now{node_id(1)}).code, raft_errc::none);
   restart({{2, 3}});
   EXPECT_EQ(write("d"), "a0 >1 >2 b2 c2 >3 d3 ");
+}
+
+TEST_F(versions_test, an_entry_that_kills_the_machine_is_skipped_until_a_snapshot_has_it) {
+  start_all({1}, {0, 0});
+  const auto before = got(leader()->write("a")).index;
+  write("poison");
+  EXPECT_EQ(nodes_[0].metrics().failure, raft_errc::machine_failed);
+  skipped = {before.next()};
+  restart({{0, 0}});
+  EXPECT_EQ(write("b"), "a0 b0 ");
+  skipped.clear();
+  restart({{0, 0}});
+  EXPECT_EQ(write("c"), "a0 b0 c0 ");
 }
 
 TEST_F(versions_test, a_machine_on_disk_learns_its_version_again_and_does_not_migrate_again) {

@@ -83,6 +83,7 @@ class durable_storage final : public log_storage {
   bool has_room() const override { return log_->has_room(); }
   absl::Status make_room() override;
   absl::Status lend_room() override;
+  byte_count reserve_left() const override { return byte_count(log_->reserve_left()); }
   byte_count free_space() const override { return byte_count(log_->free_space()); }
 
   absl::StatusOr<std::vector<batch_ptr>> read(log_index from, byte_count most) override;

@@ -74,6 +74,8 @@ class segment {
   // Releases the space that was allocated ahead, apart from the next `keep` bytes; returns how
   // much. Precondition: everything is durable.
   absl::StatusOr<uint64_t> lend(uint64_t keep);
+  // Where the next batch begins.
+  uint64_t end() const { return end_; }
   // Allocates it again, unless it was taken meanwhile.
   absl::Status take_back() { return allocate_again(options_.room()); }
   // Releases the space that was zeroed and allocated ahead, and makes everything durable. The last

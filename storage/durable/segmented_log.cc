@@ -133,6 +133,11 @@ absl::Status segmented_log::lend_room() {
   return absl::OkStatus();
 }
 
+uint64_t segmented_log::reserve_left() const {
+  const uint64_t size = options_.segments.size.value;
+  return size - std::min(size, segments_.back()->end() + lent_ + size / 8);
+}
+
 absl::Status segmented_log::add_segment(const segment_header& header) {
   segment_header own = header;
   own.node = owner_.node;

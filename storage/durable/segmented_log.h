@@ -81,6 +81,7 @@ class segmented_log {
   // What the log may still take of the disk.
   uint64_t free_space() const;
   absl::Status lend_room();
+  uint64_t reserve_left() const;
   // As log_storage::read.
   absl::StatusOr<std::vector<batch_ptr>> read(log_index from, byte_count most);
   // As log_storage::scrub, but only for the log. After a batch that is larger than `most`, the next

@@ -313,11 +313,11 @@ absl::Status rocksdb_storage::reset(const log_tail& to) {
   return sync();
 }
 
-byte_count rocksdb_storage::free_space() const {
+byte_count rocksdb_storage::free_beyond(uint64_t kept) const {
   uint64_t free = 0;
   const auto known = db_.GetFileSystem()->GetFreeSpace(path_, {}, &free, nullptr);
   if (free == 0 && reports_no_size(path_)) return no_bound;
-  return known.ok() ? byte_count(free - std::min(free, options_.reserve.value)) : no_bound;
+  return known.ok() ? byte_count(free - std::min(free, kept)) : no_bound;
 }
 
 absl::StatusOr<std::vector<batch_ptr>> rocksdb_storage::read(log_index from, byte_count most) {

@@ -77,10 +77,12 @@ class rocksdb_storage final : public log_storage {
 
   bool has_room() const override { return free_space() > byte_count(0); }
   absl::Status make_room() override { return failure_; }
-  byte_count free_space() const override;
+  byte_count reserve_left() const override { return free_beyond(options_.reserve.value / 2); }
+  byte_count free_space() const override { return free_beyond(options_.reserve.value); }
   absl::StatusOr<std::vector<batch_ptr>> read(log_index from, byte_count most) override;
 
  private:
+  byte_count free_beyond(uint64_t kept) const;
   rocksdb_storage(rocksdb::DB& db, rocksdb::ColumnFamilyHandle& family,
                   const rocksdb_options& options);
 

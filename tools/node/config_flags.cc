@@ -1,6 +1,7 @@
 #include "tools/node/config_flags.h"
 
 #include "absl/flags/flag.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
@@ -60,6 +61,11 @@ ABSL_FLAG(std::string, otlp_endpoint, "",
           "http://127.0.0.1:4318; empty: no tracing");
 ABSL_FLAG(double, sample_ratio, 0.001,
           "with --otlp_endpoint: the share of this node's writes and reads that are traced");
+ABSL_FLAG(bool, log_each_entry, false,
+          "log the index of each command before it is applied, to find one that kills the node");
+ABSL_FLAG(
+    std::string, skip_entries, "",
+    "log indices, separated by commas, whose commands are not applied; the same on all members");
 
 namespace troupe::tools {
 namespace {
@@ -120,6 +126,14 @@ absl::StatusOr<node_config> read_config() {
     if (!sink.ok())
       return absl::InvalidArgumentError(absl::StrCat("--otlp_endpoint: ", sink.status().message()));
     c.tracing.sink = *std::move(sink);
+  }
+  c.log_each_entry = absl::GetFlag(FLAGS_log_each_entry);
+  const auto skipped = absl::GetFlag(FLAGS_skip_entries);
+  for (const auto text : absl::StrSplit(skipped, ',', absl::SkipWhitespace())) {
+    log_index index;
+    if (!absl::SimpleAtoi(text, &index.value) || !index)
+      return absl::InvalidArgumentError("--skip_entries: must be log indices, separated by commas");
+    c.skip_entries.insert(index);
   }
   if (const auto s = check(c); !s.ok())
     return absl::InvalidArgumentError(in_terms_of_flags(s.message()));

@@ -27,6 +27,7 @@ absl::StatusOr<std::unique_ptr<impostor>> impostor::start(cluster& c, const opti
                  storage::snapshot_store::open(*o.files, storage::snapshots_of(how.dir)));
   auto made = std::unique_ptr<impostor>(new impostor(c.net(), o.place));
   made->machine_ = std::make_shared<ledger>(nullptr);
+  made->machine_->support(c.machine_of(o.id).supported_versions());
   const auto at = c.net().reserve_for_impostor(o.place);
   auto node = c.process_options(o.id, at);
   node.storage = {dir, dir->log.get()};

@@ -51,6 +51,8 @@ class ledger final : public machine {
   void pad_below(size_t bytes) { padding_ = bytes; }
   // The guest keeps no state over restarts. None of its commands looks like a number below 2^32.
   void host(std::shared_ptr<machine> guest) { guest_ = std::move(guest); }
+  // Without a guest, the ledger is the same in all these versions.
+  void support(version_range versions) { versions_ = versions; }
   // Its process has ended: the observers are not called any more.
   void detach() { observer_ = nullptr, restored_ = nullptr; }
 
@@ -64,12 +66,14 @@ class ledger final : public machine {
     return guest_ ? guest_->begin_digest() : nullptr;
   }
   version_range supported_versions() const override {
-    return guest_ ? guest_->supported_versions() : version_range();
+    return guest_ ? guest_->supported_versions() : versions_;
   }
   void set_version(machine_version now) override {
     if (guest_) guest_->set_version(now);
   }
-  void migrate(machine_version to) override { guest_->migrate(to); }
+  void migrate(machine_version to) override {
+    if (guest_) guest_->migrate(to);
+  }
   log_index applied() const override { return keeps_ ? applied_ : log_index(); }
   void skip(log_index last) override;
   void set_time(log_time now) override;
@@ -90,6 +94,7 @@ class ledger final : public machine {
   observer observer_;
   restore_observer restored_;
   std::shared_ptr<machine> guest_;
+  version_range versions_;
   uint64_t remind_after_ = 0;
   log_time time_, due_;
   size_t least_;

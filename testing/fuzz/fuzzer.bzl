@@ -46,7 +46,16 @@ def _link(ctx, objects, linking):
     arguments = ctx.actions.args()
     arguments.add("-fsanitize=fuzzer," + _SANITIZERS)
     arguments.add_all(objects)
-    arguments.add("-Wl,--start-group")
+
+    # Where the fuzzer has its own copy of a file, that one comes first.
+    arguments.add("-Wl,--allow-multiple-definition,--whole-archive")
+    arguments.add_all([
+        library.static_library or library.pic_static_library
+        for one in inputs
+        for library in one.libraries
+        if library.alwayslink
+    ])
+    arguments.add("-Wl,--no-whole-archive,--start-group")
     arguments.add_all(libraries)
     arguments.add("-Wl,--end-group")
     arguments.add_all([flag for one in inputs for flag in one.user_link_flags])

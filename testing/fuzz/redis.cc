@@ -3,8 +3,8 @@
 #include <string>
 
 #include "testing/fuzz/fuzz.h"
-#include "tools/kv/command.h"
-#include "tools/resp/session.h"
+#include "tools/kv/format/entry.h"
+#include "tools/gateway/connection/connection.h"
 
 namespace troupe::fuzz {
 namespace {
@@ -12,8 +12,8 @@ namespace {
 // Everything that a client hears who sends its bytes in pieces of this size. The node answers each
 // command with its own bytes, and refuses pipelines.
 std::string heard(std::string_view bytes, size_t piece) {
-  resp::budget answers(SIZE_MAX);
-  resp::session session({.id = 1}, {}, answers, [] {});
+  redis::budget answers(SIZE_MAX);
+  redis::connection session({.id = 1}, {}, answers, [] {});
   std::string all;
   while (!bytes.empty()) {
     session.on_bytes(bytes.substr(0, piece));
@@ -23,9 +23,9 @@ std::string heard(std::string_view bytes, size_t piece) {
       if (actions.empty()) break;
       for (const auto& a : actions) {
         frames replies = a.commands;
-        if (a.what == resp::action::kind::admin) replies.add("admin");
+        if (a.what == redis::action::kind::admin) replies.add("admin");
         for (const std::string_view command : a.commands) {
-          kv::command parsed;
+          kv::entry parsed;
           must(kv::parse(command, parsed).empty(), "a session sends no command that is refused");
           if (parsed.what == kv::op::pipeline) replies.clear(), replies.add("-ERR");
         }
@@ -45,7 +45,7 @@ void read_session(std::string_view bytes) {
 }
 
 void read_command(std::string_view bytes) {
-  kv::command c;
+  kv::entry c;
   if (!kv::parse(bytes, c).empty()) return;
   std::string_view argument;
   for (uint32_t i = 0; i < c.count; ++i) must(c.args.next(argument), "a command has its arguments");

@@ -3,7 +3,7 @@
 
 #include "actors/core/quorum_text.h"
 #include "testing/fuzz/fuzz.h"
-#include "tools/resp/users.h"
+#include "tools/gateway/access/users.h"
 
 namespace troupe::fuzz {
 namespace {
@@ -15,20 +15,20 @@ void read_quorum(std::string_view text) {
   must(again.ok() && *again == *first, "a quorum that was printed is the same quorum");
 }
 
-std::string lines_of(const resp::users& all) {
+std::string lines_of(const redis::users& all) {
   std::string lines;
   for (const auto& [name, user] : all.all()) lines += user.line() + "\n";
   return lines;
 }
 
 void read_users(std::string_view file) {
-  const auto first = resp::users::parse(file);
+  const auto first = redis::users::parse(file);
   if (!first.ok()) {
     must(first.status().message().find('\n') == std::string::npos, "an error is one line");
     return;
   }
   const auto lines = lines_of(**first);
-  const auto again = resp::users::parse(lines);
+  const auto again = redis::users::parse(lines);
   must(again.ok() && lines_of(**again) == lines, "users that were listed are the same users");
 }
 

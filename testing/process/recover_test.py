@@ -12,7 +12,7 @@ WRITES = 50
 class RecoverTest(unittest.TestCase):
 
     def setUp(self):
-        self.nodes = nodes.three_nodes(self)
+        self.nodes = nodes.three_nodes(self, '--maxmemory=0', '--command_budget=256MiB')
         leader = nodes.await_leader(self.nodes)
         for i in range(WRITES):
             self.assertEqual(leader.call('SET', f'k{i}', f'v{i}'), 'OK')

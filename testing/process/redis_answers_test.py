@@ -20,18 +20,6 @@ CLOCKS = ('TTL', 'PTTL', 'EXPIRETIME', 'PEXPIRETIME')
 UNORDERED = tuple(name for of_type in TYPES for name in of_type.UNORDERED)
 
 
-def raw_reply(file):
-    """Returns the bytes of one reply."""
-    line = file.readline()
-    kind, rest = line[:1], line[1:-2]
-    if kind in b'$=' and rest != b'-1':
-        return line + file.read(int(rest) + 2)
-    if kind in b'*~>%' and rest != b'-1':
-        elements = int(rest) * (2 if kind == b'%' else 1)
-        return line + b''.join(raw_reply(file) for _ in range(elements))
-    return line
-
-
 class Server:
     """A connection whose replies stay bytes."""
 
@@ -41,9 +29,8 @@ class Server:
         self.replies([('HELLO', protocol)])
 
     def replies(self, commands):
-        # pylint: disable=protected-access
         self._connection.send(b''.join(map(resp.encode, commands)))
-        return [raw_reply(self._connection._file) for _ in commands]
+        return [self._connection.read_bytes() for _ in commands]
 
 
 class Commands:
@@ -51,7 +38,6 @@ class Commands:
 
     def __init__(self, seed):
         self._chance = chance.Chance(seed)
-        self._values = 0
 
     def one(self):
         """Returns the words of a command. Some are malformed."""
@@ -60,11 +46,10 @@ class Commands:
 
     def watched(self):
         """Returns a transaction of a client that watches a key, which may change before."""
-        self._values += 1
         c = self._chance
-        key = c.key()
-        return [('WATCH', key, c.key()), ('TYPE', key),
-                c.one_of(('PING',), ('SET', key, f'value {self._values}'), ('UNWATCH',)),
+        every_key = [f'key{i}' for i in range(12)] + [f'list{i}' for i in range(4)]
+        return [('WATCH', *c.one_of(every_key, [c.key(), c.key()])), ('TYPE', c.key()),
+                c.one_of(self.one(), self.one(), self.one(), ('UNWATCH',)),
                 ('MULTI',), self.one(), self.one(), c.one_of(('EXEC',), ('DISCARD',))]
 
     def blocking(self):

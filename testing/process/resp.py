@@ -64,6 +64,19 @@ class Connection:
             return [self.read() for _ in range(int(rest))]
         return self._file.read(int(rest) + 2)[:-2].decode()
 
+    def read_bytes(self):
+        """Returns the bytes of one reply, in RESP2 or RESP3."""
+        line = self._file.readline()
+        if not line.endswith(b'\r\n'):
+            raise ConnectionError('the connection was closed')
+        kind, rest = line[:1], line[1:-2]
+        if kind in b'$=' and rest != b'-1':
+            return line + self._file.read(int(rest) + 2)
+        if kind in b'*~>%' and rest != b'-1':
+            elements = int(rest) * (2 if kind == b'%' else 1)
+            return line + b''.join(self.read_bytes() for _ in range(elements))
+        return line
+
 
 def encode(words):
     parts = [word if isinstance(word, bytes) else str(word).encode() for word in words]

@@ -2,21 +2,44 @@
 over from each other, under load, and lose nothing. TROUPE_OLDER names a directory with the older
 `node` and `ctl`."""
 
+import contextlib
 import os
 import subprocess
+import threading
 import time
 import unittest
 
 from testing.process import ctl, load, nodes, resp
+from testing.process.commands import bits, chance, hashes, keys, lists, sets, sorted_sets, strings
 
 OLDER = os.environ.get('TROUPE_OLDER', '')
+MANUAL = '--auto_upgrade=false'
+# For all nodes, such as --machine=rocksdb.
+FLAGS = os.environ.get('FLAGS', '').split()
+
+
+def send_all_types(cluster: list[nodes.Node], stop: threading.Event) -> None:
+    """Sends random commands to random nodes: alone, in pipelines and in transactions."""
+    rng = chance.Chance(1)
+    types = (strings, hashes, lists, sets, sorted_sets, bits, keys)
+    while not stop.wait(0.005):
+        some = rng.some(lambda: rng.one_of(*rng.one_of(*types).commands(rng)), 20)
+        if rng.below(3) == 0:
+            some = [('WATCH', rng.key()), ('MULTI',), *some, ('EXEC',)]
+        try:
+            with contextlib.closing(rng.one_of(*cluster).connect()) as client:
+                client.send(b''.join(map(resp.encode, some)))
+                for _ in some:
+                    client.read_bytes()
+        except OSError:
+            pass  # That node is being replaced.
 
 
 class UpgradeTest(unittest.TestCase):
 
     def setUp(self) -> None:
         self.assertTrue(os.access(f'{OLDER}/node', os.X_OK), 'TROUPE_OLDER has no node')
-        self.cluster = nodes.several_nodes(self, 3, program=f'{OLDER}/node')
+        self.cluster = nodes.several_nodes(self, 3, *FLAGS, program=f'{OLDER}/node')
         self.older_has_expiry = self.expire_with(nodes.await_leader(self.cluster)) == 'OK'
 
     def lead(self, node: nodes.Node) -> None:
@@ -27,12 +50,15 @@ class UpgradeTest(unittest.TestCase):
                 return subprocess.run(order, capture_output=True, check=False).returncode == 0
             nodes.await_until(f'{program} makes node {node.number} lead', leads)
 
-    def replace(self, node: nodes.Node) -> None:
-        """Runs this version of a node in the place of the older one."""
-        self.assertEqual(node.stop()[0], 0, node.log())
+    def replace(self, node: nodes.Node, program: str = nodes.NODE) -> None:
+        """Runs another version of a node in its place."""
+        if node.process.poll() is None:
+            self.assertEqual(node.stop()[0], 0, node.log())
         others = [other for other in self.cluster if other is not node]
         last = nodes.await_leader(others).status()['last_log_index']
-        node.program = nodes.NODE
+        node.program = program
+        node.flags = [flag for flag in node.flags if flag != MANUAL]
+        node.flags += [MANUAL] if program == nodes.NODE else []
         node.start()
         nodes.await_until('it has caught up', lambda: node.status()['applied_index'] >= last)
 
@@ -68,8 +94,34 @@ class UpgradeTest(unittest.TestCase):
         except resp.Error:
             return False  # it has not heard from the new leader yet
 
+    def check_states(self, upgraded: int) -> None:
+        """Older members give no digest, and count as version 0."""
+        port = self.cluster[0].raft_port
+        self.lead(self.cluster[0])
+        code, said, *_ = ctl.run(port, 'check')
+        self.assertTrue(said.startswith('equal' if upgraded == 3 else 'incomplete'), (code, said))
+        self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 1'), upgraded)
+
+    def check_switch(self) -> None:
+        """Until the switch a node can go back to the older program; after it, that refuses."""
+        first, last = self.cluster[0], self.cluster[-1]
+        self.replace(last, f'{OLDER}/node')
+        self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
+        self.replace(last)
+        nodes.await_until('the switch', lambda: ctl.run(first.raft_port, 'upgrade')[0] == ctl.DONE)
+        time.sleep(2)
+        self.assertGreater(last.call('MEMORY', 'USAGE', 'led-by'), 0)
+        self.check_states(3)
+        last.stop()
+        last.program, last.flags = f'{OLDER}/node', last.flags[:-1]
+        self.assertEqual(last.launch().process.wait(30), 2, last.log())
+        self.replace(last)
+
     def test_one_node_after_the_other(self) -> None:
         running = load.Load('upgrade', self.cluster)
+        stop = threading.Event()
+        self.addCleanup(stop.set)
+        threading.Thread(target=send_all_types, args=(self.cluster, stop), daemon=True).start()
         for count, node in enumerate(self.cluster, 1):
             self.replace(node)
             for leader in self.cluster:
@@ -77,7 +129,10 @@ class UpgradeTest(unittest.TestCase):
                 self.assertEqual(leader.call('SET', 'led-by', leader.client_port), 'OK')
                 self.check_expiry(leader)
             self.assertEqual(ctl.run(node.raft_port, 'members')[0], ctl.DONE)
+            self.check_states(count)
             print(f'{count} of 3 nodes are upgraded', flush=True)
+        self.check_switch()
+        stop.set()
         running.finish()
         load.check_writes(self, self.cluster, running.writers)
 

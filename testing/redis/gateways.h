@@ -6,7 +6,7 @@
 
 #include "testing/cluster.h"
 #include "testing/redis/connections.h"
-#include "tools/kv/invitations.h"
+#include "tools/kv/engine/invitations.h"
 
 namespace troupe::sim {
 

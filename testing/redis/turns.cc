@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "tools/kv/command.h"
-#include "tools/kv/reply.h"
+#include "tools/kv/format/entry.h"
+#include "tools/resp/writer.h"
 
 namespace troupe::sim {
 
@@ -17,7 +17,7 @@ void turns::judge_loss(uint64_t client, const wait& w, log_time now) const {
 void turns::on_applied(log_index at, log_time now, std::string_view command, std::string_view reply,
                        const kv::lines& standing,
                        const std::function<size_t(const std::string& key)>& length) {
-  kv::command c;
+  kv::entry c;
   if (!kv::parse(command, c).empty()) return;
   const bool asks = c.what == kv::op::wait;
   const auto client =

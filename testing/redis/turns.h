@@ -1,6 +1,6 @@
 // Clients that wait for elements of a list get them in the order in which their first asks came in
-// the log, whatever nodes they are at. All of it follows from the log and the lines (kv/lines.h)
-// that it leads to.
+// the log, whatever nodes they are at. All of it follows from the log and the lines
+// (kv/engine/lines.h) that it leads to.
 #pragma once
 
 #include <functional>
@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/kv/lines.h"
+#include "tools/kv/engine/lines.h"
 
 namespace troupe::sim {
 

@@ -5,7 +5,7 @@
 #include <xxhash.h>
 
 #include "testing/redis/reply.h"
-#include "tools/kv/command.h"
+#include "tools/kv/format/entry.h"
 
 namespace troupe::sim {
 

@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 using counts = std::map<std::string, uint64_t>;
 
 // Lines of "count line". It has a copy, since there are few: a large state is walked piece by piece
-// beside `apply`, as tools/kv/table_view.h does.
+// beside `apply`, as tools/kv/store/memory/table_view.h does.
 class tally_snapshot final : public snapshot_source {
  public:
   explicit tally_snapshot(const counts& all) : all_(all) {}

@@ -8,8 +8,8 @@
 #include "actors/board/metrics.h"
 #include "proto/text_of.h"
 #include "tools/ctl/report.h"
-#include "tools/node/json_text.h"
-#include "tools/node/status_json.h"
+#include "tools/status/json_text.h"
+#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

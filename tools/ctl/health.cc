@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "tools/node/json_text.h"
+#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

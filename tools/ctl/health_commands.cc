@@ -6,8 +6,8 @@
 #include "tools/ctl/admin.h"
 #include "tools/ctl/health.h"
 #include "tools/ctl/report.h"
-#include "tools/node/json_text.h"
-#include "tools/node/status_json.h"
+#include "tools/status/json_text.h"
+#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

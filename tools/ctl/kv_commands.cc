@@ -6,8 +6,8 @@
 #include "tools/ctl/admin.h"
 #include "tools/ctl/command.h"
 #include "tools/ctl/report.h"
-#include "tools/kv/command.h"
-#include "tools/kv/reply.h"
+#include "tools/kv/format/entry.h"
+#include "tools/resp/writer.h"
 
 namespace troupe::tools {
 namespace {
@@ -102,7 +102,7 @@ exit_code on_top(session& s) {
   const std::string name[] = {kv::encode_number(static_cast<int64_t>(any_request().value))};
   auto o = ask_machine(s, encoded(kv::op::busiest, name));
   if (o && o->code == raft_errc::none) {
-    if (o->results.size() != 1 || *o->results.begin() != kv::ok_reply)
+    if (o->results.size() != 1 || *o->results.begin() != resp::ok_reply)
       return say(refused, unknown_request);
     std::this_thread::sleep_for(std::chrono::seconds(1));
     auto questions = encoded(kv::op::busiest, name, kv::of_commands);

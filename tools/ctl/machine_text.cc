@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/core/digests.h"
-#include "tools/node/json_text.h"
-#include "tools/node/status_json.h"
+#include "tools/status/json_text.h"
+#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

@@ -14,7 +14,7 @@
 #include "tools/ctl/restore_command.h"
 #include "tools/ctl/trace_command.h"
 #include "tools/ctl/volume.h"
-#include "tools/node/json_text.h"
+#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

@@ -11,8 +11,8 @@
 #include "actors/board/metrics.h"
 #include "proto/text_of.h"
 #include "tools/ctl/machine_text.h"
-#include "tools/kv/command.h"
-#include "tools/node/json_text.h"
+#include "tools/kv/format/entry.h"
+#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/kv/command.h"
+#include "tools/kv/format/entry.h"
 
 namespace troupe::tools {
 namespace {

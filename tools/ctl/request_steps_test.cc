@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/node/json_text.h"
+#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

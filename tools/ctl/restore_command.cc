@@ -16,7 +16,7 @@
 #include "tools/ctl/recovery.h"
 #include "tools/ctl/volume.h"
 #include "tools/flags/address.h"
-#include "tools/node/json_text.h"
+#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

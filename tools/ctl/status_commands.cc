@@ -5,7 +5,7 @@
 #include "tools/ctl/health_commands.h"
 #include "tools/ctl/report.h"
 #include "tools/ctl/watch_command.h"
-#include "tools/node/status_json.h"
+#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

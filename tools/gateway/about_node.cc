@@ -4,22 +4,22 @@
 
 #include "absl/strings/str_cat.h"
 #include "caf/send.hpp"
-#include "tools/kv/command.h"
-#include "tools/kv/reply.h"
-#include "tools/node/status_json.h"
+#include "tools/kv/format/entry.h"
+#include "tools/resp/writer.h"
+#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {
 
 std::string bulk(const std::string& text) {
   std::string reply;
-  kv::append_bulk(reply, text);
+  resp::append_bulk(reply, text);
   return reply;
 }
 
 std::string error(const std::string& text) {
   std::string reply;
-  kv::append_error(reply, text);
+  resp::append_error(reply, text);
   return reply;
 }
 
@@ -42,19 +42,19 @@ about_node::about_node(caf::io::broker* self, server_actor server, duration dead
       options_(std::move(o)),
       started_(self->clock().now()) {}
 
-void about_node::ask(const resp::action& a, told tell, failed fail) {
+void about_node::ask(const redis::action& a, told tell, failed fail) {
   switch (a.admin) {
-    case resp::admin_request::info:
+    case redis::admin_request::info:
       return inform(a.argument, std::move(tell), std::move(fail));
-    case resp::admin_request::clients:
+    case redis::admin_request::clients:
       return tell(bulk(options_.client_list(a.argument)));
-    case resp::admin_request::load_users:
+    case redis::admin_request::load_users:
       return load_users(std::move(tell));
-    case resp::admin_request::log_hash:
+    case redis::admin_request::log_hash:
       return hash_log_up_to(log_index(a.argument), std::move(tell), std::move(fail));
-    case resp::admin_request::members:
+    case redis::admin_request::members:
       return show(/*members=*/true, std::move(tell), std::move(fail));
-    case resp::admin_request::status:
+    case redis::admin_request::status:
       return show(/*members=*/false, std::move(tell), std::move(fail));
   }
 }
@@ -81,7 +81,8 @@ void about_node::show(bool members, told tell, failed fail) {
 void about_node::inform(uint64_t sections, told tell, failed fail) {
   const auto finish = [this, tell, sections](status s, const outcome& o) {
     const node_facts facts{std::move(s), options_.clients(), number_in(o, 0),
-                           number_in(o, 1).value_or(0), self_->clock().now() - started_};
+                           number_in(o, 1).value_or(0), self_->clock().now() - started_,
+ options_.memory ? options_.memory->get() : kv::memory_gauge::reading()};
     tell(bulk(info_text(facts, sections)));
   };
   self_->request(server_, deadline_, status_request{})
@@ -112,7 +113,7 @@ void about_node::load_users(told tell) {
 
 void about_node::on_loaded(uint64_t load, const std::string& why) {
   if (auto done = loads_.extract(load))
-    done.mapped().tell(why.empty() ? std::string(kv::ok_reply) : error("ERR " + why));
+    done.mapped().tell(why.empty() ? std::string(resp::ok_reply) : error("ERR " + why));
 }
 
 void about_node::look(instant now) {

@@ -11,7 +11,7 @@
 #include "caf/io/broker.hpp"
 #include "tools/gateway/info.h"
 #include "tools/gateway/users_file.h"
-#include "tools/resp/session.h"
+#include "tools/gateway/connection/connection.h"
 
 namespace troupe::tools {
 
@@ -24,6 +24,7 @@ class about_node {
     std::shared_ptr<users_file> users;  // null: there are none to load
     std::function<client_counts()> clients;
     std::function<std::string(uint64_t id)> client_list;  // of that one; 0: of all
+    std::shared_ptr<const kv::memory_gauge> memory;  // may be null
   };
   // One reply of RESP.
   using told = std::function<void(const std::string&)>;
@@ -32,7 +33,7 @@ class about_node {
   about_node(caf::io::broker* self, server_actor server, duration deadline, options o);
 
   // Calls one of the two, now or later.
-  void ask(const resp::action& a, told tell, failed fail);
+  void ask(const redis::action& a, told tell, failed fail);
   // The file of users was read again. `why`: what is wrong with it, or nothing.
   void on_loaded(uint64_t load, const std::string& why);
   // Gives up files that were not read in time.

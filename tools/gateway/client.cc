@@ -9,11 +9,13 @@ namespace troupe::tools {
 client::client(client_socket socket, options o)
     : options_(std::move(o)),
       socket_(std::move(socket)),
-      session_(
+      connection_(
           {.id = options_.id,
            .counts = &options_.seen->commands,
            .number = options_.number,
-           .offset = options_.offset},
+           .offset = options_.offset,
+ .memory = options_.memory,
+ .disk_full = options_.disk_full},
           {}, *options_.answers, [this] { touch(); }, options_.users) {}
 
 void client::touch() {
@@ -21,7 +23,7 @@ void client::touch() {
 }
 
 absl::Status client::on_data(caf::io::new_data_msg& m) {
-  auto received = socket_.receive(m, [this](std::string_view bytes) { session_.on_bytes(bytes); });
+  auto received = socket_.receive(m, [this](std::string_view bytes) { connection_.on_bytes(bytes); });
   touch();
   return finished_ ? absl::OkStatus() : received;
 }
@@ -42,8 +44,8 @@ void client::on_later() {
 }
 
 std::optional<caf::io::connection_handle> client::on_input_end() {
-  session_.close();
-  const bool all_said = session_.finished() && !session_.has_output() && socket_.idle();
+  connection_.close();
+  const bool all_said = connection_.finished() && !connection_.has_output() && socket_.idle();
   touch();
   return all_said || gone_ ? std::nullopt : socket_.keep_open();
 }
@@ -51,47 +53,47 @@ std::optional<caf::io::connection_handle> client::on_input_end() {
 void client::on_lost() {
   lost_ = true;
   socket_.on_lost();
-  session_.close();
+  connection_.close();
   touch();
 }
 
 void client::on_drain() {
-  session_.close();
+  connection_.close();
   touch();
 }
 
-void client::on_results(resp::ticket id, frames_view replies) {
-  session_.on_results(id, replies);
+void client::on_results(redis::ticket id, frames_view replies) {
+  connection_.on_results(id, replies);
   touch();
 }
 
-void client::on_failure(resp::ticket id, resp::failure why, std::string_view detail) {
+void client::on_failure(redis::ticket id, redis::failure why, std::string_view detail) {
   ++options_.seen->failures[static_cast<size_t>(why)];
-  session_.on_failure(id, why, detail);
+  connection_.on_failure(id, why, detail);
   touch();
 }
 
-void client::on_passed_over(resp::ticket id) {
-  session_.on_passed_over(id);
+void client::on_passed_over(redis::ticket id) {
+  connection_.on_passed_over(id);
   touch();
 }
 
 void client::on_invited() {
-  session_.try_again();
+  connection_.try_again();
   touch();
 }
 
 void client::on_timeout() {
-  session_.end_wait();
+  connection_.end_wait();
   touch();
 }
 
 void client::on_tick() {
-  if (session_.on_tick()) touch();
+  if (connection_.on_tick()) touch();
 }
 
 void client::note_wait() {
-  const auto* const what = session_.awaited();
+  const auto* const what = connection_.awaited();
   if (what != nullptr && wait_ == 0)
     wait_ = options_.those_who_wait->enter(*this, what->longest());
   else if (what == nullptr && wait_ != 0)
@@ -102,8 +104,8 @@ void client::ask(requests& of_round) {
   touched_ = false;
   if (gone_) return;
   note_wait();
-  if (socket_.idle() || lost_) replies_ = session_.take_output();
-  for (auto& a : session_.take_actions()) of_round.add(shared_from_this(), std::move(a));
+  if (socket_.idle() || lost_) replies_ = connection_.take_output();
+  for (auto& a : connection_.take_actions()) of_round.add(shared_from_this(), std::move(a));
   note_wait();  // revoked rights may just have ended it
 }
 
@@ -111,26 +113,27 @@ void client::answer() {
   if (gone_) return;
   if (lost_) {
     replies_.clear();
-    session_.on_sent();
-    if (session_.has_unread()) touch();
+    connection_.on_sent();
+    if (connection_.has_unread()) touch();
     return;
   }
   if (!replies_.empty()) socket_.send(std::exchange(replies_, {}));
   if (socket_.idle()) {
-    session_.on_sent();
-    if (session_.has_unread() || session_.has_output()) touch();
+    connection_.on_sent();
+    if (connection_.has_unread() || connection_.has_output()) touch();
   }
-  if (!finished_ && session_.finished() && !session_.has_output() && socket_.idle()) {
+  if (!finished_ && connection_.finished() && !connection_.has_output() && socket_.idle()) {
     finished_ = true;
     socket_.finish();
   }
   // After the end it is read on, to see that the client hangs up.
-  socket_.read(finished_ || session_.wants_input());
+  socket_.read(finished_ || connection_.wants_input() || (!socket_.idle() && connection_.reads_ahead()));
 }
 
 bool client::overstays(instant now, duration patience) {
   if (finished_ && socket_.only_sends()) return true;  // nobody tells when the client hangs up
   if (std::exchange(progress_, socket_.progress()) != socket_.progress()) still_since_ = now;
+  if (!socket_.idle() && now - still_since_ >= patience) connection_.end_deadlock(), touch();
   const bool holds_up = !socket_.idle() && options_.answers->crowded();
   return now - still_since_ >= patience && (holds_up || finished_ || socket_.shakes_hands());
 }

@@ -1,4 +1,4 @@
-// One Redis client: its socket and its session. The gateway tells it what happens, and then, once
+// One Redis client: its socket and its connection. The gateway tells it what happens, and then, once
 // for each round of events, lets it ask the node and answer.
 #pragma once
 
@@ -11,7 +11,7 @@
 #include "tools/gateway/client_socket.h"
 #include "tools/gateway/traffic.h"
 #include "tools/gateway/waiting.h"
-#include "tools/resp/session.h"
+#include "tools/gateway/connection/connection.h"
 
 namespace troupe::tools {
 
@@ -22,13 +22,15 @@ class client : public std::enable_shared_from_this<client> {
   struct options {
     uint64_t id = 0;      // what CLIENT ID answers
     uint64_t number = 0;  // kv::client_number
-    std::shared_ptr<resp::budget> answers;
-    const resp::current_users* users = nullptr;
+    std::shared_ptr<redis::budget> answers;
+    const redis::current_users* users = nullptr;
     waiting* those_who_wait = nullptr;
     std::shared_ptr<traffic> seen;  // counts the commands
     // Called when the next round should look at this client.
     std::function<void(client&)> touch;
-    std::function<resp::time_offset()> offset;
+    std::function<redis::time_offset()> offset;
+    const kv::memory_gauge* memory = nullptr;
+    const bool* disk_full = nullptr;
   };
 
   client(client_socket socket, options o);
@@ -47,10 +49,10 @@ class client : public std::enable_shared_from_this<client> {
   // Answers what was read, and takes no more.
   void on_drain();
 
-  // The outcomes of what this client has asked (session.h).
-  void on_results(resp::ticket id, frames_view replies);
-  void on_failure(resp::ticket id, resp::failure why, std::string_view detail = {});
-  void on_passed_over(resp::ticket id);
+  // The outcomes of what this client has asked (run_queue.h).
+  void on_results(redis::ticket id, frames_view replies);
+  void on_failure(redis::ticket id, redis::failure why, std::string_view detail = {});
+  void on_passed_over(redis::ticket id);
 
   // The client may wait for elements: it is invited, or its time is over (waiting.h).
   void on_invited();
@@ -68,7 +70,7 @@ class client : public std::enable_shared_from_this<client> {
   void drop();
   // Whether all was said, and only the client has not hung up yet.
   bool finished() const { return finished_; }
-  const resp::session& session() const { return session_; }
+  const redis::connection& connection() const { return connection_; }
 
  private:
   void touch();
@@ -76,7 +78,7 @@ class client : public std::enable_shared_from_this<client> {
 
   options options_;
   client_socket socket_;
-  resp::session session_;
+  redis::connection connection_;
   waiting::number wait_ = 0;
   std::string replies_;    // to be sent in this round
   uint64_t progress_ = 0;  // of the socket, when it was looked at

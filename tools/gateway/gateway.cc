@@ -8,7 +8,7 @@
 #include "caf/io/middleman.hpp"
 #include "caf/scoped_actor.hpp"
 #include "caf/send.hpp"
-#include "tools/kv/command.h"
+#include "tools/kv/format/entry.h"
 
 namespace troupe::tools {
 namespace {
@@ -31,13 +31,13 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
       server_(std::move(server)),
       node_(node),
       door_(std::move(door)),
-      answers_(std::make_shared<resp::budget>(options_.answer_bytes)),
+      answers_(std::make_shared<redis::budget>(options_.answer_bytes)),
       waiting_(this, node, options_.invited),
       requests_(this, {server_,
                        node,
                        options_.deadline,
                        {options_.machine, options_.users, [this] { return count_clients(); },
-                        [this](uint64_t id) { return list_clients(id); }}}) {}
+                        [this](uint64_t id) { return list_clients(id); }, options_.memory}}) {}
 
 caf::behavior gateway::make_behavior() {
   // Without its node there is nothing to serve.
@@ -105,7 +105,7 @@ void gateway::accept(connection_handle socket) {
                       [this, alive = std::weak_ptr(alive_)](client& c) {
                         if (!alive.expired()) touch(c);
                       },
-                      options_.time_offset});
+                      options_.time_offset, options_.memory.get(), &requests_.disk_full()});
 }
 
 void gateway::on_data(caf::io::new_data_msg& m) {
@@ -176,9 +176,9 @@ client_counts gateway::count_clients() const {
 std::string gateway::list_clients(uint64_t id) {
   std::string text;
   for (const auto& [number, c] : clients_) {
-    if (id != 0 && id != c->session().who().id) continue;
+    if (id != 0 && id != c->connection().who().id) continue;
     const auto socket = connection_handle::from_int(number);
-    text += client_text(c->session(), absl::StrCat(remote_addr(socket), ":", remote_port(socket)));
+    text += client_text(c->connection(), absl::StrCat(remote_addr(socket), ":", remote_port(socket)));
   }
   return text;
 }
@@ -187,6 +187,7 @@ void gateway::show_traffic() {
   if (!options_.traffic) return;
   seen_->connections = clients_.size();
   seen_->most_connections = options_.max_connections;
+  if (options_.memory) seen_->memory = options_.memory->get();
   seen_->answer_bytes = answers_->used();
   options_.traffic->show(*seen_);
 }

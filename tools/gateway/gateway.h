@@ -7,7 +7,7 @@
 // the node few messages (requests.h).
 //
 // A client holds a bounded number of bytes: beyond the bound, its socket is not read until answers
-// were sent. The answers of all clients together are bounded too (tools/resp/budget.h). A client
+// were sent. The answers of all clients together are bounded too (tools/gateway/connection/budget.h). A client
 // that reads none of its answers for the time of `deadline`, while others wait for that budget, is
 // disconnected. So is one that does not finish its TLS handshake in that time.
 #pragma once
@@ -39,8 +39,9 @@ struct gateway_options {
   duration deadline = std::chrono::seconds(10);    // after it, a write's outcome is unknown
   size_t answer_bytes = 128 << 20;                 // of all connections, requested or not yet sent
   std::shared_ptr<kv::invitations> invited;        // the machine's; null: BLPOP finds nothing later
+  std::shared_ptr<const kv::memory_gauge> memory;  // the machine's; null: it has no limits
   std::shared_ptr<shown_traffic> traffic;          // gets the traffic ten times in `deadline`
-  std::function<resp::time_offset()> time_offset;  // serve_redis sets it to the node's
+  std::function<redis::time_offset()> time_offset;  // serve_redis sets it to the node's
 };
 
 class gateway final : public caf::io::broker {
@@ -75,7 +76,7 @@ class gateway final : public caf::io::broker {
   const server_actor server_;
   const node_id node_;
   caf::io::doorman_ptr door_;
-  std::shared_ptr<resp::budget> answers_;
+  std::shared_ptr<redis::budget> answers_;
   waiting waiting_;
   requests requests_;
   absl::flat_hash_map<int64_t, std::shared_ptr<client>> clients_;  // by their sockets

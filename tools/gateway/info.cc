@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "tools/node/resident_memory.h"
-#include "tools/resp/translate.h"
+#include "tools/status/resident_memory.h"
+#include "tools/gateway/commands/translate.h"
 
 namespace troupe::tools {
 namespace {
@@ -26,7 +26,7 @@ void add_bytes(std::string& to, const char* name, uint64_t bytes) {
 
 void add_server(const node_facts& f, std::string& to) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(f.uptime).count();
-  add_line(to, "redis_version", std::string(resp::redis_version));
+  add_line(to, "redis_version", std::string(redis::redis_version));
   add_line(to, "redis_mode", "standalone");
   add_line(to, "server_name", "troupe");
   add_line(to, "troupe_version", f.raft.version);
@@ -42,15 +42,16 @@ void add_clients(const node_facts& f, std::string& to) {
   add_line(to, "blocked_clients", f.clients.waiting);
 }
 
-void add_memory(const node_facts&, std::string& to) {
+void add_memory(const node_facts& f, std::string& to) {
   const auto bytes = resident_bytes();
   rusage used{};
   ::getrusage(RUSAGE_SELF, &used);
   add_bytes(to, "used_memory", bytes);
   add_bytes(to, "used_memory_rss", bytes);
   add_bytes(to, "used_memory_peak", std::max(bytes, static_cast<uint64_t>(used.ru_maxrss) << 10));
-  add_line(to, "maxmemory", 0);
-  add_line(to, "maxmemory_policy", "noeviction");
+  add_line(to, "used_memory_dataset", f.memory.used);
+  add_bytes(to, "maxmemory", f.memory.limits.maxmemory);
+  add_line(to, "maxmemory_policy", std::string(kv::eviction_names[static_cast<size_t>(f.memory.limits.policy)]));
 }
 
 void add_persistence(const node_facts& f, std::string& to) {
@@ -62,7 +63,7 @@ void add_persistence(const node_facts& f, std::string& to) {
 void add_stats(const node_facts& f, std::string& to) {
   add_line(to, "total_connections_received", f.clients.ever);
   add_line(to, "total_commands_processed", f.clients.commands);
-  add_line(to, "evicted_keys", 0);
+  add_line(to, "evicted_keys", f.memory.evicted);
 }
 
 // Every node takes writes, so to a client each is a master.
@@ -82,13 +83,13 @@ struct section {
   void (*add)(const node_facts& f, std::string& to);
 };
 
-// In the order of resp::info_sections.
+// In the order of redis::info_sections.
 constexpr section sections[] = {
     {"Server", add_server},           {"Clients", add_clients}, {"Memory", add_memory},
     {"Persistence", add_persistence}, {"Stats", add_stats},     {"Replication", add_replication},
     {"Keyspace", add_keyspace},
 };
-static_assert(std::size(sections) == std::size(resp::info_sections));
+static_assert(std::size(sections) == std::size(redis::info_sections));
 
 }  // namespace
 
@@ -103,7 +104,7 @@ std::string info_text(const node_facts& f, uint64_t wanted) {
 }
 
 // Client libraries expect all of these fields. Those that a node does not count are 0.
-std::string client_text(const resp::session& s, const std::string& address) {
+std::string client_text(const redis::connection& s, const std::string& address) {
   const auto& who = s.who();
   const auto* const user = who.rights.who();
   const auto queued = s.queued();

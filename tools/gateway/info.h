@@ -7,7 +7,7 @@
 #include <string>
 
 #include "actors/messages/messages.h"
-#include "tools/resp/session.h"
+#include "tools/gateway/connection/connection.h"
 
 namespace troupe::tools {
 
@@ -26,11 +26,12 @@ struct node_facts {
   std::optional<uint64_t> keys;  // if the machine has a state
   uint64_t expiring = 0;
   duration uptime{0};
+  kv::memory_gauge::reading memory;
 };
 
 // `wanted` has a bit for each section.
 std::string info_text(const node_facts& f, uint64_t wanted);
 // A line of CLIENT LIST.
-std::string client_text(const resp::session& s, const std::string& address);
+std::string client_text(const redis::connection& s, const std::string& address);
 
 }  // namespace troupe::tools

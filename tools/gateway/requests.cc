@@ -6,8 +6,8 @@
 
 #include "actors/messages/patience.h"
 #include "caf/sec.hpp"
-#include "tools/kv/command.h"
-#include "tools/kv/reply.h"
+#include "tools/kv/format/entry.h"
+#include "tools/resp/writer.h"
 
 namespace troupe::tools {
 namespace {
@@ -22,21 +22,21 @@ constexpr size_t room_for_small = 1 << 20;
 // With fewer commands under way, another message goes at once.
 constexpr uint32_t few_commands = 8;
 
-resp::failure failure_of(raft_errc code) {
+redis::failure failure_of(raft_errc code) {
   switch (code) {
     case raft_errc::busy:
-      return resp::failure::busy;
+      return redis::failure::busy;
     case raft_errc::too_large:
     case raft_errc::invalid:
-      return resp::failure::malformed;
+      return redis::failure::malformed;
     case raft_errc::storage_failed:
     case raft_errc::read_only:
-      return resp::failure::read_only;
+      return redis::failure::read_only;
     case raft_errc::dropped:
     case raft_errc::outcome_unknown:
-      return resp::failure::unknown;
+      return redis::failure::unknown;
     default:
-      return resp::failure::no_leader;
+      return redis::failure::no_leader;
   }
 }
 
@@ -48,19 +48,19 @@ std::string_view detail_of(raft_errc code) {
 
 // If no actor took the request, it did not happen. If no answer came in time, the outcome is
 // unknown.
-resp::failure failure_of(const caf::error& e) {
-  return e == caf::sec::request_receiver_down ? resp::failure::no_leader : resp::failure::unknown;
+redis::failure failure_of(const caf::error& e) {
+  return e == caf::sec::request_receiver_down ? redis::failure::no_leader : redis::failure::unknown;
 }
 
-read_mode mode_of(resp::read_mode mode) {
+read_mode mode_of(redis::read_mode mode) {
   switch (mode) {
-    case resp::read_mode::lease:
+    case redis::read_mode::lease:
       return read_mode::lease;
-    case resp::read_mode::follower:
+    case redis::read_mode::follower:
       return read_mode::follower;
-    case resp::read_mode::stale:
+    case redis::read_mode::stale:
       return read_mode::stale;
-    case resp::read_mode::linearizable:
+    case redis::read_mode::linearizable:
       break;
   }
   return read_mode::linearizable;
@@ -88,36 +88,27 @@ void deliver(const Parts& parts, frames_view results) {
   }
 }
 
-// A session asks only for what this version knows. So a machine that does not know it is of an
+// A connection asks only for what this version knows. So a machine that does not know it is of an
 // older version, or acts like one because of a member that is (outcome::older).
-const std::string& unknown_to_older() {
-  static const std::string reply = [] {
-    std::string r;
-    kv::append_error(r, kv::unknown_operation);
-    return r;
-  }();
-  return reply;
-}
-
-bool is_refused_for_older(frames_view results) {
-  return std::find(results.begin(), results.end(), unknown_to_older()) != results.end();
+bool is_refused_for_older(std::string_view reply) {
+  return kv::error_in(reply) == kv::errc::unknown_operation;
 }
 
 // Names the older member: the leader itself, if it spares no other.
 frames naming_older(const outcome& o) {
   const node_id older = o.older ? o.older : o.under.node;
   const std::string who = older ? "node " + std::to_string(older.value) : "the leader";
-  std::string why;
-  kv::append_error(why, "ERR this command is refused until " + who +
-                            " has today's version, and the leader has heard from it");
+  std::string refusal;
+  resp::append_error(refusal, std::string(kv::refused_for_member) + who +
+                                  " has today's version, and the leader has heard from it");
   frames named;
   for (const auto reply : o.results)
-    named.add(reply == unknown_to_older() ? std::string_view(why) : reply);
+    named.add(is_refused_for_older(reply) ? std::string_view(refusal) : reply);
   return named;
 }
 
 template <class Parts>
-void fail(const Parts& parts, resp::failure why, std::string_view detail = {}) {
+void fail(const Parts& parts, redis::failure why, std::string_view detail = {}) {
   for (const auto& p : parts) p.who->on_failure(p.id, why, detail);
 }
 
@@ -138,32 +129,34 @@ requests::requests(caf::io::broker* self, options o)
 
 // -- gathering ------------------------------------------------------------------------------------
 
-bool requests::batch::has_room(const resp::action& a) const {
+bool requests::batch::has_room(const redis::action& a) const {
   return parts.empty() || (commands.bytes().size() + a.commands.bytes().size() <= most_commands &&
                            most + a.most <= most_answers);
 }
 
-void requests::batch::add(const std::shared_ptr<client>& who, resp::action a) {
+void requests::batch::add(const std::shared_ptr<client>& who, redis::action a) {
   parts.push_back({who, a.id, a.commands.size()});
   most += a.most;
+  frees &= a.frees;
   if (commands.empty())
     commands = std::move(a.commands);
   else
     commands.add_all(a.commands);
 }
 
-void requests::add(const std::shared_ptr<client>& who, resp::action a) {
-  if (a.what == resp::action::kind::admin) return ask_about_node(who, a);
-  const bool write = a.what == resp::action::kind::propose;
+void requests::add(const std::shared_ptr<client>& who, redis::action a) {
+  if (a.what == redis::action::kind::admin) return ask_about_node(who, a);
+  const bool write = a.what == redis::action::kind::propose;
   const bool alone = !write && a.most > small_answers;
   auto& b = write ? writes_ : reads_[static_cast<size_t>(a.mode)];
-  if (alone || !b.has_room(a)) send_all();
+  if (alone || !b.has_room(a) || (write && disk_full_ && a.frees != b.frees && !b.parts.empty()))
+    send_all();
   gathered_ += a.commands.size();
   b.add(who, std::move(a));
   if (alone) send_all();
 }
 
-void requests::ask_about_node(const std::shared_ptr<client>& who, const resp::action& a) {
+void requests::ask_about_node(const std::shared_ptr<client>& who, const redis::action& a) {
   about_.ask(
       a, [who, id = a.id](const std::string& reply) { who->on_results(id, one(reply)); },
       [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_of(e)); });
@@ -182,17 +175,18 @@ void requests::send_all() {
   gathered_ = 0;
   if (!writes_.parts.empty()) send_writes();
   for (size_t mode = 0; mode < reads_.size(); ++mode)
-    if (!reads_[mode].parts.empty()) send_reads(static_cast<resp::read_mode>(mode));
+    if (!reads_[mode].parts.empty()) send_reads(static_cast<redis::read_mode>(mode));
 }
 
 void requests::send_writes() {
   auto b = std::exchange(writes_, {});
   propose m{next_id(), std::move(b.commands)};
   m.patience = options_.deadline;
+  m.frees_space = b.frees;
   ask(std::move(m), std::move(b.parts));
 }
 
-void requests::send_reads(resp::read_mode mode) {
+void requests::send_reads(redis::read_mode mode) {
   auto b = std::exchange(reads_[static_cast<size_t>(mode)], {});
   read m{next_id(), std::move(b.commands), mode_of(mode)};
   m.patience = options_.deadline;
@@ -204,6 +198,9 @@ template <class Message>
 void requests::ask(Message m, std::vector<part> parts) {
   const auto now = self_->clock().now();
   look(now);
+  constexpr bool writes = std::is_same_v<Message, propose>;
+  bool needs_space = false;
+  if constexpr (writes) needs_space = !m.frees_space;
   const auto request = self_->request(options_.server, caf::infinite, std::move(m));
   const auto sent =
       std::make_shared<message>(message{std::move(parts), now + options_.deadline, request.id()});
@@ -211,22 +208,33 @@ void requests::ask(Message m, std::vector<part> parts) {
   for (const auto& p : sent->parts) unanswered_ += p.count;
   // The clients are let go at once: an older message may keep this one in the queue.
   request.then(
-      [this, sent](const outcome& o) {
-        const auto asked = take(*sent);
+      [this, sent, needs_space](const outcome& o) {
+        if (needs_space && (o.code == raft_errc::none || o.code == raft_errc::read_only))
+          disk_full_ = o.code == raft_errc::read_only;
         if (o.code != raft_errc::none)
-          fail(asked, failure_of(o.code), detail_of(o.code));
-        else if (!fit<Message>(asked, o.results.size()))
-          fail(asked, resp::failure::unknown, "the node's answer does not fit the question");
-        else if (is_refused_for_older(o.results))
-          deliver(asked, naming_older(o));
+          on_failure(*sent, writes, failure_of(o.code), detail_of(o.code));
+        else if (!fit<Message>(sent->parts, o.results.size()))
+          on_failure(*sent, writes, redis::failure::unknown,
+                     "the node's answer does not fit the question");
+        else if (std::any_of(o.results.begin(), o.results.end(), is_refused_for_older))
+          deliver(take(*sent), naming_older(o));
         else
-          deliver(asked, o.results);
+          deliver(take(*sent), o.results);
         send();
       },
       [this, sent](const caf::error& e) {
-        fail(take(*sent), failure_of(e));
+        on_failure(*sent, writes, failure_of(e));
         send();
       });
+}
+
+// After the deadline, the leader may well be there, and be busy with this or an earlier command.
+void requests::on_failure(message& sent, bool writes, redis::failure why, std::string_view detail) {
+  if (why != redis::failure::unknown || self_->clock().now() < sent.until)
+    return fail(take(sent), why, detail);
+  if (writes)
+    return fail(take(sent), why, "timeout: no reply in time; it may or may not take effect");
+  fail(take(sent), redis::failure::busy, "timeout: no reply in time; nothing happened, try again");
 }
 
 std::vector<requests::part> requests::take(message& answered) {

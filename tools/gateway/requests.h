@@ -2,8 +2,8 @@
 // and their reads of one mode one read. So many clients that each await their answer cost the node
 // little more than one that pipelines.
 //
-// A session asks for nothing that must stand behind an unanswered read, so the writes of a round go
-// first.
+// A connection asks for nothing that must stand behind an unanswered read, so the writes of a round
+// go first.
 #pragma once
 
 #include <array>
@@ -30,33 +30,36 @@ class requests {
   // `self` owns this object and sends the messages.
   requests(caf::io::broker* self, options o);
 
-  void add(const std::shared_ptr<client>& who, resp::action a);
+  void add(const std::shared_ptr<client>& who, redis::action a);
   // Sends what was added, unless that is little beside what is under way: then the next answer
   // does.
   void send();
   // Gives up what the node has not answered in time. Call it now and then.
   void look(instant now);
+  // Then writes that free space are kept apart from others, which are refused.
+  const bool& disk_full() const { return disk_full_; }
   about_node& about() { return about_; }
 
  private:
   struct part {
     std::shared_ptr<client> who;
-    resp::ticket id;
+    redis::ticket id;
     uint32_t count;  // of commands
   };
   struct batch {
     frames commands;
     size_t most = 0;  // bytes of answers
     std::vector<part> parts;
+    bool frees = true;  // all its actions do
 
-    bool has_room(const resp::action& a) const;
-    void add(const std::shared_ptr<client>& who, resp::action a);
+    bool has_room(const redis::action& a) const;
+    void add(const std::shared_ptr<client>& who, redis::action a);
   };
 
   void send_all();
-  void ask_about_node(const std::shared_ptr<client>& who, const resp::action& a);
+  void ask_about_node(const std::shared_ptr<client>& who, const redis::action& a);
   void send_writes();
-  void send_reads(resp::read_mode mode);
+  void send_reads(redis::read_mode mode);
   struct message {
     std::vector<part> parts;  // empty: it is answered
     instant until;
@@ -64,6 +67,7 @@ class requests {
   };
 
   std::vector<part> take(message& answered);
+  void on_failure(message& sent, bool writes, redis::failure why, std::string_view detail = {});
   template <class Message>
   void ask(Message m, std::vector<part> parts);
   request_id next_id();
@@ -72,6 +76,7 @@ class requests {
   options options_;
   about_node about_;
   uint64_t sent_ = 0;
+  bool disk_full_ = false;
   batch writes_;
   std::array<batch, 4> reads_;                      // one for each mode
   uint32_t gathered_ = 0;                           // commands that were added and not sent

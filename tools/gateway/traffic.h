@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <mutex>
 
-#include "tools/resp/session.h"
+#include "tools/gateway/connection/action.h"
 
 namespace troupe::tools {
 
@@ -14,8 +14,9 @@ struct traffic {
   uint64_t most_connections = 0;  // that may be open
   uint64_t accepted = 0;          // since the start, as the rest
   size_t answer_bytes = 0;        // that clients have requested and not taken, at the moment
-  resp::command_counts commands;
-  std::array<uint64_t, resp::failures>
+  kv::memory_gauge::reading memory;
+  redis::command_counts commands;
+  std::array<uint64_t, redis::failures>
       failures{};  // runs of commands that the node refused or lost
 };
 

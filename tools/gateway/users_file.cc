@@ -28,7 +28,7 @@ absl::StatusOr<std::string> read_bytes(const std::string& path) {
   const absl::Cleanup close = [file] { ::close(file); };
   struct stat about {};
   if (::fstat(file, &about) != 0 || !S_ISREG(about.st_mode)) return failed(path, "is no file");
-  std::string bytes(resp::users::max_bytes + 1, '\0');
+  std::string bytes(redis::users::max_bytes + 1, '\0');
   size_t size = 0;
   while (size < bytes.size()) {
     const ssize_t n = ::read(file, bytes.data() + size, bytes.size() - size);
@@ -41,10 +41,10 @@ absl::StatusOr<std::string> read_bytes(const std::string& path) {
   return bytes;
 }
 
-absl::StatusOr<std::shared_ptr<const resp::users>> read_users(const std::string& path) {
+absl::StatusOr<std::shared_ptr<const redis::users>> read_users(const std::string& path) {
   const auto bytes = read_bytes(path);
   if (!bytes.ok()) return bytes.status();
-  auto users = resp::users::parse(*bytes);
+  auto users = redis::users::parse(*bytes);
   if (!users.ok()) return failed(path, std::string(users.status().message()));
   return users;
 }

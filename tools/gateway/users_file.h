@@ -9,7 +9,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
-#include "tools/resp/access.h"
+#include "tools/gateway/access/access.h"
 
 namespace troupe::tools {
 
@@ -26,17 +26,17 @@ class users_file : public std::enable_shared_from_this<users_file> {
   // the users from before stay in force.
   void reload(told tell);
 
-  const resp::current_users& users() const { return users_; }
+  const redis::current_users& users() const { return users_; }
 
  private:
-  users_file(std::string path, std::shared_ptr<const resp::users> first)
+  users_file(std::string path, std::shared_ptr<const redis::users> first)
       : path_(std::move(path)), users_(std::move(first)) {}
 
   void serve();
   absl::Status read_again();
 
   const std::string path_;
-  resp::current_users users_;
+  redis::current_users users_;
   absl::Mutex mutex_;
   std::vector<told> waiting_ ABSL_GUARDED_BY(mutex_);
   bool reading_ ABSL_GUARDED_BY(mutex_) = false;

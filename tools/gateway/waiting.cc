@@ -4,7 +4,7 @@
 
 #include "caf/send.hpp"
 #include "tools/gateway/client.h"
-#include "tools/kv/command.h"
+#include "tools/kv/format/entry.h"
 
 namespace troupe::tools {
 
@@ -23,7 +23,7 @@ waiting::~waiting() {
   if (machine_) machine_->tell(nullptr);
 }
 
-waiting::number waiting::enter(client& who, resp::patience::time longest) {
+waiting::number waiting::enter(client& who, redis::patience::time longest) {
   all_[++last_] = &who;
   if (longest.count() > 0) self_->delayed_send(self_, longest, timeout_atom::value, last_);
   return last_;

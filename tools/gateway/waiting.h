@@ -1,5 +1,5 @@
 // Clients of this node that wait for elements, as after BLPOP. The machine says when they are to
-// ask again (kv/lines.h), and this object when they have waited for long enough.
+// ask again (kv/engine/lines.h), and this object when they have waited for long enough.
 //
 // Belongs to the gateway, which passes on what happens.
 #pragma once
@@ -10,8 +10,8 @@
 
 #include "caf/io/broker.hpp"
 #include "proto/ids.h"
-#include "tools/kv/invitations.h"
-#include "tools/resp/patience.h"
+#include "tools/gateway/connection/patience.h"
+#include "tools/kv/engine/invitations.h"
 
 namespace troupe::tools {
 
@@ -26,7 +26,7 @@ class waiting {
   waiting(caf::io::broker* self, node_id node, std::shared_ptr<kv::invitations> machine);
   ~waiting();
 
-  number enter(client& who, resp::patience::time longest);
+  number enter(client& who, redis::patience::time longest);
   void leave(number wait) { all_.erase(wait); }
   size_t size() const { return all_.size(); }
 

@@ -43,6 +43,14 @@ groups:
           cause: The disk of {{ $labels.instance }} is full. The node takes no writes.
           action: Free disk space. The node goes on by itself.
 
+      - alert: TroupeMemoryNearLimit
+        expr: troupe_data_bytes > 0.9 * (troupe_maxmemory_bytes > 0) unless troupe_eviction_enabled == 1
+        annotations:
+          cause: >-
+            The data at {{ $labels.instance }} has over 90 % of --maxmemory. At the limit, writes that add data
+            get OOM.
+          action: Delete keys, or raise --maxmemory at every member.
+
       - alert: TroupeDiskSpaceLow
         expr: troupe_disk_free_bytes < sum without (part) (troupe_disk_used_bytes)
         for: 15m

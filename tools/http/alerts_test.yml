@@ -83,6 +83,22 @@ tests:
           - {labels: '{alertname="TroupeLogLinesDropped"}', value: 1}
           - {labels: '{alertname="TroupeVersionsDiffer"}', value: 1}
 
+  - name: little memory
+    interval: 10s
+    input_series:
+      - {series: 'troupe_data_bytes{job="a",instance="1"}', values: '95x20'}
+      - {series: 'troupe_maxmemory_bytes{job="a",instance="1"}', values: '100x20'}
+      - {series: 'troupe_data_bytes{job="unlimited",instance="1"}', values: '95x20'}
+      - {series: 'troupe_maxmemory_bytes{job="unlimited",instance="1"}', values: '0x20'}
+      - {series: 'troupe_data_bytes{job="cache",instance="1"}', values: '95x20'}
+      - {series: 'troupe_maxmemory_bytes{job="cache",instance="1"}', values: '100x20'}
+      - {series: 'troupe_eviction_enabled{job="cache",instance="1"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="TroupeMemoryNearLimit",job="a"}', value: 1}
+
   - name: too fast or too slow
     interval: 10s
     input_series:

@@ -1,8 +1,8 @@
 #include "tools/http/cluster_view.h"
 
 #include "actors/board/status.h"
-#include "tools/node/json_text.h"
-#include "tools/node/status_json.h"
+#include "tools/status/json_text.h"
+#include "tools/status/status_json.h"
 
 namespace troupe::http {
 namespace {

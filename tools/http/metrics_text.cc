@@ -45,7 +45,18 @@ void add_clients(const tools::traffic& t, exposition& to) {
              "Commands that the node refused or lost, by the first word of the answer. Those of a "
              "pipeline that fail together count once.");
   for (size_t why = 0; why < t.failures.size(); ++why)
-    to.add(t.failures[why], {{"answer", resp::first_word(static_cast<resp::failure>(why))}});
+    to.add(t.failures[why], {{"answer", redis::first_word(static_cast<redis::failure>(why))}});
+}
+
+void add_memory(const kv::memory_gauge::reading& memory, exposition& to) {
+  to.gauge("troupe_data_bytes", "Size of keys and values, as --maxmemory counts it.");
+  to.add(memory.used);
+  to.gauge("troupe_maxmemory_bytes", "The least --maxmemory of the members; 0: none.");
+  to.add(memory.limits.maxmemory);
+  to.gauge("troupe_eviction_enabled", "1 if keys are evicted at that size, and writes go on.");
+  to.add(memory.limits.policy != kv::eviction::none);
+  to.counter("troupe_evicted_keys_total", "Keys that were evicted.");
+  to.add(memory.evicted);
 }
 
 void add_certificates(const expiry_times& certificates, exposition& to) {
@@ -63,6 +74,7 @@ std::string metrics_text(const measured_node& node, instant now) {
   add_leader_changes(node, to);
   add_raft_metrics(node.facts, node.counted, now, to);
   add_clients(node.clients, to);
+  add_memory(node.clients.memory, to);
   add_certificates(node.certificates, to);
   add_process(to);
   return to.take();

@@ -5,7 +5,7 @@
 #include "tools/http/health.h"
 #include "tools/http/metrics_text.h"
 #include "tools/http/page.h"
-#include "tools/node/status_json.h"
+#include "tools/status/status_json.h"
 
 namespace troupe::http {
 namespace {

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "proto/logging/async_stderr.h"
-#include "tools/node/resident_memory.h"
+#include "tools/status/resident_memory.h"
 
 namespace troupe::http {
 namespace {

@@ -4,9 +4,9 @@
 #include <array>
 #include <span>
 
-#include "tools/kv/command.h"
-#include "tools/kv/digest.h"
-#include "tools/kv/snapshot.h"
+#include "tools/kv/format/entry.h"
+#include "tools/kv/format/digest.h"
+#include "tools/kv/format/snapshot.h"
 
 namespace troupe::kv {
 
@@ -55,25 +55,27 @@ void machine::apply(log_index first, frames_view batch, frames& results) {
     }
     for (size_t i = 0; i < some; ++i, first = first.next()) {
       if (data_.size() > few && is(*next, op::pipeline)) fetch_keys_of_pipeline(data_, *next);
-      commands_.apply(first, *next++, results);
+      engine_.apply(first, *next++, results);
     }
   }
+  engine_.show();
 }
 
 void machine::query(std::string_view question, frames& results) {
-  commands_.query(question, results);
+  engine_.query(question, results);
 }
 
 std::unique_ptr<snapshot_source> machine::begin_snapshot() {
-  return std::make_unique<snapshot>(data_, pages_, sessions_, lines_);
+  return std::make_unique<snapshot>(data_, pages_, rest_);
 }
 
 std::unique_ptr<digest_source> machine::begin_digest() {
-  return digest_in_memory(data_, pages_, sessions_, lines_);
+  return digest_in_memory(data_, pages_, rest_);
 }
 
 absl::Status machine::restore(snapshot_source& from) {
-  auto how = kv::restore(from, data_, sessions_, lines_);
+  auto how = kv::restore(from, data_, rest_);
+  engine_.show(/*all=*/true);
   // kDataLoss would mean that the old state is still there, but it was cleared.
   return absl::IsDataLoss(how) ? absl::InternalError(how.message()) : how;
 }

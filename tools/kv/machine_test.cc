@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/kv/any_machine.h"
+#include "tools/kv/testing/any_machine.h"
 
 namespace troupe::kv {
 namespace {
@@ -153,7 +153,7 @@ TEST_P(kv_machine, scan_returns_all_keys_that_match) {
 
 TEST_P(kv_machine, an_empty_scan_ends_at_once) {
   EXPECT_EQ(scan(0, 10), "*2\r\n$1\r\n0\r\n*0\r\n");
-  EXPECT_EQ(scan(-1, 10), "*2\r\n$1\r\n0\r\n*0\r\n");
+  EXPECT_EQ(scan(INT64_MAX, 10), "*2\r\n$1\r\n0\r\n*0\r\n");
 }
 
 // The replies to those commands of a pipeline that happened.

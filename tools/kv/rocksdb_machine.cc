@@ -10,11 +10,11 @@
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
 #include "storage/env/posix_env.h"
-#include "tools/kv/rocksdb_digest.h"
-#include "tools/kv/rocksdb_error.h"
-#include "tools/kv/rocksdb_files.h"
-#include "tools/kv/rocksdb_snapshot.h"
-#include "tools/kv/snapshot.h"
+#include "tools/kv/store/rocksdb/rocksdb_digest.h"
+#include "tools/kv/store/rocksdb/rocksdb_error.h"
+#include "tools/kv/store/rocksdb/rocksdb_files.h"
+#include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
+#include "tools/kv/format/snapshot.h"
 
 namespace troupe::kv {
 namespace {
@@ -115,7 +115,7 @@ absl::Status rocksdb_machine::remove_state() {
 absl::Status rocksdb_machine::open_state() {
   auto o = options_.database;
   o.create_if_missing = true;
-  commands_ = nullptr;
+  engine_ = nullptr;
   state_ = nullptr;
   auto opened = rocksdb_state::open(o, path("state"));
   std::string why;
@@ -135,14 +135,15 @@ absl::Status rocksdb_machine::open_state() {
   if (!opened.ok()) return opened.status();
   state_ = *std::move(opened);
   state_->set_incarnation(options_.incarnation);
-  state_->waiting().set_gateway(options_.gateway);
-  commands_ = std::make_unique<commands>(state_->data(), state_->known(), state_->waiting());
+  state_->rest().waiting.set_gateway(options_.gateway);
+  engine_ = std::make_unique<engine>(state_->data(), state_->rest(), options_.gauge);
+  engine_->set_version(version_);
   merges_early_ = false;
   return fit_to_disk();
 }
 
 absl::Status rocksdb_machine::start_anew() {
-  commands_ = nullptr;
+  engine_ = nullptr;
   state_ = nullptr;
   if (auto s = remove_state(); !s.ok()) return s;
   return open_state();
@@ -153,20 +154,21 @@ absl::Status rocksdb_machine::start_anew() {
 void rocksdb_machine::apply(log_index first, frames_view batch, frames& results) {
   watch_for_damage([&] {
     for (const std::string_view bytes : batch) {
-      commands_->apply(first, bytes, results);
+      engine_->apply(first, bytes, results);
       if (state_->changed_bytes() > most_changes) state_->commit(first);
       first = first.next();
     }
     if (!batch.empty()) state_->commit(first - 1);
+    engine_->show();
   });
 }
 
 void rocksdb_machine::query(std::string_view question, frames& results) {
-  watch_for_damage([&] { commands_->query(question, results); });
+  watch_for_damage([&] { engine_->query(question, results); });
 }
 
 void rocksdb_machine::set_time(log_time now) {
-  watch_for_damage([&] { commands_->set_time(now); });
+  watch_for_damage([&] { engine_->set_time(now), engine_->show(); });
 }
 
 void rocksdb_machine::skip(log_index last) {
@@ -174,7 +176,7 @@ void rocksdb_machine::skip(log_index last) {
 }
 
 void rocksdb_machine::begin_new_cluster(log_index last) {
-  state_->known().skip_ids(last.value);
+  state_->rest().known.skip_ids(last.value);
   skip(last);
 }
 
@@ -273,7 +275,7 @@ absl::Status rocksdb_machine::receive(snapshot_source& from) {
     const auto stored = [&] {
       if (state.changed_bytes() > most_changes) state.commit({});
     };
-    if (auto s = restore_pairs(in, state.data(), state.known(), state.waiting(), stored); !s.ok())
+    if (auto s = restore_pairs(in, state.data(), state.rest(), stored); !s.ok())
       return s;
   }
   if (from.last() && state.applied() > from.last())
@@ -284,7 +286,7 @@ absl::Status rocksdb_machine::receive(snapshot_source& from) {
 }
 
 absl::Status rocksdb_machine::swap() {
-  commands_ = nullptr;
+  engine_ = nullptr;
   state_ = nullptr;
   damage_.clear();
   for (const auto* closed : {"state", "incoming"})

@@ -1,5 +1,5 @@
 // The replicated key-value store with its state in RocksDB, for states that are larger than memory.
-// It answers every command with the same bytes as the machine in memory (commands.h).
+// It answers every command with the same bytes as the machine in memory (engine.h).
 //
 //   <dir>/state        the database
 //   <dir>/checkpoint   the files of a snapshot, while it is read
@@ -20,8 +20,8 @@
 #include "absl/status/statusor.h"
 #include "actors/machine.h"
 #include "rocksdb/options.h"
-#include "tools/kv/commands.h"
-#include "tools/kv/rocksdb_state.h"
+#include "tools/kv/engine/engine.h"
+#include "tools/kv/store/rocksdb/rocksdb_state.h"
 
 namespace troupe::kv {
 
@@ -41,7 +41,8 @@ struct rocksdb_machine_options {
   std::string dir;           // for it alone; made when it is missing
   uint64_t incarnation = 0;  // of the node's log: log_storage::incarnation
   rocksdb::Options database = options_for_a_machine();
-  std::shared_ptr<invitations> gateway;  // as for the machine in memory
+  std::shared_ptr<invitations> gateway;  // these two as for the machine in memory
+  std::shared_ptr<memory_gauge> gauge;
 };
 
 class rocksdb_machine final : public troupe::machine {
@@ -63,16 +64,19 @@ class rocksdb_machine final : public troupe::machine {
   void begin_new_cluster(log_index last) override;
   void set_time(log_time now) override;
   log_time time_of_state() const override { return state_->data().time(); }
-  log_time due() const override { return commands_->due(); }
-  void set_clock(log_time now) override { commands_->set_clock(now); }
-  std::optional<operations> operation_counts() const override { return commands_->counts(); }
+  log_time due() const override { return engine_->due(); }
+  void set_clock(log_time now) override { engine_->set_clock(now); }
+  std::optional<operations> operation_counts() const override { return engine_->counts(); }
+  version_range supported_versions() const override { return kv_versions; }
+  void set_version(machine_version now) override { engine_->set_version(version_ = now); }
   bool blocks() const override { return true; }
   // Deletes the whole state, for a log that no longer has the entries that were applied.
   absl::Status start_anew();
 
   store& data() { return state_->data(); }
-  const sessions& known_sessions() const { return state_->known(); }
-  const lines& waiting() const { return state_->waiting(); }
+  const engine_state& rest() const { return state_->rest(); }
+  const sessions& known_sessions() const { return state_->rest().known; }
+  const lines& waiting() const { return state_->rest().waiting; }
 
  private:
   explicit rocksdb_machine(rocksdb_machine_options options);
@@ -93,7 +97,8 @@ class rocksdb_machine final : public troupe::machine {
   const rocksdb_machine_options options_;
   rocksdb::FileSystem& files_;
   std::unique_ptr<rocksdb_state> state_;
-  std::unique_ptr<commands> commands_;  // over state_
+  std::unique_ptr<engine> engine_;  // over state_
+  machine_version version_;
   bool merges_early_ = false;           // the database of state_ does
   std::string damage_;                  // why the state is deleted at the next start
 };

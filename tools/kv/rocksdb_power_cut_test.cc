@@ -11,9 +11,9 @@
 #include "rocksdb/env.h"
 #include "storage/env/memory_env.h"
 #include "storage/rocksdb/rocksdb_on_env.h"
-#include "tools/kv/any_machine.h"
-#include "tools/kv/random_commands.h"
 #include "tools/kv/rocksdb_machine.h"
+#include "tools/kv/testing/any_machine.h"
+#include "tools/kv/testing/random_commands.h"
 
 namespace troupe::kv {
 namespace {
@@ -41,6 +41,7 @@ class machine_on_memory {
     o.database.info_log = std::make_shared<no_log>();
     auto opened = rocksdb_machine::open(std::move(o));
     if (opened.ok()) machine = *std::move(opened);
+    if (machine) machine->set_version(kv_versions.newest);
     return opened.status();
   }
   // Ends the process and cuts the power. Data that was not durable may be lost or not.

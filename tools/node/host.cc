@@ -20,9 +20,10 @@
 #include "tools/gateway/gateway.h"
 #include "tools/kv/machine.h"
 #include "tools/kv/rocksdb_machine.h"
-#include "tools/kv/snapshot.h"
+#include "tools/kv/format/snapshot.h"
+#include "tools/node/limits.h"
 #include "tools/node/periodic.h"
-#include "tools/node/resident_memory.h"
+#include "tools/status/resident_memory.h"
 #include "tools/node/status_page.h"
 
 namespace troupe::tools {
@@ -100,9 +101,15 @@ struct system_config : caf::actor_system_config {
   }
 };
 
+// What the machine tells the rest of the node.
+struct machine_links {
+  std::shared_ptr<kv::invitations> invited = std::make_shared<kv::invitations>();
+  std::shared_ptr<kv::memory_gauge> gauge = std::make_shared<kv::memory_gauge>();
+};
+
 class real_host final : public host {
  public:
-  explicit real_host(const node_flags& flags) : flags_(flags), system_(config_) {}
+  real_host(const node_flags& flags, machine_links links) : flags_(flags), links_(std::move(links)), system_(config_) {}
 
   ~real_host() override {
     stopping_ = true;
@@ -141,8 +148,7 @@ class real_host final : public host {
 
   absl::Status run(std::shared_ptr<storage::log_storage> disk,
                    std::shared_ptr<storage::snapshot_store> snapshots,
-                   std::shared_ptr<machine> machine, std::shared_ptr<kv::invitations> invited,
-                   events on) {
+                   std::shared_ptr<machine> machine, events on) {
     const auto incarnation = disk->incarnation();
     node_options o{flags_.config};
     o.id = flags_.id;
@@ -170,6 +176,7 @@ class real_host final : public host {
     warn_of_differences(flags_, s.members);
     warn_of_address(*node_, flags_);
     each_second_.emplace(std::chrono::seconds(1), [this] { look_at_node(); });
+    announce_limits_soon();
     auto raft_port = publish(*node_, system_, flags_.listen_address, flags_.access.nodes);
     if (!raft_port.ok()) return raft_port.status();
     gateway_options g;
@@ -177,7 +184,8 @@ class real_host final : public host {
     g.users = flags_.access.users;
     g.security = flags_.access.clients;
     g.max_connections = client_connections(flags_.nodes_in_process, flags_.on_rocksdb);
-    g.invited = std::move(invited);
+    g.invited = links_.invited;
+    g.memory = links_.gauge;
     g.machine = machine_name(flags_);
     g.traffic = traffic_;
     auto gateway = serve_redis(system_, *node_, g);
@@ -194,7 +202,16 @@ class real_host final : public host {
   }
 
  private:
+  // Clients can fill much memory in a second.
+  void announce_limits_soon() {
+    const auto can = [](const metrics& m) { return m.leader && m.recovered() && m.machine.version && m.members.contains(m.id); };
+    node_->when(can, std::chrono::minutes(1), [limits = limits_, node = *node_](waited how) mutable {
+      if (how == waited::ok) limits->look(node);
+    });
+  }
+
   void look_at_node() {
+    limits_->look(*node_);
     node_->report_usage(traffic_->get().connections, byte_count(resident_bytes()));
     if (may_found_) may_found_ = !warn_of_founding(flags_, node_->metrics().members);
   }
@@ -212,6 +229,8 @@ class real_host final : public host {
   }
 
   const node_flags flags_;
+  const machine_links links_;
+  const std::shared_ptr<limits_announcer> limits_ = std::make_shared<limits_announcer>(flags_.limits, links_.gauge);
   system_config config_;
   caf::actor_system system_;
   std::optional<raft> node_;
@@ -238,12 +257,13 @@ absl::Status with_way_forward(const absl::Status& why, node_id id) {
 
 absl::StatusOr<std::shared_ptr<machine>> open_machine(const node_flags& flags,
                                                       const storage::log_storage& log,
-                                                      std::shared_ptr<kv::invitations> invited) {
-  if (!flags.on_rocksdb) return std::make_shared<kv::machine>(std::move(invited));
+                                                      const machine_links& links) {
+  if (!flags.on_rocksdb) return std::make_shared<kv::machine>(links.invited, links.gauge);
   kv::rocksdb_machine_options o;
   o.dir = flags.data_dir + "/machine";
   o.incarnation = log.incarnation();
-  o.gateway = std::move(invited);
+  o.gateway = links.invited;
+  o.gauge = links.gauge;
   auto opened = kv::rocksdb_machine::open(std::move(o));
   if (!opened.ok()) return opened.status();
   // The machine may have applied entries that the log does not have any more. With a synced log
@@ -286,11 +306,11 @@ absl::StatusOr<std::unique_ptr<host>> host::start(const node_flags& flags, event
   auto snapshots = storage::open_snapshots(flags.data_dir, sync);
   if (!snapshots.ok()) return snapshots.status();
   if (auto s = check_machine(flags, **snapshots); !s.ok()) return s;
-  const auto invited = std::make_shared<kv::invitations>();
-  auto machine = open_machine(flags, **disk, invited);
+  const machine_links links;
+  auto machine = open_machine(flags, **disk, links);
   if (!machine.ok()) return machine.status();
-  auto h = std::make_unique<real_host>(flags);
-  if (auto s = h->run(std::move(*disk), std::move(*snapshots), std::move(*machine), invited,
+  auto h = std::make_unique<real_host>(flags, links);
+  if (auto s = h->run(std::move(*disk), std::move(*snapshots), std::move(*machine),
                       std::move(on));
       !s.ok())
     return s;

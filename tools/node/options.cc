@@ -11,6 +11,7 @@
 #include "tools/flags/flags.h"
 #include "tools/flags/path.h"
 #include "tools/node/config_flags.h"
+#include "tools/node/limits.h"
 #include "tools/node/this_host.h"
 
 static constexpr char default_http_address[] = "127.0.0.1:8371";
@@ -264,6 +265,9 @@ absl::StatusOr<node_flags> one_node() {
   if (machine != "memory" && machine != "rocksdb")
     return bad("machine", "must be memory or rocksdb");
   f.on_rocksdb = machine == "rocksdb";
+  const auto limits = read_limits(absl::GetFlag(FLAGS_local_cluster), f.on_rocksdb);
+  if (!limits.ok()) return limits.status();
+  f.limits = *limits;
   f.cluster_given = !members->empty();
   if (!absl::GetFlag(FLAGS_join).empty()) {
     if (auto s = read_join(f); !s.ok()) return s;

@@ -9,6 +9,7 @@
 #include "actors/core/membership.h"
 #include "actors/network/dialer.h"
 #include "actors/node_config.h"
+#include "tools/kv/engine/quotas.h"
 #include "tools/node/access_flags.h"
 
 namespace troupe::tools {
@@ -31,6 +32,7 @@ struct node_flags {
   uint64_t nodes_in_process = 1;
   bool sync = true;
   bool on_rocksdb = false;  // keep the state in a kv::rocksdb_machine
+  kv::node_limits limits;
 };
 
 // host:port, as parse_endpoint reads it.

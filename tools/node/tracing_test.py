@@ -38,6 +38,7 @@ class TracingTest(unittest.TestCase):
         self.addCleanup(self.keep_bodies)
         self.nodes = nodes.three_nodes(
             self, f'--otlp_endpoint=http://127.0.0.1:{server.server_port}',
+            '--maxmemory=0', '--command_budget=256MiB',  # other limits take writes to announce
             f'--sample_ratio={ratio}', '--election_timeout_min=2s', '--election_timeout_max=4s')
         self.leader = nodes.await_leader(self.nodes)
         self.follower = next(node for node in self.nodes if node is not self.leader)

@@ -68,7 +68,9 @@ struct parser::callbacks {
     return self(task)->on_array(*task, count) ? self(task) : nullptr;
   }
   static void* integer(const redisReadTask*, long long) { return nullptr; }  // NOLINT: its type
-  static void* nil(const redisReadTask*) { return nullptr; }
+  static void* nil(const redisReadTask* task) {
+    return task->parent == nullptr ? self(task) : nullptr;
+  }
   static void free(void*) {}
 
   static inline redisReplyObjectFunctions table = {bulk, array, integer, nil, free};
@@ -134,15 +136,17 @@ void parser::begin() {
 
 parser::step parser::advance() {
   while (true) {
-    if (!between_commands()) return read_command();
-    if (unread().empty()) {
+    const bool begun = !between_commands();
+    if (!begun && unread().empty()) {
       // Lets hiredis drop the bytes that were consumed.
       redisReaderGetReply(reader_.get(), nullptr);
       return step::need_more;
     }
-    if (unread().front() == '*') return read_command();
-    if (const step s = read_inline(); s != step::command || !ends_.empty())
-      return s == step::command ? finish() : s;
+    const step s = begun || unread().front() == '*' ? read_command() : read_inline();
+    if (s != step::command) return s;
+    in_command_ = false;
+    // As Redis does, this passes over empty lines and arrays.
+    if (!ends_.empty()) return finish();
   }
 }
 
@@ -167,7 +171,7 @@ parser::step parser::read_inline() {
 parser::step parser::read_command() {
   void* reply = nullptr;
   if (redisReaderGetReply(reader_.get(), &reply) != REDIS_OK) return fail_as_hiredis_did();
-  if (reply != nullptr) return finish();
+  if (reply != nullptr) return step::command;
   return check_unfinished();
 }
 
@@ -193,7 +197,7 @@ parser::step parser::check_unfinished() {
 bool parser::on_array(const redisReadTask& task, int count) {
   if (task.parent != nullptr) {
     refusal_ = expected('$', quoted('*'));
-  } else if (count < 1 || static_cast<size_t>(count) > limits_.arguments) {
+  } else if (count < 0 || static_cast<size_t>(count) > limits_.arguments) {
     refusal_ = bad_array;
   } else {
     in_command_ = true;
@@ -215,7 +219,6 @@ bool parser::on_bulk(const redisReadTask& task, const char* bytes, size_t size) 
 }
 
 parser::step parser::finish() {
-  in_command_ = false;
   size_t begin = 0;
   for (const size_t end : ends_) {
     arguments_.emplace_back(bytes_.data() + begin, end - begin);

@@ -48,6 +48,10 @@ std::string read_all(std::string_view bytes, parser_limits limits = {}) {
   return whole;
 }
 
+TEST(parser, passes_over_empty_requests) {
+  EXPECT_EQ(read_all("*0\r\n*-1\r\n*1\r\n$4\r\nPING\r\n*0\r\n"), read_all("PING\r\n"));
+}
+
 TEST(parser, reads_pipelined_commands) {
   EXPECT_EQ(read_all("*2\r\n$3\r\nGET\r\n$1\r\na\r\n*1\r\n$4\r\nPING\r\n"), "[GET|a][PING]");
   EXPECT_EQ(read_all("*2\r\n$3\r\nGET\r\n$0\r\n\r\n"), "[GET|]");
@@ -82,7 +86,7 @@ TEST(parser, a_line_without_end_is_refused) {
 TEST(parser, wrong_lengths_are_one_error) {
   const std::string array = "!Protocol error: invalid multibulk length";
   const std::string bulk = "!Protocol error: invalid bulk length";
-  for (const auto* header : {"*1000000000", "*1048577", "*-5", "*-1", "*0", "*x", "*", "*1x", "*01",
+  for (const auto* header : {"*1000000000", "*1048577", "*-5", "*x", "*", "*1x", "*01",
                              "*99999999999999999999"})
     EXPECT_EQ(read_all(std::string(header) + "\r\n$4\r\nPING\r\n"), array) << header;
   for (const auto* header : {"$-5", "$-1", "$x", "$", "$+1", "$99999999999999999999"})
@@ -133,7 +137,7 @@ TEST(parser, lines_end_with_crlf) {
 
 TEST(parser, a_broken_parser_stays_broken) {
   parser p;
-  std::string_view input = "*0\r\n*1\r\n$4\r\nPING\r\n";
+  std::string_view input = "*x\r\n*1\r\n$4\r\nPING\r\n";
   EXPECT_EQ(p.next(input), parser::step::broken);
   input = "*1\r\n$4\r\nPING\r\n";
   EXPECT_EQ(p.next(input), parser::step::broken);

@@ -4,12 +4,10 @@
 #include <charconv>
 #include <cstdint>
 
-#include "tools/kv/reply.h"
+#include "tools/resp/writer.h"
 
 namespace troupe::resp {
 namespace {
-
-using kv::group;
 
 // The number in a line such as `*3`.
 uint64_t number_in(std::string_view line) {
@@ -21,7 +19,7 @@ uint64_t number_in(std::string_view line) {
 // Takes the first line of `rest`, which is not empty, and the string that it announces.
 std::string_view take_element(std::string_view& rest) {
   const auto line = rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);
-  const bool announces = (line[0] == '$' || line[0] == '=') && line != kv::nil_reply;
+  const bool announces = (line[0] == '$' || line[0] == '=') && line != nil_reply;
   const size_t string = announces ? std::min<size_t>(number_in(line), rest.size()) + 2 : 0;
   const auto element = rest.substr(0, line.size() + string);
   rest.remove_prefix(element.size());
@@ -44,24 +42,24 @@ uint64_t elements_behind(std::string_view element) {
 
 void append_as_string(std::string_view line, std::string& out) {
   const auto text = line.substr(1, line.find('\r') - 1);
-  kv::append_bulk(out, text);
+  append_bulk(out, text);
 }
 
 void append_resp2(std::string_view element, std::string& out) {
   if (element[0] == ',')
     append_as_string(element, out);
-  else if (kv::is_marked(element))
-    kv::append_array(out, elements_behind(element));
+  else if (is_marked(element))
+    append_array(out, elements_behind(element));
   else
     out += element;
 }
 
 void append_resp3(std::string_view element, std::string& out) {
   const char first = element[0];
-  if (element == kv::nil_reply || element == kv::nil_array_reply)
+  if (element == nil_reply || element == nil_array_reply)
     out += "_\r\n";
   else if (first == static_cast<char>(group::pairs) || first == static_cast<char>(group::marked))
-    kv::append_array(out, number_in(element));
+    append_array(out, number_in(element));
   else
     out += element;
 }
@@ -82,7 +80,7 @@ std::vector<std::string_view> replies_in(std::string_view array) {
 
 // The elements of a group follow its line, so it needs no stack.
 void append_reply(std::string_view reply, int protocol, std::string& out) {
-  if (protocol == 2 && !kv::is_marked(reply)) {
+  if (protocol == 2 && !is_marked(reply)) {
     out += reply;
     return;
   }
@@ -93,7 +91,7 @@ void append_reply(std::string_view reply, int protocol, std::string& out) {
       append_resp2(element, out);
       continue;
     }
-    if (in_pairs > 0 && in_pairs-- % 2 == 0) kv::append_array(out, 2);
+    if (in_pairs > 0 && in_pairs-- % 2 == 0) append_array(out, 2);
     append_resp3(element, out);
     if (element[0] == static_cast<char>(group::pairs)) in_pairs = 2 * number_in(element);
   }

@@ -1,11 +1,24 @@
-// Texts in commands and files.
+// Words as clients and files spell them: only ASCII letters have a case.
 #pragma once
 
+#include <algorithm>
+#include <string>
 #include <string_view>
 
-#include "tools/kv/text.h"
+namespace troupe {
 
-namespace troupe::resp {
+constexpr char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
+
+inline std::string lower(std::string_view text) {
+  std::string result(text);
+  std::ranges::transform(result, result.begin(), [](char c) { return lower(c); });
+  return result;
+}
+
+// Whether the words are equal, ignoring the case.
+inline bool same_word(std::string_view a, std::string_view b) {
+  return std::ranges::equal(a, b, [](char x, char y) { return lower(x) == lower(y); });
+}
 
 // Cuts the text at the first of `ends`, which belongs to neither part, and returns what was before.
 inline std::string_view cut(std::string_view& text, std::string_view ends) {
@@ -15,4 +28,4 @@ inline std::string_view cut(std::string_view& text, std::string_view ends) {
   return first;
 }
 
-}  // namespace troupe::resp
+}  // namespace troupe

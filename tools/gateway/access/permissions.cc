@@ -1,0 +1,53 @@
+#include "tools/gateway/access/permissions.h"
+
+#include <absl/container/flat_hash_set.h>
+
+#include "tools/resp/text.h"
+
+namespace troupe::redis {
+namespace {
+
+// What Redis 7 has beyond the table. Of commands with subcommands, the first line has those that
+// are here, with the subcommands that are not.
+constexpr std::string_view elsewhere =
+    "acl|deluser acl|dryrun acl|genpass acl|help acl|log acl|save acl|setuser client|caching "
+    "client|getredir client|help client|kill client|pause client|reply "
+    "client|tracking client|trackinginfo client|unblock client|unpause command|getkeysandflags "
+    "command|help config|help config|resetstat config|rewrite config|set asking bgrewriteaof "
+    "bgsave cluster debug dump eval eval_ro evalsha evalsha_ro failover fcall fcall_ro function "
+    "geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro "
+    "geosearch geosearchstore lastsave latency lolwut migrate module monitor move "
+    "memory|doctor memory|help memory|malloc-stats memory|purge memory|stats "
+    "object|freq object|help pfadd "
+    "pfcount pfdebug pfmerge pfselftest psubscribe psync publish pubsub punsubscribe readonly "
+    "readwrite replconf replicaof restore restore-asking role save script shutdown slaveof "
+    "slowlog spublish ssubscribe subscribe sunsubscribe swapdb sync unsubscribe wait xack "
+    "xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange "
+    "xsetid xtrim";
+
+}  // namespace
+
+const permission* find_permission(words command) {
+  const permission* whole = kv::find_command(command[0]);
+  if (whole == nullptr || command.size() == 1) return whole;
+  const auto all = kv::all_commands();
+  const bool has_subcommands = whole != &all.back() && all[whole->id + 1].is_subcommand();
+  const permission* sub = has_subcommands ? kv::find_command(command[1], whole->name) : nullptr;
+  return sub != nullptr ? sub : whole;
+}
+
+bool is_redis_command(std::string_view name) {
+  static const auto& names = *[] {
+    auto* set = new absl::flat_hash_set<std::string_view>();
+    for (std::string_view rest = elsewhere; !rest.empty();) set->insert(cut(rest, " "));
+    return set;
+  }();
+  if (names.contains(name)) return true;
+  const size_t bar = name.find('|');
+  if (bar == std::string_view::npos) return kv::find_command(name) != nullptr;
+  const auto whole = name.substr(0, bar);
+  if (kv::find_command(whole) == nullptr) return names.contains(whole);
+  return kv::find_command(name.substr(bar + 1), whole) != nullptr;
+}
+
+}  // namespace troupe::redis

@@ -1,0 +1,32 @@
+// The rights that some commands need. They are kept while the commands wait, since the user's rules
+// may change before the commands run.
+#pragma once
+
+#include <bitset>
+#include <string>
+#include <string_view>
+
+#include "tools/gateway/access/user.h"
+
+namespace troupe::redis {
+
+class required_rights {
+ public:
+  // The command and its keys, without a command inside it.
+  void add(const permission& p, words command);
+  void add_key(std::string_view key, key_use use);
+  void add(const required_rights& more);
+  void drop_keys() { keys_.clear(), keys_.shrink_to_fit(); }
+
+  bool held_by(const user& who) const;
+  size_t bytes() const { return keys_.size(); }
+
+ private:
+  void add_sort_patterns(words command);
+  void append(char use, std::string_view key);
+
+  std::bitset<kv::max_commands> commands_;
+  std::string keys_;  // kv::arguments in pairs: the use, and a key or a prefix
+};
+
+}  // namespace troupe::redis

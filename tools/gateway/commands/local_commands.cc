@@ -1,0 +1,216 @@
+// The commands that clients send when they connect, and those that redis-cli and redis-benchmark
+// send before they start.
+#include "tools/gateway/commands/local_commands.h"
+
+#include <algorithm>
+
+#include "tools/kv/format/entry.h"
+#include "tools/kv/types/glob.h"
+#include "tools/resp/writer.h"
+
+namespace troupe::redis {
+namespace {
+
+bool is_client_name(std::string_view name) {
+  return std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~'; });
+}
+
+// Returns whether the name was accepted.
+bool set_name(std::string_view name, client& who, std::string& out) {
+  if (!is_client_name(name) || name.size() > 256) {
+    append_error(out,
+                 "ERR Client names cannot contain spaces, newlines or special characters, nor be "
+                 "longer than 256 bytes.");
+    return false;
+  }
+  who.name = name;
+  return true;
+}
+
+// Applies what follows the version in HELLO: AUTH user password, and SETNAME name. Returns whether
+// all of it was accepted.
+bool apply_hello_options(words options, client& who, std::string& out) {
+  while (!options.empty()) {
+    const bool logs_in = same_word(options[0], "auth") && options.size() >= 3;
+    const bool names = same_word(options[0], "setname") && options.size() >= 2;
+    if (!logs_in && !names) {
+      append_error(out, "ERR Syntax error in HELLO option '" + shown(options[0]) + "'");
+      return false;
+    }
+    if (logs_in && !log_in(options[1], options[2], who, out)) return false;
+    if (names && !set_name(options[1], who, out)) return false;
+    options = options.subspan(logs_in ? 3 : 2);
+  }
+  if (who.rights.who() != nullptr) return true;
+  append_error(out,
+               "NOAUTH HELLO must be called with the client already authenticated, otherwise the "
+               "HELLO AUTH <user> <pass> option can be used to authenticate the client and select "
+               "the RESP protocol version at the same time");
+  return false;
+}
+
+}  // namespace
+
+void append_unknown_subcommand(std::string_view command, std::string_view word, std::string& out) {
+  append_error(out,
+               "ERR unknown subcommand '" + shown(word) + "' of '" + std::string(command) + "'");
+}
+
+void append_wrong_number(std::string_view command, std::string& out) {
+  append_error(out, "ERR wrong number of arguments for '" + std::string(command) + "' command");
+}
+
+void append_map(const client& who, uint64_t pairs, std::string& out) {
+  if (who.protocol == 2) return append_array(out, 2 * pairs);
+  out += "%" + std::to_string(pairs) + "\r\n";
+}
+
+void append_nil(const client& who, std::string& out) {
+  out += who.protocol == 2 ? resp::nil_reply : "_\r\n";
+}
+
+std::string shown(std::string_view text) { return std::string(text.substr(0, 128)); }
+
+namespace {
+
+void on_quit(gateway_call& c) {
+  c.out.bytes += resp::ok_reply;
+  c.out.kind = request_kind::hang_up;
+}
+
+void on_ping(gateway_call& c) {
+  if (c.args.size() > 2)
+    append_wrong_number("ping", c.out.bytes);
+  else if (c.args.size() == 2)
+    append_bulk(c.out.bytes, c.args[1]);
+  else
+    c.out.bytes += "+PONG\r\n";
+}
+
+void on_echo(gateway_call& c) { append_bulk(c.out.bytes, c.args[1]); }
+
+void on_reset(gateway_call& c) {
+  c.who.name.clear();
+  c.who.protocol = 2;
+  c.who.rights.log_out();
+  c.out.kind = request_kind::reset;
+  c.out.bytes += "+RESET\r\n";
+}
+
+void on_select(gateway_call& c) {
+  int64_t n = 0;
+  if (!kv::parse_integer(c.args[1], n))
+    append_error(c.out.bytes, kv::not_an_integer);
+  else if (n != 0)
+    append_error(c.out.bytes, "ERR DB index is out of range");
+  else
+    c.out.bytes += resp::ok_reply;
+}
+
+void on_hello(gateway_call& c) {
+  int64_t version = c.who.protocol;
+  if (c.args.size() > 1 && !kv::parse_integer(c.args[1], version)) {
+    append_error(c.out.bytes, "ERR Protocol version is not an integer or out of range");
+    return;
+  }
+  if (version != 2 && version != 3) {
+    append_error(c.out.bytes, "NOPROTO unsupported protocol version");
+    return;
+  }
+  if (!apply_hello_options(c.args.subspan(std::min<size_t>(c.args.size(), 2)), c.who, c.out.bytes))
+    return;
+  c.who.protocol = static_cast<int>(version);
+  append_map(c.who, 7, c.out.bytes);
+  append_bulk(c.out.bytes, "server");
+  append_bulk(c.out.bytes, "redis");
+  append_bulk(c.out.bytes, "version");
+  append_bulk(c.out.bytes, redis_version);
+  append_bulk(c.out.bytes, "proto");
+  append_integer(c.out.bytes, version);
+  append_bulk(c.out.bytes, "id");
+  append_integer(c.out.bytes, static_cast<int64_t>(c.who.id));
+  append_bulk(c.out.bytes, "mode");
+  append_bulk(c.out.bytes, "standalone");
+  append_bulk(c.out.bytes, "role");
+  append_bulk(c.out.bytes, "master");
+  append_bulk(c.out.bytes, "modules");
+  append_array(c.out.bytes, 0);
+}
+
+void on_client(gateway_call& c) {
+  const std::string_view what = c.args[1];
+  if (same_word(what, "list") || same_word(what, "info")) {
+    c.out.kind = request_kind::admin;
+    c.out.admin = admin_request::clients;
+    c.out.argument = same_word(what, "info") ? c.who.id : 0;
+  } else if (same_word(what, "id")) {
+    append_integer(c.out.bytes, static_cast<int64_t>(c.who.id));
+  } else if (same_word(what, "getname")) {
+    c.who.name.empty() ? append_nil(c.who, c.out.bytes) : append_bulk(c.out.bytes, c.who.name);
+  } else if (same_word(what, "setname")) {
+    if (set_name(c.args[2], c.who, c.out.bytes)) c.out.bytes += resp::ok_reply;
+  } else if (same_word(what, "setinfo") || same_word(what, "no-evict") ||
+             same_word(what, "no-touch")) {
+    c.out.bytes += resp::ok_reply;
+  } else {
+    append_unknown_subcommand("client", what, c.out.bytes);
+  }
+}
+
+void on_config(gateway_call& c) {
+  if (!same_word(c.args[1], "get")) {
+    append_unknown_subcommand("config", c.args[1], c.out.bytes);
+    return;
+  }
+  // redis-benchmark and monitors ask for these.
+  struct setting {
+    std::string_view name;
+    std::string_view value;
+  };
+  const auto limits = c.who.memory != nullptr ? c.who.memory->get().limits : kv::node_limits();
+  const auto maxmemory = std::to_string(limits.maxmemory);
+  const setting settings[] = {
+      {"save", ""},
+      {"appendonly", "yes"},
+      {"databases", "1"},
+      {"maxmemory", maxmemory},
+      {"maxmemory-policy", kv::eviction_names[static_cast<size_t>(limits.policy)]},
+      {"timeout", "0"}};
+  std::string found;
+  uint64_t pairs = 0;
+  for (const setting& s : settings) {
+    const auto names_it = [&](std::string_view word) {
+      return word.size() <= kv::max_pattern_bytes && kv::glob_match(lower(word), s.name);
+    };
+    if (std::ranges::none_of(c.args.subspan(2), names_it)) continue;
+    append_bulk(found, s.name);
+    append_bulk(found, s.value);
+    ++pairs;
+  }
+  append_map(c.who, pairs, c.out.bytes);
+  c.out.bytes += found;
+}
+
+constexpr kv::command table[] = {
+    {{"ping", -1, fast_connection}, on_ping},
+    {{"echo", 2, fast_connection}, on_echo},
+    {{"select", 2, fast_connection}, on_select},
+    {{"quit", -1, fast_connection}, on_quit, {.always = true}},
+    {{"reset", 1, fast_connection}, on_reset, {.always = true}},
+    {{"hello", -1, fast_connection}, on_hello, {.always = true}},
+    {{"client", -2, slow}, on_client},
+    {{"client|id", 2, slow_connection}},
+    {{"client|info", 2, slow_connection}},
+    {{"client|list", 2, for_admins | in("connection")}},
+    {{"client|getname", 2, slow_connection}},
+    {{"client|setname", 3, slow_connection}},
+    {{"client|setinfo", 4, slow_connection}},
+    {{"client|no-touch", 3, slow_connection}},
+    {{"client|no-evict", 3, for_admins | in("connection")}},
+    {{"config", -2, slow}, on_config},
+    {{"config|get", -3, for_admins}},
+};
+const kv::registration of_connection{table};
+
+}  // namespace
+}  // namespace troupe::redis

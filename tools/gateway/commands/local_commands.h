@@ -1,0 +1,36 @@
+// What the commands share that the gateway answers without the cluster.
+#pragma once
+
+#include "tools/kv/engine/reply_builder.h"
+#include "tools/resp/text.h"
+#include "tools/gateway/commands/translate.h"
+
+namespace troupe::redis {
+
+using kv::gateway_call;
+using kv::in;
+using resp::append_array;
+using resp::append_bulk;
+using resp::append_error;
+using resp::append_integer;
+
+inline constexpr uint32_t fast = in("fast"), slow = in("slow");
+inline constexpr uint32_t fast_connection = fast | in("connection"), slow_connection = slow | in("connection");
+inline constexpr uint32_t dangerous = in("dangerous") | slow, for_admins = in("admin") | dangerous;
+
+// Appends nothing when name and password are right.
+bool log_in(std::string_view name, std::string_view password, client& who, std::string& out);
+
+// For commands with subcommands, of which `word` is none.
+void append_unknown_subcommand(std::string_view command, std::string_view word, std::string& out);
+void append_wrong_number(std::string_view command, std::string& out);
+
+// The reply's shapes that RESP3 has and RESP2 has not. The elements of a map follow, each name
+// before its value.
+void append_map(const client& who, uint64_t pairs, std::string& out);
+void append_nil(const client& who, std::string& out);
+
+// The beginning of the text, short enough for an error message.
+std::string shown(std::string_view text);
+
+}  // namespace troupe::redis

@@ -1,0 +1,143 @@
+#include "tools/gateway/commands/translate.h"
+
+#include "tools/gateway/commands/local_commands.h"
+#include "tools/kv/engine/executor.h"
+#include "tools/kv/format/opcodes.h"
+#include "tools/kv/types/numbers.h"
+
+namespace troupe::redis {
+namespace {
+
+void refuse(std::string_view text, request& out) {
+  set_error(text, out);
+  out.refused = true;
+}
+
+// An EXEC that is refused ends the transaction all the same.
+bool is_exec(const kv::command& c, words command) {
+  const size_t at = c.name == "session" ? c.is.inner : 0;
+  return command.size() > at && same_word(command[at], "exec");
+}
+
+// If the timeout is wrong, the machine answers that. It keeps the keys for as long as the client
+// waits.
+void read_timeout(words command, int8_t position, request& out) {
+  constexpr int64_t for_ever = 1'000'000'000'000;
+  kv::extended seconds;
+  if (!parse_number(command[position < 0 ? command.size() + position : size_t(position)], seconds))
+    return;
+  const auto ms = in_milliseconds(seconds);
+  out.waits = ms.has_value();
+  out.longest = patience::time(ms && *ms < for_ever ? *ms : 0);
+}
+
+// Members of version 0 cannot judge words that their op cannot have, so the gateway does.
+bool encode(const kv::invocation& i, request& out) {
+  if (kv::has_opcode(*i.what)) {
+    if (kv::encode_as_opcode(i, out.bytes)) return true;
+    kv::reply_builder reply;
+    kv::dry_run(i, reply);
+    if (reply.status() != kv::errc::none) {
+      out.kind = request_kind::local;
+      out.bytes = reply.bytes();
+      out.needs.drop_keys();
+      return false;
+    }
+  }
+  return kv::encode_as_words(i, out.bytes), true;
+}
+
+// A stale read is answered without a leader, by what the node knows.
+void add_time_offset(const client& who, request& out) {
+  const auto offset = who.offset ? who.offset() : std::chrono::seconds(0);
+  if (!offset && out.mode != read_mode::stale)
+    return refuse("NOLEADER no leader has told the cluster time yet; nothing happened, try again",
+                  out);
+  if (!offset || offset->count() == 0) return;
+  // The machine would refuse only this command, and run the rest of a transaction.
+  if (out.kind == request_kind::write && who.memory != nullptr &&
+      who.memory->get().version < kv::version_1)
+    return refuse(kv::needs_version.text, out);
+  kv::put_time_offset(std::chrono::milliseconds(*offset).count(), out.bytes);
+}
+
+void set_unknown(words command, const client& who, request& out) {
+  // A browser may be tricked into sending a form to this port. Its HTTP headers follow, and must
+  // not run as commands.
+  if (same_word(command[0], "post") || same_word(command[0], "host:")) {
+    set_error("ERR this port speaks the Redis protocol, not HTTP", out);
+    out.kind = request_kind::hang_up;
+    return;
+  }
+  std::string text = "ERR unknown command '" + shown(command[0]) + "', with args beginning with: ";
+  // Before a client has logged in, this may be a misspelled AUTH, and clients log errors.
+  const bool may_be_password = who.rights.who() == nullptr;
+  for (const std::string_view word : command.subspan(1)) {
+    if (text.size() > 256 || may_be_password) break;
+    text += "'" + shown(word) + "' ";
+  }
+  refuse(text, out);
+}
+
+}  // namespace
+
+void set_error(std::string_view text, request& out) {
+  out.kind = request_kind::local;
+  out.bytes.clear();
+  out.needs.drop_keys();
+  resp::append_error(out.bytes, text);
+}
+
+void set_wrong_number(std::string_view name, request& out) {
+  refuse("ERR wrong number of arguments for '" + std::string(name) + "' command", out);
+}
+
+void set_abort(std::string_view error, request& out) {
+  const std::string why(error.substr(error.find(' ')));
+  set_error("EXECABORT Transaction discarded because of:" + why, out);
+  out.kind = request_kind::abort;
+}
+
+void encode_for_machine(kv::invocation i, const client& who, request& out) {
+  if (const auto instead = i.what->is.read_only; !instead.empty()) {
+    int keys = 0;
+    kv::each_key(*i.what, i.args, [&](size_t, key_use) { return ++keys, true; });
+    if (keys == 1) i.what = kv::find_command(instead);
+  }
+  kv::traits is = i.what->is;
+  if (is.refine != nullptr) is.refine(i.args, is);
+  if (constexpr size_t most_words = 65'536; is.timeout != 0 && i.args.size() > most_words)
+    return set_error("ERR a command that waits has at most 65536 words", out);
+  if (!encode(i, out)) return;
+  const bool writes = i.what->writes();
+  out.kind = writes ? request_kind::write : request_kind::read;
+  out.frees = is.frees;
+  out.answer = (writes ? is.returns_values : !is.short_reply) ? old_value : 0;
+  if (is.timeout != 0) read_timeout(i.args, is.timeout, out);
+  if (is.uses_dates) add_time_offset(who, out);
+}
+
+void translate(words command, client& who, request& out) {
+  out.kind = request_kind::local;
+  out.bytes.clear();
+  out.mode = read_mode::linearizable;
+  out.argument = out.answer = 0;
+  out.refused = out.waits = out.in_session = out.frees = false;
+  const kv::command* c = kv::find_command(command[0]);
+  if (who.counts != nullptr) ++(*who.counts)[c == nullptr ? std::string_view() : c->name];
+  if (c == nullptr) return set_unknown(command, who, out);
+  if (!c->fits(command.size()))
+    return c->name == "exec" ? set_abort(wrong_exec, out) : set_wrong_number(c->name, out);
+  if (who.rights.limited()) {
+    out.needs = {};
+    if (const auto error = who.rights.refusal(command, out.needs); !error.empty())
+      return is_exec(*c, command) ? set_abort("ERR " + error, out) : refuse(error, out);
+  }
+  if (c->run.in_machine != nullptr) return encode_for_machine({c, command}, who, out);
+  if (const permission& sub = *find_permission(command); !sub.fits(command.size()))
+    return set_wrong_number(sub.name, out);
+  kv::gateway_call call{command, who, out};
+  c->run.in_gateway(call);
+}
+
+}  // namespace troupe::redis

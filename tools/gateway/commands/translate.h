@@ -1,0 +1,114 @@
+// Translates a Redis command: into a write or a query of the key-value machine, a question to the
+// node, or a reply that the gateway gives by itself.
+//
+// Thread safe as long as each thread has its own `client` and `request`.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "tools/gateway/access/access.h"
+#include "tools/gateway/connection/patience.h"
+#include "tools/kv/engine/quotas.h"
+
+namespace troupe::redis {
+
+enum class request_kind : uint8_t {
+  write,    // `bytes`: an entry of kv/format/entry.h
+  read,     // `bytes`: a query of it, to be answered in `mode`
+  admin,    // `admin` and `argument`
+  local,    // `bytes`: the reply, errors included
+  hang_up,  // the same, and the connection is closed after it
+  multi,    // these begin and end a transaction
+  exec,     // `bytes`: what kv::put_in_session puts before it, if it is in a session
+  abort,    // an EXEC that is wrong; `bytes`: the reply
+  discard,
+  reset,  // the same, and `bytes`: the reply
+  watch,  // `bytes`: the entry that watches the keys
+  unwatch,
+};
+
+// How fresh a read is; actors/messages/messages.h has what each one means.
+enum class read_mode : uint8_t { linearizable, lease, follower, stale };
+
+enum class admin_request : uint8_t {
+  status,      // one JSON object
+  log_hash,    // `argument`: a log index
+  members,     // one JSON object
+  load_users,  // reads the file of users again
+  info,        // `argument`: a bit for each of info_sections
+  clients,     // `argument`: the id of one; 0: all
+};
+
+// Clients choose their commands by the version of Redis that the server reports.
+inline constexpr std::string_view redis_version = "7.0.0";
+inline constexpr std::string_view info_sections[] = {
+    "server", "clients", "memory", "persistence", "stats", "replication", "keyspace"};
+
+// How far the machine's time is ahead of the dates that clients send and get
+// (metrics::time_offset). Empty: it is not known yet.
+using time_offset = std::optional<std::chrono::seconds>;
+
+struct request {
+  request_kind kind = request_kind::local;
+  read_mode mode = read_mode::linearizable;
+  admin_request admin = admin_request::status;
+  uint64_t argument = 0;
+  bool refused = false;  // not a command that could run at all: it spoils a transaction
+  size_t answer = 0;     // bound on the answer's bytes, of a read for a transaction; 0: it is short
+  bool in_session = false;
+  bool frees = false;  // of a write: kv::traits::frees
+  bool waits = false;    // of a write: while the reply is nil (patience.h)
+  patience::time longest{};
+  std::string bytes;
+  required_rights needs = {};                            // only with users
+};
+
+// How often each command was sent, by its name in the registry. An empty name counts all others.
+using command_counts = absl::flat_hash_map<std::string_view, uint64_t>;
+
+// What HELLO, CLIENT and AUTH set and return.
+struct client {
+  uint64_t id = 0;
+  std::string name;
+  access rights = {};
+  int protocol = 2;  // or 3; HELLO chooses
+  command_counts* counts = nullptr;
+  uint64_t number = 0;                       // in the whole cluster: kv::client_number
+  std::function<time_offset()> offset = {};  // empty: there is none
+  const kv::memory_gauge* memory = nullptr;
+  const bool* disk_full = nullptr;  // the last write of any client was refused for that
+};
+
+using kv::words;
+
+// The size of an answer with the longest old value, protocol included.
+inline constexpr size_t old_value = kv::max_old_value_bytes + 32;
+
+// Makes it a write or a read, or the error that its words give. The number of words fits.
+void encode_for_machine(kv::invocation i, const client& who, request& out);
+// Makes it a local reply.
+void set_error(std::string_view text, request& out);
+void set_wrong_number(std::string_view name, request& out);
+// Makes it an EXEC that ends the transaction because of this ERR.
+void set_abort(std::string_view error, request& out);
+inline constexpr std::string_view wrong_exec = "ERR wrong number of arguments for 'exec' command";
+
+// Replaces `out`. Never fails: an error is a local reply, also if the client may not do this.
+void translate(words command, client& who, request& out);
+
+}  // namespace troupe::redis
+
+// `out` is an empty local reply at first.
+struct troupe::kv::gateway_call {
+  words args;
+  redis::client& who;
+  redis::request& out;
+};

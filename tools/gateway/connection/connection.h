@@ -1,0 +1,105 @@
+// One client connection without its socket: bytes in, actions for the node, outcomes in, replies
+// out.
+//
+//   c.on_bytes(read_from_socket);         // or c.on_results / c.on_failure
+//   write_to_socket(c.take_output());     // when what was taken before has been written
+//   for (auto& a : c.take_actions()) …;   // answer each by on_results or on_failure
+//   go on reading if c.wants_input(), close if c.finished()
+//
+// It parses commands and follows MULTI and WATCH. run_queue.h orders what the node is asked.
+//
+// Memory: `bytes_held()` exceeds `max_bytes` by no more than the input of one call of `on_bytes`,
+// the replies to runs that were issued, and the parser's one unfinished command. Replies and
+// unparsed bytes also have to fit into a budget that connections share. One thread at a time.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/gateway/connection/input_buffer.h"
+#include "tools/gateway/connection/run_queue.h"
+
+namespace troupe::redis {
+
+class connection {
+ public:
+  // `wake` is called when the budget has enough left for a run that waits for it: call
+  // take_actions() then, but not from within `wake`. Without `users`, every client may do
+  // everything. They and what the client points to outlive the connection.
+  connection(client who, connection_limits limits, budget& shared, std::function<void()> wake,
+             const current_users* users = nullptr);
+
+  // Takes all bytes that the client sent. They are ignored once the connection is closing. Commands
+  // behind many answers are parsed when those were taken: call take_actions() then.
+  void on_bytes(std::string_view bytes);
+  // The client's bytes are over: what it sent before is answered, later bytes are ignored, and it
+  // waits for no elements, since it may have hung up.
+  void close();
+
+  // As in run_queue.
+  bool on_results(ticket id, frames_view replies) { return runs_.on_results(id, replies); }
+  bool on_failure(ticket id, failure why, std::string_view detail = {}) {
+    return runs_.on_failure(id, why, detail);
+  }
+  bool on_passed_over(ticket id) { return runs_.on_passed_over(id); }
+  bool on_tick() { return runs_.on_tick(); }
+  const patience* awaited() const { return runs_.awaited(); }
+  void try_again() { runs_.try_again(); }
+  void end_wait() { runs_.end_wait(); }
+  size_t runs_outstanding() const { return runs_.outstanding(); }
+
+  // The actions that may be issued now, in the order in which they must reach the leader.
+  std::vector<action> take_actions();
+  // Replies for the client. Taking them frees bytes, so call take_actions() afterwards. The budget
+  // counts them until on_sent(), which covers everything that was taken.
+  std::string take_output() { return output_.take(); }
+  void on_sent() { output_.on_sent(); }
+  bool has_output() const { return output_.has_ready(); }
+
+  // False: leave the client's bytes in the socket until outcomes arrive or output is taken.
+  bool wants_input() const;
+  // Whether to read on all the same while the client takes no replies.
+  bool reads_ahead() const { return closing_ || (!input_over_ && unread_.may_grow()); }
+  // Call it when the client has neither read nor been read for long. If it has more to send, it
+  // gets an error in place of the commands that were not parsed, and what it sends is discarded.
+  void end_deadlock();
+  // Whether all replies are in the output and the connection is to be closed after them.
+  bool finished() const { return (closing_ || (input_over_ && !paused_)) && runs_.empty(); }
+  // Whether there are commands that only wait until the output is taken.
+  bool has_unread() const;
+
+  // The number of commands since MULTI; nothing outside of a transaction.
+  std::optional<size_t> queued() const { return transaction_.queued(); }
+  const client& who() const { return client_; }
+  size_t bytes_held() const { return runs_.request_bytes() + output_.bytes(); }
+
+ private:
+  bool may_go_on();
+  bool has_room() const;
+  // Nothing happens behind a command whose client waits, nor behind one that the watch depends on.
+  bool must_wait() const { return (watch_.needs_answers() || runs_.blocks()) && !runs_.empty(); }
+  void parse(std::string_view bytes);
+  void add(request& r);
+  void begin_watch(const request& r);
+  std::string unwatch();
+  void execute(const request& r);
+
+  const connection_limits limits_;
+  const current_users* users_;
+  client client_;
+  resp::parser parser_;
+  bool paused_ = false;  // what follows is in the parser and in unread_
+  input_buffer unread_;
+  request scratch_;
+  transaction transaction_;
+  watch watch_;
+  output_buffer output_;
+  run_queue runs_{limits_, client_, users_, watch_, output_};
+  bool input_over_ = false;
+  bool closing_ = false;  // nothing more is parsed, whatever was sent
+};
+
+}  // namespace troupe::redis

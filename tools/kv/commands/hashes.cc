@@ -1,0 +1,179 @@
+// The commands on hashes.
+#include "tools/kv/engine/call.h"
+#include "tools/kv/commands/named_entries.h"
+#include "tools/kv/types/numbers.h"
+#include "tools/kv/types/types.h"
+
+namespace troupe::kv {
+namespace {
+
+void set_fields(call& c, bool returns_ok) {
+  if (c.size() % 2 != 0) return c.wrong_number();
+  if (!c.are_names(2, 2)) return;
+  auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  int64_t added = 0;
+  for (size_t i = 2; i < c.size(); i += 2) added += fields->put(c[i], c[i + 1]) ? 1 : 0;
+  c.keep(c[1], *fields);
+  returns_ok ? c.reply.ok() : c.reply.integer(added);
+}
+void hset(call& c) { set_fields(c, false); }
+void hmset(call& c) { set_fields(c, true); }
+
+void hsetnx(call& c) {
+  if (!c.are_names(2, 2)) return;
+  auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  if (fields->contains(c[2])) return c.reply.integer(0);
+  fields->put(c[2], c[3]);
+  c.keep(c[1], *fields);
+  c.reply.integer(1);
+}
+
+void hdel(call& c) {
+  auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  int64_t removed = 0;
+  for (size_t i = 2; i < c.size(); ++i) removed += fields->erase(c[i]) ? 1 : 0;
+  if (removed > 0) c.keep(c[1], *fields);
+  c.reply.integer(removed);
+}
+
+void hincrby(call& c) {
+  int64_t by = 0, n = 0;
+  if (!c.read(3, by) || !c.are_names(2, 2)) return;
+  auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  const auto old = fields->find(c[2]);
+  if (old && !parse_integer(*old, n)) return c.reply.error("ERR hash value is not an integer");
+  if (__builtin_add_overflow(n, by, &n))
+    return c.reply.error("ERR increment or decrement would overflow");
+  fields->put(c[2], std::to_string(n));
+  c.keep(c[1], *fields);
+  c.reply.integer(n);
+}
+
+template <class Number>
+void add_to_field(call& c) {
+  Number by{}, n{};
+  if (!parse_number(c[3], by)) return c.reply.error(not_a_float);
+  if (!is_finite(by)) return c.reply.error("ERR value is NaN or Infinity");
+  if (!c.are_names(2, 2)) return;
+  auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  const auto old = fields->find(c[2]);
+  if (old && !parse_number(*old, n)) return c.reply.error("ERR hash value is not a float");
+  n += by;
+  if (!is_finite(n)) return c.reply.error("ERR increment would produce NaN or Infinity");
+  const auto text = text_of(n);
+  fields->put(c[2], text);
+  c.keep(c[1], *fields);
+  c.reply.bulk(text);
+}
+void hincrbyfloat(call& c) {
+  c.charge(float_cost);
+  c.ctx.version < version_1 ? add_to_field<long double>(c) : add_to_field<extended>(c);
+}
+
+void show(call& c, const std::optional<std::string_view>& value) {
+  value ? c.reply.bulk(*value) : c.reply.nil();
+}
+
+void hget(call& c) {
+  if (const auto fields = c.open<hash>(c[1])) show(c, fields->find(c[2]));
+}
+
+void hmget(call& c) {
+  const auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  c.reply.begin(group::array, c.size() - 2);
+  for (size_t i = 2; i < c.size(); ++i) show(c, fields->find(c[i]));
+}
+
+void hlen(call& c) {
+  if (const auto fields = c.open<hash>(c[1])) c.reply.integer(static_cast<int64_t>(fields->size()));
+}
+
+void hexists(call& c) {
+  if (const auto fields = c.open<hash>(c[1])) c.reply.integer(fields->contains(c[2]) ? 1 : 0);
+}
+
+void hstrlen(call& c) {
+  const auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  const auto value = fields->find(c[2]);
+  c.reply.integer(value ? static_cast<int64_t>(value->size()) : 0);
+}
+
+void show_all(call& c, group g, bool names, bool values) {
+  const auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  c.reply.begin(g, fields->size());
+  fields->walk([&](dictionary::entry e) {
+    if (names) c.reply.bulk(e.name);
+    if (values) c.reply.bulk(e.value);
+    return !c.reply.full();
+  });
+}
+void hgetall(call& c) { show_all(c, group::map, true, true); }
+void hkeys(call& c) { show_all(c, group::array, true, false); }
+void hvals(call& c) { show_all(c, group::array, false, true); }
+
+void hscan(call& c) {
+  int64_t cursor = 0;
+  if (!read_cursor(c, cursor)) return;
+  const auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  scan(c, cursor, *fields, 2, [&](dictionary::entry e) {
+    c.reply.bulk(e.name);
+    c.reply.bulk(e.value);
+  });
+}
+
+void hrandfield(call& c) {
+  int64_t count = 1;
+  if (!read_count(c, count, "withvalues")) return;
+  const bool with_values = c.size() == 4;
+  const auto fields = c.open<hash>(c[1]);
+  if (!fields) return;
+  if (c.size() == 2) {
+    fields->size() == 0 ? c.reply.nil() : c.reply.bulk(fields->at(c.random(fields->size())).name);
+    return;
+  }
+  const auto ranks = draw(c, fields->size(), count);
+  if (!ranks) return;
+  c.reply.begin(with_values ? group::pairs : group::array, ranks->size());
+  for (const uint64_t rank : *ranks) {
+    if (c.reply.full()) return;
+    const auto e = fields->at(rank);
+    c.reply.bulk(e.name);
+    if (with_values) c.reply.bulk(e.value);
+  }
+}
+
+constexpr uint32_t reads = in("hash") | in("read"), writes = in("hash") | in("write");
+constexpr uint32_t fast = in("fast"), slow = in("slow");
+
+constexpr command table[] = {
+    {{"hset", -4, writes | fast, one_key, key_use::write}, hset, bounded},
+    {{"hmset", -4, writes | fast, one_key, key_use::write}, hmset, bounded},
+    {{"hsetnx", 4, writes | fast, one_key, key_use::write}, hsetnx, bounded},
+    {{"hdel", -3, writes | fast, one_key, key_use::write}, hdel, bounded_removal},
+    {{"hincrby", 4, writes | fast, one_key, key_use::read_and_write}, hincrby, bounded},
+    {{"hincrbyfloat", 4, writes | fast, one_key, key_use::read_and_write}, hincrbyfloat},
+    {{"hget", 3, reads | fast, one_key, key_use::read}, hget, bounded},
+    {{"hmget", -3, reads | fast, one_key, key_use::read}, hmget},
+    {{"hgetall", 2, reads | slow, one_key, key_use::read}, hgetall},
+    {{"hkeys", 2, reads | slow, one_key, key_use::read}, hkeys},
+    {{"hvals", 2, reads | slow, one_key, key_use::read}, hvals},
+    {{"hlen", 2, reads | fast, one_key}, hlen, bounded_number},
+    {{"hexists", 3, reads | fast, one_key}, hexists, bounded_number},
+    {{"hstrlen", 3, reads | fast, one_key}, hstrlen, bounded_number},
+    {{"hscan", -3, reads | slow, one_key, key_use::read}, hscan},
+    {{"hrandfield", -2, reads | slow, one_key, key_use::read}, hrandfield},
+};
+const registration of_hashes{table};
+
+}  // namespace
+
+}  // namespace troupe::kv

@@ -1,0 +1,107 @@
+#include "tools/kv/commands/named_entries.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "absl/container/flat_hash_set.h"
+
+namespace troupe::kv {
+namespace {
+
+struct scan_options {
+  int64_t count = 10;
+  std::optional<std::string_view> pattern;
+};
+
+std::optional<scan_options> read_options(call& c) {
+  scan_options o;
+  for (size_t i = 3; i < c.size(); i += 2) {
+    const bool has_value = i + 1 < c.size();
+    if (has_value && c.is(i, "count")) {
+      if (!c.read(i + 1, o.count)) return std::nullopt;
+      if (o.count < 1) return c.reply.error(syntax_error), std::nullopt;
+    } else if (has_value && c.is(i, "match")) {
+      o.pattern = c[i + 1];
+    } else {
+      return c.reply.error(syntax_error), std::nullopt;
+    }
+  }
+  if (o.pattern && o.pattern->size() > max_pattern_bytes)
+    return c.reply.error(pattern_too_long), std::nullopt;
+  o.count = std::min(o.count, max_page_entries);
+  return o;
+}
+
+}  // namespace
+
+bool read_cursor(call& c, int64_t& cursor) { return c.read(2, cursor, "ERR invalid cursor", 0); }
+
+void scan(call& c, int64_t cursor, const dictionary& of, uint64_t elements,
+          absl::FunctionRef<void(dictionary::entry)> show) {
+  // As in Redis, nobody looks at the options where there is nothing to scan.
+  const auto options = of.size() == 0 ? scan_options() : read_options(c);
+  if (!options) return;
+  uint64_t found = 0;
+  const uint64_t next = of.scan(cursor, options->count, [&](dictionary::entry e) {
+    if (options->pattern && !c.matches(*options->pattern, e.name)) return true;
+    show(e);
+    found += elements;
+    return c.reply.mark() < page_bytes;
+  });
+  std::string before;
+  resp::append_group(before, group::array, 2);
+  resp::append_bulk(before, std::to_string(next));
+  resp::append_group(before, group::array, found);
+  c.reply.insert(0, before);
+}
+
+bool read_count(call& c, int64_t& count) {
+  if (c.size() > 2 && !c.read(2, count)) return false;
+  if (count > std::numeric_limits<int64_t>::min()) return true;
+  c.reply.error(
+      "ERR value is out of range, value must between -9223372036854775807 and "
+      "9223372036854775807");
+  return false;
+}
+
+bool read_count(call& c, int64_t& count, std::string_view option) {
+  constexpr int64_t most = std::numeric_limits<int64_t>::max();
+  if (!read_count(c, count)) return false;
+  if (c.size() > 4 || (c.size() == 4 && !c.is(3, option))) return c.reply.error(syntax_error), false;
+  // Twice as many elements are a number, too.
+  if (c.size() == 4 && (count > most / 2 || count < -most / 2))
+    return c.reply.error("ERR value is out of range"), false;
+  return true;
+}
+
+std::optional<std::vector<uint64_t>> draw(call& c, uint64_t size, int64_t count) {
+  constexpr uint64_t shortest_element = std::string_view("$0\r\n\r\n").size(), draw_cost = 1000;
+  std::vector<uint64_t> ranks;
+  if (size == 0) return ranks;
+  if (count < 0) {
+    // The reply would be too long long before such a number.
+    const auto wanted = std::min<uint64_t>(-static_cast<uint64_t>(count), c.reply.most() / 4);
+    if (wanted * shortest_element > c.reply.most()) {
+      c.ctx.random.skip(wanted);
+      return c.reply.too_long(), std::nullopt;
+    }
+    c.charge(wanted * draw_cost);
+    c.borrow(wanted * sizeof(uint64_t));
+    ranks.reserve(wanted);
+    while (ranks.size() < wanted) ranks.push_back(c.random(size));
+    return ranks;
+  }
+  const auto wanted = std::min<uint64_t>(size, count);
+  c.charge(wanted * draw_cost);
+  c.borrow(wanted * 4 * sizeof(uint64_t));
+  // Each round adds one of the ranks up to `last`, or `last` if it has that one already.
+  absl::flat_hash_set<uint64_t> known;
+  for (uint64_t last = size - wanted; last < size; ++last) {
+    const uint64_t some = c.random(last + 1);
+    ranks.push_back(known.insert(some).second ? some : last);
+    known.insert(ranks.back());
+  }
+  return ranks;
+}
+
+}  // namespace troupe::kv

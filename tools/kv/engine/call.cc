@@ -1,0 +1,120 @@
+#include "tools/kv/engine/call.h"
+
+#include <algorithm>
+#include <bit>
+
+#include <xxhash.h>
+
+#include "tools/kv/types/glob.h"
+#include "tools/kv/types/dictionary.h"
+#include "tools/kv/types/numbers.h"
+#include "tools/resp/text.h"
+
+namespace troupe::kv {
+
+uint64_t rng::below(uint64_t bound) {
+  const uint64_t draw = ++drawn_;
+  return XXH3_64bits_withSeed(&draw, sizeof draw, seed_) % bound;
+}
+
+void execute(context& c, const invocation& i, reply_builder& reply) {
+  call now(c, i, reply);
+  const auto fits = [&](std::string_view word) { return word.size() <= max_key_bytes; };
+  const auto key_fits = [&](size_t at, key_use) { return fits(i.args[at]); };
+  if (!i.what->fits(i.args.size())) return now.wrong_number();
+  if (!std::ranges::all_of(i.args, fits) && !each_key(*i.what, i.args, key_fits))
+    return reply.error(key_too_long);
+  i.what->run.in_machine(now);
+  c.data->costs().end_command();
+}
+
+bool call::is(size_t i, std::string_view option) const { return same_word(words_[i], option); }
+
+bool call::read(size_t i, int64_t& n, std::string_view problem, int64_t least) {
+  if (parse_integer(words_[i], n) && n >= least) return true;
+  return reply.error(problem), false;
+}
+
+bool call::read(size_t i, double& n, std::string_view problem) {
+  if (parse_number(words_[i], n)) return true;
+  return reply.error(problem), false;
+}
+
+bool call::is_timeout(size_t i) {
+  extended seconds;
+  if (!parse_number(words_[i], seconds))
+    return reply.error("ERR timeout is not a float or out of range"), false;
+  // Redis counts whole milliseconds in 64 bits, where too many of them become negative.
+  if (in_milliseconds(seconds)) return true;
+  return reply.error("ERR timeout is negative"), false;
+}
+
+bool call::are_names(size_t first, size_t step) {
+  for (size_t i = first; i < words_.size(); i += step)
+    if (words_[i].size() > dictionary::max_name_bytes)
+      return reply.error("ERR a field or member is longer than 65536 bytes"), false;
+  return true;
+}
+
+std::optional<call::string_value> call::open_string(std::string_view key, size_t first,
+                                                    size_t most) {
+  const auto found = data().find(key);
+  if (!found) return string_value();
+  if (found->type != value_type::string) return reply.error(wrong_type), std::nullopt;
+  first = std::min(first, found->size);
+  return string_value{true, found->size,
+                      data().read(*found, first, std::min(most, found->size - first))};
+}
+
+void call::write_part(std::string_view key, bool exists, size_t size, size_t first, std::string_view part) {
+  const size_t inside = std::min(part.size(), size - std::min(first, size));
+  if (inside > 0) data().overwrite(key, first, part.substr(0, inside));
+  if (inside == part.size()) return;
+  std::string tail;
+  tail.reserve(first + part.size() - size);
+  tail.resize(std::max(first, size) - size);
+  tail += part.substr(inside);
+  exists ? void(data().append(key, tail)) : data().put(key, tail);
+}
+
+void call::keep_string(std::string_view key, std::string_view bytes) {
+  const auto old = data().find(key);
+  data().put(key, bytes, old ? old->expires : log_time());
+}
+
+log_time call::time_of_date(int64_t date) const {
+  if (__builtin_add_overflow(date, ctx.time_offset, &date)) date = std::numeric_limits<int64_t>::max();
+  return log_time(static_cast<uint64_t>(std::max<int64_t>(1, date)));
+}
+
+uint64_t call::date_of(log_time time) const {
+  return time.value - std::min(time.value, static_cast<uint64_t>(ctx.time_offset));
+}
+
+uint64_t call::scan(uint64_t cursor, uint64_t count, std::optional<std::string_view> pattern,
+                    absl::FunctionRef<void(std::string_view key)> visit, absl::FunctionRef<bool()> go_on) {
+  // A store on disk looks through its unwritten changes first.
+  charge(50'000);
+  const auto visit_matching = [&](std::string_view key) {
+    data().costs().charge_access(key.size());
+    if (!pattern || matches(*pattern, key)) visit(key);
+  };
+  return data().scan(cursor, count, visit_matching, go_on);
+}
+
+bool call::matches(std::string_view pattern, std::string_view text) {
+  uint64_t steps = 0;
+  const bool found = glob_match(pattern, text, steps);
+  charge(2 * steps);
+  return found;
+}
+
+void call::charge_sort(uint64_t count, uint64_t bytes) {
+  charge((20 * count + bytes / 16) * std::bit_width(count));
+}
+
+void call::wrong_number() {
+  reply.error("ERR wrong number of arguments for '" + std::string(name_) + "' command");
+}
+
+}  // namespace troupe::kv

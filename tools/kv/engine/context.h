@@ -1,0 +1,41 @@
+// All that a command may depend on beside its words, so that every replica does the same.
+#pragma once
+
+#include <cstdint>
+
+#include "proto/machine_entries.h"
+#include "tools/kv/engine/lines.h"
+#include "tools/kv/store/store.h"
+
+namespace troupe::kv {
+
+// The releases have version 0. README.md lists what each version changes.
+inline constexpr machine_version version_1{1};
+inline constexpr version_range kv_versions{0, 1};
+
+// Seeded with the index of the log entry.
+class rng {
+ public:
+  explicit rng(uint64_t seed = 0) : seed_(seed) {}
+  uint64_t below(uint64_t bound);
+  void skip(uint64_t draws) { drawn_ += draws; }
+
+ private:
+  uint64_t seed_;
+  uint64_t drawn_ = 0;
+};
+
+struct context {
+  database* data = nullptr;  // it has the time of the log
+  machine_version version = {};
+  log_index index = {};  // of the entry that is applied, or was applied last
+  rng random = rng();
+  log_time clock = {};  // for a query outside the log, which may be later than the last batch
+  // Milliseconds that the time of the log is ahead of the dates in words and replies.
+  int64_t time_offset = 0;
+  // Not null: the client waits if it gets nothing, and has this number.
+  const lines* waiting = nullptr;
+  uint64_t client = 0;
+};
+
+}  // namespace troupe::kv

@@ -1,0 +1,143 @@
+#include "tools/kv/engine/executor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/cleanup/cleanup.h"
+#include "tools/kv/store/memory/memory_pages.h"
+
+namespace troupe::kv {
+namespace {
+
+// Units of work for each byte of the budget.
+constexpr uint64_t work_per_byte = 16;
+// Keys and pages that are removed at once: more would hold up the commands.
+constexpr size_t most_removed = 1000, most_expired = 1 << 16, eviction_rounds = 256;
+
+// A little below the quota, so that not every write evicts.
+uint64_t eviction_goal(const node_limits& l) { return l.maxmemory - l.maxmemory / 256; }
+
+}  // namespace
+
+void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
+  const bool grows = i.what->writes() && !i.what->is.frees;
+  if (context_.data == &buffer_) {
+    grows_ |= grows;
+    return execute(context_, i, reply);
+  }
+  const bool limited = context_.version >= version_1;
+  if (grows && over_quota() && !make_room()) return reply.error(out_of_memory);
+  pages_paid_ = data_.collections().pages_added();
+  if (i.args.size() > i.what->is.bounded_up_to && (limited || !in_log)) {
+    buffered([&] { return execute(context_, i, reply), true; }, reply);
+  } else {
+    data_.costs().begin();
+    execute(context_, i, reply);
+    work_ += data_.costs().work();
+  }
+  if (limited) pay_for_pages();
+}
+
+bool executor::atomically(absl::FunctionRef<bool()> commands, reply_builder& reply) {
+  if (context_.version < version_1) return commands();
+  const bool full = over_quota() && !make_room();
+  pages_paid_ = data_.collections().pages_added();
+  grows_ = false;
+  const auto within_quota = [&] {
+    if (!commands()) return false;
+    return !(full && grows_ && buffer_.adds_data()) || (reply.error(transaction_out_of_memory), false);
+  };
+  const bool kept = buffered(within_quota, reply);
+  pay_for_pages();
+  return kept;
+}
+
+bool executor::buffered(absl::FunctionRef<bool()> commands, reply_builder& reply) {
+  const uint64_t budget = limits_.effective().command_budget;
+  buffer_.begin(work_per_byte * budget, budget);
+  context_.data = &buffer_;
+  const absl::Cleanup end = [this] {
+    work_ += buffer_.costs().work();
+    buffer_.discard();
+    context_.data = &data_;
+  };
+  try {
+    if (!commands()) return false;
+  } catch (const budget_exceeded&) {
+    return reply.error(over_budget), false;
+  }
+  buffer_.commit();
+  return true;
+}
+
+// -- the quota ------------------------------------------------------------------------------------
+
+bool executor::over_quota() const {
+  const uint64_t maxmemory = limits_.effective().maxmemory;
+  return maxmemory != 0 && data_.used() > maxmemory;
+}
+
+// Garbage goes first. As in Redis, a command may run while eviction has not caught up; here, by no
+// more than its budget.
+bool executor::make_room() {
+  const node_limits& limits = limits_.effective();
+  const uint64_t before = data_.used(), goal = eviction_goal(limits);
+  remove_dropped(most_removed);
+  for (size_t rounds = 0; data_.used() > goal && !has_garbage() && rounds < eviction_rounds; ++rounds) {
+    if (evict_some() == 0) break;
+    remove_dropped(most_removed);
+  }
+  const bool evicts = limits.policy != eviction::none && data_.used() < before;
+  return data_.used() <= limits.maxmemory + (evicts ? limits.command_budget : 0);
+}
+
+size_t executor::evict_some() {
+  constexpr size_t at_once = 16;
+  const node_limits& limits = limits_.effective();
+  std::vector<std::string> keys;
+  const auto take = [&](std::string_view key) { keys.emplace_back(key); };
+  if (limits.policy == eviction::volatile_ttl) keys = data_.first_to_expire(at_once);
+  if (limits.policy == eviction::allkeys_random)
+    for (const uint64_t from : {context_.random.below(database::hash_limit), uint64_t{0}})
+      if (keys.empty()) data_.scan(from, at_once, take, [] { return true; });
+  size_t count = 0;
+  for (const auto& key : keys) {
+    data_.erase(key);
+    ++count;
+    if (data_.used() <= eviction_goal(limits) || has_garbage()) break;
+  }
+  evicted_ += count;
+  return count;
+}
+
+// -- garbage --------------------------------------------------------------------------------------
+
+void executor::remove_dropped(size_t most) {
+  if (data_.has_collections()) tree::remove_dropped(data_.collections(), most);
+}
+
+// Each new page removes two dropped ones, so these cannot pile up.
+void executor::pay_for_pages() {
+  if (const uint64_t added = data_.collections().pages_added() - pages_paid_; added > 0) remove_dropped(2 * added);
+}
+
+// One batch may add more keys that expire than most_removed.
+void executor::collect_garbage() {
+  const size_t share = context_.version < version_1 ? 0 : data_.expiring() / 32;
+  data_.remove_expired(std::clamp(share, most_removed, most_expired));
+  remove_dropped(most_removed);
+}
+
+bool executor::has_garbage() const {
+  return data_.has_collections() && data_.collections().has_dropped();
+}
+
+void dry_run(const invocation& i, reply_builder& reply) {
+  memory_pages pages;
+  table empty(&pages);
+  context c{.data = &empty, .version = kv_versions.newest};
+  reply.begin_reply({});
+  execute(c, i, reply);
+}
+
+}  // namespace troupe::kv

@@ -1,0 +1,57 @@
+// Runs commands within the limits of the cluster: each has a budget, beyond which it changes
+// nothing, and the data has a quota. It also removes garbage as fast as commands make it.
+//
+// Entries of version 0 have none of these limits; queries always have a budget. One thread at a
+// time.
+#pragma once
+
+#include "absl/functional/function_ref.h"
+#include "tools/kv/engine/call.h"
+#include "tools/kv/engine/quotas.h"
+#include "tools/kv/store/buffered.h"
+
+namespace troupe::kv {
+
+class executor {
+ public:
+  // All outlive this object. It sets context::data.
+  executor(store& data, const quotas& limits, context& c)
+      : data_(data), limits_(limits), context_(c), buffer_(data) {
+    context_.data = &data_;
+  }
+
+  // `in_log`: every replica runs it.
+  void run(const invocation& i, reply_builder& reply, bool in_log);
+  // Calls `commands`, which runs some, and keeps their changes if it returns true. Returns whether
+  // they were kept; if a limit prevented that, `reply` says so.
+  bool atomically(absl::FunctionRef<bool()> commands, reply_builder& reply);
+
+  // Removes some of what has expired or was dropped.
+  void collect_garbage();
+  bool has_garbage() const;
+
+  // Grows by the work of each command (meter.h).
+  uint64_t work() const { return work_; }
+  uint64_t evicted() const { return evicted_; }
+
+ private:
+  bool buffered(absl::FunctionRef<bool()> commands, reply_builder& reply);
+  bool over_quota() const;
+  bool make_room();
+  size_t evict_some();
+  void remove_dropped(size_t most);
+  void pay_for_pages();
+
+  store& data_;
+  const quotas& limits_;
+  context& context_;
+  buffered_database buffer_;
+  bool grows_ = false;  // a command of the transaction may add data
+  uint64_t pages_paid_ = 0;
+  uint64_t work_ = 0, evicted_ = 0;
+};
+
+// Runs a command on an empty database, for the error that its words give.
+void dry_run(const invocation& i, reply_builder& reply);
+
+}  // namespace troupe::kv

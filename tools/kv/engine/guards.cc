@@ -1,0 +1,38 @@
+#include "tools/kv/engine/guards.h"
+
+#include <xxhash.h>
+
+#include "tools/kv/types/collection.h"
+
+namespace troupe::kv {
+
+std::string fingerprint_of(database& data, std::string_view key) {
+  XXH128_hash_t hash{};
+  if (const auto value = data.find(key)) {
+    const auto whole = data.read(*value);
+    const uint64_t seed = value->expires.value + 1 + (uint64_t(value->type) << 56);
+    const auto bytes = value->type == value_type::string ? whole : mark_of(whole);
+    hash = XXH3_128bits_withSeed(bytes.data(), bytes.size(), seed);
+  }
+  XXH128_canonical_t same_everywhere;
+  XXH128_canonicalFromHash(&same_everywhere, hash);
+  return {reinterpret_cast<const char*>(same_everywhere.digest), fingerprint_bytes};
+}
+
+std::string stamp_of(database& data, std::string_view key, log_index changed) {
+  return encode_number(static_cast<int64_t>(changed.value)) + (data.find(key) ? '+' : '-');
+}
+
+bool hold(database& data, const watches& watched, std::string_view guards) {
+  const auto holds = [&](std::string_view key, std::string_view token) {
+    if (token.size() != stamp_bytes) return token == fingerprint_of(data, key);
+    const auto* record = watched.find(database::hash_of(key));
+    return record != nullptr && token == stamp_of(data, key, record->changed);
+  };
+  std::string_view key, token;
+  for (arguments rest(guards); !rest.done();)
+    if (!rest.next(key) || !rest.next(token) || !holds(key, token)) return false;
+  return true;
+}
+
+}  // namespace troupe::kv

@@ -1,0 +1,194 @@
+#include "tools/kv/engine/lines.h"
+
+#include <algorithm>
+
+#include "tools/kv/format/entry.h"
+
+namespace troupe::kv {
+namespace {
+
+// The pause between two invitations, and how many a client gets.
+constexpr uint64_t pause_ms = 200, most_invitations = 3;
+// Who has waited for so long is invited, to see whether it is still there.
+constexpr uint64_t long_wait_ms = 600'000;
+// So many of one line are invited at a time. Each that leaves makes room for the next.
+constexpr uint64_t most_at_once = 1000;
+
+constexpr value_type awaited_types[] = {value_type::list, value_type::sorted_set};
+
+}  // namespace
+
+std::string lines::name_of(value_type type, std::string_view key) {
+  return std::string(1, static_cast<char>(type)).append(key);
+}
+
+uint64_t lines::before(uint64_t client, value_type type, std::string_view key) const {
+  const auto found = lines_.find(name_of(type, key));
+  if (found == lines_.end()) return 0;
+  const auto own = places_.find(client);
+  if (own == places_.end()) return found->second.size();
+  const auto& all = found->second;
+  return std::ranges::lower_bound(all, standing{own->second.since, client}) - all.begin();
+}
+
+bool lines::has(uint64_t client, value_type type, std::string_view key) const {
+  const auto own = places_.find(client);
+  return own != places_.end() && std::ranges::count(own->second.names, name_of(type, key)) != 0;
+}
+
+// -- clients come and go --------------------------------------------------------------------------
+
+bool lines::stay(uint64_t client, log_time now) {
+  const auto own = places_.find(client);
+  if (own == places_.end()) return false;
+  own->second.invited = 0;
+  wait_until(now + long_wait_ms, client, own->second);
+  return true;
+}
+
+bool lines::enter(uint64_t client, log_index since, log_time now, std::vector<std::string> names) {
+  place fresh{since, now + long_wait_ms, 0, std::move(names)};
+  if (bytes_ + cost(fresh) > most_bytes) return false;
+  join(client, places_[client] = std::move(fresh));
+  return true;
+}
+
+void lines::join(uint64_t client, const place& p) {
+  const standing there{p.since, client};
+  for (const auto& name : p.names) {
+    auto& all = lines_[name];
+    const auto at = std::ranges::lower_bound(all, there);
+    // A command may name a key twice.
+    if (at == all.end() || *at != there) all.insert(at, there);
+  }
+  times_.emplace(p.until, client);
+  bytes_ += cost(p);
+  if (on_change_) on_change_(client);
+}
+
+void lines::leave(uint64_t client) {
+  const auto own = places_.find(client);
+  if (own == places_.end()) return;
+  const place& p = own->second;
+  const standing there{p.since, client};
+  for (const auto& name : p.names) {
+    const auto found = lines_.find(name);
+    if (found == lines_.end()) continue;
+    auto& all = found->second;
+    if (const auto at = std::ranges::lower_bound(all, there); at != all.end() && *at == there)
+      all.erase(at);
+    if (all.empty())
+      lines_.erase(found);
+    else
+      noted_.insert(name);
+  }
+  times_.erase({p.until, client});
+  bytes_ -= cost(p);
+  places_.erase(own);
+  if (on_change_) on_change_(client);
+}
+
+size_t lines::cost(const place& p) {
+  size_t bytes = 0;
+  for (const auto& name : p.names) bytes += name.size() + overhead;
+  return bytes;
+}
+
+void lines::wait_until(log_time until, uint64_t client, place& p) {
+  times_.erase({p.until, client});
+  p.until = until;
+  times_.emplace(until, client);
+  if (on_change_) on_change_(client);
+}
+
+// -- invitations ----------------------------------------------------------------------------------
+
+void lines::note(std::string_view key) {
+  for (const auto type : awaited_types)
+    if (auto name = name_of(type, key); lines_.contains(name)) noted_.insert(std::move(name));
+}
+
+void lines::invite(log_time now,
+                   absl::FunctionRef<uint64_t(value_type type, std::string_view key)> elements) {
+  for (const auto& name : std::exchange(noted_, {})) {
+    const auto found = lines_.find(name);
+    if (found == lines_.end()) continue;
+    const auto& all = found->second;
+    const auto count = elements(value_type(name[0]), std::string_view(name).substr(1));
+    for (size_t i = 0; i < std::min<uint64_t>({count, all.size(), most_at_once}); ++i)
+      if (auto& p = places_.at(all[i].client); p.invited == 0) invite(all[i].client, p, now);
+  }
+}
+
+void lines::invite(uint64_t client, place& p, log_time now) {
+  ++p.invited;
+  wait_until(now + pause_ms, client, p);
+  tell(client);
+}
+
+void lines::tell(uint64_t client) {
+  if (gateway_) gateway_->invite(client);
+}
+
+void lines::set_time(log_time now, size_t most) {
+  for (; most > 0 && !times_.empty() && times_.begin()->first <= now; --most) {
+    const uint64_t client = times_.begin()->second;
+    auto& p = places_.at(client);
+    if (p.invited == most_invitations)
+      leave(client);
+    else if (p.invited == 1)
+      call_the_roll(client, now);
+    else
+      invite(client, p, now);
+  }
+}
+
+// Invites all clients of this one's node, which may be gone with it.
+void lines::call_the_roll(uint64_t client, log_time now) {
+  const uint64_t node = node_part(client);
+  for (auto at = places_.lower_bound(node); at != places_.end() && node_part(at->first) == node;
+       ++at) {
+    auto& [other, p] = *at;
+    if (p.invited > 1) continue;
+    p.invited = 1;
+    invite(other, p, now);
+  }
+}
+
+// -- the whole state ------------------------------------------------------------------------------
+
+void lines::restore(places all) {
+  lines_.clear();
+  times_.clear();
+  bytes_ = 0;
+  places_ = std::move(all);
+  for (const auto& [client, p] : places_) join(client, p);
+  tell(invitations::everybody);
+}
+
+void lines::set_gateway(std::shared_ptr<invitations> gateway) {
+  gateway_ = std::move(gateway);
+  tell(invitations::everybody);
+}
+
+std::string encode(const lines::place& p) {
+  const std::string numbers[] = {encode_number(static_cast<int64_t>(p.since.value)),
+                                 encode_number(static_cast<int64_t>(p.until.value)),
+                                 encode_number(static_cast<int64_t>(p.invited))};
+  std::vector<std::string_view> args(std::begin(numbers), std::end(numbers));
+  args.insert(args.end(), p.names.begin(), p.names.end());
+  std::string bytes;
+  append_arguments(args, bytes);
+  return bytes;
+}
+
+std::optional<lines::place> decode_place(std::string_view bytes) {
+  arguments args(bytes);
+  const auto number = [&] { return static_cast<uint64_t>(args.take_number()); };
+  lines::place p{log_index(number()), log_time(number()), number(), {}};
+  for (std::string_view name; !args.done(); p.names.emplace_back(name))
+    if (!args.next(name) || name.empty()) return std::nullopt;
+  return p;
+}
+
+}  // namespace troupe::kv

@@ -1,0 +1,18 @@
+// The replicated state beside keys and values. FLUSHALL leaves it as it is.
+#pragma once
+
+#include "tools/kv/engine/lines.h"
+#include "tools/kv/engine/quotas.h"
+#include "tools/kv/engine/sessions.h"
+#include "tools/kv/engine/watches.h"
+
+namespace troupe::kv {
+
+struct engine_state {
+  sessions known = sessions();
+  lines waiting = lines();
+  watches watched = watches();
+  quotas limits = {};
+};
+
+}  // namespace troupe::kv

@@ -1,0 +1,101 @@
+// A database over a store that keeps all changes to itself, until they are committed or discarded.
+// So a command, or a transaction, can be given up at any point.
+//
+// The store must not change in between. One thread at a time.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "absl/container/node_hash_map.h"
+#include "tools/kv/store/store.h"
+
+namespace troupe::kv {
+
+class buffered_pages final : public pages {
+ public:
+  explicit buffered_pages(pages& base) : base_(base) {}
+
+  std::optional<std::string_view> find(page_id id) override;
+  void write(page_id id, std::string_view bytes) override { change(id, bytes); }
+  void remove(page_id id) override { change(id, std::nullopt); }
+  void clear() override;
+  uint64_t used() const override { return base_.used(); }
+
+  bool has_changes() const { return !changes_.empty(); }
+  void commit();
+  void discard();
+
+ private:
+  void change(page_id id, std::optional<std::string_view> bytes);
+  void on_missing(page_id id) override { base_.on_missing(id); }
+
+  pages& base_;
+  absl::flat_hash_map<page_id, std::optional<std::string>> changes_;  // nothing: it is removed
+  bool cleared_ = false;
+};
+
+class buffered_database final : public database {
+ public:
+  explicit buffered_database(database& base)
+      : database(&buffered_pages_), base_(base), buffered_pages_(base.collections()) {}
+
+  void begin(uint64_t max_work, uint64_t max_memory);
+  // Whether committing would write a value or a page.
+  bool adds_data() const;
+  void commit();
+  void discard();
+
+  uint64_t size() const override { return keys_; }
+  // Keys that were changed come last in their page.
+  uint64_t scan(uint64_t cursor, uint64_t count, absl::FunctionRef<void(std::string_view key)> visit,
+                absl::FunctionRef<bool()> go_on) const override;
+
+ private:
+  struct change {
+    bool exists = false;
+    log_time expires;
+    value_type type = value_type::string;
+    size_t size = 0;
+    // A long value is not copied for a small change: it is the store's, which has `stored` bytes,
+    // below some chunks. 0: it is in `bytes`.
+    size_t stored = 0;
+    std::map<size_t, std::string> chunks;  // by their offset
+    std::string bytes;
+    uint64_t held = 0;  // in the meter
+  };
+  struct key_hash {
+    using is_transparent = void;
+    size_t operator()(std::string_view key) const { return absl::Hash<std::string_view>()(key); }
+  };
+
+  std::optional<value> look_up(std::string_view key) override;
+  void write(std::string_view key, std::string_view bytes, log_time expires, value_type type) override;
+  size_t extend(std::string_view key, std::string_view bytes) override;
+  void write_part(std::string_view key, size_t first, std::string_view part) override;
+  void write_expiry(std::string_view key, log_time expires) override { edit(key).expires = expires; }
+  std::optional<removed> remove(std::string_view key) override;
+  std::string_view load(size_t first, size_t count) override;
+  void clear_keys() override;
+
+  std::optional<value> stored_value(std::string_view key);
+  change& edit(std::string_view key);
+  void forget_value(change& c);
+  void hold(change& c, uint64_t bytes);
+  void read_stored(std::string_view key, const change& c, size_t first, size_t count, std::string& out);
+  void commit(std::string_view key, const change& c);
+
+  database& base_;
+  mutable buffered_pages buffered_pages_;  // a scan charges its meter
+  absl::node_hash_map<std::string, change, key_hash, std::equal_to<>> changes_;
+  std::vector<uint64_t> changed_hashes_;  // for the store's observer
+  bool cleared_ = false;
+  uint64_t keys_ = 0;
+  const std::pair<const std::string, change>* found_ = nullptr;  // last; null: in the store
+  std::string loaded_;
+};
+
+}  // namespace troupe::kv

@@ -1,0 +1,28 @@
+// Pages in memory, in a table of their own, so that table_view.h can read them, too.
+//
+// One thread at a time.
+#pragma once
+
+#include "tools/kv/store/pages.h"
+#include "tools/kv/store/memory/table.h"
+
+namespace troupe::kv {
+
+class memory_pages final : public pages {
+ public:
+  std::optional<std::string_view> find(page_id id) override;
+  void write(page_id id, std::string_view bytes) override;
+  void remove(page_id id) override;
+  void clear() override { records_.clear(); }
+  uint64_t used() const override { return records_.used(); }
+
+  // Under the bytes of their numbers.
+  table& records() { return records_; }
+
+ private:
+  void on_missing(page_id id) override;
+
+  table records_;
+};
+
+}  // namespace troupe::kv

@@ -1,0 +1,88 @@
+// A store in memory: a hash table whose buckets are in the order of the keys' hashes, which is the
+// order of a scan. The top bits of a hash select the bucket.
+//
+// table_view.h reads the content of one moment while the table changes.
+//
+// One thread at a time.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/container/btree_set.h"
+#include "tools/kv/store/store.h"
+
+namespace troupe::kv {
+
+class table_view;
+
+class table final : public store {
+ public:
+  struct entry {
+    entry* next;
+    uint64_t hash : 48;
+    uint64_t view : 13;  // number of the last view that does not need it any more; 0: none
+    uint64_t type : 3;
+    log_time expires;
+    std::string key;
+    std::string value;
+  };
+
+  explicit table(pages* collections = nullptr);
+  ~table() override;
+  table(const table&) = delete;
+  table& operator=(const table&) = delete;
+
+  uint64_t used() const override;
+  uint64_t size() const override { return size_; }
+  uint64_t expiring() const override { return expiring_.size(); }
+  log_time next_expiry() const override;
+  void remove_expired(size_t most) override;
+  std::vector<std::string> first_to_expire(size_t most) const override;
+  // Brings the memory of these keys nearer, if there is more than one.
+  void fetch(std::span<const uint64_t> hashes) const;
+
+  uint64_t scan(uint64_t cursor, uint64_t count,
+                absl::FunctionRef<void(std::string_view key)> visit,
+                absl::FunctionRef<bool()> go_on) const override;
+
+ private:
+  friend class table_view;
+  using buckets = std::vector<entry*>;
+  static constexpr int min_bits = 4;
+  // The same on every node, so that all of them remove the same keys next.
+  struct expires_first {
+    bool operator()(const entry* a, const entry* b) const;
+  };
+
+  size_t bucket_of(uint64_t hash) const { return hash >> (48 - bits_); }
+  std::optional<value> look_up(std::string_view key) override;
+  void write(std::string_view key, std::string_view bytes, log_time expires,
+             value_type type) override;
+  size_t extend(std::string_view key, std::string_view bytes) override;
+  void write_part(std::string_view key, size_t first, std::string_view part) override;
+  void write_expiry(std::string_view key, log_time expires) override;
+  void clear_keys() override;
+  std::optional<removed> remove(std::string_view key) override;
+  entry* entry_of(std::string_view key, uint64_t hash) const;
+  entry* insert(std::string_view key, uint64_t hash);
+  void expire_at(entry& e, log_time expires);
+  void resize(int bits);
+  static void destroy(buckets& all);
+
+  table_view* view_ = nullptr;
+  uint16_t unfinished_views_ = 0;  // in a row
+  uint16_t views_ = 0;             // the number of the newest view; entry::view has room for it
+  int bits_ = min_bits;
+  size_t size_ = 0;
+  uint64_t bytes_ = 0;  // of keys and values
+  const pages* const collections_;
+  buckets buckets_;
+  absl::btree_set<entry*, expires_first> expiring_;
+};
+
+}  // namespace troupe::kv

@@ -1,0 +1,58 @@
+#include "tools/kv/store/pages.h"
+
+#include <cstring>
+
+namespace troupe::kv {
+
+std::string_view pages::read(page_id id) {
+  const auto found = find(id);
+  if (!found) on_missing(id);
+  costs_.charge_access(found->size());
+  return *found;
+}
+
+pages::ledger pages::read_ledger() {
+  ledger l;
+  if (const auto found = find(page_id{}); found && found->size() == sizeof l)
+    std::memcpy(&l, found->data(), sizeof l);
+  return l;
+}
+
+void pages::write_ledger(const ledger& l) {
+  write(page_id{}, {reinterpret_cast<const char*>(&l), sizeof l});
+}
+
+page_id pages::add(std::string_view bytes) {
+  auto l = read_ledger();
+  const page_id id{++l.given};
+  write_ledger(l);
+  write(id, bytes);
+  added_ += bytes.size();
+  ++pages_added_;
+  return id;
+}
+
+// A page in the chain ends with the number of the next one.
+void pages::drop(page_id id) {
+  auto l = read_ledger();
+  std::string page(read(id));
+  page.append(reinterpret_cast<const char*>(&l.dropped), sizeof l.dropped);
+  write(id, page);
+  l.dropped = id;
+  write_ledger(l);
+}
+
+bool pages::has_dropped() { return read_ledger().dropped != page_id{}; }
+
+std::string pages::take_dropped() {
+  auto l = read_ledger();
+  std::string page(read(l.dropped));
+  remove(l.dropped);
+  const size_t size = page.size() - sizeof l.dropped;
+  std::memcpy(&l.dropped, page.data() + size, sizeof l.dropped);
+  write_ledger(l);
+  page.resize(size);
+  return page;
+}
+
+}  // namespace troupe::kv

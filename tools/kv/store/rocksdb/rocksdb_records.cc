@@ -1,0 +1,167 @@
+#include "tools/kv/store/rocksdb/rocksdb_records.h"
+
+#include <cstring>
+
+#include "tools/kv/format/big_endian.h"
+
+namespace troupe::kv {
+namespace {
+
+// The bits of a head's first byte. The type is above them.
+constexpr char long_mark = 1, expiring_mark = 2;
+constexpr int type_shift = 2;
+constexpr size_t hash_bytes = 6;
+constexpr uint64_t header_magic = 0x314d'5245'5055'4f52;        // "ROUPERM1"
+constexpr uint64_t timed_header_magic = 0x324d'5245'5055'4f52;  // "ROUPERM2"
+
+uint64_t take_big_endian(std::string_view& bytes, size_t count) {
+  const uint64_t n = big_endian_at(bytes, count);
+  bytes.remove_prefix(count);
+  return n;
+}
+
+template <class Number>
+Number number_at(std::string_view bytes, size_t at) {
+  Number n = 0;
+  std::memcpy(&n, bytes.data() + at, sizeof n);
+  return n;
+}
+
+struct header_bytes {
+  uint64_t magic;
+  uint64_t incarnation;
+  uint64_t applied;
+  uint64_t keys;
+  uint64_t given;
+};
+static_assert(sizeof(header_bytes) == 40);
+struct timed_header_bytes {
+  header_bytes rest;
+  uint64_t time;
+  uint64_t expiring;
+  uint64_t has_collections;
+};
+static_assert(sizeof(timed_header_bytes) == 64);
+
+struct session_bytes {
+  uint64_t sequence;
+  uint64_t used;
+};
+static_assert(sizeof(session_bytes) == 16);
+
+}  // namespace
+
+void make_head_key(uint64_t hash, std::string_view key, std::string& out) {
+  out = data_begin;
+  append_big_endian(hash, hash_bytes, out);
+  out += key;
+}
+
+void make_chunk_key(std::string_view head_key, uint32_t number, std::string& out) {
+  out = heads_end;
+  out += head_key.substr(1);
+  append_big_endian(number, sizeof number, out);
+}
+
+head_name name_of(std::string_view head_key) {
+  head_key.remove_prefix(data_begin.size());
+  const auto hash = take_big_endian(head_key, hash_bytes);
+  return {hash, head_key};
+}
+
+void make_expiry_key(log_time expires, std::string_view head_key, std::string& out) {
+  out = expiries_begin;
+  append_big_endian(expires.value, sizeof expires.value, out);
+  out += head_key.substr(1);
+}
+
+expiry_name expiry_of(std::string_view expiry_key) {
+  expiry_key.remove_prefix(expiries_begin.size());
+  const log_time expires(take_big_endian(expiry_key, sizeof expires.value));
+  return {expires, expiry_key.substr(hash_bytes)};
+}
+
+std::string page_key(page_id id) {
+  std::string key(pages_begin);
+  append_big_endian(static_cast<uint64_t>(id), sizeof id, key);
+  return key;
+}
+
+std::string watch_key(uint64_t hash) {
+  std::string key(watches_begin);
+  append_big_endian(hash, sizeof hash, key);
+  return key;
+}
+
+std::string place_key(uint64_t client) {
+  std::string key(places_begin);
+  append_big_endian(client, sizeof client, key);
+  return key;
+}
+
+uint64_t client_of(std::string_view place_key) {
+  return big_endian_at(place_key.substr(places_begin.size()), sizeof(uint64_t));
+}
+
+std::string encode_inline_head(log_time expires, value_type type) {
+  const int marks = (expires ? expiring_mark : 0) | static_cast<int>(type) << type_shift;
+  std::string record(1, static_cast<char>(marks));
+  if (expires) record.append(reinterpret_cast<const char*>(&expires.value), sizeof expires.value);
+  return record;
+}
+
+std::string encode_long_head(size_t size, log_time expires, value_type type) {
+  const auto n = static_cast<uint32_t>(size);
+  auto record = encode_inline_head(expires, type);
+  record[0] = static_cast<char>(record[0] | long_mark);
+  return record.append(reinterpret_cast<const char*>(&n), sizeof n);
+}
+
+std::optional<head> decode_head(std::string_view record) {
+  if (record.empty() || record[0] >> type_shift > static_cast<int>(value_type::sorted_set))
+    return std::nullopt;
+  const auto type = value_type(record[0] >> type_shift);
+  const bool is_long = (record[0] & long_mark) != 0, expires = (record[0] & expiring_mark) != 0;
+  const size_t at = expires ? 1 + sizeof(uint64_t) : 1;
+  if (is_long ? record.size() != at + sizeof(uint32_t) : record.size() < at) return std::nullopt;
+  const log_time when(expires ? number_at<uint64_t>(record, 1) : 0);
+  if (is_long) return head{number_at<uint32_t>(record, at), nullptr, when, type};
+  return head{record.size() - at, record.data() + at, when, type};
+}
+
+std::string encode(const state_header& h) {
+  const timed_header_bytes b{
+      {h.time ? timed_header_magic : header_magic, h.incarnation, h.applied.value, h.keys, h.given},
+      h.time.value,
+      h.expiring,
+      h.has_collections};
+  return {reinterpret_cast<const char*>(&b), h.time ? sizeof b : sizeof b.rest};
+}
+
+std::optional<state_header> decode_header(std::string_view record) {
+  timed_header_bytes b{};
+  if (record.size() != sizeof b && record.size() != sizeof b.rest) return std::nullopt;
+  std::memcpy(&b, record.data(), record.size());
+  const auto expected = record.size() == sizeof b ? timed_header_magic : header_magic;
+  if (b.rest.magic != expected) return std::nullopt;
+  return state_header{b.rest.incarnation,    log_index(b.rest.applied), b.rest.keys,
+                      b.rest.given,          log_time(b.time),          b.expiring,
+                      b.has_collections != 0};
+}
+
+std::string session_key(std::string_view id) { return std::string(sessions_begin).append(id); }
+
+std::string encode(const sessions::entry& e) {
+  const session_bytes b{e.sequence, e.used};
+  return std::string(reinterpret_cast<const char*>(&b), sizeof b).append(e.answer);
+}
+
+std::optional<sessions::entry> decode_session(std::string_view key, std::string_view record) {
+  session_bytes b{};
+  if (key.empty() || record.size() < sizeof b) return std::nullopt;
+  std::memcpy(&b, record.data(), sizeof b);
+  return sessions::entry{std::string(key.substr(1)), b.sequence,
+                         std::string(record.substr(sizeof b)), b.used};
+}
+
+}  // namespace troupe::kv

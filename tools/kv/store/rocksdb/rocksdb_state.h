@@ -1,0 +1,75 @@
+// The state of a key-value machine in one database: keys, sessions, the clients that wait, and the
+// last log entry in them.
+//
+// A commit is one write without RocksDB's write-ahead log, because the node's own log is durable.
+// After a crash the database is as an earlier commit left it. flush() makes the last commit
+// durable.
+//
+// Sessions and clients are also kept in memory, since their size is bounded.
+//
+// One thread at a time.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "rocksdb/db.h"
+#include "rocksdb/options.h"
+#include "tools/kv/engine/state.h"
+#include "tools/kv/store/rocksdb/rocksdb_pages.h"
+#include "tools/kv/store/rocksdb/rocksdb_records.h"
+#include "tools/kv/store/rocksdb/rocksdb_store.h"
+
+namespace troupe::kv {
+
+class rocksdb_state {
+ public:
+  // Opens the database at `path`, or creates an empty one if the options say so. kDataLoss where it
+  // is corrupt or not the state of a machine; other errors are those of the disk.
+  static absl::StatusOr<std::unique_ptr<rocksdb_state>> open(const rocksdb::Options& options,
+                                                             const std::string& path);
+
+  rocksdb_store& data() { return data_; }
+  // Bytes of memory that the changes since the last commit take.
+  size_t changed_bytes() const { return data_.changed_bytes() + pages_.changed_bytes(); }
+  engine_state& rest() { return rest_; }
+  // As of the last commit.
+  log_index applied() const { return header_.applied; }
+  uint64_t incarnation() const { return header_.incarnation; }
+  // Takes effect with the next commit.
+  void set_incarnation(uint64_t of_log) { header_.incarnation = of_log; }
+  rocksdb::DB& database() { return *db_; }
+  // How many commits have deleted all keys.
+  uint64_t clears() const { return clears_; }
+
+  // Writes all changes since the last commit at once. Commits and reads throw the errors of
+  // rocksdb_error.h.
+  void commit(log_index applied);
+  absl::Status flush();
+
+ private:
+  rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header, const state_sizes& sizes);
+  absl::Status load_sessions();
+  absl::Status load_places();
+  absl::Status load_watches_and_quotas();
+  void write_rest(rocksdb::WriteBatch& batch);
+  void shrink();
+
+  const std::unique_ptr<rocksdb::DB> db_;
+  state_header header_;
+  rocksdb_pages pages_;
+  rocksdb_store data_;
+  std::vector<std::string> forgotten_;  // sessions, since the last commit
+  uint64_t written_uses_ = 0;  // sessions up to this use are in the database
+  std::set<uint64_t> moved_;   // clients whose places have changed since the last commit
+  std::set<uint64_t> rewatched_;  // the same for watched keys
+  std::string written_quotas_;
+  engine_state rest_;
+  uint64_t clears_ = 0;
+  uint64_t most_keys_ = 0;  // since the database last shrank
+};
+
+}  // namespace troupe::kv

@@ -1,0 +1,38 @@
+#include "tools/kv/store/store.h"
+
+// Most keys are so short that a call into the library costs as much as their hash.
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#include "tools/kv/types/collection.h"
+
+namespace troupe::kv {
+
+uint64_t database::hash_of(std::string_view key) { return XXH3_64bits(key.data(), key.size()) >> 16; }
+
+bool database::discard(std::string_view key) {
+  charge(key.size());
+  const auto gone = remove(key);
+  if (!gone || is_over(gone->expires)) return false;
+  if (on_change_) on_change_(hash_of(key));
+  return true;
+}
+
+void database::drop_pages(std::string_view key) {
+  const auto old = look_up(key);
+  if (old && old->type != value_type::string) tree::drop(*pages_, roots_of(read(*old)));
+}
+
+void database::update(std::string_view key, value_type type, std::string_view bytes) {
+  has_collections_ = true;
+  const auto old = look_up(key);
+  const auto expires = old ? old->expires : log_time();
+  // What has expired is still there, and is not what the collection was.
+  const bool is_new = is_over(expires);
+  if (is_new) drop_pages(key);
+  if (bytes.empty()) return void(discard(key));
+  note_change(key, bytes.size());
+  write(key, bytes, is_new ? log_time() : expires, type);
+}
+
+}  // namespace troupe::kv

@@ -1,0 +1,193 @@
+// Keys and their values. Commands see a `database`; a `store` is one that keeps the state.
+//
+// Every store scans in the same order, so that SCAN has the same answer wherever the same keys are,
+// and a cursor from one node can be used on another.
+//
+// One thread at a time.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "proto/ids.h"
+#include "tools/kv/store/pages.h"
+
+namespace troupe::kv {
+
+enum class value_type : uint8_t { string, hash, list, set, sorted_set };
+
+class database {
+ public:
+  // The pages of the collections among the values; without any, all values are strings.
+  explicit database(pages* collections = nullptr) : pages_(collections) {}
+  // The value of a key. If `bytes` is null, it is still on disk, and read() loads it. Valid until
+  // the next call.
+  struct value {
+    size_t size = 0;
+    const char* bytes = nullptr;
+    log_time expires;  // 0: never
+    value_type type = value_type::string;
+  };
+  // 48 bits: clients that keep numbers as doubles read a cursor exactly.
+  static constexpr uint64_t hash_limit = uint64_t{1} << 48;
+
+  virtual ~database() = default;
+
+  // An expired key is not found, nor counted by erase(), nor visited by scan().
+  std::optional<value> find(std::string_view key) {
+    charge(key.size());
+    auto found = look_up(key);
+    if (found && is_over(found->expires)) found.reset();
+    return found;
+  }
+  // All bytes of the value that find() returned last, or those from `first` on.
+  std::string_view read(const value& v) { return read(v, 0, v.size); }
+  std::string_view read(const value& v, size_t first, size_t count) {
+    charge(2 * count);
+    return bytes_of(v, first, count);
+  }
+  // Inserts or replaces. `bytes` must not be part of a value that find() returned. A collection
+  // that was there is dropped.
+  void put(std::string_view key, std::string_view bytes, log_time expires = {},
+           value_type type = value_type::string) {
+    note_change(key, bytes.size());
+    release(key);
+    has_collections_ |= type != value_type::string;
+    write(key, bytes, expires, type);
+    added_ += bytes.size();
+  }
+  // The collection at a key has changed, or is new. It expires when it did. One without bytes is
+  // removed.
+  void update(std::string_view key, value_type type, std::string_view bytes);
+  // Removes a key, but not the pages of its collection.
+  void forget(std::string_view key) { note_change(key, 0), remove(key); }
+  // Appends to the value of a key that find() finds. Returns the new size.
+  size_t append(std::string_view key, std::string_view bytes) {
+    note_change(key, bytes.size());
+    added_ += bytes.size();
+    return extend(key, bytes);
+  }
+  // Replaces a part of such a value, which stays as long as it is.
+  void overwrite(std::string_view key, size_t first, std::string_view part) {
+    note_change(key, part.size());
+    write_part(key, first, part);
+  }
+  // The same for when it expires; 0: never.
+  void set_expiry(std::string_view key, log_time expires) {
+    note_change(key, 0);
+    write_expiry(key, expires);
+  }
+  // False when there was no such key.
+  bool erase(std::string_view key) {
+    release(key);
+    return discard(key);
+  }
+  void clear() {
+    clear_keys();
+    if (pages_ != nullptr) pages_->clear();
+    has_collections_ = false;
+  }
+  // Whether a value may be something else than a string, or a page may exist. It differs between
+  // replicas, so it may only save work.
+  bool has_collections() const { return has_collections_; }
+  void expect_collections() { has_collections_ = true; }
+  pages& collections() { return *pages_; }
+  meter& costs() { return pages_->costs(); }
+  // The number of keys. Those that have expired count until they are removed.
+  virtual uint64_t size() const = 0;
+  // Grows by the bytes of new values and pages, by as many in every store.
+  uint64_t added() const { return added_ + (pages_ != nullptr ? pages_->added() : 0); }
+  void count_as_added(uint64_t bytes) { added_ += bytes; }
+
+  // Gets the hash of each key that is written or deleted, but not by clear() or by its expiry.
+  using observer = std::function<void(uint64_t hash)>;
+  void observe(observer on_change) { on_change_ = std::move(on_change); }
+
+  // The time of the calls that follow. It never goes back.
+  void set_time(log_time now) { now_ = std::max(now_, now); }
+  log_time time() const { return now_; }
+
+  // Visits keys in the order of their hashes, and keys with the same hash in the order of their
+  // bytes. Begins at the hash `cursor`, which is 0 at first. Stops when `count` keys were passed or
+  // `go_on()` returns false, but never between keys with the same hash. Returns the next cursor, or
+  // 0 at the end. So a key that exists throughout is visited exactly once, whatever changes between
+  // two calls.
+  virtual uint64_t scan(uint64_t cursor, uint64_t count,
+                        absl::FunctionRef<void(std::string_view key)> visit,
+                        absl::FunctionRef<bool()> go_on) const = 0;
+
+  // The top 48 bits of XXH3, whose output is fixed for ever.
+  static uint64_t hash_of(std::string_view key);
+
+ protected:
+  struct removed {
+    log_time expires;
+  };
+  // Times are whole milliseconds, so a key that expires now has up to one left.
+  bool is_over(log_time expires) const { return expires && expires < now_; }
+  // Drops the pages of the collection at a key that is about to go.
+  void release(std::string_view key) {
+    if (has_collections_) drop_pages(key);
+  }
+
+ private:
+  friend class buffered_database;
+
+  // These know nothing of the time.
+  virtual std::optional<value> look_up(std::string_view key) = 0;
+  virtual void write(std::string_view key, std::string_view bytes, log_time expires,
+                     value_type type) = 0;
+  virtual size_t extend(std::string_view key, std::string_view bytes) = 0;
+  virtual void write_part(std::string_view key, size_t first, std::string_view part) = 0;
+  virtual void write_expiry(std::string_view key, log_time expires) = 0;
+  virtual std::optional<removed> remove(std::string_view key) = 0;
+  virtual std::string_view load(size_t /*first*/, size_t /*count*/) { return {}; }
+  virtual void clear_keys() = 0;
+
+  std::string_view bytes_of(const value& v, size_t first, size_t count) {
+    if (v.bytes == nullptr) return load(first, count);
+    return std::string_view(v.bytes, v.size).substr(first, count);
+  }
+  void charge(size_t bytes) {
+    if (pages_ != nullptr) pages_->costs().charge_access(bytes);
+  }
+  void note_change(std::string_view key, size_t bytes) {
+    charge(key.size() + 2 * bytes);
+    if (on_change_) on_change_(hash_of(key));
+  }
+  bool discard(std::string_view key);
+  void drop_pages(std::string_view key);
+
+  pages* const pages_;
+  observer on_change_;
+  bool has_collections_ = false;
+  uint64_t added_ = 0;
+  log_time now_;
+};
+
+class store : public database {
+ public:
+  using database::database;
+
+  // What a key or a page counts for in used(), beside its bytes.
+  static constexpr uint64_t overhead = 128;
+  // The size of keys, values and pages, equal in every store, and near their size in memory.
+  virtual uint64_t used() const = 0;
+
+  // How many keys expire at some time, and when the next one does: 0 for never. It may be earlier
+  // if a key was changed since the last call of remove_expired().
+  virtual uint64_t expiring() const = 0;
+  virtual log_time next_expiry() const = 0;
+  // Removes up to `most` keys that have expired, the one that expired first before the others.
+  virtual void remove_expired(size_t most) = 0;
+  // Up to `most` of the keys that expire, in that order.
+  virtual std::vector<std::string> first_to_expire(size_t most) const = 0;
+};
+
+}  // namespace troupe::kv

@@ -1,0 +1,378 @@
+#include "tools/kv/types/tree.h"
+
+#include <algorithm>
+#include <cstring>
+
+#include "proto/check.h"
+#include "tools/kv/format/entry.h"
+#include "tools/kv/store/store.h"
+
+namespace troupe::kv {
+namespace {
+
+// A page with more bytes is cut in two, unless it has one entry.
+constexpr size_t largest = 1024;
+// A page that has shrunk to less is joined with its neighbour, if both are no larger than `joined`.
+constexpr size_t smallest = largest / 4, joined = largest / 4 * 3;
+// Of one entry in a walk (meter.h).
+constexpr uint64_t visit_cost = 30;
+
+constexpr uint64_t page_overhead = sizeof(page_id) + store::overhead;
+
+// A page is its level, the number of entries in and below it, and slots: key and value as arguments
+// of entry.h. At level 0 these are the entries. Above, the value is a `child`, and the key is the
+// first one there.
+struct page_head {
+  uint32_t level;
+  uint32_t count;
+};
+struct child {
+  page_id id;
+  uint64_t count;
+};
+
+template <class Head>
+Head head_at(std::string_view bytes) {
+  Head head{};
+  std::memcpy(&head, bytes.data(), sizeof head);
+  return head;
+}
+page_head head_of(std::string_view page) { return head_at<page_head>(page); }
+
+template <class Head>
+std::string_view bytes_of(const Head& head) {
+  return {reinterpret_cast<const char*>(&head), sizeof head};
+}
+
+void set_count(std::string& page, uint64_t count) {
+  const page_head head{head_of(page).level, static_cast<uint32_t>(count)};
+  std::memcpy(page.data(), &head, sizeof head);
+}
+
+void append_slot(tree::entry e, std::string& out) {
+  const std::string_view both[] = {e.key, e.value};
+  append_arguments(both, out);
+}
+
+// Takes a page with its size before it.
+std::string_view take_root(std::string_view& roots) {
+  if (roots.empty()) return {};
+  const auto size = head_at<uint32_t>(roots);
+  const auto page = roots.substr(sizeof size, size);
+  roots.remove_prefix(sizeof size + size);
+  return page;
+}
+
+void append_root(std::string_view page, std::string& roots) {
+  const auto size = static_cast<uint32_t>(page.size());
+  roots.append(bytes_of(size)).append(page);
+}
+
+}  // namespace
+
+// A slot, with the bytes that it has in its page.
+struct tree::slot {
+  size_t begin = 0, end = sizeof(page_head);
+  entry e;
+  uint64_t rank = 0, count = 0;  // of the entries in it, or below
+
+  page_id id() const { return head_at<child>(e.value).id; }
+  // Steps to the next slot, at first to the first one; false at the end.
+  bool next(std::string_view page) {
+    if (end >= page.size()) return false;
+    arguments rest(page.substr(end));
+    e.key = rest.take();
+    e.value = rest.take();
+    begin = end;
+    end = page.size() - rest.bytes().size();
+    rank += count;
+    count = head_of(page).level == 0 ? 1 : head_at<child>(e.value).count;
+    return true;
+  }
+};
+
+tree::tree(pages& in, std::string_view& roots, order o)
+    : in_(in), order_(o), root_(take_root(roots)) {
+  if (root_.empty()) root_ = bytes_of(page_head{});
+}
+
+void tree::append_to(std::string& roots) const { append_root(root_, roots); }
+
+uint64_t tree::size() const { return head_of(root_).count; }
+
+bool tree::has_pages() const { return head_of(root_).level > 0; }
+
+// -- reading --------------------------------------------------------------------------------------
+
+tree::place tree::find(std::string_view key) const {
+  in_.costs().charge_access(root_.size() + key.size());
+  std::string_view page = root_;
+  place at;
+  while (head_of(page).level > 0) {
+    slot below, next;
+    while (next.next(page) && (below.count == 0 || next.e.key <= key)) below = next;
+    at.rank += below.rank;
+    page = in_.read(below.id());
+  }
+  const bool in_order = order_ == order::by_key || has_pages();
+  for (slot s; s.next(page); ++at.rank) {
+    at.found = s.e.key == key;
+    if (at.found) at.value = s.e.value;
+    if (at.found || (in_order && s.e.key > key)) return at;
+  }
+  return at;
+}
+
+tree::entry tree::at(uint64_t rank) const {
+  in_.costs().charge_access(root_.size());
+  std::string_view page = root_;
+  for (;;) {
+    slot s;
+    while (s.next(page) && s.rank + s.count <= rank) continue;
+    if (head_of(page).level == 0) return s.e;
+    rank -= s.rank;
+    page = in_.read(s.id());
+  }
+}
+
+void tree::walk(uint64_t first, absl::FunctionRef<bool(entry)> visit) const {
+  in_.costs().charge_access(root_.size());
+  walk(root_, first, visit);
+}
+
+// Works on copies, because `visit` may read other pages.
+bool tree::walk(std::string_view page, uint64_t first, absl::FunctionRef<bool(entry)> visit) const {
+  for (slot s; s.next(page);) {
+    if (s.rank + s.count <= first) continue;
+    if (head_of(page).level == 0) {
+      in_.costs().charge(visit_cost);
+      if (!visit(s.e)) return false;
+    } else {
+      const std::string below(in_.read(s.id()));
+      if (!walk(below, first - std::min(first, s.rank), visit)) return false;
+    }
+  }
+  return true;
+}
+
+void tree::walk_back(uint64_t last, absl::FunctionRef<bool(entry)> visit) const {
+  in_.costs().charge_access(root_.size());
+  walk_back(root_, last, visit);
+}
+
+bool tree::walk_back(std::string_view page, uint64_t last,
+                     absl::FunctionRef<bool(entry)> visit) const {
+  std::vector<slot> slots;
+  for (slot s; s.next(page) && s.rank <= last;) slots.push_back(s);
+  for (; !slots.empty(); slots.pop_back()) {
+    const slot& s = slots.back();
+    if (head_of(page).level == 0) {
+      in_.costs().charge(visit_cost);
+      if (!visit(s.e)) return false;
+    } else {
+      const std::string below(in_.read(s.id()));
+      if (!walk_back(below, last - s.rank, visit)) return false;
+    }
+  }
+  return true;
+}
+
+// -- changing -------------------------------------------------------------------------------------
+
+// Replaces `count` entries by `added`, if there is one.
+void tree::change(uint64_t first, uint64_t count, const entry* added) {
+  TROUPE_CHECK(first + count <= size(), "a tree is changed where it has no entries");
+  in_.costs().charge_access(2 * root_.size());
+  const where at = first == 0 ? where::first : first == size() ? where::last : where::between;
+  splice(root_, first, count, added, at);
+  grow(at);
+  while (head_of(root_).level > 0) {
+    slot only;
+    if (only.next(root_) && only.end < root_.size()) return;
+    if (only.count == 0) {
+      root_ = bytes_of(page_head{});
+      return;
+    }
+    const page_id id = only.id();
+    root_ = in_.read(id);
+    in_.remove(id);
+  }
+}
+
+// The same for a page and what is below it. The page may become too large, or empty.
+void tree::splice(std::string& page, uint64_t first, uint64_t count, const entry* added, where at) {
+  const auto head = head_of(page);
+  set_count(page, head.count - count + (added != nullptr ? 1 : 0));
+  if (head.level == 0) {
+    slot s;
+    while (s.rank + s.count < first && s.next(page)) continue;
+    const size_t begin = s.end;
+    for (uint64_t i = 0; i < count; ++i) s.next(page);
+    std::string bytes;
+    if (added != nullptr) append_slot(*added, bytes);
+    page.replace(begin, s.end - begin, bytes);
+    return;
+  }
+  while (count > 0 || added != nullptr) {
+    slot s;
+    // What is inserted between two children comes to the end of the first.
+    while (s.next(page) && s.rank + s.count < first + (count > 0 ? 1 : 0)) continue;
+    const uint64_t here = std::min(count, s.rank + s.count - first);
+    if (here == s.count && added == nullptr) {
+      head.level > 1 ? in_.drop(s.id()) : in_.remove(s.id());
+      page.erase(s.begin, s.end - s.begin);
+    } else {
+      std::string below(in_.read(s.id()));
+      splice(below, first - s.rank, here, added, at);
+      if (here > 0 && below.size() < smallest) join_neighbour(page, s, below);
+      keep_child(page, s, below, at);
+    }
+    count -= here;
+    added = nullptr;
+  }
+}
+
+// Takes the entries of the next child along, or of the one before, so that `s` stands for both.
+void tree::join_neighbour(const std::string& page, slot& s, std::string& child) {
+  slot other = s;
+  const bool is_next = other.next(page);
+  if (!is_next) {
+    other = {};
+    for (slot at; at.next(page) && at.begin < s.begin;) other = at;
+    if (other.count == 0) return;
+  }
+  const auto bytes = in_.read(other.id());
+  if (child.size() + bytes.size() > joined) return;
+  const uint64_t count = head_of(child).count + head_of(bytes).count;
+  if (is_next)
+    child += bytes.substr(sizeof(page_head));
+  else
+    child.insert(sizeof(page_head), bytes.substr(sizeof(page_head)));
+  set_count(child, count);
+  in_.remove(other.id());
+  s.begin = std::min(s.begin, other.begin);
+  s.end = std::max(s.end, other.end);
+}
+
+// Writes a changed child, in several pages if it is too large, and what `page` says about it.
+void tree::keep_child(std::string& page, slot s, std::string_view child, where at) {
+  std::vector<std::string> parts;
+  cut(child, at, parts);
+  in_.write(s.id(), parts[0]);
+  std::string slots;
+  for (const auto& part : parts)
+    append_child(part, &part == &parts[0] ? s.id() : in_.add(part), slots);
+  page.replace(s.begin, s.end - s.begin, slots);
+}
+
+// Makes the tree higher as long as its root is too large.
+void tree::grow(where at) {
+  if (root_.size() > largest && order_ == order::by_arrival && head_of(root_).level == 0) {
+    sort(root_);
+    at = where::between;
+  }
+  while (root_.size() > largest) {
+    std::vector<std::string> parts;
+    cut(root_, at, parts);
+    if (parts.size() == 1) return;
+    const auto head = head_of(root_);
+    root_ = bytes_of(page_head{head.level + 1, head.count});
+    for (const auto& part : parts) append_child(part, in_.add(part), root_);
+  }
+}
+
+void tree::append_child(std::string_view page, page_id id, std::string& out) {
+  slot first;
+  first.next(page);
+  append_slot({first.e.key, bytes_of(child{id, head_of(page).count})}, out);
+}
+
+void tree::sort(std::string& page) {
+  std::vector<entry> all;
+  for (slot s; s.next(page);) all.push_back(s.e);
+  std::ranges::sort(all, {}, &entry::key);
+  std::string sorted(bytes_of(head_of(page)));
+  for (const entry& e : all) append_slot(e, sorted);
+  page = std::move(sorted);
+}
+
+// Cuts a page into some that are not too large. `at` is where the tree has changed. If that is an
+// end, the next entries will come there, too: the cut is beside it, and the other pages stay full.
+void tree::cut(std::string_view page, where at, std::vector<std::string>& parts) {
+  std::vector<slot> slots(1);
+  while (page.size() > largest && slots.back().next(page)) slots.push_back(slots.back());
+  slots.pop_back();
+  const auto head = head_of(page);
+  // Pages that name a single child would not make the tree narrower, however long its key is.
+  const size_t least = head.level == 0 ? 1 : 2;
+  if (slots.size() < 2 * least) {
+    parts.emplace_back(page);
+    return;
+  }
+  const auto half = std::ranges::upper_bound(slots, page.size() / 2, {}, &slot::end);
+  const size_t most = slots.size() - least;
+  const size_t left = at == where::first  ? least
+                      : at == where::last ? most
+                                          : std::clamp<size_t>(half - slots.begin(), least, most);
+  const uint64_t count = slots[left].rank;
+  const auto part = [&](uint64_t entries, size_t begin, size_t end) {
+    std::string bytes(bytes_of(page_head{head.level, static_cast<uint32_t>(entries)}));
+    cut(bytes.append(page.substr(begin, end - begin)), where::between, parts);
+  };
+  part(count, sizeof head, slots[left].begin);
+  part(head.count - count, slots[left].begin, page.size());
+}
+
+// -- whole trees ----------------------------------------------------------------------------------
+
+std::string tree::copy_of(pages& in, std::string_view page) {
+  const auto head = head_of(page);
+  if (head.level == 0) return std::string(page);
+  std::string copy(bytes_of(head));
+  for (slot s; s.next(page);) {
+    const auto below = copy_of(in, std::string(in.read(s.id())));
+    append_child(below, in.add(below), copy);
+  }
+  return copy;
+}
+
+std::string tree::copy(pages& in, std::string_view roots) {
+  std::string copies;
+  while (!roots.empty()) append_root(copy_of(in, take_root(roots)), copies);
+  return copies;
+}
+
+uint64_t tree::bytes_below(pages& in, std::string_view page, uint64_t samples) {
+  if (head_of(page).level == 0) return 0;
+  uint64_t bytes = 0, entries = 0, seen = 0;
+  // The first child may be nearly empty, so it is no sample by itself.
+  for (slot s; seen <= samples && s.next(page); ++seen) {
+    const std::string below(in.read(s.id()));
+    bytes += below.size() + page_overhead + bytes_below(in, below, samples);
+    entries += s.count;
+  }
+  return static_cast<uint64_t>(__uint128_t{bytes} * head_of(page).count / entries);
+}
+
+uint64_t tree::bytes_in_pages(pages& in, std::string_view roots, uint64_t samples) {
+  uint64_t bytes = 0;
+  while (!roots.empty()) bytes += bytes_below(in, take_root(roots), samples);
+  return bytes;
+}
+
+void tree::drop(pages& in, std::string_view roots) {
+  while (!roots.empty()) {
+    const auto page = take_root(roots);
+    if (head_of(page).level > 0) in.drop(in.add(page));
+  }
+}
+
+void tree::remove_dropped(pages& in, size_t most) {
+  for (size_t removed = 0; removed < most && in.has_dropped(); ++removed) {
+    const auto page = in.take_dropped();
+    for (slot s; s.next(page); ++removed)
+      head_of(page).level > 1 ? in.drop(s.id()) : in.remove(s.id());
+  }
+}
+
+}  // namespace troupe::kv

@@ -1,0 +1,28 @@
+// The collections that keys hold, for call::open() and call::keep(). Sorted sets are in
+// sorted_set.h.
+#pragma once
+
+#include "tools/kv/types/dictionary.h"
+#include "tools/kv/store/store.h"
+#include "tools/kv/types/tree.h"
+
+namespace troupe::kv {
+
+struct hash : dictionary {
+  static constexpr auto type = value_type::hash;
+  using dictionary::dictionary;
+};
+
+// Its members have no values.
+struct set : dictionary {
+  static constexpr auto type = value_type::set;
+  using dictionary::dictionary;
+};
+
+// Its entries have no keys.
+struct list : tree {
+  static constexpr auto type = value_type::list;
+  list(pages& in, std::string_view& roots) : tree(in, roots) {}
+};
+
+}  // namespace troupe::kv

@@ -99,8 +99,9 @@ frames naming_older(const outcome& o) {
   const node_id older = o.older ? o.older : o.under.node;
   const std::string who = older ? "node " + std::to_string(older.value) : "the leader";
   std::string refusal;
-  resp::append_error(refusal, std::string(kv::refused_for_member) + who +
-                                  " has today's version, and the leader has heard from it");
+  const auto* heard = o.older ? ", and the leader has heard from it" : "";
+  resp::append_error(refusal,
+                     std::string(kv::refused_for_member) + who + " has today's version" + heard);
   frames named;
   for (const auto reply : o.results)
     named.add(is_refused_for_older(reply) ? std::string_view(refusal) : reply);

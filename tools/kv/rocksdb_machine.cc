@@ -10,11 +10,11 @@
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
 #include "storage/env/posix_env.h"
+#include "tools/kv/format/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_digest.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/store/rocksdb/rocksdb_files.h"
 #include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
-#include "tools/kv/format/snapshot.h"
 
 namespace troupe::kv {
 namespace {
@@ -202,28 +202,40 @@ void rocksdb_machine::note_damage(const std::string& why) {
 
 // -- snapshots ------------------------------------------------------------------------------------
 
+uint64_t rocksdb_machine::free_space() const {
+  uint64_t free = 0;
+  if (!files_.GetFreeSpace(options_.dir, {}, &free, nullptr).ok()) return UINT64_MAX;
+  return free == 0 && storage::reports_no_size(options_.dir) ? UINT64_MAX : free;
+}
+
 // The free space of the disk beside a copy of all tables.
 uint64_t rocksdb_machine::room() const {
-  uint64_t free = 0, tables = 0;
-  if (!files_.GetFreeSpace(options_.dir, {}, &free, nullptr).ok()) return UINT64_MAX;
-  if (free == 0 && storage::reports_no_size(options_.dir)) return UINT64_MAX;
+  const uint64_t free = free_space();
+  uint64_t tables = 0;
   state_->database().GetIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &tables);
   return free - std::min(free, tables);
 }
 
 // Old values stay in the tables until these are merged, and each snapshot copies them. Where room
-// is short, each new table is merged at once, and commands wait for that.
+// is short, each new table is merged at once, and commands wait for that. The merges are small
+// then: each needs space for its output before it frees its input.
 absl::Status rocksdb_machine::fit_to_disk() {
   const auto& usual = options_.database;
   const bool early = room() < 2 * usual.write_buffer_size * usual.level0_stop_writes_trigger;
   if (early == std::exchange(merges_early_, early)) return absl::OkStatus();
-  const auto tables = [&](int few, int many) { return std::to_string(early ? few : many); };
+  const auto either = [&](uint64_t small, uint64_t large) {
+    return std::to_string(early ? small : large);
+  };
+  const uint64_t buffer = usual.write_buffer_size;
   return status_of(
       state_->database().SetOptions(
           {{"level0_file_num_compaction_trigger",
-            tables(1, usual.level0_file_num_compaction_trigger)},
-           {"level0_slowdown_writes_trigger", tables(2, usual.level0_slowdown_writes_trigger)},
-           {"level0_stop_writes_trigger", tables(2, usual.level0_stop_writes_trigger)}}),
+            either(1, usual.level0_file_num_compaction_trigger)},
+           {"level0_slowdown_writes_trigger", either(2, usual.level0_slowdown_writes_trigger)},
+           {"level0_stop_writes_trigger", either(2, usual.level0_stop_writes_trigger)},
+           {"max_bytes_for_level_base", either(2 * buffer, usual.max_bytes_for_level_base)},
+           {"target_file_size_base", either(buffer / 2, usual.target_file_size_base)},
+           {"max_compaction_bytes", either(3 * buffer, 25 * usual.target_file_size_base)}}),
       path("state"));
 }
 
@@ -233,9 +245,12 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
     note_damage(std::string(why.message()));
   };
   if (const auto s = fit_to_disk(); !s.ok()) TROUPE_EVENT(warn) << s.message();
-  auto source = room() > 2 * options_.database.write_buffer_size
-                    ? checkpoint_source::begin(state_->database(), path("checkpoint"), on_damage)
-                    : absl::ResourceExhaustedError("the disk is full");
+  const uint64_t for_merges = 4 * options_.database.write_buffer_size;
+  const auto has_room = [this, for_merges] { return free_space() > for_merges; };
+  auto source =
+      room() > for_merges
+          ? checkpoint_source::begin(state_->database(), path("checkpoint"), on_damage, has_room)
+          : absl::ResourceExhaustedError("the disk is full");
   if (source.ok()) return *std::move(source);
   if (absl::IsDataLoss(source.status())) on_damage(source.status());
   TROUPE_EVENT(warn) << "the machine cannot begin a snapshot: " << source.status().message();
@@ -275,8 +290,7 @@ absl::Status rocksdb_machine::receive(snapshot_source& from) {
     const auto stored = [&] {
       if (state.changed_bytes() > most_changes) state.commit({});
     };
-    if (auto s = restore_pairs(in, state.data(), state.rest(), stored); !s.ok())
-      return s;
+    if (auto s = restore_pairs(in, state.data(), state.rest(), stored); !s.ok()) return s;
   }
   if (from.last() && state.applied() > from.last())
     return absl::DataLossError("the state in the snapshot is newer than the end of the snapshot");

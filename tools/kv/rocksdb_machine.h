@@ -89,6 +89,7 @@ class rocksdb_machine final : public troupe::machine {
   template <class Call>
   void watch_for_damage(Call call);
   void note_damage(const std::string& why);
+  uint64_t free_space() const;
   uint64_t room() const;
   absl::Status fit_to_disk();
   absl::Status receive(snapshot_source& from);
@@ -99,8 +100,8 @@ class rocksdb_machine final : public troupe::machine {
   std::unique_ptr<rocksdb_state> state_;
   std::unique_ptr<engine> engine_;  // over state_
   machine_version version_;
-  bool merges_early_ = false;           // the database of state_ does
-  std::string damage_;                  // why the state is deleted at the next start
+  bool merges_early_ = false;  // the database of state_ does
+  std::string damage_;         // why the state is deleted at the next start
 };
 
 }  // namespace troupe::kv

@@ -360,7 +360,11 @@ TEST(rocksdb_power_cut_test, without_room_no_snapshot_is_begun_and_nothing_is_lo
   EXPECT_EQ(m->begin_snapshot(), nullptr);
   EXPECT_TRUE(picture_of(*m) == s.states.at(s.end()));
   capacity = UINT64_MAX;
-  EXPECT_NE(m->begin_snapshot(), nullptr);
+  const auto begun = m->begin_snapshot();
+  ASSERT_NE(begun, nullptr);
+  // It gives up before it takes the space that merges need.
+  capacity = files.used() + (3 << 20);
+  EXPECT_TRUE(absl::IsResourceExhausted(begun->next().status()));
 }
 
 }  // namespace

@@ -11,18 +11,22 @@
 #include "absl/flags/flag.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "proto/trace.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/values.h"
 #include "tools/kv/engine/context.h"
 
-ABSL_FLAG(troupe::tools::byte_size, maxmemory, {},
-          "limit of the data; beyond it, writes that add some get OOM; 0: none; by default a share of "
-          "the memory that the cgroup, rlimit or host allows, and none with --machine=rocksdb");
+ABSL_FLAG(
+    troupe::tools::byte_size, maxmemory, {},
+    "limit of the data; beyond it, writes that add some get OOM; 0: none; by default a share of "
+    "the memory that the cgroup, rlimit or host allows, and none with --machine=rocksdb");
 ABSL_FLAG(std::string, maxmemory_policy, "noeviction",
           "keys to evict at --maxmemory: noeviction, volatile-ttl or allkeys-random");
-ABSL_FLAG(troupe::tools::byte_size, command_budget, {troupe::byte_count(troupe::kv::node_limits().command_budget)},
-          "memory that one command or transaction may take, which also bounds its work; by default at "
-          "most an eighth of the node's memory");
+ABSL_FLAG(
+    troupe::tools::byte_size, command_budget,
+    {troupe::byte_count(troupe::kv::node_limits().command_budget)},
+    "memory that one command or transaction may take, which also bounds its work; by default at "
+    "most an eighth of the node's memory");
 
 namespace troupe::tools {
 namespace {
@@ -42,14 +46,17 @@ uint64_t limit_of_cgroup(const std::string& mount, std::filesystem::path group, 
 uint64_t memory_of_process(const std::string& root) {
   uint64_t least = static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * ::sysconf(_SC_PAGESIZE);
   for (const auto resource : {RLIMIT_DATA, RLIMIT_AS})
-    if (rlimit limit{}; ::getrlimit(resource, &limit) == 0) least = std::min<uint64_t>(least, limit.rlim_cur);
+    if (rlimit limit{}; ::getrlimit(resource, &limit) == 0)
+      least = std::min<uint64_t>(least, limit.rlim_cur);
   std::ifstream groups(root + "/proc/self/cgroup");
   for (std::string line; std::getline(groups, line);) {
     const std::vector<std::string> parts = absl::StrSplit(line, absl::MaxSplits(':', 2));
     if (parts.size() != 3) continue;
-    if (parts[1].empty()) least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup", parts[2], "memory.max"));
+    if (parts[1].empty())
+      least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup", parts[2], "memory.max"));
     if (parts[1] == "memory")
-      least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup/memory", parts[2], "memory.limit_in_bytes"));
+      least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup/memory", parts[2],
+                                              "memory.limit_in_bytes"));
   }
   return least;
 }
@@ -59,39 +66,62 @@ uint64_t memory_of_process(const std::string& root) {
 kv::node_limits default_limits(uint64_t memory, bool on_rocksdb) {
   const uint64_t mib = memory >> 20, share = mib / 5 * 3;
   kv::node_limits limits;
-  if (!on_rocksdb) limits.maxmemory = std::max({share - std::min<uint64_t>(share, 384), mib / 8, uint64_t{1}}) << 20;
-  limits.command_budget = std::clamp(mib / 8 << 20, kv::node_limits::min_budget, limits.command_budget);
+  if (!on_rocksdb)
+    limits.maxmemory = std::max({share - std::min<uint64_t>(share, 384), mib / 8, uint64_t{1}})
+                       << 20;
+  limits.command_budget =
+      std::clamp(mib / 8 << 20, kv::node_limits::min_budget, limits.command_budget);
   return limits;
 }
 
 absl::StatusOr<kv::node_limits> read_limits(uint64_t nodes_in_process, bool on_rocksdb) {
-  auto limits = default_limits(memory_of_process() / std::max<uint64_t>(1, nodes_in_process), on_rocksdb);
+  auto limits =
+      default_limits(memory_of_process() / std::max<uint64_t>(1, nodes_in_process), on_rocksdb);
   if (is_given("maxmemory")) limits.maxmemory = absl::GetFlag(FLAGS_maxmemory).bytes.value;
-  if (is_given("command_budget")) limits.command_budget = absl::GetFlag(FLAGS_command_budget).bytes.value;
-  if (limits.command_budget < kv::node_limits::min_budget || limits.command_budget > kv::node_limits::max_budget)
+  if (is_given("command_budget"))
+    limits.command_budget = absl::GetFlag(FLAGS_command_budget).bytes.value;
+  if (limits.command_budget < kv::node_limits::min_budget ||
+      limits.command_budget > kv::node_limits::max_budget)
     return absl::InvalidArgumentError("--command_budget: must be from 1 MiB to 1 TiB");
-  const auto policy = absl::AsciiStrToLower(absl::StripAsciiWhitespace(absl::GetFlag(FLAGS_maxmemory_policy)));
+  const auto policy =
+      absl::AsciiStrToLower(absl::StripAsciiWhitespace(absl::GetFlag(FLAGS_maxmemory_policy)));
   const auto* named = std::ranges::find(kv::eviction_names, policy);
   if (named == std::end(kv::eviction_names))
-    return absl::InvalidArgumentError("--maxmemory_policy: must be noeviction, volatile-ttl or allkeys-random");
+    return absl::InvalidArgumentError(
+        "--maxmemory_policy: must be noeviction, volatile-ttl or allkeys-random");
   limits.policy = static_cast<kv::eviction>(named - std::begin(kv::eviction_names));
   return limits;
+}
+
+void limits_announcer::log_if_changed(const std::map<node_id, kv::node_limits>& by_node) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [id, limits] : by_node)
+    if (limits != kv::quotas::unannounced && (!shown_.contains(id) || shown_[id] != limits))
+      TROUPE_EVENT(info) << "limits of node " << id.value << ": --maxmemory=" << limits.maxmemory
+                         << " --maxmemory_policy="
+                         << kv::eviction_names[static_cast<size_t>(limits.policy)]
+                         << " --command_budget=" << limits.command_budget;
+  shown_ = by_node;
 }
 
 // A machine that is behind would show limits that the log has changed since.
 void limits_announcer::look(raft& node) {
   const metrics m = node.metrics();
-  const bool caught_up = m.leader && m.recovered() && m.applied >= committed_.exchange(m.cluster_committed);
+  const bool caught_up =
+      m.leader && m.recovered() && m.applied >= committed_.exchange(m.cluster_committed);
   if (!caught_up || m.machine.version < kv::version_1 || !m.members.contains(m.id)) return;
   const auto logged = gauge_->by_node();
+  log_if_changed(logged);
   const auto own = logged.find(m.id);
   const auto is_member = [&](const auto& entry) { return m.members.contains(entry.first); };
   // Among members that have no entry at all, the defaults hold.
-  const bool is_logged = own != logged.end() ? own->second == own_ : logged.empty() && own_ == kv::node_limits();
+  const bool is_logged =
+      own != logged.end() ? own->second == own_ : logged.empty() && own_ == kv::node_limits();
   if ((is_logged && std::ranges::all_of(logged, is_member)) || writing_.exchange(true)) return;
   std::vector<node_id> members;
   for (const auto& [id, member] : m.members.nodes()) members.push_back(id);
-  node.write(kv::quotas::entry_for(m.id, own_, members), [me = shared_from_this()](const answer&) { me->writing_ = false; },
+  node.write(kv::quotas::entry_for(m.id, own_, members),
+             [me = shared_from_this()](const answer&) { me->writing_ = false; },
              {.frees_space = true});
 }
 

@@ -29,10 +29,14 @@ class limits_announcer : public std::enable_shared_from_this<limits_announcer> {
   void look(raft& node);
 
  private:
+  void log_if_changed(const std::map<node_id, kv::node_limits>& by_node);
+
   const kv::node_limits own_;
   const std::shared_ptr<const kv::memory_gauge> gauge_;
   std::atomic<log_index> committed_{};  // at the last look
   std::atomic<bool> writing_ = false;
+  std::mutex mutex_;  // for shown_
+  std::map<node_id, kv::node_limits> shown_;
 };
 
 }  // namespace troupe::tools

@@ -22,6 +22,8 @@ class QuotaTest(unittest.TestCase):
         small.flags += ['--maxmemory=4MiB', '--machine=rocksdb']
         small.start()
         nodes.await_until('all know it', lambda: {*map(maxmemory_at, cluster)} == {4 << 20})
+        nodes.await_until('a log names the strictest member',
+                          lambda: 'limits of node 3: --maxmemory=4194304' in cluster[0].log())
         with self.assertRaisesRegex(resp.Error, '^OOM command not allowed'):
             for key in range(5):
                 cluster[0].call('SET', key, MIB)

@@ -1,6 +1,6 @@
 // The commands on hashes.
-#include "tools/kv/engine/call.h"
 #include "tools/kv/commands/named_entries.h"
+#include "tools/kv/engine/call.h"
 #include "tools/kv/types/numbers.h"
 #include "tools/kv/types/types.h"
 
@@ -56,22 +56,24 @@ void hincrby(call& c) {
 template <class Number>
 void add_to_field(call& c) {
   Number by{}, n{};
+  c.charge(float_cost(c[3]));
   if (!parse_number(c[3], by)) return c.reply.error(not_a_float);
   if (!is_finite(by)) return c.reply.error("ERR value is NaN or Infinity");
   if (!c.are_names(2, 2)) return;
   auto fields = c.open<hash>(c[1]);
   if (!fields) return;
   const auto old = fields->find(c[2]);
+  c.charge(float_cost(old.value_or("")));
   if (old && !parse_number(*old, n)) return c.reply.error("ERR hash value is not a float");
   n += by;
   if (!is_finite(n)) return c.reply.error("ERR increment would produce NaN or Infinity");
   const auto text = text_of(n);
+  c.charge(float_cost(text));
   fields->put(c[2], text);
   c.keep(c[1], *fields);
   c.reply.bulk(text);
 }
 void hincrbyfloat(call& c) {
-  c.charge(float_cost);
   c.ctx.version < version_1 ? add_to_field<long double>(c) : add_to_field<extended>(c);
 }
 

@@ -14,16 +14,17 @@ void add_to_string(call& c) {
   Number by{}, n{};
   const auto old = c.open_string(c[1]);
   if (!old) return;
+  c.charge(float_cost(old->bytes) + float_cost(c[2]));
   if ((old->exists && !parse_number(old->bytes, n)) || !parse_number(c[2], by))
     return c.reply.error(not_a_float);
   n += by;
   if (!is_finite(n)) return c.reply.error("ERR increment would produce NaN or Infinity");
   const auto text = text_of(n);
+  c.charge(float_cost(text));
   c.keep_string(c[1], text);
   c.reply.bulk(text);
 }
 void incrbyfloat(call& c) {
-  c.charge(float_cost);
   c.ctx.version < version_1 ? add_to_string<long double>(c) : add_to_string<extended>(c);
 }
 

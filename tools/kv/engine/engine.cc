@@ -300,7 +300,8 @@ void engine::transact(entry e) {
     for (bool wrote = false, writes = false; !e.args.done(); wrote |= writes) {
       run_part(e, e.args.take(), room, writes);
       const errc status = reply_.status();
-      if (undoes && (status == errc::no_room || status == errc::reply_too_long))
+      const bool too_long = replies.bytes().size() + reply_.bytes().size() > max_reply_bytes;
+      if (undoes && (status == errc::no_room || status == errc::reply_too_long || too_long))
         return reply_.error(transaction_too_long), false;
       if (status == errc::no_room && !wrote) return false;
       room -= std::min(room, reply_.bytes().size());

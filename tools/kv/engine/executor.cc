@@ -10,9 +10,11 @@ namespace troupe::kv {
 namespace {
 
 // Units of work for each byte of the budget.
-constexpr uint64_t work_per_byte = 16;
+constexpr uint64_t work_per_byte = 8;
 // Keys and pages that are removed at once: more would hold up the commands.
-constexpr size_t most_removed = 1000, most_expired = 1 << 16, eviction_rounds = 256;
+constexpr size_t most_removed = 1000, most_expired = 1 << 16;
+// Bytes that are freed at once below the quota.
+constexpr uint64_t most_ahead = 512 << 10;
 
 // A little below the quota, so that not every write evicts.
 uint64_t eviction_goal(const node_limits& l) { return l.maxmemory - l.maxmemory / 256; }
@@ -45,7 +47,8 @@ bool executor::atomically(absl::FunctionRef<bool()> commands, reply_builder& rep
   grows_ = false;
   const auto within_quota = [&] {
     if (!commands()) return false;
-    return !(full && grows_ && buffer_.adds_data()) || (reply.error(transaction_out_of_memory), false);
+    return !(full && grows_ && buffer_.adds_data()) ||
+           (reply.error(transaction_out_of_memory), false);
   };
   const bool kept = buffered(within_quota, reply);
   pay_for_pages();
@@ -77,18 +80,19 @@ bool executor::over_quota() const {
   return maxmemory != 0 && data_.used() > maxmemory;
 }
 
-// Garbage goes first. As in Redis, a command may run while eviction has not caught up; here, by no
-// more than its budget.
+// Garbage goes first. One call frees as much as one command may add, so eviction keeps up. After
+// the quota was lowered it needs several, and the commands run meanwhile, as in Redis.
 bool executor::make_room() {
   const node_limits& limits = limits_.effective();
   const uint64_t before = data_.used(), goal = eviction_goal(limits);
-  remove_dropped(most_removed);
-  for (size_t rounds = 0; data_.used() > goal && !has_garbage() && rounds < eviction_rounds; ++rounds) {
-    if (evict_some() == 0) break;
-    remove_dropped(most_removed);
+  const auto most = [&] { return over_quota() ? limits.command_budget : most_ahead; };
+  while (data_.used() > goal && data_.used() + most() > before) {
+    if (has_garbage())
+      remove_dropped(most_removed);
+    else if (evict_some() == 0)
+      return !over_quota();
   }
-  const bool evicts = limits.policy != eviction::none && data_.used() < before;
-  return data_.used() <= limits.maxmemory + (evicts ? limits.command_budget : 0);
+  return limits.policy != eviction::none || !over_quota();
 }
 
 size_t executor::evict_some() {
@@ -118,7 +122,8 @@ void executor::remove_dropped(size_t most) {
 
 // Each new page removes two dropped ones, so these cannot pile up.
 void executor::pay_for_pages() {
-  if (const uint64_t added = data_.collections().pages_added() - pages_paid_; added > 0) remove_dropped(2 * added);
+  if (const uint64_t added = data_.collections().pages_added() - pages_paid_; added > 0)
+    remove_dropped(2 * added);
 }
 
 // One batch may add more keys that expire than most_removed.

@@ -19,7 +19,7 @@ class limits : public machine_test {
   void fill(const std::string& command, const std::string& key, int count, size_t bytes = 0) {
     std::vector<std::string> words{command, key};
     for (int i = 0; i < count; ++i) words.push_back(std::string(bytes, 'x') + std::to_string(i));
-    ASSERT_EQ(run(words)[0], ':');
+    ASSERT_NE(run(words)[0], '-');
   }
   // The guards that a gateway would send.
   std::string watch(const std::vector<std::string_view>& keys) {
@@ -95,6 +95,15 @@ TEST_P(limits, no_limit_applies_a_part_of_a_transaction) {
   EXPECT_EQ(m.digest(), before);
 }
 
+TEST_P(limits, the_replies_of_writes_cannot_make_a_transaction_longer_than_any_reply) {
+  m.set_limits({.command_budget = node_limits::max_budget});
+  run({"set", "f", "1e4900"});
+  const auto add = encode_command({"incrbyfloat", "f", "0"});
+  std::vector<std::string_view> parts(max_reply_bytes / 4900 + 100, add);
+  parts[0] = "";
+  EXPECT_EQ(m.run(op::transact, parts).substr(0, 200), transaction_too_long.reply());
+}
+
 TEST_P(limits, a_refused_transaction_leaves_the_sessions_of_its_commands_unused) {
   m.set_limits({.command_budget = mib});
   auto once = encode_command({"incr", "n"});
@@ -149,6 +158,15 @@ TEST_P(limits, the_strictest_limits_of_the_present_members_hold_also_after_a_res
   m.apply(
       quotas::entry_for(all[0], {0, eviction::allkeys_random, 2 * mib}, std::span(all).first(2)));
   EXPECT_EQ(m.rest().limits.effective(), (node_limits{7000, eviction::volatile_ttl, 2 * mib}));
+}
+
+TEST_P(limits, eviction_of_short_keys_keeps_up_with_long_values) {
+  m.set_limits({4 * mib, eviction::allkeys_random});
+  fill("mset", "first", 60'001);
+  for (int i = 0; i < 4; ++i) {
+    ASSERT_EQ(run({"set", "long" + std::to_string(i), std::string(2 * mib, 'x')}), resp::ok_reply);
+    EXPECT_LT(m.data().used(), 6 * mib + 1000);
+  }
 }
 
 TEST_P(limits, a_transaction_sees_that_its_watched_key_was_evicted_for_it) {

@@ -23,9 +23,7 @@ bool quotas::apply(arguments args) {
   for (auto ids = args.take(); ids.size() >= sizeof node; ids.remove_prefix(sizeof node))
     members.insert(from_bytes<uint64_t>(ids.substr(0, sizeof node)).value_or(0));
   std::erase_if(by_node_, [&](const auto& own) { return !members.contains(own.first.value); });
-  // No key is evicted before every member has agreed to that.
-  for (const uint64_t id : members)
-    by_node_.try_emplace(node_id(id), node_limits{.command_budget = node_limits::max_budget});
+  for (const uint64_t id : members) by_node_.try_emplace(node_id(id), unannounced);
   combine();
   return true;
 }

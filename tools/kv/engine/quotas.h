@@ -33,6 +33,9 @@ struct node_limits {
 
 class quotas {
  public:
+  // Of a member that has written none yet: no key is evicted before every member has agreed.
+  static constexpr node_limits unannounced{.command_budget = node_limits::max_budget};
+
   const node_limits& effective() const { return effective_; }
   const std::map<node_id, node_limits>& by_node() const { return by_node_; }
 

@@ -51,7 +51,8 @@ uint64_t from_environment(const char* name, uint64_t otherwise) {
 class command_source {
  public:
   explicit command_source(uint64_t seed) : rng_(seed) {
-    for (const auto& file : std::filesystem::directory_iterator("tools/kv/commands")) read_words(file.path());
+    for (const auto& file : std::filesystem::directory_iterator("tools/kv/commands"))
+      read_words(file.path());
     for (const command& c : all_commands())
       if (c.run.in_machine != nullptr) commands_.push_back(&c);
   }
@@ -63,9 +64,11 @@ class command_source {
     texts all{std::string(c.name)};
     while (all.size() < least + more) all.push_back(below(3) == 0 ? option_of(c) : number(extreme));
     const bool repeats = extreme && c.arity < 0 && below(8) == 0;
-    for (size_t i = 0, period = std::min(1 + below(2), all.size() - 1); repeats && period > 0 && i < 3000; ++i)
+    for (size_t i = 0, period = std::min(1 + below(2), all.size() - 1);
+         repeats && period > 0 && i < 3000; ++i)
       all.push_back(all[all.size() - period].substr(0, 100));
-    if (const size_t at = c.keys.counted; at != 0) all[at] = std::to_string(repeats ? all.size() - at - 1 : 1 + below(2));
+    if (const size_t at = c.keys.counted; at != 0)
+      all[at] = std::to_string(repeats ? all.size() - at - 1 : 1 + below(2));
     const std::vector<std::string_view> views(all.begin(), all.end());
     std::vector<size_t> keys;
     each_key(c, views, [&](size_t at, key_use) { return keys.push_back(at), true; });
@@ -82,8 +85,10 @@ class command_source {
     const std::string source(std::istreambuf_iterator<char>(file), {});
     const std::regex quoted("\"([a-z_]+)\"");
     std::set<std::string> found;
-    for (std::sregex_iterator it(source.begin(), source.end(), quoted), end; it != end; ++it) found.insert((*it)[1]);
-    texts options{"ex", "pxat", "count", "match", "*", "string*", "hash*->1", "#", "[1", "+", "-", "u8", "i64"};
+    for (std::sregex_iterator it(source.begin(), source.end(), quoted), end; it != end; ++it)
+      found.insert((*it)[1]);
+    texts options{"ex", "pxat", "count", "match", "*",  "string*", "hash*->1",
+                  "#",  "[1",   "+",     "-",     "u8", "i64"};
     for (const auto& word : found)
       if (find_command(word) == nullptr || word.size() <= 3) options.push_back(word);
     for (const auto& word : found)
@@ -95,9 +100,21 @@ class command_source {
   }
   std::string number(bool extreme) {
     static const texts usual{"0", "1", "-1", "2", "7", "-5", "100", "4096", "5000", "0.5", "x", ""};
-    static const texts large{"1000000", "-1000000", "10000000", "-10000000", "33554431", "268435455", "-1000000000",
-                             "9223372036854775807", "-9223372036854775808", "inf", "-inf", "1e4000",
-                             std::string(65'536, '7'), std::string(1 << 20, '7'), "*" + std::string(1000, '7') + "x"};
+    static const texts large{"1000000",
+                             "-1000000",
+                             "10000000",
+                             "-10000000",
+                             "33554431",
+                             "268435455",
+                             "-1000000000",
+                             "9223372036854775807",
+                             "-9223372036854775808",
+                             "inf",
+                             "-inf",
+                             "1e4000",
+                             std::string(65'536, '7'),
+                             std::string(1 << 20, '7'),
+                             "*" + std::string(1000, '7') + "x"};
     const texts& from = extreme && below(2) == 0 ? large : usual;
     return from[below(from.size())];
   }
@@ -105,7 +122,9 @@ class command_source {
     static const texts types{"string", "hash", "list", "set", "sortedset"};
     size_t type = below(types.size());
     for (size_t i = 0; i < types.size(); ++i)
-      if (c.is_in(1U << (std::ranges::find(categories, types[i]) - std::begin(categories))) && below(4) != 0) type = i;
+      if (c.is_in(1U << (std::ranges::find(categories, types[i]) - std::begin(categories))) &&
+          below(4) != 0)
+        type = i;
     return types[c.is_in(in("bitmap")) ? 0 : type] + std::to_string(below(3));
   }
 
@@ -116,7 +135,8 @@ class command_source {
 
 std::string shown(const texts& words) {
   const auto cut = [](std::string* out, const std::string& word) { *out += word.substr(0, 30); };
-  return absl::StrJoin(std::span(words).first(std::min<size_t>(words.size(), 12)), " ", cut) + " (" + std::to_string(words.size()) + " words)";
+  return absl::StrJoin(std::span(words).first(std::min<size_t>(words.size(), 12)), " ", cut) +
+         " (" + std::to_string(words.size()) + " words)";
 }
 
 // Of each type: many small elements, and a few long ones.
@@ -126,8 +146,10 @@ void fill(any_machine& m, int many, size_t long_bytes) {
   m.command({"mset", "string0", "12", "string1", text});
   for (int i = 0; i < many; i += 100) {
     texts pairs, ones;
-    for (int j = i; j < i + 100; ++j) pairs.insert(pairs.end(), 2, std::to_string(j)), ones.emplace_back("1");
-    for (const texts& head : {texts{"hset", "hash0"}, {"sadd", "set0"}, {"zadd", "sortedset0"}, {"rpush", "list0"}}) {
+    for (int j = i; j < i + 100; ++j)
+      pairs.insert(pairs.end(), 2, std::to_string(j)), ones.emplace_back("1");
+    for (const texts& head :
+         {texts{"hset", "hash0"}, {"sadd", "set0"}, {"zadd", "sortedset0"}, {"rpush", "list0"}}) {
       texts words = head[0] == "rpush" ? ones : pairs;
       words.insert(words.begin(), head.begin(), head.end());
       m.command(words);
@@ -141,8 +163,12 @@ void fill(any_machine& m, int many, size_t long_bytes) {
 
 class drawn_commands : public testing::Test {
  protected:
-  const uint64_t seed = from_environment("TROUPE_SEED", 1), rounds = from_environment("ROUNDS", 4000);
-  const testing::ScopedTrace replay{__FILE__, __LINE__, "replay: tools/bazel test //tools/kv:registry_test --test_env=TROUPE_SEED=" + std::to_string(seed)};
+  const uint64_t seed = from_environment("TROUPE_SEED", 1),
+                 rounds = from_environment("ROUNDS", 4000);
+  const testing::ScopedTrace replay{
+      __FILE__, __LINE__,
+      "replay: tools/bazel test //tools/kv:registry_test --test_env=TROUPE_SEED=" +
+          std::to_string(seed)};
   command_source source{seed};
 };
 
@@ -171,7 +197,8 @@ TEST_F(drawn_commands, stay_within_their_budget_and_do_the_same_on_both_stores) 
         ASSERT_LT(std::clock() - began, 5 * CLOCKS_PER_SEC);
       }
     }
-    ASSERT_TRUE(replies[0] == replies[1]) << replies[0].substr(0, 200) << " and " << replies[1].substr(0, 200);
+    ASSERT_TRUE(replies[0] == replies[1])
+        << replies[0].substr(0, 200) << " and " << replies[1].substr(0, 200);
     ASSERT_EQ(memory.data().used(), disk.data().used());
     ASSERT_LE(memory.data().used(), before + budget + max_value_bytes + 1000);
     if (error_in(replies[0]) != errc::over_budget) continue;
@@ -185,7 +212,9 @@ TEST_F(drawn_commands, stay_within_their_budget_and_do_the_same_on_both_stores) 
 TEST_F(drawn_commands, do_the_same_in_a_transaction_as_alone_and_as_words) {
   any_machine alone(machine_kind::memory), together(machine_kind::memory);
   for (auto* m : {&alone, &together}) m->set_time(1);
-  const std::set<std::string> by_index{"spop", "srandmember", "hrandfield", "zrandmember", "randomkey", "logindex", "scan", "keys", "memory"};
+  const std::set<std::string> by_index{"spop",        "srandmember", "hrandfield",
+                                       "zrandmember", "randomkey",   "logindex",
+                                       "scan",        "keys",        "memory"};
   for (uint64_t round = 0; round < rounds; ++round) {
     if (round % 50 == 0) fill(alone, 200, 10'000), fill(together, 200, 10'000);
     texts parts{""};
@@ -204,6 +233,24 @@ TEST_F(drawn_commands, do_the_same_in_a_transaction_as_alone_and_as_words) {
     ASSERT_EQ(together.run(op::transact, {parts.begin(), parts.end()}), expected) << trace;
     ASSERT_EQ(together.data().size(), alone.data().size()) << trace;
   }
+}
+
+TEST(memory, a_value_that_grows_takes_little_more_than_its_length) {
+  any_machine m(machine_kind::memory);
+  const int64_t before = allocated;
+  m.command({"setrange", "k", "9999999", "x"});
+  m.command({"append", "k", "y"});
+  EXPECT_LT(allocated - before, 12'000'000);
+}
+
+// A member that lacks a command would apply it differently.
+TEST(registry, a_command_that_no_release_has_names_its_version) {
+  size_t in_version_0 = 0;
+  for (const command& c : all_commands()) {
+    EXPECT_LE(c.is.since, kv_versions.newest.value) << c.name << ": raise kv_versions";
+    in_version_0 += c.run.in_machine != nullptr && c.is.since == 0 ? 1 : 0;
+  }
+  EXPECT_EQ(in_version_0, 149U) << "a new command needs .since";
 }
 
 // Otherwise a gateway would send words that a member of version 0 does not know.

@@ -3,13 +3,14 @@
 // Thread safe: there is no state.
 #pragma once
 
+#include <mpfr.h>
+
+#include <algorithm>
 #include <cmath>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
-
-#include <mpfr.h>
 
 namespace troupe::kv {
 
@@ -42,8 +43,11 @@ class extended {
   mpfr_t value_ = {};
 };
 
-// What one sum is charged (meter.h). The text of a number may have 5,000 digits.
-inline constexpr uint64_t float_cost = 20'000;
+// What it is charged to read or write a number with this text (meter.h). Longer ones are no
+// numbers.
+constexpr uint64_t float_cost(std::string_view text) {
+  return 5000 + 16 * std::min<uint64_t>(text.size(), 5120);
+}
 
 inline bool is_finite(long double n) { return std::isfinite(n); }
 

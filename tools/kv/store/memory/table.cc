@@ -7,7 +7,8 @@
 
 namespace troupe::kv {
 
-table::table(pages* collections) : store(collections), collections_(collections), buckets_(size_t{1} << min_bits, nullptr) {}
+table::table(pages* collections)
+    : store(collections), collections_(collections), buckets_(size_t{1} << min_bits, nullptr) {}
 
 table::~table() {
   if (view_ != nullptr) view_->take_over();
@@ -64,6 +65,13 @@ size_t table::extend(std::string_view key, std::string_view bytes) {
   else if (view_ != nullptr && view_->needs(*e))
     view_->keep(*e, e->value);
   bytes_ += bytes.size();
+  // append() would double the allocation, and an rlimit counts all of it.
+  if (const size_t size = e->value.size() + bytes.size(); size > e->value.capacity()) {
+    std::string grown;
+    grown.reserve(size + e->value.size() / 8);
+    grown.append(e->value).append(bytes).swap(e->value);
+    return size;
+  }
   return e->value.append(bytes).size();
 }
 
@@ -136,7 +144,8 @@ void table::remove_expired(size_t most) {
 
 std::vector<std::string> table::first_to_expire(size_t most) const {
   std::vector<std::string> keys;
-  for (auto e = expiring_.begin(); e != expiring_.end() && keys.size() < most; ++e) keys.push_back((*e)->key);
+  for (auto e = expiring_.begin(); e != expiring_.end() && keys.size() < most; ++e)
+    keys.push_back((*e)->key);
   return keys;
 }
 

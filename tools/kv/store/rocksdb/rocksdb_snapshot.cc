@@ -10,9 +10,9 @@
 #include "absl/strings/strip.h"
 #include "proto/trace.h"
 #include "rocksdb/utilities/checkpoint.h"
+#include "tools/kv/format/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/store/rocksdb/rocksdb_files.h"
-#include "tools/kv/format/snapshot.h"
 
 namespace troupe::kv {
 namespace {
@@ -37,11 +37,12 @@ bool is_name_of_database(std::string_view name) {
 
 absl::StatusOr<std::unique_ptr<checkpoint_source>> checkpoint_source::begin(
     rocksdb::DB& database, const std::string& dir,
-    std::function<void(const absl::Status&)> on_damage) {
+    std::function<void(const absl::Status&)> on_damage, std::function<bool()> has_room) {
   const auto files = database.GetEnv()->GetFileSystem();
   if (auto s = remove_tree(*files, dir); !s.ok()) return s;
   auto source = std::unique_ptr<checkpoint_source>(
       new checkpoint_source(database, dir, std::move(on_damage)));
+  source->has_room_ = std::move(has_room);
   // RocksDB adds and removes tables meanwhile. Those of the checkpoint exist before it or after it,
   // so the checksums are noted twice.
   if (auto s = source->note_sums(database); !s.ok()) return s;
@@ -85,6 +86,7 @@ absl::Status checkpoint_source::note_sums(rocksdb::DB& database) {
 }
 
 absl::StatusOr<std::string> checkpoint_source::next() {
+  if (!ended_ && !has_room_()) return absl::ResourceExhaustedError("the disk is full");
   auto piece = read_piece();
   if (absl::IsDataLoss(piece.status())) on_damage_(piece.status());
   return piece;

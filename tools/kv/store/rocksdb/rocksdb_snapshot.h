@@ -26,10 +26,11 @@ namespace troupe::kv {
 class checkpoint_source final : public snapshot_source {
  public:
   // Takes as long as writing the memtable. The files of the checkpoint are in `dir`, which is
-  // replaced now and removed at the end. `on_damage` is called with each kDataLoss.
+  // replaced now and removed at the end. `on_damage` is called with each kDataLoss. The checkpoint
+  // keeps tables that are merged meanwhile, so it gives up unless `has_room()`.
   static absl::StatusOr<std::unique_ptr<checkpoint_source>> begin(
       rocksdb::DB& database, const std::string& dir,
-      std::function<void(const absl::Status&)> on_damage);
+      std::function<void(const absl::Status&)> on_damage, std::function<bool()> has_room);
   ~checkpoint_source() override;
 
   absl::StatusOr<std::string> next() override;
@@ -48,6 +49,7 @@ class checkpoint_source final : public snapshot_source {
   const std::shared_ptr<rocksdb::FileChecksumGenFactory> sums_of_;
   const std::string dir_;
   const std::function<void(const absl::Status&)> on_damage_;
+  std::function<bool()> has_room_;
   std::map<std::string, std::string> sums_;  // checksums of tables by name, if there are any
   std::unique_ptr<rocksdb::FileChecksumGenerator> sum_;  // of file_, if it has a checksum
   std::vector<std::string> names_;

@@ -80,9 +80,12 @@ void about_node::show(bool members, told tell, failed fail) {
 // Asks for the status, then for the number of keys. A node without a state has none.
 void about_node::inform(uint64_t sections, told tell, failed fail) {
   const auto finish = [this, tell, sections](status s, const outcome& o) {
-    const node_facts facts{std::move(s), options_.clients(), number_in(o, 0),
-                           number_in(o, 1).value_or(0), self_->clock().now() - started_,
- options_.memory ? options_.memory->get() : kv::memory_gauge::reading()};
+    const node_facts facts{std::move(s),
+                           options_.clients(),
+                           number_in(o, 0),
+                           number_in(o, 1).value_or(0),
+                           self_->clock().now() - started_,
+                           options_.memory ? options_.memory->get() : kv::memory_gauge::reading()};
     tell(bulk(info_text(facts, sections)));
   };
   self_->request(server_, deadline_, status_request{})

@@ -9,9 +9,9 @@
 
 #include "actors/messages/interfaces.h"
 #include "caf/io/broker.hpp"
+#include "tools/gateway/connection/connection.h"
 #include "tools/gateway/info.h"
 #include "tools/gateway/users_file.h"
-#include "tools/gateway/connection/connection.h"
 
 namespace troupe::tools {
 
@@ -24,7 +24,7 @@ class about_node {
     std::shared_ptr<users_file> users;  // null: there are none to load
     std::function<client_counts()> clients;
     std::function<std::string(uint64_t id)> client_list;  // of that one; 0: of all
-    std::shared_ptr<const kv::memory_gauge> memory;  // may be null
+    std::shared_ptr<const kv::memory_gauge> memory;       // may be null
   };
   // One reply of RESP.
   using told = std::function<void(const std::string&)>;

@@ -14,8 +14,8 @@ client::client(client_socket socket, options o)
            .counts = &options_.seen->commands,
            .number = options_.number,
            .offset = options_.offset,
- .memory = options_.memory,
- .disk_full = options_.disk_full},
+           .memory = options_.memory,
+           .disk_full = options_.disk_full},
           {}, *options_.answers, [this] { touch(); }, options_.users) {}
 
 void client::touch() {
@@ -23,7 +23,8 @@ void client::touch() {
 }
 
 absl::Status client::on_data(caf::io::new_data_msg& m) {
-  auto received = socket_.receive(m, [this](std::string_view bytes) { connection_.on_bytes(bytes); });
+  auto received =
+      socket_.receive(m, [this](std::string_view bytes) { connection_.on_bytes(bytes); });
   touch();
   return finished_ ? absl::OkStatus() : received;
 }
@@ -127,7 +128,8 @@ void client::answer() {
     socket_.finish();
   }
   // After the end it is read on, to see that the client hangs up.
-  socket_.read(finished_ || connection_.wants_input() || (!socket_.idle() && connection_.reads_ahead()));
+  socket_.read(finished_ || connection_.wants_input() ||
+               (!socket_.idle() && connection_.reads_ahead()));
 }
 
 bool client::overstays(instant now, duration patience) {

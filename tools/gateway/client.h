@@ -1,5 +1,5 @@
-// One Redis client: its socket and its connection. The gateway tells it what happens, and then, once
-// for each round of events, lets it ask the node and answer.
+// One Redis client: its socket and its connection. The gateway tells it what happens, and then,
+// once for each round of events, lets it ask the node and answer.
 #pragma once
 
 #include <functional>
@@ -9,9 +9,9 @@
 
 #include "proto/ids.h"
 #include "tools/gateway/client_socket.h"
+#include "tools/gateway/connection/connection.h"
 #include "tools/gateway/traffic.h"
 #include "tools/gateway/waiting.h"
-#include "tools/gateway/connection/connection.h"
 
 namespace troupe::tools {
 

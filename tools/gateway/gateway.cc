@@ -178,7 +178,8 @@ std::string gateway::list_clients(uint64_t id) {
   for (const auto& [number, c] : clients_) {
     if (id != 0 && id != c->connection().who().id) continue;
     const auto socket = connection_handle::from_int(number);
-    text += client_text(c->connection(), absl::StrCat(remote_addr(socket), ":", remote_port(socket)));
+    text +=
+        client_text(c->connection(), absl::StrCat(remote_addr(socket), ":", remote_port(socket)));
   }
   return text;
 }

@@ -7,9 +7,10 @@
 // the node few messages (requests.h).
 //
 // A client holds a bounded number of bytes: beyond the bound, its socket is not read until answers
-// were sent. The answers of all clients together are bounded too (tools/gateway/connection/budget.h). A client
-// that reads none of its answers for the time of `deadline`, while others wait for that budget, is
-// disconnected. So is one that does not finish its TLS handshake in that time.
+// were sent. The answers of all clients together are bounded too
+// (tools/gateway/connection/budget.h). A client that reads none of its answers for the time of
+// `deadline`, while others wait for that budget, is disconnected. So is one that does not finish
+// its TLS handshake in that time.
 #pragma once
 
 #include <memory>

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "tools/status/resident_memory.h"
 #include "tools/gateway/commands/translate.h"
+#include "tools/status/resident_memory.h"
 
 namespace troupe::tools {
 namespace {
@@ -51,7 +51,8 @@ void add_memory(const node_facts& f, std::string& to) {
   add_bytes(to, "used_memory_peak", std::max(bytes, static_cast<uint64_t>(used.ru_maxrss) << 10));
   add_line(to, "used_memory_dataset", f.memory.used);
   add_bytes(to, "maxmemory", f.memory.limits.maxmemory);
-  add_line(to, "maxmemory_policy", std::string(kv::eviction_names[static_cast<size_t>(f.memory.limits.policy)]));
+  add_line(to, "maxmemory_policy",
+           std::string(kv::eviction_names[static_cast<size_t>(f.memory.limits.policy)]));
 }
 
 void add_persistence(const node_facts& f, std::string& to) {

@@ -4,8 +4,8 @@
 #include <array>
 #include <span>
 
-#include "tools/kv/format/entry.h"
 #include "tools/kv/format/digest.h"
+#include "tools/kv/format/entry.h"
 #include "tools/kv/format/snapshot.h"
 
 namespace troupe::kv {

@@ -14,8 +14,9 @@ namespace troupe::kv {
 class machine final : public troupe::machine {
  public:
   // `gateway` hears which clients may take an element; null: no client waits at this node.
-  explicit machine(std::shared_ptr<invitations> gateway = nullptr, std::shared_ptr<memory_gauge> gauge = nullptr)
- : engine_(data_, rest_, std::move(gauge)) {
+  explicit machine(std::shared_ptr<invitations> gateway = nullptr,
+                   std::shared_ptr<memory_gauge> gauge = nullptr)
+      : engine_(data_, rest_, std::move(gauge)) {
     rest_.waiting.set_gateway(std::move(gateway));
   }
 

@@ -6,9 +6,9 @@
 
 #include <gtest/gtest.h>
 
+#include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
 #include "tools/kv/testing/any_machine.h"
 #include "tools/kv/testing/random_commands.h"
-#include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
 
 namespace troupe::kv {
 namespace {

@@ -18,13 +18,13 @@
 #include "storage/offline/trial.h"
 #include "storage/on_disk.h"
 #include "tools/gateway/gateway.h"
+#include "tools/kv/format/snapshot.h"
 #include "tools/kv/machine.h"
 #include "tools/kv/rocksdb_machine.h"
-#include "tools/kv/format/snapshot.h"
 #include "tools/node/limits.h"
 #include "tools/node/periodic.h"
-#include "tools/status/resident_memory.h"
 #include "tools/node/status_page.h"
+#include "tools/status/resident_memory.h"
 
 namespace troupe::tools {
 namespace {
@@ -109,7 +109,8 @@ struct machine_links {
 
 class real_host final : public host {
  public:
-  real_host(const node_flags& flags, machine_links links) : flags_(flags), links_(std::move(links)), system_(config_) {}
+  real_host(const node_flags& flags, machine_links links)
+      : flags_(flags), links_(std::move(links)), system_(config_) {}
 
   ~real_host() override {
     stopping_ = true;
@@ -204,10 +205,13 @@ class real_host final : public host {
  private:
   // Clients can fill much memory in a second.
   void announce_limits_soon() {
-    const auto can = [](const metrics& m) { return m.leader && m.recovered() && m.machine.version && m.members.contains(m.id); };
-    node_->when(can, std::chrono::minutes(1), [limits = limits_, node = *node_](waited how) mutable {
-      if (how == waited::ok) limits->look(node);
-    });
+    const auto can = [](const metrics& m) {
+      return m.leader && m.recovered() && m.machine.version && m.members.contains(m.id);
+    };
+    node_->when(can, std::chrono::minutes(1),
+                [limits = limits_, node = *node_](waited how) mutable {
+                  if (how == waited::ok) limits->look(node);
+                });
   }
 
   void look_at_node() {
@@ -230,7 +234,8 @@ class real_host final : public host {
 
   const node_flags flags_;
   const machine_links links_;
-  const std::shared_ptr<limits_announcer> limits_ = std::make_shared<limits_announcer>(flags_.limits, links_.gauge);
+  const std::shared_ptr<limits_announcer> limits_ =
+      std::make_shared<limits_announcer>(flags_.limits, links_.gauge);
   system_config config_;
   caf::actor_system system_;
   std::optional<raft> node_;
@@ -310,8 +315,7 @@ absl::StatusOr<std::unique_ptr<host>> host::start(const node_flags& flags, event
   auto machine = open_machine(flags, **disk, links);
   if (!machine.ok()) return machine.status();
   auto h = std::make_unique<real_host>(flags, links);
-  if (auto s = h->run(std::move(*disk), std::move(*snapshots), std::move(*machine),
-                      std::move(on));
+  if (auto s = h->run(std::move(*disk), std::move(*snapshots), std::move(*machine), std::move(on));
       !s.ok())
     return s;
   return h;

@@ -86,8 +86,8 @@ TEST(parser, a_line_without_end_is_refused) {
 TEST(parser, wrong_lengths_are_one_error) {
   const std::string array = "!Protocol error: invalid multibulk length";
   const std::string bulk = "!Protocol error: invalid bulk length";
-  for (const auto* header : {"*1000000000", "*1048577", "*-5", "*x", "*", "*1x", "*01",
-                             "*99999999999999999999"})
+  for (const auto* header :
+       {"*1000000000", "*1048577", "*-5", "*x", "*", "*1x", "*01", "*99999999999999999999"})
     EXPECT_EQ(read_all(std::string(header) + "\r\n$4\r\nPING\r\n"), array) << header;
   for (const auto* header : {"$-5", "$-1", "$x", "$", "$+1", "$99999999999999999999"})
     EXPECT_EQ(read_all("*1\r\n" + std::string(header) + "\r\nPING\r\n"), bulk) << header;

@@ -2,9 +2,9 @@
 #include <bit>
 #include <vector>
 
-#include "tools/resp/writer.h"
 #include "tools/gateway/commands/local_commands.h"
 #include "tools/gateway/commands/translate.h"
+#include "tools/resp/writer.h"
 
 namespace troupe::redis {
 namespace {
@@ -74,19 +74,16 @@ void on_command(gateway_call& c) {
   } else {
     resp::append_array(c.out.bytes, c.args.size() - 2);
     for (const auto name : c.args.subspan(2)) {
- const kv::command* found = kv::find_command(name);
- found != nullptr ? append_info(*found, c.out.bytes) : append_nil(c.who, c.out.bytes);
- }
+      const kv::command* found = kv::find_command(name);
+      found != nullptr ? append_info(*found, c.out.bytes) : append_nil(c.who, c.out.bytes);
+    }
   }
 }
 
 constexpr kv::command table[] = {
-{{"command", -1, slow_connection}, on_command},
-{{"command|count", 2, slow_connection}},
-{{"command|docs", -2, slow_connection}},
-{{"command|info", -2, slow_connection}},
-{{"command|list", -2, slow_connection}},
-{{"command|getkeys", -4, slow_connection}},
+    {{"command", -1, slow_connection}, on_command}, {{"command|count", 2, slow_connection}},
+    {{"command|docs", -2, slow_connection}},        {{"command|info", -2, slow_connection}},
+    {{"command|list", -2, slow_connection}},        {{"command|getkeys", -4, slow_connection}},
 };
 const kv::registration of_commands{table};
 

@@ -17,7 +17,8 @@ bool parse_mode(std::string_view word, read_mode& mode) {
 // Encodes the command inside READ or SESSION, which must be one of the machine.
 void encode_inner(gateway_call& c, words inner, bool writes, std::string_view refusal) {
   const kv::command* what = kv::find_command(inner[0]);
-  if (what == nullptr || what->run.in_machine == nullptr || what->writes() != writes) return set_error(refusal, c.out);
+  if (what == nullptr || what->run.in_machine == nullptr || what->writes() != writes)
+    return set_error(refusal, c.out);
   if (!what->fits(inner.size())) return set_wrong_number(what->name, c.out);
   encode_for_machine({what, inner}, c.who, c.out);
 }
@@ -46,10 +47,12 @@ void on_session(gateway_call& c) {
     out.kind = request_kind::write;
     return kv::encode(kv::op::open_session, 0, {}, out.bytes);
   }
-  if (c.args.size() < 4) return set_error("ERR wrong number of arguments for 'session' command", out);
+  if (c.args.size() < 4)
+    return set_error("ERR wrong number of arguments for 'session' command", out);
   if (same_word(c.args[3], "exec")) return encode_exec(c.args, out);
   uint64_t sequence = 0;
-  if (const auto wrong = check_session(c.args, sequence); !wrong.empty()) return set_error(wrong, out);
+  if (const auto wrong = check_session(c.args, sequence); !wrong.empty())
+    return set_error(wrong, out);
   encode_inner(c, c.args.subspan(3), /*writes=*/true, "ERR SESSION takes a command that writes");
   if (out.kind != request_kind::write) return;
   kv::put_in_session(c.args[1], sequence, out.bytes);

@@ -1,9 +1,9 @@
 // What the commands share that the gateway answers without the cluster.
 #pragma once
 
+#include "tools/gateway/commands/translate.h"
 #include "tools/kv/engine/reply_builder.h"
 #include "tools/resp/text.h"
-#include "tools/gateway/commands/translate.h"
 
 namespace troupe::redis {
 
@@ -15,7 +15,8 @@ using resp::append_error;
 using resp::append_integer;
 
 inline constexpr uint32_t fast = in("fast"), slow = in("slow");
-inline constexpr uint32_t fast_connection = fast | in("connection"), slow_connection = slow | in("connection");
+inline constexpr uint32_t fast_connection = fast | in("connection"),
+                          slow_connection = slow | in("connection");
 inline constexpr uint32_t dangerous = in("dangerous") | slow, for_admins = in("admin") | dangerous;
 
 // Appends nothing when name and password are right.

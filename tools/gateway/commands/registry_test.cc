@@ -1,9 +1,9 @@
-#include "tools/gateway/commands/translate.h"
-
 #include <fstream>
 #include <iterator>
 
 #include <gtest/gtest.h>
+
+#include "tools/gateway/commands/translate.h"
 
 namespace troupe::redis {
 namespace {

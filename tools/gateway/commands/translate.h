@@ -65,10 +65,10 @@ struct request {
   size_t answer = 0;     // bound on the answer's bytes, of a read for a transaction; 0: it is short
   bool in_session = false;
   bool frees = false;  // of a write: kv::traits::frees
-  bool waits = false;    // of a write: while the reply is nil (patience.h)
+  bool waits = false;  // of a write: while the reply is nil (patience.h)
   patience::time longest{};
   std::string bytes;
-  required_rights needs = {};                            // only with users
+  required_rights needs = {};  // only with users
 };
 
 // How often each command was sent, by its name in the registry. An empty name counts all others.

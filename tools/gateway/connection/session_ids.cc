@@ -2,8 +2,8 @@
 
 #include <optional>
 
-#include "tools/kv/format/entry.h"
 #include "tools/gateway/connection/pipeline.h"
+#include "tools/kv/format/entry.h"
 #include "tools/resp/reply_form.h"
 
 namespace troupe::redis {

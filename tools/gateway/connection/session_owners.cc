@@ -5,8 +5,8 @@
 #include <openssl/sha.h>
 
 #include "absl/strings/ascii.h"
-#include "tools/kv/format/entry.h"
 #include "tools/gateway/connection/session_ids.h"
+#include "tools/kv/format/entry.h"
 
 namespace troupe::redis {
 namespace {

@@ -1,8 +1,8 @@
 // Users in front of one machine: their SESSION ids, and rights that change while commands wait.
 #include <gtest/gtest.h>
 
-#include "tools/kv/format/entry.h"
 #include "tools/gateway/connection/fixture.h"
+#include "tools/kv/format/entry.h"
 
 namespace troupe::redis {
 namespace {

@@ -335,7 +335,9 @@ constexpr command table[] = {
     {{"bitcount", -2, reads | slow, one_key, key_use::read}, bitcount},
     {{"bitpos", -3, reads | slow, one_key, key_use::read}, bitpos},
     {{"bitop", -4, writes | slow, {2, -1}, key_use::write, key_use::read}, bitop},
-    {{"bitfield", -2, writes | slow, one_key, key_use::read_and_write}, bitfield, {.returns_values = true}},
+    {{"bitfield", -2, writes | slow, one_key, key_use::read_and_write},
+     bitfield,
+     {.returns_values = true}},
     {{"bitfield_ro", -2, reads | fast, one_key, key_use::read}, bitfield_ro},
 };
 const registration of_bits{table};

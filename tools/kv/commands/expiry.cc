@@ -16,7 +16,8 @@ std::optional<log_time> read_time(call& c, size_t i, int64_t unit, bool is_date,
     return std::nullopt;
   }
   if (is_date) return c.time_of_date(ms);
-  if (__builtin_add_overflow(ms, c.data().time().value, &ms)) ms = std::numeric_limits<int64_t>::max();
+  if (__builtin_add_overflow(ms, c.data().time().value, &ms))
+    ms = std::numeric_limits<int64_t>::max();
   return log_time(static_cast<uint64_t>(std::max<int64_t>(1, ms)));
 }
 
@@ -49,8 +50,14 @@ struct expire_conditions {
 std::optional<expire_conditions> read_conditions(call& c) {
   expire_conditions only;
   for (size_t i = 3; i < c.size(); ++i) {
-    bool* const named = c.is(i, "nx") ? &only.nx : c.is(i, "xx") ? &only.xx : c.is(i, "gt") ? &only.gt : c.is(i, "lt") ? &only.lt : nullptr;
-    if (named == nullptr) return c.reply.error("ERR Unsupported option " + std::string(c[i].substr(0, 128))), std::nullopt;
+    bool* const named = c.is(i, "nx")   ? &only.nx
+                        : c.is(i, "xx") ? &only.xx
+                        : c.is(i, "gt") ? &only.gt
+                        : c.is(i, "lt") ? &only.lt
+                                        : nullptr;
+    if (named == nullptr)
+      return c.reply.error("ERR Unsupported option " + std::string(c[i].substr(0, 128))),
+             std::nullopt;
     *named = true;
   }
   if (only.nx && (only.xx || only.gt || only.lt))

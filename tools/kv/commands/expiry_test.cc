@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/kv/testing/any_machine.h"
 #include "tools/kv/store/rocksdb/rocksdb_records.h"
+#include "tools/kv/testing/any_machine.h"
 
 namespace troupe::kv {
 namespace {

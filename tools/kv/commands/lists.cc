@@ -4,8 +4,8 @@
 #include <limits>
 #include <vector>
 
-#include "tools/kv/engine/call.h"
 #include "tools/kv/commands/pop_words.h"
+#include "tools/kv/engine/call.h"
 #include "tools/kv/types/types.h"
 
 namespace troupe::kv {
@@ -135,7 +135,8 @@ list_part part_of(const list& elements, int64_t first, int64_t last) {
 }
 
 void llen(call& c) {
-  if (const auto elements = c.open<list>(c[1])) c.reply.integer(static_cast<int64_t>(elements->size()));
+  if (const auto elements = c.open<list>(c[1]))
+    c.reply.integer(static_cast<int64_t>(elements->size()));
 }
 
 void lrange(call& c) {
@@ -243,12 +244,13 @@ void lpos(call& c) {
   }
   const auto elements = c.open<list>(c[1]);
   if (!elements) return;
-  const auto ranks = ranks_of(c, *elements, {c[2], rank < 0 ? list_end::right : list_end::left,
-                                          magnitude_of(rank), bound_of(count), bound_of(length)});
+  const auto ranks = ranks_of(c, *elements,
+                              {c[2], rank < 0 ? list_end::right : list_end::left,
+                               magnitude_of(rank), bound_of(count), bound_of(length)});
   if (!returns_array && ranks.empty()) return c.reply.nil();
   if (returns_array) c.reply.begin(group::array, ranks.size());
   for (const uint64_t r : ranks)
- if (!c.reply.full()) c.reply.integer(static_cast<int64_t>(r));
+    if (!c.reply.full()) c.reply.integer(static_cast<int64_t>(r));
 }
 
 void lrem(call& c) {
@@ -256,9 +258,10 @@ void lrem(call& c) {
   if (!c.read(2, count)) return;
   auto elements = c.open<list>(c[1]);
   if (!elements) return;
-  auto ranks = ranks_of(c, *elements, {.value = c[3],
-                                    .from = count < 0 ? list_end::right : list_end::left,
-                                    .most = bound_of(count)});
+  auto ranks = ranks_of(c, *elements,
+                        {.value = c[3],
+                         .from = count < 0 ? list_end::right : list_end::left,
+                         .most = bound_of(count)});
   std::ranges::sort(ranks, std::greater());
   for (const uint64_t rank : ranks) elements->erase(rank);
   if (!ranks.empty()) c.keep(c[1], *elements);
@@ -278,37 +281,37 @@ void linsert(call& c) {
   c.reply.integer(static_cast<int64_t>(elements->size()));
 }
 
-  constexpr uint32_t reads = in("list") | in("read"), writes = in("list") | in("write");
-  constexpr uint32_t fast = in("fast"), slow = in("slow"), blocking = slow | in("blocking");
-  constexpr auto read = key_use::read, write = key_use::write, both = key_use::read_and_write;
-  constexpr key_words all_but_last{1, -2}, counted{.counted = 1}, counted_later{.counted = 2};
+constexpr uint32_t reads = in("list") | in("read"), writes = in("list") | in("write");
+constexpr uint32_t fast = in("fast"), slow = in("slow"), blocking = slow | in("blocking");
+constexpr auto read = key_use::read, write = key_use::write, both = key_use::read_and_write;
+constexpr key_words all_but_last{1, -2}, counted{.counted = 1}, counted_later{.counted = 2};
 constexpr traits moves{.returns_values = true};
 constexpr traits blocking_move{.returns_values = true, .timeout = -1};
 
 constexpr command table[] = {
-      {{"lpush", -3, writes | fast, one_key, write}, lpush, bounded},
-      {{"rpush", -3, writes | fast, one_key, write}, rpush, bounded},
-      {{"lpushx", -3, writes | fast, one_key, write}, lpushx, bounded},
-      {{"rpushx", -3, writes | fast, one_key, write}, rpushx, bounded},
-      {{"lpop", -2, writes | fast, one_key, both}, lpop, pops_one},
-      {{"rpop", -2, writes | fast, one_key, both}, rpop, pops_one},
-      {{"lmpop", -4, writes | slow, counted, both}, lmpop, pops},
-      {{"lmove", 5, writes | slow, two_keys, both, write}, lmove, moves},
-      {{"rpoplpush", 3, writes | slow, two_keys, both, write}, rpoplpush, moves},
-      {{"blpop", -3, writes | blocking, all_but_last, both}, blpop, blocking_pop_at(-1)},
-      {{"brpop", -3, writes | blocking, all_but_last, both}, brpop, blocking_pop_at(-1)},
-      {{"blmpop", -5, writes | blocking, counted_later, both}, blmpop, blocking_pop_at(1)},
-      {{"blmove", 6, writes | blocking, two_keys, both, write}, blmove, blocking_move},
-      {{"brpoplpush", 4, writes | blocking, two_keys, both, write}, brpoplpush, blocking_move},
-      {{"llen", 2, reads | fast, one_key}, llen, bounded_number},
-      {{"lrange", 4, reads | slow, one_key, read}, lrange},
-      {{"lindex", 3, reads | slow, one_key, read}, lindex},
-      {{"lpos", -3, reads | slow, one_key, read}, lpos},
-      {{"lset", 4, writes | slow, one_key, write}, lset},
-      {{"lrem", 4, writes | slow, one_key, write}, lrem, frees},
-      {{"ltrim", 4, writes | slow, one_key, write}, ltrim, frees},
-      {{"linsert", 5, writes | slow, one_key, write}, linsert},
-  };
+    {{"lpush", -3, writes | fast, one_key, write}, lpush, bounded},
+    {{"rpush", -3, writes | fast, one_key, write}, rpush, bounded},
+    {{"lpushx", -3, writes | fast, one_key, write}, lpushx, bounded},
+    {{"rpushx", -3, writes | fast, one_key, write}, rpushx, bounded},
+    {{"lpop", -2, writes | fast, one_key, both}, lpop, pops_one},
+    {{"rpop", -2, writes | fast, one_key, both}, rpop, pops_one},
+    {{"lmpop", -4, writes | slow, counted, both}, lmpop, pops},
+    {{"lmove", 5, writes | slow, two_keys, both, write}, lmove, moves},
+    {{"rpoplpush", 3, writes | slow, two_keys, both, write}, rpoplpush, moves},
+    {{"blpop", -3, writes | blocking, all_but_last, both}, blpop, blocking_pop_at(-1)},
+    {{"brpop", -3, writes | blocking, all_but_last, both}, brpop, blocking_pop_at(-1)},
+    {{"blmpop", -5, writes | blocking, counted_later, both}, blmpop, blocking_pop_at(1)},
+    {{"blmove", 6, writes | blocking, two_keys, both, write}, blmove, blocking_move},
+    {{"brpoplpush", 4, writes | blocking, two_keys, both, write}, brpoplpush, blocking_move},
+    {{"llen", 2, reads | fast, one_key}, llen, bounded_number},
+    {{"lrange", 4, reads | slow, one_key, read}, lrange},
+    {{"lindex", 3, reads | slow, one_key, read}, lindex},
+    {{"lpos", -3, reads | slow, one_key, read}, lpos},
+    {{"lset", 4, writes | slow, one_key, write}, lset},
+    {{"lrem", 4, writes | slow, one_key, write}, lrem, frees},
+    {{"ltrim", 4, writes | slow, one_key, write}, ltrim, frees},
+    {{"linsert", 5, writes | slow, one_key, write}, linsert},
+};
 const registration of_lists{table};
 
 }  // namespace

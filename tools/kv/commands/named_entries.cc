@@ -67,7 +67,8 @@ bool read_count(call& c, int64_t& count) {
 bool read_count(call& c, int64_t& count, std::string_view option) {
   constexpr int64_t most = std::numeric_limits<int64_t>::max();
   if (!read_count(c, count)) return false;
-  if (c.size() > 4 || (c.size() == 4 && !c.is(3, option))) return c.reply.error(syntax_error), false;
+  if (c.size() > 4 || (c.size() == 4 && !c.is(3, option)))
+    return c.reply.error(syntax_error), false;
   // Twice as many elements are a number, too.
   if (c.size() == 4 && (count > most / 2 || count < -most / 2))
     return c.reply.error("ERR value is out of range"), false;

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
-#include "tools/kv/engine/call.h"
 #include "tools/kv/commands/named_entries.h"
 #include "tools/kv/commands/pop_words.h"
+#include "tools/kv/engine/call.h"
 #include "tools/kv/types/types.h"
 
 namespace troupe::kv {
@@ -50,7 +50,8 @@ void smove(call& c) {
 }
 
 void scard(call& c) {
-  if (const auto members = c.open<set>(c[1])) c.reply.integer(static_cast<int64_t>(members->size()));
+  if (const auto members = c.open<set>(c[1]))
+    c.reply.integer(static_cast<int64_t>(members->size()));
 }
 
 void sismember(call& c) {
@@ -160,7 +161,9 @@ void each_in_each(call&, const sets& all, visitor visit) {
 
 void each_in_any(call& c, const sets& all, visitor visit) {
   absl::flat_hash_set<std::string> known;
-  each_in_each(c, all, [&](std::string_view member) { return !remember(c, known, member) || visit(member); });
+  each_in_each(c, all, [&](std::string_view member) {
+    return !remember(c, known, member) || visit(member);
+  });
 }
 
 // Each member is looked up in the sets that are larger than the first one, and the others are
@@ -187,7 +190,8 @@ void show(call& c) {
   const auto all = open_all(c, c.all().subspan(1));
   if (!all) return;
   uint64_t count = 0;
-  Each(c, *all, [&](std::string_view member) { return ++count, c.reply.bulk(member), !c.reply.full(); });
+  Each(c, *all,
+       [&](std::string_view member) { return ++count, c.reply.bulk(member), !c.reply.full(); });
   c.reply.begin_at(0, group::set, count);
 }
 

@@ -80,7 +80,8 @@ range ranks_between(const sorted_set& s, int64_t first, int64_t last) {
 // How many entries are below a bound of members.
 uint64_t count_below(const call& c, const sorted_set& s, const bound& b, bool equal_too) {
   if (!b.member) return b.is_highest ? s.size() : 0;
-  return c.ctx.version < version_1 ? s.count_below(*b.member, equal_too) : s.count_in_order(*b.member, equal_too);
+  return c.ctx.version < version_1 ? s.count_below(*b.member, equal_too)
+                                   : s.count_in_order(*b.member, equal_too);
 }
 
 // The range of entries between the bounds.
@@ -131,7 +132,8 @@ bool read_options(call& c, size_t first, bool stores, range_options& o) {
                "or BYLEX"),
            false;
   if (o.with_scores && kind == range_kind::by_member)
-    return c.reply.error("ERR syntax error, WITHSCORES not supported in combination with BYLEX"), false;
+    return c.reply.error("ERR syntax error, WITHSCORES not supported in combination with BYLEX"),
+           false;
   return true;
 }
 
@@ -194,7 +196,8 @@ void zrevrangebylex(call& c) { select(c, 1, {range_kind::by_member, direction::d
 void count(call& c, range_kind kind) {
   const auto b = read_bounds(c, kind, 2, 3);
   if (!b) return;
-  if (const auto s = c.open<sorted_set>(c[1])) c.reply.integer(static_cast<int64_t>(find(c, *s, *b).size()));
+  if (const auto s = c.open<sorted_set>(c[1]))
+    c.reply.integer(static_cast<int64_t>(find(c, *s, *b).size()));
 }
 void zcount(call& c) { count(c, range_kind::by_score); }
 void zlexcount(call& c) { count(c, range_kind::by_member); }

@@ -187,8 +187,9 @@ scores subtract(call& c, inputs& in) {
   });
   for (const input& other : in.all)
     if (other.members.size() < left.size())
-      other.members.walk(
-          [&](dictionary::entry e) { return c.charge(300), left.erase(std::string(e.name)), true; });
+      other.members.walk([&](dictionary::entry e) {
+        return c.charge(300), left.erase(std::string(e.name)), true;
+      });
     else
       std::erase_if(left, [&](const auto& e) { return other.members.contains(e.first); });
   return left;
@@ -202,7 +203,8 @@ std::vector<std::pair<double, std::string>> run(call& c, operation what, inputs&
   std::vector<std::pair<double, std::string>> sorted;
   sorted.reserve(joined.size());
   uint64_t bytes = 0;
-  for (const auto& [member, score] : joined) bytes += sorted.emplace_back(score, member).second.size();
+  for (const auto& [member, score] : joined)
+    bytes += sorted.emplace_back(score, member).second.size();
   c.charge_sort(sorted.size(), bytes);
   std::ranges::sort(sorted);
   return sorted;

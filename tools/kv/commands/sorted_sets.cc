@@ -3,9 +3,9 @@
 #include <cmath>
 #include <vector>
 
-#include "tools/kv/engine/call.h"
 #include "tools/kv/commands/named_entries.h"
 #include "tools/kv/commands/pop_words.h"
+#include "tools/kv/engine/call.h"
 #include "tools/kv/types/sorted_set.h"
 
 namespace troupe::kv {
@@ -137,7 +137,8 @@ void zrandmember(call& c) {
   const auto members = c.open<sorted_set>(c[1]);
   if (!members) return;
   if (c.size() == 2) {
-    members->size() == 0 ? c.reply.nil() : c.reply.bulk(members->at(c.random(members->size())).member);
+    members->size() == 0 ? c.reply.nil()
+                         : c.reply.bulk(members->at(c.random(members->size())).member);
     return;
   }
   const auto ranks = draw(c, members->size(), count);

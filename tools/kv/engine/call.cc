@@ -5,8 +5,8 @@
 
 #include <xxhash.h>
 
-#include "tools/kv/types/glob.h"
 #include "tools/kv/types/dictionary.h"
+#include "tools/kv/types/glob.h"
 #include "tools/kv/types/numbers.h"
 #include "tools/resp/text.h"
 
@@ -66,7 +66,8 @@ std::optional<call::string_value> call::open_string(std::string_view key, size_t
                       data().read(*found, first, std::min(most, found->size - first))};
 }
 
-void call::write_part(std::string_view key, bool exists, size_t size, size_t first, std::string_view part) {
+void call::write_part(std::string_view key, bool exists, size_t size, size_t first,
+                      std::string_view part) {
   const size_t inside = std::min(part.size(), size - std::min(first, size));
   if (inside > 0) data().overwrite(key, first, part.substr(0, inside));
   if (inside == part.size()) return;
@@ -83,7 +84,8 @@ void call::keep_string(std::string_view key, std::string_view bytes) {
 }
 
 log_time call::time_of_date(int64_t date) const {
-  if (__builtin_add_overflow(date, ctx.time_offset, &date)) date = std::numeric_limits<int64_t>::max();
+  if (__builtin_add_overflow(date, ctx.time_offset, &date))
+    date = std::numeric_limits<int64_t>::max();
   return log_time(static_cast<uint64_t>(std::max<int64_t>(1, date)));
 }
 
@@ -92,7 +94,8 @@ uint64_t call::date_of(log_time time) const {
 }
 
 uint64_t call::scan(uint64_t cursor, uint64_t count, std::optional<std::string_view> pattern,
-                    absl::FunctionRef<void(std::string_view key)> visit, absl::FunctionRef<bool()> go_on) {
+                    absl::FunctionRef<void(std::string_view key)> visit,
+                    absl::FunctionRef<bool()> go_on) {
   // A store on disk looks through its unwritten changes first.
   charge(50'000);
   const auto visit_matching = [&](std::string_view key) {

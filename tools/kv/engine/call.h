@@ -92,7 +92,8 @@ class call {
   std::optional<string_value> open_string(std::string_view key, size_t first = 0,
                                           size_t most = std::string_view::npos);
   // Writes some bytes of a string that has `size`, and becomes as long as it must.
-  void write_part(std::string_view key, bool exists, size_t size, size_t first, std::string_view part);
+  void write_part(std::string_view key, bool exists, size_t size, size_t first,
+                  std::string_view part);
   void keep_string(std::string_view key, std::string_view bytes);
   // A client's date in milliseconds as a time of the log, and back.
   log_time time_of_date(int64_t date) const;
@@ -102,7 +103,8 @@ class call {
 
   // As database::scan, with the keys that match the pattern, if there is one.
   uint64_t scan(uint64_t cursor, uint64_t count, std::optional<std::string_view> pattern,
-                absl::FunctionRef<void(std::string_view key)> visit, absl::FunctionRef<bool()> go_on);
+                absl::FunctionRef<void(std::string_view key)> visit,
+                absl::FunctionRef<bool()> go_on);
   bool matches(std::string_view pattern, std::string_view text);
 
   // -- budget (meter.h) ---------------------------------------------------------------------------

@@ -21,7 +21,9 @@ std::vector<command>& registered() {
 struct name_index {
   name_index() : rows(registered()) {
     TROUPE_CHECK(rows.size() <= max_commands, "each command has an id");
-    const auto order = [](const command& c) { return std::pair(c.name.substr(0, c.name.find('|')), c.name); };
+    const auto order = [](const command& c) {
+      return std::pair(c.name.substr(0, c.name.find('|')), c.name);
+    };
     std::ranges::sort(rows, {}, order);
     for (command& c : rows) {
       c.id = static_cast<uint16_t>(by_name.size());

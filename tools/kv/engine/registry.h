@@ -67,14 +67,16 @@ struct description {
   bool is_in(uint32_t category) const { return (categories & category) != 0; }
 };
 
-class call;          // call.h
+class call;           // call.h
 struct gateway_call;  // what a gateway gives the commands that it answers by itself
 
 // Where a command runs. A subcommand has a row without a function.
 struct handler {
   constexpr handler() = default;
-  constexpr handler(void (*f)(call&)) : in_machine(f) {}  // NOLINT(google-explicit-constructor): rows
-  constexpr handler(void (*f)(gateway_call&)) : in_gateway(f) {}  // NOLINT(google-explicit-constructor): rows
+  constexpr handler(void (*f)(call&))
+      : in_machine(f) {}  // NOLINT(google-explicit-constructor): rows
+  constexpr handler(void (*f)(gateway_call&))
+      : in_gateway(f) {}  // NOLINT(google-explicit-constructor): rows
 
   void (*in_machine)(call&) = nullptr;
   void (*in_gateway)(gateway_call&) = nullptr;
@@ -97,8 +99,8 @@ struct traits {
   std::string_view read_only = {};  // runs instead, if the words name no other key than the first
   // Changes these traits by the options among the words; only for what the gateway reads.
   void (*refine)(words args, traits& is) = nullptr;
-  uint8_t inner = 0;                // where the command begins that this one contains
-  bool always = false;              // anyone may send it, even before AUTH
+  uint8_t inner = 0;    // where the command begins that this one contains
+  bool always = false;  // anyone may send it, even before AUTH
 };
 inline constexpr uint16_t few_words = 256;
 inline constexpr traits bounded{.bounded_up_to = few_words};

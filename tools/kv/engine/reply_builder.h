@@ -18,8 +18,10 @@ inline constexpr std::string_view not_an_integer = "ERR value is not an integer 
 inline constexpr std::string_view not_a_float = "ERR value is not a valid float";
 inline constexpr std::string_view not_positive = "ERR value is out of range, must be positive";
 inline constexpr std::string_view syntax_error = "ERR syntax error";
-inline constexpr std::string_view wrong_type = "WRONGTYPE Operation against a key holding the wrong kind of value";
-inline constexpr std::string_view value_too_long = "ERR string exceeds maximum allowed size (33554432 bytes)";
+inline constexpr std::string_view wrong_type =
+    "WRONGTYPE Operation against a key holding the wrong kind of value";
+inline constexpr std::string_view value_too_long =
+    "ERR string exceeds maximum allowed size (33554432 bytes)";
 
 // A query whose reply would be longer is refused (MGET) or stops early (SCAN).
 inline constexpr size_t max_reply_bytes = 64 << 20;

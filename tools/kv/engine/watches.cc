@@ -28,7 +28,8 @@ void watches::on_write(uint64_t hash, log_index now) {
 void watches::forget_older_half() {
   auto older = all();
   const auto middle = older.begin() + std::ssize(older) / 2;
-  std::ranges::nth_element(older, middle, {}, [](const record& r) { return std::pair(r.watched, r.hash); });
+  std::ranges::nth_element(older, middle, {},
+                           [](const record& r) { return std::pair(r.watched, r.hash); });
   for (const record& r : std::span(older.begin(), middle)) {
     records_.erase(r.hash);
     if (on_change_) on_change_(r.hash);

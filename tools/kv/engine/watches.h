@@ -29,7 +29,8 @@ class watches {
   static constexpr size_t max_records = 1 << 17;
 
   // `on_change` gets the hash of each record that is added, changed or removed.
-  explicit watches(std::function<void(uint64_t hash)> on_change = nullptr) : on_change_(std::move(on_change)) {}
+  explicit watches(std::function<void(uint64_t hash)> on_change = nullptr)
+      : on_change_(std::move(on_change)) {}
 
   bool empty() const { return records_.empty(); }
   const record* find(uint64_t hash) const;

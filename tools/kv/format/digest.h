@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "actors/machine.h"
+#include "tools/kv/engine/sessions_view.h"
 #include "tools/kv/engine/state.h"
 #include "tools/kv/store/memory/memory_pages.h"
-#include "tools/kv/engine/sessions_view.h"
 #include "tools/kv/store/memory/table.h"
 
 namespace troupe::kv {

@@ -48,8 +48,8 @@ const shape* shape_of(op what) {
       {2, many, keys::none, 1, long_reply | asked_before},  // wait
       {1, 1, keys::none, 1, 0},                             // leave
       {2, many, keys::none, 1, 0},                          // pipeline
-      {1, many, keys::all, 0, 0},  // watch
-      {3, 3, keys::none, 1, 0},  // limits
+      {1, many, keys::all, 0, 0},                           // watch
+      {3, 3, keys::none, 1, 0},                             // limits
   };
   static constexpr shape queries[] = {
       {1, 1, keys::first, 0, 0},    // get

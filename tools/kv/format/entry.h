@@ -46,9 +46,9 @@ enum class op : uint8_t {
   leave = 23,        // client_number: it waits no more
   pipeline = 24,     // bytes of replies, (command)…: runs as many as fit
   // These are for version 1 and later.
-  watch = 25,  // key…
+  watch = 25,   // key…
   limits = 26,  // node, the node's limits, ids of all members (quotas.h)
-  dated = 27,  // time offset: a prefix, also of queries; the bytes of another entry follow
+  dated = 27,   // time offset: a prefix, also of queries; the bytes of another entry follow
 
   // Queries.
   get = 128,           // key
@@ -189,7 +189,7 @@ struct entry {
   arguments args;
   std::string_view session;  // its id
   uint64_t sequence = 0;     // in the session; 0: there is none
-  int64_t time_offset = 0;  // milliseconds that the log's time is ahead of the client's dates
+  int64_t time_offset = 0;   // milliseconds that the log's time is ahead of the client's dates
 };
 
 // Replaces `out` with the command.

@@ -95,7 +95,8 @@ bool encode_getex(words w, std::string& out) {
     expiry.flags = never;
   else if (w.size() != 4 || !expiry.take(w, i))
     return false;
-  if (!expiry.valid) expiry.when = parse_integer(expiry.number, expiry.when) ? invalid_time : no_integer;
+  if (!expiry.valid)
+    expiry.when = parse_integer(expiry.number, expiry.when) ? invalid_time : no_integer;
   return as(op::get_expire, expiry.flags, {w[1], encode_number(expiry.when)}, out);
 }
 
@@ -112,7 +113,8 @@ bool encode_expire(words w, std::string& out) {
     flags |= flag;
   }
   constexpr uint8_t both = only_if_later | only_if_earlier;
-  if (((flags & only_if_lasting) != 0 && flags != only_if_lasting) || (flags & both) == both) return false;
+  if (((flags & only_if_lasting) != 0 && flags != only_if_lasting) || (flags & both) == both)
+    return false;
   int64_t ms = 0;
   return milliseconds(w[2], Unit, IsDate, ms) &&
          as(op::expire, flags | (IsDate ? absolute : 0), {w[1], encode_number(ms)}, out);
@@ -317,7 +319,8 @@ const command* decoder::from_opcode(op what, uint8_t flags, arguments args) {
   return c;
 }
 
-void decoder::add_expiry(uint8_t flags, int64_t when, std::string_view kept, std::string_view never) {
+void decoder::add_expiry(uint8_t flags, int64_t when, std::string_view kept,
+                         std::string_view never) {
   if ((flags & (keep | kv::never)) != 0) {
     const auto word = (flags & keep) != 0 ? kept : never;
     return add_if(!word.empty(), word);

@@ -9,15 +9,15 @@
 namespace troupe::kv {
 
 template <class Struct>
-  requires std::has_unique_object_representations_v<Struct>
-std::string_view as_bytes(const Struct& s) {
+requires std::has_unique_object_representations_v<Struct> std::string_view as_bytes(
+    const Struct& s) {
   return {reinterpret_cast<const char*>(&s), sizeof s};
 }
 
 // Nothing if the size is wrong.
 template <class Struct>
-  requires std::has_unique_object_representations_v<Struct>
-std::optional<Struct> from_bytes(std::string_view bytes) {
+requires std::has_unique_object_representations_v<Struct> std::optional<Struct> from_bytes(
+    std::string_view bytes) {
   if (bytes.size() != sizeof(Struct)) return std::nullopt;
   Struct s{};
   std::memcpy(static_cast<void*>(&s), bytes.data(), sizeof s);

@@ -180,7 +180,8 @@ absl::Status restore_pairs(taker& in, store& data, engine_state& rest,
       std::memcpy(&client, number.data(), sizeof client);
       places[client] = *place;
     } else if (next == tag::watched) {
-      if (const auto one = from_bytes<watches::record>(in.bytes(sizeof(watches::record)))) watched.push_back(*one);
+      if (const auto one = from_bytes<watches::record>(in.bytes(sizeof(watches::record))))
+        watched.push_back(*one);
     } else if (next == tag::quotas) {
       if (!rest.limits.restore(take_two(in).second)) in.fail("the snapshot has invalid quotas");
     } else if (next == tag::end) {

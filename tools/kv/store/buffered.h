@@ -51,7 +51,8 @@ class buffered_database final : public database {
 
   uint64_t size() const override { return keys_; }
   // Keys that were changed come last in their page.
-  uint64_t scan(uint64_t cursor, uint64_t count, absl::FunctionRef<void(std::string_view key)> visit,
+  uint64_t scan(uint64_t cursor, uint64_t count,
+                absl::FunctionRef<void(std::string_view key)> visit,
                 absl::FunctionRef<bool()> go_on) const override;
 
  private:
@@ -73,10 +74,13 @@ class buffered_database final : public database {
   };
 
   std::optional<value> look_up(std::string_view key) override;
-  void write(std::string_view key, std::string_view bytes, log_time expires, value_type type) override;
+  void write(std::string_view key, std::string_view bytes, log_time expires,
+             value_type type) override;
   size_t extend(std::string_view key, std::string_view bytes) override;
   void write_part(std::string_view key, size_t first, std::string_view part) override;
-  void write_expiry(std::string_view key, log_time expires) override { edit(key).expires = expires; }
+  void write_expiry(std::string_view key, log_time expires) override {
+    edit(key).expires = expires;
+  }
   std::optional<removed> remove(std::string_view key) override;
   std::string_view load(size_t first, size_t count) override;
   void clear_keys() override;
@@ -85,7 +89,8 @@ class buffered_database final : public database {
   change& edit(std::string_view key);
   void forget_value(change& c);
   void hold(change& c, uint64_t bytes);
-  void read_stored(std::string_view key, const change& c, size_t first, size_t count, std::string& out);
+  void read_stored(std::string_view key, const change& c, size_t first, size_t count,
+                   std::string& out);
   void commit(std::string_view key, const change& c);
 
   database& base_;

@@ -8,7 +8,9 @@
 
 namespace troupe::kv {
 
-uint64_t database::hash_of(std::string_view key) { return XXH3_64bits(key.data(), key.size()) >> 16; }
+uint64_t database::hash_of(std::string_view key) {
+  return XXH3_64bits(key.data(), key.size()) >> 16;
+}
 
 bool database::discard(std::string_view key) {
   charge(key.size());

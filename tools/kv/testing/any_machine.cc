@@ -96,7 +96,8 @@ std::string encode_command(const std::vector<std::string>& words) {
   const std::vector<std::string_view> args(words.begin(), words.end());
   const invocation i{find_command(args[0]), args};
   std::string bytes;
-  if (!has_opcode(*i.what) || !i.what->fits(args.size()) || !encode_as_opcode(i, bytes)) encode_as_words(i, bytes);
+  if (!has_opcode(*i.what) || !i.what->fits(args.size()) || !encode_as_opcode(i, bytes))
+    encode_as_words(i, bytes);
   return bytes;
 }
 
@@ -105,7 +106,8 @@ std::string any_machine::command(const std::vector<std::string>& words) {
   return is_write(static_cast<op>(bytes[0])) ? apply(bytes) : query(bytes);
 }
 
-std::string any_machine::transaction(const std::vector<std::vector<std::string>>& commands, std::string_view guards) {
+std::string any_machine::transaction(const std::vector<std::vector<std::string>>& commands,
+                                     std::string_view guards) {
   std::vector<std::string> parts{std::string(guards)};
   for (const auto& words : commands) parts.push_back(encode_command(words));
   return run(op::transact, {parts.begin(), parts.end()});

@@ -10,9 +10,9 @@
 #include <gtest/gtest.h>
 
 #include "actors/machine.h"
-#include "tools/kv/format/entry.h"
 #include "tools/kv/engine/context.h"
 #include "tools/kv/engine/state.h"
+#include "tools/kv/format/entry.h"
 #include "tools/kv/store/store.h"
 
 namespace troupe::kv {
@@ -46,7 +46,8 @@ class any_machine {
   void set_version(machine_version now) { machine_->set_version(version_ = now); }
   // Runs a client's command as the gateway encodes it, or several as a transaction.
   std::string command(const std::vector<std::string>& words);
-  std::string transaction(const std::vector<std::vector<std::string>>& commands, std::string_view guards = {});
+  std::string transaction(const std::vector<std::vector<std::string>>& commands,
+                          std::string_view guards = {});
   void set_limits(const node_limits& limits);
   uint64_t digest();
   // Runs a write or a query, as `what` says.

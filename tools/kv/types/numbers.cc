@@ -57,7 +57,8 @@ extended& extended::operator+=(const extended& other) {
 }
 
 bool is_finite(const extended& n) {
-  return mpfr_zero_p(n.value_) || (mpfr_regular_p(n.value_) && mpfr_get_exp(n.value_) <= max_exponent);
+  return mpfr_zero_p(n.value_) ||
+         (mpfr_regular_p(n.value_) && mpfr_get_exp(n.value_) <= max_exponent);
 }
 
 // strtod() judges the syntax, since MPFR takes more than C does.
@@ -76,7 +77,8 @@ bool parse_number(std::string_view text, extended& n) {
 
 std::string text_of(const extended& n) {
   char digits[longest];
-  return trimmed({digits, static_cast<size_t>(mpfr_snprintf(digits, sizeof digits, "%.17Rf", n.value_))});
+  return trimmed(
+      {digits, static_cast<size_t>(mpfr_snprintf(digits, sizeof digits, "%.17Rf", n.value_))});
 }
 
 std::optional<int64_t> in_milliseconds(const extended& seconds) {

@@ -68,7 +68,8 @@ uint64_t sorted_set::count_below(std::string_view member, bool equal_too) const 
 
 uint64_t sorted_set::count_in_order(std::string_view member, bool equal_too) const {
   if (size() == 0) return 0;
-  if (const double lowest = at(0).score; lowest == at(size() - 1).score) return count_below(member, equal_too);
+  if (const double lowest = at(0).score; lowest == at(size() - 1).score)
+    return count_below(member, equal_too);
   uint64_t below = 0;
   for (uint64_t end = size(); below < end;) {
     const uint64_t middle = below + (end - below) / 2;

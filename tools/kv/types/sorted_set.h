@@ -13,8 +13,8 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
-#include "tools/kv/types/dictionary.h"
 #include "tools/kv/store/store.h"
+#include "tools/kv/types/dictionary.h"
 #include "tools/kv/types/tree.h"
 
 namespace troupe::kv {

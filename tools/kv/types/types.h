@@ -2,8 +2,8 @@
 // sorted_set.h.
 #pragma once
 
-#include "tools/kv/types/dictionary.h"
 #include "tools/kv/store/store.h"
+#include "tools/kv/types/dictionary.h"
 #include "tools/kv/types/tree.h"
 
 namespace troupe::kv {

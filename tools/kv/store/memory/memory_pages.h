@@ -3,8 +3,8 @@
 // One thread at a time.
 #pragma once
 
-#include "tools/kv/store/pages.h"
 #include "tools/kv/store/memory/table.h"
+#include "tools/kv/store/pages.h"
 
 namespace troupe::kv {
 

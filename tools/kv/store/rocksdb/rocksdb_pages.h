@@ -5,8 +5,8 @@
 
 #include <array>
 
-#include "tools/kv/store/store.h"
 #include "tools/kv/store/rocksdb/rocksdb_writes.h"
+#include "tools/kv/store/store.h"
 
 namespace troupe::kv {
 

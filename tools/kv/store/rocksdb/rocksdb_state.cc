@@ -38,10 +38,12 @@ absl::StatusOr<state_sizes> read_sizes(rocksdb::DB& db, const state_header& head
   if (!found.ok() && !found.IsNotFound()) return status_of(found, db.GetName());
   const auto known = from_bytes<state_sizes>(record);
   if (known && known->applied == header.applied) return *known;
-  if (header.keys != 0) TROUPE_EVENT(info) << "measuring the " << header.keys << " keys of " << db.GetName();
+  if (header.keys != 0)
+    TROUPE_EVENT(info) << "measuring the " << header.keys << " keys of " << db.GetName();
   state_sizes sizes;
   auto read = walk(db, data_begin, heads_end, [&](std::string_view key, std::string_view bytes) {
-    sizes.keys += name_of(key).key.size() + decode_head(bytes).value_or(head()).size + store::overhead;
+    sizes.keys +=
+        name_of(key).key.size() + decode_head(bytes).value_or(head()).size + store::overhead;
     return true;
   });
   if (read.ok())
@@ -54,7 +56,8 @@ absl::StatusOr<state_sizes> read_sizes(rocksdb::DB& db, const state_header& head
 
 }  // namespace
 
-rocksdb_state::rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header, const state_sizes& sizes)
+rocksdb_state::rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header,
+                             const state_sizes& sizes)
     : db_(std::move(db)),
       header_(header),
       pages_(*db_, sizes.pages),
@@ -124,11 +127,12 @@ absl::Status rocksdb_state::load_places() {
 absl::Status rocksdb_state::load_watches_and_quotas() {
   std::vector<watches::record> all;
   bool valid = true;
-  const auto read = walk(*db_, watches_begin, watches_end, [&](std::string_view, std::string_view bytes) {
-    const auto record = from_bytes<watches::record>(bytes);
-    if (record) all.push_back(*record);
-    return valid = record.has_value();
-  });
+  const auto read =
+      walk(*db_, watches_begin, watches_end, [&](std::string_view, std::string_view bytes) {
+        const auto record = from_bytes<watches::record>(bytes);
+        if (record) all.push_back(*record);
+        return valid = record.has_value();
+      });
   if (!read.ok()) return status_of(read, db_->GetName());
   const auto found = db_->Get({}, quotas_key, &written_quotas_);
   if (!found.ok() && !found.IsNotFound()) return status_of(found, db_->GetName());
@@ -149,12 +153,13 @@ void rocksdb_state::write_rest(rocksdb::WriteBatch& batch) {
   for (const uint64_t client : std::exchange(moved_, {})) {
     const auto place = rest_.waiting.all().find(client);
     check(place == rest_.waiting.all().end() ? batch.Delete(place_key(client))
-                                        : batch.Put(place_key(client), encode(place->second)),
+                                             : batch.Put(place_key(client), encode(place->second)),
           db_->GetName());
   }
   for (const uint64_t hash : std::exchange(rewatched_, {})) {
     const auto* record = rest_.watched.find(hash);
-    check(record == nullptr ? batch.Delete(watch_key(hash)) : batch.Put(watch_key(hash), as_bytes(*record)),
+    check(record == nullptr ? batch.Delete(watch_key(hash))
+                            : batch.Put(watch_key(hash), as_bytes(*record)),
           db_->GetName());
   }
   if (auto quotas = rest_.limits.encode(); quotas != written_quotas_)

@@ -51,7 +51,8 @@ class rocksdb_state {
   absl::Status flush();
 
  private:
-  rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header, const state_sizes& sizes);
+  rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header,
+                const state_sizes& sizes);
   absl::Status load_sessions();
   absl::Status load_places();
   absl::Status load_watches_and_quotas();
@@ -63,9 +64,9 @@ class rocksdb_state {
   rocksdb_pages pages_;
   rocksdb_store data_;
   std::vector<std::string> forgotten_;  // sessions, since the last commit
-  uint64_t written_uses_ = 0;  // sessions up to this use are in the database
-  std::set<uint64_t> moved_;   // clients whose places have changed since the last commit
-  std::set<uint64_t> rewatched_;  // the same for watched keys
+  uint64_t written_uses_ = 0;           // sessions up to this use are in the database
+  std::set<uint64_t> moved_;            // clients whose places have changed since the last commit
+  std::set<uint64_t> rewatched_;        // the same for watched keys
   std::string written_quotas_;
   engine_state rest_;
   uint64_t clears_ = 0;

@@ -15,7 +15,8 @@ constexpr size_t kept_buffer = 1 << 20;
 
 }  // namespace
 
-rocksdb_store::rocksdb_store(rocksdb::DB& database, pages& collections, const state_header& known, uint64_t used)
+rocksdb_store::rocksdb_store(rocksdb::DB& database, pages& collections, const state_header& known,
+                             uint64_t used)
     : store(&collections),
       db_(database),
       writes_(database, data_begin, data_end),

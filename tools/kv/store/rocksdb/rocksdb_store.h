@@ -15,7 +15,8 @@ namespace troupe::kv {
 class rocksdb_store final : public store {
  public:
   // `known`: what the database has. It must outlive the store.
-  rocksdb_store(rocksdb::DB& database, pages& collections, const state_header& known, uint64_t used);
+  rocksdb_store(rocksdb::DB& database, pages& collections, const state_header& known,
+                uint64_t used);
 
   uint64_t used() const override { return used_ + collections_.used(); }
   uint64_t size() const override { return keys_; }

@@ -10,9 +10,9 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/kv/testing/any_machine.h"
-#include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/rocksdb_machine.h"
+#include "tools/kv/store/rocksdb/rocksdb_error.h"
+#include "tools/kv/testing/any_machine.h"
 
 namespace troupe::kv {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "tools/kv/rocksdb_machine.h"
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   using namespace troupe::kv;
   const std::span args(argv, static_cast<size_t>(argc));
   if (args.size() != 4) return std::cerr << "usage: tamper DATA_DIR KEY VALUE\n", 2;
@@ -15,4 +15,7 @@ int main(int argc, char** argv) {
   (*state)->data().put(args[2], args[3]);
   (*state)->commit((*state)->applied());
   return (*state)->flush().ok() ? 0 : 1;
+} catch (...) {
+  std::cerr << "the database cannot be changed\n";
+  return 1;
 }

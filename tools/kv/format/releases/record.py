@@ -62,17 +62,17 @@ def send(client: resp.Connection, commands: Sequence[chance.Words]) -> None:
 
 def limits(client: resp.Connection) -> None:
     """Runs into the limits on replies, which decide what a release applies."""
-    large = [('SETRANGE', 'large', 3_000_000, 'x'), ('SETRANGE', 'medium', 70_000, 'x'),
-             ('RPUSH', 'long', *['x' * 1000] * 6000), ('SADD', 'members', *range(300))]
-    for commands in (
-            large,
+    pipelines: Sequence[Sequence[chance.Words]] = (
+            [('SETRANGE', 'large', 3_000_000, 'x'), ('SETRANGE', 'medium', 70_000, 'x'),
+             ('RPUSH', 'long', *['x' * 1000] * 6000), ('SADD', 'members', *range(300))],
             [('SESSION', 'long', 1, 'GETDEL', 'medium'), ('SESSION', 'pop', 1, 'LPOP', 'long', 99)],
             [('MULTI',), ('INCR', 'n'), ('GET', 'large'), ('GET', 'large'), ('GETDEL', 'medium'),
              ('LPOP', 'long', 5000), ('SRANDMEMBER', 'members', -10**9), ('SPOP', 'members', 5),
              ('EXEC',)],
             [('MULTI',), ('LRANGE', 'long', 0, -1), ('LPOP', 'long'), ('EXEC',)],
             [('GET', 'large'), ('INCR', 'n'), ('SETRANGE', 'large', 5_000_000, 'y'), ('INCR', 'n')],
-            [('COPY', 'long', 'copy', 'REPLACE')] * 3, [('DEL', 'large', 'long', 'copy')]):
+            [('COPY', 'long', 'copy', 'REPLACE')] * 3, [('DEL', 'large', 'long', 'copy')])
+    for commands in pipelines:
         send(client, commands)
 
 

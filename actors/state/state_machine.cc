@@ -217,6 +217,7 @@ void state_machine::read_gap() {
       .then(
           // Entries beyond `known` may have been overwritten since they were read.
           [this, known = committed_](const log_slice& slice) {
+            TROUPE_SPAN(trace, "state_machine.apply", "upto=" << known << " applied=" << applied_);
             reading_ = false;
             // A follower may know only that a part of a batch is committed: it waits for the rest.
             if (slice.batches[0]->last_index() > known && committed_ == known) return;

@@ -12,8 +12,12 @@ from testing.process import nodes
 class TraceTest(unittest.TestCase):
 
     def test_a_request_id_follows_a_write_through_actors_and_nodes(self):
-        cluster = nodes.three_nodes(self, '--log_level=trace')
+        # A batch bears the id of its first request. Other limits would take writes to announce.
+        cluster = nodes.three_nodes(self, '--log_level=trace', '--maxmemory=0',
+                                    '--command_budget=256MiB')
         leader = nodes.await_leader(cluster)
+        leader.await_said('machine version 1 from entry')
+        nodes.await_same_log(self, cluster)
         follower = next(node for node in cluster if node is not leader)
         self.assertEqual(follower.call('SET', 'traced', 'yes'), 'OK')
         nodes.await_same_log(self, cluster)

@@ -109,7 +109,8 @@ class UpgradeTest(unittest.TestCase):
         self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
         self.replace(last)
         nodes.await_until('the switch', lambda: ctl.run(first.raft_port, 'upgrade')[0] == ctl.DONE)
-        time.sleep(2)
+        for node in self.cluster:
+            node.await_said('machine version 1 from entry')
         self.assertGreater(last.call('MEMORY', 'USAGE', 'led-by'), 0)
         self.check_states(3)
         last.stop()

@@ -29,7 +29,7 @@ void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
   }
   const bool limited = context_.version >= version_1;
   if (grows && over_quota() && !make_room()) return reply.error(out_of_memory);
-  pages_paid_ = data_.collections().pages_added();
+  const uint64_t pages_before = data_.collections().pages_added();
   if (i.args.size() > i.what->is.bounded_up_to && (limited || !in_log)) {
     buffered([&] { return execute(context_, i, reply), true; }, reply);
   } else {
@@ -37,13 +37,13 @@ void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
     execute(context_, i, reply);
     work_ += data_.costs().work();
   }
-  if (limited) pay_for_pages();
+  if (limited) pay_for_pages(pages_before);
 }
 
 bool executor::atomically(absl::FunctionRef<bool()> commands, reply_builder& reply) {
   if (context_.version < version_1) return commands();
   const bool full = over_quota() && !make_room();
-  pages_paid_ = data_.collections().pages_added();
+  const uint64_t pages_before = data_.collections().pages_added();
   grows_ = false;
   const auto within_quota = [&] {
     if (!commands()) return false;
@@ -51,7 +51,7 @@ bool executor::atomically(absl::FunctionRef<bool()> commands, reply_builder& rep
            (reply.error(transaction_out_of_memory), false);
   };
   const bool kept = buffered(within_quota, reply);
-  pay_for_pages();
+  pay_for_pages(pages_before);
   return kept;
 }
 
@@ -121,8 +121,8 @@ void executor::remove_dropped(size_t most) {
 }
 
 // Each new page removes two dropped ones, so these cannot pile up.
-void executor::pay_for_pages() {
-  if (const uint64_t added = data_.collections().pages_added() - pages_paid_; added > 0)
+void executor::pay_for_pages(uint64_t added_before) {
+  if (const uint64_t added = data_.collections().pages_added() - added_before; added > 0)
     remove_dropped(2 * added);
 }
 

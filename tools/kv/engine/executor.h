@@ -40,14 +40,13 @@ class executor {
   bool make_room();
   size_t evict_some();
   void remove_dropped(size_t most);
-  void pay_for_pages();
+  void pay_for_pages(uint64_t added_before);
 
   store& data_;
   const quotas& limits_;
   context& context_;
   buffered_database buffer_;
   bool grows_ = false;  // a command of the transaction may add data
-  uint64_t pages_paid_ = 0;
   uint64_t work_ = 0, evicted_ = 0;
 };
 

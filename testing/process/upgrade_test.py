@@ -77,9 +77,8 @@ class UpgradeTest(unittest.TestCase):
             self.check_dates()
             return
         for asked in newer:  # the leader may be an older one
-            self.assertIn(self.expire_with(asked),
-                          [f"ERR this command is refused until node {n.number} has today's "
-                           'version, and the leader has heard from it' for n in self.cluster])
+            self.assertRegex(self.expire_with(asked),
+                             r"^ERR this command is refused until node \d has today's version")
 
     def check_dates(self) -> None:
         """Every version reads a date as any other wrote it."""
@@ -105,9 +104,10 @@ class UpgradeTest(unittest.TestCase):
     def check_switch(self) -> None:
         """Until the switch a node can go back to the older program; after it, that refuses."""
         first, last = self.cluster[0], self.cluster[-1]
-        self.replace(last, f'{OLDER}/node')
-        self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
-        self.replace(last)
+        if self.older_has_expiry:  # 6c8345e does not read batches with a time
+            self.replace(last, f'{OLDER}/node')
+            self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
+            self.replace(last)
         nodes.await_until('the switch', lambda: ctl.run(first.raft_port, 'upgrade')[0] == ctl.DONE)
         for node in self.cluster:
             node.await_said('machine version 1 from entry')

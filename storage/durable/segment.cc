@@ -65,7 +65,7 @@ absl::StatusOr<std::unique_ptr<segment>> segment::recover(
                  scan_segment(found->path(), memory, header, newest, durable, add));
   TROUPE_TRY(scanned.damage);
   found->tail_ = scanned.tail;
-  found->end_ = found->found_until_ = scanned.end;
+  found->end_ = scanned.end;
   found->zeroed_ = std::max<uint64_t>(memory.size(), scanned.end);
   for (const mark& m : scanned.corrupt_marks)
     TROUPE_TRY(found->mend(m.offset, encode_mark(header, m)));

@@ -55,8 +55,6 @@ class segment {
   const segment_header& header() const { return header_; }
   // The index that the first batch has or will have.
   log_index first() const { return header_.previous.last.index.next(); }
-  // Where the content ended when the segment was opened.
-  uint64_t found_until() const { return found_until_; }
   // The end of the log in this segment.
   const log_tail& tail() const { return tail_; }
   // How many of these batches still fit. An empty segment takes at least one.
@@ -117,10 +115,9 @@ class segment {
   sparse_index places_;
   log_tail tail_;
   uint64_t end_ = segment_header::block_size;  // of the last batch or mark
-  uint64_t found_until_ = end_;
-  uint64_t zeroed_ = end_;  // the file holds zeros from end_ to here
-  bool dirty_ = false;      // something was written since the last sync
-  std::string gathered_;    // scratch for append
+  uint64_t zeroed_ = end_;                     // the file holds zeros from end_ to here
+  bool dirty_ = false;                         // something was written since the last sync
+  std::string gathered_;                       // scratch for append
 };
 
 }  // namespace troupe::storage

@@ -3,6 +3,8 @@
 PartsInfo = provider("A joined file.", fields = {"files": "the files that it is made of"})
 
 def _joined_impl(ctx):
+    if ctx.var.get("as_one") == "no":
+        return [DefaultInfo(files = depset(ctx.files.srcs))]
     joined = ctx.actions.declare_file(ctx.label.name)
     ctx.actions.run_shell(
         command = """for file in "${@:2}"; do echo "#line 1 \\"$file\\""; cat "$file"; done >"$1" """,
@@ -21,6 +23,7 @@ def as_one(srcs):
     """Sources for a cc_library or cc_test: `srcs`, compiled as one file.
 
     It is named after the first of them. Messages of the compiler name each file and line as ever.
+    With --define=as_one=no each file is compiled alone.
     """
     name = "as_one/" + srcs[0]
     _joined(name = name, srcs = srcs)

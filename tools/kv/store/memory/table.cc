@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "tools/kv/store/memory/table_view.h"
 
 namespace troupe::kv {
@@ -21,18 +22,27 @@ table::entry* table::entry_of(std::string_view key, uint64_t hash) const {
   return nullptr;
 }
 
-// In the steps of a lookup, since each needs the memory of the one before.
+// In the steps of a lookup, since each needs the memory of the one before: all buckets, the first
+// entries of their chains, the second ones, and so on.
 void table::fetch(std::span<const uint64_t> hashes) const {
   if (hashes.size() < 2) return;
+  const auto fetch_entry = [](const entry* e) {
+    __builtin_prefetch(e), __builtin_prefetch(&e->value);
+  };
   for (const auto hash : hashes) __builtin_prefetch(&buckets_[bucket_of(hash)]);
-  for (const auto hash : hashes) {
-    const entry* e = buckets_[bucket_of(hash)];
-    if (e == nullptr) continue;
-    __builtin_prefetch(e);
-    __builtin_prefetch(e + 1);
-  }
+  absl::InlinedVector<std::pair<const entry*, uint64_t>, 64> open;
   for (const auto hash : hashes)
-    if (const entry* e = buckets_[bucket_of(hash)]; e != nullptr) __builtin_prefetch(e->key.data());
+    if (const entry* e = buckets_[bucket_of(hash)]) fetch_entry(e), open.emplace_back(e, hash);
+  while (!open.empty()) {
+    size_t left = 0;
+    for (const auto& [e, hash] : open) {
+      if (e->hash == hash)
+        __builtin_prefetch(e->key.data()), __builtin_prefetch(e->value.data());
+      else if (e->next != nullptr)
+        fetch_entry(e->next), open[left++] = {e->next, hash};
+    }
+    open.resize(left);
+  }
 }
 
 std::optional<store::value> table::look_up(std::string_view key) {

@@ -86,13 +86,19 @@ bool rocksdb_writes::erase_few() {
   return false;
 }
 
-void rocksdb_writes::walk(
-    std::string_view begin, std::string_view end,
-    absl::FunctionRef<bool(std::string_view key, std::string_view record)> visit) const {
-  std::vector<std::pair<std::string_view, const change*>> changed;
+rocksdb_writes::sorted_changes rocksdb_writes::in_order(std::string_view begin,
+                                                        std::string_view end) const {
+  sorted_changes changed;
   for (const auto& [key, record] : changes_)
     if (key >= begin && key < end) changed.emplace_back(key, &record);
   std::ranges::sort(changed, {}, [](const auto& c) { return c.first; });
+  return changed;
+}
+
+void rocksdb_writes::walk(
+    std::string_view begin, std::string_view end,
+    absl::FunctionRef<bool(std::string_view key, std::string_view record)> visit) const {
+  const auto changed = in_order(begin, end);
   auto next = changed.begin();
   const auto visit_changed = [&] {
     const auto [key, record] = *next++;
@@ -111,9 +117,10 @@ void rocksdb_writes::walk(
 
 void rocksdb_writes::move_to(rocksdb::WriteBatch& batch) {
   if (cleared_) check(batch.DeleteRange(begin_, end_), db_.GetName());
-  for (const auto& [key, record] : changes_) {
-    if (record)
-      check(batch.Put(key, *record), db_.GetName());
+  // In order, so that the memtable finds each place near the one before.
+  for (const auto& [key, record] : in_order(begin_, end_)) {
+    if (*record)
+      check(batch.Put(key, **record), db_.GetName());
     else if (!cleared_)
       check(batch.Delete(key), db_.GetName());
   }

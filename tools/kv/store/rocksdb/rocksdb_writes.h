@@ -10,6 +10,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/functional/function_ref.h"
@@ -48,12 +50,14 @@ class rocksdb_writes {
 
  private:
   using change = std::optional<std::string>;  // nothing: the record is erased
+  using sorted_changes = std::vector<std::pair<std::string_view, const change*>>;
   struct hash {
     using is_transparent = void;
     size_t operator()(std::string_view key) const { return absl::Hash<std::string_view>()(key); }
   };
 
   change& at(std::string_view key);
+  sorted_changes in_order(std::string_view begin, std::string_view end) const;
   bool erase_few();
 
   rocksdb::DB& db_;

@@ -9,9 +9,9 @@ namespace {
 template <class Message, frames Message::*Items>
 request_kind plain_kind() {
   return {
-      [](const caf::type_erased_tuple& m) { return m.match_elements<Message>(); },
+      [](const compat::content& m) { return m.match_elements<Message>(); },
       std::is_same_v<Message, read>,
-      [](const caf::type_erased_tuple& m, std::string&, frames& out) {
+      [](const compat::content& m, std::string&, frames& out) {
         out.add_all(m.get_as<Message>(0).*Items);
         return std::optional(m.get_as<Message>(0).id.value);
       },
@@ -19,7 +19,7 @@ request_kind plain_kind() {
         return caf::make_message(
             outcome{request_id(r.tag), r.code, {}, r.index, frames(r.results)});
       },
-      [](const caf::type_erased_tuple& m) { return m.get_as<Message>(0).trace; },
+      [](const compat::content& m) { return m.get_as<Message>(0).trace; },
   };
 }
 

@@ -23,7 +23,7 @@ namespace troupe {
 std::shared_ptr<machine> exactly_once(std::shared_ptr<machine> inner, machine_version since = {});
 
 using session_actor =
-    caf::typed_actor<caf::replies_to<propose>::with<outcome>, caf::replies_to<read>::with<outcome>>;
+    caf::typed_actor<replies_to<propose>::with<outcome>, replies_to<read>::with<outcome>>;
 
 // An actor that takes writes and reads like raft::server(), and repeats them until they are
 // answered. Those of one sender take effect once each, in the order in which it sent them. It uses

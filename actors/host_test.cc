@@ -2,6 +2,7 @@
 #include <latch>
 #include <optional>
 
+#include "actors/compat/system.h"
 #include "actors/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/scoped_actor.hpp"
@@ -12,9 +13,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr size_t host_threads = 4;
+
 struct host_system {
   struct prepared : caf::actor_system_config {
-    prepared() { prepare(*this); }
+    prepared() {
+      prepare(*this);
+      set(compat::setting("scheduler.max-threads"), host_threads);
+    }
   };
 
   raft start(node_options o = options_of(node_id(1), std::make_shared<in_process_network>())) {
@@ -32,7 +38,7 @@ struct host_system {
 class occupation {
  public:
   explicit occupation(caf::actor_system& system) {
-    const auto workers = static_cast<std::ptrdiff_t>(system.scheduler().num_workers());
+    const auto workers = static_cast<std::ptrdiff_t>(host_threads);
     const auto taken = std::make_shared<std::latch>(workers);
     for (auto i = workers; i > 0; --i)
       system.spawn([taken, over = over_] {
@@ -132,7 +138,7 @@ TEST(host_test, a_plain_message_to_a_stopped_node_gets_an_outcome) {
 
 TEST(host_test, errors_print_as_text_with_and_without_troupe) {
   const auto error = make_error(raft_errc::outcome_unknown);
-  EXPECT_EQ(host_system().system.render(error), "raft: outcome unknown");
+  EXPECT_EQ(to_text(error), "raft: outcome unknown");
   EXPECT_NE(to_string(error).find("outcome unknown"), std::string::npos);
 }
 

@@ -7,6 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "actors/compat/system.h"
 #include "actors/join/join.h"
 #include "caf/actor_system.hpp"
 #include "caf/config_option_adder.hpp"
@@ -98,8 +99,7 @@ absl::Status check_settings(const caf::actor_system_config& config) {
 }  // namespace
 
 absl::Status check_prepared(caf::actor_system& system) {
-  if (system.has_middleman() && system.config().value_factories_by_rtti.contains(typeid(propose)))
-    return absl::OkStatus();
+  if (system.has_middleman() && compat::is_prepared(system)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "the actor system's config needs troupe::prepare_remote, or troupe::host_config as its base");
 }

@@ -6,6 +6,7 @@
 #include "actors/board/disk_watch.h"
 #include "actors/board/herald.h"
 #include "actors/board/node_context.h"
+#include "actors/compat/system.h"
 #include "actors/edge/edge.h"
 #include "actors/edge/watchdog.h"
 #include "actors/log/log_store.h"
@@ -23,7 +24,7 @@ namespace {
 
 template <class Message>
 void add_message(caf::actor_system_config& config) {
-  config.add_message_type<Message>(message_name<Message>());
+  compat::add_message_type<Message>(config, message_name<Message>());
 }
 template <class... Exchange>
 void add_messages(caf::actor_system_config& config, exchange_list<Exchange...>) {
@@ -52,9 +53,9 @@ absl::Status check_machine(const node_options& o, const log_beginning& found) {
 }  // namespace
 
 void prepare(caf::actor_system_config& config) {
+  compat::prepare(config);
   add_messages(config, exchanges());
   add_error_texts(config);
-  lifetime::prepare(config);
 }
 
 absl::Status check(const node_options& o) {
@@ -110,10 +111,10 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   const auto edge =
       spawn<troupe::edge>(system, false, {inputs, server, node->id, node->board, company});
   // These two keep deadlines, whatever the program's actors do to the scheduler.
-  const bool threads = lifetime::has_threads(system);
+  const bool threads = compat::has_threads(system);
   const auto herald = spawn<troupe::herald>(system, threads, {node->board, company});
   const auto watchdog = spawn<troupe::watchdog>(system, threads, {inputs, node->board, company});
-  node->board->watch_timeout = [address = watchdog.address()](observed::timeout t) {
+  node->board->watch_timeout = [address = watchdog.address()](wait_timeout t) {
     caf::anon_send(caf::actor_cast<watchdog_actor>(address), std::move(t));
   };
   if (!options.data_dir.empty())

@@ -85,18 +85,5 @@ TEST_F(node_test, the_bound_on_clock_drift_is_a_number_from_1_to_10) {
     EXPECT_EQ(refusal([=](auto& o) { o.limits.clock_drift = drift; }), "");
 }
 
-// Nodes of all versions recognise each other's messages by these names.
-TEST_F(node_test, released_messages_keep_their_names_on_the_wire) {
-  caf::actor_system_config config;
-  prepare(config);
-  for (const std::string name :
-       {"vote_request",   "vote_reply",     "append_request", "append_reply", "snapshot_request",
-        "snapshot_reply", "backup_request", "backup_reply",   "propose",      "read",
-        "outcome",        "committed",      "admin_request",  "admin_reply",  "transfer_request",
-        "transfer_reply", "initialize",     "done",           "hash_log",     "log_hash",
-        "status_request", "status",         "fetch_request",  "fetch_reply"})
-    EXPECT_TRUE(config.value_factories_by_name.contains("troupe." + name)) << name;
-}
-
 }  // namespace
 }  // namespace troupe

@@ -1,6 +1,7 @@
 // The handle's requests to its server: status, members and leadership, settings.
 #include <limits>
 
+#include "actors/compat/system.h"
 #include "actors/edge/ask.h"
 #include "actors/raft.h"
 
@@ -61,7 +62,7 @@ std::future<admin_reply> raft::order(admin_command command, duration patience, d
 }
 
 void raft::hand_over(duration patience) {
-  if (!is_leader() || voter_ids().size() < 2 || !lifetime::has_threads(*p_->system)) return;
+  if (!is_leader() || voter_ids().size() < 2 || !compat::has_threads(*p_->system)) return;
   patience = std::min<duration>(patience, 2 * config().timing.election_timeout_max);
   const auto until = std::chrono::steady_clock::now() + bounded(patience);
   // The request must stay here: another node that leads by now is not to give up its leadership.

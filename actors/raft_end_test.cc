@@ -142,7 +142,7 @@ TEST_F(raft_end_test, a_question_under_way_is_answered_when_the_server_ends_not_
   EXPECT_EQ(got(node().order(transfer{}, 1h, 1h)).code, raft_errc::shutting_down);
 }
 
-using news_taker = caf::typed_actor<caf::reacts_to<outcome>, caf::reacts_to<committed>>;
+using news_taker = caf::typed_actor<reacts_to<outcome>, reacts_to<committed>>;
 
 struct news {
   std::promise<void> committed;

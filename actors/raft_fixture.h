@@ -8,10 +8,11 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/compat/system.h"
+#include "actors/compat/virtual_system.h"
 #include "actors/in_process.h"
 #include "actors/node.h"
 #include "caf/actor_system.hpp"
-#include "caf/scheduler/test_coordinator.hpp"
 #include "storage/memory_storage.h"
 
 namespace troupe {
@@ -80,7 +81,7 @@ class raft_test : public testing::Test {
   struct config : caf::actor_system_config {
     config() {
       prepare(*this);
-      set("scheduler.max-threads", size_t{4});  // a test may block one of them
+      set(compat::setting("scheduler.max-threads"), size_t{4});  // a test may block one of them
     }
   };
 
@@ -125,31 +126,21 @@ class raft_test : public testing::Test {
 class virtual_raft_test : public testing::Test {
  protected:
   struct config : caf::actor_system_config {
-    config() {
-      prepare(*this);
-      set("scheduler.policy", caf::atom("testing"));
-    }
+    config() { prepare(*this); }
   };
 
-  virtual_raft_test() { system_.await_actors_before_shutdown(false); }
   ~virtual_raft_test() override {
     nodes_.clear();
-    do {
-      run();
-      coordinator().clock().cancel_all();
-    } while (coordinator().has_job());
+    time_.drain();
   }
 
-  caf::scheduler::test_coordinator& coordinator() {
-    return dynamic_cast<caf::scheduler::test_coordinator&>(system_.scheduler());
-  }
-  instant now() { return coordinator().clock().now(); }
+  instant now() { return time_.now(); }
   // Does everything that can happen without time passing.
-  void run() { coordinator().run(); }
+  void run() { time_.run(); }
   bool run_until(const std::function<bool()>& reached, duration most = std::chrono::minutes(10)) {
     const auto end = now() + most;
     for (run(); !reached(); run())
-      if (now() >= end || !coordinator().trigger_timeout()) return false;
+      if (now() >= end || !time_.trigger_timeout()) return false;
     return true;
   }
   template <class T>
@@ -182,7 +173,8 @@ class virtual_raft_test : public testing::Test {
   }
 
   config config_;
-  caf::actor_system system_{config_};
+  compat::virtual_system time_{config_};
+  caf::actor_system& system_ = time_.system();
   std::shared_ptr<in_process_network> network_ = std::make_shared<in_process_network>();
   std::vector<raft> nodes_;
 };

@@ -225,7 +225,7 @@ TEST_F(raft_observe_test, ensure_linearizable_asks_the_followers_or_trusts_the_l
 
 TEST_F(raft_observe_test, a_look_that_has_begun_is_waited_for) {
   start_led(1, members_of({1}));
-  const auto look = [this](const machine&) { coordinator().clock().advance_time(1h); };
+  const auto look = [this](const machine&) { time_.advance_time(1h); };
   EXPECT_EQ(got(nodes_[0].with_state_machine(look, 1s)), raft_errc::none);
 }
 

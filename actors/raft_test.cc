@@ -164,7 +164,7 @@ TEST_F(raft_test, writes_through_a_follower_are_forwarded_in_order) {
 
 // -- actors ---------------------------------------------------------------------------------------
 
-using outcome_taker = caf::typed_actor<caf::reacts_to<outcome>>;
+using outcome_taker = caf::typed_actor<reacts_to<outcome>>;
 
 outcome_taker::behavior_type typed_client(outcome_taker::pointer self, server_actor to,
                                           std::shared_ptr<std::promise<outcome>> done) {

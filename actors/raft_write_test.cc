@@ -121,7 +121,7 @@ TEST_F(raft_test, a_commit_is_told_before_the_result_with_the_same_log_id) {
   }
 }
 
-using news_taker = caf::typed_actor<caf::reacts_to<outcome>, caf::reacts_to<committed>>;
+using news_taker = caf::typed_actor<reacts_to<outcome>, reacts_to<committed>>;
 
 news_taker::behavior_type curious_client(news_taker::pointer self, server_actor to,
                                          std::shared_ptr<record> told,

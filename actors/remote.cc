@@ -4,9 +4,10 @@
 #include <random>
 #include <thread>
 
+#include "actors/compat/io.h"
+#include "actors/compat/system.h"
 #include "actors/network/listener.h"
 #include "actors/network/peer_link.h"
-#include "actors/network/scheduler.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/io/middleman.hpp"
@@ -15,24 +16,25 @@
 
 namespace troupe {
 
-// Of two modules of one kind CAF keeps the later, so a middleman that the program loads wins.
 void prepare_remote(caf::actor_system_config& config, const core::timing&) {
   prepare(config);
-  auto& modules = config.load<caf::io::middleman>().module_factories;
-  std::ranges::rotate(modules, std::prev(modules.end()));
+  compat::load_middleman(config);
 }
 
 void tune(caf::actor_system_config& config) {
-  config.load<scheduler>();
+  compat::run_quick_actors_in_loop(config);
+  const auto choose = [&](const char* name, size_t value) {
+    put(config.content, compat::setting(name), value);
+  };
   // CAF starts at least four threads on any machine. More threads than cores only wake each other,
   // but a user's machine may keep one for itself.
-  config.set("scheduler.max-threads", size_t{std::max(2u, std::thread::hardware_concurrency())});
+  choose("scheduler.max-threads", std::max(2u, std::thread::hardware_concurrency()));
   // Without a bound, an actor that always has mail starves the others and their timers.
-  config.set("scheduler.max-throughput", size_t{100});
+  choose("scheduler.max-throughput", 100);
   // A message from a foreign thread wakes an idle worker in 10 instead of 60 µs.
-  config.set("work-stealing.moderate-poll-attempts", size_t{0});
+  choose("work-stealing.moderate-poll-attempts", 0);
   // A read takes what there is. By default CAF reads again, only to hear that there is no more.
-  config.set("middleman.max-consecutive-reads", size_t{1});
+  choose("middleman.max-consecutive-reads", 1);
 }
 
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing) {

@@ -17,8 +17,9 @@ namespace troupe {
 // this call. It changes no setting. `timing` is unused: each node has its own.
 void prepare_remote(caf::actor_system_config& config, const core::timing& timing = {});
 
-// For a program whose main work is its nodes. Replaces CAF's scheduler (network/scheduler.h), and
-// sets its threads, throughput and polling for low latency. Later settings override these.
+// For a program whose main work is its nodes. Runs their quick actors in the thread of the
+// sockets (compat/io.h), and sets CAF's threads, throughput and polling for low latency. Later
+// settings override these.
 void tune(caf::actor_system_config& config);
 
 // Spawns a peer_link for each peer. `system` must outlive the resolver, and its config must have

@@ -7,12 +7,13 @@
 //     int64_t on(const add& m) { return total += m.amount; }
 //     int64_t on(const get&) const { return total; }  // const: a linearizable read
 //   };
-//   auto inspect(auto& f, counter& c) { return f(c.total); }  // for snapshots
+//   auto inspect(auto& f, counter& c) { return troupe::fields(f, c.total); }  // snapshots
 //
 // Handlers must be deterministic. One that is not const may take `effects<counter>&` as a second
 // parameter (replicated/effects.h). A handler may return nothing, a value, or a caf::expected.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>

@@ -1,5 +1,6 @@
 #include "testing/admin.h"
 
+#include "actors/compat/actor.h"
 #include "proto/trace.h"
 
 namespace troupe::sim {
@@ -22,32 +23,33 @@ std::optional<order> think(admin_state& state) {
 }
 
 void give_order(admin_ptr self, const order& wanted) {
-  auto& o = self->state.options;
+  auto& o = compat::state_of(self).options;
   const auto to =
       std::next(o.links.begin(), static_cast<ptrdiff_t>(o.chance->below(o.links.size())));
   const auto patience = o.chance->between(milliseconds(100), milliseconds(1500));
   TROUPE_EVENT(debug) << "SIM an operator asks n" << to->first << " for: " << describe(wanted);
-  admin_request m{request_id(uint64_t{1} << 63 | ++self->state.requests), wanted.command, patience};
+  admin_request m{request_id(uint64_t{1} << 63 | ++compat::state_of(self).requests), wanted.command,
+                  patience};
   self->request(to->second, patience + milliseconds(500), std::move(m))
       .then(
           [=](const admin_reply& r) {
             TROUPE_EVENT(debug) << "SIM the operator hears: " << to_string(r.code) << ' ' << r.why;
-            self->state.last = r.code;
-            self->state.options.heard(wanted, r);
+            compat::state_of(self).last = r.code;
+            compat::state_of(self).options.heard(wanted, r);
           },
           [](const caf::error&) { /* it may be done or not */ });
 }
 
 void on_admin_tick(admin_ptr self) {
-  if (const auto wanted = think(self->state)) give_order(self, *wanted);
-  auto& o = self->state.options;
+  if (const auto wanted = think(compat::state_of(self))) give_order(self, *wanted);
+  auto& o = compat::state_of(self).options;
   self->delayed_send(self, o.chance->between(o.think / 10, 2 * o.think), admin_tick{});
 }
 
 }  // namespace
 
 caf::behavior admin(admin_ptr self, admin_options options) {
-  self->state.options = std::move(options);
+  compat::state_of(self).options = std::move(options);
   self->send(self, admin_tick{});
   return {[=](const admin_tick&) { on_admin_tick(self); }};
 }

@@ -8,6 +8,7 @@
 #include "caf/event_based_actor.hpp"
 #include "caf/stateful_actor.hpp"
 #include "testing/orders.h"
+#include "testing/type_ids.h"
 
 namespace troupe::sim {
 

@@ -1,5 +1,7 @@
 #include "testing/client.h"
 
+#include "actors/compat/actor.h"
+
 namespace troupe::sim {
 namespace {
 
@@ -12,7 +14,7 @@ node_id any_node(client_state& state) {
 }
 
 void end_operation(client_ptr self, oracle::operation op, const outcome& o) {
-  auto& state = self->state;
+  auto& state = compat::state_of(self);
   --state.open;
   state.options.truth->end(op, o);
   const bool hint = o.code == raft_errc::not_leader && state.options.links.contains(o.leader);
@@ -24,12 +26,12 @@ void end_operation(client_ptr self, oracle::operation op, const outcome& o) {
 
 template <class Message>
 void send_operation(client_ptr self, oracle::operation op, Message m) {
-  auto& o = self->state.options;
-  m.id = request_id(o.number << 48 | ++self->state.requests);
-  ++self->state.open;
+  auto& o = compat::state_of(self).options;
+  m.id = request_id(o.number << 48 | ++compat::state_of(self).requests);
+  ++compat::state_of(self).open;
   const auto deadline =
       o.patience + o.chance->between(std::chrono::milliseconds(200), std::chrono::seconds(2));
-  self->request(o.links.at(self->state.target), deadline, std::move(m))
+  self->request(o.links.at(compat::state_of(self).target), deadline, std::move(m))
       .then([=](const outcome& answer) { end_operation(self, op, answer); },
             [=](const caf::error& e) {
               outcome answer;
@@ -41,7 +43,7 @@ void send_operation(client_ptr self, oracle::operation op, Message m) {
 }
 
 void begin_one(client_ptr self) {
-  auto& o = self->state.options;
+  auto& o = compat::state_of(self).options;
   if (o.chance->chance(0.6)) {
     const auto op = o.truth->begin_write(o.chance->chance(0.8) ? 1 : o.chance->between(2, 5));
     propose m;
@@ -57,18 +59,18 @@ void begin_one(client_ptr self) {
 }
 
 void on_client_tick(client_ptr self) {
-  auto& o = self->state.options;
+  auto& o = compat::state_of(self).options;
   if (*o.stopped) return;
-  if (self->state.open < o.most_open) begin_one(self);
-  if (o.chance->chance(0.02)) self->state.target = any_node(self->state);
+  if (compat::state_of(self).open < o.most_open) begin_one(self);
+  if (o.chance->chance(0.02)) compat::state_of(self).target = any_node(compat::state_of(self));
   self->delayed_send(self, o.chance->between(o.think_min, o.think_max), client_tick{});
 }
 
 }  // namespace
 
 caf::behavior client(client_ptr self, client_options options) {
-  self->state.options = std::move(options);
-  self->state.target = any_node(self->state);
+  compat::state_of(self).options = std::move(options);
+  compat::state_of(self).target = any_node(compat::state_of(self));
   self->send(self, client_tick{});
   return {[=](const client_tick&) { on_client_tick(self); }};
 }

@@ -9,6 +9,7 @@
 #include "caf/stateful_actor.hpp"
 #include "testing/dice.h"
 #include "testing/oracle.h"
+#include "testing/type_ids.h"
 
 namespace troupe::sim {
 

@@ -4,12 +4,12 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/compat/virtual_system.h"
 #include "actors/core/allocation_count.h"
 #include "actors/in_process.h"
 #include "actors/node.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
-#include "caf/scheduler/test_coordinator.hpp"
 #include "storage/memory_storage.h"
 
 namespace troupe {
@@ -42,17 +42,12 @@ struct costs {
 };
 
 struct config : caf::actor_system_config {
-  config() {
-    prepare(*this);
-    set("scheduler.policy", caf::atom("testing"));
-  }
+  config() { prepare(*this); }
 };
 
 class cluster {
  public:
-  cluster()
-      : system_(config_),
-        scheduler_(dynamic_cast<caf::scheduler::test_coordinator&>(system_.scheduler())) {
+  cluster() {
     core::membership all;
     std::map<node_id, std::string> addresses;
     for (int i = 1; i <= members; ++i) addresses[node_id(i)] = "in-process";
@@ -71,10 +66,7 @@ class cluster {
   }
   ~cluster() {
     for (auto& node : nodes_) node.stop();
-    do {
-      scheduler_.run();
-      scheduler_.clock().cancel_all();
-    } while (scheduler_.has_job());
+    scheduler_.drain();
   }
   cluster(const cluster&) = delete;
 
@@ -89,7 +81,7 @@ class cluster {
   // Lets time pass, and the actors do all that they have to.
   void pass(duration d) {
     run();
-    scheduler_.clock().advance_time(d);
+    scheduler_.advance_time(d);
     run();
   }
 
@@ -106,17 +98,17 @@ class cluster {
   void run() {
     std::set<caf::resumable*> awake;
     while (scheduler_.has_job()) {
-      auto* next = scheduler_.jobs.front();
+      auto* next = scheduler_.jobs().front();
       if (awake.insert(next).second) ++counted_.wake_ups;
       ++counted_.messages;
       scheduler_.run_once();
-      if (std::ranges::find(scheduler_.jobs, next) == scheduler_.jobs.end()) awake.erase(next);
+      if (std::ranges::find(scheduler_.jobs(), next) == scheduler_.jobs().end()) awake.erase(next);
     }
   }
 
   config config_;
-  caf::actor_system system_;
-  caf::scheduler::test_coordinator& scheduler_;
+  compat::virtual_system scheduler_{config_};
+  caf::actor_system& system_ = scheduler_.system();
   std::shared_ptr<in_process_network> network_ = std::make_shared<in_process_network>();
   std::vector<raft> nodes_;
   costs counted_;

@@ -74,6 +74,7 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
         to_(to),
         address_(address),
         promise_(self->template make_response_promise<Reply>()) {}
+  ~journey() { compat::abandon(promise_); }  // a lost message is not answered
 
   caf::result<Reply> start(const Request& m) {
     auto promise = promise_;

@@ -10,6 +10,7 @@
 
 #include "actors/messages/interfaces.h"
 #include "testing/network.h"
+#include "testing/type_ids.h"
 
 namespace troupe::sim {
 

@@ -17,9 +17,8 @@ bool has_ended(const Handle& h) {
 // The object of a handle's actor; null before it has begun and after it has ended.
 template <class Class>
 Class* inside(const typename Class::handle& h) {
-  using actor_ptr = typename Class::handle::template stateful_pointer<actor_state<Class>>;
-  auto* a = static_cast<actor_ptr>(caf::actor_cast<caf::abstract_actor*>(h));
-  return has_ended(h) ? nullptr : a->state.me.get();
+  auto* a = static_cast<actor_of<Class>*>(caf::actor_cast<caf::abstract_actor*>(h));
+  return has_ended(h) ? nullptr : a->me.get();
 }
 
 }  // namespace troupe::sim

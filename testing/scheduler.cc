@@ -24,7 +24,6 @@ caf::scheduled_actor* actor_of(caf::resumable* job) {
 struct scheduler::config : caf::actor_system_config {
   explicit config(const setup& also) {
     prepare(*this);
-    set("scheduler.policy", caf::atom("testing"));
     if (also) also(*this);
   }
 };
@@ -32,29 +31,21 @@ struct scheduler::config : caf::actor_system_config {
 scheduler::scheduler(dice& chance, const setup& also)
     : chance_(chance),
       config_(std::make_unique<config>(also)),
-      system_(std::make_unique<caf::actor_system>(*config_)),
-      coordinator_(&dynamic_cast<caf::scheduler::test_coordinator&>(system_->scheduler())) {
-  system_->await_actors_before_shutdown(false);
-}
+      virtual_(std::make_unique<compat::virtual_system>(*config_)) {}
 
 scheduler::~scheduler() { drain(); }
 
 void scheduler::drain() {
   paused_.clear();
   slow_.clear();
-  auto& c = *coordinator_;
-  // A clock entry keeps its receiver alive, and an actor that ends may add further entries.
-  do {
-    c.run();
-    c.clock().cancel_all();
-  } while (c.has_job());
+  virtual_->drain();
 }
 
-instant scheduler::now() { return coordinator_->clock().now(); }
+instant scheduler::now() { return virtual_->now(); }
 
 caf::actor_id scheduler::step(instant limit) {
   ++steps_;
-  const bool idle = all_quick() ? !coordinator_->has_job() : ready().empty();
+  const bool idle = all_quick() ? !virtual_->has_job() : ready().empty();
   if (idle || chance_.chance(impatience_)) {
     move_time(limit);
     return 0;
@@ -64,8 +55,8 @@ caf::actor_id scheduler::step(instant limit) {
 
 std::vector<size_t> scheduler::ready() {
   std::vector<size_t> positions;
-  for (size_t i = 0; i < coordinator_->jobs.size(); ++i) {
-    auto* actor = actor_of(coordinator_->jobs[i]);
+  for (size_t i = 0; i < virtual_->jobs().size(); ++i) {
+    auto* actor = actor_of(virtual_->jobs()[i]);
     const bool waits = actor != nullptr && (paused_.contains(actor->id()) || is_busy(*actor));
     if (!waits) positions.push_back(i);
   }
@@ -81,19 +72,17 @@ bool scheduler::is_busy(caf::scheduled_actor& actor) {
 }
 
 void scheduler::move_time(instant limit) {
-  auto& clock = coordinator_->clock();
   for (const auto& [id, slow] : slow_)
-    if (slow.done && *slow.done > clock.current_time) limit = std::min(limit, *slow.done);
-  const auto& due = clock.schedule();
-  if (due.empty() || due.begin()->first > limit)
-    clock.current_time = std::max(clock.current_time, limit);
+    if (slow.done && *slow.done > now()) limit = std::min(limit, *slow.done);
+  if (const auto due = virtual_->next_timeout(); !due || *due > limit)
+    virtual_->set_time(std::max(now(), limit));
   else
-    clock.trigger_timeout();
-  note(static_cast<uint64_t>(clock.current_time.time_since_epoch().count()));
+    virtual_->trigger_timeout();
+  note(static_cast<uint64_t>(now().time_since_epoch().count()));
 }
 
 caf::actor_id scheduler::run_one() {
-  auto& jobs = coordinator_->jobs;
+  auto& jobs = virtual_->jobs();
   const auto may_run = all_quick() ? std::vector<size_t>() : ready();
   const auto at = all_quick() ? chance_.below(jobs.size()) : chance_.one_of(may_run);
   const auto chosen = jobs.begin() + static_cast<ptrdiff_t>(at);
@@ -106,7 +95,7 @@ caf::actor_id scheduler::run_one() {
   TROUPE_SPAN(trace, "step", name << '#' << id << " t=" << now().time_since_epoch().count() / 1000);
   TROUPE_EVENT(trace) << "runs";
   if (const auto slow = slow_.find(id); slow != slow_.end()) slow->second.done.reset();
-  coordinator_->run_once();
+  virtual_->run_once();
   return id;
 }
 

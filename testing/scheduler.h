@@ -1,7 +1,7 @@
 // One actor system in which a seed decides every step: which actor handles its next message, and
 // when time moves. There are no threads and no real time.
 //
-// CAF's test_coordinator holds the actors that have messages. A step picks one of them and lets it
+// A virtual_system holds the actors that have messages. A step picks one of them and lets it
 // handle one message. When no actor has a message, time jumps to the next timeout; sometimes it
 // does so earlier, as if an actor were slow.
 #pragma once
@@ -13,10 +13,11 @@
 #include <set>
 #include <vector>
 
+#include "actors/compat/virtual_system.h"
+#include "caf/actor_registry.hpp"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/scheduled_actor.hpp"
-#include "caf/scheduler/test_coordinator.hpp"
 #include "testing/dice.h"
 
 namespace troupe::sim {
@@ -32,7 +33,7 @@ class scheduler {
   // destroyed.
   void drain();
 
-  caf::actor_system& system() { return *system_; }
+  caf::actor_system& system() { return virtual_->system(); }
   instant now();
 
   // Stops an actor while time goes on, like a disk that does not answer or a stopped process; its
@@ -56,7 +57,7 @@ class scheduler {
   uint64_t trace_hash() const { return trace_; }
   void note(uint64_t fact);
   uint64_t steps() const { return steps_; }
-  size_t running_actors() const { return system_->registry().running(); }
+  size_t running_actors() const { return virtual_->system().registry().running(); }
 
  private:
   struct config;
@@ -75,8 +76,7 @@ class scheduler {
 
   dice& chance_;
   std::unique_ptr<config> config_;
-  std::unique_ptr<caf::actor_system> system_;
-  caf::scheduler::test_coordinator* coordinator_;
+  std::unique_ptr<compat::virtual_system> virtual_;
   std::set<caf::actor_id> paused_;
   std::map<caf::actor_id, slow_actor> slow_;
   double impatience_ = 0;

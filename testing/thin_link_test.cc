@@ -4,10 +4,12 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/compat/actor.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/stateful_actor.hpp"
 #include "testing/cluster.h"
+#include "testing/type_ids.h"
 
 namespace troupe::sim {
 struct write_tick {};
@@ -44,7 +46,7 @@ struct writer_state {
 
 void write_some(caf::stateful_actor<writer_state>* self, load* l) {
   propose m;
-  m.id = request_id(++self->state.requests);
+  m.id = request_id(++compat::state_of(self).requests);
   const auto op = l->truth->begin_write(l->commands);
   for (const auto command : l->truth->commands_of(op))
     m.commands.add(encode_command(command, l->bytes));

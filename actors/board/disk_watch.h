@@ -22,7 +22,7 @@ disk_use look_at_files(const std::string& data_dir);
 class disk_watch {
  public:
   static constexpr const char* actor_name = "disk_watch";
-  using handle = caf::typed_actor<caf::reacts_to<tick>>;
+  using handle = caf::typed_actor<reacts_to<tick>>;
   struct options {
     std::string data_dir;
     std::shared_ptr<observed> board;

@@ -30,6 +30,19 @@ std::string_view to_string(waited how);
 // Judges the metrics. It must not throw, and is called often.
 using condition = std::function<bool(const metrics&)>;
 
+// Fulfils the future of a wait, once. The herald and the watchdog may both try.
+struct future_wait {
+  void end(waited how) {
+    if (!ended.exchange(true)) fulfil(how);
+  }
+  std::function<void(waited)> fulfil;
+  std::atomic<bool> ended = false;
+};
+struct wait_timeout {
+  duration after;
+  std::weak_ptr<future_wait> of;
+};
+
 class observed {
  public:
   static constexpr size_t most_waits = 4096;
@@ -40,18 +53,6 @@ class observed {
     duration patience;  // from the moment that the herald takes it
     absl::AnyInvocable<void(waited)> done;
     bool exempt = false;  // from most_waits: the watchdog's one
-  };
-  // Fulfils the future of a wait, once. The herald and the watchdog may both try.
-  struct future_wait {
-    void end(waited how) {
-      if (!ended.exchange(true)) fulfil(how);
-    }
-    std::function<void(waited)> fulfil;
-    std::atomic<bool> ended = false;
-  };
-  struct timeout {
-    duration after;
-    std::weak_ptr<future_wait> of;
   };
   // Called first with the present metrics, then after each change of role, leader, lease or life,
   // and at other times. Two changes in quick succession may make one call. It must not throw.
@@ -121,7 +122,7 @@ class observed {
   news close();
   std::atomic<bool> calling_back = false;
   // Tells the watchdog. Set before any wait.
-  std::function<void(timeout)> watch_timeout = [](const timeout&) {};
+  std::function<void(wait_timeout)> watch_timeout = [](const wait_timeout&) {};
 
  private:
   // The changes that listeners are called for.

@@ -134,7 +134,7 @@ void edge::submit(intake::load load, size_t& in_flight, Message message) {
   message.patience = bounded(until - now);
   options_.from->sent.emplace(id, std::move(load));
   ++in_flight;
-  const auto sent = self_->request(options_.server, caf::infinite, std::move(message));
+  auto sent = self_->request(options_.server, caf::infinite, std::move(message));
   deadlines_.add(self_, sent.id(), until);
   sent.then(
       [this, id, &in_flight, request = sent.id()](const outcome& o) {

@@ -70,7 +70,7 @@ void watchdog::ask_herald(instant now) {
   board_->when({[](const metrics&) { return true; }, duration::max(), call_back, /*exempt=*/true});
 }
 
-void watchdog::on_timeout(const observed::timeout& t) {
+void watchdog::on_timeout(const wait_timeout& t) {
   if (waits_.size() >= 2 * observed::most_waits)
     std::erase_if(waits_, [](const auto& wait) { return wait.second.expired(); });
   if (t.of.expired()) return;
@@ -96,7 +96,7 @@ watchdog_actor::behavior_type watchdog::behavior() {
       // Most calls are answered before the first look.
       [this](const wake&) { next_call_.set_by(self_, self_->clock().now() + interval); },
       [this](const errand_ptr& e) { e->run(self_); },
-      [this](const observed::timeout& t) { on_timeout(t); },
+      [this](const wait_timeout& t) { on_timeout(t); },
       [this](const tick& t) {
         if (next_call_.on_tick(self_, t)) look_at_calls();
         if (next_wait_.on_tick(self_, t)) look_at_waits();

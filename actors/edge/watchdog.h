@@ -22,8 +22,8 @@ namespace troupe {
 class errand;
 using errand_ptr = std::shared_ptr<errand>;
 
-using watchdog_actor = caf::typed_actor<caf::reacts_to<wake>, caf::reacts_to<errand_ptr>,
-                                        caf::reacts_to<observed::timeout>, caf::reacts_to<tick>>;
+using watchdog_actor = caf::typed_actor<reacts_to<wake>, reacts_to<errand_ptr>,
+                                        reacts_to<wait_timeout>, reacts_to<tick>>;
 
 // A request that the watchdog makes for a caller.
 class errand {
@@ -50,14 +50,14 @@ class watchdog {
  private:
   void look_at_calls();
   void ask_herald(instant now);
-  void on_timeout(const observed::timeout& t);
+  void on_timeout(const wait_timeout& t);
   void look_at_waits();
 
   handle::pointer self_;
   std::shared_ptr<intakes> calls_;
   std::shared_ptr<observed> board_;
   std::weak_ptr<void> herald_asked_;  // expires when the herald has made the callbacks
-  std::multimap<instant, std::weak_ptr<observed::future_wait>> waits_;
+  std::multimap<instant, std::weak_ptr<future_wait>> waits_;
   alarm next_call_, next_wait_;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/compat/actor.h"
 #include "actors/messages/lifetime.h"
 #include "caf/send.hpp"
 
@@ -139,8 +140,8 @@ void join::on_tick(const tick& t) {
 
 caf::behavior join_behavior(caf::stateful_actor<join_state>* self, join_options options) {
   lifetime::manage(self);
-  self->state.me = std::make_unique<join>(self, std::move(options));
-  auto* me = self->state.me.get();
+  compat::state_of(self).me = std::make_unique<join>(self, std::move(options));
+  auto* me = compat::state_of(self).me.get();
   return {[me](const tick& t) { me->on_tick(t); }};
 }
 

@@ -193,7 +193,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   // measured.
   const auto deadline = size ? timing().rpc_timeout(progress_.in_flight()) + timing().slowest_disk
                              : timing().rpc_timeout();
-  const auto sent = self_->request(options_.link, caf::infinite, std::move(request));
+  auto sent = self_->request(options_.link, caf::infinite, std::move(request));
   deadlines_.add(self_, sent.id(), now() + deadline);
   sent.then(
       [this, id = sent.id(), t = step.ticket](const core::append_reply& reply) {

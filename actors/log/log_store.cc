@@ -45,7 +45,7 @@ log_store::log_store(handle::pointer self, options o)
   if (status.ok()) status = find_memberships(storage_->purged().last.index.next());
   if (status.ok()) status = find_time();
   if (status.ok()) status = look_for_space();
-  if (!status.ok()) fail(status);
+  if (!status.ok()) static_cast<void>(fail(status));
   scrub_later();
 }
 
@@ -164,7 +164,7 @@ void log_store::on_sync() {
   measured.syncs.add(took);
   if (status.ok()) status = look_for_space();
   if (!status.ok()) {
-    fail(status);
+    static_cast<void>(fail(status));
     return;
   }
   finish(spans_);
@@ -299,11 +299,11 @@ void log_store::on_tick(const tick& t) {
     if (status.ok() && full_ && self_->clock().now() >= appended_ + last_writes)
       status = storage_->lend_room();
     if (status.ok()) status = look_for_space();
-    if (!status.ok()) fail(status);
+    if (!status.ok()) static_cast<void>(fail(status));
   }
   if (!scrub_again_.on_tick(self_, t)) return;
   if (const auto all_seen = storage_->scrub(scrub_chunk); !all_seen.ok()) {
-    fail(all_seen.status());
+    static_cast<void>(fail(all_seen.status()));
     return;
   }
   scrub_later();

@@ -57,8 +57,8 @@ TEST_F(log_store_damage_test, a_disk_that_fails_while_it_restores_ends_the_node)
 
 TEST_F(log_store_damage_test, the_disk_is_checked_at_the_rate_that_was_asked_for) {
   using namespace std::chrono_literals;
-  const auto until = scheduler().clock().now() + 100s;
-  while (scheduler().clock().now() < until && scheduler().trigger_timeout()) scheduler().run();
+  const auto until = scheduler().now() + 100s;
+  while (scheduler().now() < until && scheduler().trigger_timeout()) scheduler().run();
   EXPECT_GE(disk_->scrubbed, KiB(64 * 90).value);
   EXPECT_LE(disk_->scrubbed, KiB(64 * 110).value);
 }

@@ -4,13 +4,13 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/compat/virtual_system.h"
 #include "actors/log/log_store.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/node.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/event_based_actor.hpp"
-#include "caf/scheduler/test_coordinator.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "storage/memory_storage.h"
 #include "storage/test_batches.h"
@@ -103,27 +103,16 @@ using pending = std::shared_ptr<answer_to<Reply>>;
 class log_store_fixture : public testing::Test {
  protected:
   struct config : caf::actor_system_config {
-    config() {
-      prepare(*this);
-      set("scheduler.policy", caf::atom("testing"));
-    }
+    config() { prepare(*this); }
   };
 
-  log_store_fixture() {
-    system_.await_actors_before_shutdown(false);
-    scheduler().run();
-  }
+  log_store_fixture() { scheduler().run(); }
   ~log_store_fixture() override {
     store_ = nullptr;
-    do {
-      scheduler().run();
-      scheduler().clock().cancel_all();
-    } while (scheduler().has_job());
+    scheduler().drain();
   }
 
-  caf::scheduler::test_coordinator& scheduler() {
-    return dynamic_cast<caf::scheduler::test_coordinator&>(system_.scheduler());
-  }
+  compat::virtual_system& scheduler() { return time_; }
 
   // Puts the request into the store's mailbox, and handles nothing yet.
   template <class Reply, class Request>
@@ -160,14 +149,15 @@ class log_store_fixture : public testing::Test {
 
   std::shared_ptr<fake_storage> disk_ = std::make_shared<fake_storage>();
   config config_;
-  caf::actor_system system_{config_};
+  compat::virtual_system time_{config_};
+  caf::actor_system& system_ = time_.system();
   std::shared_ptr<observed> board_ = std::make_shared<observed>();
   log_store_actor store_ =
       system_.spawn(as_actor<log_store>, log_store::options{disk_, {}, board_, KiB(64)});
 
  private:
   void bring_to_front(const caf::actor& a) {
-    auto& jobs = scheduler().jobs;
+    auto& jobs = scheduler().jobs();
     const auto id = a.id();
     const auto it = std::find_if(jobs.begin(), jobs.end(), [id](caf::resumable* job) {
       const auto* actor = dynamic_cast<const caf::local_actor*>(job);

@@ -2,27 +2,21 @@
 // exits before it takes the message, or has exited. CAF does that only for requests.
 #pragma once
 
-#include <utility>
-
+#include "actors/compat/actor.h"
 #include "actors/messages/errors.h"
-#include "caf/mailbox_element.hpp"
 
 namespace troupe {
 
-// Returns `mail`, or for such a message a wrapper that answers with `refusal` unless somebody
-// answers or delegates it.
-caf::mailbox_element_ptr always_answered(caf::mailbox_element_ptr mail, raft_errc refusal);
+// Null for any other message.
+compat::refusal refusal_of_call(const compat::content& message, raft_errc code);
+
+template <raft_errc Code>
+compat::refusal refuse_call(const compat::content& message) {
+  return refusal_of_call(message, Code);
+}
 
 // `Base` is the CAF class of an actor that takes both messages.
 template <class Base, raft_errc Refusal>
-class answering : public Base {
- public:
-  using Base::Base;
-  using Base::enqueue;
-
-  void enqueue(caf::mailbox_element_ptr mail, caf::execution_unit* context) override {
-    Base::enqueue(always_answered(std::move(mail), Refusal), context);
-  }
-};
+using answering = compat::answering<Base, refuse_call<Refusal>>;
 
 }  // namespace troupe

@@ -14,7 +14,7 @@
 //
 // A class that is always done soon says so with `static constexpr bool is_quick = true`: it waits
 // for nothing and runs nobody else's code. The thread of the sockets then runs such an actor itself
-// (actors/network/scheduler.h).
+// (actors/compat/io.h).
 //
 // A class that takes the writes and reads of clients has `static constexpr raft_errc after_exit`:
 // the outcome of those that it does not take any more (answering.h).
@@ -30,44 +30,38 @@
 namespace troupe {
 
 template <class Class>
-struct actor_state {
-  static inline const char* name = Class::actor_name;
-  std::unique_ptr<Class> me;
-};
-
-class quick_actor {
- protected:
-  virtual ~quick_actor() = default;
-};
-
-template <class Class>
 struct base_of {
-  using type = typename Class::handle::template stateful_base<actor_state<Class>>;
+  using type = compat::actor_base<typename Class::handle::base>;
 };
 template <class Class>
 requires requires { Class::after_exit; }
 struct base_of<Class> {
-  using type = answering<typename Class::handle::template stateful_base<actor_state<Class>>,
-                         Class::after_exit>;
+  using type = answering<typename Class::handle::base, Class::after_exit>;
 };
-template <class Class>
-using plain_base = typename base_of<Class>::type;
-template <class Class>
-struct quick_base final : plain_base<Class>, quick_actor {
-  using plain_base<Class>::plain_base;
-};
+
 template <class Class>
 inline constexpr bool is_quick_class = requires {
   requires Class::is_quick;
 };
+template <class Class, class Base = typename base_of<Class>::type>
+using caf_base = std::conditional_t<is_quick_class<Class>, compat::quick<Base>, Base>;
+
+// The CAF actor around an object of the class.
 template <class Class>
-using actor_base = std::conditional_t<is_quick_class<Class>, quick_base<Class>, plain_base<Class>>;
+struct actor_of final : caf_base<Class> {
+  explicit actor_of(caf::actor_config& config) : caf_base<Class>(config) {}
+
+  const char* name() const override { return Class::actor_name; }
+  void on_exit() override { me.reset(); }
+
+  std::unique_ptr<Class> me;
+};
 
 template <class Class>
-typename Class::handle::behavior_type as_actor(actor_base<Class>* self, typename Class::options o) {
+typename Class::handle::behavior_type as_actor(actor_of<Class>* self, typename Class::options o) {
   lifetime::manage(self);
-  self->state.me = std::make_unique<Class>(self, std::move(o));
-  return self->state.me->behavior();
+  self->me = std::make_unique<Class>(self, std::move(o));
+  return self->me->behavior();
 }
 
 }  // namespace troupe

@@ -1,13 +1,12 @@
 #include "actors/messages/errors.h"
 
-#include "caf/actor_system_config.hpp"
-#include "caf/atom.hpp"
+#include "actors/compat/errors.h"
 #include "caf/sec.hpp"
 
 namespace troupe {
 namespace {
 
-constexpr caf::atom_value category = caf::atom("raft");
+constexpr char category[] = "raft";
 
 }  // namespace
 
@@ -57,22 +56,36 @@ std::string_view to_string(raft_errc code) {
   return "unknown error";
 }
 
-caf::error make_error(raft_errc code) {
-  return {static_cast<uint8_t>(code), category, caf::make_message(std::string(to_string(code)))};
+caf::error make_error(raft_errc code) { return make_error(code, std::string(to_string(code))); }
+
+caf::error make_error(raft_errc code, std::string text) {
+  return compat::from_plain({static_cast<uint8_t>(code), category, std::move(text)});
+}
+
+// The errors of 3e732a3 and 6c8345e have no text.
+std::string to_text(const caf::error& error) {
+  const auto plain = compat::to_plain(error);
+  if (plain.category != category) return compat::render(error);
+  return "raft: " +
+         (plain.text.empty() ? std::string(to_string(raft_errc(plain.code))) : plain.text);
 }
 
 void add_error_texts(caf::actor_system_config& config) {
-  config.add_error_category(category, [](uint8_t code, caf::atom_value, const caf::message& text) {
-    return "raft: " + (text.match_elements<std::string>()
-                           ? text.get_as<std::string>(0)
-                           : std::string(to_string(static_cast<raft_errc>(code))));
-  });
+  compat::add_category(config, category, to_text);
+}
+
+bool is_raft_error(const caf::error& error) { return compat::to_plain(error).category == category; }
+
+bool operator==(const caf::error& error, raft_errc code) {
+  const auto plain = compat::to_plain(error);
+  return plain.code == static_cast<uint8_t>(code) && (!error || plain.category == category);
 }
 
 raft_errc code_of(const caf::error& error, raft_errc otherwise) {
   // An actor of an older version, which has no handler for the message.
   if (error == caf::sec::unexpected_message) return raft_errc::invalid;
-  return error.category() == category ? static_cast<raft_errc>(error.code()) : otherwise;
+  const auto plain = compat::to_plain(error);
+  return plain.category == category ? static_cast<raft_errc>(plain.code) : otherwise;
 }
 
 }  // namespace troupe

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "caf/error.hpp"
@@ -41,12 +42,17 @@ inline constexpr raft_errc last_raft_errc = raft_errc::purged;  // the greatest
 // One or two plain words, for logs and error texts.
 std::string_view to_string(raft_errc code);
 
-// The code as a CAF error of category "raft". Its context is the code's text, so that programs
-// without Troupe can print it.
+// The code as a CAF error of category "raft" (compat/errors.h). It has a text, by default that of
+// the code, so that programs without Troupe can print it.
 caf::error make_error(raft_errc code);
-// Lets actor_system::render print such errors as "raft: outcome unknown".
+caf::error make_error(raft_errc code, std::string text);
+// "raft: outcome unknown" for such an error, and any other as CAF prints it.
+std::string to_text(const caf::error& error);
+// Lets the actor system of CAF 0.17 render them like that.
 void add_error_texts(caf::actor_system_config& config);
+bool is_raft_error(const caf::error& error);
 // The code in a CAF error of category "raft"; `otherwise` for any other error.
 raft_errc code_of(const caf::error& error, raft_errc otherwise);
+bool operator==(const caf::error& error, raft_errc code);
 
 }  // namespace troupe

@@ -2,39 +2,23 @@
 // names on the wire (node.cc), what a peer_link relays, and what the simulation carries.
 //
 // A new request needs its structs in messages.h, its header in proto/wire.proto, encode and decode
-// in a wire_*.cc, a line at the end of this list, and a handler in the server. Nodes of older
-// versions do not get it (peer_link.h).
+// in a wire_*.cc, a line at the end of this list and of type_ids.h, and a handler in the server.
+// Nodes of older versions do not get it (peer_link.h).
 #pragma once
 
 #include <type_traits>
 
+#include "actors/compat/signatures.h"
 #include "actors/core/messages.h"
-#include "caf/replies_to.hpp"
+#include "actors/messages/type_ids.h"
 
 namespace troupe {
-
-struct propose;
-struct read;
-struct outcome;
-struct committed;
-struct status_request;
-struct status;
-struct admin_request;
-struct admin_reply;
-struct initialize;
-struct done;
-struct hash_log;
-struct log_hash;
-struct backup_request;
-struct backup_reply;
-struct fetch_request;
-struct fetch_reply;
 
 template <class Request, class Reply>
 struct exchange {
   using request = Request;
   using reply = Reply;
-  using signature = typename caf::replies_to<Request>::template with<Reply>;
+  using signature = typename replies_to<Request>::template with<Reply>;
 };
 
 template <class... Exchange>

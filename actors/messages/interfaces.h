@@ -12,9 +12,6 @@
 
 namespace troupe {
 
-using caf::reacts_to;
-using caf::replies_to;
-
 // The interface of a node for other nodes and for their clients: it takes every request of
 // exchanges.h. A server implements it, and so does a peer_link, which stands in for a remote
 // server.

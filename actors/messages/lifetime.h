@@ -11,11 +11,6 @@
 
 namespace troupe::lifetime {
 
-void prepare(caf::actor_system_config& config);
-
-// Whether actors of this system may be detached.
-bool has_threads(caf::actor_system& system);
-
 // Each of Troupe's actors calls this when it starts.
 void manage(caf::local_actor* self);
 

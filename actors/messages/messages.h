@@ -26,6 +26,7 @@
 #include "actors/messages/snapshot_messages.h"
 #include "actors/messages/snapshot_progress.h"
 #include "actors/messages/subscription_messages.h"
+#include "actors/messages/type_ids.h"
 #include "actors/messages/usage.h"
 #include "proto/batch.h"
 #include "proto/ids.h"

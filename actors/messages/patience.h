@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "caf/message_id.hpp"
+#include "actors/compat/mail.h"
 #include "caf/sec.hpp"
 #include "proto/ids.h"
 
@@ -17,8 +17,8 @@ constexpr duration bounded(duration patience) {
 // Ends a request that `self` has sent with `caf::infinite`, as CAF does when a timeout is over.
 template <class Self>
 void give_up(Self* self, caf::message_id response) {
-  self->enqueue(self->ctrl(), response, caf::make_message(make_error(caf::sec::request_timeout)),
-                self->context());
+  compat::enqueue(self->ctrl(), self->ctrl(), response, caf::error(caf::sec::request_timeout),
+                  self->context());
 }
 
 }  // namespace troupe

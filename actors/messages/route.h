@@ -10,11 +10,8 @@
 
 #include <memory>
 
+#include "actors/compat/mail.h"
 #include "caf/actor_cast.hpp"
-#include "caf/actor_control_block.hpp"
-#include "caf/mailbox_element.hpp"
-#include "caf/message_id.hpp"
-#include "caf/response_promise.hpp"
 
 namespace troupe {
 
@@ -28,9 +25,12 @@ class route {
   // `dropped`, a reply or a caf::error, is the answer when nobody gives another one.
   template <class Self, class Reply>
   static route of_current(Self* self, Reply dropped) {
-    auto promise = self->make_response_promise();
+    // Not by way of a promise: CAF 1.x answers one that is dropped with an error.
+    auto* mail = self->current_mailbox_element();
     route r;
-    r.way_ = std::make_shared<way_of<Reply>>(promise.source(), promise.id(), std::move(dropped));
+    if (mail != nullptr && !mail->mid.is_response() && !mail->mid.is_answered())
+      r.way_ =
+          std::make_shared<way_of<Reply>>(std::move(mail->sender), mail->mid, std::move(dropped));
     return r;
   }
 
@@ -38,10 +38,8 @@ class route {
   template <class Self, class T>
   void deliver(Self* self, T&& answer) const {
     if (!way_ || !way_->to) return;
-    way_->to->enqueue(
-        caf::make_mailbox_element(caf::actor_cast<caf::strong_actor_ptr>(self),
-                                  way_->id.response_id(), {}, std::forward<T>(answer)),
-        self->context());
+    compat::enqueue(way_->to, self->ctrl(), way_->id.response_id(), std::forward<T>(answer),
+                    self->context());
     way_->to = nullptr;
   }
 
@@ -56,9 +54,8 @@ class route {
   template <class Self, class T>
   void tell(Self* self, T&& news) const {
     if (!way_ || !way_->to) return;
-    way_->to->enqueue(caf::make_mailbox_element(caf::actor_cast<caf::strong_actor_ptr>(self),
-                                                caf::make_message_id(), {}, std::forward<T>(news)),
-                      self->context());
+    compat::enqueue(way_->to, self->ctrl(), caf::make_message_id(), std::forward<T>(news),
+                    self->context());
   }
 
  private:
@@ -68,8 +65,7 @@ class route {
     template <class T>
     void say_at_end(T&& answer) {
       if (!to) return;
-      to->enqueue(caf::make_mailbox_element(nullptr, id.response_id(), {}, std::forward<T>(answer)),
-                  nullptr);
+      compat::enqueue(to, nullptr, id.response_id(), std::forward<T>(answer), nullptr);
       to = nullptr;
     }
 

@@ -3,8 +3,7 @@
 
 #include <utility>
 
-#include "caf/actor_control_block.hpp"
-#include "caf/mailbox_element.hpp"
+#include "actors/compat/mail.h"
 
 namespace troupe {
 
@@ -12,9 +11,8 @@ namespace troupe {
 template <class Self, class Message>
 void tell(Self* self, const caf::strong_actor_ptr& whom, Message&& m) {
   if (whom)
-    whom->enqueue(caf::make_mailbox_element(self->ctrl(), caf::make_message_id(), {},
-                                            std::forward<Message>(m)),
-                  self->context());
+    compat::enqueue(whom, self->ctrl(), caf::make_message_id(), std::forward<Message>(m),
+                    self->context());
 }
 
 }  // namespace troupe

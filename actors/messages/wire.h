@@ -2,13 +2,14 @@
 // the payload, unchanged. CAF's own positional serialisation never encodes their fields, so a new
 // field does not break an older reader.
 //
-// Include this file wherever such a message is sent or handled; messages.h does. CAF drops a
-// message that cannot be decoded, and closes its connection.
+// Include this file wherever such a message is sent or handled; messages.h does.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
+#include "actors/compat/inspect.h"
 #include "actors/messages/exchanges.h"
 #include "caf/allowed_unsafe_message_type.hpp"
 #include "caf/error.hpp"
@@ -37,36 +38,34 @@ parts encode(const Message& m);
 template <class Message>
 bool decode(received bytes, Message& m);
 
+// For a program that publishes a node's actors with CAF's own broker. On CAF 0.17 these are the
+// bytes of actors/network/basp.h.
 template <class Inspector>
-caf::error save(Inspector& f, parts p) {
+bool save(Inspector& f, parts p) {
   auto count = static_cast<uint32_t>(p.payloads.size());
-  if (caf::error e = f(p.header, count)) return e;
-  for (const std::string* payload : p.payloads)
-    if (caf::error e = f(const_cast<std::string&>(*payload))) return e;
-  return {};
+  return compat::apply(f, p.header, count) &&
+         std::ranges::all_of(p.payloads, [&](const std::string* payload) {
+           return compat::apply(f, const_cast<std::string&>(*payload));
+         });
 }
 
 template <class Inspector>
-caf::error load(Inspector& f, received& r) {
+bool load(Inspector& f, received& r) {
   uint32_t count = 0;
-  if (caf::error e = f(r.header, count)) return e;
-  if (count > max_payloads) return caf::sec::invalid_argument;
+  if (!compat::apply(f, r.header, count) || count > max_payloads) return false;
   r.payloads.resize(count);
-  for (std::string& payload : r.payloads)
-    if (caf::error e = f(payload)) return e;
-  return {};
+  return std::ranges::all_of(r.payloads, [&](std::string& p) { return compat::apply(f, p); });
 }
 
 template <class Inspector, class T>
-typename Inspector::result_type apply(Inspector& f, T& m) {
-  if constexpr (std::is_void_v<typename Inspector::result_type>) {
-    return f(std::string("..."));  // CAF asks for a text only in its own logs
-  } else if constexpr (Inspector::writes_state) {
+compat::inspected<Inspector> apply(Inspector& f, T& m) {
+  if constexpr (compat::is_loading<Inspector>) {
     received r;
-    if (caf::error e = load(f, r)) return e;
-    return decode(std::move(r), m) ? caf::error{} : caf::error{caf::sec::invalid_argument};
+    return compat::result<Inspector>(load(f, r) && decode(std::move(r), m));
   } else {
-    return save(f, encode(m));
+    std::string dots = "...";  // CAF asks for a text only in its own logs
+    return compat::result<Inspector>(compat::prints(f) ? compat::apply(f, dots)
+                                                       : save(f, encode(m)));
   }
 }
 
@@ -74,13 +73,15 @@ typename Inspector::result_type apply(Inspector& f, T& m) {
 
 // CAF finds these by the namespace of the message.
 template <class Inspector, class T>
-requires between_nodes<T>
-typename Inspector::result_type inspect(Inspector& f, T& m) { return wire::apply(f, m); }
+requires between_nodes<T> compat::inspected<Inspector> inspect(Inspector& f, T& m) {
+  return wire::apply(f, m);
+}
 
 namespace core {
 template <class Inspector, class T>
-requires between_nodes<T>
-typename Inspector::result_type inspect(Inspector& f, T& m) { return wire::apply(f, m); }
+requires between_nodes<T> compat::inspected<Inspector> inspect(Inspector& f, T& m) {
+  return wire::apply(f, m);
+}
 }  // namespace core
 
 // All other messages of this namespace stay in their process.

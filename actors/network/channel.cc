@@ -5,14 +5,13 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/compat/io.h"
+#include "actors/compat/system.h"
 #include "actors/messages/errors.h"
 #include "actors/messages/lifetime.h"
-#include "actors/network/proxy.h"
-#include "actors/network/vocabulary.h"
+#include "actors/network/versions.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
-#include "caf/defaults.hpp"
-#include "caf/io/basp/version.hpp"
 #include "caf/io/middleman.hpp"
 #include "proto/batch.h"
 #include "proto/trace.h"
@@ -20,7 +19,7 @@
 namespace troupe {
 namespace {
 
-using caf::io::basp::message_type;
+using basp::frame_type;
 
 // The largest message is one batch of entries, or several small ones.
 constexpr byte_count most_message(2 * batch::max_size);
@@ -30,6 +29,9 @@ constexpr byte_count most_unsent = MiB(256);
 // Reads go up to this size inside a large message, and else up to the other.
 constexpr size_t large_read = 256 << 10, small_read = 16 << 10;
 
+// A buffer that has grown beyond this is freed after its message.
+constexpr size_t max_idle_buffer = 16 << 20;
+
 // How long the last bytes may take on their way out: an empty socket takes them at once.
 constexpr auto linger = std::chrono::milliseconds(20);
 
@@ -38,8 +40,8 @@ constexpr auto heartbeat_interval = std::chrono::milliseconds(100);
 // Releases that use CAF's broker insist on an identifier that they know: CAF's default, or that of
 // their host program.
 std::vector<std::string> applications_of(const caf::actor_system_config& config) {
-  const auto& usual = caf::defaults::middleman::app_identifiers;
-  auto all = get_or(config, "middleman.app-identifiers", usual);
+  const std::vector<std::string> usual = {"generic-caf-app"};
+  auto all = get_or(config, compat::setting("middleman.app-identifiers"), usual);
   if (all != usual) all.insert(all.end(), usual.begin(), usual.end());
   return all;
 }
@@ -53,7 +55,8 @@ channel::channel(caf::actor_config& config, options o)
       encryption_(accepted_ ? encryption::accept(options_.here->security)
                             : encryption::to(options_.address, options_.here->security)),
       reader_(most_message),
-      last_heard_(clock().now()) {}
+      last_heard_(clock().now()),
+      tick_due_(last_heard_) {}
 
 caf::behavior channel::make_behavior() {
   lifetime::manage(this);
@@ -69,13 +72,13 @@ caf::behavior channel::make_behavior() {
     configure_read(socket_, caf::io::receive_policy::at_most(small_read));
     ack_writes(socket_, true);
     if (!accepted_) greet();
-    on_tick(clock().now());
+    on_tick();
   }
   return {
       [this](const caf::io::new_data_msg& m) { on_data(m); },
       [this](const caf::io::data_transferred_msg& m) { caf_sends_ = m.remaining != 0; },
       [this](const caf::io::connection_closed_msg&) { on_closed(); },
-      [this](caf::tick_atom, instant due) { on_tick(due); },
+      [this](caf::tick_atom) { on_tick(); },
       [this](caf::connect_atom) -> caf::result<greeting> {
         if (greeting_) return *std::exchange(greeting_, std::nullopt);
         return opener_ = make_response_promise();
@@ -92,7 +95,8 @@ caf::behavior channel::make_behavior() {
 
 void channel::on_data(const caf::io::new_data_msg& m) {
   last_heard_ = clock().now();
-  const auto arrived = encryption_.decrypt({m.buf.data(), m.buf.size()}, wr_buf(socket_));
+  const auto arrived = encryption_.decrypt(compat::view_of(m.buf), wire_);
+  send_wire();  // what the TLS session itself has to say
   if (!arrived.ok()) return end(std::string(arrived.status().message()));
   auto bytes = *arrived;
   while (stage_ != stage::ending) {
@@ -103,7 +107,7 @@ void channel::on_data(const caf::io::new_data_msg& m) {
       end("what was sent is not CAF's protocol");
   }
   if (!encryption_.status().ok()) return end(std::string(encryption_.status().message()));
-  if (encryption_.on()) send_output();  // what the session itself has to say
+  if (encryption_.on()) send_output();  // what waited for its handshake
   const bool large = reader_.missing() > small_read;
   configure_read(socket_, caf::io::receive_policy::at_most(large ? large_read : small_read));
 }
@@ -117,9 +121,9 @@ void channel::on_closed() {
 // Each side sends one handshake. The one who has connected speaks first.
 bool channel::on_handshake() {
   const auto& header = reader_.header();
-  const auto expected = accepted_ ? message_type::client_handshake : message_type::server_handshake;
-  if (header.operation != expected) return false;
-  if (!accepted_ && header.operation_data != caf::io::basp::version) return false;
+  const auto expected = accepted_ ? frame_type::client_handshake : frame_type::server_handshake;
+  if (header.type != expected) return false;
+  if (!accepted_ && header.data != basp::version) return false;
   auto theirs =
       basp::read_handshake(reader_.payload(), accepted_ ? basp::side::client : basp::side::server);
   if (!theirs) return false;
@@ -134,8 +138,7 @@ bool channel::on_handshake() {
   } else if (theirs->server == 0) {
     answer({nullptr, {}, "nobody is published there"});
   } else {
-    // CAF compares handles by node and id. Under the alias, the proxies of two connections differ.
-    remote_server_ = proxy::make(system(), address(), alias_, theirs->server);
+    remote_server_ = proxy::make(system(), address(), proxies_, theirs->server);
     answer({remote_server_, std::move(theirs->interface), {}});
   }
   return true;
@@ -160,68 +163,66 @@ std::string channel::objection_to(const hello& theirs) const {
 
 bool channel::on_message() {
   const auto& header = reader_.header();
-  switch (header.operation) {
-    case message_type::direct_message:
+  switch (header.type) {
+    case frame_type::direct_message:
       break;
-    case message_type::down_message:
-      if (remote_server_ && header.source_actor == remote_server_->id()) end("the node has ended");
+    case frame_type::down_message:
+      if (remote_server_ && header.from == remote_server_->id()) end("the node has ended");
       return true;
-    case message_type::monitor_message:   // it hears of the end of each asker anyway
-    case message_type::client_handshake:  // CAF repeats it to select a connection
-    case message_type::heartbeat:
+    case frame_type::monitor_message:   // it hears of the end of each asker anyway
+    case frame_type::client_handshake:  // CAF repeats it to select a connection
+    case frame_type::heartbeat:
       return true;
     default:
       return false;
   }
   // CAF's broker looks for a service to spawn actors, by its name.
-  if (header.has(header.named_receiver_flag)) return true;
-  const auto id = caf::make_message_id(header.operation_data);
-  const auto kind = kind_of(reader_.payload());
-  const auto& server = options_.here->server;
-  if (kind == spoken::unknown || (kind == spoken::request && !server)) {
+  if ((header.flags & basp::header::named_receiver) != 0) return true;
+  const auto id = caf::make_message_id(header.data);
+  auto content = basp::read_content(reader_.payload());
+  if (!content || (content->is == basp::role::request && !options_.here->server))
     refuse_request();
-  } else if (kind == spoken::request) {
-    if (!id.is_response()) deliver(caf::actor_cast<caf::strong_actor_ptr>(server));
-  } else if (kind == spoken::reply ? id.is_response() : id.is_async()) {
-    // Any other actor would take a reply for that of its own request, or exit on an error.
-    if (const auto it = askers_.find(header.dest_actor); it != askers_.end()) deliver(it->second);
-  }
+  else if (const auto receiver = receiver_of(content->is, id))
+    compat::enqueue(receiver, remote_sender(), id, std::move(content->message), context());
   return true;
 }
 
-void channel::deliver(const caf::strong_actor_ptr& receiver) {
-  auto content = basp::read_content(reader_.payload(), context());
-  if (!content) return refuse_request();
-  receiver->enqueue(remote_sender(), caf::make_message_id(reader_.header().operation_data),
-                    *std::move(content), context());
+// Null: the message is dropped.
+caf::strong_actor_ptr channel::receiver_of(basp::role role, caf::message_id id) const {
+  if (role == basp::role::request)
+    return id.is_response() ? nullptr
+                            : caf::actor_cast<caf::strong_actor_ptr>(options_.here->server);
+  // Any other actor would take a reply for that of its own request, or exit on an error.
+  const auto it = askers_.find(reader_.header().to);
+  const bool expected = role == basp::role::reply ? id.is_response() : id.is_async();
+  return expected && it != askers_.end() ? it->second : nullptr;
 }
 
 // Whoever sent a request gets an answer, also when this version does not know the request.
 void channel::refuse_request() {
   const auto& header = reader_.header();
-  const auto id = caf::make_message_id(header.operation_data);
-  if (!id.is_request() || header.source_actor == 0) return;
-  forward({0, header.source_actor, id.response_id(),
-           caf::make_message(make_error(raft_errc::invalid))});
+  const auto id = caf::make_message_id(header.data);
+  if (!id.is_request() || header.from == 0) return;
+  forward({0, header.from, id.response_id(), caf::make_message(make_error(raft_errc::invalid))});
 }
 
 // A proxy lives as long as the request that names it, so the other side cannot fill a table here.
 // Most connections have one sender.
 caf::strong_actor_ptr channel::remote_sender() {
-  const auto id = reader_.header().source_actor;
+  const auto id = reader_.header().from;
   if (id == 0) return nullptr;
   if (!last_sender_ || last_sender_->id() != id)
-    last_sender_ = proxy::make(system(), address(), alias_, id);
+    last_sender_ = proxy::make(system(), address(), proxies_, id);
   return last_sender_;
 }
 
 // -- what is sent ---------------------------------------------------------------------------------
 
 void channel::forward(const basp::envelope& m) {
-  auto error = stage_ == stage::open ? basp::write_message(output(), context(), m)
-                                     : make_error(caf::sec::request_receiver_down);
-  if (m.from != 0 && error)
-    make_response_promise().deliver(std::move(error));
+  const bool open = stage_ == stage::open, sent = open && basp::write_message(output(), m);
+  if (m.from != 0 && !sent)
+    make_response_promise().deliver(open ? make_error(raft_errc::invalid)
+                                         : make_error(caf::sec::request_receiver_down));
   else if (m.from != 0 && askers_.try_emplace(m.from, current_sender()).second)
     monitor(current_sender());
   send_output();
@@ -236,25 +237,33 @@ void channel::on_down(const caf::down_msg& m) {
   send_output();
 }
 
-basp::buffer& channel::output() { return encryption_.on() ? unencrypted_ : wr_buf(socket_); }
+basp::buffer& channel::output() { return encryption_.on() ? unencrypted_ : wire_; }
 
-// A round of CAF's loop for each message would cost more than the message. CAF sends only what the
-// kernel does not take at once.
 void channel::send_output() {
-  if (!valid(socket_)) return;
-  auto& bytes = wr_buf(socket_);
   if (!unencrypted_.empty()) {
-    const auto s = encryption_.encrypt({unencrypted_.data(), unencrypted_.size()}, bytes);
+    const auto s = encryption_.encrypt({unencrypted_.data(), unencrypted_.size()}, wire_);
     unencrypted_.clear();
     if (!s.ok()) end(std::string(s.message()));
   }
-  if (!caf_sends_ && !bytes.empty()) {
-    const auto sent = ::send(static_cast<int>(socket_.id()), bytes.data(), bytes.size(),
+  send_wire();
+}
+
+// A round of CAF's loop for each message would cost more than the message. CAF sends only what the
+// kernel does not take at once.
+void channel::send_wire() {
+  std::string_view rest(wire_.data(), valid(socket_) ? wire_.size() : 0);
+  if (!caf_sends_ && !rest.empty()) {
+    const auto sent = ::send(static_cast<int>(socket_.id()), rest.data(), rest.size(),
                              MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (sent > 0) bytes.erase(bytes.begin(), bytes.begin() + sent);
+    if (sent > 0) rest.remove_prefix(sent);
   }
-  caf_sends_ |= !bytes.empty();
-  if (caf_sends_) flush(socket_);
+  if (!rest.empty()) {
+    caf_sends_ = true;
+    write(socket_, rest.size(), rest.data());
+    flush(socket_);
+  }
+  wire_.clear();
+  if (wire_.capacity() > max_idle_buffer) wire_.shrink_to_fit();
 }
 
 void channel::greet(const std::string& refusal) {
@@ -262,7 +271,7 @@ void channel::greet(const std::string& refusal) {
   mine.applications = applications_of(config());
   if (options_.here->server && refusal.empty()) {
     mine.server = options_.here->server.id();
-    mine.interface = system().message_types<peer_actor>();
+    mine.interface = own_interface();
   }
   basp::write_handshake(output(), accepted_ ? basp::side::server : basp::side::client, mine);
   send_output();
@@ -270,18 +279,18 @@ void channel::greet(const std::string& refusal) {
 
 // What arrived while this process was held up is not read yet, so only the time until the tick was
 // due counts as silence.
-void channel::on_tick(instant due) {
+void channel::on_tick() {
   if (stage_ == stage::ending) return;
   // The opener of a channel has a deadline of its own for the greeting.
-  if (due - last_heard_ > options_.here->timeout && (accepted_ || stage_ == stage::open))
+  if (tick_due_ - last_heard_ > options_.here->timeout && (accepted_ || stage_ == stage::open))
     return end("silent for too long");
   if (wr_buf(socket_).size() > most_unsent.value) return end("it does not read what it is sent");
   if (stage_ == stage::open) {
-    basp::write_heartbeat(output());
+    basp::write_frame(output(), {frame_type::heartbeat}, {});
     send_output();
   }
-  const instant next = clock().now() + heartbeat_interval;
-  scheduled_send(this, next, caf::tick_atom_v, next);
+  tick_due_ = clock().now() + heartbeat_interval;
+  scheduled_send(this, tick_due_, caf::tick_atom_v);
 }
 
 // -- begin and end --------------------------------------------------------------------------------

@@ -11,7 +11,7 @@
 // A channel uses none of the middleman's settings or routes. It has its own heartbeats and timeout,
 // and its own CAF node id, so no broker takes it for another connection of the same process.
 //
-// The channel checks each frame before CAF parses it: a stranger can send requests to the node's
+// The channel parses each frame itself: a stranger can send requests to the node's
 // server, replies to those who have asked other nodes, and nothing else. A connection is alive
 // while bytes arrive, however large the message is that they belong to.
 #pragma once
@@ -29,6 +29,7 @@
 #include "actors/network/basp.h"
 #include "actors/network/encryption.h"
 #include "actors/network/frame_reader.h"
+#include "actors/network/proxy.h"
 #include "actors/network/refusals.h"
 #include "caf/io/broker.hpp"
 
@@ -92,14 +93,15 @@ class channel final : public caf::io::broker {
   bool on_handshake();
   std::string objection_to(const hello& theirs) const;
   bool on_message();
-  void deliver(const caf::strong_actor_ptr& receiver);
+  caf::strong_actor_ptr receiver_of(basp::role role, caf::message_id id) const;
   void refuse_request();
   caf::strong_actor_ptr remote_sender();
   void forward(const basp::envelope& m);
   void on_down(const caf::down_msg& m);
   basp::buffer& output();
   void send_output();
-  void on_tick(instant due);
+  void send_wire();
+  void on_tick();
   void greet(const std::string& refusal = {});
   void end(const std::string& why);
   void hang_up();
@@ -110,16 +112,17 @@ class channel final : public caf::io::broker {
   caf::io::connection_handle socket_;
   std::string who_;  // the other side's address
   encryption encryption_;
-  basp::buffer unencrypted_;  // to be sent
-  bool caf_sends_ = false;    // what the kernel did not take
+  basp::buffer unencrypted_, wire_;  // to be sent
+  bool caf_sends_ = false;           // what the kernel did not take
   stage stage_ = stage::greeting;
   frame_reader reader_;
-  const caf::node_id alias_ = basp::random_node_id();  // of this side
-  caf::node_id other_;
+  const basp::node_name alias_ = basp::random_node_name();  // of this side
+  const caf::node_id proxies_ = proxy::node_of(alias_);     // their node
+  basp::node_name other_ = {};
   // Local actors that have sent a request over this connection, and may get replies.
   std::map<caf::actor_id, caf::strong_actor_ptr> askers_;
   caf::strong_actor_ptr remote_server_, last_sender_;  // proxies
-  instant last_heard_;
+  instant last_heard_, tick_due_;
   std::optional<greeting> greeting_;  // that nobody has asked for yet
   caf::response_promise opener_;
 };

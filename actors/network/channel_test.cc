@@ -54,20 +54,32 @@ TEST_F(channel_test, who_has_asked_nothing_gets_no_reply) {
   ASSERT_TRUE(g.server) << g.why;
   // An actor ends when it gets an error that it does not expect.
   const auto error = caf::make_message(make_error(raft_errc::deposed));
-  g.server->enqueue(nullptr, caf::make_message_id(), error, nullptr);
-  g.server->enqueue(nullptr, caf::make_message_id(1).response_id(), error, nullptr);
+  compat::enqueue(g.server, nullptr, caf::make_message_id(), error, nullptr);
+  compat::enqueue(g.server, nullptr, caf::make_message_id(1).response_id(), error, nullptr);
   EXPECT_TRUE(answers(caf::actor_cast<peer_actor>(g.server)));
 }
 
 TEST_F(channel_test, a_request_that_this_version_does_not_know_is_refused_at_once) {
   process there;
-  const auto g = connect(there.publish());
-  ASSERT_TRUE(g.server) << g.why;
-  caf::scoped_actor asker{here_.system()};
-  caf::error why;
-  asker->request(caf::actor_cast<caf::actor>(g.server), patience, std::string("a newer request"))
-      .receive([] { FAIL() << "an answer"; }, [&](caf::error& e) { why = std::move(e); });
-  EXPECT_EQ(code_of(why, raft_errc::none), raft_errc::invalid);
+  const auto socket = dial({"127.0.0.1", there.publish()}, patience).value();
+  const auto id = caf::make_message_id(1);
+  basp::buffer out;
+  basp::write_handshake(out, basp::side::client, {basp::random_node_name()});
+  basp::write_frame(out, {basp::frame_type::direct_message, id.integer_value(), 7, 1},
+                    std::string_view("\0\0\0\x10@<>+troupe.newer", 20));
+  ASSERT_EQ(::send(socket->get(), out.data(), out.size(), 0), std::ssize(out));
+  frame_reader reader(MiB(1));
+  for (bool whole = false; !whole || reader.header().type != basp::frame_type::direct_message;) {
+    pollfd p{socket->get(), POLLIN, 0};
+    char byte = 0;
+    ASSERT_TRUE(::poll(&p, 1, 20'000) == 1 && ::recv(p.fd, &byte, 1, 0) == 1);
+    std::string_view got(&byte, 1);
+    whole = reader.read(got).value();
+  }
+  EXPECT_EQ(reader.header().data, id.response_id().integer_value());
+  const auto reply = basp::read_content(reader.payload());
+  ASSERT_TRUE(reply && reply->message.match_elements<caf::error>());
+  EXPECT_EQ(code_of(reply->message.get_as<caf::error>(0), raft_errc::none), raft_errc::invalid);
 }
 
 TEST_F(channel_test, who_holds_a_connection_without_a_word_is_disconnected) {

@@ -55,7 +55,7 @@ struct dialed {
 };
 
 // Answers one request and ends. Spawn it detached.
-using dialer_actor = caf::typed_actor<caf::replies_to<dial_request>::with<dialed>>;
+using dialer_actor = caf::typed_actor<replies_to<dial_request>::with<dialed>>;
 dialer_actor::behavior_type dialer(dialer_actor::pointer self);
 
 }  // namespace troupe

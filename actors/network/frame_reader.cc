@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "caf/binary_deserializer.hpp"
 
 namespace troupe {
 namespace {
@@ -15,7 +14,7 @@ constexpr size_t most_kept = 1 << 20;
 
 size_t frame_reader::missing() const {
   return head_size_ < head_.size() ? head_.size() - head_size_
-                                   : header_.payload_len - payload_.size();
+                                   : header_.payload_size - payload_.size();
 }
 
 absl::StatusOr<bool> frame_reader::read(std::string_view& bytes) {
@@ -42,18 +41,17 @@ absl::StatusOr<bool> frame_reader::read(std::string_view& bytes) {
 }
 
 absl::Status frame_reader::parse_header() {
-  using caf::io::basp::message_type;
-  caf::binary_deserializer source(nullptr, head_.data(), head_.size());
-  if (source(header_) || !caf::io::basp::valid(header_))
-    return absl::InvalidArgumentError("what was sent is not CAF's protocol");
-  const bool message = header_.operation == message_type::direct_message;
+  const auto parsed = basp::read_header({head_.data(), head_.size()});
+  if (!parsed) return absl::InvalidArgumentError("what was sent is not CAF's protocol");
+  header_ = *parsed;
+  const bool message = header_.type == basp::frame_type::direct_message;
   const auto most = message ? most_ : most_handshake;
-  if (header_.payload_len > most.value)
+  if (header_.payload_size > most.value)
     return absl::InvalidArgumentError(
-        absl::StrCat("a message of ", header_.payload_len, " bytes was announced"));
-  if (header_.payload_len == 0 && header_.operation != message_type::heartbeat)
+        absl::StrCat("a message of ", header_.payload_size, " bytes was announced"));
+  if (header_.payload_size == 0 && header_.type != basp::frame_type::heartbeat)
     return absl::InvalidArgumentError("a message without content was sent");
-  payload_.reserve(header_.payload_len);  // untouched memory costs nothing
+  payload_.reserve(header_.payload_size);  // untouched memory costs nothing
   return absl::OkStatus();
 }
 

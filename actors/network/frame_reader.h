@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "caf/io/basp/header.hpp"
+#include "actors/network/basp.h"
 #include "proto/ids.h"
 
 namespace troupe {
@@ -27,8 +27,8 @@ class frame_reader {
   // until the next call. False: more bytes are needed. An error: these bytes are no BASP.
   absl::StatusOr<bool> read(std::string_view& bytes);
 
-  caf::io::basp::header& header() { return header_; }
-  std::vector<char>& payload() { return payload_; }
+  const basp::header& header() const { return header_; }
+  std::string_view payload() const { return {payload_.data(), payload_.size()}; }
   // Of the frame that has begun.
   size_t missing() const;
 
@@ -36,9 +36,9 @@ class frame_reader {
   absl::Status parse_header();
 
   byte_count most_;
-  std::array<char, caf::io::basp::header_size> head_{};
+  std::array<char, basp::header::size> head_{};
   size_t head_size_ = 0;  // bytes of the header that have arrived
-  caf::io::basp::header header_{};
+  basp::header header_;
   std::vector<char> payload_;
 };
 

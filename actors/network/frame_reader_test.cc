@@ -2,27 +2,24 @@
 
 #include <gtest/gtest.h>
 
-#include "caf/binary_serializer.hpp"
-
 namespace troupe {
 namespace {
 
-using caf::io::basp::header;
-using caf::io::basp::message_type;
+using basp::frame_type;
+using basp::header;
 
-std::string frame(header h, const std::string& payload, uint32_t claimed) {
-  std::vector<char> bytes;
-  caf::binary_serializer sink(nullptr, bytes);
-  h.payload_len = claimed;
-  EXPECT_FALSE(sink(h));
-  return std::string(bytes.begin(), bytes.end()) + payload;
-}
 std::string frame(const header& h, const std::string& payload) {
-  return frame(h, payload, static_cast<uint32_t>(payload.size()));
+  basp::buffer bytes;
+  basp::write_frame(bytes, h, payload);
+  return {bytes.begin(), bytes.end()};
+}
+// The header alone.
+std::string announcement(const header& h, size_t size) {
+  return frame(h, std::string(size, 'x')).substr(0, header::size);
 }
 
-const header message{message_type::direct_message, 0, 0, 1, 2, 3};
-const header heartbeat{message_type::heartbeat, 0, 0, 0, 0, 0};
+const header message{frame_type::direct_message, 1, 2, 3};
+const header heartbeat{frame_type::heartbeat};
 
 // The payloads of all whole frames; "!" where the reader refuses.
 std::vector<std::string> read_all(frame_reader& reader, std::string_view bytes) {
@@ -51,14 +48,14 @@ TEST(frame_reader_test, frames_are_the_same_however_their_bytes_arrive) {
 
 TEST(frame_reader_test, a_length_beyond_the_limit_is_refused_with_the_header) {
   frame_reader reader(MiB(1));
-  EXPECT_EQ(read_all(reader, frame(message, "", (1 << 20) + 1)), std::vector<std::string>{"!"});
+  EXPECT_EQ(read_all(reader, announcement(message, (1 << 20) + 1)), std::vector<std::string>{"!"});
   frame_reader greeting(MiB(1));
-  const header handshake{message_type::client_handshake, 0, 0, 0, 0, 0};
-  EXPECT_EQ(read_all(greeting, frame(handshake, "", 1 << 20)), std::vector<std::string>{"!"});
+  const header handshake{frame_type::client_handshake};
+  EXPECT_EQ(read_all(greeting, announcement(handshake, 1 << 20)), std::vector<std::string>{"!"});
 }
 
 TEST(frame_reader_test, what_crashes_caf_is_refused) {
-  const header handshake{message_type::client_handshake, 0, 0, 0, 0, 0};
+  const header handshake{frame_type::client_handshake};
   for (const auto& bytes : {frame(handshake, ""), std::string(32, '\xff'), std::string(32, '\0'),
                             std::string("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n")}) {
     frame_reader reader(MiB(1));

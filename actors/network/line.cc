@@ -54,7 +54,7 @@ void line::on_greeting(const greeting& g) {
     try_plain_ = plain_ != nullptr && !try_plain_;
     return retry(g.why);
   }
-  unknown_ = options_.connect ? g.unknown : requests_missing_in(self_->system(), g.interface);
+  unknown_ = options_.connect ? g.unknown : requests_missing_in(g.interface);
   if (unknown_.contains(typeid(core::vote_request)))
     return retry("what is published there is not a Troupe server");
   if (!options_.name.empty()) TROUPE_EVENT(info) << "connected to " << options_.name;

@@ -59,7 +59,7 @@ absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
   auto door = backend.new_tcp_doorman(at.port, at.host.c_str(), true);
   if (!door)
     return absl::UnavailableError(
-        absl::StrCat(at.host, ":", at.port, ": cannot listen: ", system.render(door.error())));
+        absl::StrCat(at.host, ":", at.port, ": cannot listen: ", to_text(door.error())));
   const auto port = (*door)->port();
   caf::actor_config config{&backend};
   system.spawn_class<listener, caf::no_spawn_options>(

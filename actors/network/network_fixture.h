@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/compat/io.h"
 #include "actors/network/listener.h"
 #include "actors/remote.h"
 #include "caf/actor_system.hpp"

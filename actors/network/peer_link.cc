@@ -242,7 +242,7 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
   late_.set_by(self_, until);
   constexpr bool for_leader = std::is_same_v<reply, outcome>;
   if (for_leader) doubt_.set_by(self_, self_->clock().now() + options_.timing.election_timeout_max);
-  const auto sent = self_->request(over->remote(), caf::infinite, m);
+  auto sent = self_->request(over->remote(), caf::infinite, m);
   flights_.emplace(ticket,
                    flight{over, size, until, sent.id(), fail, for_leader, id, std::move(proposer)});
   sent.then(

@@ -85,6 +85,7 @@ using older_actor = caf::typed_actor<replies_to<core::vote_request>::with<core::
                                      replies_to<propose>::with<outcome>>;
 
 TEST_F(peer_link_test, an_older_node_is_sent_nothing_that_it_does_not_know) {
+  if (!compat::broker_speaks_basp_3) GTEST_SKIP() << "it needs the broker of CAF 0.17";
   process there;
   const fetch_request missing{99, {log_index(1), {{{term(1), node_id(2)}, log_index(5)}}}};
   const auto link = link_to(there.publish_as_older<older_actor>());

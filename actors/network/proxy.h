@@ -1,10 +1,10 @@
 // The CAF proxy of an actor at the other end of a channel.
 #pragma once
 
+#include "actors/compat/proxy.h"
 #include "actors/messages/interfaces.h"
 #include "actors/network/basp.h"
 #include "caf/actor_addr.hpp"
-#include "caf/actor_proxy.hpp"
 
 namespace troupe {
 
@@ -14,19 +14,21 @@ struct outgoing {
   basp::envelope message;
 };
 
-class proxy final : public caf::actor_proxy {
+class proxy final : public compat::proxy {
  public:
+  // CAF compares handles by node and id, so each channel has a node of its own.
   static caf::strong_actor_ptr make(caf::actor_system& system, caf::actor_addr channel,
                                     const caf::node_id& node, caf::actor_id id);
+  static caf::node_id node_of(const basp::node_name& name);
   // Tells those who monitor the proxy that its connection is lost.
-  static void disconnect(const caf::strong_actor_ptr& proxy, caf::execution_unit* context);
+  static void disconnect(const caf::strong_actor_ptr& proxy, compat::context* context);
 
   proxy(caf::actor_config& config, caf::actor_addr channel);
 
-  void enqueue(caf::mailbox_element_ptr mail, caf::execution_unit* context) override;
-  void kill_proxy(caf::execution_unit* context, caf::error reason) override;
-
  private:
+  void forward(caf::strong_actor_ptr sender, caf::message_id mid, caf::message content,
+               compat::context* context) override;
+
   const caf::actor_addr channel_;
 };
 

@@ -1,32 +1,38 @@
 #include "actors/network/versions.h"
 
+#include <map>
+
 #include "actors/messages/interfaces.h"
-#include "caf/actor_system.hpp"
+#include "actors/messages/message_name.h"
 
 namespace troupe {
 namespace {
 
+// As CAF 0.17 writes it.
 template <class Exchange>
-void look_for(const caf::actor_system& system, const std::set<std::string>& interface,
-              std::set<std::type_index>& missing) {
-  using actor = caf::typed_actor<typename Exchange::signature>;
-  if (!system.assignable(interface, system.message_types<actor>()))
-    missing.insert(typeid(typename Exchange::request));
+std::string signature_of() {
+  return "caf::replies_to<" + message_name<typename Exchange::request>() + ">::with<" +
+         message_name<typename Exchange::reply>() + ">";
 }
 
 template <class... Exchange>
-std::set<std::type_index> missing_of(exchange_list<Exchange...>, const caf::actor_system& system,
-                                     const std::set<std::string>& interface) {
-  std::set<std::type_index> missing;
-  (look_for<Exchange>(system, interface, missing), ...);
-  return missing;
+std::map<std::string, std::type_index> requests_of(exchange_list<Exchange...>) {
+  return {{signature_of<Exchange>(), typeid(typename Exchange::request)}...};
 }
 
 }  // namespace
 
-std::set<std::type_index> requests_missing_in(const caf::actor_system& system,
-                                              const std::set<std::string>& interface) {
-  return missing_of(exchanges(), system, interface);
+std::set<std::string> own_interface() {
+  std::set<std::string> interface;
+  for (const auto& [signature, request] : requests_of(exchanges())) interface.insert(signature);
+  return interface;
+}
+
+std::set<std::type_index> requests_missing_in(const std::set<std::string>& interface) {
+  std::set<std::type_index> missing;
+  for (const auto& [signature, request] : requests_of(exchanges()))
+    if (!interface.contains(signature)) missing.insert(request);
+  return missing;
 }
 
 }  // namespace troupe

@@ -5,13 +5,13 @@
 #include <string>
 #include <typeindex>
 
-#include "caf/fwd.hpp"
-
 namespace troupe {
+
+// The signatures that a server publishes in its handshake.
+std::set<std::string> own_interface();
 
 // The requests of exchanges.h that an actor with this interface does not take. An actor that is no
 // Troupe node takes none.
-std::set<std::type_index> requests_missing_in(const caf::actor_system& system,
-                                              const std::set<std::string>& interface);
+std::set<std::type_index> requests_missing_in(const std::set<std::string>& interface);
 
 }  // namespace troupe

@@ -57,10 +57,9 @@ void actor_machine::apply_one(std::string_view command) {
 
 // The entry says so itself, so programs that lack its handler give the same answer.
 std::string actor_machine::too_early(const message_entry& entry) const {
-  const auto refusal = make_error(raft_errc::not_ready);
-  return error_result({refusal.code(), refusal.category(),
-                       caf::make_message(absl::StrCat("requires version ", entry.since.value,
-                                                      "; the cluster runs ", version_.value))});
+  return error_result(make_error(
+      raft_errc::not_ready,
+      absl::StrCat("requires version ", entry.since.value, "; the cluster runs ", version_.value)));
 }
 
 // Other nodes may know the message. Skipping it would make this replica differ from theirs, so the

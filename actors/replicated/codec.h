@@ -18,10 +18,7 @@
 #include <variant>
 #include <vector>
 
-#include "caf/error.hpp"
-#include "caf/meta/annotation.hpp"
-#include "caf/meta/load_callback.hpp"
-#include "caf/meta/save_callback.hpp"
+#include "actors/replicated/object_style.h"
 
 namespace troupe::codec {
 
@@ -47,11 +44,8 @@ concept inspectable = !protobuf<T> && requires(Inspector & f, T& x) {
 template <class T>
 using bits_of = std::conditional_t<sizeof(T) == sizeof(uint32_t), uint32_t, uint64_t>;
 
-class writer {
+class writer : public object_style<writer, false> {
  public:
-  using result_type = caf::error;
-  static constexpr bool reads_state = true, writes_state = false;
-
   // `canonical`: equal values get equal bytes, for digests. It is cleared where that cannot be
   // done.
   explicit writer(std::string& out, bool* canonical = nullptr) : out_(out), canonical_(canonical) {}
@@ -70,10 +64,10 @@ class writer {
 
   template <class T>
   void put(const T& x) {
-    if constexpr (is_a<T, caf::meta::save_callback_t>) {
-      static_cast<void>(x.fun());
-    } else if constexpr (caf::meta::is_annotation<T>::value) {
-      // It names or formats the fields.
+    if constexpr (compat::is_annotation<T>) {
+      compat::after_save(x);
+    } else if constexpr (is_a<T, field_of>) {
+      put(x.value);
     } else if constexpr (std::is_enum_v<T>) {
       put(static_cast<std::underlying_type_t<T>>(x));
     } else if constexpr (std::same_as<T, char>) {
@@ -134,21 +128,18 @@ class writer {
   bool* canonical_;
 };
 
-class reader {
+class reader : public object_style<reader, true> {
  public:
-  using result_type = caf::error;
-  static constexpr bool reads_state = false, writes_state = true;
-
   explicit reader(std::string_view bytes) : rest_(bytes) {}
 
   // The outermost struct may have fields that were appended after the bytes were written.
   template <class... Ts>
   caf::error operator()(Ts&&... fields) {
     [[maybe_unused]] const auto get_field = [this]<class T>(T& field) {
-      if (!rest_.empty() || depth_ != 1 || caf::meta::is_annotation<T>::value) get(field);
+      if (!rest_.empty() || depth_ != 1 || compat::is_annotation<T>) get(field);
     };
     (get_field(fields), ...);
-    return {};
+    return ok_ ? caf::error() : caf::error(caf::sec::invalid_argument);
   }
 
   // Whether the bytes were exactly one such value.
@@ -190,10 +181,11 @@ class reader {
 
   template <class T>
   void get(T& x) {
-    if constexpr (is_a<T, caf::meta::load_callback_t>) {
-      if (ok_ && x.fun()) fail();
-    } else if constexpr (caf::meta::is_annotation<T>::value) {
-      // It names or formats the fields.
+    if constexpr (compat::is_annotation<T>) {
+      if (ok_ && !compat::after_load(x)) fail();
+    } else if constexpr (is_a<T, field_of>) {
+      get(x.value);
+      if (ok_ && !x.loaded(x.value)) fail();
     } else if constexpr (std::is_enum_v<T>) {
       x = static_cast<T>(make<std::underlying_type_t<T>>());
     } else if constexpr (std::same_as<T, char> || std::unsigned_integral<T>) {
@@ -218,7 +210,7 @@ class reader {
   template <class T>
   void get_compound(T& x) {
     if constexpr (inspectable<T, reader>) {
-      if (inspect(*this, x)) fail();
+      if (!compat::succeeds([&] { return inspect(*this, x); })) fail();
     } else if constexpr (is_a<T, std::chrono::duration>) {
       x = T(make<typename T::rep>());
     } else if constexpr (is_a<T, std::chrono::time_point>) {
@@ -275,10 +267,7 @@ std::string encode(const T& value) {
 }
 
 // Encodes each field of a struct by itself.
-struct field_writer {
-  using result_type = caf::error;
-  static constexpr bool reads_state = true, writes_state = false;
-
+struct field_writer : object_style<field_writer, false> {
   template <class... Ts>
   caf::error operator()(const Ts&... values) {
     (fields.push_back(encode(values)), ...);

@@ -10,7 +10,6 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
-#include "caf/meta/type_name.hpp"
 
 namespace troupe::codec {
 namespace {
@@ -28,10 +27,8 @@ struct sample {
 
   bool operator==(const sample&) const = default;
 };
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, sample& s) {
-  return f(caf::meta::type_name("sample"), s.number, s.text, s.shade, s.flags, s.either, s.time,
-           s.letters);
+auto inspect(auto& f, sample& s) {
+  return f(s.number, s.text, s.shade, s.flags, s.either, s.time, s.letters);
 }
 
 sample filled() {
@@ -44,6 +41,45 @@ struct tree {
   std::vector<tree> children;
 };
 auto inspect(auto& f, tree& t) { return f(t.children); }
+
+// As a program for CAF 1.x writes it.
+struct account {
+  std::string name;
+  int64_t cents = 0;
+  std::optional<int> limit;
+  bool loaded = false;
+};
+template <class Inspector>
+bool inspect(Inspector& f, account& a) {
+  const auto set_cents = [&a](int64_t cents) { return a.cents = cents, cents >= 0; };
+  return f.object(a)
+      .pretty_name("account")
+      .on_load([&a] { return a.loaded = true; })
+      .fields(
+          f.field("name", a.name).invariant([](const auto& name) { return !name.empty(); }),
+          f.field(
+               "cents", [&a] { return a.cents; }, set_cents)
+              .fallback(0),
+          f.field(
+              "limit", [&a] { return a.limit.has_value(); }, [&a] { return a.limit.value_or(0); },
+              [&a] { a.limit.reset(); }, [&a](int limit) { a.limit = limit; }));
+}
+
+TEST(codec_test, an_inspect_function_for_caf_1_gives_the_bytes_of_its_fields) {
+  const auto bytes = encode(std::tuple(std::string("ann"), 5, std::optional(7)));
+  EXPECT_EQ(encode(account{"ann", 5, 7}), bytes);
+  const auto back = decode<account>(bytes).value_or(account());
+  EXPECT_EQ(std::tuple(back.name, back.cents, back.limit, back.loaded),
+            std::tuple("ann", 5, 7, true));
+  account without_limit{"ann", 5, {}};
+  EXPECT_EQ(encode_without_defaults(without_limit), encode(std::pair(std::string("ann"), 5)));
+  EXPECT_TRUE(decode<account>(encode_without_defaults(without_limit)));
+}
+
+TEST(codec_test, an_invariant_or_a_setter_may_refuse_a_value) {
+  EXPECT_FALSE(decode<account>(encode(account{"", 5, {}})));
+  EXPECT_FALSE(decode<account>(encode(account{"ann", -1, {}})));
+}
 
 // Logs and snapshots hold these bytes, so they must never change.
 TEST(codec_test, the_bytes_are_those_of_the_readme) {

@@ -56,8 +56,9 @@ void courier::fetch() {
             node_.when(until::applied_at_least(o.index.next()), response_timeout,
                        [me = caf::actor(this)](waited how) {
                          if (how == waited::busy)
-                           return caf::delayed_anon_send(me, retry_pause, wake{});
-                         if (how != waited::shutting_down) caf::anon_send(me, wake{});
+                           caf::delayed_anon_send(me, retry_pause, wake{});
+                         else if (how != waited::shutting_down)
+                           caf::anon_send(me, wake{});
                        });
           },
           [this](const caf::error&) { retry_later(); });
@@ -84,7 +85,7 @@ void courier::deliver_next() {
 void courier::on_failure(const caf::error& why) {
   if (!std::exchange(warned_, true))
     TROUPE_EVENT(warn) << "node " << node_.id() << ": output " << fetched_.front().first
-                       << " is not delivered, and is sent again: " << system().render(why);
+                       << " is not delivered, and is sent again: " << to_text(why);
   retry_later();
 }
 

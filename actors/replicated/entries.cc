@@ -6,9 +6,8 @@
 #include <memory>
 #include <tuple>
 
+#include "actors/compat/errors.h"
 #include "actors/messages/errors.h"
-#include "caf/atom.hpp"
-#include "caf/message.hpp"
 
 namespace troupe {
 namespace {
@@ -54,10 +53,8 @@ std::optional<message_entry> parse_entry(std::string_view bytes) {
 
 std::string error_result(const caf::error& error) {
   if (!error) return error_result(make_error(raft_errc::invalid));
-  const auto& context = error.context();
-  const auto text = context.match_elements<std::string>() ? context.get_as<std::string>(0) : "";
-  return error_follows +
-         codec::encode(saved_error{error.code(), to_string(error.category()), text});
+  const auto [code, category, text] = compat::to_plain(error);
+  return error_follows + codec::encode(saved_error{code, category, text});
 }
 
 caf::error error_in(std::string_view result) {
@@ -67,8 +64,7 @@ caf::error error_in(std::string_view result) {
   // The request was applied, but its result is of another version of the program.
   if (!saved) return make_error(raft_errc::outcome_unknown);
   const auto& [code, category, text] = *saved;
-  return {code, caf::atom_from_string(category),
-          text.empty() ? caf::message() : caf::make_message(text)};
+  return compat::from_plain({code, category, text});
 }
 
 }  // namespace troupe

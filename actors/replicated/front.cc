@@ -28,14 +28,13 @@ caf::actor front::start(caf::actor_system& system, options o) {
 }
 
 front::front(caf::actor_config& config, options o)
-    : answering(config), options_(std::move(o)), queue_(options_.timeout) {}
+    : base(config), options_(std::move(o)), queue_(options_.timeout) {}
 
 caf::behavior front::make_behavior() {
   lifetime::manage(this);
   if (options_.partner) monitor(options_.partner);
   set_down_handler([this](const caf::down_msg& m) { quit(m.reason); });
-  set_default_handler(
-      [this](caf::scheduled_actor*, caf::message_view& m) { return on_request(m.content()); });
+  compat::set_default_handler(this, [this](const compat::content& m) { return on_request(m); });
   // The response to an attempt that was given up has no handler any more.
   set_error_handler([](const caf::error&) {});
   return {
@@ -53,16 +52,16 @@ void front::on_exit() {
 }
 
 // The requests that are in the mailbox now come before `wake`, and so share a round.
-caf::result<caf::message> front::on_request(const caf::type_erased_tuple& message) {
+bool front::on_request(const compat::content& message) {
   const auto kind =
       std::ranges::find_if(options_.kinds, [&](const auto& k) { return k.matches(message); });
-  if (kind == options_.kinds.end()) return caf::sec::unexpected_message;
+  if (kind == options_.kinds.end()) return false;
   if (!woken_) {
     woken_ = clock().now();
     send(this, wake{});
   }
   queue_.add(*kind, message, make_response_promise(), *woken_);
-  return caf::delegated<caf::message>();
+  return true;
 }
 
 void front::on_tick(const tick& t) {
@@ -109,7 +108,7 @@ void front::send_round(lane l, round& r, Message m) {
   m.id = request_id(options_.session + r.number);
   m.patience = options_.attempt_timeout;
   m.trace = r.trace;
-  const auto sent = request(options_.servers[server_], caf::infinite, std::move(m));
+  auto sent = request(options_.servers[server_], caf::infinite, std::move(m));
   attempts_.add(this, sent.id(), clock().now() + options_.attempt_timeout);
   const auto land = [this, l, number = r.number, server = server_,
                      id = sent.id()](const outcome& o) {

@@ -50,10 +50,11 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   void on_exit() override;
 
  private:
+  using base = troupe::answering<caf::event_based_actor, raft_errc::shutting_down>;
   using lane = request_queue::lane;
   using round = request_queue::round;
 
-  caf::result<caf::message> on_request(const caf::type_erased_tuple& message);
+  bool on_request(const compat::content& message);
   void on_tick(const tick& t);
   void advance();
   propose proposal_of(round& r);

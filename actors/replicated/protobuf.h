@@ -7,20 +7,17 @@
 
 #include <google/protobuf/message_lite.h>
 
-#include "caf/error.hpp"
-#include "caf/meta/load_callback.hpp"
-#include "caf/sec.hpp"
+#include "actors/compat/inspect.h"
 
 // CAF finds it by the namespace of the messages' base class.
 namespace google::protobuf {
 
 template <class Inspector, std::derived_from<MessageLite> Message>
-typename Inspector::result_type inspect(Inspector& f, Message& m) {
-  std::string bytes;
-  if constexpr (Inspector::reads_state) bytes = m.SerializeAsString();
-  return f(bytes, caf::meta::load_callback([&]() -> caf::error {
-             return m.ParseFromString(bytes) ? caf::error() : caf::sec::invalid_argument;
-           }));
+troupe::compat::inspected<Inspector> inspect(Inspector& f, Message& m) {
+  constexpr bool loading = troupe::compat::is_loading<Inspector>;
+  std::string bytes = loading ? "" : m.SerializeAsString();
+  return troupe::compat::result<Inspector>(troupe::compat::apply(f, bytes) &&
+                                           (!loading || m.ParseFromString(bytes)));
 }
 
 }  // namespace google::protobuf

@@ -20,15 +20,16 @@ struct stock_of {
 struct reserve {};
 struct release {};
 struct lapse {};
-auto inspect(auto& f, buy& m) {
-  return f(m.item, m.count, caf::meta::load_callback([&m]() -> caf::error {
-             return m.item == "unreadable" ? caf::sec::invalid_argument : caf::error();
-           }));
+template <class Inspector>
+auto inspect(Inspector& f, buy& m) {
+  using namespace troupe::compat;
+  return result<Inspector>(apply(f, m.item, m.count) &&
+                           !(is_loading<Inspector> && m.item == "unreadable"));
 }
-auto inspect(auto& f, stock_of& m) { return f(m.item); }
-auto inspect(auto& f, reserve& /*m*/) { return f(); }
-auto inspect(auto& f, release& /*m*/) { return f(); }
-auto inspect(auto& f, lapse& /*m*/) { return f(); }
+auto inspect(auto& f, stock_of& m) { return troupe::fields(f, m.item); }
+auto inspect(auto& f, reserve& /*m*/) { return troupe::fields(f); }
+auto inspect(auto& f, release& /*m*/) { return troupe::fields(f); }
+auto inspect(auto& f, lapse& /*m*/) { return troupe::fields(f); }
 
 struct store {
   using messages = troupe::types<buy, stock_of, reserve, release, troupe::proto::Hello>;
@@ -51,12 +52,13 @@ struct store {
     return m;
   }
 };
-auto inspect(auto& f, store& s) { return f(s.stock, s.timer); }
+auto inspect(auto& f, store& s) { return troupe::fields(f, s.stock, s.timer); }
 
 // A later version of the program: one message is renamed, the order is another, and it streams.
 struct purchase : buy {
   static constexpr std::string_view log_name = "shop::buy";
 };
+auto inspect(auto& f, purchase& m) { return inspect(f, static_cast<buy&>(m)); }
 struct later_store {
   using messages = troupe::types<stock_of, purchase>;
   std::map<std::string, int> stock;
@@ -73,6 +75,9 @@ struct later_store {
 };
 
 }  // namespace shop
+
+TROUPE_MESSAGE_TYPES(200, shop::buy, shop::stock_of, shop::reserve, shop::release, shop::lapse,
+                     shop::purchase, troupe::proto::Hello);
 
 namespace troupe {
 namespace {
@@ -98,10 +103,10 @@ class replicated_test : public virtual_raft_test {
   template <class Handle, class Message>
   std::future<std::string> send(const Handle& to, Message m) {
     const auto text = std::make_shared<std::promise<std::string>>();
-    system_.spawn([=, this](caf::event_based_actor* self) {
+    system_.spawn([=](caf::event_based_actor* self) {
       self->request(caf::actor_cast<caf::actor>(to), caf::infinite, m)
           .then([text](int n) { text->set_value(std::to_string(n)); },
-                [=, this](const caf::error& e) { text->set_value(system_.render(e)); });
+                [=](const caf::error& e) { text->set_value(to_text(e)); });
     });
     return text->get_future();
   }
@@ -138,7 +143,7 @@ TEST_F(replicated_test, a_request_waits_for_the_first_election_and_any_node_read
 TEST_F(replicated_test, errors_of_handlers_and_wrong_messages_reach_the_caller_alone) {
   start_stores();
   EXPECT_EQ(got(send(stores_[0], shop::buy{"tea", -1})),
-            system_.render(make_error(caf::sec::invalid_argument, std::string("negative"))));
+            to_text(make_error(caf::sec::invalid_argument, std::string("negative"))));
   EXPECT_NE(got(send(stores_[0], shop::stock_of{"nothing"})).find("map::at"), std::string::npos);
   EXPECT_NE(got(send(stores_[0], shop::lapse{})).find("unexpected_message"), std::string::npos);
   EXPECT_EQ(got(send(stores_[0], shop::buy{std::string(33 << 20, 'x'), 1})), "raft: too large");
@@ -261,7 +266,8 @@ TEST_F(replicated_test, a_session_gives_a_plain_machine_each_write_once_across_a
   });
   // Each node's log has the write, and no machine has applied it.
   const auto has_it = [&](const raft& n) { return n.metrics().last.index > before; };
-  while (!std::ranges::all_of(nodes_, has_it)) ASSERT_TRUE(coordinator().try_run_once());
+  while (!std::ranges::all_of(nodes_, has_it))
+    ASSERT_TRUE(time_.has_job() && (time_.run_once(), true));
   caf::anon_send_exit(old.server(), caf::exit_reason::kill);
   const auto answer = got(first.get_future());
   EXPECT_EQ(answer.id, request_id(5));

@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
+#include "actors/compat/mail.h"
 #include "actors/messages/errors.h"
 #include "caf/message.hpp"
-#include "caf/type_erased_tuple.hpp"
 #include "proto/frames.h"
 #include "proto/ids.h"
 #include "proto/trace_context.h"
@@ -21,14 +21,14 @@ struct request_result {
 };
 
 struct request_kind {
-  bool (*matches)(const caf::type_erased_tuple& message) = nullptr;
+  bool (*matches)(const compat::content& message) = nullptr;
   bool is_read = false;
   // Appends to `out`, and returns a tag; nothing if the message is invalid. `scratch` saves an
   // allocation.
-  std::optional<uint64_t> (*encode)(const caf::type_erased_tuple& message, std::string& scratch,
+  std::optional<uint64_t> (*encode)(const compat::content& message, std::string& scratch,
                                     frames& out) = nullptr;
   caf::message (*respond)(const request_result& result) = nullptr;
-  trace_context (*trace_of)(const caf::type_erased_tuple& message) = nullptr;  // null: it has none
+  trace_context (*trace_of)(const compat::content& message) = nullptr;  // null: it has none
 };
 
 }  // namespace troupe

@@ -17,14 +17,9 @@ request_queue::lane other(request_queue::lane l) {
   return l == request_queue::writes ? request_queue::reads : request_queue::writes;
 }
 
-// CAF sends nothing back for a plain message whose handler returns nothing.
-void deliver(caf::response_promise& promise, caf::message response) {
-  if (!promise.async() || !response.empty()) promise.deliver(std::move(response));
-}
-
 }  // namespace
 
-void request_queue::add(const request_kind& kind, const caf::type_erased_tuple& message,
+void request_queue::add(const request_kind& kind, const compat::content& message,
                         caf::response_promise promise, instant now) {
   encoded_.clear();
   const auto tag = kind.encode(message, scratch_, encoded_);
@@ -34,7 +29,7 @@ void request_queue::add(const request_kind& kind, const caf::type_erased_tuple& 
                      : cost > max_bytes ? raft_errc::too_large
                                         : raft_errc::busy;
     encoded_ = {}, scratch_ = {};
-    return deliver(promise, kind.respond({why, tag.value_or(0), {}, {}}));
+    return compat::deliver(promise, kind.respond({why, tag.value_or(0), {}, {}}));
   }
   bytes_ += cost;
   const auto l = kind.is_read ? reads : writes;
@@ -121,7 +116,7 @@ void request_queue::respond_to(lane l, round& r, const answer& a) {
     const auto sender = senders_.find(c.promise.source().get());
     if (--sender->second.calls == 0) senders_.erase(sender);
     if (l == writes && a.code == raft_errc::none) index += c.count;
-    deliver(c.promise, c.kind->respond({a.code, c.tag, index, take_front(rest, c.count)}));
+    compat::deliver(c.promise, c.kind->respond({a.code, c.tag, index, take_front(rest, c.count)}));
   }
 }
 

@@ -56,8 +56,8 @@ class request_queue {
   explicit request_queue(duration timeout) : timeout_(timeout) {}
 
   // Answers at once if the request does not fit.
-  void add(const request_kind& kind, const caf::type_erased_tuple& message,
-           caf::response_promise promise, instant now);
+  void add(const request_kind& kind, const compat::content& message, caf::response_promise promise,
+           instant now);
 
   std::deque<round>& rounds(lane l) { return lanes_[l]; }
   // Null when it has been answered.

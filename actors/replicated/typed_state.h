@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/compat/signatures.h"
 #include "actors/replicated/actor_machine.h"
 #include "actors/replicated/effects.h"
 #include "actors/replicated/request_kind.h"
@@ -38,8 +39,8 @@ struct handler {
 
   using returned = decltype(call(std::declval<T&>(), std::declval<const M&>(), {}));
   using value = typename value_in<returned>::type;
-  using signature = std::conditional_t<std::is_void_v<value>, caf::reacts_to<M>,
-                                       typename caf::replies_to<M>::template with<value>>;
+  using signature = std::conditional_t<std::is_void_v<value>, reacts_to<M>,
+                                       typename replies_to<M>::template with<value>>;
 
   // Returns false when the entry is not for this handler, or cannot be read.
   static bool run(auto& state, const message_entry& entry, write_context in, std::string& result) {
@@ -71,15 +72,15 @@ struct handler {
   }
 
   static request_kind kind() {
-    request_kind k{[](const caf::type_erased_tuple& m) { return m.match_elements<M>(); }, is_read,
-                   [](const caf::type_erased_tuple& m, std::string& scratch, frames& out) {
+    request_kind k{[](const compat::content& m) { return m.match_elements<M>(); }, is_read,
+                   [](const compat::content& m, std::string& scratch, frames& out) {
                      write_entry(m.get_as<M>(0), scratch);
                      out.add(scratch);
                      return is_readable<M>(scratch) ? std::optional(uint64_t{0}) : std::nullopt;
                    },
                    respond};
     if constexpr (requires(const M& m) { trace_context::parse(m.traceparent); })
-      k.trace_of = [](const caf::type_erased_tuple& m) {
+      k.trace_of = [](const compat::content& m) {
         return trace_context::parse(m.get_as<M>(0).traceparent);
       };
     return k;

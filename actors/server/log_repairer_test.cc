@@ -59,7 +59,7 @@ caf::behavior peer(caf::event_based_actor* self, std::shared_ptr<member> m) {
   return {[=](const fetch_request&) -> caf::result<fetch_reply> {
             m->asked.push_back(self->clock().now());
             if (m->answers) return fetch_reply{m->has};
-            return self->make_response_promise<fetch_reply>();
+            return caf::delegated<fetch_reply>();
           },
           [](const core::vote_request&) -> caf::result<core::vote_reply> {
             return make_error(raft_errc::unreachable);
@@ -107,7 +107,7 @@ class log_repairer_test : public virtual_raft_test {
   void run_for(duration d) {
     const auto end = now() + d;
     for (const duration step = std::chrono::milliseconds(10); now() < end; run())
-      coordinator().clock().advance_time(step);
+      time_.advance_time(step);
   }
   size_t asked(uint64_t id) const { return members_.at(node_id(id))->asked.size(); }
   template <class Reply, class Request>

@@ -43,7 +43,9 @@ caf::result<outcome> server::forward_traced(Message m, const peer_actor& leader)
       std::is_same_v<Message, read> ? raft_errc::not_leader : raft_errc::outcome_unknown;
   const auto client = route::of_current(self_, outcome{m.id, lost, {}, {}, {}});
   const auto relay = self_->spawn(forward_span, client, span, m.patience);
-  caf::send_as(relay, caf::actor_cast<caf::actor>(leader), std::move(m));
+  compat::enqueue(caf::actor_cast<caf::strong_actor_ptr>(leader),
+                  caf::actor_cast<caf::strong_actor_ptr>(relay), caf::make_message_id(),
+                  std::move(m), nullptr);
   return caf::delegated<outcome>{};
 }
 

@@ -98,8 +98,8 @@ void snapshot_build::send(std::string piece) {
 // The message comes after those in the mailbox.
 void snapshot_build::read_more_later(duration pause) {
   if (complete_ || under_way_ >= most_under_way || std::exchange(waking_, true)) return;
-  pause == duration() ? self_->send(self_, snapshot_more{})
-                      : self_->delayed_send(self_, pause, snapshot_more{});
+  if (pause == duration()) return self_->send(self_, snapshot_more{});
+  self_->delayed_send(self_, pause, snapshot_more{});
 }
 
 void snapshot_build::end(raft_errc how) {

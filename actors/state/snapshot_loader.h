@@ -23,7 +23,7 @@ struct loaded_machine {
   machine_version version = {};  // that the batches of a seed switched to
 };
 
-using snapshot_loader_actor = caf::typed_actor<caf::replies_to<load_machine>::with<loaded_machine>>;
+using snapshot_loader_actor = caf::typed_actor<replies_to<load_machine>::with<loaded_machine>>;
 
 // Whether clients are served by another node while this one loads. Then the loader leaves busy
 // cores to other actors. Otherwise the clients wait for it.

@@ -30,11 +30,11 @@ TEST_F(snapshot_maker_test, commands_are_applied_while_one_is_made) {
         .then([&](const made_snapshot& s) { done = s.last == log_index(1000); },
               [&](const caf::error&) { ADD_FAILURE(); });
   });
-  for (int i = 0; i < 200; ++i) coordinator().run_once();
+  for (int i = 0; i < 200; ++i) time_.run_once();
   EXPECT_FALSE(done);
   EXPECT_LT(hosted_->pieces, 200);
   send("y");
-  for (int i = 0; i < 20; ++i) coordinator().run_once();
+  for (int i = 0; i < 20; ++i) time_.run_once();
   EXPECT_EQ(hosted_->text.size(), 1001u) << "no slower than a few pieces";
   EXPECT_FALSE(done);
   run();

@@ -33,8 +33,8 @@ class slow final : public machine {
 class state_machine_test : public virtual_raft_test {
  protected:
   state_machine_test() {
-    machine_ = start(share({}), std::make_shared<slow>(
-                                    [this] { coordinator().clock().current_time += 1s; }, asked_));
+    machine_ =
+        start(share({}), std::make_shared<slow>([this] { time_.set_time(now() + 1s); }, asked_));
   }
   ~state_machine_test() override { caf::anon_send_exit(machine_, caf::exit_reason::kill); }
 
@@ -60,7 +60,7 @@ class state_machine_test : public virtual_raft_test {
       });
       self->request(caf::actor_cast<caf::actor>(self), caf::infinite, std::move(q))
           .then([heard, self](const outcome& o) { *heard = o, self->quit(); },
-                [self](const caf::error& e) { ADD_FAILURE() << self->system().render(e); });
+                [self](const caf::error& e) { ADD_FAILURE() << to_text(e); });
     });
     run();
     return heard;

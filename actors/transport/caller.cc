@@ -23,7 +23,7 @@ class caller final : public caf::event_based_actor {
 
   const char* name() const override { return "caller"; }
   caf::behavior make_behavior() override { return behavior_for(exchanges()); }
-  void on_exit() override { calls_.clear(), end_.port = nullptr; }
+  void on_exit() override { calls_.clear(), opener_ = {}, end_.port = nullptr; }
 
  private:
   // More than a peer_link has in flight. The calls whose messages were lost stay until then.

@@ -43,13 +43,18 @@ struct bank {
   static void on(const receipt& r, effects<bank>& fx) { fx.send(r); }
 };
 
-auto inspect(auto& f, deposit& m) { return f(m.account); }
-auto inspect(auto& f, balance_of& m) { return f(m.account); }
-auto inspect(auto& f, receipt& m) { return f(m.account, m.balance); }
-auto inspect(auto& f, bank& b) { return f(b.balances); }
+auto inspect(auto& f, deposit& m) { return troupe::fields(f, m.account); }
+auto inspect(auto& f, balance_of& m) { return troupe::fields(f, m.account); }
+auto inspect(auto& f, receipt& m) { return troupe::fields(f, m.account, m.balance); }
+auto inspect(auto& f, bank& b) { return troupe::fields(f, b.balances); }
 
 }  // namespace banking
+}  // namespace troupe::sim
 
+TROUPE_MESSAGE_TYPES(200, troupe::sim::banking::deposit, troupe::sim::banking::balance_of,
+                     troupe::sim::banking::receipt);
+
+namespace troupe::sim {
 namespace {
 
 using std::chrono::milliseconds;

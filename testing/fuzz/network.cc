@@ -8,7 +8,6 @@
 #include "actors/network/frame_reader.h"
 #include "actors/network/hello.h"
 #include "actors/network/tls/hello_guard.h"
-#include "actors/network/vocabulary.h"
 #include "testing/fuzz/fuzz.h"
 
 namespace troupe::fuzz {
@@ -38,13 +37,17 @@ std::string frames_of(std::string_view bytes, size_t piece) {
       must(reader.payload().size() <= most.value, "no frame is larger than the bound");
       all.append(reader.payload().begin(), reader.payload().end());
       all += '|';
-      kind_of(reader.payload());
+      basp::read_content(reader.payload());
+      for (const auto side : {basp::side::client, basp::side::server})
+        basp::read_handshake(reader.payload(), side);
     }
   }
   return all;
 }
 
 void read_frames(std::string_view bytes) {
+  compat::register_types();
+  basp::read_content(bytes);
   must(frames_of(bytes, bytes.size()) == frames_of(bytes, 7),
        "frames are the same however their bytes arrive");
 }

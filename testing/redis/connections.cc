@@ -1,31 +1,19 @@
 #include "testing/redis/connections.h"
 
 #include <algorithm>
+#include <cstring>
 #include <thread>
 #include <utility>
 
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/io/middleman.hpp"
-#include "caf/scheduler/abstract_coordinator.hpp"
 
 namespace troupe::sim {
 namespace {
 
 // No process has so many file descriptors.
 constexpr int64_t beyond_descriptors = 1 << 20;
-
-class module final : public caf::io::middleman {
- public:
-  static caf::actor_system::module* make(caf::actor_system& system, caf::detail::type_list<>) {
-    return new module(system);
-  }
-  explicit module(caf::actor_system& system) : middleman(system), connections_(&system) {}
-  caf::io::network::multiplexer& backend() override { return connections_; }
-
- private:
-  connections connections_;
-};
 
 // connections::connect() brings the clients.
 class door final : public caf::io::doorman {
@@ -59,14 +47,15 @@ void connection::send(std::string_view bytes) {
 void connection::read() {
   while (reads_ && is_open() && !sent_.empty()) {
     const size_t some = std::min(most_, sent_.size());
-    read_.assign(sent_.begin(), sent_.begin() + static_cast<ptrdiff_t>(some));
+    read_.resize(some);
+    std::memcpy(read_.data(), sent_.data(), some);
     sent_.erase(0, some);
     consume(&of_, read_.data(), some);
   }
 }
 
 std::string connection::take() {
-  std::string taken(written_.begin(), written_.end());
+  std::string taken(compat::view_of(written_));
   written_.clear();
   if (!taken.empty()) data_transferred(&of_, taken.size(), 0);
   return taken;
@@ -96,14 +85,13 @@ void connection::add_to_loop() {
 
 // -- all of them ----------------------------------------------------------------------------------
 
-connections::connections(caf::actor_system* system)
-    : test_multiplexer(system), last_handle_(beyond_descriptors) {
+connections::connections(caf::actor_system& system)
+    : virtual_network(system), last_handle_(beyond_descriptors) {
   thread_id(std::this_thread::get_id());
 }
 
 void connections::load(caf::actor_system_config& config) {
-  config.load<module>();
-  config.set("middleman.network-backend", caf::atom("testing"));
+  compat::virtual_middleman<connections>::load(config);
 }
 
 connections& connections::of(caf::actor_system& system) {
@@ -132,7 +120,5 @@ void connections::tell_soon(connection_ptr client) {
     });
   to_tell_.emplace(client->hdl().id(), std::move(client));
 }
-
-void connections::exec_later(caf::resumable* job) { system().scheduler().enqueue(job); }
 
 }  // namespace troupe::sim

@@ -11,13 +11,10 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/compat/io.h"
+#include "actors/compat/virtual_network.h"
 #include "caf/io/doorman.hpp"
-#include "caf/io/network/test_multiplexer.hpp"
 #include "caf/io/scribe.hpp"
-
-namespace caf {
-class actor_system_config;
-}
 
 namespace troupe::sim {
 
@@ -45,8 +42,8 @@ class connection final : public caf::io::scribe {
 
   void configure_read(caf::io::receive_policy::config how) override { most_ = how.second; }
   void ack_writes(bool) override {}
-  std::vector<char>& wr_buf() override { return written_; }
-  std::vector<char>& rd_buf() override { return read_; }
+  compat::byte_buffer& wr_buf() override { return written_; }
+  compat::byte_buffer& rd_buf() override { return read_; }
   void flush() override;
   void graceful_shutdown() override;
   std::string addr() const override { return "client"; }
@@ -62,14 +59,14 @@ class connection final : public caf::io::scribe {
   size_t most_ = 1;
   bool reads_ = true;
   std::string sent_;  // and not read yet
-  std::vector<char> read_, written_;
+  compat::byte_buffer read_, written_;
 };
 
 using connection_ptr = caf::intrusive_ptr<connection>;
 
-class connections final : public caf::io::network::test_multiplexer {
+class connections final : public compat::virtual_network {
  public:
-  explicit connections(caf::actor_system* system);
+  explicit connections(caf::actor_system& system);
 
   // Adds the module that has this object.
   static void load(caf::actor_system_config& config);
@@ -83,9 +80,6 @@ class connections final : public caf::io::network::test_multiplexer {
 
   caf::expected<caf::io::doorman_ptr> new_tcp_doorman(uint16_t port, const char* address,
                                                       bool reuse) override;
-
- protected:
-  void exec_later(caf::resumable* job) override;
 
  private:
   std::map<uint16_t, caf::io::doorman_ptr> doors_;

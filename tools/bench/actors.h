@@ -20,8 +20,8 @@ struct put_counter {
   uint64_t on(const put& /*m*/) { return ++count; }
 };
 
-auto inspect(auto& f, put& m) { return f(m.value); }
-auto inspect(auto& f, put_counter& c) { return f(c.count); }
+auto inspect(auto& f, put& m) { return troupe::fields(f, m.value); }
+auto inspect(auto& f, put_counter& c) { return troupe::fields(f, c.count); }
 
 // The same handler in an ordinary actor: what CAF itself allows.
 replicated<put_counter> spawn_unreplicated(caf::actor_system& system);
@@ -29,3 +29,5 @@ replicated<put_counter> spawn_unreplicated(caf::actor_system& system);
 measured run(const replicated<put_counter>& target, const work& w);
 
 }  // namespace troupe::bench
+
+TROUPE_MESSAGE_TYPES(200, troupe::bench::put);

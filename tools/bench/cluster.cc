@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "actors/compat/system.h"
 #include "actors/in_process.h"
 #include "actors/node.h"
 #include "actors/remote.h"
@@ -30,7 +31,7 @@ struct system_config : caf::actor_system_config {
   explicit system_config(const cluster_options& o) {
     o.tcp ? prepare_remote(*this, {}) : prepare(*this);
     if (o.tuned) tune(*this);
-    if (o.threads != 0) set("scheduler.max-threads", o.threads);
+    if (o.threads != 0) set(compat::setting("scheduler.max-threads"), o.threads);
   }
 };
 

@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "actors/compat/system.h"
 #include "actors/remote.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
@@ -84,7 +85,7 @@ std::string usage_text() {
 struct system_config : caf::actor_system_config {
   system_config() {
     prepare_remote(*this, core::timing{});
-    set("scheduler.max-threads", size_t{1});
+    set(compat::setting("scheduler.max-threads"), size_t{1});
   }
 };
 

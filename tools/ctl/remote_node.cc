@@ -36,7 +36,7 @@ absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
   if (!found.server)
     return absl::UnavailableError(absl::StrCat(address, ": no Troupe node answers there (",
                                                found.why, "); is it a node's raft address?"));
-  if (requests_missing_in(system, found.interface).contains(typeid(admin_request)))
+  if (requests_missing_in(found.interface).contains(typeid(admin_request)))
     return absl::FailedPreconditionError(absl::StrCat(
         address, ": the program there is no Troupe node of a version that this ctl knows"));
   node.node_ = caf::actor_cast<peer_actor>(found.server);

@@ -16,6 +16,7 @@ older_actor::behavior_type older_node() {
 }
 
 TEST(remote_node, a_request_that_a_node_does_not_know_did_not_happen) {
+  if (!compat::broker_speaks_basp_3) GTEST_SKIP() << "it needs the broker of CAF 0.17";
   process there, here;
   const auto node = there.system().spawn(older_node);
   const auto port = there.system().middleman().publish(node, 0, "127.0.0.1");

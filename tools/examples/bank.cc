@@ -1,7 +1,6 @@
 // A durable, replicated bank. The line "ann 5" deposits 5 cents, and "ann 0" asks for the balance.
 //   bank --troupe.id=1 --troupe.cluster=1=a:7101,2=b:7101,3=c:7101 --troupe.data-dir=DIR
 #include <iostream>
-#include <map>
 
 #include "actors/replicated.h"
 
@@ -19,19 +18,20 @@ struct bank {
   int64_t on(const deposit& d) { return cents[d.name] += d.cents; }
   int64_t on(const balance_of& b) const { return cents.count(b.name) ? cents.at(b.name) : 0; }
 };
-auto inspect(auto& f, deposit& d) { return f(d.name, d.cents); }
-auto inspect(auto& f, balance_of& b) { return f(b.name); }
-auto inspect(auto& f, bank& b) { return f(b.cents); }
+auto inspect(auto& f, deposit& d) { return troupe::fields(f, d.name, d.cents); }
+auto inspect(auto& f, balance_of& b) { return troupe::fields(f, b.name); }
+auto inspect(auto& f, bank& b) { return troupe::fields(f, b.cents); }
+TROUPE_MESSAGE_TYPES(200, deposit, balance_of);  // their type ids on CAF 1.x
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
   const auto teller = troupe::spawn_replicated<bank>(system);
   if (!teller.ok()) std::cerr << teller.status() << std::endl, std::_Exit(1);
   (*teller)->attach_functor([](const caf::error& why) {
-    if (why.category() == caf::atom("raft")) std::_Exit(1);  // the disk or the machine has failed
+    if (troupe::is_raft_error(why)) std::_Exit(1);  // the disk or the machine has failed
   });
   const caf::scoped_actor self(system);
   const auto print = [](int64_t balance) { std::cout << balance << std::endl; };
-  const auto fail = [&](const caf::error& e) { std::cout << system.render(e) << std::endl; };
+  const auto fail = [&](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; };
   for (deposit d; std::cin >> d.name >> d.cents;) {
     const auto ask = [&](auto m) { self->request(*teller, caf::infinite, m).receive(print, fail); };
     d.cents != 0 ? ask(d) : ask(balance_of{d.name});

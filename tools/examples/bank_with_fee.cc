@@ -28,17 +28,18 @@ struct bank {
   int64_t on(const close_account& c) { return static_cast<int64_t>(cents.erase(c.name)); }
   int64_t on(const balance_of& b) const { return cents.count(b.name) ? cents.at(b.name) : 0; }
 };
-auto inspect(auto& f, deposit& d) { return f(d.name, d.cents); }
-auto inspect(auto& f, balance_of& b) { return f(b.name); }
-auto inspect(auto& f, close_account& c) { return f(c.name); }
-auto inspect(auto& f, bank& b) { return f(b.cents); }
+auto inspect(auto& f, deposit& d) { return troupe::fields(f, d.name, d.cents); }
+auto inspect(auto& f, balance_of& b) { return troupe::fields(f, b.name); }
+auto inspect(auto& f, close_account& c) { return troupe::fields(f, c.name); }
+auto inspect(auto& f, bank& b) { return troupe::fields(f, b.cents); }
+TROUPE_MESSAGE_TYPES(200, deposit, balance_of, close_account);
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
   const auto teller = troupe::spawn_replicated<bank>(system);
   if (!teller.ok()) std::cerr << teller.status() << std::endl, std::_Exit(1);
   const caf::scoped_actor self(system);
   const auto print = [](int64_t balance) { std::cout << balance << std::endl; };
-  const auto fail = [&](const caf::error& e) { std::cout << system.render(e) << std::endl; };
+  const auto fail = [&](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; };
   for (deposit d; std::cin >> d.name >> d.cents;) {
     const auto ask = [&](auto m) { self->request(*teller, caf::infinite, m).receive(print, fail); };
     d.cents > 0 ? ask(d) : d.cents == 0 ? ask(balance_of{d.name}) : ask(close_account{d.name});

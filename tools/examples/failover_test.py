@@ -12,10 +12,13 @@ import unittest
 from testing.process import certificates, ctl, links, nodes, programs
 
 SEED = int(os.environ.get('SEED', random.randrange(1 << 32)))
+# Folders with other builds of the examples, such as CMake's or those for another CAF. The members
+# take them in turn.
+BUILDS = os.environ.get('BUILDS', 'tools/examples').split(',')
 
 
 def example(test, name, number, port, *flags):
-    return programs.Member(test, f'tools/examples/{name}', number, port, *flags)
+    return programs.Member(test, f'{BUILDS[number % len(BUILDS)]}/{name}', number, port, *flags)
 
 
 class FailoverTest(unittest.TestCase):
@@ -144,7 +147,7 @@ class FailoverTest(unittest.TestCase):
     def test_wrong_options_are_named(self):
         def file(line):
             path = pathlib.Path(nodes.make_dir(), 'caf.ini')
-            path.write_text(f'[troupe]\ndata-dir="d"\n{line}\n', encoding='utf-8')
+            path.write_text(f'troupe {{\ndata-dir="d"\n{line}\n}}\n', encoding='utf-8')
             return [f'--config-file={path}']
 
         for flags, words in (

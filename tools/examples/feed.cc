@@ -22,8 +22,9 @@ struct board {
 
   void on(const post& /*p*/) { ++posts; }
 };
-auto inspect(auto& f, post& p) { return f(p.text); }
-auto inspect(auto& f, board& b) { return f(b.posts); }
+auto inspect(auto& f, post& p) { return troupe::fields(f, p.text); }
+auto inspect(auto& f, board& b) { return troupe::fields(f, b.posts); }
+TROUPE_MESSAGE_TYPES(200, post);
 
 struct span_printer final : span_sink {
   void record(finished_span span) override {
@@ -80,7 +81,7 @@ int main(int argc, char** argv) {
   for (std::string line; std::getline(std::cin, line);) {
     const auto header = line.substr(0, trace_context::parse(line.substr(0, 55)).exists() ? 56 : 0);
     self->request(posts, caf::infinite, post{line.substr(header.size()), header.substr(0, 55)})
-        .receive([] {}, [&](const caf::error& e) { std::cerr << system.render(e) << '\n'; });
+        .receive([] {}, [&](const caf::error& e) { std::cerr << to_text(e) << '\n'; });
   }
   node.shutdown();
   printer.join();

@@ -48,12 +48,13 @@ struct schedule {
   }
 };
 
-auto inspect(auto& f, submit& m) { return f(m.job, m.delay_ms); }
-auto inspect(auto& f, job_due& m) { return f(m.job); }
-auto inspect(auto& f, next_job& /*m*/) { return f(); }
-auto inspect(auto& f, finish& m) { return f(m.job, m.fencing_token); }
-auto inspect(auto& f, finished& m) { return f(m.job); }
-auto inspect(auto& f, schedule& s) { return f(s.due, s.newest_token); }
+auto inspect(auto& f, submit& m) { return troupe::fields(f, m.job, m.delay_ms); }
+auto inspect(auto& f, job_due& m) { return troupe::fields(f, m.job); }
+auto inspect(auto& f, next_job& /*m*/) { return troupe::fields(f); }
+auto inspect(auto& f, finish& m) { return troupe::fields(f, m.job, m.fencing_token); }
+auto inspect(auto& f, finished& m) { return troupe::fields(f, m.job); }
+auto inspect(auto& f, schedule& s) { return troupe::fields(f, s.due, s.newest_token); }
+TROUPE_MESSAGE_TYPES(200, submit, next_job, finish, finished);
 
 namespace {
 
@@ -97,14 +98,14 @@ void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) 
   auto node = troupe::node_of(*jobs).value();
   node.spawn_while_leading(dispatcher, *jobs);
   (*jobs)->attach_functor([](const caf::error& why) {
-    if (why.category() == caf::atom("raft")) std::_Exit(1);  // the disk or the machine has failed
+    if (troupe::is_raft_error(why)) std::_Exit(1);  // the disk or the machine has failed
   });
 
   const caf::scoped_actor self(system);
   for (submit m; std::cin >> m.job >> m.delay_ms;)
     self->request(*jobs, caf::infinite, m)
         .receive([&] { print("submitted " + m.job); },
-                 [&](const caf::error& e) { print("error " + system.render(e)); });
+                 [&](const caf::error& e) { print("error " + troupe::to_text(e)); });
   node.shutdown();
 }
 CAF_MAIN()

@@ -110,7 +110,7 @@ void about_node::load_users(told tell) {
   loads_.emplace(load, about_node::load{self_->clock().now() + deadline_, std::move(tell)});
   options_.users->reload([to = self_->address(), load](const absl::Status& s) {
     if (const auto gateway = caf::actor_cast<caf::actor>(to))
-      caf::anon_send(gateway, loaded_atom::value, load, std::string(s.message()));
+      caf::anon_send(gateway, loaded_atom(), load, std::string(s.message()));
   });
 }
 

@@ -15,7 +15,7 @@
 
 namespace troupe::tools {
 
-using loaded_atom = caf::atom_constant<caf::atom("loaded")>;
+using loaded_atom = caf::ok_atom;
 
 class about_node {
  public:

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/compat/io.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/send.hpp"
@@ -36,7 +37,7 @@ client_socket::client_socket(caf::io::broker* owner, caf::io::connection_handle 
 absl::Status client_socket::receive(caf::io::new_data_msg& m,
                                     absl::FunctionRef<void(std::string_view)> take) {
   std::vector<char> wire;
-  const auto bytes = encryption_.decrypt({m.buf.data(), m.buf.size()}, wire);
+  const auto bytes = encryption_.decrypt(compat::view_of(m.buf), wire);
   push({wire.data(), wire.size()}, wire.size());
   if (!bytes.ok()) return bytes.status();
   if (!bytes->empty()) take(*bytes);
@@ -48,7 +49,7 @@ absl::Status client_socket::receive(caf::io::new_data_msg& m,
 void client_socket::fit_reads(caf::io::new_data_msg& m) {
   const bool much = m.buf.size() >= small_read;
   if (much == std::exchange(reads_much_, much)) return;
-  if (!much) std::vector<char>().swap(m.buf);
+  if (!much) compat::byte_buffer().swap(m.buf);
   owner_->configure_read(handle_, receive_policy::at_most(much ? large_read : small_read));
 }
 
@@ -112,7 +113,7 @@ void client_socket::read(bool on) {
   changing_ = true;
   owner_->system().middleman().backend().post(
       [owner = caf::actor_cast<caf::actor>(owner_), id = handle_.id()] {
-        caf::anon_send(owner, later_atom::value, id);
+        caf::anon_send(owner, later_atom(), id);
       });
 }
 

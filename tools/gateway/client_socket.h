@@ -19,7 +19,7 @@ namespace troupe::tools {
 // CAF carries out `halt` and `trigger` at the end of a round of its event loop, and drops the
 // second of two calls in one round: the socket might never be read again. So this atom comes back
 // to the owner in a later round, with the socket's id, and on_later() allows the next change.
-using later_atom = caf::atom_constant<caf::atom("later")>;
+using later_atom = caf::idle_atom;
 
 class client_socket {
  public:

@@ -15,9 +15,9 @@ namespace {
 
 using caf::io::connection_handle;
 
-using drain_atom = caf::atom_constant<caf::atom("drain")>;
-using round_atom = caf::atom_constant<caf::atom("round")>;  // CAF's loop has told all that it found
-using look_atom = caf::atom_constant<caf::atom("look")>;    // for what takes too long
+using drain_atom = caf::close_atom;
+using round_atom = caf::flush_atom;  // CAF's loop has told all that it found
+using look_atom = caf::tick_atom;    // for what takes too long
 
 // At the end, clients that have all their answers get so much time to hang up.
 constexpr auto linger = std::chrono::milliseconds(20);
@@ -26,7 +26,7 @@ constexpr auto linger = std::chrono::milliseconds(20);
 
 gateway::gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
                  caf::io::doorman_ptr door)
-    : broker(config),
+    : compat::actor_base<caf::io::broker>(config),
       options_(std::move(o)),
       server_(std::move(server)),
       node_(node),
@@ -76,7 +76,7 @@ caf::behavior gateway::make_behavior() {
 // CAF would wait until all bytes are sent, and the process for CAF. So a client that reads nothing
 // would hold up both for ever.
 void gateway::on_exit() {
-  alive_ = nullptr;
+  if (std::exchange(alive_, nullptr) == nullptr) return;
   for (const auto& [socket, c] : clients_) c->drop();
 }
 
@@ -194,7 +194,7 @@ void gateway::show_traffic() {
 }
 
 void gateway::look_later() {
-  delayed_send(this, draining_ ? linger : options_.deadline / 10, look_atom::value);
+  delayed_send(this, draining_ ? linger : options_.deadline / 10, look_atom());
 }
 
 void gateway::drain() {
@@ -207,7 +207,7 @@ void gateway::drain() {
 // -- rounds ---------------------------------------------------------------------------------------
 
 void gateway::touch(client& c) {
-  if (touched_.empty()) send(this, round_atom::value);
+  if (touched_.empty()) send(this, round_atom());
   touched_.push_back(c.shared_from_this());
 }
 
@@ -228,7 +228,7 @@ absl::StatusOr<caf::actor> serve_redis(caf::actor_system& system, const raft& no
   auto door = backend.new_tcp_doorman(options.at.port, options.at.host.c_str(), true);
   if (!door)
     return absl::UnavailableError(absl::StrCat(options.at.host, ":", options.at.port,
-                                               ": cannot listen: ", system.render(door.error())));
+                                               ": cannot listen: ", to_text(door.error())));
   if (options.security.tls) tls_settings::keep_fresh(options.security.tls);
   caf::actor_config config{&backend};
   return system.spawn_class<gateway, caf::no_spawn_options>(config, options, node.server(),
@@ -238,7 +238,7 @@ absl::StatusOr<caf::actor> serve_redis(caf::actor_system& system, const raft& no
 void drain(caf::actor_system& system, const caf::actor& gateway, duration patience) {
   caf::scoped_actor self{system};
   self->monitor(gateway);
-  self->send(gateway, drain_atom::value);
+  self->send(gateway, drain_atom());
   self->receive([](const caf::down_msg&) {}, caf::after(patience) >> [] {});
 }
 

@@ -18,6 +18,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
+#include "actors/compat/actor.h"
 #include "actors/network/dialer.h"
 #include "actors/network/encryption.h"
 #include "actors/network/refusals.h"
@@ -45,7 +46,7 @@ struct gateway_options {
   std::function<redis::time_offset()> time_offset;  // serve_redis sets it to the node's
 };
 
-class gateway final : public caf::io::broker {
+class gateway final : public compat::actor_base<caf::io::broker> {
  public:
   gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
           caf::io::doorman_ptr door);

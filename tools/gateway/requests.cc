@@ -202,7 +202,7 @@ void requests::ask(Message m, std::vector<part> parts) {
   constexpr bool writes = std::is_same_v<Message, propose>;
   bool needs_space = false;
   if constexpr (writes) needs_space = !m.frees_space;
-  const auto request = self_->request(options_.server, caf::infinite, std::move(m));
+  auto request = self_->request(options_.server, caf::infinite, std::move(m));
   const auto sent =
       std::make_shared<message>(message{std::move(parts), now + options_.deadline, request.id()});
   under_way_.push_back(sent);

@@ -15,7 +15,7 @@ waiting::waiting(caf::io::broker* self, node_id node, std::shared_ptr<kv::invita
     const bool own = kv::node_part(who) == kv::client_number(node, 0);
     if (!own && who != kv::invitations::everybody) return;
     if (const auto gateway = caf::actor_cast<caf::actor>(to))
-      caf::anon_send(gateway, invited_atom::value, who);
+      caf::anon_send(gateway, invited_atom(), who);
   });
 }
 
@@ -25,7 +25,7 @@ waiting::~waiting() {
 
 waiting::number waiting::enter(client& who, redis::patience::time longest) {
   all_[++last_] = &who;
-  if (longest.count() > 0) self_->delayed_send(self_, longest, timeout_atom::value, last_);
+  if (longest.count() > 0) self_->delayed_send(self_, longest, timeout_atom(), last_);
   return last_;
 }
 

@@ -41,7 +41,7 @@ class waiting {
 
 // Messages to the gateway: a client is invited, named by its kv::client_number, or its time is
 // over.
-using invited_atom = caf::atom_constant<caf::atom("invited")>;
-using timeout_atom = caf::atom_constant<caf::atom("waited")>;
+using invited_atom = caf::wait_for_atom;
+using timeout_atom = caf::timeout_atom;
 
 }  // namespace troupe::tools

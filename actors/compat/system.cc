@@ -1,0 +1,125 @@
+#include "actors/compat/system.h"
+
+#include <memory>
+#include <utility>
+
+#include "actors/compat/actor.h"
+#include "actors/compat/type_ids.h"
+#include "caf/actor_system.hpp"
+
+#if TROUPE_CAF_1
+#include "caf/detail/actor_system_access.hpp"
+#include "caf/detail/daemons.hpp"
+#include "caf/event_based_actor.hpp"
+#include "caf/io/middleman.hpp"
+#include "caf/send.hpp"
+#else
+#include <mutex>
+
+#include "caf/group.hpp"
+#include "caf/group_module.hpp"
+#include "caf/scheduler/abstract_coordinator.hpp"
+#include "caf/thread_hook.hpp"
+#endif
+
+namespace troupe::compat {
+
+#if TROUPE_CAF_1
+
+void prepare(caf::actor_system_config& /*config*/) { register_types(); }
+
+bool is_prepared(caf::actor_system& /*system*/) { return types_are_registered(); }
+
+bool has_threads(caf::actor_system& system) {
+  return caf::get_or(system.config(), "caf.scheduler.policy", "") != "testing";
+}
+
+// A virtual call, so the I/O module need not be linked.
+context* loop_for_quick_actors(caf::actor_system& system) {
+  const bool wanted =
+      system.has_middleman() && get_or(system.config(), quick_actors_setting, false);
+  return wanted ? &system.middleman().backend() : nullptr;
+}
+
+// The daemons are the first module that is stopped.
+bool at_exit(caf::actor_system& system, std::function<void()> stop) {
+  const auto idle = [] { return caf::behavior([](caf::tick_atom) {}); };
+  const auto on_stop = [stop = std::move(stop)](const caf::actor& daemon) {
+    stop();
+    caf::anon_send_exit(daemon, caf::exit_reason::user_shutdown);
+  };
+  return caf::detail::actor_system_access(system).daemons()->launch(idle, on_stop) != nullptr;
+}
+
+#else
+
+namespace {
+
+constexpr char module_name[] = "troupe";
+
+// Only a group module is stopped after the program's actors, and before scheduler and middleman.
+class exit_hook final : public caf::group_module {
+ public:
+  explicit exit_hook(caf::actor_system& system) : group_module(system, module_name) {}
+
+  bool set(std::function<void()> call) {
+    const std::lock_guard lock(mutex_);
+    call_ = std::move(call);
+    return !stopped_;
+  }
+
+  void stop() override {
+    std::unique_lock lock(mutex_);
+    stopped_ = true;
+    const auto call = std::move(call_);
+    lock.unlock();
+    if (call) call();
+  }
+  caf::expected<caf::group> get(const std::string& /*name*/) override {
+    return caf::sec::cannot_connect_to_node;
+  }
+  caf::error load(caf::deserializer& /*source*/, caf::group& /*loaded*/) override {
+    return caf::sec::cannot_connect_to_node;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::function<void()> call_;
+  bool stopped_ = false;
+};
+
+// The factory of a group module is not told its system. A thread hook is, and earlier.
+class system_finder final : public caf::thread_hook {
+ public:
+  explicit system_finder(std::shared_ptr<caf::actor_system*> found) : found_(std::move(found)) {}
+
+  void init(caf::actor_system& system) override { *found_ = &system; }
+  void thread_started() override {}
+  void thread_terminates() override {}
+
+ private:
+  std::shared_ptr<caf::actor_system*> found_;
+};
+
+}  // namespace
+
+void prepare(caf::actor_system_config& config) {
+  const auto system = std::make_shared<caf::actor_system*>();
+  config.add_thread_hook<system_finder>(system);
+  config.group_module_factories.emplace_back([system] { return new exit_hook(**system); });
+}
+
+bool is_prepared(caf::actor_system& system) {
+  return static_cast<bool>(system.groups().get_module(module_name));
+}
+
+bool has_threads(caf::actor_system& system) { return system.scheduler().detaches_utility_actors(); }
+
+bool at_exit(caf::actor_system& system, std::function<void()> stop) {
+  auto hook = system.groups().get_module(module_name);
+  return hook && static_cast<exit_hook&>(*hook).set(std::move(stop));
+}
+
+#endif
+
+}  // namespace troupe::compat

@@ -12,15 +12,19 @@ def _impl(ctx):
 
     args = ctx.actions.args()
     args.add(tree.path)
+    args.add("--cmake", ctx.file._cmake)
     args.add_all("--archives", archives)
     args.add_all("--headers", [file.short_path + "=" + file.path for file in headers])
 
     # Each begins with '-'.
     args.add_all(flags, uniquify = True, format_each = "--link=%s")
+
+    # The headers must mean the same in a program as in the library.
+    args.add_all([o[2:] for o in ctx.fragments.cpp.copts if o.startswith("-DTROUPE_")], format_each = "--define=%s")
     ctx.actions.run(
         executable = ctx.executable._make_library,
         arguments = [args],
-        inputs = archives + headers,
+        inputs = archives + headers + [ctx.file._cmake],
         outputs = [tree],
         mnemonic = "Library",
         progress_message = "Gathering %s" % tree.short_path,
@@ -31,6 +35,8 @@ installed_library = rule(
     implementation = _impl,
     attrs = {
         "deps": attr.label_list(providers = [CcInfo]),
+        "_cmake": attr.label(default = "//tools/package:troupe-config.cmake.in", allow_single_file = True),
         "_make_library": attr.label(default = "//tools/package:make_library", executable = True, cfg = "host"),
     },
+    fragments = ["cpp"],
 )

@@ -1,46 +1,77 @@
-"""A program builds against the installed library without Bazel."""
+"""Programs build against the installed library without Bazel."""
 
 import glob
 import os
+import pathlib
 import shutil
 import subprocess
 import tempfile
 import unittest
 
-_LIBRARY = os.path.abspath('tools/package/library')
-_SOURCE = os.path.abspath('tools/examples/sum.cc')
-_PROJECT = os.path.abspath('tools/package/consumer/CMakeLists.txt')
+from testing.process import nodes
+
+_FILES = 'tools/examples/sum.cc', 'tools/examples/bank.cc', 'tools/package/consumer/CMakeLists.txt'
 
 
 class LibraryTest(unittest.TestCase):
 
     def setUp(self):
         # Elsewhere than where it was made, as installed files are.
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        self.installed, self.sources = f'{folder}/installed', f'{folder}/sources'
-        shutil.copytree(_LIBRARY, self.installed)
-        os.mkdir(self.sources)
-        for file in _SOURCE, _PROJECT:
-            shutil.copy(file, self.sources)
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.installed = self.folder / 'installed'
+        shutil.copytree('tools/package/library', self.installed)
+        for file in _FILES:
+            shutil.copy(file, self.folder)
 
-    def run_built(self):
-        run = subprocess.run([f'{self.sources}/sum'], timeout=60, check=True, capture_output=True,
-                             text=True)
-        self.assertIn('the sum is 42', run.stdout)
+    def run_here(self, *words, **more):
+        run = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=False,
+                             **more)
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        return run.stdout
 
-    @unittest.skipUnless(shutil.which('cmake'), 'there is no CMake')
-    def test_with_cmake(self):
-        for step in ['.', f'-DCMAKE_PREFIX_PATH={self.installed}'], ['--build', '.']:
-            subprocess.run(['cmake', *step], cwd=self.sources, check=True)
-        self.run_built()
+    def assert_sum_runs_without_rocksdb(self):
+        self.assertIn('the sum is 42', self.run_here('./sum', timeout=60))
+        self.assertNotIn('rocksdb', self.run_here('readelf', '--dynamic', 'sum'))
 
-    @unittest.skipUnless(shutil.which('pkg-config'), 'there is no pkg-config')
-    def test_with_pkg_config(self):
+    def pkg_config(self, name):
         [path] = glob.glob(f'{self.installed}/lib/*/pkgconfig')
-        flags = subprocess.check_output(['pkg-config', '--cflags', '--libs', 'troupe'], text=True,
-                                        env={**os.environ, 'PKG_CONFIG_PATH': path})
-        subprocess.run(['g++', 'sum.cc', *flags.split(), '-o', 'sum'], cwd=self.sources, check=True)
-        self.run_built()
+        return self.run_here('pkg-config', '--cflags', '--libs', name,
+                             env={**os.environ, 'PKG_CONFIG_PATH': path}).split()
+
+    def test_with_cmake(self):
+        self.run_here('cmake', '.', f'-DCMAKE_PREFIX_PATH={self.installed}')
+        self.assertIn('librocksdb', self.run_here('cmake', '--build', '.', '--verbose'))
+        self.assert_sum_runs_without_rocksdb()
+        self.run_here('cmake', '.', '-DTROUPE_ROCKSDB=OFF')
+        linked = self.run_here('cmake', '--build', '.', '--verbose')
+        self.assertTrue('libtroupe.a' in linked and 'rocksdb' not in linked, linked)
+        port = nodes.free_ports(1)
+        bank = './bank', '--troupe.data-dir=data', f'--troupe.address=127.0.0.1:{port}'
+        self.assertEqual(self.run_here(*bank, input='ann 5\nann 2\n', timeout=60), '5\n7\n')
+
+    def test_with_pkg_config(self):
+        self.run_here('g++', '-c', 'sum.cc', *self.pkg_config('troupe'))
+        self.assertNotIn('rocksdb', ' '.join(self.pkg_config('troupe-core')))
+        for name in 'troupe', 'troupe-core':
+            self.run_here('g++', 'sum.o', *self.pkg_config(name), '-o', 'sum')
+            self.assert_sum_runs_without_rocksdb()
+
+    def test_cmake_refuses_another_caf_whichever_is_found_first(self):
+        other = self.folder / 'other'
+        other.mkdir()
+        (other / 'CAFConfigVersion.cmake').write_text('set(PACKAGE_VERSION 1.99.0)')
+        (other / 'CAFConfig.cmake').write_text(
+            'if(NOT TARGET CAF::io)\nadd_library(CAF::core INTERFACE IMPORTED)\n'
+            'add_library(CAF::io INTERFACE IMPORTED)\nendif()')
+        for first, second in ('CAF', 'troupe'), ('troupe', 'CAF'):
+            (self.folder / 'CMakeLists.txt').write_text(
+                'cmake_minimum_required(VERSION 3.25)\nproject(host CXX)\n'
+                f'find_package({first} REQUIRED)\nfind_package({second} REQUIRED)\n')
+            run = subprocess.run(
+                ['cmake', '.', f'-DCMAKE_PREFIX_PATH={self.installed}', f'-DCAF_DIR={other}'],
+                cwd=self.folder, capture_output=True, text=True, check=False)
+            self.assertNotEqual(run.returncode, 0, first)
+            self.assertIn('but the project uses CAF 1.99.0', ' '.join(run.stderr.split()))
 
 
 if __name__ == '__main__':

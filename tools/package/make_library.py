@@ -2,34 +2,28 @@
 
 import argparse
 import os
+import pathlib
 import re
 import shutil
 import subprocess
 
-# Both find the files from where they are themselves, so the tree may be anywhere.
+# It finds the files from where it is itself, so the tree may be anywhere.
 _PKG_CONFIG = """\
 prefix=${{pcfiledir}}/../../..
 
-Name: troupe
+Name: {name}
 Description: Raft on the C++ Actor Framework
 Version: {version}
-Cflags: -std=c++20 -I${{prefix}}/include/troupe
-Libs: -L${{pcfiledir}}/.. -ltroupe {flags}
+Cflags: -std=c++20 -I${{prefix}}/include/troupe {cflags}
+Libs: -L${{pcfiledir}}/.. -ltroupe {libs}
 """
+_ROCKSDB = '-lrocksdb'
+_CAF_FLAGS = ('-lcaf_', '-L', '-Wl,-rpath')
 
-_CMAKE = """\
-# find_package(troupe) defines the target troupe::troupe.
-get_filename_component(_lib "${{CMAKE_CURRENT_LIST_DIR}}/../.." ABSOLUTE)
-if(NOT TARGET troupe::troupe)
-  add_library(troupe::troupe STATIC IMPORTED)
-  set_target_properties(troupe::troupe PROPERTIES
-    IMPORTED_LOCATION "${{_lib}}/libtroupe.a"
-    INTERFACE_INCLUDE_DIRECTORIES "${{_lib}}/../../include/troupe"
-    INTERFACE_COMPILE_FEATURES cxx_std_20
-    INTERFACE_LINK_LIBRARIES "{flags}")
-endif()
-set(troupe_VERSION {version})
-"""
+
+def read(path: str) -> str:
+    with open(path, encoding='utf-8') as file:
+        return file.read()
 
 
 def write(path: str, text: str) -> None:
@@ -45,27 +39,56 @@ def join(archives: list[str], joined: str) -> None:
     subprocess.run(['ar', '-M'], input='\n'.join(script), text=True, check=True)
 
 
+def caf_version(config: str | None) -> tuple[int, int]:
+    """Returns major and minor. `config`: the build_config.hpp of a CAF that is not Debian's."""
+    if config is None:
+        return 0, 17
+    major, minor = re.findall(r'define CAF_VERSION_(?:MAJOR|MINOR) (\d+)', read(config))
+    return int(major), int(minor)
+
+
+def describe(said: argparse.Namespace, lib: str, version: str, caf_config: str | None) -> None:
+    """Writes the files for pkg-config and CMake."""
+    major, minor = caf_version(caf_config)
+    defines = [*said.define, f'TROUPE_BUILT_WITH_CAF={major * 100 + minor}']
+    cflags = [f'-D{define}' for define in defines]
+    if caf_config is not None:
+        cflags.append(f'-isystem {pathlib.Path(caf_config).resolve().parents[2]}')
+    core = [flag for flag in said.link if flag != _ROCKSDB]
+    rocksdb = f'-Wl,--push-state,--as-needed,{_ROCKSDB},--pop-state'
+    for name, libs in ('troupe', [*core, rocksdb]), ('troupe-core', core):
+        write(f'{lib}/pkgconfig/{name}.pc', _PKG_CONFIG.format(
+            name=name, version=version, cflags=' '.join(cflags), libs=' '.join(libs)))
+    facts = {'version': version, 'caf': f'{major}.{minor}', 'defines': ';'.join(defines),
+             'libraries': ' '.join(flag for flag in core if not flag.startswith(_CAF_FLAGS))}
+    write(f'{lib}/cmake/troupe/troupe-config.cmake',
+          re.sub(r'@(\w+)@', lambda found: facts[found[1]], read(said.cmake)))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument('tree')
+    parser.add_argument('--cmake', help='the template of troupe-config.cmake')
     parser.add_argument('--archives', nargs='+')
     parser.add_argument('--headers', nargs='+', metavar='PATH=SOURCE')
     parser.add_argument('--link', action='append')
+    parser.add_argument('--define', action='append', default=[])
     said = parser.parse_args()
     # Where Debian has the libraries of this architecture.
     architecture = subprocess.check_output(['gcc', '-print-multiarch'], text=True).strip()
     lib = f'{said.tree}/lib/{architecture}'
     join(said.archives, f'{lib}/libtroupe.a')
+    caf_config = None
     for header in said.headers:
         path, source = header.split('=', 1)
-        target = f'{said.tree}/include/troupe/{path}'
-        os.makedirs(os.path.dirname(target), exist_ok=True)
-        shutil.copyfile(source, target)
-    with open(f'{said.tree}/include/troupe/actors/messages/version.h', encoding='utf-8') as file:
-        version = re.findall(r'version = "(.*)"', file.read())[0]
-    facts = {'version': version, 'flags': ' '.join(said.link)}
-    write(f'{lib}/pkgconfig/troupe.pc', _PKG_CONFIG.format(**facts))
-    write(f'{lib}/cmake/troupe/troupe-config.cmake', _CMAKE.format(**facts))
+        if '/include/caf/' not in path:
+            target = f'{said.tree}/include/troupe/{path}'
+            os.makedirs(os.path.dirname(target), exist_ok=True)
+            shutil.copyfile(source, target)
+        elif path.endswith('/build_config.hpp'):
+            caf_config = source
+    own = read(f'{said.tree}/include/troupe/actors/messages/version.h')
+    describe(said, lib, re.findall(r'version = "(.*)"', own)[0], caf_config)
 
 
 if __name__ == '__main__':

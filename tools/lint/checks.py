@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator
 from tools.lint import cpp_text
 
 MAX_FUNCTION_LINES = 70
-MAX_MEMBERS = 25
 MAX_OWN_HEADERS = 20
-# Only a hint: a class that is cut into slices to fit is no easier to understand.
+# Only hints: a class that is cut into slices to fit is no easier to understand.
+MANY_MEMBERS = 25
 LONG_FILE = 400
 
 Problems = Iterator[tuple[int, str]]
@@ -61,9 +61,9 @@ def class_members(path: str, text: str) -> Problems:
     if not is_cpp(path):
         return
     for line, name, members in cpp_text.classes(text):
-        if len(members) > MAX_MEMBERS:
-            yield line, (f'{name} has {len(members)} private data members, at most {MAX_MEMBERS}: '
-                         'move those that change together into a class of their own')
+        if len(members) > MANY_MEMBERS:
+            yield line, (f'{name} has {len(members)} private data members: '
+                         'do some change together, and make a class of their own?')
 
 
 def own_headers(path: str, text: str) -> Problems:
@@ -134,9 +134,10 @@ def no_host_paths(path: str, text: str) -> Problems:
 
 
 FILE_CHECKS = [
-    class_members, own_headers, function_length, core_is_pure, then_has_error_handler,
-    tests_never_sleep, nothing_left_over, no_host_paths
+    own_headers, function_length, core_is_pure, then_has_error_handler, tests_never_sleep,
+    nothing_left_over, no_host_paths
 ]
+HINTS = [long_file, class_members]
 
 
 def folders_without_readme(paths: Iterable[str]) -> Iterator[str]:

@@ -23,13 +23,15 @@ class ChecksTest(unittest.TestCase):
         for fault in checks.FILE_CHECKS:
             self.accepts(fault, 'a/b.cc', '\n' * 401)
 
-    def test_class_members(self):
+    def test_many_members_are_a_hint_and_no_fault(self):
         check = checks.class_members
 
         def body(members):
             return '{\n' + 'std::map<int, void()> m_;\n' * members + '};\n'
 
         self.refuses(check, 'a.h', 'class s ' + body(26))
+        for fault in checks.FILE_CHECKS:
+            self.accepts(fault, 'a.h', 'class s ' + body(26))
         self.refuses(check, 'a.h', 'struct t {\nclass s final : b<f(1)> ' + body(26) + '};', 2)
         self.accepts(check, 'a.h', 'class s ' + body(25) + 'class t ' + body(25))
         self.accepts(check, 'a.h', 'struct options {\n' + 'int plain;\n' * 26 + '};\n')

@@ -6,7 +6,7 @@ import subprocess
 import sys
 import unittest
 
-from tools.lint import checks
+from tools.lint import caf_names, checks
 from tools.lint.source_tree import ROOT, read, source_files
 
 
@@ -39,10 +39,18 @@ class LintTest(unittest.TestCase):
         ]
         self.assertFalse(found, '\n' + '\n'.join(found))
 
-    def test_long_files_are_named_and_pass(self):
+    def test_long_files_and_large_classes_are_named_and_pass(self):
         for path in self.files:
-            for line, hint in checks.long_file(path, read(path)):
-                print(f'{path}:{line}: hint: {hint}')
+            for check in checks.HINTS:
+                for line, hint in check(path, read(path)):
+                    print(f'{path}:{line}: hint: {hint}')
+
+    def test_nothing_outside_the_compatibility_folder_depends_on_the_version_of_caf(self):
+        texts = {path: read(path) for path in self.files}
+        found = [f'{path}:{line}: {problem}'
+                 for check in (caf_names.only_common_names, caf_names.messages_have_type_ids)
+                 for path, line, problem in check(texts)]
+        self.assertFalse(found, '\n' + '\n'.join(found))
 
     def test_every_folder_has_a_readme(self):
         missing = list(checks.folders_without_readme(self.files))

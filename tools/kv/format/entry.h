@@ -101,7 +101,8 @@ inline constexpr size_t fingerprint_bytes = 16;
 // The same for `watch`.
 inline constexpr size_t stamp_bytes = 9;
 // What TYPE answers for each value_type.
-inline constexpr std::string_view type_names[] = {"string", "hash", "list", "set", "zset"};
+inline constexpr std::string_view type_names[] = {"string", "hash", "list",
+                                                  "set",    "zset", "stream"};
 // What get_expire has in place of a time, so that the key decides which error there is.
 inline constexpr int64_t invalid_time = -1, no_integer = -2;
 // The key gets its new time only if that is so. One that does not expire counts as the latest.

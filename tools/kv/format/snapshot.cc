@@ -153,7 +153,7 @@ absl::Status restore_pairs(taker& in, store& data, engine_state& rest,
     } else if (next == tag::collection) {
       const auto type = in.number<uint8_t>();
       const log_time expires(in.number<uint64_t>());
-      if (type == 0 || type > uint8_t(value_type::sorted_set))
+      if (type == 0 || type > uint8_t(value_type::stream))
         in.fail("the snapshot has an unknown type");
       const auto [key, value] = take_two(in);
       if (in.status().ok()) data.put(key, value, expires, value_type(type)), stored();

@@ -20,7 +20,7 @@
 
 namespace troupe::kv {
 
-enum class value_type : uint8_t { string, hash, list, set, sorted_set };
+enum class value_type : uint8_t { string, hash, list, set, sorted_set, stream };
 
 class database {
  public:

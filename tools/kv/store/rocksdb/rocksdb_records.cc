@@ -118,7 +118,7 @@ std::string encode_long_head(size_t size, log_time expires, value_type type) {
 }
 
 std::optional<head> decode_head(std::string_view record) {
-  if (record.empty() || record[0] >> type_shift > static_cast<int>(value_type::sorted_set))
+  if (record.empty() || record[0] >> type_shift > static_cast<int>(value_type::stream))
     return std::nullopt;
   const auto type = value_type(record[0] >> type_shift);
   const bool is_long = (record[0] & long_mark) != 0, expires = (record[0] & expiring_mark) != 0;

@@ -34,6 +34,8 @@ uint64_t elements_behind(std::string_view element) {
       return 2 * number_in(element);
     case group::array:
     case group::set:
+    case group::keyed:
+    case group::key_and_value:
     case group::marked:
       return number_in(element);
   }
@@ -60,7 +62,9 @@ void append_resp3(std::string_view element, std::string& out) {
     out += "_\r\n";
   else if (first == static_cast<char>(group::pairs) || first == static_cast<char>(group::marked))
     append_array(out, number_in(element));
-  else
+  else if (first == static_cast<char>(group::keyed))
+    append_group(out, group::map, number_in(element));
+  else if (first != static_cast<char>(group::key_and_value))
     out += element;
 }
 

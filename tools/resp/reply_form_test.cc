@@ -48,6 +48,8 @@ TEST(reply_form, marked_replies_become_what_the_client_speaks) {
        "*2\r\n*2\r\n+a\r\n,1\r\n*2\r\n+b\r\n,2\r\n"},
       {"&2\r\n^1\r\n+a\r\n,1\r\n:3\r\n", "*2\r\n*2\r\n+a\r\n$1\r\n1\r\n:3\r\n",
        "*2\r\n*1\r\n*2\r\n+a\r\n,1\r\n:3\r\n"},
+      {"@2\r\n;2\r\n+a\r\n*1\r\n:1\r\n;2\r\n+b\r\n*-1\r\n",
+       "*2\r\n*2\r\n+a\r\n*1\r\n:1\r\n*2\r\n+b\r\n*-1\r\n", "%2\r\n+a\r\n*1\r\n:1\r\n+b\r\n_\r\n"},
   };
   for (const auto& [marked, resp2, resp3] : all) {
     EXPECT_EQ(resp2_of(marked), resp2);

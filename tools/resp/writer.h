@@ -5,6 +5,8 @@
 //   %N, pairs         an array of 2 N          a map
 //   ~N, elements      an array                 a set
 //   ^N, pairs         an array of 2 N          an array of N arrays of two
+//   @N, N of ;2       an array                 a map
+//   ;2, key, value    an array                 the two, without a group
 //   &N, elements      an array                 an array; some elements are marked
 //   ,X                a string                 a double
 //
@@ -26,7 +28,7 @@ inline constexpr std::string_view nil_array_reply = "*-1\r\n";
 
 // Whether the reply is marked, so that it is not RESP2 as it is.
 inline bool is_marked(std::string_view reply) {
-  return !reply.empty() && std::string_view("%~^&,").find(reply[0]) != std::string_view::npos;
+  return !reply.empty() && std::string_view("%~^@;&,").find(reply[0]) != std::string_view::npos;
 }
 
 // `$LENGTH BYTES`: any bytes.
@@ -34,7 +36,16 @@ void append_bulk(std::string& out, std::string_view bytes);
 // `:N`.
 void append_integer(std::string& out, int64_t n);
 // The elements follow. Those of a map and of pairs are two each.
-enum class group : char { array = '*', map = '%', set = '~', pairs = '^', marked = '&' };
+// Each element of `keyed` is a group `key_and_value` of two.
+enum class group : char {
+  array = '*',
+  map = '%',
+  set = '~',
+  pairs = '^',
+  keyed = '@',
+  key_and_value = ';',
+  marked = '&',
+};
 void append_group(std::string& out, group g, uint64_t count);
 // With 17 digits, as Redis 7.0 shows scores.
 std::string text_of(double n);

@@ -24,7 +24,7 @@ void append_info(const kv::command& d, std::string& out) {
   add_flag(d.is_in(in("admin")), "admin");
   add_flag(d.is_in(in("fast")), "fast");
   add_flag(d.is.always, "no_auth");
-  add_flag(d.keys.counted != 0, "movablekeys");
+  add_flag(d.keys.counted != 0 || d.keys.streams || !d.keys.behind.empty(), "movablekeys");
   resp::append_array(out, count);
   out += flags;
   resp::append_integer(out, d.keys.first);

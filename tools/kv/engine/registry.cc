@@ -63,6 +63,13 @@ const command* find_command(std::string_view name, std::string_view parent) {
   return it == all.end() ? nullptr : it->second;
 }
 
+size_t streams_at(words command) {
+  size_t at = 1;
+  while (at < command.size() && !same_word(command[at], "streams"))
+    at += same_word(command[at], "group") ? 3 : 1;
+  return std::min(at, command.size());
+}
+
 bool each_key(const description& d, words command,
               absl::FunctionRef<bool(size_t position, key_use use)> visit) {
   const auto size = static_cast<int64_t>(command.size());
@@ -75,8 +82,12 @@ bool each_key(const description& d, words command,
   };
   for (int64_t at = k.first; at > 0 && at <= last; at += k.step)
     if (!next(at)) return false;
-  for (int64_t at = 2; !k.behind.empty() && at + 1 < size; ++at)
-    if (same_word(command[at], k.behind) && !next(at + 1)) return false;
+  for (int64_t at = k.options; !k.behind.empty() && at + 1 < size; ++at)
+    for (auto rest = k.behind; !rest.empty();)
+      if (same_word(command[at], cut(rest, " ")) && !next(at + 1)) return false;
+  const int64_t streams = k.streams ? static_cast<int64_t>(streams_at(command)) + 1 : size;
+  for (int64_t at = streams; at < streams + (size - streams) / 2; ++at)
+    if (!next(at)) return false;
   int64_t count = 0;
   if (k.counted == 0 || k.counted >= size || !parse_integer(command[k.counted], count)) return true;
   for (int64_t at = k.counted + 1; at < size && count > 0; ++at, --count)

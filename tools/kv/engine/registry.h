@@ -49,7 +49,10 @@ struct key_words {
   int8_t last = 0;    // from the end if it is negative
   uint8_t step = 1;
   uint8_t counted = 0;           // this word says how many keys follow it; 0: there is none
-  std::string_view behind = {};  // a key is behind this option; empty: there is none
+  std::string_view behind = {};  // a key is behind each of these options, which spaces separate
+  uint8_t options = 2;           // the first word that may be one of them
+  // Keys are the first half of the words behind STREAMS, as for XREAD; see streams_at().
+  bool streams = false;
 };
 inline constexpr key_words one_key{1, 1}, two_keys{1, 2}, all_keys{1, -1};
 
@@ -132,6 +135,10 @@ struct registration {
 std::span<const command> all_commands();
 // The name may be in any case. Null if there is no such command, or subcommand of `parent`.
 const command* find_command(std::string_view name, std::string_view parent = {});
+
+// The position of the option STREAMS, which a group or consumer of that name is not. The number of
+// words if there is none.
+size_t streams_at(words command);
 
 // Visits the positions of all keys until `visit` returns false. Returns whether it never did.
 bool each_key(const description& d, words command,

@@ -172,6 +172,7 @@ std::string_view encoding_of(call& c, const database::value& v) {
   int64_t n = 0;
   if (v.type == value_type::string) return parse_integer(bytes, n) ? "int" : "embstr";
   if (v.type == value_type::list) return "quicklist";
+  if (v.type == value_type::stream) return "stream";
   auto roots = roots_of(bytes);
   const bool is_small = !tree(c.data().collections(), roots).has_pages();
   if (v.type == value_type::sorted_set) return is_small ? "listpack" : "skiplist";

@@ -67,8 +67,8 @@ class stream {
   // Removes the first entries; there are as many.
   void trim(uint64_t count);
 
-  consumer_groups& groups() { return groups_; }
-  const consumer_groups& groups() const { return groups_; }
+  consumer_groups& readers() { return groups_; }
+  const consumer_groups& readers() const { return groups_; }
   // Where a group is that was at `from` and has read the next entry, which has this id.
   consumer_groups::position advanced(consumer_groups::position from, stream_id id) const;
   // How many entries a group has yet to read. Nothing if deletions hide that.

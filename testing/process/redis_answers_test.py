@@ -9,11 +9,11 @@ import unittest
 
 from testing.process import nodes, redis_server, resp
 from testing.process.commands import (
-    bits, chance, hashes, keys, lists, sets, sorted_sets, strings)
+    bits, chance, geo, hashes, hyperloglogs, keys, lists, sets, sorted_sets, streams, strings)
 
 COMMANDS = int(os.environ.get('COMMANDS', '20000'))
 
-TYPES = (strings, hashes, lists, sets, sorted_sets, bits, keys)
+TYPES = (strings, hashes, lists, sets, sorted_sets, bits, keys, streams, hyperloglogs, geo)
 # Their answers may differ by the time between the two questions.
 CLOCKS = ('TTL', 'PTTL', 'EXPIRETIME', 'PEXPIRETIME')
 # The elements of their answers are in any order.
@@ -58,12 +58,19 @@ class Commands:
         some = [c.one_of(*lists.blocking_commands(c)) for _ in range(1 + c.below(4))]
         return [('MULTI',), *some, ('EXEC',)]
 
+    def story(self):
+        """Returns commands that build on each other, outside of any transaction that is open."""
+        c = self._chance
+        return [('DISCARD',), *c.one_of(streams, streams, hyperloglogs, geo).story(c)]
+
     def some(self):
         """Returns the commands of a pipeline."""
         if self._chance.below(5) == 0:
             return self.watched()
         if self._chance.below(5) == 0:
             return self.blocking()
+        if self._chance.below(8) == 0:
+            return self.story()
         return [self.one() for _ in range(1 + self._chance.below(30))]
 
 
@@ -71,6 +78,8 @@ def agree(command, ours, theirs):
     """Returns whether the answers are the same."""
     if ours == theirs:
         return True
+    if command[0] in streams.WITH_TIMES:
+        return streams.without_times(ours) == streams.without_times(theirs)
 
     def close(one, other):
         both = one[:1] == other[:1] == b':' and len(one) > 3

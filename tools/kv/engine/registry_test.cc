@@ -15,6 +15,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "tools/kv/engine/executor.h"
 #include "tools/kv/format/opcodes.h"
 #include "tools/kv/testing/any_machine.h"
@@ -48,6 +49,44 @@ uint64_t from_environment(const char* name, uint64_t otherwise) {
   return value != nullptr ? std::stoull(value) : otherwise;
 }
 
+// Words by chance would hardly ever get these commands beyond their syntax. K is a key, I an id of
+// an entry, N any number, and O any option.
+constexpr std::string_view forms[] = {
+    "geoadd K N N N",
+    "geodist K 1 N km",
+    "georadius K N N N km O",
+    "georadius K 1 1 N km storedist K",
+    "georadius_ro K 1 1 N mi withcoord count N",
+    "georadiusbymember K 1 N km store K",
+    "georadiusbymember_ro K N N km withdist",
+    "geosearch K fromlonlat N N bybox N N km O",
+    "geosearchstore K K frommember 1 byradius N km",
+    "xack K g I I",
+    "xadd K * N N",
+    "xadd K maxlen N * N N",
+    "xautoclaim K g N N I count N",
+    "xclaim K g N N I I O",
+    "xclaim K g c 0 I force justid keepdeleted idle N",
+    "xdel K I I",
+    "xgroup create K N I mkstream",
+    "xgroup createconsumer K g N",
+    "xgroup delconsumer K g c",
+    "xgroup destroy K N",
+    "xgroup setid K g I entriesread N",
+    "xinfo consumers K g",
+    "xinfo groups K",
+    "xinfo stream K full count N",
+    "xpending K g",
+    "xpending K g I + N",
+    "xrange K I +",
+    "xread count N streams K K I I",
+    "xreadgroup group g N count N streams K >",
+    "xreadgroup group g c streams K K I >",
+    "xrevrange K + I count N",
+    "xsetid K I entriesadded N",
+    "xtrim K minid ~ I limit N",
+};
+
 class command_source {
  public:
   explicit command_source(uint64_t seed) : rng_(seed) {
@@ -63,6 +102,7 @@ class command_source {
     const size_t least = std::abs(c.arity), more = c.arity > 0 ? 0 : below(2) * below(7);
     texts all{std::string(c.name)};
     while (all.size() < least + more) all.push_back(below(3) == 0 ? option_of(c) : number(extreme));
+    if (below(4) != 0) take_form(c, extreme, all);
     const bool repeats = extreme && c.arity < 0 && below(8) == 0;
     for (size_t i = 0, period = std::min(1 + below(2), all.size() - 1);
          repeats && period > 0 && i < 3000; ++i)
@@ -94,6 +134,19 @@ class command_source {
     for (const auto& word : found)
       if (source.find("{{\"" + word + '"') != std::string::npos) options_[word] = options;
   }
+  // If the command has any.
+  void take_form(const command& c, bool extreme, texts& all) {
+    std::vector<std::string_view> own;
+    for (const auto form : forms)
+      if (form.substr(0, form.find(' ')) == c.name) own.push_back(form);
+    if (own.empty()) return;
+    all = absl::StrSplit(std::string(own[below(own.size())]), ' ');
+    for (std::string& word : all) {
+      if (word == "I") word = below(2) == 0 ? number(extreme) : std::to_string(below(200)) + "-0";
+      if (word == "N") word = number(extreme);
+      if (word == "O") word = option_of(c);
+    }
+  }
   std::string option_of(const command& c) {
     const texts& options = options_.at(std::string(c.name));
     return options[below(options.size())];
@@ -119,7 +172,8 @@ class command_source {
     return from[below(from.size())];
   }
   std::string key_for(const command& c) {
-    static const texts types{"string", "hash", "list", "set", "sortedset"};
+    static const texts types{"string",    "hash",   "list", "set",
+                             "sortedset", "stream", "geo",  "hyperloglog"};
     size_t type = below(types.size());
     for (size_t i = 0; i < types.size(); ++i)
       if (c.is_in(1U << (std::ranges::find(categories, types[i]) - std::begin(categories))) &&
@@ -139,17 +193,34 @@ std::string shown(const texts& words) {
          " (" + std::to_string(words.size()) + " words)";
 }
 
+// The group g has a consumer c, with pending entries.
+void fill_streams(any_machine& m, int many, const std::string& text) {
+  for (int i = 1; i <= many / 2; ++i) m.command({"xadd", "stream0", std::to_string(i), "f", "1"});
+  m.command({"xadd", "stream1", "1", "f", text});
+  for (const char* key : {"stream0", "stream1"}) {
+    m.command({"xgroup", "create", key, "g", "0"});
+    m.command(
+        {"xreadgroup", "group", "g", "c", "count", std::to_string(many / 4), "streams", key, ">"});
+  }
+}
+
 // Of each type: many small elements, and a few long ones.
 void fill(any_machine& m, int many, size_t long_bytes) {
   const std::string text(long_bytes, '7');
   m.command({"flushall"});
   m.command({"mset", "string0", "12", "string1", text});
   for (int i = 0; i < many; i += 100) {
-    texts pairs, ones;
-    for (int j = i; j < i + 100; ++j)
+    texts pairs, ones, places{"geoadd", "geo0"};
+    for (int j = i; j < i + 100; ++j) {
       pairs.insert(pairs.end(), 2, std::to_string(j)), ones.emplace_back("1");
-    for (const texts& head :
-         {texts{"hset", "hash0"}, {"sadd", "set0"}, {"zadd", "sortedset0"}, {"rpush", "list0"}}) {
+      places.insert(places.end(), {std::to_string(j % 70), std::to_string(j / 70), pairs.back()});
+    }
+    m.command(places);
+    for (const texts& head : {texts{"hset", "hash0"},
+                              {"sadd", "set0"},
+                              {"zadd", "sortedset0"},
+                              {"rpush", "list0"},
+                              {"pfadd", "hyperloglog0"}}) {
       texts words = head[0] == "rpush" ? ones : pairs;
       words.insert(words.begin(), head.begin(), head.end());
       m.command(words);
@@ -159,6 +230,9 @@ void fill(any_machine& m, int many, size_t long_bytes) {
   m.command({"rpush", "list1", text, text});
   m.command({"sadd", "set1", text.substr(0, 65'536)});
   m.command({"zadd", "sortedset1", "1", text.substr(0, 65'536)});
+  m.command({"geoadd", "geo1", "1", "1", text.substr(0, 65'536)});
+  m.command({"pfadd", "hyperloglog1", text});
+  fill_streams(m, many, text);
 }
 
 class drawn_commands : public testing::Test {
@@ -233,6 +307,19 @@ TEST_F(drawn_commands, do_the_same_in_a_transaction_as_alone_and_as_words) {
     ASSERT_EQ(together.run(op::transact, {parts.begin(), parts.end()}), expected) << trace;
     ASSERT_EQ(together.data().size(), alone.data().size()) << trace;
   }
+}
+
+TEST_F(drawn_commands, with_a_form_get_beyond_their_errors) {
+  any_machine m(machine_kind::memory);
+  m.set_time(1);
+  std::set<std::string_view> only_errors;
+  for (const auto form : forms) only_errors.insert(form.substr(0, form.find(' ')));
+  for (int round = 0; round < 100'000 && !only_errors.empty(); ++round) {
+    if (round % 1000 == 0) fill(m, 200, 100);
+    const texts words = source.draw(/*extreme=*/false);
+    if (only_errors.contains(words[0]) && m.command(words)[0] != '-') only_errors.erase(words[0]);
+  }
+  EXPECT_EQ(only_errors, std::set<std::string_view>());
 }
 
 TEST(memory, a_value_that_grows_takes_little_more_than_its_length) {

@@ -15,15 +15,13 @@ constexpr std::string_view elsewhere =
     "client|tracking client|trackinginfo client|unblock client|unpause command|getkeysandflags "
     "command|help config|help config|resetstat config|rewrite config|set asking bgrewriteaof "
     "bgsave cluster debug dump eval eval_ro evalsha evalsha_ro failover fcall fcall_ro function "
-    "geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro "
-    "geosearch geosearchstore lastsave latency lolwut migrate module monitor move "
+    "lastsave latency lolwut migrate module monitor move "
     "memory|doctor memory|help memory|malloc-stats memory|purge memory|stats "
-    "object|freq object|help pfadd "
-    "pfcount pfdebug pfmerge pfselftest psubscribe psync publish pubsub punsubscribe readonly "
+    "object|freq object|help "
+    "pfdebug pfselftest psubscribe psync publish pubsub punsubscribe readonly "
     "readwrite replconf replicaof restore restore-asking role save script shutdown slaveof "
-    "slowlog spublish ssubscribe subscribe sunsubscribe swapdb sync unsubscribe wait xack "
-    "xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange "
-    "xsetid xtrim";
+    "slowlog spublish ssubscribe subscribe sunsubscribe swapdb sync unsubscribe wait "
+    "xgroup|help xinfo|help";
 
 }  // namespace
 

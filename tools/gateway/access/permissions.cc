@@ -14,12 +14,12 @@ constexpr std::string_view elsewhere =
     "client|getredir client|help client|kill client|pause client|reply "
     "client|tracking client|trackinginfo client|unblock client|unpause command|getkeysandflags "
     "command|help config|help config|resetstat config|rewrite config|set asking bgrewriteaof "
-    "bgsave cluster debug dump eval eval_ro evalsha evalsha_ro failover fcall fcall_ro function "
+    "bgsave cluster debug eval eval_ro evalsha evalsha_ro failover fcall fcall_ro function "
     "lastsave latency lolwut migrate module monitor move "
     "memory|doctor memory|help memory|malloc-stats memory|purge memory|stats "
     "object|freq object|help "
     "pfdebug pfselftest psubscribe psync publish pubsub punsubscribe readonly "
-    "readwrite replconf replicaof restore restore-asking role save script shutdown slaveof "
+    "readwrite replconf replicaof restore-asking role save script shutdown slaveof "
     "slowlog spublish ssubscribe subscribe sunsubscribe swapdb sync unsubscribe wait "
     "xgroup|help xinfo|help";
 

@@ -1,0 +1,117 @@
+#include "tools/kv/rdb/export.h"
+
+#include <cerrno>
+#include <cstdlib>
+#include <exception>
+#include <filesystem>
+#include <vector>
+
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "storage/env/posix_env.h"
+#include "storage/try.h"
+#include "tools/kv/rdb/write_value.h"
+#include "tools/kv/rocksdb_machine.h"
+
+namespace troupe::kv {
+namespace {
+
+absl::Status unless_stopped(const std::atomic<bool>* stop) {
+  return stop != nullptr && *stop ? absl::CancelledError("the export was stopped")
+                                  : absl::OkStatus();
+}
+
+class stoppable_source final : public snapshot_source {
+ public:
+  stoppable_source(snapshot_source& from, const std::atomic<bool>* stop)
+      : from_(from), stop_(stop) {}
+
+  absl::StatusOr<std::string> next() override {
+    TROUPE_TRY(unless_stopped(stop_));
+    return from_.next();
+  }
+  log_index last() const override { return from_.last(); }
+
+ private:
+  snapshot_source& from_;
+  const std::atomic<bool>* const stop_;
+};
+
+void write_key(database& data, const std::string& key, int64_t time_offset, rdb::output& out) {
+  const auto value = data.find(key);
+  if (!value) return;
+  if (value->expires) {
+    out.byte(rdb::mark::expiry_ms);
+    rdb::write_date(value->expires, time_offset, out);
+  }
+  out.byte(rdb::type_for(value->type));
+  out.string(key);
+  rdb::write_value(data, *value, time_offset, out);
+}
+
+void write_database(uint64_t number, store& data, int64_t time_offset, rdb::output& out) {
+  if (data.size() == 0) return;
+  out.byte(rdb::mark::database);
+  out.length(number);
+  out.byte(rdb::mark::database_sizes);
+  out.length(data.size());
+  out.length(data.expiring());
+  uint64_t cursor = 0;
+  do {
+    constexpr uint64_t at_once = 256;
+    std::vector<std::string> keys;
+    cursor = data.scan(
+        cursor, at_once, [&](std::string_view key) { keys.emplace_back(key); },
+        [] { return true; });
+    for (const auto& key : keys) write_key(data, key, time_offset, out);
+  } while (cursor != 0 && out.ok());
+}
+
+absl::Status write_file(rocksdb_machine& copy, storage::file& to, const std::atomic<bool>* stop,
+                        int64_t time_offset) {
+  absl::Status written;
+  uint64_t size = 0;
+  const auto append = [&](std::string_view bytes) {
+    written = unless_stopped(stop);
+    if (written.ok()) written = to.write(size, bytes);
+    size += bytes.size();
+    return written.ok();
+  };
+  rdb::output out(append);
+  out.bytes(absl::StrCat("REDIS", absl::Dec(rdb::written_version, absl::kZeroPad4)));
+  write_database(0, copy.data(), time_offset, out);
+  out.byte(rdb::mark::end);
+  out.finish();
+  return written.ok() ? to.sync() : written;
+}
+
+// The machine throws the errors of the disk.
+absl::Status convert(snapshot_source& from, const std::string& dir, storage::file& to,
+                     const std::atomic<bool>* stop, int64_t time_offset) try {
+  TROUPE_TRY_LET(const auto copy, rocksdb_machine::open({.dir = dir}));
+  copy->set_version(kv_versions.newest);
+  stoppable_source source(from, stop);
+  TROUPE_TRY(copy->restore(source));
+  return write_file(*copy, to, stop, time_offset);
+} catch (const std::exception& e) {
+  return absl::InternalError(e.what());
+}
+
+}  // namespace
+
+absl::Status export_rdb(snapshot_source& from, const std::string& scratch_dir,
+                        const std::string& file, const std::atomic<bool>* stop,
+                        std::chrono::milliseconds time_offset) {
+  std::string dir = scratch_dir + "/export-XXXXXX";
+  if (::mkdtemp(dir.data()) == nullptr)
+    return absl::ErrnoToStatus(errno, "make a directory in " + scratch_dir);
+  std::error_code ignored;
+  const absl::Cleanup remove_copy = [&] { std::filesystem::remove_all(dir, ignored); };
+  const auto files = storage::make_posix_env(storage::sync_mode::always);
+  TROUPE_TRY_LET(const auto to, files->open(file, storage::open_mode::create));
+  auto end = convert(from, dir, *to, stop, time_offset.count());
+  if (!end.ok()) std::filesystem::remove(file, ignored);
+  return end;
+}
+
+}  // namespace troupe::kv

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "storage/env/posix_env.h"
 #include "storage/snapshots/snapshot_file.h"
@@ -13,13 +14,17 @@
 #include "tools/ctl/backup_source.h"
 #include "tools/ctl/data_dirs.h"
 #include "tools/ctl/progress.h"
+#include "tools/kv/rdb/export.h"
 
 namespace troupe::tools {
 namespace {
 
-// Gives each piece of the node's snapshot to `store`, with its offset, and verifies it on the way.
+absl::Status verify_stream(storage::snapshot_reader& from) { return from.verify(); }
+
+// Gives each piece of the node's snapshot to `store`, with its offset, while `consume` reads it.
 absl::StatusOr<snapshot_name> receive(
-    session& s, absl::FunctionRef<absl::Status(uint64_t, std::string_view)> store) {
+    session& s, absl::FunctionRef<absl::Status(uint64_t, std::string_view)> store,
+    absl::FunctionRef<absl::Status(storage::snapshot_reader&)> consume = verify_stream) {
   progress shown("copies");
   backup_request next;
   const auto fetch = [&]() -> absl::StatusOr<std::string> {
@@ -34,7 +39,7 @@ absl::StatusOr<snapshot_name> receive(
     return std::move(piece->bytes);
   };
   TROUPE_TRY_LET(const auto from, open_backup_stream("the node's snapshot", fetch));
-  TROUPE_TRY(from->verify());
+  TROUPE_TRY(consume(*from));
   return next.of;
 }
 
@@ -54,6 +59,26 @@ absl::Status verify_copy(storage::env& files, const std::string& path, const sna
         absl::StrCat(path, ": the copy is not what the node sent; try again"));
   return (*copy)->verify();
 }
+
+absl::Status rename_durably(storage::env& files, const std::string& from, const std::string& to) {
+  TROUPE_TRY(files.rename(from, to));
+  const auto dir = std::filesystem::path(to).parent_path().string();
+  return files.sync_dir(dir.empty() ? "." : dir);
+}
+
+class state_in_stream final : public snapshot_source {
+ public:
+  explicit state_in_stream(storage::snapshot_reader& from) : from_(from) {}
+
+  // A seed has log entries beside its state, which only a node can apply.
+  absl::StatusOr<std::string> next() override {
+    if (!from_.meta().seed_state) return from_.next();
+    return absl::UnavailableError("the node has only the snapshot of its restore; try again");
+  }
+
+ private:
+  storage::snapshot_reader& from_;
+};
 
 }  // namespace
 
@@ -85,14 +110,28 @@ absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file)
   absl::Status end = name.status();
   if (end.ok()) end = (*to)->sync();
   if (end.ok()) end = verify_copy(*files, part, *name);
-  if (end.ok()) end = files->rename(part, file);
-  if (end.ok()) {
-    const auto dir = std::filesystem::path(file).parent_path().string();
-    end = files->sync_dir(dir.empty() ? "." : dir);
-  }
+  if (end.ok()) end = rename_durably(*files, part, file);
   if (end.ok()) return name;
   std::filesystem::remove(part, none);
   return end;
+}
+
+absl::StatusOr<snapshot_name> export_snapshot(session& s, const std::string& file,
+                                              std::chrono::milliseconds time_offset) {
+  const auto scratch = file + ".exporting", part = scratch + "/part";
+  std::error_code error;
+  std::filesystem::remove_all(scratch, error);  // of an earlier try
+  if (!std::filesystem::create_directory(scratch, error))
+    return absl::ErrnoToStatus(error ? error.value() : EEXIST, "make " + scratch);
+  const absl::Cleanup tidy_up = [&] { std::filesystem::remove_all(scratch, error); };
+  const auto keep_nothing = [](uint64_t, std::string_view) { return absl::OkStatus(); };
+  const auto convert = [&](storage::snapshot_reader& from) {
+    state_in_stream state(from);
+    return kv::export_rdb(state, scratch, part, /*stop=*/nullptr, time_offset);
+  };
+  TROUPE_TRY_LET(const auto name, receive(s, keep_nothing, convert));
+  TROUPE_TRY(rename_durably(*storage::make_posix_env(storage::sync_mode::always), part, file));
+  return name;
 }
 
 }  // namespace troupe::tools

@@ -5,6 +5,7 @@
 
 #include "tools/ctl/admin.h"
 #include "tools/ctl/command.h"
+#include "tools/ctl/import_command.h"
 #include "tools/ctl/report.h"
 #include "tools/kv/format/entry.h"
 #include "tools/resp/writer.h"
@@ -131,6 +132,7 @@ std::span<const command> kv_commands() {
       {"put", " KEY VALUE", 2, 2, parse_put},
       {"del", " KEY", 1, 1, parse_del},
       {"cas", " KEY EXPECTED|NIL NEW", 3, 3, parse_cas},
+      {"import", " FILE", 1, 1, parse_import},
   };
   return all;
 }

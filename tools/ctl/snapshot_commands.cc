@@ -1,4 +1,5 @@
 // Commands that make and copy snapshots, and purge the log.
+#include <filesystem>
 #include <iostream>
 #include <thread>
 #include <utility>
@@ -105,22 +106,23 @@ std::variant<log_index, exit_code> required_end(session& s, const status& node) 
   return *committed;
 }
 
-void report_backup(const choices& chosen, const std::string& file, const snapshot_name& copied) {
+void report_backup(const choices& chosen, const std::string& file, log_index last, uint64_t size) {
   const bool piped = file == standard_stream;
-  const auto text =
-      chosen.json
-          ? absl::StrCat("{\"snapshot_index\":", copied.last.index.value,
-                         ",\"bytes\":", copied.size, chosen.stale ? ",\"stale\":true}\n" : "}\n")
-          : absl::StrCat(piped ? "the backup" : file, " has all up to entry ",
-                         copied.last.index.value, ", ", copied.size, " bytes\n");
+  const auto text = chosen.json
+                        ? absl::StrCat("{\"snapshot_index\":", last.value, ",\"bytes\":", size,
+                                       chosen.stale ? ",\"stale\":true}\n" : "}\n")
+                        : absl::StrCat(piped ? "the backup" : file, " has all up to entry ",
+                                       last.value, ", ", size, " bytes\n");
   if (piped)
     std::cerr << text;
   else
     print(text);
 }
 
+enum class file_format { backup, rdb };
+
 // Without --stale, the backup has every write that was acknowledged when the command started.
-exit_code back_up(session& s, const std::string& file) {
+exit_code back_up(session& s, const std::string& file, file_format format) {
   if (const auto checked = check_backup_file(file); !checked.ok())
     return say(absl::IsInvalidArgument(checked) ? usage : refused, checked.message());
   const auto known = status_of(s);
@@ -133,9 +135,13 @@ exit_code back_up(session& s, const std::string& file) {
       upto && *upto < std::get<log_index>(required))
     end = make(s, known->id);
   if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
-  const auto copied = copy_snapshot(s, file);
+  const bool converts = format == file_format::rdb;
+  const auto copied =
+      converts ? export_snapshot(s, file, known->time_offset) : copy_snapshot(s, file);
   if (!copied.ok()) return say(refused, copied.status().message());
-  report_backup(s.chosen, file, *copied);
+  std::error_code ignored;
+  report_backup(s.chosen, file, copied->last.index,
+                converts ? std::filesystem::file_size(file, ignored) : copied->size);
   if (!s.chosen.stale) return done;
   return say(done, absl::StrCat("this stale backup of node ", known->id.value,
                                 " may lack acknowledged writes",
@@ -143,7 +149,13 @@ exit_code back_up(session& s, const std::string& file) {
 }
 
 absl::StatusOr<action> parse_backup(words args) {
-  return [file = args[0]](session& s) { return back_up(s, file); };
+  return [file = args[0]](session& s) { return back_up(s, file, file_format::backup); };
+}
+
+absl::StatusOr<action> parse_export(words args) {
+  if (args[0] == standard_stream)
+    return absl::InvalidArgumentError("FILE: an export needs a place on a disk, not stdout");
+  return [file = args[0]](session& s) { return back_up(s, file, file_format::rdb); };
 }
 
 }  // namespace
@@ -151,6 +163,7 @@ absl::StatusOr<action> parse_backup(words args) {
 std::span<const command> snapshot_commands() {
   static constexpr command all[] = {
       {"backup", " FILE|-", 1, 1, parse_backup},
+      {"export", " FILE", 1, 1, parse_export},
       {"snapshot", " ID", 1, 1, parse_snapshot},
       {"purge", " ID INDEX", 2, 2, parse_purge},
   };

@@ -10,6 +10,21 @@ SEED = int(os.environ.get('TROUPE_SEED', 1))
 RUNS = 20_000
 MOST_SECONDS = 10
 
+# A type of RDB and a value: compressed, a listpack, a ziplist, an intset, a zipmap, a score, and a
+# stream with a pending entry.
+_ID = b'\0\0\0\0\0\0\0\1' * 2
+VALUES = [
+    b'\x00\xc3\x05\x0a\x00a\xe0\x00\x00',
+    b'\x12\x01\x02\x0c\x0c\0\0\0\x02\0\x81a\x02\x07\x01\xff',
+    b'\x0c\x10\x10\0\0\0\x0d\0\0\0\x02\0\0\x01a\x03\xf2\xff',
+    b'\x0b\x0a\x02\0\0\0\x01\0\0\0\x07\0',
+    b'\x09\x07\x01\x01f\x01\0v\xff',
+    b'\x05\x01\x01m\0\0\0\0\0\0\xf0\x3f',
+    b'\x13\x01\x10' + _ID +
+    b'\x1d\x1d\0\0\0\x0a\0\1\1\0\1\1\1\x81a\2\0\1\2\1\0\1\0\1\x81b\2\4\1\xff'
+    b'\1\1\1\1\1\0\0\1\1\1g\1\1\1\1' + _ID + bytes(8) + b'\1\1\1c' + bytes(8) + b'\1' + _ID,
+]
+
 # What a run begins with, so that it gets somewhere soon.
 SAMPLES = {
     'command': [b'\x01\x00\x01k\x01v'],
@@ -18,6 +33,9 @@ SAMPLES = {
     'messages': [],
     'quorum': [b'majority(1,2,3)', b'read 3 write 2 of (1*2,2,3,4)',
                b'2 of {east: majority(1,2,3), west: majority(4,5,6)*2, 7}'],
+    'rdb': [b'REDIS0010\xfa\1a\1b\xfe\0\xfc' + bytes(8) + value[:1] + b'\1k' + value[1:] + b'\xff'
+            + bytes(8) for value in VALUES],
+    'restore': VALUES,
     'session': [b'*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\nGET k\r\nSTATUS\r\n',
                 b'HELLO 3\r\nMULTI\r\nSET a 1\r\nGET a\r\nEXEC\r\nSET a 1\r\nGET a\r\nINCR a\r\n',
                 b'WATCH a\r\nMULTI\r\nINCR a\r\nPING\r\nSESSION s 1 EXEC\r\n',

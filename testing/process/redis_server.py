@@ -17,11 +17,11 @@ def _listens(port: int) -> bool:
     return False
 
 
-def start(test: unittest.TestCase) -> int:
+def start(test: unittest.TestCase, *flags: str) -> int:
     """Returns the port of a Redis that ends with `test`."""
     port = int(nodes.free_ports())
     redis = subprocess.Popen(  # pylint: disable=consider-using-with
-        ['redis-server', '--port', str(port), '--bind', '127.0.0.1', '--save', ''],
+        ['redis-server', '--port', str(port), '--bind', '127.0.0.1', '--save', '', *flags],
         executable=_REDIS, stdout=subprocess.DEVNULL)
     test.addCleanup(redis.wait)
     test.addCleanup(redis.kill)

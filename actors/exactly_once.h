@@ -11,12 +11,15 @@
 
 #include "actors/machine.h"
 #include "actors/raft.h"
+#include "actors/session_storage.h"
 
 namespace troupe {
 
 // The machine, with a bounded table of sessions in front of it and in its snapshots. The table
 // takes log entries of its own, which `inner` skips. Writes without a session reach `inner` as
 // before; they must not begin with `run_magic` (replicated/run.h).
+//
+// A machine on its own disk should derive from session_storage too.
 //
 // To introduce it in a rolling upgrade, give `inner` a new version and pass that as `since`. Use no
 // session before the cluster has switched (until::version_at_least).

@@ -48,6 +48,9 @@ struct node_config {
   // on all members, and stay until each has a later snapshot.
   bool log_each_entry = false;
   std::set<log_index> skip_entries = {};
+  // Where the program serves its own clients. The node only tells it in its status, so that any
+  // member can direct a client to the leader.
+  std::string client_address = {};
 };
 
 // Whether a node can run with this config. The error is kInvalidArgument with one line, "NAME:

@@ -455,6 +455,7 @@ struct status {
   std::chrono::seconds time_offset{0}, clock_skew{0};
   std::optional<troupe::usage> usage = {};
   machine_status machine = {};
+  std::string client_address = {};  // node_config::client_address
 };
 
 }  // namespace troupe

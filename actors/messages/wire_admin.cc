@@ -320,6 +320,7 @@ parts encode(const status& m) {
   h.set_clock_skew(m.clock_skew.count());
   if (m.usage) put(*m.usage, h.mutable_usage());
   put(m.machine, h.mutable_machine());
+  h.set_client_address(m.client_address);
   return only(h);
 }
 
@@ -359,6 +360,7 @@ bool decode(received bytes, status& m) {
                   core::max_time_offset)};
   if (h.has_usage()) m.usage = get(h.usage());
   m.machine = get(h.machine());
+  m.client_address = h.client_address();
   for (const auto& p : h.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});

@@ -1,6 +1,7 @@
 #include "actors/replicated/deduplicator.h"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "actors/replicated/snapshot_section.h"
@@ -11,13 +12,58 @@ namespace {
 
 constexpr std::string_view sessions_section = "TROUPEX1", repeats_section = "TROUPEX2";
 
+// The keys of a session_storage. That of a session goes on with its id.
+constexpr char session_key[] = "s", newest_key[] = "n", repeats_key[] = "r";
+
+// The newest run, which a restart may find half applied.
+struct newest_record {
+  uint64_t evicted_up_to = 0;  // of the table
+  uint64_t header_at = 0;
+  uint32_t count = 0;
+  bool is_new = false;
+
+  friend auto inspect(auto& f, newest_record& r) {
+    return f(r.evicted_up_to, r.header_at, r.count, r.is_new);
+  }
+};
+
+std::string key_of_session(uint64_t id) { return session_key + codec::encode(id); }
+
 void add_empty(uint32_t count, frames& results) {
   while (count-- > 0) results.add({});
 }
 
 }  // namespace
 
+deduplicator::deduplicator(std::shared_ptr<machine> inner, machine_version since)
+    : inner_(std::move(inner)),
+      storage_(dynamic_cast<session_storage*>(inner_.get())),
+      held_(inner_->applied()),
+      since_(since),
+      active_(inner_->supported_versions().oldest >= since) {
+  if (storage_ != nullptr) loaded_ = load(storage_->load_records());
+}
+
+bool deduplicator::load(const session_storage::records& all) {
+  reached_ = held_;
+  return std::ranges::all_of(all, [this](const auto& record) {
+    const auto& [key, value] = record;
+    if (key == repeats_key) return codec::reader(value).get_all(repeats_);
+    if (key != newest_key) {
+      const auto id = codec::decode<uint64_t>(std::string_view(key).substr(1));
+      return key.starts_with(session_key) && id && table_.add_record(*id, value);
+    }
+    newest_record r;
+    if (!codec::reader(value).get_all(r)) return false;
+    table_.set_evicted_up_to(r.evicted_up_to);
+    const auto left = std::max(r.header_at + r.count, held_.value) - held_.value;
+    run_ = {log_index(r.header_at), static_cast<uint32_t>(left), r.is_new, {}, {}};
+    return true;
+  });
+}
+
 void deduplicator::apply(log_index first, frames_view commands, frames& results) {
+  if (!loaded_) throw std::runtime_error("the sessions in the machine's state cannot be read");
   if (!active_) return pass(first, commands, results);
   const auto is_header = [](std::string_view entry) { return header_in(entry).has_value(); };
   while (!commands.empty()) {
@@ -39,28 +85,43 @@ void deduplicator::apply(log_index first, frames_view commands, frames& results)
 void deduplicator::begin_run(const run_header& h, log_index at, frames& results) {
   const auto decision = table_.admit(h, at);
   results.add(codec::encode(decision.verdict));
-  skip(at);
   run_ = {at,
           h.count,
           decision.is_new,
           {},
           decision.results ? decision.results->view() : frames_view()};
   if (run_.is_new && run_.left == 0) table_.keep(at, {});
-  if (!run_.is_new && h.count > 0) repeats_.add(at.next(), at + h.count);
+  const bool repeats = !run_.is_new && h.count > 0;
+  if (repeats) repeats_.add(at.next(), at + h.count);
+  if (storage_ == nullptr) return pass_over(at);
+  const newest_record newest{table_.evicted_up_to(), at.value, h.count, run_.is_new};
+  storage_->store_record(newest_key, codec::encode(newest));
+  storage_->store_record(key_of_session(h.session), table_.record_of(h.session));
+  if (decision.evicted) storage_->store_record(key_of_session(*decision.evicted), "");
+  if (repeats) storage_->store_record(repeats_key, codec::encode(repeats_));
+  // A skip would cost the machine one more write.
+  h.count > 0 ? void(reached_ = at) : pass_over(at);
 }
 
 void deduplicator::continue_run(log_index first, frames_view commands, frames& results) {
-  run_.left -= commands.size();
   if (!run_.is_new) {
+    run_.left -= commands.size();
     const auto known = take_front(run_.repeated, commands.size());
     results.add_all(known);
     add_empty(commands.size() - known.size(), results);
-    return skip(first + (commands.size() - 1));
+    return pass_over(first + (commands.size() - 1));
   }
   const auto before = results.bytes().size();
   const auto count = results.size();
   pass(first, commands, results);
-  run_.results.add_all({std::string_view(results.bytes()).substr(before), results.size() - count});
+  add_results(commands.size(),
+              {std::string_view(results.bytes()).substr(before), results.size() - count});
+}
+
+// Of the next `count` commands of a new run.
+void deduplicator::add_results(uint32_t count, frames_view results) {
+  run_.left -= count;
+  run_.results.add_all(results);
   const bool has_results = run_.header_at >= held_;
   if (run_.left == 0 && has_results) table_.keep(run_.header_at, std::move(run_.results));
 }
@@ -77,7 +138,22 @@ void deduplicator::pass(log_index first, frames_view commands, frames& results) 
   if (!commands.empty()) inner_->apply(first, commands, results);
 }
 
+// An operator may have a command of a run skipped. Its result is empty.
 void deduplicator::skip(log_index last) {
+  const auto count =
+      static_cast<uint32_t>(std::min<uint64_t>(run_.left, last.value - reached_.value));
+  frames empty;
+  add_empty(count, empty);
+  if (count > 0 && run_.is_new) {
+    add_results(count, empty);
+  } else {
+    run_.left -= count;
+    take_front(run_.repeated, count);
+  }
+  pass_over(last);
+}
+
+void deduplicator::pass_over(log_index last) {
   reached_ = last;
   if (last > held_) inner_->skip(last);
 }
@@ -104,7 +180,12 @@ absl::Status deduplicator::restore(snapshot_source& from) {
   TROUPE_TRY_LET(const auto saved_repeats, rest.take(repeats_section));
   auto repeats = saved_repeats ? codec::decode<repeat_log>(*saved_repeats) : repeat_log();
   if (!table || !repeats) return absl::DataLossError("the sessions in the snapshot cannot be read");
-  if (!from.last() || from.last() > held_) {
+  if (storage_ != nullptr) {
+    session_storage::records all{{newest_key, codec::encode(newest_record{table->evicted_up_to()})},
+                                 {repeats_key, codec::encode(*repeats)}};
+    for (const auto id : table->ids()) all[key_of_session(id)] = table->record_of(id);
+    TROUPE_TRY(storage_->restore_with(rest, saved ? all : session_storage::records()));
+  } else if (!from.last() || from.last() > held_) {
     TROUPE_TRY(inner_->restore(rest));
   } else {
     // The node verifies a snapshot while it is read.
@@ -117,7 +198,14 @@ absl::Status deduplicator::restore(snapshot_source& from) {
   repeats_ = *std::move(repeats);
   reached_ = from.last();
   run_ = {};
+  loaded_ = true;
   return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> first_piece_inside(snapshot_source& from) {
+  section_reader rest(from);
+  for (const auto name : {sessions_section, repeats_section}) TROUPE_TRY(rest.take(name).status());
+  return rest.next();
 }
 
 }  // namespace troupe

@@ -2,7 +2,8 @@
 // outside a run pass through.
 //
 // The session table is in memory and in snapshots. If the inner machine keeps its state over a
-// restart, the log is replayed for the table alone up to where that state ends.
+// restart, and is no session_storage, the log is replayed for the table alone up to where that
+// state ends.
 #pragma once
 
 #include <memory>
@@ -10,17 +11,14 @@
 #include "actors/machine.h"
 #include "actors/replicated/repeat_log.h"
 #include "actors/replicated/session_table.h"
+#include "actors/session_storage.h"
 
 namespace troupe {
 
 class deduplicator final : public machine {
  public:
   // Before version `since` it passes everything through, and its snapshots are the inner machine's.
-  explicit deduplicator(std::shared_ptr<machine> inner, machine_version since = {})
-      : inner_(std::move(inner)),
-        held_(inner_->applied()),
-        since_(since),
-        active_(inner_->supported_versions().oldest >= since) {}
+  explicit deduplicator(std::shared_ptr<machine> inner, machine_version since = {});
 
   void apply(log_index first, frames_view commands, frames& results) override;
   void query(std::string_view question, frames& results) override {
@@ -49,6 +47,7 @@ class deduplicator final : public machine {
     return !header_in(command) && !repeats_.has(at);
   }
   log_index effects_known_from() const override { return log_index(repeats_.known_from); }
+  log_index applied() const override { return storage_ != nullptr ? held_ : log_index(); }
   log_index applied_inside() const override { return held_; }
   void skip(log_index last) override;
   bool blocks() const override { return inner_->blocks(); }
@@ -65,17 +64,25 @@ class deduplicator final : public machine {
 
   void begin_run(const run_header& h, log_index at, frames& results);
   void continue_run(log_index first, frames_view commands, frames& results);
+  void add_results(uint32_t count, frames_view results);
   void pass(log_index first, frames_view commands, frames& results);
+  void pass_over(log_index last);
+  bool load(const session_storage::records& all);
 
   std::shared_ptr<machine> inner_;
-  const log_index held_;  // the inner machine had applied this much at the start
+  session_storage* const storage_;  // null if the inner machine is none
+  const log_index held_;            // the inner machine had applied this much at the start
   const machine_version since_;
   bool active_;
+  bool loaded_ = true;
   log_index reached_;
   session_table table_;
   repeat_log repeats_;
   open_run run_;
   uint64_t commands_ = 0;
 };
+
+// What the inner machine's part of a snapshot begins with.
+absl::StatusOr<std::string> first_piece_inside(snapshot_source& from);
 
 }  // namespace troupe

@@ -10,7 +10,7 @@ namespace troupe {
 namespace {
 
 // Appends each command to a text, which is its result.
-class recorder final : public machine {
+class recorder : public machine {
  public:
   void apply(log_index first, frames_view commands, frames& results) override {
     EXPECT_GT(first, reached);
@@ -31,6 +31,32 @@ class recorder final : public machine {
   std::string text;
   log_index reached;
   bool persistent = false;
+};
+
+// Its records are durable only together with an entry.
+class recorder_with_sessions final : public recorder, public session_storage {
+ public:
+  recorder_with_sessions() { persistent = true; }
+
+  void apply(log_index first, frames_view commands, frames& results) override {
+    recorder::apply(first, commands, results), commit();
+  }
+  void skip(log_index last) override { recorder::skip(last), commit(); }
+  records load_records() override { return pending_.clear(), stored; }
+  void store_record(const std::string& key, std::string value) override { pending_[key] = value; }
+  absl::Status restore_with(snapshot_source& from, const records& all) override {
+    return stored = all, restore(from);
+  }
+
+  records stored;
+
+ private:
+  void commit() {
+    for (const auto& [key, value] : std::exchange(pending_, {}))
+      value.empty() ? void(stored.erase(key)) : void(stored[key] = value);
+  }
+
+  records pending_;
 };
 
 class deduplicator_test : public testing::Test {
@@ -123,6 +149,55 @@ TEST_F(deduplicator_test, a_machine_with_its_own_disk_gets_no_command_twice_afte
   EXPECT_EQ(run({7, 2, 2}, "c"), run_status::applied);
   EXPECT_EQ(inner_->text, "abc");
   EXPECT_NE(outer_->begin_snapshot(), nullptr);
+}
+
+TEST_F(deduplicator_test,
+       a_machine_that_stores_the_sessions_restarts_at_any_entry_without_the_log) {
+  const texts log{header_entry({7, 1, 1, 0, 2}),
+                  "a",
+                  "b",
+                  header_entry({7, 1, 1, 0, 2}),
+                  "a",
+                  "b",
+                  header_entry({7, 3, 2, 0, 1}),
+                  "d",
+                  header_entry({7, 2, 2, 0, 1}),
+                  "c",
+                  "x"};
+  for (size_t crash_at = 0; crash_at <= log.size(); ++crash_at) {
+    const auto inner = std::make_shared<recorder_with_sessions>();
+    frames results;
+    for (const size_t end : {crash_at, log.size()}) {
+      outer_ = std::make_unique<deduplicator>(inner);
+      for (last_ = outer_->applied(); last_.value < end;) apply(log[last_.value], results);
+    }
+    EXPECT_EQ(inner->text, "abcx") << crash_at;
+    EXPECT_FALSE(outer_->took_effect(log_index(5), "a")) << crash_at;
+  }
+}
+
+TEST_F(deduplicator_test, stored_sessions_come_with_a_snapshot_and_go_with_their_eviction) {
+  ASSERT_EQ(run({7, 1, 1}, "a"), run_status::applied);
+  const auto inner = std::make_shared<recorder_with_sessions>();
+  ASSERT_TRUE(deduplicator(inner).restore(*outer_->begin_snapshot()).ok());
+  outer_ = std::make_unique<deduplicator>(inner);
+  EXPECT_EQ(run({7, 1, 1}, "a"), run_status::results_lost);
+  for (uint64_t other = 0; other < session_table::max_sessions; ++other)
+    ASSERT_EQ(run({100 + other, 1, 1, last_.value}, ""), run_status::applied);
+  EXPECT_EQ(inner->stored.size(), session_table::max_sessions + 2);
+  outer_ = std::make_unique<deduplicator>(inner);
+  EXPECT_EQ(run({7, 1, 1}, "a"), run_status::expired);
+  EXPECT_EQ(inner->text, "a");
+}
+
+TEST_F(deduplicator_test, a_skipped_command_counts_for_its_run) {
+  frames results;
+  apply(header_entry({7, 1, 1, 0, 2}), results);
+  outer_->skip(last_ = last_.next());
+  apply("b", results);
+  EXPECT_EQ(run({7, 1, 1}, "ab"), run_status::applied);
+  EXPECT_EQ(answers_, (texts{"", "b"}));
+  EXPECT_EQ(inner_->text, "b");
 }
 
 }  // namespace

@@ -150,20 +150,10 @@ bool front::take_write(round& r, const outcome& o) {
   r.may_be_applied |= o.code == raft_errc::outcome_unknown;
   if (o.code != raft_errc::none) return false;
   frames_view results = o.results;
-  // Without a verdict, the machine is no deduplicator.
-  const auto verdict =
-      results.empty() ? std::nullopt : codec::decode<run_verdict>(*take_front(results, 1).begin());
-  const auto status = verdict ? verdict->status : run_status::results_lost;
-  if (status == run_status::out_of_order) return false;
-  if (status == run_status::expired && !r.may_be_applied) {
-    r.since = o.index;
-    return false;
-  }
-  if (status == run_status::applied && results.size() == r.items.size())
-    r.answered = {raft_errc::none, log_index(verdict->index), frames(results)};
-  else
-    r.answered = {raft_errc::outcome_unknown, {}, {}};
-  return true;
+  const auto step = r.on_applied(o.index, results, r.items.size());
+  if (step == round::step::applied) r.answered = {raft_errc::none, r.header_at, frames(results)};
+  if (step == round::step::unknown) r.answered = {raft_errc::outcome_unknown, {}, {}};
+  return step != round::step::again;
 }
 
 }  // namespace troupe

@@ -13,6 +13,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "actors/replicated/request_kind.h"
+#include "actors/replicated/run.h"
 #include "caf/response_promise.hpp"
 
 namespace troupe {
@@ -33,7 +34,7 @@ class request_queue {
     log_index before;  // of writes: the entry before the first command. Of reads: the state
     frames results;
   };
-  struct round {
+  struct round : run_attempts {
     uint64_t number = 0;  // in its lane, from 1
     instant deadline;
     frames items;
@@ -46,9 +47,7 @@ class request_queue {
     bool given_up = false;
     // -- for the front --
     bool in_flight = false;
-    bool may_be_applied = false;
-    std::optional<log_index> since;  // see run_header
-    frames results;                  // of reads, so far
+    frames results;  // of reads, so far
     std::optional<answer> answered;
   };
   enum lane { writes, reads };

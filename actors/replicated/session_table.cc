@@ -18,7 +18,16 @@ session_table::decision session_table::admit(const run_header& h, log_index at) 
     if (h.number != h.oldest) return {{run_status::out_of_order}};
     if (h.since < evicted_up_to_) return {{run_status::expired}};
   }
-  auto& s = use(h, at);
+  auto& s = sessions_[h.session];
+  by_use_.erase(std::exchange(s.used_at, at.value));
+  by_use_.emplace_hint(by_use_.end(), at.value, h.session);
+  const auto evicted = evict();
+  auto decided = decide(s, h, at);
+  decided.evicted = evicted;
+  return decided;
+}
+
+session_table::decision session_table::decide(session& s, const run_header& h, log_index at) {
   if (h.oldest > s.last) {
     keep_newest(s, 0);
     s.last = h.oldest - 1;
@@ -37,16 +46,12 @@ session_table::decision session_table::admit(const run_header& h, log_index at) 
   return {{run_status::applied, kept->first}, /*is_new=*/false, &kept->second};
 }
 
-session_table::session& session_table::use(const run_header& h, log_index at) {
-  auto& s = sessions_[h.session];
-  by_use_.erase(std::exchange(s.used_at, at.value));
-  by_use_.emplace_hint(by_use_.end(), at.value, h.session);
-  if (sessions_.size() > max_sessions) {
-    const auto oldest = by_use_.extract(by_use_.begin());
-    evicted_up_to_ = oldest.key();
-    keep_newest(sessions_.extract(oldest.mapped()).mapped(), 0);
-  }
-  return s;
+std::optional<uint64_t> session_table::evict() {
+  if (sessions_.size() <= max_sessions) return std::nullopt;
+  const auto oldest = by_use_.extract(by_use_.begin());
+  evicted_up_to_ = oldest.key();
+  keep_newest(sessions_.extract(oldest.mapped()).mapped(), 0);
+  return oldest.mapped();
 }
 
 void session_table::keep_newest(session& s, size_t runs) {
@@ -82,6 +87,26 @@ std::optional<session_table> session_table::load(std::string_view bytes) {
     t.keep(log_index(index), frames(std::move(kept), count));
   }
   return t;
+}
+
+std::vector<uint64_t> session_table::ids() const {
+  std::vector<uint64_t> all;
+  all.reserve(sessions_.size());
+  for (const auto& [id, s] : sessions_) all.push_back(id);
+  return all;
+}
+
+std::string session_table::record_of(uint64_t id) const {
+  const auto found = sessions_.find(id);
+  return found == sessions_.end() ? "" : codec::encode(found->second);
+}
+
+bool session_table::add_record(uint64_t id, std::string_view record) {
+  auto s = codec::decode<session>(record);
+  if (!s) return false;
+  by_use_.emplace(s->used_at, id);
+  sessions_[id] = *std::move(s);
+  return true;
 }
 
 }  // namespace troupe

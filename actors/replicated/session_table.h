@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/replicated/run.h"
 #include "proto/frames.h"
@@ -24,14 +25,22 @@ class session_table {
 
   struct decision {
     run_verdict verdict;
-    bool is_new = false;              // apply the commands, and give their results to keep()
-    const frames* results = nullptr;  // of a repeated run, until the next call
+    bool is_new = false;                   // apply the commands, and give their results to keep()
+    const frames* results = nullptr;       // of a repeated run, until the next call
+    std::optional<uint64_t> evicted = {};  // a session
   };
   decision admit(const run_header& h, log_index at);
   void keep(log_index header_at, frames results);
 
   std::string save() const;
   static std::optional<session_table> load(std::string_view bytes);
+
+  // The same in parts, and without results. The record of a session that is not there is empty.
+  std::vector<uint64_t> ids() const;
+  std::string record_of(uint64_t id) const;
+  bool add_record(uint64_t id, std::string_view record);
+  uint64_t evicted_up_to() const { return evicted_up_to_; }
+  void set_evicted_up_to(uint64_t index) { evicted_up_to_ = index; }
 
  private:
   struct session {
@@ -42,7 +51,8 @@ class session_table {
     friend auto inspect(auto& f, session& s) { return f(s.used_at, s.last, s.runs); }
   };
 
-  session& use(const run_header& h, log_index at);
+  decision decide(session& s, const run_header& h, log_index at);
+  std::optional<uint64_t> evict();
   void keep_newest(session& s, size_t runs);
   void drop_results(uint64_t index);
 

@@ -169,6 +169,7 @@ caf::result<status> server::on_status_request(const status_request& m) {
   auto s = status_of(*node().board, now());
   s.incarnation = voter_.incarnation();
   s.run = guard_.run();
+  s.client_address = node().config.client_address;
   return s;
 }
 

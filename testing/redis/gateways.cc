@@ -18,6 +18,11 @@ gateways::door gateways::connect(node_id to, connection::listener told) {
     tools::gateway_options o;
     o.at.port = port;
     o.deadline = deadline + slow_;
+    o.retries = {retries_, to.value << 32 | node.incarnation,
+                 [board = std::weak_ptr(nodes_.handle_of(to).board())] {
+                   const auto alive = board.lock();
+                   return alive && alive->get().machine.version >= kv::version_1;
+                 }};
     o.invited = invited_.at(to);
     if (tools::serve_redis(time_.system(), nodes_.handle_of(to), o).ok())
       served_[to] = node.incarnation;

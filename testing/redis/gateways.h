@@ -15,10 +15,10 @@ class gateways {
   using invited = std::map<node_id, std::shared_ptr<kv::invitations>>;
 
   // `by` has those of each node's present machine. `slow`: how much longer than usual an answer
-  // may take.
+  // may take. `retries`: for how long commands are repeated; the machines then need sessions.
   gateways(scheduler& time, const network& net, const cluster& nodes, const invited& by,
-           duration slow)
-      : time_(time), net_(net), nodes_(nodes), invited_(by), slow_(slow) {}
+           duration slow, duration retries = {})
+      : time_(time), net_(net), nodes_(nodes), invited_(by), slow_(slow), retries_(retries) {}
 
   struct door {
     endpoint node;
@@ -28,7 +28,7 @@ class gateways {
   // Whether that run of the node goes on. Afterwards nothing gets out of it.
   bool alive(const endpoint& node) const { return net_.alive(node); }
 
-  duration slow() const { return slow_; }
+  duration slow() const { return slow_ + retries_; }
   instant now() const { return time_.now(); }
 
  private:
@@ -36,7 +36,7 @@ class gateways {
   const network& net_;
   const cluster& nodes_;
   const invited& invited_;
-  const duration slow_;
+  const duration slow_, retries_;
   std::map<node_id, uint64_t> served_;  // the incarnations that have got a gateway
 };
 

@@ -4,6 +4,7 @@
 #include <deque>
 #include <optional>
 
+#include "actors/exactly_once.h"
 #include "testing/redis/history.h"
 #include "testing/redis/locks.h"
 #include "testing/redis/queue.h"
@@ -29,7 +30,8 @@ class visitors final : public guests {
 
   void begin(const surroundings& where) override {
     where_.emplace(where);
-    gateways_.emplace(where.time, where.net, where.nodes, invited_, 5 * where.plan.slowest());
+    gateways_.emplace(where.time, where.net, where.nodes, invited_, 5 * where.plan.slowest(),
+                      milliseconds(where.chance.chance(0.8) ? 1000 : 0));
     later_.emplace(where.time.system());
     habits_.push_back(std::make_unique<history>(where.observer, where.plan.reads));
     habits_.push_back(std::make_unique<locks>(where.observer, inexactness(where.plan)));
@@ -98,9 +100,9 @@ class visitors final : public guests {
   std::shared_ptr<machine> machine_for(node_id node) {
     auto invited = std::make_shared<kv::invitations>();
     invited_[node] = invited;
-    return machines_[node] =
-               std::make_shared<twin>(node, std::move(invited), answers_,
-                                      [this](const std::string& why) { complain(why); });
+    machines_[node] = std::make_shared<twin>(node, std::move(invited), answers_,
+                                             [this](const std::string& why) { complain(why); });
+    return exactly_once(machines_[node], kv::version_1);
   }
 
   void complain(const std::string& why) { where_->observer.complain("redis clients: " + why); }

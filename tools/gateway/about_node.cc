@@ -40,6 +40,7 @@ about_node::about_node(caf::io::broker* self, server_actor server, duration dead
       server_(std::move(server)),
       deadline_(deadline),
       options_(std::move(o)),
+      members_(self, server_, options_.master_names),
       started_(self->clock().now()) {}
 
 void about_node::ask(const redis::action& a, told tell, failed fail) {
@@ -54,6 +55,10 @@ void about_node::ask(const redis::action& a, told tell, failed fail) {
       return hash_log_up_to(log_index(a.argument), std::move(tell), std::move(fail));
     case redis::admin_request::members:
       return show(/*members=*/true, std::move(tell), std::move(fail));
+    case redis::admin_request::role:
+    case redis::admin_request::sentinel:
+    case redis::admin_request::wait:
+      return members_.ask(a, std::move(tell), std::move(fail));
     case redis::admin_request::status:
       return show(/*members=*/false, std::move(tell), std::move(fail));
   }

@@ -9,6 +9,7 @@
 
 #include "actors/messages/interfaces.h"
 #include "caf/io/broker.hpp"
+#include "tools/gateway/about_members.h"
 #include "tools/gateway/connection/connection.h"
 #include "tools/gateway/info.h"
 #include "tools/gateway/users_file.h"
@@ -25,6 +26,7 @@ class about_node {
     std::function<client_counts()> clients;
     std::function<std::string(uint64_t id)> client_list;  // of that one; 0: of all
     std::shared_ptr<const kv::memory_gauge> memory;       // may be null
+    std::vector<std::string> master_names;
   };
   // One reply of RESP.
   using told = std::function<void(const std::string&)>;
@@ -38,6 +40,7 @@ class about_node {
   void on_loaded(uint64_t load, const std::string& why);
   // Gives up files that were not read in time.
   void look(instant now);
+  about_members& members() { return members_; }
 
  private:
   void hash_log_up_to(log_index index, told tell, failed fail);
@@ -49,6 +52,7 @@ class about_node {
   server_actor server_;
   duration deadline_;
   options options_;
+  about_members members_;
   const instant started_;
   struct load {
     instant until;

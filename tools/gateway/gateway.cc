@@ -36,8 +36,10 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
       requests_(this, {server_,
                        node,
                        options_.deadline,
+                       options_.retries,
                        {options_.machine, options_.users, [this] { return count_clients(); },
-                        [this](uint64_t id) { return list_clients(id); }, options_.memory}}) {}
+                        [this](uint64_t id) { return list_clients(id); }, options_.memory,
+                        options_.master_names}}) {}
 
 caf::behavior gateway::make_behavior() {
   // Without its node there is nothing to serve.
@@ -58,6 +60,8 @@ caf::behavior gateway::make_behavior() {
         with(connection_handle::from_int(socket), [](client& c) { c.on_later(); });
       },
       [this](look_atom) { look(); },
+      [this](poll_atom) { requests_.about().members().poll(); },
+      [this](retry_atom) { requests_.look(clock().now()); },
       [this](invited_atom, uint64_t who) { on_invited(who); },
       [this](timeout_atom, waiting::number wait) { waiting_.on_timeout(wait); },
       [this](loaded_atom, uint64_t load, const std::string& why) {

@@ -38,7 +38,9 @@ struct gateway_options {
   std::shared_ptr<users_file> users;  // null: every client may do everything
   troupe::security security;          // of the connections
   size_t max_connections = 20000;
-  duration deadline = std::chrono::seconds(10);    // after it, a write's outcome is unknown
+  duration deadline = std::chrono::seconds(10);  // after it, a write's outcome is unknown
+  retry_options retries;
+  std::vector<std::string> master_names = {"mymaster"};  // for clients of a Sentinel; at least one
   size_t answer_bytes = 128 << 20;                 // of all connections, requested or not yet sent
   std::shared_ptr<kv::invitations> invited;        // the machine's; null: BLPOP finds nothing later
   std::shared_ptr<const kv::memory_gauge> memory;  // the machine's; null: it has no limits

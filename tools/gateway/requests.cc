@@ -1,7 +1,6 @@
 #include "tools/gateway/requests.h"
 
 #include <algorithm>
-#include <type_traits>
 #include <utility>
 
 #include "actors/messages/patience.h"
@@ -48,8 +47,8 @@ std::string_view detail_of(raft_errc code) {
 
 // If no actor took the request, it did not happen. If no answer came in time, the outcome is
 // unknown.
-redis::failure failure_of(const caf::error& e) {
-  return e == caf::sec::request_receiver_down ? redis::failure::no_leader : redis::failure::unknown;
+raft_errc outcome_of(const caf::error& e) {
+  return e == caf::sec::request_receiver_down ? raft_errc::not_leader : raft_errc::outcome_unknown;
 }
 
 read_mode mode_of(redis::read_mode mode) {
@@ -114,11 +113,16 @@ void fail(const Parts& parts, redis::failure why, std::string_view detail = {}) 
 }
 
 // The outcome may come from another node, so its results may be anything.
-template <class Message, class Parts>
-bool fit(const Parts& parts, uint32_t answered) {
+template <class Parts>
+bool fit(const Parts& parts, uint32_t answered, bool writes) {
   uint32_t asked = 0;
   for (const auto& p : parts) asked += p.count;
-  return std::is_same_v<Message, read> ? answered <= asked : answered == asked;
+  return writes ? answered == asked : answered <= asked;
+}
+
+// A stale read asks no leader, so it has nothing to wait for.
+retry_queue queue_for(redis::read_mode mode, const retry_options& o) {
+  return {mode == redis::read_mode::stale ? duration() : o.timeout, o.session};
 }
 
 }  // namespace
@@ -126,7 +130,11 @@ bool fit(const Parts& parts, uint32_t answered) {
 requests::requests(caf::io::broker* self, options o)
     : self_(self),
       options_(std::move(o)),
-      about_(self, options_.server, options_.deadline, options_.about) {}
+      about_(self, options_.server, options_.deadline, options_.about),
+      queues_{queue_for(redis::read_mode{0}, options_.retries),
+              queue_for(redis::read_mode{1}, options_.retries),
+              queue_for(redis::read_mode{2}, options_.retries),
+              queue_for(redis::read_mode{3}, options_.retries)} {}
 
 // -- gathering ------------------------------------------------------------------------------------
 
@@ -160,16 +168,18 @@ void requests::add(const std::shared_ptr<client>& who, redis::action a) {
 void requests::ask_about_node(const std::shared_ptr<client>& who, const redis::action& a) {
   about_.ask(
       a, [who, id = a.id](const std::string& reply) { who->on_results(id, one(reply)); },
-      [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_of(e)); });
+      [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_of(outcome_of(e))); });
 }
 
 // -- asking ---------------------------------------------------------------------------------------
 
 // A message costs all nodes as much as many commands. So while some are under way, the next takes
 // as many again: clients that await their answers soon share few messages. A few clients never
-// wait.
+// wait, and nobody waits for those whose commands are held.
 void requests::send() {
-  if (unanswered_ < few_commands || gathered_ >= unanswered_) send_all();
+  if (unanswered_ < few_commands || gathered_ >= unanswered_ ||
+      std::ranges::any_of(queues_, &retry_queue::is_retrying))
+    send_all();
 }
 
 void requests::send_all() {
@@ -184,7 +194,8 @@ void requests::send_writes() {
   propose m{next_id(), std::move(b.commands)};
   m.patience = options_.deadline;
   m.frees_space = b.frees;
-  ask(std::move(m), std::move(b.parts));
+  ask(queues_[static_cast<size_t>(redis::read_mode::linearizable)], std::move(m),
+      std::move(b.parts));
 }
 
 void requests::send_reads(redis::read_mode mode) {
@@ -192,65 +203,77 @@ void requests::send_reads(redis::read_mode mode) {
   read m{next_id(), std::move(b.commands), mode_of(mode)};
   m.patience = options_.deadline;
   m.most = byte_count(b.parts.size() > 1 ? std::max(b.most, room_for_small) : b.most);
-  ask(std::move(m), std::move(b.parts));
+  ask(queues_[static_cast<size_t>(mode)], std::move(m), std::move(b.parts));
+}
+
+void requests::ask(retry_queue& queue, retry_queue::message m, std::vector<part> parts) {
+  const auto now = self_->clock().now();
+  const auto* write = std::get_if<propose>(&m);
+  const bool writes = write != nullptr, needs_space = writes && !write->frees_space;
+  for (const auto& p : parts) unanswered_ += p.count;
+  queue.add(std::move(m), writes && options_.retries.has_sessions(), now,
+            [this, parts = std::move(parts), writes, needs_space,
+             until = now + options_.deadline](const outcome& o) {
+              if (needs_space && (o.code == raft_errc::none || o.code == raft_errc::read_only))
+                disk_full_ = o.code == raft_errc::read_only;
+              for (const auto& p : parts) unanswered_ -= p.count;
+              on_outcome(parts, o, writes, self_->clock().now() >= until);
+            });
+  send_attempts(queue);
+}
+
+// `late`: the leader may well be there, and be busy with this or an earlier command.
+void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool writes,
+                          bool late) {
+  if (o.code == raft_errc::outcome_unknown && late && writes)
+    fail(parts, redis::failure::unknown,
+         "timeout: no reply in time; it may or may not take effect");
+  else if (o.code == raft_errc::outcome_unknown && late)
+    fail(parts, redis::failure::busy, "timeout: no reply in time; nothing happened, try again");
+  else if (o.code != raft_errc::none)
+    fail(parts, failure_of(o.code), detail_of(o.code));
+  else if (!fit(parts, o.results.size(), writes))
+    fail(parts, redis::failure::unknown, "the node's answer does not fit the question");
+  else if (std::any_of(o.results.begin(), o.results.end(), is_refused_for_older))
+    deliver(parts, naming_older(o));
+  else
+    deliver(parts, o.results);
+}
+
+void requests::advance(retry_queue& queue) {
+  queue.deliver(self_->clock().now());
+  send_attempts(queue);
+}
+
+void requests::send_attempts(retry_queue& queue) {
+  const auto now = self_->clock().now();
+  while (auto next = queue.take_attempt(now))
+    std::visit([&](auto& m) { send_attempt(queue, next->call, std::move(m)); }, next->what);
+  if (const auto at = queue.paused_until(); at && (timer_ <= now || *at < timer_))
+    self_->scheduled_send(self_, timer_ = *at, retry_atom());
 }
 
 template <class Message>
-void requests::ask(Message m, std::vector<part> parts) {
-  const auto now = self_->clock().now();
-  look(now);
-  constexpr bool writes = std::is_same_v<Message, propose>;
-  bool needs_space = false;
-  if constexpr (writes) needs_space = !m.frees_space;
+void requests::send_attempt(retry_queue& queue, uint64_t call, Message m) {
   auto request = self_->request(options_.server, caf::infinite, std::move(m));
-  const auto sent =
-      std::make_shared<message>(message{std::move(parts), now + options_.deadline, request.id()});
-  under_way_.push_back(sent);
-  for (const auto& p : sent->parts) unanswered_ += p.count;
-  // The clients are let go at once: an older message may keep this one in the queue.
-  request.then(
-      [this, sent, needs_space](const outcome& o) {
-        if (needs_space && (o.code == raft_errc::none || o.code == raft_errc::read_only))
-          disk_full_ = o.code == raft_errc::read_only;
-        if (o.code != raft_errc::none)
-          on_failure(*sent, writes, failure_of(o.code), detail_of(o.code));
-        else if (!fit<Message>(sent->parts, o.results.size()))
-          on_failure(*sent, writes, redis::failure::unknown,
-                     "the node's answer does not fit the question");
-        else if (std::any_of(o.results.begin(), o.results.end(), is_refused_for_older))
-          deliver(take(*sent), naming_older(o));
-        else
-          deliver(take(*sent), o.results);
-        send();
-      },
-      [this, sent](const caf::error& e) {
-        on_failure(*sent, writes, failure_of(e));
-        send();
-      });
-}
-
-// After the deadline, the leader may well be there, and be busy with this or an earlier command.
-void requests::on_failure(message& sent, bool writes, redis::failure why, std::string_view detail) {
-  if (why != redis::failure::unknown || self_->clock().now() < sent.until)
-    return fail(take(sent), why, detail);
-  if (writes)
-    return fail(take(sent), why, "timeout: no reply in time; it may or may not take effect");
-  fail(take(sent), redis::failure::busy, "timeout: no reply in time; nothing happened, try again");
-}
-
-std::vector<requests::part> requests::take(message& answered) {
-  for (const auto& p : answered.parts) unanswered_ -= p.count;
-  return std::exchange(answered.parts, {});
+  attempts_.emplace_back(request.id(), self_->clock().now() + options_.deadline);
+  const auto land = [this, &queue, call, id = request.id()](outcome o) {
+    std::erase_if(attempts_, [id](const auto& attempt) { return attempt.first == id; });
+    queue.on_outcome(call, std::move(o), self_->clock().now());
+    advance(queue);
+    send();
+  };
+  request.then([land](outcome& o) { land(std::move(o)); },
+               [land](const caf::error& e) {
+                 land({{}, outcome_of(e), {}, {}, {}});
+               });
 }
 
 void requests::look(instant now) {
-  while (!under_way_.empty()) {
-    const auto& oldest = *under_way_.front();
-    const bool answered = oldest.parts.empty();
-    if (!answered && now < oldest.until) return;
-    if (!answered) give_up(self_, oldest.response);
-    under_way_.pop_front();
-  }
+  for (; !attempts_.empty() && attempts_.front().second <= now; attempts_.pop_front())
+    give_up(self_, attempts_.front().first);
+  for (auto& queue : queues_) advance(queue);
+  send();
 }
 
 request_id requests::next_id() {

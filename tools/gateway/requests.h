@@ -15,15 +15,25 @@
 #include "caf/io/broker.hpp"
 #include "tools/gateway/about_node.h"
 #include "tools/gateway/client.h"
+#include "tools/gateway/retry_queue.h"
 
 namespace troupe::tools {
+
+struct retry_options {
+  duration timeout{0};   // for how long commands are repeated; 0: they are not
+  uint64_t session = 0;  // a number that no other gateway has had
+  std::function<bool()> has_sessions = [] { return false; };  // the cluster's machine version does
+};
+
+using retry_atom = caf::pending_atom;  // for the owner of `requests`: call look()
 
 class requests {
  public:
   struct options {
     server_actor server;
     node_id node;
-    duration deadline;  // after it, a write's outcome is unknown
+    duration deadline;  // of an attempt
+    retry_options retries;
     about_node::options about;
   };
 
@@ -34,7 +44,7 @@ class requests {
   // Sends what was added, unless that is little beside what is under way: then the next answer
   // does.
   void send();
-  // Gives up what the node has not answered in time. Call it now and then.
+  // Gives up attempts that are not answered in time, and begins others. Call it now and then.
   void look(instant now);
   // Then writes that free space are kept apart from others, which are refused.
   const bool& disk_full() const { return disk_full_; }
@@ -60,16 +70,12 @@ class requests {
   void ask_about_node(const std::shared_ptr<client>& who, const redis::action& a);
   void send_writes();
   void send_reads(redis::read_mode mode);
-  struct message {
-    std::vector<part> parts;  // empty: it is answered
-    instant until;
-    caf::message_id response;
-  };
-
-  std::vector<part> take(message& answered);
-  void on_failure(message& sent, bool writes, redis::failure why, std::string_view detail = {});
+  void ask(retry_queue& queue, retry_queue::message m, std::vector<part> parts);
+  void on_outcome(const std::vector<part>& parts, const outcome& o, bool writes, bool late);
+  void advance(retry_queue& queue);
+  void send_attempts(retry_queue& queue);
   template <class Message>
-  void ask(Message m, std::vector<part> parts);
+  void send_attempt(retry_queue& queue, uint64_t call, Message m);
   request_id next_id();
 
   caf::io::broker* self_;
@@ -78,10 +84,13 @@ class requests {
   uint64_t sent_ = 0;
   bool disk_full_ = false;
   batch writes_;
-  std::array<batch, 4> reads_;                      // one for each mode
-  uint32_t gathered_ = 0;                           // commands that were added and not sent
-  uint32_t unanswered_ = 0;                         // commands that were sent
-  std::deque<std::shared_ptr<message>> under_way_;  // oldest first, with some that are answered
+  std::array<batch, 4> reads_;  // one for each mode
+  uint32_t gathered_ = 0;       // commands that were added and not sent
+  uint32_t unanswered_ = 0;     // commands that were sent
+  // For each mode of reads. Writes are in that of the linearizable ones, which must see them.
+  std::array<retry_queue, 4> queues_;
+  std::deque<std::pair<caf::message_id, instant>> attempts_;  // and their deadlines, oldest first
+  instant timer_;                                             // of the last retry_atom
 };
 
 }  // namespace troupe::tools

@@ -261,18 +261,18 @@ std::unique_ptr<digest_source> rocksdb_machine::begin_digest() {
   return digest_on_rocksdb(*state_);
 }
 
-absl::Status rocksdb_machine::restore(snapshot_source& from) {
+absl::Status rocksdb_machine::restore_with(snapshot_source& from, const records& all) {
   // `old` is removed first: while it exists, tidy_up() may take `incoming` for complete.
   for (const auto* left : {"old", "incoming"})
     if (auto s = remove_tree(files_, path(left)); !s.ok()) return s;
-  if (auto s = receive(from); !s.ok()) return s;
+  if (auto s = receive(from, all); !s.ok()) return s;
   if (auto s = swap(); !s.ok()) return s;
   return open_state();
 }
 
 // Loads the snapshot beside the old state. It is durable, and belongs to this node's log, before
 // the old state is touched.
-absl::Status rocksdb_machine::receive(snapshot_source& from) {
+absl::Status rocksdb_machine::receive(snapshot_source& from, const records& all) {
   taker in(from);
   const std::string magic(in.bytes(magic_bytes));
   if (!in.status().ok()) return in.status();
@@ -294,6 +294,8 @@ absl::Status rocksdb_machine::receive(snapshot_source& from) {
   }
   if (from.last() && state.applied() > from.last())
     return absl::DataLossError("the state in the snapshot is newer than the end of the snapshot");
+  for (const auto& [key, record] : state.runs()) state.store_run(key, "");
+  for (const auto& [key, record] : all) state.store_run(key, record);
   state.set_incarnation(options_.incarnation);
   state.commit(std::max(state.applied(), from.last()));
   return state.flush();

@@ -18,7 +18,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "actors/machine.h"
+#include "actors/session_storage.h"
 #include "rocksdb/options.h"
 #include "tools/kv/engine/engine.h"
 #include "tools/kv/store/rocksdb/rocksdb_state.h"
@@ -45,7 +45,7 @@ struct rocksdb_machine_options {
   std::shared_ptr<memory_gauge> gauge;
 };
 
-class rocksdb_machine final : public troupe::machine {
+class rocksdb_machine final : public troupe::machine, public session_storage {
  public:
   // Errors are those of the disk, which neither snapshot nor log can repair.
   static absl::StatusOr<std::unique_ptr<rocksdb_machine>> open(rocksdb_machine_options options);
@@ -57,7 +57,7 @@ class rocksdb_machine final : public troupe::machine {
   // the log, when the disk has no space for that.
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   // Takes both forms of snapshots: those of this machine and those of the one in memory.
-  absl::Status restore(snapshot_source& from) override;
+  absl::Status restore(snapshot_source& from) override { return restore_with(from, {}); }
   std::unique_ptr<digest_source> begin_digest() override;
   log_index applied() const override { return state_->applied(); }
   void skip(log_index last) override;
@@ -70,6 +70,11 @@ class rocksdb_machine final : public troupe::machine {
   version_range supported_versions() const override { return kv_versions; }
   void set_version(machine_version now) override { engine_->set_version(version_ = now); }
   bool blocks() const override { return true; }
+  records load_records() override { return std::exchange(state_->runs(), {}); }
+  void store_record(const std::string& key, std::string value) override {
+    state_->store_run(key, std::move(value));
+  }
+  absl::Status restore_with(snapshot_source& from, const records& all) override;
   // Deletes the whole state, for a log that no longer has the entries that were applied.
   absl::Status start_anew();
 
@@ -92,7 +97,7 @@ class rocksdb_machine final : public troupe::machine {
   uint64_t free_space() const;
   uint64_t room() const;
   absl::Status fit_to_disk();
-  absl::Status receive(snapshot_source& from);
+  absl::Status receive(snapshot_source& from, const records& all);
   absl::Status swap();
 
   const rocksdb_machine_options options_;

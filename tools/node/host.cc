@@ -6,11 +6,14 @@
 #include <future>
 #include <thread>
 
+#include "absl/random/random.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/exactly_once.h"
 #include "actors/join/join.h"
 #include "actors/node.h"
 #include "actors/remote.h"
+#include "actors/replicated/deduplicator.h"
 #include "actors/server/server.h"
 #include "caf/actor_system.hpp"
 #include "caf/scoped_actor.hpp"
@@ -155,7 +158,7 @@ class real_host final : public host {
     o.id = flags_.id;
     o.storage = std::move(disk);
     o.snapshots = std::move(snapshots);
-    o.machine = std::move(machine);
+    o.machine = exactly_once(std::move(machine), kv::version_1);
     o.resolve = remote_resolver(system_, flags_.config.timing, flags_.id, flags_.access.nodes);
     o.genesis = flags_.cluster;
     o.genesis_is_complete = flags_.cluster_given;
@@ -189,6 +192,9 @@ class real_host final : public host {
     g.memory = links_.gauge;
     g.machine = machine_name(flags_);
     g.traffic = traffic_;
+    g.master_names = flags_.master_names;
+    g.retries = {flags_.retry_timeout, absl::Uniform<uint64_t>(absl::BitGen()),
+                 [gauge = links_.gauge] { return gauge->get().version >= kv::version_1; }};
     auto gateway = serve_redis(system_, *node_, g);
     if (!gateway.ok()) return gateway.status();
     gateway_ = std::move(*gateway);
@@ -282,12 +288,21 @@ absl::StatusOr<std::shared_ptr<machine>> open_machine(const node_flags& flags,
   return *std::move(opened);
 }
 
+struct state_source final : snapshot_source {
+  explicit state_source(storage::snapshot_reader& file) : from(file) {}
+  absl::StatusOr<std::string> next() override { return from.next(); }
+
+  storage::snapshot_reader& from;
+};
+
 // Refuses a snapshot that the machine in memory cannot load, before the node contacts others. A
 // corrupt snapshot passes: the node detects and repairs that later.
 absl::Status check_machine(const node_flags& flags, storage::snapshot_store& snapshots) {
   if (flags.on_rocksdb || !snapshots.newest()) return absl::OkStatus();
   const auto from = snapshots.read();
-  const auto first = from.ok() ? (*from)->next() : from.status();
+  if (!from.ok()) return absl::OkStatus();
+  state_source state(**from);
+  const auto first = first_piece_inside(state);
   return first.ok() ? kv::check_for_memory(*first) : absl::OkStatus();
 }
 

@@ -31,6 +31,11 @@ ABSL_FLAG(std::string, listen_address, "",
           "host[:port] to listen on for the other nodes, if it differs from --raft_address, as in "
           "a container");
 ABSL_FLAG(std::string, client_address, "127.0.0.1:6371", "host[:port] for Redis clients");
+ABSL_FLAG(std::string, advertise_client_address, "",
+          "host[:port] at which Redis clients reach this node, for SENTINEL and ROLE "
+          "(--client_address; if that is a wildcard, with the host of --raft_address)");
+ABSL_FLAG(std::vector<std::string>, master_names, {"mymaster"},
+          "the names under which SENTINEL MASTERS lists the cluster");
 ABSL_FLAG(std::string, http_address, default_http_address,
           "host[:port] of the HTTP endpoints: status page, probes and metrics; empty or off: none "
           "(if the default port is in use, one of the next nine)");
@@ -53,6 +58,9 @@ ABSL_FLAG(
     std::string, machine, "memory",
     "storage of the state machine: memory, or rocksdb in the data directory, for a state that is "
     "larger than memory");
+ABSL_FLAG(
+    absl::Duration, retry_timeout, absl::Seconds(5),
+    "for how long commands are held and retried while there is no leader; 0: they fail at once");
 ABSL_FLAG(
     std::string, sync, "always",
     "always: acknowledge after fdatasync; never: for benchmarks only, a power cut loses data");
@@ -89,6 +97,22 @@ absl::StatusOr<endpoint> read_public_endpoint(const std::string& flag, const std
                                   "reach this host, and to listen on all, --listen_address=",
                                   text));
   return at;
+}
+
+void advertise(node_flags& f, endpoint at) {
+  if (is_wildcard(at)) at.host = f.raft_address.host;
+  f.config.client_address = address_text(at);
+}
+
+absl::Status read_sentinel(node_flags& f) {
+  f.master_names = absl::GetFlag(FLAGS_master_names);
+  if (f.master_names.empty()) return bad("master_names", "needs a name");
+  const auto given = absl::GetFlag(FLAGS_advertise_client_address);
+  const auto at = given.empty()
+                      ? f.client_address
+                      : read_endpoint("advertise_client_address", given, f.client_address.port);
+  if (at.ok()) advertise(f, *at);
+  return at.status();
 }
 
 absl::StatusOr<std::map<node_id, std::string>> read_cluster(const std::string& text) {
@@ -261,6 +285,11 @@ absl::StatusOr<node_flags> one_node() {
   const auto sync = keyword(FLAGS_sync);
   if (sync != "always" && sync != "never") return bad("sync", "must be always or never");
   f.sync = sync == "always";
+  if (auto s = read_sentinel(f); !s.ok()) return s;
+  const auto retry = absl::GetFlag(FLAGS_retry_timeout);
+  if (retry < absl::ZeroDuration() || retry > absl::Hours(1))
+    return bad("retry_timeout", "must be from 0 to 1h");
+  f.retry_timeout = absl::ToChronoNanoseconds(retry);
   const auto machine = keyword(FLAGS_machine);
   if (machine != "memory" && machine != "rocksdb")
     return bad("machine", "must be memory or rocksdb");
@@ -305,6 +334,7 @@ absl::StatusOr<std::vector<node_flags>> local_cluster(const node_flags& first, u
     f.raft_text = address_text(f.raft_address);
     f.listen_address = f.raft_address;
     f.client_address = beside(first.client_address, i);
+    advertise(f, beside(*parse_endpoint(first.config.client_address), i));
     if (f.http_address) f.http_address = beside(*first.http_address, i);
     f.data_dir = absl::StrCat(parent, "/cluster-of-", count, "/node-", f.id.value);
     f.cluster = core::membership::of_majority(members);

@@ -33,6 +33,8 @@ struct node_flags {
   bool sync = true;
   bool on_rocksdb = false;  // keep the state in a kv::rocksdb_machine
   kv::node_limits limits;
+  duration retry_timeout{0};
+  std::vector<std::string> master_names;
 };
 
 // host:port, as parse_endpoint reads it.

@@ -1,4 +1,7 @@
 // The questions that the node answers about itself (about_node.h).
+#include <algorithm>
+#include <utility>
+
 #include "tools/gateway/commands/local_commands.h"
 
 namespace troupe::redis {
@@ -30,11 +33,52 @@ void on_info(gateway_call& c) {
   }
 }
 
+// SENTINEL subcommand [name]
+void on_sentinel(gateway_call& c) {
+  constexpr std::pair<std::string_view, sentinel_question> questions[] = {
+      {"get-master-addr-by-name", sentinel_question::address},
+      {"master", sentinel_question::master},
+      {"masters", sentinel_question::masters},
+      {"replicas", sentinel_question::replicas},
+      {"slaves", sentinel_question::replicas},
+      {"sentinels", sentinel_question::sentinels}};
+  const auto* asked = std::ranges::find_if(
+      questions, [&](const auto& question) { return same_word(c.args[1], question.first); });
+  if (asked == std::end(questions))
+    return append_unknown_subcommand("sentinel", c.args[1], c.out.bytes);
+  ask_node<admin_request::sentinel>(c);
+  c.out.argument = static_cast<uint64_t>(asked->second);
+  if (asked->second == sentinel_question::master)
+    c.out.bytes = c.args[2].substr(0, kv::max_key_bytes);
+}
+
+// WAIT replicas milliseconds
+void on_wait(gateway_call& c) {
+  constexpr int64_t longest = 60'000;
+  int64_t replicas = 0, timeout = 0;
+  if (!kv::parse_integer(c.args[1], replicas)) return set_error(kv::not_an_integer, c.out);
+  if (!kv::parse_integer(c.args[2], timeout))
+    return set_error("ERR timeout is not an integer or out of range", c.out);
+  if (timeout < 0) return set_error("ERR timeout is negative", c.out);
+  ask_node<admin_request::wait>(c);
+  c.out.argument = static_cast<uint64_t>(std::clamp<int64_t>(replicas, 0, INT32_MAX)) << 32 |
+                   static_cast<uint64_t>(timeout == 0 ? longest : std::min(timeout, longest));
+}
+
 constexpr kv::command table[] = {
     {{"status", 1, dangerous}, ask_node<admin_request::status>},
     {{"members", 1, dangerous}, ask_node<admin_request::members>},
     {{"loghash", 2, dangerous}, on_loghash},
     {{"info", -1, dangerous}, on_info},
+    {{"role", 1, in("admin") | in("dangerous") | fast}, ask_node<admin_request::role>},
+    {{"wait", 3, slow_connection}, on_wait},
+    {{"sentinel", -2, slow}, on_sentinel},
+    {{"sentinel|get-master-addr-by-name", 3, for_admins}},
+    {{"sentinel|master", 3, for_admins}},
+    {{"sentinel|masters", 2, for_admins}},
+    {{"sentinel|replicas", 3, for_admins}},
+    {{"sentinel|slaves", 3, for_admins}},
+    {{"sentinel|sentinels", 3, for_admins}},
 };
 const kv::registration of_node{table};
 

@@ -45,7 +45,12 @@ enum class admin_request : uint8_t {
   load_users,  // reads the file of users again
   info,        // `argument`: a bit for each of info_sections
   clients,     // `argument`: the id of one; 0: all
+  role,
+  sentinel,  // `argument`: a sentinel_question; `bytes`: the master's name, if it has one
+  wait,      // `argument`: so many replicas, times 2^32, and the timeout in milliseconds
 };
+
+enum class sentinel_question : uint8_t { address, master, masters, replicas, sentinels };
 
 // Clients choose their commands by the version of Redis that the server reports.
 inline constexpr std::string_view redis_version = "7.0.0";

@@ -132,7 +132,7 @@ void run_queue::add(request& r) {
     todo.argument = r.argument;
   }
   run& back = runs_.back();
-  if (r.kind != request_kind::admin) back.todo.commands.add(r.bytes);
+  if (r.kind != request_kind::admin || !r.bytes.empty()) back.todo.commands.add(r.bytes);
   if (r.waits) back.again = r.bytes;
   if (back.kind != r.kind || may_return_much(r)) {
     back.kind = request_kind::write;

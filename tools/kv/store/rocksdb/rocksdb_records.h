@@ -12,6 +12,7 @@
 //   'M'                                  state_header
 //   'N'                                  state_sizes
 //   'Q'                                  quotas::encode, from version 1 on
+//   'R' + key                            a record of session_storage, from version 1 on
 //   'S' + id                             u64 sequence, u64 used, answer
 //   'W' + u64 client_number              lines::place: a client that waits
 //   'X' + u64 hash                       watches::record, from version 1 on
@@ -44,6 +45,7 @@ inline constexpr std::string_view pages_end = "H";
 inline constexpr std::string_view header_key = "M";
 inline constexpr std::string_view sizes_key = "N";
 inline constexpr std::string_view quotas_key = "Q";
+inline constexpr std::string_view runs_begin = "R";
 inline constexpr std::string_view sessions_begin = "S";
 inline constexpr std::string_view sessions_end = "T";
 inline constexpr std::string_view places_begin = "W";

@@ -84,6 +84,7 @@ absl::StatusOr<std::unique_ptr<rocksdb_state>> rocksdb_state::open(const rocksdb
   if (!sizes.ok()) return sizes.status();
   auto state = std::unique_ptr<rocksdb_state>(new rocksdb_state(std::move(db), *header, *sizes));
   if (auto s = state->load_sessions(); !s.ok()) return s;
+  if (auto s = state->load_runs(); !s.ok()) return s;
   if (auto s = state->load_places(); !s.ok()) return s;
   if (auto s = state->load_watches_and_quotas(); !s.ok()) return s;
   return state;
@@ -105,6 +106,13 @@ absl::Status rocksdb_state::load_sessions() {
   rest_.known.restore(std::move(all), header_.given);
   written_uses_ = rest_.known.uses();
   return absl::OkStatus();
+}
+
+absl::Status rocksdb_state::load_runs() {
+  const auto visit = [this](std::string_view key, std::string_view record) {
+    return runs_.emplace(key.substr(runs_begin.size()), record), true;
+  };
+  return status_of(walk(*db_, runs_begin, sessions_begin, visit), db_->GetName());
 }
 
 absl::Status rocksdb_state::load_places() {
@@ -144,6 +152,10 @@ absl::Status rocksdb_state::load_watches_and_quotas() {
 }
 
 void rocksdb_state::write_rest(rocksdb::WriteBatch& batch) {
+  for (const auto& [name, record] : std::exchange(changed_runs_, {})) {
+    const auto key = std::string(runs_begin) + name;
+    check(record.empty() ? batch.Delete(key) : batch.Put(key, record), db_->GetName());
+  }
   for (const auto& id : std::exchange(forgotten_, {}))
     check(batch.Delete(session_key(id)), db_->GetName());
   const auto& all = rest_.known.entries();

@@ -10,6 +10,7 @@
 // One thread at a time.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -36,6 +37,11 @@ class rocksdb_state {
   // Bytes of memory that the changes since the last commit take.
   size_t changed_bytes() const { return data_.changed_bytes() + pages_.changed_bytes(); }
   engine_state& rest() { return rest_; }
+  // The records of session_storage as the database was opened, and changes for the next commit.
+  std::map<std::string, std::string>& runs() { return runs_; }
+  void store_run(const std::string& key, std::string value) {
+    changed_runs_[key] = std::move(value);
+  }
   // As of the last commit.
   log_index applied() const { return header_.applied; }
   uint64_t incarnation() const { return header_.incarnation; }
@@ -54,6 +60,7 @@ class rocksdb_state {
   rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header,
                 const state_sizes& sizes);
   absl::Status load_sessions();
+  absl::Status load_runs();
   absl::Status load_places();
   absl::Status load_watches_and_quotas();
   void write_rest(rocksdb::WriteBatch& batch);
@@ -67,6 +74,7 @@ class rocksdb_state {
   uint64_t written_uses_ = 0;           // sessions up to this use are in the database
   std::set<uint64_t> moved_;            // clients whose places have changed since the last commit
   std::set<uint64_t> rewatched_;        // the same for watched keys
+  std::map<std::string, std::string> runs_, changed_runs_;
   std::string written_quotas_;
   engine_state rest_;
   uint64_t clears_ = 0;

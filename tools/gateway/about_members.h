@@ -1,0 +1,49 @@
+// What clients ask about the other members: ROLE, SENTINEL and WAIT.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "actors/messages/interfaces.h"
+#include "caf/io/broker.hpp"
+#include "tools/gateway/connection/action.h"
+
+namespace troupe::tools {
+
+using poll_atom = caf::update_atom;  // for the owner of about_members: call poll()
+
+class about_members {
+ public:
+  using told = std::function<void(const std::string&)>;
+  using failed = std::function<void(const caf::error&)>;
+
+  // `names`: what the clients of a Sentinel call the master.
+  about_members(caf::io::broker* self, server_actor server, std::vector<std::string> names)
+      : self_(self), server_(std::move(server)), names_(std::move(names)) {}
+
+  // Calls one of the two later.
+  void ask(const redis::action& a, told tell, failed fail);
+  // Asks the leader how far its followers are, for all clients that WAIT.
+  void poll();
+
+ private:
+  struct waiter {
+    size_t wanted;
+    instant until;
+    told tell;
+    std::optional<log_index> index = {};  // behind all of the client's writes
+    size_t replicas = 0;                  // that are known to have it
+  };
+
+  void survey(std::function<void(const std::vector<status>&)> then, failed fail);
+  void on_polled(size_t asked_for, const status& leader);
+
+  caf::io::broker* self_;
+  server_actor server_;
+  const std::vector<std::string> names_;
+  std::vector<waiter> waiters_;
+  bool polling_ = false;
+};
+
+}  // namespace troupe::tools

@@ -5,6 +5,7 @@
 // no address-dependent iteration order in results.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -121,6 +122,22 @@ class machine {
   // What time it is for the next queries, about. It differs from node to node: use it only to say
   // how long something will take.
   virtual void set_clock(log_time /*now*/) {}
+
+  // -- for a machine with commands that only the leader may run -----------------------------------
+
+  struct moment {
+    log_time time;                        // as for set_time
+    std::chrono::milliseconds offset{0};  // metrics::time_offset
+  };
+  // Decides what is logged for writes with write_options::evaluate, such as scripts: it may use a
+  // clock or randomness, or take long. Adds one replacement for each command, mostly its effects,
+  // and must not change the state. Other writes may be among the commands; add those as they are.
+  //
+  // The replacements are applied to the state that this call sees, after set_time(now.time), or
+  // from some point on not at all. After an exception the writes are answered with `invalid`.
+  virtual void evaluate(moment /*now*/, frames_view commands, frames& replacements) {
+    replacements.add_all(commands);
+  }
 
   // -- for a machine whose commands may contain several operations -------------------------------
 

@@ -67,7 +67,8 @@ void push(const raft::parts& p, intake& in, std::string_view item, const intake:
 }
 
 intake::terms terms_of(const write_options& how, bool has_future) {
-  return {how.only_under, read_mode::linearizable, how.deadline, has_future, how.frees_space};
+  return {how.only_under, read_mode::linearizable, how.deadline,
+          has_future,     how.frees_space,         how.evaluate};
 }
 
 void push_many(const raft::parts& p, frames commands, outcome_callback done, write_options how,

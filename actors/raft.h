@@ -93,6 +93,8 @@ struct write_options {
   // The command makes the state smaller. On a full disk it goes into the log's reserve, and a
   // snapshot follows. A few MiB of such commands fit, and the shortest fit longest.
   bool frees_space = false;
+  // The leader logs what machine::evaluate makes of the command. Later requests wait for that.
+  bool evaluate = false;
 };
 
 class subscription;

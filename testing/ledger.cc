@@ -33,7 +33,7 @@ entry decode_entry(std::string_view bytes) {
 
 bool ledger::is_for_guest(std::string_view command) const {
   const auto number = decode_command(command);
-  return guest_ && (number == 0 || number >> 32 != 0);
+  return guest_ && (number == 0 || number >> 24 != 0);
 }
 
 void ledger::apply(log_index first, frames_view commands, frames& results) {
@@ -46,6 +46,15 @@ void ledger::apply(log_index first, frames_view commands, frames& results) {
     applied_ = first - 1;
   }
   note();
+}
+
+void ledger::evaluate(moment now, frames_view commands, frames& replacements) {
+  frames of_guest, replaced;
+  for (const auto command : commands)
+    if (is_for_guest(command)) of_guest.add(command);
+  if (guest_) guest_->evaluate(now, of_guest, replaced);
+  auto next = replaced.begin();
+  for (const auto command : commands) replacements.add(is_for_guest(command) ? *next++ : command);
 }
 
 void ledger::apply_one(log_index at, std::string_view command, frames& results) {

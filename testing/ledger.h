@@ -49,7 +49,7 @@ class ledger final : public machine {
   void remind_after(uint64_t ms) { remind_after_ = ms; }
   // Some snapshots have padding, like those of larger states, but less than so many bytes.
   void pad_below(size_t bytes) { padding_ = bytes; }
-  // The guest keeps no state over restarts. None of its commands looks like a number below 2^32.
+  // The guest keeps no state over restarts. None of its commands looks like a number below 2^24.
   void host(std::shared_ptr<machine> guest) { guest_ = std::move(guest); }
   // Without a guest, the ledger is the same in all these versions.
   void support(version_range versions) { versions_ = versions; }
@@ -58,6 +58,7 @@ class ledger final : public machine {
 
   void apply(log_index first, frames_view commands, frames& results) override;
   void query(std::string_view question, frames& results) override;
+  void evaluate(moment now, frames_view commands, frames& replacements) override;
   // A snapshot has the last entry and its index.
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;

@@ -105,6 +105,7 @@ void edge::send_writes() {
     propose m{next_id(), std::move(load->items)};
     m.only_under = load->under.only_under;
     m.frees_space = load->under.frees_space;
+    m.evaluate = load->under.evaluate;
     m.trace = load->trace;
     m.notify_commit = !load->on_commit.empty();
     const bool last = load->last;

@@ -41,6 +41,7 @@ class intake {
     duration deadline{};
     bool only_futures = false;  // its callbacks fulfil futures, and run no code of the program
     bool frees_space = false;
+    bool evaluate = false;
 
     bool operator==(const terms&) const = default;
   };

@@ -50,6 +50,7 @@ void leader::step_handover() {
     h.closed = true;
     h.until = std::min(h.until, now() + timing().election_timeout_max);
     if (!gathering_.empty()) seal(batch_kind::commands);
+    refuse_held(raft_errc::busy);
     watch();
   }
   if (!h.asked && protocol_.durable(h.to) == protocol_.last().last) ask_successor();

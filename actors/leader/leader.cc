@@ -7,11 +7,6 @@
 #include "proto/trace.h"
 
 namespace troupe {
-namespace {
-
-constexpr size_t max_command_bytes = batch::max_size - (1 << 16);
-
-}  // namespace
 
 leader::leader(handle::pointer self, options o)
     : self_(self),
@@ -47,6 +42,10 @@ leader::~leader() {
   for (auto& b : uncommitted_)
     for (auto& c : b.claims) c.to.deliver_at_end(refusal(c.id, raft_errc::outcome_unknown));
   for (auto& c : gathering_.drop()) c.to.deliver_at_end(refusal(c.id, why_refused_));
+  for (auto& h : evaluations_.waiting) {
+    h.to.deliver_at_end(refusal(h.what.id, why_refused_));
+    for (auto& q : h.reads_behind) q.to.deliver_at_end(refusal(q.id, why_refused_));
+  }
   for (auto& q : reads_.take_all()) q.to.deliver_at_end(refusal(q.id, why_refused_));
   if (change_)
     change_->who_asked.deliver_at_end(
@@ -95,20 +94,29 @@ caf::result<outcome> leader::on_propose(const propose& m) {
     return refusal(m.id, raft_errc::busy);
   if (m.only_under && m.only_under != options_.elected.leader)
     return outcome{m.id, raft_errc::not_leader, own_id(), {}, {}};
-  if (gathering_.size() + bytes > batch::max_size) {
-    if (!time_.is_right()) return refusal(m.id, raft_errc::busy);
-    seal(batch_kind::commands);
-  }
+  if (gathering_.size() + bytes > batch::max_size && !time_.is_right())
+    return refusal(m.id, raft_errc::busy);
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
-  if (gathering_.empty()) times_.on_arrived(now());
-  gathering_.add(m, route::of_current(self_, refusal(m.id, raft_errc::outcome_unknown)));
-  if (tracing()) write_spans::on_arrived(*tracing(), m, gathering_.newest());
   work_.add(work_bound::cost(bytes));
+  auto to = route::of_current(self_, refusal(m.id, raft_errc::outcome_unknown));
+  if (m.evaluate || evaluations_.frozen || !evaluations_.waiting.empty()) {
+    evaluations_.waiting.push_back({m, std::move(to)});
+    evaluate_held();
+    return caf::delegated<outcome>{};
+  }
+  gather(m, std::move(to));
   if (gathering_.size() >= limits().batch.value && time_.is_right())
     seal(batch_kind::commands);
   else
     want_seal();
   return caf::delegated<outcome>{};
+}
+
+void leader::gather(const propose& m, route to) {
+  if (gathering_.size() + m.commands.bytes().size() > batch::max_size) seal(batch_kind::commands);
+  if (gathering_.empty()) times_.on_arrived(now());
+  gathering_.add(m, std::move(to));
+  if (tracing()) write_spans::on_arrived(*tracing(), m, gathering_.newest());
 }
 
 // All proposals that are in the mailbox now become one batch: the message to itself comes after
@@ -124,6 +132,7 @@ void leader::on_seal() {
   seal_wanted_ = false;
   if (!gathering_.empty() && may_seal()) seal(batch_kind::commands);
   if (round_wanted_) start_round();
+  evaluate_held();
 }
 
 void leader::seal(batch_kind kind) {
@@ -134,6 +143,8 @@ void leader::seal(batch_kind kind) {
     for (auto& c : sealed.claims) c.older = protocol_.older_member();
   if (tracing()) write_spans::on_sealed(*tracing(), sealed);
   const auto b = sealed.what;
+  if (kind == batch_kind::commands || kind == batch_kind::version || !evaluations_.barrier)
+    evaluations_.barrier = b->last_index();
   TROUPE_SPAN(debug, "leader.seal",
               "batch=" << b->first_index() << ".." << b->last() << " request=" << b->request()
                        << " bytes=" << b->size());
@@ -145,10 +156,9 @@ void leader::seal(batch_kind kind) {
   write(b);
 }
 
-// A member of an older version could not read it. Once the log has a batch with a time, such a
-// member cannot follow any more.
 log_time leader::time_of_batch() {
-  if (!time_.runs() && protocol_.older_member()) return {};
+  if (evaluations_.frozen) return time_.seal_at(*evaluations_.frozen);
+  if (!has_time()) return {};
   return time_.seal(now(), agreed_time());
 }
 
@@ -208,6 +218,8 @@ void leader::on_applied(const applied& m) {
     lease_.applied = true;
     publish();
   }
+  evaluations_.applied = m.upto;
+  evaluate_held();
 }
 
 // Sends the batch to this node's disk and to the followers at the same time (thesis 10.2.1).

@@ -8,9 +8,10 @@
 // committed. It goes to the state machine with the routes of the clients that wait, and the state
 // machine answers them.
 //
-// Reads are in reads.cc, changes of the membership in members.cc, this node's own address in
-// address.cc, machine versions and digests in machine_orders.cc, the end of a leadership in
-// handover.cc, and the search for another leader while this one cannot serve in relief.cc.
+// Reads are in reads.cc, writes that the machine replaces in evaluation.cc, changes of the
+// membership in members.cc, this node's own address in address.cc, machine versions and digests in
+// machine_orders.cc, the end of a leadership in handover.cc, and the search for another leader
+// while this one cannot serve in relief.cc.
 #pragma once
 
 #include <deque>
@@ -24,6 +25,7 @@
 #include "actors/core/log_clock.h"
 #include "actors/core/log_view.h"
 #include "actors/core/registrar.h"
+#include "actors/leader/evaluation.h"
 #include "actors/leader/followers.h"
 #include "actors/leader/machine_orders.h"
 #include "actors/leader/proposals.h"
@@ -108,13 +110,19 @@ class leader {
     bool missed = false;
   };
 
+  static constexpr size_t max_command_bytes = batch::max_size - (1 << 16);
+
   // -- writes (leader.cc) --
   caf::result<outcome> on_propose(const propose& m);
+  void gather(const propose& m, route to);
   void write_first_entry();
   bool may_seal() const { return protocol_.may_append() && time_.is_right(); }
   void want_seal();
   void on_seal();
   void seal(batch_kind kind);
+  // A member of an older version could not read it. Once the log has a batch with a time, such a
+  // member cannot follow any more.
+  bool has_time() const { return time_.runs() || !protocol_.older_member(); }
   log_time time_of_batch();
   log_time agreed_time();
   void compare_clocks();
@@ -134,8 +142,16 @@ class leader {
   void publish();
   void end(raft_errc why);
 
+  // -- writes that the machine replaces (evaluation.cc) --
+  void evaluate_held();
+  void log_replacements(frames_view replacements);
+  void end_evaluation();
+  void release_held();
+  void refuse_held(raft_errc why, size_t most = SIZE_MAX);
+
   // -- reads (reads.cc) --
   caf::result<outcome> on_read(const read& m);
+  void await_round(query q);
   void want_round();
   void start_round();
   void confirm_reads();
@@ -215,6 +231,7 @@ class leader {
   timekeeper time_;
   followers followers_;
 
+  evaluation_queue evaluations_;
   proposals gathering_;
   bool seal_wanted_ = false;  // seal_now is under way
   std::deque<claimed_batch> uncommitted_;

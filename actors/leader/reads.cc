@@ -23,16 +23,22 @@ caf::result<outcome> leader::on_read(const read& m) {
   // lease.
   const bool leased = m.mode == read_mode::lease && !lease_.is_void && heard_since_resume() &&
                       protocol_.leased(now(), limits().clock_drift);
-  if (leased) {
+  if (!evaluations_.waiting.empty()) {
+    evaluations_.waiting.back().reads_behind.push_back(std::move(q));
+  } else if (leased) {
     if (time_.is_due(now())) tell_time();
     q.index = std::max(protocol_.leased_read_index(), time_.told_at());
     reads_.add_confirmed(std::move(q));
     release_reads();
   } else {
-    reads_.add(std::move(q), protocol_.round() + 1);
-    want_round();
+    await_round(std::move(q));
   }
   return caf::delegated<outcome>{};
+}
+
+void leader::await_round(query q) {
+  reads_.add(std::move(q), protocol_.round() + 1);
+  want_round();
 }
 
 // One round at a time; reads that arrive meanwhile share the next one.

@@ -55,17 +55,21 @@ void leader::refuse_gathered(raft_errc why) {
     work_.remove(work_bound::cost(c.bytes));
     c.to.deliver(self_, refusal(c.id, why));
   }
+  refuse_held(why);
 }
 
 void leader::on_machine_state(const machine_state& m) {
   state_missing_ = m.missing;
   relief_.begin_anew(now());
-  if (state_missing_) make_way();
+  if (state_missing_) refuse_held(raft_errc::busy), make_way();
   watch();
 }
 
 // Whether the machine is stalled. The followers then need an entry to show that theirs are not.
 bool leader::watch_machine() {
+  // The next leader would take as long for it.
+  constexpr auto longest_evaluation = std::chrono::seconds(10);
+  if (evaluations_.frozen && now() < evaluations_.began + longest_evaluation) return false;
   auto& watch = relief_.machine();
   if (watch.look(options_.node->board->measured().applied, now()))
     self_->request(options_.machine, caf::infinite, hash_log{})

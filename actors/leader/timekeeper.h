@@ -48,9 +48,15 @@ class timekeeper {
   // The time for a batch that is sealed now; `agreed` as in core::log_clock. Until the machine has
   // said what is due after it, something may be at any moment.
   log_time seal(instant now, log_time agreed) {
-    learn(agreed);
     untold_ = false;
-    const auto time = clock_.now(now, agreed, offset_);
+    return seal_at(read(now, agreed));
+  }
+  // The same in two steps.
+  log_time read(instant now, log_time agreed) {
+    learn(agreed);
+    return clock_.now(now, agreed, offset_);
+  }
+  log_time seal_at(log_time time) {
     if (due_ && due_ <= time) due_ = time.next();
     return time;
   }
@@ -85,6 +91,7 @@ class timekeeper {
     clock_.catch_up(time, now);
   }
   bool awaits_state() const { return awaits_state_; }
+  std::chrono::seconds offset() const { return offset_; }
   // Shows the offset on the board, where the replicators find it.
   void compare(const core::clock_bounds& clocks, instant now) {
     offset_ = core::next_offset(offset_, clock_.at(now), clocks);

@@ -54,7 +54,8 @@ struct propose {
   // another cluster may be at the leader's address by now. 0: any.
   uint64_t incarnation = 0;
   trace_context trace = {};
-  bool frees_space = false;  // as in write_options
+  bool frees_space = false;  // these two as in write_options
+  bool evaluate = false;
 };
 // A plain message to the proposer, before the outcome: the commands are committed and will be
 // applied.
@@ -273,7 +274,7 @@ struct diverged {
 struct answer_more {};
 // Runs `what` between two batches, then answers. `what` never throws.
 struct visit {
-  std::function<void(const machine&)> what;
+  std::function<void(machine&)> what;
 };
 
 // -- leader and its replicators ------------------------------------------------------------------

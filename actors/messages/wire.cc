@@ -249,6 +249,7 @@ parts encode(const propose& m) {
   if (m.only_under) put(m.only_under, h.mutable_only_under());
   h.set_notify_commit(m.notify_commit);
   h.set_frees_space(m.frees_space);
+  h.set_evaluate(m.evaluate);
   h.set_patience_ms(ms_of(m.patience));
   h.set_incarnation(m.incarnation);
   if (m.trace.sampled) put(m.trace, h.mutable_trace());
@@ -264,6 +265,7 @@ bool decode(received bytes, propose& m) {
   m.only_under = get(h.only_under());
   m.notify_commit = h.notify_commit();
   m.frees_space = h.frees_space();
+  m.evaluate = h.evaluate();
   if (h.patience_ms() != 0) m.patience = of_ms(h.patience_ms());
   m.incarnation = h.incarnation();
   m.trace = get(h.trace());

@@ -138,6 +138,31 @@ void deduplicator::pass(log_index first, frames_view commands, frames& results) 
   if (!commands.empty()) inner_->apply(first, commands, results);
 }
 
+// The inner machine gets only the commands that it will get to apply. The others are emptied.
+void deduplicator::evaluate(moment now, frames_view commands, frames& replacements) {
+  if (!active_) return inner_->evaluate(now, commands, replacements);
+  enum class role { header, passed, dropped };
+  std::vector<role> roles;
+  std::map<uint64_t, uint64_t> last;
+  frames passed, replaced;
+  uint32_t left = 0;
+  bool is_new = false;
+  for (const auto command : commands) {
+    const auto header = left == 0 ? header_in(command) : std::nullopt;
+    roles.push_back(header ? role::header : left == 0 || is_new ? role::passed : role::dropped);
+    if (roles.back() == role::passed) passed.add(command);
+    if (header) is_new = table_.foresee(*header, last);
+    left = header ? header->count : left - std::min(left, 1U);
+  }
+  inner_->evaluate(now, passed, replaced);
+  if (replaced.size() != passed.size()) return;
+  auto own = commands.begin(), next = replaced.begin();
+  for (const role r : roles) {
+    replacements.add(r == role::passed ? *next++ : r == role::header ? *own : std::string_view());
+    ++own;
+  }
+}
+
 // An operator may have a command of a run skipped. Its result is empty.
 void deduplicator::skip(log_index last) {
   const auto count =
@@ -202,10 +227,9 @@ absl::Status deduplicator::restore(snapshot_source& from) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::string> first_piece_inside(snapshot_source& from) {
-  section_reader rest(from);
-  for (const auto name : {sessions_section, repeats_section}) TROUPE_TRY(rest.take(name).status());
-  return rest.next();
+absl::Status skip_sessions(section_reader& from) {
+  for (const auto name : {sessions_section, repeats_section}) TROUPE_TRY(from.take(name).status());
+  return absl::OkStatus();
 }
 
 }  // namespace troupe

@@ -11,6 +11,7 @@
 #include "actors/machine.h"
 #include "actors/replicated/repeat_log.h"
 #include "actors/replicated/session_table.h"
+#include "actors/replicated/snapshot_section.h"
 #include "actors/session_storage.h"
 
 namespace troupe {
@@ -24,6 +25,7 @@ class deduplicator final : public machine {
   void query(std::string_view question, frames& results) override {
     inner_->query(question, results);
   }
+  void evaluate(moment now, frames_view commands, frames& replacements) override;
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
   std::unique_ptr<digest_source> begin_digest() override { return inner_->begin_digest(); }
@@ -82,7 +84,7 @@ class deduplicator final : public machine {
   uint64_t commands_ = 0;
 };
 
-// What the inner machine's part of a snapshot begins with.
-absl::StatusOr<std::string> first_piece_inside(snapshot_source& from);
+// Leaves the inner machine's part of a snapshot.
+absl::Status skip_sessions(section_reader& from);
 
 }  // namespace troupe

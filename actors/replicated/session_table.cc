@@ -27,6 +27,18 @@ session_table::decision session_table::admit(const run_header& h, log_index at) 
   return decided;
 }
 
+bool session_table::foresee(const run_header& h, std::map<uint64_t, uint64_t>& last) const {
+  if (!last.contains(h.session)) {
+    const auto known = sessions_.find(h.session);
+    if (known == sessions_.end() && (h.number != h.oldest || h.since < evicted_up_to_))
+      return false;
+    last[h.session] = known == sessions_.end() ? 0 : known->second.last;
+  }
+  auto& newest = last[h.session];
+  if (h.oldest > newest) newest = h.oldest - 1;
+  return h.number == newest + 1 && (++newest, true);
+}
+
 session_table::decision session_table::decide(session& s, const run_header& h, log_index at) {
   if (h.oldest > s.last) {
     keep_newest(s, 0);

@@ -30,6 +30,8 @@ class session_table {
     std::optional<uint64_t> evicted = {};  // a session
   };
   decision admit(const run_header& h, log_index at);
+  // Whether admit() would apply the run. `last` has the newest runs that were foreseen so before.
+  bool foresee(const run_header& h, std::map<uint64_t, uint64_t>& last) const;
   void keep(log_index header_at, frames results);
 
   std::string save() const;

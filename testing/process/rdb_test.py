@@ -6,6 +6,7 @@ import json
 import pathlib
 import random
 import shutil
+import subprocess
 import unittest
 
 from testing.process import ctl, nodes, redis_server, resp
@@ -147,6 +148,20 @@ class RdbTest(unittest.TestCase):
             ctl.do(node, 'export', f'{self.dir}/{machine}')
             self.assertEqual(glob.glob(f'{self.dir}/{machine}*'), [f'{self.dir}/{machine}'])
             self.assert_has_all(start_redis(self, '--dir', self.dir, '--dbfilename', machine))
+
+    def test_redis_cli_gets_all_databases_without_what_was_flushed(self):
+        self.redis.pipeline([('SELECT', 15), ('SET', 'list', 'x' * 3_000_000), ('SAVE',)])
+        for machine in ('memory', 'rocksdb'):
+            node, client = self.start_node(f'--machine={machine}')
+            ctl.do(node, 'import', str(self.file))
+            client.pipeline([('SELECT', 1), ('SET', 'k', 'v'), ('FLUSHDB',), ('SWAPDB', 15, 2)])
+            subprocess.run(['redis-cli', '-p', str(node.client_port), '--rdb',
+                            f'{self.dir}/{machine}'], check=True, capture_output=True, timeout=120)
+            self.assertFalse(pathlib.Path(node.data_dir(), 'export').exists())
+            loaded = start_redis(self, '--dir', self.dir, '--dbfilename', machine)
+            self.assert_has_all(loaded)
+            self.assertEqual(loaded.pipeline([('SELECT', 1), ('DBSIZE',), ('SELECT', 2),
+                                              ('STRLEN', 'list')]), ['OK', 0, 'OK', 3_000_000])
 
     def test_a_bad_file_writes_nothing(self):
         node, client = self.start_node()

@@ -9,11 +9,12 @@ import unittest
 
 from testing.process import nodes, redis_server, resp
 from testing.process.commands import (
-    bits, chance, geo, hashes, hyperloglogs, keys, lists, sets, sorted_sets, streams, strings)
+    bits, chance, geo, hashes, hyperloglogs, keys, lists, scripts, sets, sorted_sets, streams,
+    strings)
 
 COMMANDS = int(os.environ.get('COMMANDS', '20000'))
 
-TYPES = (strings, hashes, lists, sets, sorted_sets, bits, keys, streams, hyperloglogs, geo)
+TYPES = (scripts, strings, hashes, lists, sets, sorted_sets, bits, keys, streams, hyperloglogs, geo)
 # Their answers may differ by the time between the two questions.
 CLOCKS = ('TTL', 'PTTL', 'EXPIRETIME', 'PEXPIRETIME')
 # The elements of their answers are in any order.

@@ -1,6 +1,7 @@
 #include "testing/redis/gateways.h"
 
 #include "tools/gateway/gateway.h"
+#include "tools/kv/engine/context.h"
 
 namespace troupe::sim {
 namespace {
@@ -23,7 +24,9 @@ gateways::door gateways::connect(node_id to, connection::listener told) {
                    const auto alive = board.lock();
                    return alive && alive->get().machine.version >= kv::version_1;
                  }};
-    o.invited = invited_.at(to);
+    o.invited = invited_.at(to).invited;
+    o.memory = invited_.at(to).gauge;
+    o.machine_services.feed = invited_.at(to).feed;
     if (tools::serve_redis(time_.system(), nodes_.handle_of(to), o).ok())
       served_[to] = node.incarnation;
     return {};  // it begins with its first message

@@ -7,12 +7,19 @@
 #include "testing/cluster.h"
 #include "testing/redis/connections.h"
 #include "tools/kv/engine/invitations.h"
+#include "tools/kv/engine/message_feed.h"
+#include "tools/kv/engine/quotas.h"
 
 namespace troupe::sim {
 
 class gateways {
  public:
-  using invited = std::map<node_id, std::shared_ptr<kv::invitations>>;
+  struct machine_links {
+    std::shared_ptr<kv::invitations> invited = std::make_shared<kv::invitations>();
+    std::shared_ptr<kv::memory_gauge> gauge = std::make_shared<kv::memory_gauge>();
+    std::shared_ptr<kv::message_feed> feed = std::make_shared<kv::message_feed>();
+  };
+  using invited = std::map<node_id, machine_links>;
 
   // `by` has those of each node's present machine. `slow`: how much longer than usual an answer
   // may take. `retries`: for how long commands are repeated; the machines then need sessions.

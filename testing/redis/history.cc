@@ -10,6 +10,13 @@ namespace {
 // The client does not watch the list.
 constexpr size_t unwatched = SIZE_MAX;
 
+// The same as the transaction. Its writes depend on what it reads.
+constexpr std::string_view script =
+    "local n = redis.call('llen', KEYS[1]) "
+    "for i, number in ipairs(ARGV) do "
+    "redis.call('rpush', KEYS[1], number) redis.call('hset', KEYS[2], 'at' .. n + i, 1) end "
+    "return {0, 0, redis.call('lrange', KEYS[1], 0, -1), redis.call('hlen', KEYS[2])}";
+
 const char* name_of(read_mode mode) {
   switch (mode) {
     case read_mode::lease:
@@ -69,6 +76,8 @@ void history::write(redis_client& who, size_t watched, const then& done) {
     end_write(op, a, watched);
     done();
   };
+  if (watched == unwatched && who.chance().chance(0.4))
+    return who.ask("EVAL \"" + std::string(script) + "\" 2 log seen" + numbers, patience, end);
   if (watched != unwatched || who.chance().chance(0.7))
     return who.ask(commands + "EXEC", patience, end);
   const auto session = std::to_string(truth_.commands_of(op).front());

@@ -1,5 +1,5 @@
-// Transactions, watched keys, and reads in all modes: clients write numbers into a list, which is
-// the history that the oracle knows from the simulation's other machine.
+// Transactions, scripts, watched keys, and reads in all modes: clients write numbers into a list,
+// which is the history that the oracle knows from the simulation's other machine.
 //
 // Each transaction also writes its numbers into a hash, and counts it. So one that happened in part
 // would show.

@@ -55,6 +55,12 @@ void redis_client::ask(const std::string& lines, duration patience, listener don
   begin();
 }
 
+void redis_client::listen(const std::string& lines, size_t replies, duration patience,
+                          const listener& done) {
+  ask(lines, patience, [this, done](const answer& a) { hang_up(), done(a); });
+  answer_.commands = replies;
+}
+
 // What was put off is not done when the commands have their answer.
 void redis_client::soon(duration after, void (redis_client::*what)()) {
   later_(after, [this, what, now = asked_] {

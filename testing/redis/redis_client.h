@@ -42,6 +42,8 @@ class redis_client {
   using listener = std::function<void(const answer&)>;
   // Sends commands, one a line, and waits for the replies to all. One call at a time.
   void ask(const std::string& lines, duration patience, listener done);
+  // The same for commands that get `replies` of them. The connection is closed afterwards.
+  void listen(const std::string& lines, size_t replies, duration patience, const listener& done);
   void wait(duration how_long, std::function<void()> then) const {
     later_(how_long, std::move(then));
   }

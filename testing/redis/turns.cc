@@ -30,7 +30,8 @@ void turns::on_applied(log_index at, log_time now, std::string_view command, std
     return gone;
   });
   if (!asks) return;
-  c.args.take();
+  // Readers of a stream take no turns.
+  if (c.args.take().starts_with('x')) return;
   const std::string key(c.args.take());
   auto& own = all_.try_emplace(client, wait{at, now, key}).first->second;
   if (const auto place = standing.all().find(client); place != standing.all().end()) {

@@ -21,13 +21,20 @@ struct answers {
 
 class twin final : public machine {
  public:
-  twin(node_id node, std::shared_ptr<kv::invitations> invited, answers& of_all,
+  twin(node_id node, std::shared_ptr<kv::invitations> invited,
+       std::shared_ptr<kv::memory_gauge> gauge, kv::services with, answers& of_all,
        std::function<void(const std::string&)> complaint)
-      : node_(node), real_(std::move(invited)), of_all_(of_all), complaint_(std::move(complaint)) {}
+      : node_(node),
+        real_(std::move(invited), std::move(gauge), std::move(with)),
+        of_all_(of_all),
+        complaint_(std::move(complaint)) {}
 
   void apply(log_index first, frames_view commands, frames& results) override;
   void query(std::string_view question, frames& results) override {
     real_.query(question, results);
+  }
+  void evaluate(moment now, frames_view commands, frames& replacements) override {
+    real_.evaluate(now, commands, replacements);
   }
   std::unique_ptr<snapshot_source> begin_snapshot() override { return real_.begin_snapshot(); }
   absl::Status restore(snapshot_source& from) override { return real_.restore(from); }

@@ -5,11 +5,14 @@
 #include <optional>
 
 #include "actors/exactly_once.h"
+#include "testing/redis/broadcast.h"
 #include "testing/redis/history.h"
 #include "testing/redis/locks.h"
 #include "testing/redis/queue.h"
 #include "testing/redis/twin.h"
+#include "testing/redis/variety.h"
 #include "testing/scenario.h"
+#include "tools/gateway/lua_runner.h"
 
 namespace troupe::sim {
 namespace {
@@ -37,6 +40,8 @@ class visitors final : public guests {
     habits_.push_back(std::make_unique<locks>(where.observer, inexactness(where.plan)));
     habits_.push_back(std::make_unique<queue>(where.observer, "mail", /*keeps=*/false));
     habits_.push_back(std::make_unique<queue>(where.observer, "jobs", /*keeps=*/true));
+    habits_.push_back(std::make_unique<broadcast>(where.observer));
+    habits_.push_back(std::make_unique<variety>(where.observer));
     for (auto count = where.chance.between(3, 6); count > 0; --count)
       go_on(clients_.emplace_back(count, where.nodes.ids(), *gateways_, *later_, where.chance));
   }
@@ -98,21 +103,29 @@ class visitors final : public guests {
 
   // The first nodes start before begin() is called.
   std::shared_ptr<machine> machine_for(node_id node) {
-    auto invited = std::make_shared<kv::invitations>();
-    invited_[node] = invited;
-    machines_[node] = std::make_shared<twin>(node, std::move(invited), answers_,
+    const auto& links = invited_[node] = {};
+    machines_[node] = std::make_shared<twin>(node, links.invited, links.gauge,
+                                             kv::services{links.feed, nullptr, scripts_}, answers_,
                                              [this](const std::string& why) { complain(why); });
     return exactly_once(machines_[node], kv::version_1);
   }
 
   void complain(const std::string& why) { where_->observer.complain("redis clients: " + why); }
 
+  // With slow disks there is time for few commands after the last fault.
+  habit& next_habit(dice& chance) {
+    std::vector<habit*> unproven;
+    for (const auto& h : habits_)
+      if (where_->calm && h->worked_at() <= calm_since_) unproven.push_back(h.get());
+    return unproven.empty() ? *chance.one_of(habits_) : *chance.one_of(unproven);
+  }
+
   void go_on(redis_client& who) {
     if (!where_->calm) calm_since_ = where_->time.now();
     if (where_->stopped) return;
     who.wait(who.chance().between(milliseconds(1), milliseconds(40)), [this, &who] {
       ++busy_;
-      who.chance().one_of(habits_)->begin(who, [this, &who] {
+      next_habit(who.chance()).begin(who, [this, &who] {
         --busy_, ++done_;
         go_on(who);
       });
@@ -122,6 +135,7 @@ class visitors final : public guests {
   std::optional<surroundings> where_;
   sim::answers answers_{{}, turns([this](const std::string& why) { complain(why); })};
   gateways::invited invited_;
+  const std::shared_ptr<kv::script_runner> scripts_ = redis::make_lua_runner();
   std::map<node_id, std::shared_ptr<twin>> machines_;
   std::optional<gateways> gateways_;
   std::optional<later> later_;

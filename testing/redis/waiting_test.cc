@@ -18,8 +18,8 @@ class waiting_test : public testing::Test {
   static cluster_options with_machines(gateways::invited& invited) {
     cluster_options o;
     o.guest = [&invited](node_id id) {
-      invited[id] = std::make_shared<kv::invitations>();
-      return std::make_shared<kv::machine>(invited[id]);
+      const auto& links = invited[id] = {};
+      return std::make_shared<kv::machine>(links.invited, links.gauge);
     };
     return o;
   }

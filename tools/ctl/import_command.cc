@@ -22,11 +22,12 @@ using command_words = std::span<const std::string_view>;
 // Both passes call this, so what it refuses is refused before anything is written.
 absl::StatusOr<std::string> entry_for(uint64_t database, command_words command,
                                       std::chrono::milliseconds time_offset) {
-  if (database != 0)
+  if (database >= kv::database_count)
     return absl::UnimplementedError(absl::StrCat("not supported: database ", database));
   std::string entry;
   kv::encode(kv::op::call, 0, command, entry);
   if (time_offset.count() != 0) kv::put_time_offset(time_offset.count(), entry);
+  kv::put_in_database(static_cast<uint8_t>(database), entry);
   return entry;
 }
 

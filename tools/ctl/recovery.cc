@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/messages/membership_codec.h"
+#include "actors/replicated/run.h"
 #include "proto/text_of.h"
 #include "tools/ctl/fencing.h"
 
@@ -14,7 +15,8 @@ namespace {
 constexpr byte_count chunk = MiB(8);
 
 absl::Status note(const batch_ptr& b, remains& r) {
-  if (b->kind() == batch_kind::commands) r.commands += b->count();
+  if (b->kind() == batch_kind::commands)
+    for (const auto entry : b->entries()) r.commands += entry.starts_with(run_magic) ? 0 : 1;
   if (b->kind() != batch_kind::membership) return absl::OkStatus();
   auto members = decode_membership(*b->entries().begin());
   if (!members)

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "caf/send.hpp"
 #include "tools/kv/format/entry.h"
+#include "tools/resp/reply_form.h"
 #include "tools/resp/writer.h"
 #include "tools/status/status_json.h"
 
@@ -23,14 +24,13 @@ std::string error(const std::string& text) {
   return reply;
 }
 
-// The number that the reply `:N` at this place has.
-std::optional<uint64_t> number_in(const outcome& o, uint32_t place) {
-  if (o.code != raft_errc::none || o.results.size() <= place) return std::nullopt;
-  const std::string_view reply = *std::next(o.results.begin(), place);
-  int64_t n = 0;
-  const bool is_number = reply.size() > 3 && reply[0] == ':' &&
-                         kv::parse_integer(reply.substr(1, reply.size() - 3), n);
-  return is_number ? std::optional(static_cast<uint64_t>(n)) : std::nullopt;
+// The numbers in an array of them; none after a failure.
+std::vector<int64_t> numbers_in(const outcome& o) {
+  std::vector<int64_t> all;
+  if (o.code != raft_errc::none || o.results.empty()) return all;
+  for (const auto reply : resp::replies_in(*o.results.begin()))
+    kv::parse_integer(reply.substr(1, reply.size() - 3), all.emplace_back());
+  return all;
 }
 
 }  // namespace
@@ -59,7 +59,7 @@ void about_node::ask(const redis::action& a, told tell, failed fail) {
     case redis::admin_request::sentinel:
     case redis::admin_request::wait:
       return members_.ask(a, std::move(tell), std::move(fail));
-    case redis::admin_request::status:
+    default:
       return show(/*members=*/false, std::move(tell), std::move(fail));
   }
 }
@@ -85,10 +85,7 @@ void about_node::show(bool members, told tell, failed fail) {
 // Asks for the status, then for the number of keys. A node without a state has none.
 void about_node::inform(uint64_t sections, told tell, failed fail) {
   const auto finish = [this, tell, sections](status s, const outcome& o) {
-    const node_facts facts{std::move(s),
-                           options_.clients(),
-                           number_in(o, 0),
-                           number_in(o, 1).value_or(0),
+    const node_facts facts{std::move(s), options_.clients(), numbers_in(o),
                            self_->clock().now() - started_,
                            options_.memory ? options_.memory->get() : kv::memory_gauge::reading()};
     tell(bulk(info_text(facts, sections)));
@@ -97,11 +94,9 @@ void about_node::inform(uint64_t sections, told tell, failed fail) {
       .then(
           [this, finish](const status& s) {
             read question{request_id(), {}, read_mode::stale};
-            for (const auto what : {kv::op::dbsize, kv::op::expiring}) {
-              std::string query;
-              kv::encode(what, 0, {}, query);
-              question.queries.add(query);
-            }
+            std::string query;
+            kv::encode(kv::op::keyspace, 0, {}, query);
+            question.queries.add(query);
             self_->request(server_, deadline_, std::move(question))
                 .then([finish, s](const outcome& o) { finish(s, o); },
                       [finish, s](const caf::error&) { finish(s, {}); });

@@ -15,7 +15,9 @@ client::client(client_socket socket, options o)
            .number = options_.number,
            .offset = options_.offset,
            .memory = options_.memory,
-           .disk_full = options_.disk_full},
+           .disk_full = options_.disk_full,
+           .shared = options_.shared,
+           .address = options_.address},
           {}, *options_.answers, [this] { touch(); }, options_.users) {}
 
 void client::touch() {
@@ -68,6 +70,12 @@ void client::on_results(redis::ticket id, frames_view replies) {
   touch();
 }
 
+void client::reply(redis::ticket id, std::string_view bytes) {
+  frames one;
+  one.add(bytes);
+  on_results(id, one);
+}
+
 void client::on_failure(redis::ticket id, redis::failure why, std::string_view detail) {
   ++options_.seen->failures[static_cast<size_t>(why)];
   connection_.on_failure(id, why, detail);
@@ -84,8 +92,8 @@ void client::on_invited() {
   touch();
 }
 
-void client::on_timeout() {
-  connection_.end_wait();
+void client::on_timeout(std::string_view reply) {
+  connection_.end_wait(reply);
   touch();
 }
 
@@ -133,6 +141,7 @@ void client::answer() {
 }
 
 bool client::overstays(instant now, duration patience) {
+  if (connection_.is_cut()) return true;
   if (finished_ && socket_.only_sends()) return true;  // nobody tells when the client hangs up
   if (std::exchange(progress_, socket_.progress()) != socket_.progress()) still_since_ = now;
   if (!socket_.idle() && now - still_since_ >= patience) connection_.end_deadlock(), touch();

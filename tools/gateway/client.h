@@ -31,6 +31,8 @@ class client : public std::enable_shared_from_this<client> {
     std::function<redis::time_offset()> offset;
     const kv::memory_gauge* memory = nullptr;
     const bool* disk_full = nullptr;
+    std::shared_ptr<redis::commons> shared;
+    std::string address;
   };
 
   client(client_socket socket, options o);
@@ -56,7 +58,7 @@ class client : public std::enable_shared_from_this<client> {
 
   // The client may wait for elements: it is invited, or its time is over (waiting.h).
   void on_invited();
-  void on_timeout();
+  void on_timeout(std::string_view reply = resp::nil_array_reply);
   // Every second or so.
   void on_tick();
 
@@ -71,6 +73,11 @@ class client : public std::enable_shared_from_this<client> {
   // Whether all was said, and only the client has not hung up yet.
   bool finished() const { return finished_; }
   const redis::connection& connection() const { return connection_; }
+  redis::connection& connection() { return connection_; }
+  bool connected() const { return !lost_ && !gone_; }
+  // Whether the kernel has all output.
+  bool idle() const { return socket_.idle() && !connection_.has_output(); }
+  void reply(redis::ticket id, std::string_view bytes);
 
  private:
   void touch();

@@ -8,7 +8,10 @@
 #include "caf/io/middleman.hpp"
 #include "caf/scoped_actor.hpp"
 #include "caf/send.hpp"
+#include "tools/gateway/connection/client_filter.h"
+#include "tools/kv/engine/reply_builder.h"
 #include "tools/kv/format/entry.h"
+#include "tools/resp/text.h"
 
 namespace troupe::tools {
 namespace {
@@ -18,6 +21,8 @@ using caf::io::connection_handle;
 using drain_atom = caf::close_atom;
 using round_atom = caf::flush_atom;  // CAF's loop has told all that it found
 using look_atom = caf::tick_atom;    // for what takes too long
+
+using news_atom = caf::publish_atom;  // of the message feed
 
 // At the end, clients that have all their answers get so much time to hang up.
 constexpr auto linger = std::chrono::milliseconds(20);
@@ -32,6 +37,10 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
       node_(node),
       door_(std::move(door)),
       answers_(std::make_shared<redis::budget>(options_.answer_bytes)),
+      shared_(std::make_shared<redis::commons>(
+          redis::commons{.machine = options_.machine_services,
+                         .max_clients = options_.max_connections,
+                         .possible_clients = options_.max_connections})),
       waiting_(this, node, options_.invited),
       requests_(this, {server_,
                        node,
@@ -39,7 +48,11 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                        options_.retries,
                        {options_.machine, options_.users, [this] { return count_clients(); },
                         [this](uint64_t id) { return list_clients(id); }, options_.memory,
-                        options_.master_names}}) {}
+                        options_.master_names},
+                       [this](const auto& who, const auto& a) { on_admin(who, a); }}),
+      subscriptions_(node, shared_, [this](const std::string& entry, auto done) {
+        requests_.propose_own(entry, std::move(done));
+      }) {}
 
 caf::behavior gateway::make_behavior() {
   // Without its node there is nothing to serve.
@@ -48,6 +61,12 @@ caf::behavior gateway::make_behavior() {
   const auto door = door_->hdl();
   add_doorman(std::exchange(door_, nullptr));
   look_later();
+  if (const auto& feed = shared_->machine.feed) {
+    feed->on_news([to = address()] {
+      if (const auto self = caf::actor_cast<caf::actor>(to)) caf::anon_send(self, news_atom());
+    });
+    feed->take();
+  }
   return {
       [this](const caf::io::new_connection_msg& m) { accept(m.handle); },
       [this](caf::io::new_data_msg& m) { on_data(m); },
@@ -59,6 +78,7 @@ caf::behavior gateway::make_behavior() {
       [this](later_atom, int64_t socket) {
         with(connection_handle::from_int(socket), [](client& c) { c.on_later(); });
       },
+      [this](news_atom) { subscriptions_.deliver(); },
       [this](look_atom) { look(); },
       [this](poll_atom) { requests_.about().members().poll(); },
       [this](retry_atom) { requests_.look(clock().now()); },
@@ -81,6 +101,7 @@ caf::behavior gateway::make_behavior() {
 // would hold up both for ever.
 void gateway::on_exit() {
   if (std::exchange(alive_, nullptr) == nullptr) return;
+  if (shared_->machine.feed) shared_->machine.feed->on_news(nullptr);
   for (const auto& [socket, c] : clients_) c->drop();
 }
 
@@ -97,7 +118,7 @@ void gateway::accept(connection_handle socket) {
     return;
   }
   client_socket own(this, socket, encryption::accept(options_.security));
-  if (clients_.size() >= options_.max_connections) {
+  if (clients_.size() >= shared_->max_clients) {
     if (!own.shakes_hands()) own.send("-ERR max number of clients reached\r\n");
     return own.drop();
   }
@@ -109,7 +130,8 @@ void gateway::accept(connection_handle socket) {
                       [this, alive = std::weak_ptr(alive_)](client& c) {
                         if (!alive.expired()) touch(c);
                       },
-                      options_.time_offset, options_.memory.get(), &requests_.disk_full()});
+                      options_.time_offset, options_.memory.get(), &requests_.disk_full(), shared_,
+                      absl::StrCat(remote_addr(socket), ":", remote_port(socket))});
 }
 
 void gateway::on_data(caf::io::new_data_msg& m) {
@@ -149,6 +171,7 @@ void gateway::on_invited(uint64_t who) {
 }
 
 void gateway::remove(connection_handle socket) {
+  with(socket, [this](client& c) { subscriptions_.drop(c.connection()); });
   clients_.erase(socket.id());
   if (draining_ && clients_.empty()) quit();
 }
@@ -157,6 +180,8 @@ void gateway::look() {
   const auto now = clock().now();
   requests_.look(now);
   requests_.about().look(now);
+  subscriptions_.on_tick();
+  transfer_.on_tick();
   for (const auto& [socket, c] : clients_) c->on_tick();
   std::vector<connection_handle> leaving;
   for (const auto& [socket, c] : clients_)
@@ -173,25 +198,69 @@ void gateway::look() {
 client_counts gateway::count_clients() const {
   uint64_t commands = 0;
   for (const auto& [name, count] : seen_->commands) commands += count;
-  return {clients_.size(), options_.max_connections, seen_->accepted, waiting_.size(),
+  return {clients_.size(), shared_->max_clients, seen_->accepted, waiting_.size(),
           commands,        options_.at.port};
 }
 
 std::string gateway::list_clients(uint64_t id) {
   std::string text;
-  for (const auto& [number, c] : clients_) {
-    if (id != 0 && id != c->connection().who().id) continue;
-    const auto socket = connection_handle::from_int(number);
-    text +=
-        client_text(c->connection(), absl::StrCat(remote_addr(socket), ":", remote_port(socket)));
-  }
+  for (const auto& [number, c] : clients_)
+    if (id == 0 || id == c->connection().who().id) text += client_text(c->connection());
   return text;
+}
+
+// -- commands about connections -------------------------------------------------------------------
+
+void gateway::on_admin(const std::shared_ptr<client>& who, const redis::action& a) {
+  const bool listens =
+      a.admin == redis::admin_request::subscribe || a.admin == redis::admin_request::sync;
+  if (listens && !who->connected()) return who->reply(a.id, resp::ok_reply);
+  if (a.admin == redis::admin_request::subscribe)
+    return subscriptions_.change(who->connection(), a);
+  if (a.admin == redis::admin_request::sync) return transfer_.begin(who, a.id);
+  std::vector<std::string_view> words;
+  for (kv::arguments args(*a.commands.begin()); !args.done();) words.push_back(args.take());
+  const auto options = kv::words(words).subspan(2);
+  who->reply(a.id, a.admin == redis::admin_request::kill ? kill(*who, options) : unblock(options));
+}
+
+std::string gateway::kill(client& sender, kv::words options) {
+  redis::client_filter filter;
+  if (const auto why = filter.read(options); !why.empty())
+    return kv::refusal{kv::errc::invalid, why}.reply();
+  std::vector<connection_handle> meant;
+  for (const auto& [socket, c] : clients_)
+    if (filter.matches(c->connection().who(), sender.connection().who()))
+      meant.push_back(connection_handle::from_int(socket));
+  for (const auto& socket : meant) {
+    const auto c = clients_.at(socket.id());
+    c->connection().cut();
+    if (c.get() != &sender) c->disconnect(), remove(socket);
+  }
+  if (!filter.is_old_form) return absl::StrCat(":", meant.size(), "\r\n");
+  return std::string(meant.empty() ? "-ERR No such client\r\n" : resp::ok_reply);
+}
+
+std::string gateway::unblock(kv::words options) {
+  int64_t id = 0;
+  const bool fails = options.size() == 2 && same_word(options[1], "error");
+  if (options.size() > 2 || (options.size() == 2 && !fails && !same_word(options[1], "timeout")))
+    return "-ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR\r\n";
+  if (!kv::parse_integer(options[0], id))
+    return kv::refusal{kv::errc::invalid, kv::not_an_integer}.reply();
+  for (const auto& [socket, c] : clients_) {
+    if (c->connection().who().id != uint64_t(id) || c->connection().awaited() == nullptr) continue;
+    c->on_timeout(fails ? "-UNBLOCKED client unblocked via CLIENT UNBLOCK\r\n"
+                        : resp::nil_array_reply);
+    return ":1\r\n";
+  }
+  return ":0\r\n";
 }
 
 void gateway::show_traffic() {
   if (!options_.traffic) return;
   seen_->connections = clients_.size();
-  seen_->most_connections = options_.max_connections;
+  seen_->most_connections = shared_->max_clients;
   if (options_.memory) seen_->memory = options_.memory->get();
   seen_->answer_bytes = answers_->used();
   options_.traffic->show(*seen_);
@@ -220,6 +289,7 @@ void gateway::on_round() {
   for (const auto& c : touched) c->ask(requests_);
   requests_.send();
   for (const auto& c : touched) c->answer();
+  transfer_.go_on();
 }
 
 // -- for the node's process -----------------------------------------------------------------------

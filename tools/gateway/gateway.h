@@ -25,6 +25,8 @@
 #include "actors/raft.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/client.h"
+#include "tools/gateway/connection/subscriptions.h"
+#include "tools/gateway/rdb_transfer.h"
 #include "tools/gateway/requests.h"
 #include "tools/gateway/traffic.h"
 #include "tools/gateway/users_file.h"
@@ -45,6 +47,8 @@ struct gateway_options {
   std::shared_ptr<kv::invitations> invited;        // the machine's; null: BLPOP finds nothing later
   std::shared_ptr<const kv::memory_gauge> memory;  // the machine's; null: it has no limits
   std::shared_ptr<shown_traffic> traffic;          // gets the traffic ten times in `deadline`
+  kv::services machine_services;
+  rdb_transfer::exporter export_rdb;                // empty: SYNC is refused
   std::function<redis::time_offset()> time_offset;  // serve_redis sets it to the node's
 };
 
@@ -62,6 +66,9 @@ class gateway final : public compat::actor_base<caf::io::broker> {
   void on_data(caf::io::new_data_msg& m);
   void on_lost(caf::io::connection_handle socket);
   void on_invited(uint64_t who);
+  void on_admin(const std::shared_ptr<client>& who, const redis::action& a);
+  std::string kill(client& sender, kv::words options);
+  std::string unblock(kv::words options);
   void touch(client& c);
   void on_round();
   void look();
@@ -81,8 +88,11 @@ class gateway final : public compat::actor_base<caf::io::broker> {
   const node_id node_;
   caf::io::doorman_ptr door_;
   std::shared_ptr<redis::budget> answers_;
+  const std::shared_ptr<redis::commons> shared_;
   waiting waiting_;
   requests requests_;
+  redis::subscriptions subscriptions_;
+  rdb_transfer transfer_{options_.export_rdb};
   absl::flat_hash_map<int64_t, std::shared_ptr<client>> clients_;  // by their sockets
   std::vector<std::shared_ptr<client>> touched_;                   // in this round
   const std::shared_ptr<traffic> seen_ = std::make_shared<traffic>();

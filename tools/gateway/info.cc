@@ -56,7 +56,7 @@ void add_memory(const node_facts& f, std::string& to) {
 }
 
 void add_persistence(const node_facts& f, std::string& to) {
-  add_line(to, "loading", f.keys ? 0 : 1);
+  add_line(to, "loading", f.keyspace.empty() ? 1 : 0);
   add_line(to, "aof_enabled", 1);
   add_line(to, "rdb_bgsave_in_progress", f.raft.making.size != 0 ? 1 : 0);
 }
@@ -75,8 +75,10 @@ void add_replication(const node_facts& f, std::string& to) {
 }
 
 void add_keyspace(const node_facts& f, std::string& to) {
-  if (f.keys.value_or(0) != 0)
-    add_line(to, "db0", "keys=", *f.keys, ",expires=", f.expiring, ",avg_ttl=0");
+  for (size_t i = 0; i + 1 < f.keyspace.size(); i += 2)
+    if (f.keyspace[i] != 0)
+      add_line(to, absl::StrCat("db", i / 2).c_str(), "keys=", f.keyspace[i],
+               ",expires=", f.keyspace[i + 1], ",avg_ttl=0");
 }
 
 struct section {
@@ -105,14 +107,24 @@ std::string info_text(const node_facts& f, uint64_t wanted) {
 }
 
 // Client libraries expect all of these fields. Those that a node does not count are 0.
-std::string client_text(const redis::connection& s, const std::string& address) {
+std::string client_text(const redis::connection& s) {
   const auto& who = s.who();
   const auto* const user = who.rights.who();
   const auto queued = s.queued();
-  const char* const flags = queued ? "x" : s.awaited() != nullptr ? "b" : "N";
+  const char* const flags = queued                   ? "x"
+                            : s.awaited() != nullptr ? "b"
+                            : who.monitors           ? "O"
+                            : who.topics.empty()     ? "N"
+                                                     : "P";
+  const auto topics = [&](kv::topic_kind kind) {
+    return std::ranges::count_if(who.topics,
+                                 [&](const auto& t) { return kv::topic_kind(t[0]) == kind; });
+  };
   return absl::StrCat(
-      "id=", who.id, " addr=", address, " name=", who.name, " age=0 idle=0 flags=", flags,
-      " db=0 sub=0 psub=0 multi=", queued ? absl::StrCat(*queued) : "-1",
+      "id=", who.id, " addr=", who.address, " name=", who.name, " age=0 idle=0 flags=", flags,
+      " db=", int{who.db}, " sub=", topics(kv::topic_kind::channel),
+      " psub=", topics(kv::topic_kind::pattern), " ssub=", topics(kv::topic_kind::shard),
+      " multi=", queued ? absl::StrCat(*queued) : "-1",
       " qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=", s.bytes_held(),
       " user=", user != nullptr ? std::string(user->name()) : "", " resp=", who.protocol, "\n");
 }

@@ -3,8 +3,8 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/messages/messages.h"
 #include "tools/gateway/connection/connection.h"
@@ -23,8 +23,7 @@ struct client_counts {
 struct node_facts {
   status raft;
   client_counts clients;
-  std::optional<uint64_t> keys;  // if the machine has a state
-  uint64_t expiring = 0;
+  std::vector<int64_t> keyspace;  // kv::op::keyspace; empty: the machine has no state
   duration uptime{0};
   kv::memory_gauge::reading memory;
 };
@@ -32,6 +31,6 @@ struct node_facts {
 // `wanted` has a bit for each section.
 std::string info_text(const node_facts& f, uint64_t wanted);
 // A line of CLIENT LIST.
-std::string client_text(const redis::connection& s, const std::string& address);
+std::string client_text(const redis::connection& s);
 
 }  // namespace troupe::tools

@@ -65,12 +65,6 @@ read_mode mode_of(redis::read_mode mode) {
   return read_mode::linearizable;
 }
 
-frames one(const std::string& reply) {
-  frames f;
-  f.add(reply);
-  return f;
-}
-
 // Gives each part its share of the results. A read gets those that fit: the first part without all
 // of its own had the answer that did not, and those behind it were not looked at.
 template <class Parts>
@@ -90,7 +84,7 @@ void deliver(const Parts& parts, frames_view results) {
 // A connection asks only for what this version knows. So a machine that does not know it is of an
 // older version, or acts like one because of a member that is (outcome::older).
 bool is_refused_for_older(std::string_view reply) {
-  return kv::error_in(reply) == kv::errc::unknown_operation;
+  return reply.starts_with('-') && kv::error_in(reply) == kv::errc::unknown_operation;
 }
 
 // Names the older member: the leader itself, if it spares no other.
@@ -147,6 +141,7 @@ void requests::batch::add(const std::shared_ptr<client>& who, redis::action a) {
   parts.push_back({who, a.id, a.commands.size()});
   most += a.most;
   frees &= a.frees;
+  has_scripts |= a.has_scripts;
   if (commands.empty())
     commands = std::move(a.commands);
   else
@@ -166,8 +161,9 @@ void requests::add(const std::shared_ptr<client>& who, redis::action a) {
 }
 
 void requests::ask_about_node(const std::shared_ptr<client>& who, const redis::action& a) {
+  if (a.admin >= redis::admin_request::subscribe) return options_.about_clients(who, a);
   about_.ask(
-      a, [who, id = a.id](const std::string& reply) { who->on_results(id, one(reply)); },
+      a, [who, id = a.id](const std::string& reply) { who->reply(id, reply); },
       [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_of(outcome_of(e))); });
 }
 
@@ -194,8 +190,21 @@ void requests::send_writes() {
   propose m{next_id(), std::move(b.commands)};
   m.patience = options_.deadline;
   m.frees_space = b.frees;
+  m.evaluate = b.has_scripts;
   ask(queues_[static_cast<size_t>(redis::read_mode::linearizable)], std::move(m),
       std::move(b.parts));
+}
+
+void requests::propose_own(std::string_view entry, std::function<void(std::string_view)> done) {
+  propose m{next_id(), {}};
+  m.commands.add(entry);
+  m.patience = options_.deadline;
+  auto& queue = queues_[static_cast<size_t>(redis::read_mode::linearizable)];
+  queue.add(std::move(m), options_.retries.has_sessions(), self_->clock().now(),
+            [done = std::move(done)](const outcome& o) {
+              done(o.code == raft_errc::none && o.results.size() == 1 ? *o.results.begin() : "");
+            });
+  send_attempts(queue);
 }
 
 void requests::send_reads(redis::read_mode mode) {

@@ -35,12 +35,16 @@ class requests {
     duration deadline;  // of an attempt
     retry_options retries;
     about_node::options about;
+    // Gets the admin requests that are about connections.
+    std::function<void(const std::shared_ptr<client>&, const redis::action&)> about_clients;
   };
 
   // `self` owns this object and sends the messages.
   requests(caf::io::broker* self, options o);
 
   void add(const std::shared_ptr<client>& who, redis::action a);
+  // A write of the gateway itself. Its reply is empty after a failure.
+  void propose_own(std::string_view entry, std::function<void(std::string_view reply)> done);
   // Sends what was added, unless that is little beside what is under way: then the next answer
   // does.
   void send();
@@ -61,6 +65,7 @@ class requests {
     size_t most = 0;  // bytes of answers
     std::vector<part> parts;
     bool frees = true;  // all its actions do
+    bool has_scripts = false;
 
     bool has_room(const redis::action& a) const;
     void add(const std::shared_ptr<client>& who, redis::action a);

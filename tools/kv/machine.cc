@@ -75,7 +75,7 @@ std::unique_ptr<digest_source> machine::begin_digest() {
 
 absl::Status machine::restore(snapshot_source& from) {
   auto how = kv::restore(from, data_, rest_);
-  engine_.show(/*all=*/true);
+  engine_.on_restored();
   // kDataLoss would mean that the old state is still there, but it was cleared.
   return absl::IsDataLoss(how) ? absl::InternalError(how.message()) : how;
 }

@@ -15,13 +15,16 @@ class machine final : public troupe::machine {
  public:
   // `gateway` hears which clients may take an element; null: no client waits at this node.
   explicit machine(std::shared_ptr<invitations> gateway = nullptr,
-                   std::shared_ptr<memory_gauge> gauge = nullptr)
-      : engine_(data_, rest_, std::move(gauge)) {
+                   std::shared_ptr<memory_gauge> gauge = nullptr, services with = {})
+      : engine_(data_, rest_, std::move(gauge), std::move(with)) {
     rest_.waiting.set_gateway(std::move(gateway));
   }
 
   void apply(log_index first, frames_view batch, frames& results) override;
   void query(std::string_view question, frames& results) override;
+  void evaluate(moment now, frames_view commands, frames& replacements) override {
+    engine_.evaluate(now, commands, replacements);
+  }
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
   std::unique_ptr<digest_source> begin_digest() override;

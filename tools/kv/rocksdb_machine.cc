@@ -73,7 +73,6 @@ absl::StatusOr<std::unique_ptr<rocksdb_machine>> rocksdb_machine::open(
   auto opened = std::unique_ptr<rocksdb_machine>(new rocksdb_machine(std::move(options)));
   if (auto s = opened->tidy_up(); !s.ok()) return s;
   if (auto s = opened->open_state(); !s.ok()) return s;
-  TROUPE_EVENT(info) << "the machine's database has all up to entry " << opened->applied();
   return opened;
 }
 
@@ -136,7 +135,7 @@ absl::Status rocksdb_machine::open_state() {
   state_ = *std::move(opened);
   state_->set_incarnation(options_.incarnation);
   state_->rest().waiting.set_gateway(options_.gateway);
-  engine_ = std::make_unique<engine>(state_->data(), state_->rest(), options_.gauge);
+  engine_ = std::make_unique<engine>(state_->data(), state_->rest(), options_.gauge, options_.with);
   engine_->set_version(version_);
   merges_early_ = false;
   return fit_to_disk();
@@ -165,6 +164,10 @@ void rocksdb_machine::apply(log_index first, frames_view batch, frames& results)
 
 void rocksdb_machine::query(std::string_view question, frames& results) {
   watch_for_damage([&] { engine_->query(question, results); });
+}
+
+void rocksdb_machine::evaluate(moment now, frames_view commands, frames& replacements) {
+  watch_for_damage([&] { engine_->evaluate(now, commands, replacements); });
 }
 
 void rocksdb_machine::set_time(log_time now) {

@@ -41,8 +41,9 @@ struct rocksdb_machine_options {
   std::string dir;           // for it alone; made when it is missing
   uint64_t incarnation = 0;  // of the node's log: log_storage::incarnation
   rocksdb::Options database = options_for_a_machine();
-  std::shared_ptr<invitations> gateway;  // these two as for the machine in memory
+  std::shared_ptr<invitations> gateway;  // these as for the machine in memory
   std::shared_ptr<memory_gauge> gauge;
+  services with;
 };
 
 class rocksdb_machine final : public troupe::machine, public session_storage {
@@ -53,6 +54,7 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
 
   void apply(log_index first, frames_view batch, frames& results) override;
   void query(std::string_view question, frames& results) override;
+  void evaluate(moment now, frames_view commands, frames& replacements) override;
   // Makes a checkpoint: writes what is in memory, and links the files. Returns null, with a line in
   // the log, when the disk has no space for that.
   std::unique_ptr<snapshot_source> begin_snapshot() override;

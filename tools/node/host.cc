@@ -13,7 +13,6 @@
 #include "actors/join/join.h"
 #include "actors/node.h"
 #include "actors/remote.h"
-#include "actors/replicated/deduplicator.h"
 #include "actors/server/server.h"
 #include "caf/actor_system.hpp"
 #include "caf/scoped_actor.hpp"
@@ -21,10 +20,10 @@
 #include "storage/offline/trial.h"
 #include "storage/on_disk.h"
 #include "tools/gateway/gateway.h"
-#include "tools/kv/format/snapshot.h"
-#include "tools/kv/machine.h"
 #include "tools/kv/rocksdb_machine.h"
+#include "tools/node/exporter.h"
 #include "tools/node/limits.h"
+#include "tools/node/machines.h"
 #include "tools/node/periodic.h"
 #include "tools/node/status_page.h"
 #include "tools/status/resident_memory.h"
@@ -104,12 +103,6 @@ struct system_config : caf::actor_system_config {
   }
 };
 
-// What the machine tells the rest of the node.
-struct machine_links {
-  std::shared_ptr<kv::invitations> invited = std::make_shared<kv::invitations>();
-  std::shared_ptr<kv::memory_gauge> gauge = std::make_shared<kv::memory_gauge>();
-};
-
 class real_host final : public host {
  public:
   real_host(const node_flags& flags, machine_links links)
@@ -183,19 +176,7 @@ class real_host final : public host {
     announce_limits_soon();
     auto raft_port = publish(*node_, system_, flags_.listen_address, flags_.access.nodes);
     if (!raft_port.ok()) return raft_port.status();
-    gateway_options g;
-    g.at = flags_.client_address;
-    g.users = flags_.access.users;
-    g.security = flags_.access.clients;
-    g.max_connections = client_connections(flags_.nodes_in_process, flags_.on_rocksdb);
-    g.invited = links_.invited;
-    g.memory = links_.gauge;
-    g.machine = machine_name(flags_);
-    g.traffic = traffic_;
-    g.master_names = flags_.master_names;
-    g.retries = {flags_.retry_timeout, absl::Uniform<uint64_t>(absl::BitGen()),
-                 [gauge = links_.gauge] { return gauge->get().version >= kv::version_1; }};
-    auto gateway = serve_redis(system_, *node_, g);
+    auto gateway = serve_redis(system_, *node_, options_for_gateway());
     if (!gateway.ok()) return gateway.status();
     gateway_ = std::move(*gateway);
     serving_ = true;
@@ -209,6 +190,28 @@ class real_host final : public host {
   }
 
  private:
+  gateway_options options_for_gateway() {
+    gateway_options g;
+    g.at = flags_.client_address;
+    g.users = flags_.access.users;
+    g.security = flags_.access.clients;
+    g.max_connections = client_connections(flags_.nodes_in_process, flags_.on_rocksdb);
+    g.invited = links_.invited;
+    g.memory = links_.gauge;
+    g.machine_services = links_.services;
+    exporter_ = std::make_shared<exporter>(*node_, flags_.data_dir, links_.gauge);
+    g.export_rdb = [weak = std::weak_ptr(exporter_)] {
+      const auto alive = weak.lock();
+      return alive ? alive->begin() : std::future<absl::StatusOr<std::ifstream>>();
+    };
+    g.machine = machine_name(flags_);
+    g.traffic = traffic_;
+    g.master_names = flags_.master_names;
+    g.retries = {flags_.retry_timeout, absl::Uniform<uint64_t>(absl::BitGen()),
+                 [gauge = links_.gauge] { return gauge->get().version >= kv::version_1; }};
+    return g;
+  }
+
   // Clients can fill much memory in a second.
   void announce_limits_soon() {
     const auto can = [](const metrics& m) {
@@ -246,6 +249,7 @@ class real_host final : public host {
   caf::actor_system system_;
   std::optional<raft> node_;
   caf::actor gateway_;
+  std::shared_ptr<exporter> exporter_;
   std::atomic<bool> serving_ = false;  // the gateway accepts clients
   const std::shared_ptr<shown_traffic> traffic_ = std::make_shared<shown_traffic>();
   std::unique_ptr<http::server> pages_;
@@ -264,46 +268,6 @@ absl::Status with_way_forward(const absl::Status& why, node_id id) {
       id.value,
       "` at another node, empty the directory, and start it with --join. If no other node has the "
       "data, restore the directory from a copy"));
-}
-
-absl::StatusOr<std::shared_ptr<machine>> open_machine(const node_flags& flags,
-                                                      const storage::log_storage& log,
-                                                      const machine_links& links) {
-  if (!flags.on_rocksdb) return std::make_shared<kv::machine>(links.invited, links.gauge);
-  kv::rocksdb_machine_options o;
-  o.dir = flags.data_dir + "/machine";
-  o.incarnation = log.incarnation();
-  o.gateway = links.invited;
-  o.gauge = links.gauge;
-  auto opened = kv::rocksdb_machine::open(std::move(o));
-  if (!opened.ok()) return opened.status();
-  // The machine may have applied entries that the log does not have any more. With a synced log
-  // they were committed by a quorum and come back the same. Without syncs, other entries may take
-  // their place.
-  if (!flags.sync && (*opened)->applied() > log.tail().last.index) {
-    TROUPE_EVENT(warn) << "the log lacks entries that the machine has applied; the machine deletes "
-                          "its state and makes a new one from snapshot and log";
-    if (auto s = (*opened)->start_anew(); !s.ok()) return s;
-  }
-  return *std::move(opened);
-}
-
-struct state_source final : snapshot_source {
-  explicit state_source(storage::snapshot_reader& file) : from(file) {}
-  absl::StatusOr<std::string> next() override { return from.next(); }
-
-  storage::snapshot_reader& from;
-};
-
-// Refuses a snapshot that the machine in memory cannot load, before the node contacts others. A
-// corrupt snapshot passes: the node detects and repairs that later.
-absl::Status check_machine(const node_flags& flags, storage::snapshot_store& snapshots) {
-  if (flags.on_rocksdb || !snapshots.newest()) return absl::OkStatus();
-  const auto from = snapshots.read();
-  if (!from.ok()) return absl::OkStatus();
-  state_source state(**from);
-  const auto first = first_piece_inside(state);
-  return first.ok() ? kv::check_for_memory(*first) : absl::OkStatus();
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/path.h"
+#include "tools/kv/engine/notifications.h"
 #include "tools/node/config_flags.h"
 #include "tools/node/limits.h"
 #include "tools/node/this_host.h"
@@ -64,6 +65,8 @@ ABSL_FLAG(
 ABSL_FLAG(
     std::string, sync, "always",
     "always: acknowledge after fdatasync; never: for benchmarks only, a power cut loses data");
+ABSL_FLAG(std::string, notify_keyspace_events, "",
+          "the keyspace notifications for this node's subscribers, in Redis' letters, such as Ex");
 ABSL_FLAG(std::string, log_level, "info", "error, warn, info, debug or trace");
 
 namespace troupe::tools {
@@ -102,6 +105,17 @@ absl::StatusOr<endpoint> read_public_endpoint(const std::string& flag, const std
 void advertise(node_flags& f, endpoint at) {
   if (is_wildcard(at)) at.host = f.raft_address.host;
   f.config.client_address = address_text(at);
+}
+
+absl::Status read_for_clients(node_flags& f) {
+  const auto retry = absl::GetFlag(FLAGS_retry_timeout);
+  if (retry < absl::ZeroDuration() || retry > absl::Hours(1))
+    return bad("retry_timeout", "must be from 0 to 1h");
+  f.retry_timeout = absl::ToChronoNanoseconds(retry);
+  const auto events = kv::parse_notifications(absl::GetFlag(FLAGS_notify_keyspace_events));
+  if (!events) return bad("notify_keyspace_events", "takes letters of KEAg$lshzxetd");
+  f.notifications = *events;
+  return absl::OkStatus();
 }
 
 absl::Status read_sentinel(node_flags& f) {
@@ -286,10 +300,7 @@ absl::StatusOr<node_flags> one_node() {
   if (sync != "always" && sync != "never") return bad("sync", "must be always or never");
   f.sync = sync == "always";
   if (auto s = read_sentinel(f); !s.ok()) return s;
-  const auto retry = absl::GetFlag(FLAGS_retry_timeout);
-  if (retry < absl::ZeroDuration() || retry > absl::Hours(1))
-    return bad("retry_timeout", "must be from 0 to 1h");
-  f.retry_timeout = absl::ToChronoNanoseconds(retry);
+  if (auto s = read_for_clients(f); !s.ok()) return s;
   const auto machine = keyword(FLAGS_machine);
   if (machine != "memory" && machine != "rocksdb")
     return bad("machine", "must be memory or rocksdb");

@@ -52,7 +52,8 @@ std::string access::refusal(words command, required_rights& needs) const {
     if (!who_->may_run(*p)) return not_permitted(p->name);
     needs.add(*p, command);
     if (!needs.held_by(*who_))
-      return "NOPERM this user has no permissions to access one of the keys used as arguments";
+      return std::string("NOPERM this user has no permissions to access one of the ") +
+             (p->is_in(kv::in("pubsub")) ? "channels" : "keys") + " used as arguments";
     if (p->is.inner == 0 || command.size() <= p->is.inner) return {};
     command = command.subspan(p->is.inner);
   }

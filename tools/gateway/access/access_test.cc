@@ -178,7 +178,7 @@ TEST(users, names_the_line_and_the_reason) {
   refused("+gte", "'+gte' names no command");
   refused("+get|x", "'+get|x' names no command");
   refused("-@dangerouss", "'-@dangerouss' names no category");
-  refused("&news", "no channels");
+  refused("&", "no channel pattern");
   refused("(+get ~x)", "selectors");
   refused("%X~a", "before the ~");
   refused("%R", "before the ~");
@@ -202,7 +202,7 @@ TEST(users, names_the_line_and_the_reason) {
 
 TEST(users, repeats_no_password) {
   for (const std::string word : {"hunter2", "+hunter2", "-@hunter2", "<hunter2", "#hunter2",
-                                 "!hunter2", "&hunter2", "(hunter2", "%hunter2", "%hunter2~"}) {
+                                 "!hunter2", "(hunter2", "%hunter2", "%hunter2~"}) {
     for (const auto& file : {"user alice on " + word, word + " x", "user " + word + " on x",
                              "user " + word + "\nuser " + word}) {
       const auto why = why_not(file);

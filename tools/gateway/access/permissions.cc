@@ -7,21 +7,17 @@
 namespace troupe::redis {
 namespace {
 
-// What Redis 7 has beyond the table. Of commands with subcommands, the first line has those that
-// are here, with the subcommands that are not.
+// What Redis 7 has beyond the table: commands, and subcommands of those that are here.
 constexpr std::string_view elsewhere =
+    "asking bgrewriteaof bgsave cluster debug failover fcall fcall_ro function lastsave latency "
+    "lolwut migrate module pfdebug pfselftest psync readonly readwrite replicaof restore-asking "
+    "save shutdown slaveof "
     "acl|deluser acl|dryrun acl|genpass acl|help acl|log acl|save acl|setuser client|caching "
-    "client|getredir client|help client|kill client|pause client|reply "
-    "client|tracking client|trackinginfo client|unblock client|unpause command|getkeysandflags "
-    "command|help config|help config|resetstat config|rewrite config|set asking bgrewriteaof "
-    "bgsave cluster debug eval eval_ro evalsha evalsha_ro failover fcall fcall_ro function "
-    "lastsave latency lolwut migrate module monitor move "
-    "memory|doctor memory|help memory|malloc-stats memory|purge memory|stats "
-    "object|freq object|help "
-    "pfdebug pfselftest psubscribe psync publish pubsub punsubscribe readonly "
-    "readwrite replconf replicaof restore-asking role save script shutdown slaveof "
-    "slowlog spublish ssubscribe subscribe sunsubscribe swapdb sync unsubscribe wait "
-    "xgroup|help xinfo|help";
+    "client|getredir client|help client|pause client|reply client|tracking client|trackinginfo "
+    "client|unpause command|getkeysandflags command|help config|help config|resetstat "
+    "config|rewrite memory|doctor memory|help memory|malloc-stats memory|purge memory|stats "
+    "object|freq object|help pubsub|help script|debug script|help slowlog|help xgroup|help "
+    "xinfo|help";
 
 }  // namespace
 

@@ -10,7 +10,8 @@ KEYS = ('none', 'read', 'write', 'both')
 RULES = 'on nopass %R~read %W~write ~both +@all'
 
 # access_test.cc has the rights of those that have keys.
-NOT_IN_REDIS = {'cas', 'delifeq', 'loghash', 'logindex', 'members', 'read', 'session', 'status'}
+NOT_IN_REDIS = {'cas', 'delifeq', 'loghash', 'logindex', 'members', 'read', 'sentinel', 'session',
+                'status'}
 
 # Arguments that a command's description does not suggest. K stands for a key.
 OPTIONS = {
@@ -83,8 +84,8 @@ class RedisPermissionsTest(unittest.TestCase):
         ours, theirs = ({(name, category) for category in client.call('ACL', 'CAT')
                          for name in client.call('ACL', 'CAT', category)}
                         for client in (self.node, self.redis))
-        # Of OBJECT only the subcommands do anything.
-        both = dict(ours).keys() & dict(theirs).keys() - {'object'}
+        # Of these only the subcommands do anything.
+        both = dict(ours).keys() & dict(theirs).keys() - {'object', 'xgroup', 'xinfo'}
         self.assertGreater(len(both), 150)
         self.assertEqual([pair for pair in ours ^ theirs if pair[0] in both], [])
 

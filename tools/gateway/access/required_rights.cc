@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tools/kv/engine/channels.h"
 #include "tools/kv/format/entry.h"
 #include "tools/resp/text.h"
 
@@ -10,6 +11,8 @@ namespace {
 
 // In place of a key_use: any key with this prefix may be read.
 constexpr char reads_prefix = '*';
+// The same for a channel, and for a pattern of channels.
+constexpr char uses_channel = 'c', uses_channels = 'p';
 
 // BITFIELD with nothing but GET and OVERFLOW.
 bool only_gets(words options) {
@@ -45,6 +48,22 @@ void required_rights::add(const permission& p, words command) {
     return true;
   });
   if (p.name == "sort" || p.name == "sort_ro") add_sort_patterns(command);
+  // They show the data of all keys.
+  if (p.name == "sync" || p.name == "monitor" || p.name == "slowlog|get") append(reads_prefix, {});
+  if (p.is_in(kv::in("pubsub"))) add_channels(p, command);
+}
+
+void required_rights::add_channels(const permission& p, words command) {
+  if (p.name.ends_with("publish"))
+    return command.size() > 1 ? append(uses_channel, command[1]) : void();
+  if (!p.name.ends_with("subscribe") || p.name.ends_with("unsubscribe")) return;
+  for (const auto name : command.subspan(1))
+    append(p.name == "psubscribe" ? uses_channels : uses_channel, name);
+}
+
+void required_rights::add_topic(std::string_view topic) {
+  append(kv::topic_kind(topic[0]) == kv::topic_kind::pattern ? uses_channels : uses_channel,
+         topic.substr(1));
 }
 
 // The elements replace the first star of a pattern, and the user may have chosen them.
@@ -74,8 +93,10 @@ bool required_rights::held_by(const user& who) const {
   for (kv::arguments rest(keys_); !rest.done();) {
     const char use = rest.take().front();
     const auto key = rest.take();
-    const bool held = use == reads_prefix ? who.may_read_prefix(key)
-                                          : who.may_use(key, static_cast<key_use>(use));
+    const bool held = use == reads_prefix    ? who.may_read_prefix(key)
+                      : use == uses_channel  ? who.may_use_channel(key)
+                      : use == uses_channels ? who.may_use_channels(key)
+                                             : who.may_use(key, static_cast<key_use>(use));
     if (!held) return false;
   }
   return who.may_run_all(commands_);

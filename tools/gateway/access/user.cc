@@ -53,7 +53,7 @@ std::string user::apply(std::string_view rule) {
     case '-':
       return change_commands(rule);
     case '&':
-      return rule == "&*" ? "" : "there are no channels here; of their rules, only &* is accepted";
+      return add_channels(rule.substr(1));
     case '(':
       return "selectors in parentheses are not supported";
     default:
@@ -72,14 +72,17 @@ bool user::apply_word(std::string_view rule) {
     patterns_ = {{std::string(all_keys), true, true}};
   } else if (is("resetkeys")) {
     patterns_.clear();
+  } else if (is("allchannels")) {
+    add_channels("*");
+  } else if (is("resetchannels")) {
+    channels_.clear();
   } else if (is("allcommands") || is("nocommands")) {
     set_commands(is("allcommands"));
   } else if (is("reset")) {
     *this = user(std::move(name_));
   } else {
-    // Redis writes these. They are about what is not here: channels, selectors and RESTORE.
-    return is("allchannels") || is("resetchannels") || is("clearselectors") ||
-           is("sanitize-payload") || is("skip-sanitize-payload");
+    // Redis writes these. There are no selectors here, and RESTORE always checks its payload.
+    return is("clearselectors") || is("sanitize-payload") || is("skip-sanitize-payload");
   }
   return true;
 }
@@ -111,6 +114,14 @@ std::string user::add_pattern(std::string_view rule) {
   at->read |= read;
   at->write |= write;
   if (may_use_all_keys()) patterns_ = {{std::string(all_keys), true, true}};
+  return {};
+}
+
+std::string user::add_channels(std::string_view pattern) {
+  if (pattern.empty()) return "there is no channel pattern after &";
+  if (pattern.size() > kv::max_pattern_bytes) return "a channel pattern is longer than 1024 bytes";
+  if (pattern == "*") channels_.clear();
+  if (!may_use_channels(pattern)) channels_.emplace_back(pattern);
   return {};
 }
 
@@ -177,6 +188,28 @@ bool user::may_read_prefix(std::string_view prefix) const {
   });
 }
 
+bool user::may_use_channel(std::string_view channel) const {
+  return std::ranges::any_of(channels_, [&](const std::string& p) {
+    return p == "*" || (channel.size() <= kv::max_key_bytes && kv::glob_match(p, channel));
+  });
+}
+
+bool user::may_use_channels(std::string_view pattern) const {
+  return std::ranges::any_of(channels_, [&](const auto& p) { return p == "*" || p == pattern; });
+}
+
+std::string user::channel_rules() const {
+  std::string text;
+  for (const std::string& p : channels_) text += (text.empty() ? "&" : " &") + p;
+  return text;
+}
+
+std::string user::rules() const {
+  std::string text;
+  for (const auto& some : {key_rules(), channel_rules()}) text += some.empty() ? "" : some + " ";
+  return text + command_rules_;
+}
+
 std::string user::key_rules() const {
   std::string text;
   for (const pattern& p : patterns_) {
@@ -191,8 +224,7 @@ std::string user::key_rules() const {
 std::string user::line() const {
   std::string text = "user " + name_ + (on_ ? " on" : " off") + (nopass_ ? " nopass" : "");
   for (const std::string& hash : hashes_) text += " #" + hash;
-  if (!patterns_.empty()) text += " " + key_rules();
-  return text + " " + command_rules_;
+  return text + " " + rules();
 }
 
 }  // namespace troupe::redis

@@ -35,10 +35,16 @@ class user {
   // Whether one pattern lets the user read every key that begins with `prefix`.
   bool may_read_prefix(std::string_view prefix) const;
 
+  bool may_use_channel(std::string_view channel) const;
+  // A pattern must be one of the user's own, as in Redis.
+  bool may_use_channels(std::string_view pattern) const;
+
   // Lower-case hexadecimal SHA-256.
   const std::vector<std::string>& password_hashes() const { return hashes_; }
-  // The rules for keys and for commands, from which the same permissions follow.
+  // The rules from which the same permissions follow: all, and those of each kind.
+  std::string rules() const;
   std::string key_rules() const;
+  std::string channel_rules() const;
   const std::string& command_rules() const { return command_rules_; }
   // The user's line of an ACL file.
   std::string line() const;
@@ -53,6 +59,7 @@ class user {
   bool apply_word(std::string_view rule);
   std::string add_hash(std::string_view hex);
   std::string add_pattern(std::string_view rule);
+  std::string add_channels(std::string_view pattern);
   bool may_use_all_keys() const;
   std::string change_commands(std::string_view rule);
   void set_commands(bool all);
@@ -62,6 +69,7 @@ class user {
   bool nopass_ = false;
   std::vector<std::string> hashes_;
   std::vector<pattern> patterns_;
+  std::vector<std::string> channels_;
   std::bitset<kv::max_commands> allowed_;
   std::string command_rules_ = "-@all";
 };

@@ -61,8 +61,8 @@ std::string users::add(std::string_view line) {
 }
 
 const std::shared_ptr<const users>& users::everyone() {
-  static const auto& only =
-      *new std::shared_ptr<const users>(*parse("user default on nopass allkeys allcommands"));
+  static const auto& only = *new std::shared_ptr<const users>(
+      *parse("user default on nopass allkeys allchannels allcommands"));
   return only;
 }
 

@@ -121,7 +121,7 @@ TEST(without_users, auth_answers_as_redis_without_a_password) {
   EXPECT_EQ(say("AUTH alice x"), wrong);
   EXPECT_TRUE(say("HELLO 2 AUTH default x").starts_with("*14\r\n"));
   EXPECT_EQ(say("ACL WHOAMI"), "$7\r\ndefault\r\n");
-  EXPECT_EQ(say("ACL LIST"), "*1\r\n$31\r\nuser default on nopass ~* +@all\r\n");
+  EXPECT_EQ(say("ACL LIST"), "*1\r\n$34\r\nuser default on nopass ~* &* +@all\r\n");
   EXPECT_EQ(say("ACL LOAD"), "-ERR this node has no ACL file; --users names one\r\n");
 }
 

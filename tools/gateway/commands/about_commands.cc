@@ -19,7 +19,7 @@ void append_info(const kv::command& d, std::string& out) {
   const auto add_flag = [&](bool has, std::string_view flag) {
     if (has) flags.append("+").append(flag).append("\r\n"), ++count;
   };
-  add_flag(d.writes(), "write");
+  add_flag(d.is_in(in("write")), "write");
   add_flag(d.is_in(in("read")), "readonly");
   add_flag(d.is_in(in("admin")), "admin");
   add_flag(d.is_in(in("fast")), "fast");

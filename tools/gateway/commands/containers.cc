@@ -79,6 +79,7 @@ void become(gateway_call& c) {
 void on_watch(gateway_call& c) {
   c.out.kind = request_kind::watch;
   kv::encode(kv::op::watch, 0, c.args.subspan(1), c.out.bytes);
+  kv::put_in_database(c.who.db, c.out.bytes);
 }
 
 constexpr uint32_t of_transactions = in("transaction");

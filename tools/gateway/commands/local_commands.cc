@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "tools/kv/format/entry.h"
-#include "tools/kv/types/glob.h"
 #include "tools/resp/writer.h"
 
 namespace troupe::redis {
@@ -79,10 +78,11 @@ void on_quit(gateway_call& c) {
 }
 
 void on_ping(gateway_call& c) {
-  if (c.args.size() > 2)
-    append_wrong_number("ping", c.out.bytes);
-  else if (c.args.size() == 2)
-    append_bulk(c.out.bytes, c.args[1]);
+  if (c.args.size() > 2) return append_wrong_number("ping", c.out.bytes);
+  const bool subscribed = !c.who.topics.empty() && c.who.protocol == 2;
+  if (subscribed) append_array(c.out.bytes, 2), append_bulk(c.out.bytes, "pong");
+  if (subscribed || c.args.size() == 2)
+    append_bulk(c.out.bytes, c.args.size() == 2 ? c.args[1] : "");
   else
     c.out.bytes += "+PONG\r\n";
 }
@@ -92,6 +92,7 @@ void on_echo(gateway_call& c) { append_bulk(c.out.bytes, c.args[1]); }
 void on_reset(gateway_call& c) {
   c.who.name.clear();
   c.who.protocol = 2;
+  c.who.db = 0;
   c.who.rights.log_out();
   c.out.kind = request_kind::reset;
   c.out.bytes += "+RESET\r\n";
@@ -101,10 +102,10 @@ void on_select(gateway_call& c) {
   int64_t n = 0;
   if (!kv::parse_integer(c.args[1], n))
     append_error(c.out.bytes, kv::not_an_integer);
-  else if (n != 0)
-    append_error(c.out.bytes, "ERR DB index is out of range");
+  else if (n < 0 || n >= kv::database_count)
+    append_error(c.out.bytes, kv::no_such_database);
   else
-    c.out.bytes += resp::ok_reply;
+    c.who.db = static_cast<uint8_t>(n), c.out.bytes += resp::ok_reply;
 }
 
 void on_hello(gateway_call& c) {
@@ -143,6 +144,9 @@ void on_client(gateway_call& c) {
     c.out.kind = request_kind::admin;
     c.out.admin = admin_request::clients;
     c.out.argument = same_word(what, "info") ? c.who.id : 0;
+  } else if (same_word(what, "kill") || same_word(what, "unblock")) {
+    set_admin(same_word(what, "kill") ? admin_request::kill : admin_request::unblock, c.args,
+              c.out);
   } else if (same_word(what, "id")) {
     append_integer(c.out.bytes, static_cast<int64_t>(c.who.id));
   } else if (same_word(what, "getname")) {
@@ -155,40 +159,6 @@ void on_client(gateway_call& c) {
   } else {
     append_unknown_subcommand("client", what, c.out.bytes);
   }
-}
-
-void on_config(gateway_call& c) {
-  if (!same_word(c.args[1], "get")) {
-    append_unknown_subcommand("config", c.args[1], c.out.bytes);
-    return;
-  }
-  // redis-benchmark and monitors ask for these.
-  struct setting {
-    std::string_view name;
-    std::string_view value;
-  };
-  const auto limits = c.who.memory != nullptr ? c.who.memory->get().limits : kv::node_limits();
-  const auto maxmemory = std::to_string(limits.maxmemory);
-  const setting settings[] = {
-      {"save", ""},
-      {"appendonly", "yes"},
-      {"databases", "1"},
-      {"maxmemory", maxmemory},
-      {"maxmemory-policy", kv::eviction_names[static_cast<size_t>(limits.policy)]},
-      {"timeout", "0"}};
-  std::string found;
-  uint64_t pairs = 0;
-  for (const setting& s : settings) {
-    const auto names_it = [&](std::string_view word) {
-      return word.size() <= kv::max_pattern_bytes && kv::glob_match(lower(word), s.name);
-    };
-    if (std::ranges::none_of(c.args.subspan(2), names_it)) continue;
-    append_bulk(found, s.name);
-    append_bulk(found, s.value);
-    ++pairs;
-  }
-  append_map(c.who, pairs, c.out.bytes);
-  c.out.bytes += found;
 }
 
 constexpr kv::command table[] = {
@@ -207,8 +177,8 @@ constexpr kv::command table[] = {
     {{"client|setinfo", 4, slow_connection}},
     {{"client|no-touch", 3, slow_connection}},
     {{"client|no-evict", 3, for_admins | in("connection")}},
-    {{"config", -2, slow}, on_config},
-    {{"config|get", -3, for_admins}},
+    {{"client|kill", -3, for_admins | in("connection")}},
+    {{"client|unblock", -3, for_admins | in("connection")}},
 };
 const kv::registration of_connection{table};
 

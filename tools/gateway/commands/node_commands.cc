@@ -1,4 +1,5 @@
-// The questions that the node answers about itself (about_node.h).
+// The questions that the node answers about itself (about_node.h), and what needs its other
+// clients.
 #include <algorithm>
 #include <utility>
 
@@ -65,7 +66,27 @@ void on_wait(gateway_call& c) {
                    static_cast<uint64_t>(timeout == 0 ? longest : std::min(timeout, longest));
 }
 
+template <admin_request What>
+void pass_words(gateway_call& c) {
+  set_admin(What, c.args, c.out);
+}
+
+// `redis-cli --rdb` sends it before SYNC.
+void on_replconf(gateway_call& c) { c.out.bytes += resp::ok_reply; }
+
+constexpr auto on_subscription = pass_words<admin_request::subscribe>;
+constexpr uint32_t of_channels = in("pubsub") | slow;
+
 constexpr kv::command table[] = {
+    {{"subscribe", -2, of_channels}, on_subscription},
+    {{"psubscribe", -2, of_channels}, on_subscription},
+    {{"ssubscribe", -2, of_channels}, on_subscription},
+    {{"unsubscribe", -1, of_channels}, on_subscription},
+    {{"punsubscribe", -1, of_channels}, on_subscription},
+    {{"sunsubscribe", -1, of_channels}, on_subscription},
+    {{"monitor", 1, for_admins}, on_subscription},
+    {{"sync", 1, for_admins}, pass_words<admin_request::sync>},
+    {{"replconf", -1, for_admins}, on_replconf},
     {{"status", 1, dangerous}, ask_node<admin_request::status>},
     {{"members", 1, dangerous}, ask_node<admin_request::members>},
     {{"loghash", 2, dangerous}, on_loghash},

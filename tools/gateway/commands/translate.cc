@@ -19,21 +19,41 @@ bool is_exec(const kv::command& c, words command) {
   return command.size() > at && same_word(command[at], "exec");
 }
 
+bool is_for_subscribers(const kv::command& c) {
+  return c.name.ends_with("subscribe") || c.name == "ping" || c.name == "quit" || c.name == "reset";
+}
+
+const kv::command* find_and_count(std::string_view word, client& who) {
+  auto& last = who.last;
+  if (last.what == nullptr || word != last.word) {
+    last.what = kv::find_command(word);
+    if (last.what != nullptr) last.word = word;
+    if (who.counts != nullptr)
+      last.count = &(*who.counts)[last.what == nullptr ? std::string_view() : last.what->name];
+  }
+  if (last.count != nullptr) ++*last.count;
+  return last.what;
+}
+
 // If the timeout is wrong, the machine answers that. It keeps the keys for as long as the client
 // waits.
-void read_timeout(words command, int8_t position, request& out) {
+void read_timeout(words command, const kv::traits& is, request& out) {
   constexpr int64_t for_ever = 1'000'000'000'000;
-  kv::extended seconds;
-  if (!parse_number(command[position < 0 ? command.size() + position : size_t(position)], seconds))
-    return;
-  const auto ms = in_milliseconds(seconds);
+  const auto word = command[is.timeout < 0 ? command.size() + is.timeout : size_t(is.timeout)];
+  std::optional<int64_t> ms;
+  if (int64_t n = 0; is.timeout_in_ms && kv::parse_integer(word, n) && n >= 0) ms = n;
+  if (kv::extended seconds; !is.timeout_in_ms && parse_number(word, seconds))
+    ms = in_milliseconds(seconds);
   out.waits = ms.has_value();
   out.longest = patience::time(ms && *ms < for_ever ? *ms : 0);
 }
 
 // Members of version 0 cannot judge words that their op cannot have, so the gateway does.
-bool encode(const kv::invocation& i, request& out) {
-  if (kv::has_opcode(*i.what)) {
+bool encode(const kv::invocation& i, const client& who, request& out) {
+  const bool needs_words =
+      kv::has_ambiguous_opcode(*i.what) &&
+      (who.db != 0 || (who.memory != nullptr && who.memory->get().version >= kv::version_1));
+  if (kv::has_opcode(*i.what) && !needs_words) {
     if (kv::encode_as_opcode(i, out.bytes)) return true;
     kv::reply_builder reply;
     kv::dry_run(i, reply);
@@ -54,10 +74,8 @@ void add_time_offset(const client& who, request& out) {
     return refuse("NOLEADER no leader has told the cluster time yet; nothing happened, try again",
                   out);
   if (!offset || offset->count() == 0) return;
-  // The machine would refuse only this command, and run the rest of a transaction.
-  if (out.kind == request_kind::write && who.memory != nullptr &&
-      who.memory->get().version < kv::version_1)
-    return refuse(kv::needs_version.text, out);
+  out.may_be_too_new = out.kind == request_kind::write && who.memory != nullptr &&
+                       who.memory->get().version < kv::version_1;
   kv::put_time_offset(std::chrono::milliseconds(*offset).count(), out.bytes);
 }
 
@@ -108,13 +126,29 @@ void encode_for_machine(kv::invocation i, const client& who, request& out) {
   if (is.refine != nullptr) is.refine(i.args, is);
   if (constexpr size_t most_words = 65'536; is.timeout != 0 && i.args.size() > most_words)
     return set_error("ERR a command that waits has at most 65536 words", out);
-  if (!encode(i, out)) return;
+  if (!encode(i, who, out)) return;
   const bool writes = i.what->writes();
   out.kind = writes ? request_kind::write : request_kind::read;
   out.frees = is.frees;
   out.answer = (writes ? is.returns_values : !is.short_reply) ? old_value : 0;
-  if (is.timeout != 0) read_timeout(i.args, is.timeout, out);
-  if (is.uses_dates) add_time_offset(who, out);
+  if (is.timeout != 0) read_timeout(i.args, is, out);
+  // A place in line is replicated state.
+  if (out.waits && !writes) out.kind = request_kind::write, out.frees = true;
+  add_prefixes(who, is.uses_dates, out);
+}
+
+void add_prefixes(const client& who, bool uses_dates, request& out) {
+  if (uses_dates) add_time_offset(who, out);
+  if (!out.refused) kv::put_in_database(who.db, out.bytes);
+}
+
+void set_admin(admin_request what, words command, request& out) {
+  out.kind = request_kind::admin;
+  out.admin = what;
+  const auto name = lower(command[0]);
+  const std::string_view first[] = {name};
+  kv::append_arguments(first, out.bytes);
+  kv::append_arguments(command.subspan(1), out.bytes);
 }
 
 void translate(words command, client& who, request& out) {
@@ -122,9 +156,8 @@ void translate(words command, client& who, request& out) {
   out.bytes.clear();
   out.mode = read_mode::linearizable;
   out.argument = out.answer = 0;
-  out.refused = out.waits = out.in_session = out.frees = false;
-  const kv::command* c = kv::find_command(command[0]);
-  if (who.counts != nullptr) ++(*who.counts)[c == nullptr ? std::string_view() : c->name];
+  out.refused = out.waits = out.in_session = out.frees = out.is_script = out.may_be_too_new = false;
+  const kv::command* c = find_and_count(command[0], who);
   if (c == nullptr) return set_unknown(command, who, out);
   if (!c->fits(command.size()))
     return c->name == "exec" ? set_abort(wrong_exec, out) : set_wrong_number(c->name, out);
@@ -133,6 +166,12 @@ void translate(words command, client& who, request& out) {
     if (const auto error = who.rights.refusal(command, out.needs); !error.empty())
       return is_exec(*c, command) ? set_abort("ERR " + error, out) : refuse(error, out);
   }
+  if (!who.topics.empty() && who.protocol == 2 && !is_for_subscribers(*c))
+    return refuse("ERR Can't execute '" + std::string(find_permission(command)->name) +
+                      "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed "
+                      "in this context",
+                  out);
+  if (who.shared->monitor) who.shared->monitor(who, command);
   if (c->run.in_machine != nullptr) return encode_for_machine({c, command}, who, out);
   if (const permission& sub = *find_permission(command); !sub.fits(command.size()))
     return set_wrong_number(sub.name, out);

@@ -8,15 +8,18 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
+#include "absl/container/node_hash_map.h"
 #include "tools/gateway/access/access.h"
+#include "tools/gateway/commands/script_cache.h"
 #include "tools/gateway/connection/patience.h"
 #include "tools/kv/engine/quotas.h"
+#include "tools/kv/engine/services.h"
 
 namespace troupe::redis {
 
@@ -48,6 +51,11 @@ enum class admin_request : uint8_t {
   role,
   sentinel,  // `argument`: a sentinel_question; `bytes`: the master's name, if it has one
   wait,      // `argument`: so many replicas, times 2^32, and the timeout in milliseconds
+  // These are about connections. `bytes`: the words as kv::arguments, the name in lower case.
+  subscribe,  // and all other changes of a client's topics
+  kill,
+  unblock,
+  sync,
 };
 
 enum class sentinel_question : uint8_t { address, master, masters, replicas, sentinels };
@@ -70,14 +78,26 @@ struct request {
   size_t answer = 0;     // bound on the answer's bytes, of a read for a transaction; 0: it is short
   bool in_session = false;
   bool frees = false;  // of a write: kv::traits::frees
-  bool waits = false;  // of a write: while the reply is nil (patience.h)
+  bool is_script = false;
+  bool may_be_too_new = false;  // for the cluster, unless this node is behind
+  bool waits = false;           // of a write: while the reply is nil (patience.h)
   patience::time longest{};
   std::string bytes;
   required_rights needs = {};  // only with users
 };
 
 // How often each command was sent, by its name in the registry. An empty name counts all others.
-using command_counts = absl::flat_hash_map<std::string_view, uint64_t>;
+using command_counts = absl::node_hash_map<std::string_view, uint64_t>;
+
+struct client;
+
+// What the clients of a gateway share.
+struct commons {
+  kv::services machine;
+  script_cache scripts = {};
+  size_t max_clients = 0, possible_clients = 0;                // as CONFIG has set it, and at most
+  std::function<void(const client&, kv::words)> monitor = {};  // empty while nobody monitors
+};
 
 // What HELLO, CLIENT and AUTH set and return.
 struct client {
@@ -90,6 +110,18 @@ struct client {
   std::function<time_offset()> offset = {};  // empty: there is none
   const kv::memory_gauge* memory = nullptr;
   const bool* disk_full = nullptr;  // the last write of any client was refused for that
+  std::shared_ptr<commons> shared = std::make_shared<commons>();
+  std::string address = {};
+  uint8_t db = 0;
+  std::set<std::string> topics = {};  // kv::topic_of
+  int64_t shard_channels = 0;         // among them
+  bool monitors = false;
+  // Most pipelines repeat a command, and the two lookups are a good part of a GET.
+  struct {
+    std::string word;
+    const kv::command* what = nullptr;
+    uint64_t* count = nullptr;
+  } last = {};
 };
 
 using kv::words;
@@ -99,6 +131,11 @@ inline constexpr size_t old_value = kv::max_old_value_bytes + 32;
 
 // Makes it a write or a read, or the error that its words give. The number of words fits.
 void encode_for_machine(kv::invocation i, const client& who, request& out);
+// Completes an encoded command with the client's database, and with the time offset.
+void add_prefixes(const client& who, bool uses_dates, request& out);
+// Makes it an admin request that has the words.
+void set_admin(admin_request what, words command, request& out);
+
 // Makes it a local reply.
 void set_error(std::string_view text, request& out);
 void set_wrong_number(std::string_view name, request& out);

@@ -226,7 +226,7 @@ TEST_F(translating, what_clients_say_first_is_answered) {
   EXPECT_EQ(reply({"PING", "x"}), "$1\r\nx\r\n");
   EXPECT_EQ(reply({"ECHO", "x"}), "$1\r\nx\r\n");
   EXPECT_EQ(reply({"SELECT", "0"}), "+OK\r\n");
-  EXPECT_EQ(reply({"SELECT", "1"}), "-ERR DB index is out of range\r\n");
+  EXPECT_EQ(reply({"SELECT", "16"}), "-ERR DB index is out of range\r\n");
   EXPECT_EQ(reply({"COMMAND", "DOCS"}), "*0\r\n");
   EXPECT_EQ(reply({"COMMAND", "COUNT"})[0], ':');
   EXPECT_EQ(reply({"CONFIG", "GET", "save"}), "*2\r\n$4\r\nsave\r\n$0\r\n\r\n");

@@ -38,7 +38,7 @@ void append_user(const client& who, const user& u, std::string& out) {
   append_bulk(out, "keys");
   append_bulk(out, u.key_rules());
   append_bulk(out, "channels");
-  append_bulk(out, "");
+  append_bulk(out, u.channel_rules());
   append_bulk(out, "selectors");
   append_array(out, 0);
 }

@@ -35,6 +35,7 @@ struct action {
   admin_request admin = admin_request::status;  // of admin
   uint64_t argument = 0;                        // of admin
   bool frees = false;                           // of propose: all its writes do (kv::traits::frees)
+  bool has_scripts = false;                     // of propose
 };
 
 // Why a run got no results. The client reads it as the first word of its errors.

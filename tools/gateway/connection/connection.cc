@@ -23,6 +23,7 @@ connection::connection(client who, connection_limits limits, budget& shared,
                        std::function<void()> wake, const current_users* users)
     : limits_(limits),
       users_(users),
+      wake_(wake),
       client_(std::move(who)),
       parser_(limits.parsing),
       unread_(shared),
@@ -33,14 +34,22 @@ connection::connection(client who, connection_limits limits, budget& shared,
 // Whether the client's user still is what it was when the client logged in. If not, the client has
 // to connect again.
 bool connection::may_go_on() {
-  if (users_ == nullptr || client_.rights.adopt(users_->get())) return true;
+  if (users_ == nullptr) return true;
+  const auto now = users_->get();
+  const bool changed = now.get() != &client_.rights.all();
+  if (client_.rights.adopt(now)) {
+    if (changed && (!client_.topics.empty() || client_.monitors)) check_topics();
+    return !cut_;
+  }
   if (!runs_.blocks()) runs_.add_error(not_logged_in);  // else the blocked command gets it
   closing_ = true;
   return false;
 }
 
 bool connection::has_room() const {
-  return !output_.pressed() && runs_.outstanding() < limits_.max_runs &&
+  constexpr size_t most_subscriptions = 4096;
+  return !output_.pressed() &&
+         runs_.outstanding() < (runs_.is_subscribing() ? most_subscriptions : limits_.max_runs) &&
          bytes_held() < limits_.max_bytes;
 }
 
@@ -61,17 +70,18 @@ void connection::on_bytes(std::string_view bytes) {
   paused_ ? unread_.push_back(bytes) : parse(bytes);
 }
 
-// Stops when there are many answers: a few bytes may ask for a long one, and one read has many
-// commands.
+// Stops when there are many answers: a few bytes may ask for a long one or name a long script, and
+// one read has many commands.
 void connection::parse(std::string_view bytes) {
   paused_ = false;
   if (!may_go_on()) return output_.charge();
   while (!closing_) {
-    if (output_.bytes() >= most_at_once || must_wait()) {
+    if (output_.bytes() >= most_at_once || bytes_held() >= limits_.max_bytes || must_wait()) {
       paused_ = true;
       if (!bytes.empty()) unread_.push_front(bytes);
       break;
     }
+    if (!transaction_.is_open()) settle_database(runs_.transaction_applied());
     if (users_ != nullptr)
       parser_.set_limits(client_.rights.who() != nullptr ? limits_.parsing : before_login);
     const auto next = parser_.next(bytes);
@@ -106,6 +116,33 @@ void connection::close() {
   runs_.end_all_waits();
 }
 
+// A subscriber sends nothing, so a change of its rights would go unnoticed.
+bool connection::on_tick() {
+  const bool listens = !client_.topics.empty() || client_.monitors;
+  const bool changed = runs_.on_tick();
+  return (listens && !closing_ && !may_go_on()) || changed;
+}
+
+void connection::check_topics() {
+  required_rights needs;
+  for (const auto& topic : client_.topics) needs.add_topic(topic);
+  if (client_.monitors) needs.add(*kv::find_command("monitor"), {});
+  if (client_.rights.who() == nullptr || !needs.held_by(*client_.rights.who())) cut();
+}
+
+void connection::push(std::string_view bytes) {
+  if (closing_) return;
+  output_.ready() += bytes;
+  output_.charge();
+  output_.overflows() ? cut() : wake_();
+}
+
+void connection::cut() {
+  closing_ = cut_ = true;
+  runs_.end_all_waits();
+  wake_();
+}
+
 void connection::end_deadlock() {
   if (closing_ || input_over_ || unread_.may_grow()) return;
   unread_.clear();
@@ -120,22 +157,30 @@ void connection::end_deadlock() {
 // -- commands -------------------------------------------------------------------------------------
 
 void connection::add(request& r) {
+  subscribes_ = r.kind == request_kind::admin && r.admin == admin_request::subscribe;
   switch (r.kind) {
     case request_kind::hang_up:
       closing_ = true;
       return runs_.add_reply(r.bytes);
     case request_kind::reset:
     case request_kind::abort:
+      settle_database(/*applied=*/r.kind == request_kind::reset);
       transaction_ = {};
       watch_ = {};
-      return runs_.add_reply(r.bytes);
+      subscribes_ = r.kind == request_kind::reset && (!client_.topics.empty() || client_.monitors);
+      if (!subscribes_) return runs_.add_reply(r.bytes);
+      r.bytes.clear();
+      set_admin(admin_request::subscribe, std::array<std::string_view, 1>{"reset"}, r);
+      return runs_.add_reset(r);
     case request_kind::watch:
       return begin_watch(r);
     case request_kind::unwatch:
       return runs_.add_reply(unwatch());
     case request_kind::multi:
+      if (!transaction_.is_open()) database_before_ = client_.db;
       return runs_.add_reply(transaction_.begin());
     case request_kind::discard:
+      settle_database(/*applied=*/false);
       if (transaction_.is_open()) watch_ = {};
       return runs_.add_reply(transaction_.discard());
     case request_kind::exec:
@@ -159,6 +204,12 @@ std::string connection::unwatch() {
   return done;
 }
 
+// SELECT takes effect while it is queued, and is taken back if its transaction does not run.
+void connection::settle_database(bool applied) {
+  if (const auto before = std::exchange(database_before_, {}); before && !applied)
+    client_.db = *before;
+}
+
 // The machine refuses also a transaction whose watch is known to be broken: in a session it may
 // have happened before.
 void connection::execute(const request& r) {
@@ -168,8 +219,10 @@ void connection::execute(const request& r) {
   needs.add(transaction_.needs());
   needs.add(r.needs);
   auto whole = transaction_.take(watched.guards(), r.bytes, refusal);
+  const bool runs = whole && needs.held_by(*client_.rights.who());
+  if (!runs || whole->command.empty() || database_before_ == client_.db) settle_database(runs);
   if (!whole) return runs_.add_reply(refusal);
-  if (!needs.held_by(*client_.rights.who())) return runs_.add_error(rights_revoked);
+  if (!runs) return runs_.add_error(rights_revoked);
   if (!whole->command.empty())
     return runs_.add_transaction(*std::move(whole), needs, !r.bytes.empty());
   std::string reply;

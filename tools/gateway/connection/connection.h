@@ -45,10 +45,10 @@ class connection {
     return runs_.on_failure(id, why, detail);
   }
   bool on_passed_over(ticket id) { return runs_.on_passed_over(id); }
-  bool on_tick() { return runs_.on_tick(); }
+  bool on_tick();
   const patience* awaited() const { return runs_.awaited(); }
   void try_again() { runs_.try_again(); }
-  void end_wait() { runs_.end_wait(); }
+  void end_wait(std::string_view reply = resp::nil_array_reply) { runs_.end_wait(reply); }
   size_t runs_outstanding() const { return runs_.outstanding(); }
 
   // The actions that may be issued now, in the order in which they must reach the leader.
@@ -58,6 +58,13 @@ class connection {
   std::string take_output() { return output_.take(); }
   void on_sent() { output_.on_sent(); }
   bool has_output() const { return output_.has_ready(); }
+
+  // Adds bytes that answer no command, and calls `wake`. A client that is too slow is cut.
+  void push(std::string_view bytes);
+  // Takes no more commands and pushes. Close it soon, even if output is left.
+  void cut();
+  void wake() const { wake_(); }
+  bool is_cut() const { return cut_; }
 
   // False: leave the client's bytes in the socket until outcomes arrive or output is taken.
   bool wants_input() const;
@@ -74,21 +81,31 @@ class connection {
   // The number of commands since MULTI; nothing outside of a transaction.
   std::optional<size_t> queued() const { return transaction_.queued(); }
   const client& who() const { return client_; }
+  client& who() { return client_; }
   size_t bytes_held() const { return runs_.request_bytes() + output_.bytes(); }
 
  private:
   bool may_go_on();
+  void check_topics();
   bool has_room() const;
   // Nothing happens behind a command whose client waits, nor behind one that the watch depends on.
-  bool must_wait() const { return (watch_.needs_answers() || runs_.blocks()) && !runs_.empty(); }
+  // A subscription decides which commands may follow it.
+  bool must_wait() const {
+    return (subscribes_ && !runs_.all_issued()) ||
+           ((watch_.needs_answers() || runs_.blocks() ||
+             (database_before_ && !transaction_.is_open())) &&
+            !runs_.empty());
+  }
   void parse(std::string_view bytes);
   void add(request& r);
   void begin_watch(const request& r);
   std::string unwatch();
   void execute(const request& r);
+  void settle_database(bool applied);
 
   const connection_limits limits_;
   const current_users* users_;
+  const std::function<void()> wake_;
   client client_;
   resp::parser parser_;
   bool paused_ = false;  // what follows is in the parser and in unread_
@@ -98,6 +115,9 @@ class connection {
   watch watch_;
   output_buffer output_;
   run_queue runs_{limits_, client_, users_, watch_, output_};
+  // From MULTI until the outcome of a transaction that has selected another one.
+  std::optional<uint8_t> database_before_;
+  bool subscribes_ = false, cut_ = false;
   bool input_over_ = false;
   bool closing_ = false;  // nothing more is parsed, whatever was sent
 };

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tools/gateway/connection/connection.h"
+#include "tools/gateway/lua_runner.h"
 #include "tools/kv/machine.h"
 
 namespace troupe::redis {
@@ -44,7 +45,7 @@ inline frames replies(uint32_t count, std::string_view reply) {
 class served_connection {
  protected:
   // Without a time, the machine acts as beside a member of an older version.
-  explicit served_connection(log_time now = log_time(1)) {
+  explicit served_connection(log_time now = log_time(1)) : now_(now) {
     machine_.set_time(now);
     if (now) machine_.set_version(kv::kv_versions.newest);
   }
@@ -68,12 +69,26 @@ class served_connection {
   const std::shared_ptr<kv::memory_gauge> gauge_ = std::make_shared<kv::memory_gauge>();
   std::string shapes_;  // of all that the node was asked
 
+  const kv::services services_{std::make_shared<kv::message_feed>(),
+                               std::make_shared<kv::slow_log>(), make_lua_runner()};
+  log_time now_;
+
+  frames evaluate(frames_view commands) {
+    frames replacements;
+    machine_.evaluate({now_}, commands, replacements);
+    return replacements;
+  }
+  frames apply(frames_view commands) {
+    frames results;
+    if (now_) machine_.set_time(now_);
+    machine_.apply(next_, commands, results);
+    next_ += commands.size();
+    return results;
+  }
   frames results_of(const action& a) {
     frames results;
     if (a.what == action::kind::propose) {
-      machine_.apply(next_, a.commands, results);
-      next_ += a.commands.size();
-      return results;
+      return apply(a.has_scripts ? evaluate(a.commands) : a.commands);
     }
     for (const std::string_view question : a.commands) {
       frames answer;
@@ -85,7 +100,7 @@ class served_connection {
   }
 
  private:
-  kv::machine machine_{nullptr, gauge_};
+  kv::machine machine_{nullptr, gauge_, services_};
   log_index next_{1};
 };
 

@@ -57,6 +57,11 @@ class output_buffer {
   }
   void on_sent() { unsent_ = 0, charge(); }
   void charge() { share_.hold(to_be_sent()); }
+  // Whether a client that does not ask for its replies has too many: for one, or beside others.
+  bool overflows() const {
+    constexpr size_t most = 32 << 20, most_when_pressed = 64 << 10;
+    return to_be_sent() > most || (pressed() && unsent_ > 0 && ready_.size() > most_when_pressed);
+  }
   bool pressed() const { return share_.pressed(); }
 
  private:

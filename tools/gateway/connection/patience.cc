@@ -5,7 +5,7 @@
 namespace troupe::redis {
 
 bool patience::on_reply(std::string_view reply) {
-  const bool nothing = reply == resp::nil_reply || reply == resp::nil_array_reply;
+  const bool nothing = reply == resp::nil_reply || reply.starts_with(resp::nil_array_reply);
   if (!nothing) {
     *this = {};
     return true;

@@ -20,6 +20,9 @@ constexpr size_t second_grant = 1 << 20;
 // One action asks for about so many bytes of answers at most.
 constexpr size_t usual_portion = 4 << 20;
 
+// So often a script is sent again.
+constexpr uint32_t most_conflicts = 100;
+
 // The ticket of the action that gives up a client's place in line. No run has it.
 constexpr ticket of_leave = 0;
 
@@ -58,6 +61,10 @@ action::kind kind_of(request_kind kind) {
   }
 }
 
+bool is_subscription(const action& a) {
+  return a.what == action::kind::admin && a.admin == admin_request::subscribe;
+}
+
 // A session keeps short replies only, and a client that waits is asked again in its own way.
 bool may_return_much(const request& r) { return r.answer != 0 && !r.waits && !r.in_session; }
 
@@ -85,6 +92,13 @@ run_queue::run& run_queue::begin_lone_run(request_kind kind, std::string_view co
   return own;
 }
 
+void run_queue::add_reset(const request& r) {
+  run& own = begin_run(r.kind);
+  own.todo.admin = r.admin;
+  own.todo.commands.add(r.bytes);
+  own.count = 1;
+}
+
 void run_queue::add_watch(const request& r) {
   run& own = begin_lone_run(request_kind::write, r.bytes, r.needs);
   own.looks = watching::at_keys;
@@ -96,6 +110,7 @@ void run_queue::add_transaction(transaction::proposal whole, const required_righ
   run& own = begin_lone_run(request_kind::write, whole.command, needs);
   own.answers = whole.answer;
   own.frees = whole.frees;
+  own.has_scripts = whole.has_scripts;
   auto command = std::exchange(whole.command, {});
   if (own.answers != 0 && !in_session) own.again = std::move(command);
   own.whole = std::move(whole);
@@ -123,6 +138,7 @@ void run_queue::add(request& r) {
   if (reads) r.answer = 0;
   if (r.waits) {
     patience_.begin(r.longest);
+    end_of_wait_ = resp::nil_array_reply;
     kv::put_in_line(client_.number, r.bytes);
   }
   if (runs_.empty() || !joins(runs_.back(), r)) {
@@ -140,6 +156,7 @@ void run_queue::add(request& r) {
   }
   const size_t bytes = r.bytes.size() + sizeof(uint32_t);
   back.frees &= r.frees || reads;
+  back.has_scripts |= r.is_script;
   ++back.count;
   back.bytes += bytes;
   back.answers += r.answer;
@@ -186,6 +203,7 @@ void run_queue::add_error(std::string_view text) {
 // -- asking ---------------------------------------------------------------------------------------
 
 bool run_queue::may_issue(const run& next) const {
+  if (is_subscribing() && is_subscription(next.todo)) return true;
   if (outstanding() >= limits_.max_runs || out_.admins != 0 || out_.pipeline) return false;
   if (out_.owners.at() != session_owners::stage::idle) return false;
   if (patience_.on() && !patience_.is_asked()) return false;
@@ -241,8 +259,9 @@ void run_queue::issue(run& next, std::vector<action>& actions) {
   if (next.kind == request_kind::read) return reads_.push_back(next.todo.id);
   ++(next.kind == request_kind::write ? out_.writes : out_.admins);
   const ticket id = next.todo.id;
+  out_.subscriptions = is_subscription(next.todo);
+  out_.pipeline = next.is_pipeline || next.has_scripts;
   if (next.is_pipeline) {
-    out_.pipeline = true;
     next.asked = portion_of(next).count;
     actions.push_back({.id = id, .most = next.granted});
     actions.back().commands.add(encode_pipeline(next.rest().first(next.asked), next.granted));
@@ -252,12 +271,16 @@ void run_queue::issue(run& next, std::vector<action>& actions) {
     next.todo = {.id = id, .commands = {}};
   }
   actions.back().frees = next.frees;
-  if (next.rights) out_.owners.begin(next.rights->who().name(), id, actions.back().commands);
+  actions.back().has_scripts = next.has_scripts;
+  if (next.rights && next.kind == request_kind::write)
+    out_.owners.begin(next.rights->who().name(), id, actions.back().commands);
 }
 
 // As many commands as are expected to fit into one action, with a margin for larger replies.
 run_queue::portion run_queue::portion_of(const run& r) const {
   if (r.least != 0) return {1, r.least};
+  // A script may take a second, and the machine applies nothing while it answers one message.
+  if (r.has_scripts && r.kind == request_kind::read) return {1, old_value};
   const size_t each = 2 * reply_estimate_;
   const size_t reads = std::clamp<size_t>(usual_portion / each, 1, r.count);
   return {static_cast<uint32_t>(reads),
@@ -312,6 +335,8 @@ bool run_queue::on_results(ticket id, frames_view replies) {
   if (r->is_pipeline || replies.size() != r->count) return on_failure(id, failure::unknown, misfit);
   if (r->looks == watching::at_keys) return on_watched(*r, *replies.begin()), true;
   if (asks_again(*r, *replies.begin())) return true;
+  applied_ =
+      r->whole && !(*replies.begin()).starts_with('-') && *replies.begin() != resp::nil_array_reply;
   if (r->whole)
     append(*r, r->whole->reply(*replies.begin()));
   else
@@ -321,20 +346,31 @@ bool run_queue::on_results(ticket id, frames_view replies) {
 }
 
 // Whether the last run is issued once more: there is nothing yet for a client that waits, or more
-// than it or a transaction usually gets.
+// than it or a transaction usually gets, or a script must run again.
 bool run_queue::asks_again(run& r, std::string_view reply) {
   kv::entry next;
-  if (r.again.empty() || &r != &runs_.back() || !kv::parse(r.again, next).empty()) return false;
+  const bool is_last = &r == &runs_.back(), waits = is_last && patience_.on();
+  if (r.again.empty() || !(is_last || r.has_scripts) || !kv::parse(r.again, next).empty())
+    return false;
   const kv::errc error = kv::error_in(reply);
+  if (error == kv::errc::conflict && ++r.conflicts <= most_conflicts)
+    return r.todo.commands.add(r.again), take_back(r), true;
   const bool too_long = (error == kv::errc::returns_too_much || error == kv::errc::no_room) &&
                         (next.flags & kv::long_reply) == 0;
-  if (!too_long && (!patience_.on() || patience_.on_reply(reply))) return false;
-  next.flags = (too_long ? kv::long_reply : 0) | (patience_.on() ? kv::asked_before : 0);
+  if (!too_long && (!waits || patience_.on_reply(reply))) return false;
+  // The machine may say what to ask from now on (kv::context::next_ask).
+  std::string args;
+  if (!too_long && reply.size() > resp::nil_array_reply.size()) {
+    const std::string_view number[] = {next.args.take()};
+    kv::append_arguments(number, args);
+    next.args = kv::arguments(args += reply.substr(resp::nil_array_reply.size()));
+  }
+  next.flags = (too_long ? kv::long_reply : 0) | (waits ? kv::asked_before : 0);
   r.again = kv::encode(next);
   r.answers = too_long ? limits_.max_reply_bytes : old_value;
   r.todo.commands.add(r.again);
   take_back(r);
-  if (waits_no_more_ || patience_.is_over()) end_wait();
+  if (waits && (waits_no_more_ || patience_.is_over())) end_wait(end_of_wait_);
   return true;
 }
 
@@ -368,19 +404,27 @@ void run_queue::try_again() {
     leaves_ = leaving::now;
 }
 
-void run_queue::end_wait() {
+void run_queue::end_wait(std::string_view reply) {
+  end_of_wait_ = reply;
   if (!patience_.on() || !patience_.end()) return;
   patience_ = {};
   leaves_ = leaving::now;
-  append(runs_.back(), resp::nil_array_reply);
+  append(runs_.back(), reply);
   settle(runs_.back());
 }
 
 // While a member is of an older version, the machine refuses a pipeline as a whole.
 void run_queue::on_pipeline(run& r, std::string_view result) {
   if (kv::error_in(result) != kv::errc::none) return split(r);
-  if (const auto replies = replies_of_pipeline(result)) return take_replies(r, *replies);
-  on_failure(r.todo.id, failure::unknown, misfit);
+  const auto replies = replies_of_pipeline(result);
+  if (!replies) return void(on_failure(r.todo.id, failure::unknown, misfit));
+  const bool conflicts =
+      r.has_scripts && !replies->empty() &&
+      kv::error_in(*std::next(replies->begin(), replies->size() - 1)) == kv::errc::conflict;
+  const uint32_t done = replies->size() - (conflicts ? 1 : 0);
+  if (conflicts && done == 0 && ++r.conflicts <= most_conflicts) return take_back(r);
+  r.conflicts = 0;
+  take_replies(r, done == 0 ? *replies : replies->first(done));
 }
 
 // Replaces a pipeline that was refused with runs of reads and runs of writes. No run behind it was
@@ -403,6 +447,7 @@ void run_queue::split(run& r) {
     part->rights = whole.rights;
     part->protocol = whole.protocol;
     part->frees = whole.frees;
+    part->has_scripts |= kv::is_script(parsed.what);
     part->todo.commands.add(command);
     ++part->count;
     if (writes && whole.answers != 0) part->answers += old_value;
@@ -460,6 +505,7 @@ bool run_queue::on_failure(ticket id, failure why, std::string_view detail) {
 
 void run_queue::fail(run& r, std::string_view error) {
   if (r.looks == watching::at_keys) watch_.on_failure();
+  applied_ = false;
   std::string line;
   resp::append_error(line, error);
   for (uint32_t i = 0; i < r.count; ++i) append(r, line);
@@ -492,7 +538,8 @@ void run_queue::settle(run& r) {
     std::erase(reads_, r.todo.id);
   else if (was_issued)
     --(r.kind == request_kind::write ? out_.writes : out_.admins);
-  if (r.is_pipeline && was_issued) out_.pipeline = false;
+  if ((r.is_pipeline || r.has_scripts) && r.kind == request_kind::write && was_issued)
+    out_.pipeline = false;
   r.todo.commands = {};
   flush();
   output_.charge();
@@ -541,8 +588,11 @@ void run_queue::propose_next_stage(std::vector<action>& actions) {
   if (out_.owners.at() == session_owners::stage::writing && refuse_if_revoked(r, actions))
     out_.owners.finish();
   else
-    actions.push_back(
-        {.id = r.todo.id, .commands = std::move(commands), .most = r.granted, .frees = r.frees});
+    actions.push_back({.id = r.todo.id,
+                       .commands = std::move(commands),
+                       .most = r.granted,
+                       .frees = r.frees,
+                       .has_scripts = r.has_scripts});
 }
 
 bool run_queue::on_stage_results(ticket id, frames_view replies) {

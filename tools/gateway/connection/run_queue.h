@@ -10,9 +10,11 @@
 //   - a write behind reads that are not issued yet makes one write run with them, a pipeline
 //     (pipeline.h). So does a write that returns a value. Everything after a pipeline waits for it,
 //     since a part of it may have to be issued again;
-//   - an admin request waits for everything before it, and everything after it waits for it.
-// A transaction is a write run of its own. With users, everything waits behind a run with SESSION,
-// and a run is issued, or issued again, only if its user still has the rights for all of it.
+//   - an admin request waits for everything before it, and everything after it waits for it. Only
+//     subscriptions follow each other at once, since clients do not await their replies.
+// A transaction is a write run of its own. With scripts, everything after it waits as for a
+// pipeline. With users, everything waits behind a run with SESSION, and a run is issued, or issued
+// again, only if its user still has the rights for all of it.
 //
 // Writes that return a value are issued when the budget has enough left for their answers. A run of
 // reads is issued with a bound on the bytes of its answers, which follows the size of earlier
@@ -46,6 +48,8 @@ class run_queue {
 
   // A write, a read or an admin request.
   void add(request& r);
+  // The same without a look at the user, who has just logged out.
+  void add_reset(const request& r);
   void add_watch(const request& r);
   void add_transaction(transaction::proposal whole, const required_rights& needs, bool in_session);
   // Those of the gateway, in the client's protocol.
@@ -72,7 +76,7 @@ class run_queue {
   // these when the client is invited (kv/engine/lines.h), or when its time is over.
   const patience* awaited() const { return patience_.waits() ? &patience_ : nullptr; }
   void try_again();
-  void end_wait();
+  void end_wait(std::string_view reply = resp::nil_array_reply);
   // For a client that may have hung up.
   void end_all_waits() { waits_no_more_ = true, end_wait(); }
   // Whether the last run is a command that may wait.
@@ -80,6 +84,10 @@ class run_queue {
 
   bool empty() const { return runs_.empty(); }
   size_t outstanding() const { return out_.writes + reads_.size() + out_.admins; }
+  bool is_subscribing() const { return out_.admins != 0 && out_.subscriptions; }
+  // Whether the last transaction has got the replies of its commands.
+  bool transaction_applied() const { return applied_; }
+  bool all_issued() const { return next_to_issue_ == next_id_; }
   size_t request_bytes() const { return request_bytes_; }
 
  private:
@@ -101,7 +109,8 @@ class run_queue {
     std::string again;  // its only command, if that may have to be asked again
     std::optional<transaction::proposal> whole;  // of a transaction
     watching looks = watching::nowhere;
-    bool is_pipeline = false;
+    bool is_pipeline = false, has_scripts = false;
+    uint32_t conflicts = 0;          // of a script, in a row
     bool frees = true;               // all its writes do
     std::shared_ptr<permit> rights;  // null without users; the parts of a split pipeline share it
 
@@ -154,13 +163,15 @@ class run_queue {
   // one waits until the place holds somebody up.
   enum class leaving : uint8_t { no, now, when_invited };
   leaving leaves_ = leaving::no;
-  bool waits_no_more_ = false;
+  bool waits_no_more_ = false, applied_ = false;
+  std::string_view end_of_wait_ = resp::nil_array_reply;
   std::deque<run> runs_;  // not yet in the output, oldest first; ids without gaps
   ticket next_id_ = 1;    // of the next run
   ticket next_to_issue_ = 1;
   struct {
     size_t writes = 0, admins = 0;  // runs; reads are in reads_
     bool pipeline = false;          // the last of the writes is one
+    bool subscriptions = false;     // the admin requests are
     session_owners owners;          // handles the last of the writes, if that has SESSION
   } out_;
   std::deque<ticket> reads_;  // issued and not answered, oldest first

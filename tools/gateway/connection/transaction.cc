@@ -44,6 +44,8 @@ std::string transaction::spoil(std::string_view reply) {
 std::string transaction::add(const request& r) {
   const bool local = r.kind == request_kind::local;
   if (r.refused) return spoil(r.bytes);
+  // The machine would refuse only this command, and run the rest.
+  if (r.may_be_too_new) return spoil(kv::needs_version.reply());
   if (r.kind == request_kind::admin)
     return spoil(error("ERR this command is not allowed inside a transaction"));
   bytes_ += r.bytes.size() + overhead;
@@ -53,6 +55,7 @@ std::string transaction::add(const request& r) {
     answers_.push_back(local ? std::optional(r.bytes) : std::nullopt);
     if (!local) commands_.add(r.bytes);
     needs_.add(r.needs);
+    has_scripts_ |= r.is_script;
     returns_values_ |= r.answer != 0;
     if (r.kind == request_kind::write) frees_ = r.frees && frees_.value_or(true);
   }
@@ -68,7 +71,9 @@ std::optional<transaction::proposal> transaction::take(std::string_view guards,
                                 : "ERR EXEC without MULTI");
     return std::nullopt;
   }
-  proposal p{.answers = std::move(taken.answers_), .frees = taken.frees_.value_or(false)};
+  proposal p{.answers = std::move(taken.answers_),
+             .frees = taken.frees_.value_or(false),
+             .has_scripts = taken.has_scripts_};
   // In a session, the answer may be that to an earlier command.
   if (!session.empty()) p.answer = old_value;
   if (taken.returns_values_) p.answer = kv::max_answers_in_log;

@@ -36,6 +36,7 @@ class transaction {
     // For each command of the client its answer, if the gateway gave it.
     std::vector<std::optional<std::string>> answers;
     bool frees = false;  // it has writes, and all of them do
+    bool has_scripts = false;
 
     // The reply to EXEC, from the machine's reply to `command`.
     std::string reply(std::string_view result) const;
@@ -51,7 +52,7 @@ class transaction {
   bool open_ = false;
   bool spoilt_ = false;  // a command was refused
   size_t bytes_ = 0;
-  bool returns_values_ = false;
+  bool returns_values_ = false, has_scripts_ = false;
   std::optional<bool> frees_;  // empty: there is no write
   frames commands_;
   required_rights needs_;

@@ -236,5 +236,16 @@ TEST_F(transactions, its_reads_do_not_take_the_room_of_its_writes) {
   EXPECT_TRUE(say(all + "GETDEL a\r\nEXISTS a\r\nEXEC\r\n").ends_with("x\r\n:0\r\n"));
 }
 
+class selecting : public testing::Test, protected served_connection {};
+
+TEST_F(selecting, in_a_transaction_lasts_only_if_that_runs) {
+  say("SET k 0\n");
+  for (const std::string lines : {"MULTI\nSELECT 1\nDISCARD\n", "MULTI\nSELECT 1\nGET\nEXEC\n",
+                                  "WATCH w\nINCR w\nMULTI\nSELECT 1\nEXEC\n"})
+    EXPECT_TRUE(say(lines + "GET k\n").ends_with("$1\r\n0\r\n")) << lines;
+  EXPECT_TRUE(say("MULTI\nSELECT 1\nSET k 1\nEXEC\nGET k\n").ends_with("$1\r\n1\r\n"));
+  EXPECT_TRUE(say("MULTI\nSELECT 0\nEXEC\nGET k\n").ends_with("$1\r\n0\r\n"));
+}
+
 }  // namespace
 }  // namespace troupe::redis

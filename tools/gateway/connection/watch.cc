@@ -13,6 +13,7 @@ std::string_view watch::add(std::string_view entry) {
   if (!refusal.empty()) return on_failure(), refusal;
   keys_ += parsed.count;
   asked_ = parsed.args.bytes();
+  db_ = parsed.db;
   token_bytes_ = kv::stamp_bytes;
   return {};
 }
@@ -27,9 +28,11 @@ std::string watch::on_tokens(std::string_view reply) {
   if (!reply.starts_with('$')) return on_failure(), std::string(reply);
   auto tokens = reply.substr(reply.find('\n') + 1);
   for (kv::arguments rest(asked_); !rest.done();) {
-    const std::string_view pair[] = {rest.take(), tokens.substr(0, token_bytes_)};
+    std::string token(tokens.substr(0, token_bytes_));
+    tokens.remove_prefix(token.size());
+    if (db_ != 0) token += static_cast<char>(db_);
+    const std::string_view pair[] = {rest.take(), token};
     kv::append_arguments(pair, guards_);
-    tokens.remove_prefix(pair[1].size());
   }
   asked_.clear();
   return std::string(resp::ok_reply);

@@ -42,6 +42,7 @@ class watch {
 
  private:
   std::string asked_;  // keys, as arguments
+  uint8_t db_ = 0;     // theirs
   size_t token_bytes_ = 0;
   std::string guards_;
   size_t keys_ = 0;

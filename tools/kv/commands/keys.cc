@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "tools/kv/engine/call.h"
+#include "tools/kv/engine/databases.h"
 #include "tools/resp/text.h"
 
 namespace troupe::kv {
@@ -27,12 +28,39 @@ std::string_view type_at(call& c, std::string_view key) {
 }
 void type(call& c) { c.reply.word(type_at(c, c[1])); }
 
-void dbsize(call& c) { c.reply.integer(static_cast<int64_t>(c.data().size())); }
+void dbsize(call& c) {
+  const auto& selected = c.data().selected();
+  c.reply.integer(
+      static_cast<int64_t>(selected ? c.data().size_of(selected->space) : c.data().size()));
+}
 
-void flushall(call& c) {
+void flush(call& c) {
   if (c.size() > 2 || (c.size() == 2 && !c.is(1, "sync") && !c.is(1, "async")))
     return c.reply.error(syntax_error);
-  c.data().clear();
+  if (c.name() == "flushall")
+    c.data().clear();
+  else if (!databases(c.data()).flush(c.ctx.db))
+    return c.reply.error("ERR too many calls of FLUSHDB since the last FLUSHALL");
+  c.ctx.changes_other_keys = c.ctx.version >= version_1;
+  c.reply.ok();
+}
+
+bool read_database(call& c, size_t i, uint8_t& db, std::string_view error = not_an_integer) {
+  int64_t n = 0;
+  if (!c.read(i, n, error)) return false;
+  db = static_cast<uint8_t>(n);
+  const int64_t count = c.ctx.version < version_1 ? 1 : database_count;
+  return (n >= 0 && n < count) || (c.reply.error(no_such_database), false);
+}
+
+void swapdb(call& c) {
+  int64_t n = 0;
+  uint8_t one = 0, other = 0;
+  if (!c.read(1, n, "ERR invalid first DB index") || !c.read(2, n, "ERR invalid second DB index") ||
+      !read_database(c, 1, one) || !read_database(c, 2, other))
+    return;
+  if (one != other) databases(c.data()).swap(one, other);
+  c.ctx.changes_other_keys = true;
   c.reply.ok();
 }
 
@@ -76,22 +104,42 @@ void renamenx(call& c) {
   if (rename(c, c[1], c[2])) c.reply.integer(1);
 }
 
-// COPY from to [DB 0] [REPLACE]
+constexpr std::string_view same_object = "ERR source and destination objects are the same";
+
+void move(call& c) {
+  uint8_t db = 0;
+  if (!read_database(c, 2, db)) return;
+  if (db == c.ctx.db) return c.reply.error(same_object);
+  const auto is_taken = [&] {
+    const selected_database target(c.data(), db);
+    return c.data().find(c[1]).has_value();
+  };
+  auto value = content_at(c, c[1]);
+  if (!value || is_taken()) return c.reply.integer(0);
+  c.data().forget(c[1]);
+  const selected_database target(c.data(), db);
+  put(c, c[1], *std::move(value));
+  c.ctx.changes_other_keys = true;
+  c.reply.integer(1);
+}
+
+// COPY from to [DB number] [REPLACE]
 void copy(call& c) {
   bool replace = false;
+  uint8_t db = c.ctx.db;
   for (size_t i = 3; i < c.size(); ++i) {
-    int64_t db = 0;
     if (c.is(i, "replace")) {
       replace = true;
     } else if (c.is(i, "db") && i + 1 < c.size()) {
-      if (!c.read(++i, db)) return;
-      if (db != 0) return c.reply.error("ERR DB index is out of range");
+      if (!read_database(c, ++i, db)) return;
     } else {
       return c.reply.error(syntax_error);
     }
   }
-  if (c[1] == c[2]) return c.reply.error("ERR source and destination objects are the same");
+  if (c[1] == c[2] && db == c.ctx.db) return c.reply.error(same_object);
   auto value = content_at(c, c[1]);
+  std::optional<selected_database> target;
+  if (db != c.ctx.db) target.emplace(c.data(), db), c.ctx.changes_other_keys = true;
   if (!value || (!replace && c.data().find(c[2]))) return c.reply.integer(0);
   if (value->type != value_type::string)
     value->bytes = std::string(mark_of(value->bytes)) +
@@ -154,7 +202,7 @@ void randomkey(call& c) {
   std::vector<std::string> some;
   bool wrapped = false, done = false;
   const auto take = [&](std::string_view key) {
-    done |= some.size() == window || (wrapped && database::hash_of(key) >= start);
+    done |= some.size() == window || (wrapped && database::hash_of(c.data().stored(key)) >= start);
     if (!done) some.emplace_back(key);
   };
   const auto go_on = [&] { return !done && some.size() < window; };
@@ -181,10 +229,10 @@ std::string_view encoding_of(call& c, const database::value& v) {
 
 // OBJECT ENCODING, and what monitors ask besides.
 void object(call& c) {
-  const auto found = c.size() == 3 ? c.data().find(c[2]) : std::nullopt;
   const bool known = c.is(1, "encoding") || c.is(1, "refcount") || c.is(1, "idletime");
   if (!known || c.size() != 3)
     return c.reply.error("ERR unknown subcommand or wrong number of arguments for 'object'");
+  const auto found = c.data().find(c[2]);
   if (!found) return c.reply.nil();
   if (c.is(1, "encoding")) return c.reply.bulk(encoding_of(c, *found));
   if (c.is(1, "refcount")) return c.reply.integer(1);
@@ -229,8 +277,12 @@ constexpr command table[] = {
     {{"touch", -2, reads | fast, all_keys}, exists, bounded_number},
     {{"type", 2, reads | fast, one_key}, type, bounded_number},
     {{"dbsize", 1, reads | fast}, dbsize, bounded_number},
-    {{"flushall", -1, writes | dangerous}, flushall, frees},
-    {{"flushdb", -1, writes | dangerous}, flushall, frees},
+    {{"flushall", -1, writes | dangerous}, flush, frees},
+    {{"flushdb", -1, writes | dangerous}, flush, frees},
+    {{"swapdb", 3, writes | fast | in("dangerous")}, swapdb, {.since = 1, .frees = true}},
+    {{"move", 3, writes | fast, one_key, key_use::read_and_write},
+     move,
+     {.since = 1, .frees = true}},
     {{"scan", -2, reads | slow}, scan},
     {{"rename", 3, writes | slow, two_keys, key_use::read_and_write, key_use::write},
      rename,

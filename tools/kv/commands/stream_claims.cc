@@ -234,10 +234,10 @@ constexpr command claim_commands[] = {
     {{"xpending", -3, reads_stream | in("slow"), one_key, key_use::read}, xpending, {.since = 1}},
     {{"xclaim", -6, writes_stream | in("fast"), one_key, key_use::write},
      xclaim,
-     {.since = 1, .returns_values = true, .uses_dates = true}},
+     {.since = 1, .returns_values = true, .frees = true, .uses_dates = true}},
     {{"xautoclaim", -6, writes_stream | in("fast"), one_key, key_use::write},
      xautoclaim,
-     {.since = 1, .returns_values = true}},
+     {.since = 1, .returns_values = true, .frees = true}},
 };
 const registration of_stream_claims{claim_commands};
 

@@ -1,9 +1,11 @@
-// XREAD and XREADGROUP. With nothing to return their reply is nil; they never wait by themselves.
+// XREAD and XREADGROUP. With nothing to return their reply is nil, and a client with BLOCK waits.
 #include "tools/kv/commands/stream_reads.h"
 
+#include <algorithm>
 #include <map>
 
 #include "tools/kv/commands/stream_words.h"
+#include "tools/resp/text.h"
 
 namespace troupe::kv {
 namespace {
@@ -80,6 +82,16 @@ void end_streams(call& c, uint64_t count) {
   count == 0 ? c.reply.nil_array() : c.reply.begin_at(0, group::keyed, count);
 }
 
+// `$` stays the id that it was when the client began to wait.
+void fix_ids(call& c, const stream_read& r) {
+  append_arguments(c.all().first(r.sources.front().id_at), c.ctx.next_ask);
+  for (const auto& from : r.sources) {
+    const auto id = from.after.value_or(stream_id()).text();
+    const std::string_view word[] = {id};
+    append_arguments(word, c.ctx.next_ask);
+  }
+}
+
 void xread(call& c) {
   const auto r = read_stream_words(c);
   if (!r) return;
@@ -94,6 +106,9 @@ void xread(call& c) {
     ++count;
   }
   end_streams(c, count);
+  if (c.ctx.waiting == nullptr) return;
+  // A client that waits is answered from the log.
+  count == 0 ? fix_ids(c, *r) : void(c.reply.may_return(c.reply.mark()));
 }
 
 // -- groups ---------------------------------------------------------------------------------------
@@ -194,13 +209,23 @@ void xreadgroup(call& c) {
   if (r && is_name(c, r->group_at + 1)) group_read(c, *r).run();
 }
 
+void find_timeout(words args, traits& is) {
+  const size_t end = std::min<size_t>(streams_at(args), INT8_MAX);
+  for (size_t i = 1; i + 1 < end; i += same_word(args[i], "group") ? 3 : 1)
+    if (same_word(args[i], "block")) is.timeout = static_cast<int8_t>(i + 1);
+  is.timeout_in_ms = true;
+}
+
 constexpr uint32_t may_wait = in("slow") | in("blocking");
 
+// Consumers must be able to drain a full store.
 constexpr command read_commands[] = {
-    {{"xread", -4, reads_stream | may_wait, {.streams = true}, key_use::read}, xread, {.since = 1}},
+    {{"xread", -4, reads_stream | may_wait, {.streams = true}, key_use::read},
+     xread,
+     {.since = 1, .refine = find_timeout}},
     {{"xreadgroup", -7, writes_stream | may_wait, {.streams = true}, key_use::read},
      xreadgroup,
-     {.since = 1, .returns_values = true}},
+     {.since = 1, .returns_values = true, .frees = true, .refine = find_timeout}},
 };
 const registration of_stream_reads{read_commands};
 

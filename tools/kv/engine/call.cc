@@ -5,6 +5,9 @@
 
 #include <xxhash.h>
 
+#include "absl/cleanup/cleanup.h"
+#include "tools/kv/engine/databases.h"
+#include "tools/kv/engine/notifications.h"
 #include "tools/kv/types/dictionary.h"
 #include "tools/kv/types/glob.h"
 #include "tools/kv/types/numbers.h"
@@ -24,7 +27,19 @@ void execute(context& c, const invocation& i, reply_builder& reply) {
   if (!i.what->fits(i.args.size())) return now.wrong_number();
   if (!std::ranges::all_of(i.args, fits) && !each_key(*i.what, i.args, key_fits))
     return reply.error(key_too_long);
-  i.what->run.in_machine(now);
+  std::optional<selected_database> selected;
+  // A command may run others; only its own event counts.
+  const bool is_outermost = !c.data->selected();
+  if (c.version >= version_1) selected.emplace(*c.data, c.db);
+  if (c.notifications != 0 && is_outermost) {
+    std::vector<key_change> journal;
+    c.data->record_in(&journal);
+    const absl::Cleanup end = [&c] { c.data->record_in(nullptr); };
+    i.what->run.in_machine(now);
+    notify_changes(c, i, journal);
+  } else {
+    i.what->run.in_machine(now);
+  }
   c.data->costs().end_command();
 }
 
@@ -98,8 +113,11 @@ uint64_t call::scan(uint64_t cursor, uint64_t count, std::optional<std::string_v
                     absl::FunctionRef<bool()> go_on) {
   // A store on disk looks through its unwritten changes first.
   charge(50'000);
+  const auto selected = data().selected();
   const auto visit_matching = [&](std::string_view key) {
     data().costs().charge_access(key.size());
+    if (selected && space_of(key) != selected->space) return;
+    if (selected) key = without_prefix(key);
     if (!pattern || matches(*pattern, key)) visit(key);
   };
   return data().scan(cursor, count, visit_matching, go_on);

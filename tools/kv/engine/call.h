@@ -72,7 +72,7 @@ class call {
   uint64_t free(std::string_view key, const Collection& c) const {
     const uint64_t size = c.size();
     if (ctx.waiting == nullptr || size == 0) return size;
-    return size - std::min(size, ctx.waiting->before(ctx.client, Collection::type, key));
+    return size - std::min(size, ctx.waiting->before(ctx.client, Collection::type, {ctx.db, key}));
   }
   // Without entries, the key is removed.
   template <class Collection>
@@ -123,7 +123,8 @@ template <class Collection>
 std::optional<Collection> call::open(std::string_view key) {
   const auto found = data().find(key);
   const bool other = found && found->type != Collection::type;
-  if (other && (ctx.waiting == nullptr || !ctx.waiting->has(ctx.client, Collection::type, key)))
+  if (other &&
+      (ctx.waiting == nullptr || !ctx.waiting->has(ctx.client, Collection::type, {ctx.db, key})))
     return reply.error(wrong_type), std::nullopt;
   auto roots = found && !other ? roots_of(data().read(*found)) : std::string_view();
   return std::optional<Collection>(std::in_place, data().collections(), roots);

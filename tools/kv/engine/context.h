@@ -5,6 +5,7 @@
 
 #include "proto/machine_entries.h"
 #include "tools/kv/engine/lines.h"
+#include "tools/kv/engine/message_feed.h"
 #include "tools/kv/store/store.h"
 
 namespace troupe::kv {
@@ -36,6 +37,15 @@ struct context {
   // Not null: the client waits if it gets nothing, and has this number.
   const lines* waiting = nullptr;
   uint64_t client = 0;
+  std::string next_ask = {};  // not empty: the words, as arguments, with which it waits from now on
+  bool changes_other_keys = false;  // the command wrote keys that it does not name in its database
+
+  uint8_t db = 0;
+  const channels* subscribed = nullptr;
+  // These differ between nodes, so they must not change a reply, a charge or the state.
+  bool has_subscribers = false;
+  uint32_t notifications = 0;
+  std::vector<message> published = {};
 };
 
 }  // namespace troupe::kv

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tools/kv/engine/databases.h"
+#include "tools/kv/engine/evaluator.h"
 #include "tools/kv/engine/guards.h"
 #include "tools/kv/types/sorted_set.h"
 #include "tools/kv/types/types.h"
@@ -15,8 +17,9 @@ constexpr size_t most_dismissed = 1000;
 // The pause between two removals of garbage when nobody sends a command.
 constexpr uint64_t removal_pause_ms = 10;
 
-// Commands that may put elements into lists and sorted sets.
-constexpr uint32_t may_fill = in("list") | in("sortedset") | in("keyspace");
+// Commands that may put elements where clients wait.
+constexpr uint32_t may_fill =
+    in("list") | in("sortedset") | in("geo") | in("stream") | in("keyspace");
 
 // A pipeline stops when it has added so many bytes. The machine on RocksDB keeps all changes of an
 // entry in memory, and a short command may make a long value.
@@ -35,7 +38,8 @@ constexpr std::string_view too_long_to_keep =
 bool is_clients_write(const entry& e) {
   if (e.what == op::wait) return (e.flags & asked_before) == 0;
   return is_write(e.what) && e.what != op::transact && e.what != op::pipeline &&
-         e.what != op::leave && e.what != op::watch && e.what != op::limits;
+         e.what != op::leave && e.what != op::watch && e.what != op::limits &&
+         e.what != op::subscribers;
 }
 
 bool is_words(op what) { return what == op::call || what == op::ask || what == op::wait; }
@@ -48,29 +52,48 @@ bool has_short_reply(op what) {
 
 }  // namespace
 
-engine::engine(store& data, engine_state& state, std::shared_ptr<memory_gauge> gauge)
-    : data_(data), state_(state), gauge_(std::move(gauge)) {
-  show(/*all=*/true);
+engine::engine(store& data, engine_state& state, std::shared_ptr<memory_gauge> gauge, services with)
+    : data_(data), state_(state), gauge_(std::move(gauge)), with_(std::move(with)) {
+  on_restored();
 }
 
-void engine::show(bool all) {
+void engine::on_restored() {
+  show();
+  if (gauge_) gauge_->show(state_.limits);
+  if (with_.feed) with_.feed->add_gap();
+}
+
+void engine::show() {
   if (!gauge_) return;
   gauge_->show({data_.used(), executor_.evicted(), state_.limits.effective(), context_.version});
-  if (all) gauge_->show(state_.limits);
 }
 
 void engine::set_time(log_time now) {
   data_.set_time(now);
+  listen();
   executor_.collect_garbage();
+  pass_on_messages();
+  state_.subscribed.set_time(data_.time());
   state_.waiting.set_time(data_.time(), most_dismissed);
   if (!state_.waiting.empty()) invite();
 }
 
 log_time engine::due() const {
-  const auto next = data_.next_expiry(), now = data_.time(), of_lines = state_.waiting.due();
+  const auto next = data_.next_expiry(), now = data_.time();
   const bool removes = (next && next < now) || executor_.has_garbage();
-  const auto of_data = removes ? now + removal_pause_ms : next ? next.next() : next;
-  return !of_lines || (of_data && of_data < of_lines) ? of_data : of_lines;
+  auto first = removes ? now + removal_pause_ms : next ? next.next() : next;
+  for (const auto other : {state_.waiting.due(), state_.subscribed.due()})
+    if (other && (!first || other < first)) first = other;
+  return first;
+}
+
+void engine::listen() {
+  context_.has_subscribers = with_.feed && with_.feed->has_subscribers;
+  context_.notifications = context_.has_subscribers ? with_.feed->notifications.load() : 0;
+}
+
+void engine::pass_on_messages() {
+  if (!context_.published.empty()) with_.feed->add(context_.published);
 }
 
 // -- entries --------------------------------------------------------------------------------------
@@ -80,6 +103,7 @@ void engine::apply(log_index at, std::string_view bytes, frames& results) {
   context_.random = rng(at.value);
   context_.clock = {};
   in_log_ = true;
+  listen();
   // Until somebody watches, a write need not hash its key again.
   if (!observes_ && !state_.watched.empty()) {
     observes_ = true;
@@ -98,6 +122,7 @@ void engine::apply(log_index at, std::string_view bytes, frames& results) {
     e.sequence == 0 ? run(e, {}) : run_once(e, {});
   results.add(reply_.bytes());
   reply_.begin_reply({});
+  pass_on_messages();
   if (!state_.waiting.empty()) invite();
 }
 
@@ -107,6 +132,8 @@ void engine::query(std::string_view question, frames& results) {
   entry e;
   if (const auto fault = parse(question, e); !fault.empty())
     reply_.error(fault);
+  else if (is_too_new_to_ask(e))
+    reply_.error(needs_version);
   else if (is_write(e.what))
     reply_.error("ERR malformed query: a write is not a query");
   else
@@ -117,7 +144,12 @@ void engine::query(std::string_view question, frames& results) {
 
 bool engine::is_too_new(const entry& e) const {
   return context_.version < version_1 &&
-         (e.time_offset != 0 || e.what == op::watch || e.what == op::limits);
+         (e.time_offset != 0 || e.db != 0 || (is_write(e.what) && e.what >= op::watch) ||
+          e.what >= op::read_script);
+}
+
+bool engine::is_too_new_to_ask(const entry& query) const {
+  return context_.version < version_1 && (query.db != 0 || query.what == op::read_script);
 }
 
 void engine::run_once(const entry& e, bounds b) {
@@ -135,8 +167,8 @@ void engine::run_once(const entry& e, bounds b) {
     context_.data->costs().hold(session_undo_->back().answer.size() + 2 * sessions::overhead);
   }
   run(e, b);
-  // There may be room when it is sent again.
-  if (reply_.status() == errc::out_of_memory)
+  // It may succeed when it is sent again.
+  if (reply_.status() == errc::out_of_memory || reply_.status() == errc::conflict)
     return known != nullptr ? void() : state_.known.keep(e.session, 0, {});
   const bool too_long = e.what == op::transact && reply_.bytes().size() > max_old_value_bytes;
   state_.known.keep(e.session, e.sequence, too_long ? too_long_to_keep : reply_.bytes());
@@ -164,7 +196,18 @@ void engine::run(const entry& e, bounds b) {
       return reply_.bulk(state_.known.open());
     case op::limits:
       state_.limits.apply(e.args) ? reply_.ok() : reply_.error(malformed);
-      return show(/*all=*/true);
+      return gauge_ ? gauge_->show(state_.limits) : void();
+    case op::subscribers:
+      return reply_.integer(
+          static_cast<int64_t>(context_.index.value) *
+          (state_.subscribed.declare(e.args, e.flags == complete, data_.time()) ? 1 : -1));
+    case op::script:
+    case op::read_script:
+      return answer_script(e);
+    case op::effects:
+      return repeat_effects(e);
+    case op::keyspace:
+      return tell_keyspace();
     case op::expiring:
       return reply_.integer(static_cast<int64_t>(data_.expiring()));
     case op::busiest:
@@ -180,13 +223,19 @@ void engine::run_command(const entry& e) {
   if (waits && (e.flags & asked_before) == 0) state_.waiting.leave(client);
   const invocation i = decoder_.decode(e);
   const command* c = i.what;
-  if (c == nullptr || c->run.in_machine == nullptr || c->writes() != is_write(e.what) ||
-      (waits && c->is.timeout == 0))
+  if (c == nullptr || c->run.in_machine == nullptr ||
+      (waits ? !c->is_in(in("blocking")) : c->writes() != is_write(e.what)))
     return reply_.error(unknown_operation);
   // In the log, the reply is that of a member that lacks the command.
   if (as_words && context_.version.value < (has_opcode(*c) ? 1 : c->is.since))
     return reply_.error(in_log_ ? unknown_operation : needs_version);
+  // Its gateway was behind, and may have meant FLUSHDB.
+  if (e.what == op::flush_all && context_.version >= version_1 &&
+      context_.data->prefixed().keys != 0)
+    return reply_.error("BUSY this node is catching up; nothing happened, try again");
   busiest_.see(i);
+  const slow_log::timer timer(with_.slow.get(), i.args, i.args.size() <= c->is.bounded_up_to);
+  context_.db = e.db;
   context_.time_offset = e.time_offset;
   context_.waiting = waits ? &state_.waiting : nullptr;
   context_.client = client;
@@ -194,8 +243,73 @@ void engine::run_command(const entry& e) {
   // Commands with an op check the length by themselves.
   if (as_words && reply_.full()) reply_.too_long();
   if (waits) wait(client, i);
-  if (!state_.waiting.empty() && as_words && c->writes() && c->is_in(may_fill))
-    each_key(*c, i.args, [&](size_t at, key_use) { return state_.waiting.note(i.args[at]), true; });
+  if (std::exchange(context_.changes_other_keys, false)) state_.waiting.note_all();
+  // Readers of a stream would invite each other for ever.
+  const bool only_takes = c->is_in(in("stream")) && c->is_in(in("blocking"));
+  // Those of a group learn that their stream is gone.
+  const bool deletes = e.what == op::del && context_.version >= version_1;
+  if (!state_.waiting.empty() && (as_words || deletes) && c->writes() && c->is_in(may_fill) &&
+      !only_takes)
+    each_key(*c, i.args, [&](size_t at, key_use) {
+      return state_.waiting.note({e.db, i.args[at]}), true;
+    });
+}
+
+// Only for INFO.
+void engine::tell_keyspace() {
+  if (in_log_) return reply_.error(malformed);
+  const databases all(data_);
+  for (uint8_t db = 0; db < database_count; ++db) {
+    const key_space space = all.space(db);
+    const int64_t plain = static_cast<int64_t>(data_.expiring()) - data_.prefixed().expiring;
+    reply_.integer(static_cast<int64_t>(data_.size_of(space)));
+    reply_.integer(data_.prefixed(space).expiring + (space == key_space() ? plain : 0));
+  }
+  reply_.begin_at(0, group::array, uint64_t{2} * database_count);
+}
+
+// -- scripts --------------------------------------------------------------------------------------
+
+void engine::evaluate(troupe::machine::moment now, frames_view entries, frames& replacements) {
+  if (context_.version < version_1) return replacements.add_all(entries);
+  context_.clock = {};
+  context_.time_offset = now.offset.count();
+  evaluator scripts(with_, state_, context_, now.time);
+  for (const auto bytes : entries) scripts.add(bytes, replacements);
+}
+
+// No replica runs a script that has come into the log.
+void engine::answer_script(const entry& e) {
+  if (in_log_) return reply_.error(script_conflict);
+  context_.time_offset = e.time_offset;
+  reply_.append(evaluator(with_, state_, context_, data_.time()).answer(e));
+}
+
+void engine::repeat_effects(entry e) {
+  if (e.flags == postponed) return reply_.error(script_conflict);
+  const auto result = e.args.take();
+  auto seed = static_cast<uint64_t>(e.args.take_number());
+  if (!reply_.may_return(result.size())) return;
+  const auto repeat_all = [&] {
+    while (!e.args.done()) {
+      entry part;
+      if (!parse(e.args.take(), part).empty() || (part.what != op::call && part.what != op::ask))
+        return reply_.error(script_conflict), false;
+      part.time_offset = e.time_offset;
+      context_.random = rng(seed++);
+      reply_.begin_reply(bounds_in_script);
+      run_command(part);
+      if (hash_of_reply(reply_.bytes()) != e.args.take_number())
+        return reply_.error(script_conflict), false;
+    }
+    return true;
+  };
+  if (executor_.atomically(repeat_all, reply_)) {
+    reply_.begin_reply(bounds_in_script);
+    reply_.append(result);
+  } else if (reply_.status() == errc::out_of_memory) {
+    reply_.error(out_of_memory);
+  }
 }
 
 // -- clients that wait ----------------------------------------------------------------------------
@@ -203,12 +317,16 @@ void engine::run_command(const entry& e) {
 // The client waits from now on if it got nothing. Any other reply is what it waited for.
 void engine::wait(uint64_t client, const invocation& i) {
   lines& all = state_.waiting;
+  const auto next_ask = std::exchange(context_.next_ask, {});
   if (!reply_.is_nil() && reply_.status() != errc::returns_too_much) return all.leave(client);
+  if (reply_.is_nil()) reply_.append(next_ask);
   if (all.stay(client, data_.time())) return;
-  const auto type = i.what->is_in(in("list")) ? value_type::list : value_type::sorted_set;
+  const auto type = i.what->is_in(in("list"))     ? value_type::list
+                    : i.what->is_in(in("stream")) ? value_type::stream
+                                                  : value_type::sorted_set;
   std::vector<std::string> names;
   each_key(*i.what, i.args, [&](size_t at, key_use use) {
-    if (use == key_use::read_and_write) names.push_back(lines::name_of(type, i.args[at]));
+    if (use != key_use::write) names.push_back(lines::name_of(type, {context_.db, i.args[at]}));
     return true;
   });
   if (!all.enter(client, context_.index, data_.time(), std::move(names)))
@@ -216,8 +334,10 @@ void engine::wait(uint64_t client, const invocation& i) {
 }
 
 void engine::invite() {
-  state_.waiting.invite(data_.time(), [this](value_type type, std::string_view key) -> uint64_t {
-    const auto found = data_.find(key);
+  state_.waiting.invite(data_.time(), [this](value_type type, auto at) -> uint64_t {
+    std::optional<selected_database> selected;
+    if (context_.version >= version_1) selected.emplace(data_, at.db);
+    const auto found = data_.find(at.key);
     if (!found || found->type != type) return 0;
     auto roots = roots_of(data_.read(*found));
     return type == value_type::list ? list(data_.collections(), roots).size()
@@ -230,13 +350,15 @@ void engine::invite() {
 // The tokens of all keys, as one string.
 void engine::watch(entry e) {
   busiest_.see("watch", arguments(e.args).take());
+  std::optional<selected_database> selected;
+  if (e.what == op::watch) selected.emplace(data_, e.db);
   std::string tokens;
   while (!e.args.done()) {
     const auto key = e.args.take();
-    tokens +=
-        e.what == op::fingerprints
-            ? fingerprint_of(*context_.data, key)
-            : stamp_of(data_, key, state_.watched.watch(database::hash_of(key), context_.index));
+    const auto watch_key = [&] {
+      return state_.watched.watch(database::hash_of(data_.stored(key)), context_.index);
+    };
+    tokens += selected ? stamp_of(data_, key, watch_key()) : fingerprint_of(*context_.data, key);
   }
   reply_.bulk(tokens);
 }
@@ -247,7 +369,7 @@ void engine::guarded(entry e) {
   entry query;
   if (const auto fault = parse(e.args.take(), query); !fault.empty()) return reply_.error(fault);
   if (query.what == op::guarded || is_write(query.what)) return reply_.error(malformed);
-  run(query, {reply_.most()});
+  is_too_new_to_ask(query) ? reply_.error(needs_version) : run(query, {reply_.most()});
   reply_.insert(0, held ? "+" : "-");
 }
 
@@ -272,7 +394,8 @@ void engine::run_part(const entry& whole, std::string_view bytes, size_t room, b
   if (!fault.empty()) return reply_.error(fault);
   if (is_too_new(part)) return reply_.error(unknown_operation);
   const bool stands_alone = part.what == op::wait || part.what == op::leave ||
-                            part.what == op::watch || part.what == op::limits;
+                            part.what == op::watch || part.what == op::limits ||
+                            part.what == op::subscribers;
   if (part.what == op::transact || part.what == op::pipeline ||
       (stands_alone && context_.version >= version_1))
     return reply_.error(malformed);
@@ -303,7 +426,7 @@ void engine::transact(entry e) {
       const bool too_long = replies.bytes().size() + reply_.bytes().size() > max_reply_bytes;
       if (undoes && (status == errc::no_room || status == errc::reply_too_long || too_long))
         return reply_.error(transaction_too_long), false;
-      if (status == errc::no_room && !wrote) return false;
+      if (status == errc::conflict || (status == errc::no_room && !wrote)) return false;
       room -= std::min(room, reply_.bytes().size());
       replies.add(reply_.bytes());
     }
@@ -323,7 +446,7 @@ void engine::transact(entry e) {
 }
 
 // How many of the commands happened, as an integer, and their replies as frames. The gateway sends
-// the others again.
+// the others again, and a last one whose reply is script_conflict.
 void engine::pipeline(entry e) {
   size_t room = std::min(static_cast<size_t>(e.args.take_number()), max_reply_bytes);
   const uint64_t enough = data_.added() + most_added;
@@ -338,6 +461,7 @@ void engine::pipeline(entry e) {
     if (reply_.status() == errc::no_room && static_cast<op>(part[0]) != op::in_session) break;
     room -= std::min(room, reply_.bytes().size());
     replies.add(reply_.bytes());
+    if (reply_.status() == errc::conflict) break;
   }
   reply_.begin_reply({});
   reply_.integer(replies.size());

@@ -15,6 +15,7 @@
 #include "proto/frames.h"
 #include "tools/kv/engine/busiest.h"
 #include "tools/kv/engine/executor.h"
+#include "tools/kv/engine/services.h"
 #include "tools/kv/engine/state.h"
 #include "tools/kv/format/opcodes.h"
 
@@ -23,16 +24,19 @@ namespace troupe::kv {
 class engine {
  public:
   // `data` and `state` outlive this object. `gauge` may be null.
-  engine(store& data, engine_state& state, std::shared_ptr<memory_gauge> gauge);
+  engine(store& data, engine_state& state, std::shared_ptr<memory_gauge> gauge, services with);
 
   // Each runs one entry or one question and adds one result. `at`: the entry's index.
   void apply(log_index at, std::string_view bytes, frames& results);
   void query(std::string_view question, frames& results);
-  // Updates the gauge. `all`: the state was replaced.
-  void show(bool all = false);
+  // Updates the gauge.
+  void show();
+  // The state was replaced.
+  void on_restored();
 
   // troupe::machine describes these.
   void set_version(machine_version now) { context_.version = now, show(); }
+  void evaluate(troupe::machine::moment now, frames_view entries, frames& replacements);
   void set_time(log_time now);
   log_time due() const;
   void set_clock(log_time now) { clock_ = now; }
@@ -46,6 +50,9 @@ class engine {
   void run(const entry& e, bounds b);
   void run_command(const entry& e);
   void run_part(const entry& whole, std::string_view bytes, size_t room, bool& writes);
+  void repeat_effects(entry e);
+  void answer_script(const entry& e);
+  void tell_keyspace();
   void transact(entry e);
   void pipeline(entry e);
   void watch(entry e);
@@ -53,13 +60,17 @@ class engine {
   void tell_busiest(entry e);
 
   bool is_too_new(const entry& e) const;
+  bool is_too_new_to_ask(const entry& query) const;
   void wait(uint64_t client, const invocation& i);
   void invite();
+  void listen();
+  void pass_on_messages();
 
   store& data_;
   engine_state& state_;
   const std::shared_ptr<memory_gauge> gauge_;
-  context context_;
+  const services with_;
+  context context_{.subscribed = &state_.subscribed};
   executor executor_{data_, state_.limits, context_};
   decoder decoder_;
   reply_builder reply_;

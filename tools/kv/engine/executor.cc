@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
+#include "tools/kv/engine/databases.h"
+#include "tools/kv/engine/notifications.h"
 #include "tools/kv/store/memory/memory_pages.h"
 
 namespace troupe::kv {
 namespace {
 
-// Units of work for each byte of the budget.
-constexpr uint64_t work_per_byte = 8;
 // Keys and pages that are removed at once: more would hold up the commands.
 constexpr size_t most_removed = 1000, most_expired = 1 << 16;
 // Bytes that are freed at once below the quota.
@@ -22,7 +22,7 @@ uint64_t eviction_goal(const node_limits& l) { return l.maxmemory - l.maxmemory 
 }  // namespace
 
 void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
-  const bool grows = i.what->writes() && !i.what->is.frees;
+  const bool grows = i.what->is_in(in("write")) && !i.what->is.frees;
   if (context_.data == &buffer_) {
     grows_ |= grows;
     return execute(context_, i, reply);
@@ -41,7 +41,7 @@ void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
 }
 
 bool executor::atomically(absl::FunctionRef<bool()> commands, reply_builder& reply) {
-  if (context_.version < version_1) return commands();
+  if (context_.version < version_1 || context_.data == &buffer_) return commands();
   const bool full = over_quota() && !make_room();
   const uint64_t pages_before = data_.collections().pages_added();
   grows_ = false;
@@ -59,7 +59,9 @@ bool executor::buffered(absl::FunctionRef<bool()> commands, reply_builder& reply
   const uint64_t budget = limits_.effective().command_budget;
   buffer_.begin(work_per_byte * budget, budget);
   context_.data = &buffer_;
-  const absl::Cleanup end = [this] {
+  size_t published = context_.published.size();
+  const absl::Cleanup end = [this, &published] {
+    context_.published.resize(published);
     work_ += buffer_.costs().work();
     buffer_.discard();
     context_.data = &data_;
@@ -70,6 +72,7 @@ bool executor::buffered(absl::FunctionRef<bool()> commands, reply_builder& reply
     return reply.error(over_budget), false;
   }
   buffer_.commit();
+  published = context_.published.size();
   return true;
 }
 
@@ -86,9 +89,13 @@ bool executor::make_room() {
   const node_limits& limits = limits_.effective();
   const uint64_t before = data_.used(), goal = eviction_goal(limits);
   const auto most = [&] { return over_quota() ? limits.command_budget : most_ahead; };
+  constexpr int most_sweeps = 16;
+  int sweeps = 0;
   while (data_.used() > goal && data_.used() + most() > before) {
-    if (has_garbage())
+    if (has_dropped_pages())
       remove_dropped(most_removed);
+    else if (has_flushed_keys() && sweeps++ < most_sweeps)
+      databases(data_).remove_flushed(most_removed);
     else if (evict_some() == 0)
       return !over_quota();
   }
@@ -99,7 +106,9 @@ size_t executor::evict_some() {
   constexpr size_t at_once = 16;
   const node_limits& limits = limits_.effective();
   std::vector<std::string> keys;
-  const auto take = [&](std::string_view key) { keys.emplace_back(key); };
+  const auto take = [&](std::string_view key) {
+    if (!databases::is_directory(key)) keys.emplace_back(key);
+  };
   if (limits.policy == eviction::volatile_ttl) keys = data_.first_to_expire(at_once);
   if (limits.policy == eviction::allkeys_random)
     for (const uint64_t from : {context_.random.below(database::hash_limit), uint64_t{0}})
@@ -107,8 +116,9 @@ size_t executor::evict_some() {
   size_t count = 0;
   for (const auto& key : keys) {
     data_.erase(key);
+    notify_removal('e', "evicted", key);
     ++count;
-    if (data_.used() <= eviction_goal(limits) || has_garbage()) break;
+    if (data_.used() <= eviction_goal(limits) || has_dropped_pages()) break;
   }
   evicted_ += count;
   return count;
@@ -129,11 +139,29 @@ void executor::pay_for_pages(uint64_t added_before) {
 // One batch may add more keys that expire than most_removed.
 void executor::collect_garbage() {
   const size_t share = context_.version < version_1 ? 0 : data_.expiring() / 32;
-  data_.remove_expired(std::clamp(share, most_removed, most_expired));
+  const size_t most = std::clamp(share, most_removed, most_expired);
+  if (notifies(context_, 'x') && data_.next_expiry() < data_.time())
+    for (const auto& key : data_.first_to_expire(most)) {
+      if (data_.find(key)) break;
+      notify_removal('x', "expired", key);
+    }
+  data_.remove_expired(most);
+  if (has_flushed_keys()) databases(data_).remove_flushed(4 * most_removed);
   remove_dropped(most_removed);
 }
 
-bool executor::has_garbage() const {
+void executor::notify_removal(char letter, std::string_view event, std::string_view stored) {
+  if (!notifies(context_, letter)) return;
+  if (const auto db = databases(data_).owner_of(stored))
+    notify(context_, letter, event, *db, without_prefix(stored));
+}
+
+bool executor::has_flushed_keys() const {
+  return context_.version >= version_1 && data_.prefixed().keys != 0 &&
+         databases(data_).flushed_keys() != 0;
+}
+
+bool executor::has_dropped_pages() const {
   return data_.has_collections() && data_.collections().has_dropped();
 }
 

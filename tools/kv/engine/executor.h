@@ -23,12 +23,13 @@ class executor {
   // `in_log`: every replica runs it.
   void run(const invocation& i, reply_builder& reply, bool in_log);
   // Calls `commands`, which runs some, and keeps their changes if it returns true. Returns whether
-  // they were kept; if a limit prevented that, `reply` says so.
+  // they were kept; if a limit prevented that, `reply` says so. Inside another such call, that one
+  // decides.
   bool atomically(absl::FunctionRef<bool()> commands, reply_builder& reply);
 
   // Removes some of what has expired or was dropped.
   void collect_garbage();
-  bool has_garbage() const;
+  bool has_garbage() const { return has_dropped_pages() || has_flushed_keys(); }
 
   // Grows by the work of each command (meter.h).
   uint64_t work() const { return work_; }
@@ -39,6 +40,9 @@ class executor {
   bool over_quota() const;
   bool make_room();
   size_t evict_some();
+  bool has_dropped_pages() const;
+  bool has_flushed_keys() const;
+  void notify_removal(char letter, std::string_view event, std::string_view stored);
   void remove_dropped(size_t most);
   void pay_for_pages(uint64_t added_before);
 

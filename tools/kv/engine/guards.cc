@@ -2,6 +2,7 @@
 
 #include <xxhash.h>
 
+#include "tools/kv/engine/databases.h"
 #include "tools/kv/types/collection.h"
 
 namespace troupe::kv {
@@ -25,9 +26,12 @@ std::string stamp_of(database& data, std::string_view key, log_index changed) {
 
 bool hold(database& data, const watches& watched, std::string_view guards) {
   const auto holds = [&](std::string_view key, std::string_view token) {
-    if (token.size() != stamp_bytes) return token == fingerprint_of(data, key);
-    const auto* record = watched.find(database::hash_of(key));
-    return record != nullptr && token == stamp_of(data, key, record->changed);
+    const bool names_database = token.size() == stamp_bytes + 1;
+    if (token.size() != stamp_bytes && !names_database) return token == fingerprint_of(data, key);
+    const selected_database selected(data,
+                                     names_database ? token.back() & (database_count - 1) : 0);
+    const auto* record = watched.find(database::hash_of(data.stored(key)));
+    return record != nullptr && token.starts_with(stamp_of(data, key, record->changed));
   };
   std::string_view key, token;
   for (arguments rest(guards); !rest.done();)

@@ -1,7 +1,7 @@
 // For clients that watch keys: what a key is now, and whether keys still are that.
 //
 // Guards are bytes: for each key, the key and its token as arguments of entry.h. A token is a stamp
-// or, from a cluster of version 0, a fingerprint.
+// or, from a cluster of version 0, a fingerprint. The number of any database but 0 follows a stamp.
 #pragma once
 
 #include <string>

@@ -14,15 +14,20 @@ constexpr uint64_t long_wait_ms = 600'000;
 // So many of one line are invited at a time. Each that leaves makes room for the next.
 constexpr uint64_t most_at_once = 1000;
 
-constexpr value_type awaited_types[] = {value_type::list, value_type::sorted_set};
+constexpr value_type awaited_types[] = {value_type::list, value_type::sorted_set,
+                                        value_type::stream};
+
+// The first byte of a line's name has its database and its type.
+constexpr int type_bits = 4;
+value_type type_in(std::string_view name) { return value_type(name[0] & ((1 << type_bits) - 1)); }
 
 }  // namespace
 
-std::string lines::name_of(value_type type, std::string_view key) {
-  return std::string(1, static_cast<char>(type)).append(key);
+std::string lines::name_of(value_type type, key_in_database key) {
+  return std::string(1, static_cast<char>(key.db << type_bits | int(type))).append(key.key);
 }
 
-uint64_t lines::before(uint64_t client, value_type type, std::string_view key) const {
+uint64_t lines::before(uint64_t client, value_type type, key_in_database key) const {
   const auto found = lines_.find(name_of(type, key));
   if (found == lines_.end()) return 0;
   const auto own = places_.find(client);
@@ -31,7 +36,7 @@ uint64_t lines::before(uint64_t client, value_type type, std::string_view key) c
   return std::ranges::lower_bound(all, standing{own->second.since, client}) - all.begin();
 }
 
-bool lines::has(uint64_t client, value_type type, std::string_view key) const {
+bool lines::has(uint64_t client, value_type type, key_in_database key) const {
   const auto own = places_.find(client);
   return own != places_.end() && std::ranges::count(own->second.names, name_of(type, key)) != 0;
 }
@@ -79,7 +84,7 @@ void lines::leave(uint64_t client) {
       all.erase(at);
     if (all.empty())
       lines_.erase(found);
-    else
+    else if (type_in(name) != value_type::stream)
       noted_.insert(name);
   }
   times_.erase({p.until, client});
@@ -103,19 +108,27 @@ void lines::wait_until(log_time until, uint64_t client, place& p) {
 
 // -- invitations ----------------------------------------------------------------------------------
 
-void lines::note(std::string_view key) {
+void lines::note_all() {
+  for (const auto& [name, all] : lines_) noted_.insert(name);
+}
+
+void lines::note(key_in_database key) {
   for (const auto type : awaited_types)
     if (auto name = name_of(type, key); lines_.contains(name)) noted_.insert(std::move(name));
 }
 
 void lines::invite(log_time now,
-                   absl::FunctionRef<uint64_t(value_type type, std::string_view key)> elements) {
+                   absl::FunctionRef<uint64_t(value_type type, key_in_database key)> elements) {
   for (const auto& name : std::exchange(noted_, {})) {
     const auto found = lines_.find(name);
     if (found == lines_.end()) continue;
     const auto& all = found->second;
-    const auto count = elements(value_type(name[0]), std::string_view(name).substr(1));
-    for (size_t i = 0; i < std::min<uint64_t>({count, all.size(), most_at_once}); ++i)
+    const key_in_database key{static_cast<uint8_t>(static_cast<uint8_t>(name[0]) >> type_bits),
+                              std::string_view(name).substr(1)};
+    const uint64_t count = type_in(name) == value_type::stream
+                               ? all.size()
+                               : std::min(elements(type_in(name), key), most_at_once);
+    for (size_t i = 0; i < std::min<uint64_t>(count, all.size()); ++i)
       if (auto& p = places_.at(all[i].client); p.invited == 0) invite(all[i].client, p, now);
   }
 }

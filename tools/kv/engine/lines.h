@@ -54,13 +54,17 @@ class lines {
   lines(const lines&) = delete;
   lines& operator=(const lines&) = delete;
 
-  // Lists and sorted sets at one key have lines of their own.
-  static std::string name_of(value_type type, std::string_view key);
+  struct key_in_database {
+    uint8_t db = 0;
+    std::string_view key;
+  };
+  // Each type has its own line at a key.
+  static std::string name_of(value_type type, key_in_database key);
 
   bool empty() const { return places_.empty(); }
   // How many stand before the client, or before one that is new.
-  uint64_t before(uint64_t client, value_type type, std::string_view key) const;
-  bool has(uint64_t client, value_type type, std::string_view key) const;
+  uint64_t before(uint64_t client, value_type type, key_in_database key) const;
+  bool has(uint64_t client, value_type type, key_in_database key) const;
 
   // The client got nothing, and goes on waiting. False: it has no place.
   bool stay(uint64_t client, log_time now);
@@ -69,10 +73,12 @@ class lines {
   void leave(uint64_t client);
 
   // There may be more elements at the key.
-  void note(std::string_view key);
-  // Invites those who may take something at the noted keys. `elements` counts them.
+  void note(key_in_database key);
+  void note_all();
+  // Invites those who may take something at the noted keys. `elements` counts them. Of a stream,
+  // all are invited, since reading takes nothing away.
   void invite(log_time now,
-              absl::FunctionRef<uint64_t(value_type type, std::string_view key)> elements);
+              absl::FunctionRef<uint64_t(value_type type, key_in_database key)> elements);
   // Invites those whose time is over once more, or lets them go: up to `most` of them.
   void set_time(log_time now, size_t most);
   // When set_time() has something to do; 0: never.

@@ -34,8 +34,9 @@ class lines_test : public machine_test {
   }
   std::string ask_as(uint64_t client, const words& command, uint8_t flags) {
     std::string bytes;
-    encode(op::call, flags, command, bytes);
+    encode(op::call, 0, command, bytes);
     put_in_line(client, bytes);
+    bytes[1] = static_cast<char>(flags);
     return m.apply(bytes);
   }
   void leave(uint64_t client) { m.run(op::leave, {encode_number(static_cast<int64_t>(client))}); }

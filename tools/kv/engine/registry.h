@@ -99,6 +99,8 @@ struct traits {
   // negative: from the end; 0: it does not wait. The function itself never waits, and a
   // transaction neither.
   int8_t timeout = 0;
+  bool timeout_in_ms = false;
+  bool is_logged = false;           // it is no write for access control, but every replica runs it
   std::string_view read_only = {};  // runs instead, if the words name no other key than the first
   // Changes these traits by the options among the words; only for what the gateway reads.
   void (*refine)(words args, traits& is) = nullptr;
@@ -116,7 +118,7 @@ struct command : description {
   traits is = {};
   uint16_t id = 0;  // its position in all_commands()
 
-  bool writes() const { return is_in(in("write")); }
+  bool writes() const { return is_in(in("write")) || is.is_logged; }
   bool is_subcommand() const { return name.find('|') != std::string_view::npos; }
 };
 inline constexpr size_t max_commands = 512;

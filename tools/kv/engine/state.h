@@ -1,6 +1,7 @@
 // The replicated state beside keys and values. FLUSHALL leaves it as it is.
 #pragma once
 
+#include "tools/kv/engine/channels.h"
 #include "tools/kv/engine/lines.h"
 #include "tools/kv/engine/quotas.h"
 #include "tools/kv/engine/sessions.h"
@@ -13,6 +14,7 @@ struct engine_state {
   lines waiting = lines();
   watches watched = watches();
   quotas limits = {};
+  channels subscribed = channels();
 };
 
 }  // namespace troupe::kv

@@ -40,7 +40,10 @@ class memory_digest final : public digest {
 }  // namespace
 
 digest::digest(log_time time, engine_state& rest)
-    : sessions_(rest.known), waiting_(rest.waiting.all()), watched_(rest.watched.all()) {
+    : sessions_(rest.known),
+      waiting_(rest.waiting.all()),
+      watched_(rest.watched.all()),
+      subscribed_(rest.subscribed.all()) {
   add('t', {time.value, rest.known.given()}, {}, rest.limits.encode());
 }
 
@@ -57,6 +60,10 @@ std::optional<state_digest> digest::next() {
     if (!go_on()) return std::nullopt;
     const auto& [hash, changed, watched] = watched_.back();
     add('x', {hash, changed.value, watched.value}, {}, {});
+  }
+  for (; !subscribed_.empty(); subscribed_.erase(subscribed_.begin())) {
+    if (!go_on()) return std::nullopt;
+    add('y', {subscribed_.begin()->second}, subscribed_.begin()->first, {});
   }
   return state_digest{sum_, digest_scheme};
 }

@@ -38,6 +38,7 @@ class digest : public digest_source {
   sessions_view sessions_;
   lines::places waiting_;
   std::vector<watches::record> watched_;
+  channels::records subscribed_;
   bool has_data_ = true;
   size_t work_ = 0;  // of this step, in bytes
   uint64_t sum_ = 0;

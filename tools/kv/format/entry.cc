@@ -50,6 +50,11 @@ const shape* shape_of(op what) {
       {2, many, keys::none, 1, 0},                          // pipeline
       {1, many, keys::all, 0, 0},                           // watch
       {3, 3, keys::none, 1, 0},                             // limits
+      {},                                                   // dated and
+      {},                                                   // in_database are prefixes
+      {1, many, keys::none, 1, complete},                   // subscribers
+      {3, many, keys::none, 4, 0},                          // script
+      {2, many, keys::none, 2, postponed},                  // effects
   };
   static constexpr shape queries[] = {
       {1, 1, keys::first, 0, 0},    // get
@@ -67,7 +72,10 @@ const shape* shape_of(op what) {
       {0, 0, keys::none, 0, 0},     // time
       {1, 1, keys::none, 1, 3},     // busiest
       {0, 0, keys::none, 0, 0},     // expiring
+      {3, many, keys::none, 4, 0},  // read_script
+      {0, 0, keys::none, 0, 0},     // keyspace
   };
+  if (what == op::dated || what == op::in_database) return nullptr;
   const auto n = static_cast<uint8_t>(what);
   if (n >= 128) return size_t{n} - 128 < std::size(queries) ? &queries[n - 128] : nullptr;
   return n != 0 && n < std::size(writes) ? &writes[n] : nullptr;
@@ -127,6 +135,14 @@ std::string_view parse_dated(std::string_view bytes, entry& out) {
   return parse_alone(rest.bytes(), out);
 }
 
+std::string_view parse_in_database(std::string_view bytes, entry& out) {
+  if (bytes.size() < 2 || static_cast<op>(bytes[0]) != op::in_database)
+    return parse_dated(bytes, out);
+  out.db = static_cast<uint8_t>(bytes[1]);
+  if (out.db == 0 || out.db >= database_count) return "ERR malformed command";
+  return parse_dated(bytes.substr(2), out);
+}
+
 std::string_view parse_in_session(std::string_view bytes, entry& out) {
   arguments rest(bytes.substr(std::min(bytes.size(), size_t{2})));
   std::string_view number;
@@ -135,7 +151,7 @@ std::string_view parse_in_session(std::string_view bytes, entry& out) {
   std::memcpy(&out.sequence, number.data(), sizeof out.sequence);
   if (bytes[1] != 0 || out.sequence == 0) return "ERR malformed command";
   if (out.session.size() > max_session_id_bytes) return "ERR session id is longer than 128 bytes";
-  if (const auto error = parse_dated(rest.bytes(), out); !error.empty()) return error;
+  if (const auto error = parse_in_database(rest.bytes(), out); !error.empty()) return error;
   if (!is_write(out.what) || out.what == op::open_session || out.what == op::pipeline)
     return "ERR malformed command: a session takes a write";
   return {};
@@ -162,6 +178,7 @@ std::string encode(const entry& e) {
   encode(e.what, e.flags, {}, bytes);
   bytes += e.args.bytes();
   if (e.time_offset != 0) put_time_offset(e.time_offset, bytes);
+  put_in_database(e.db, bytes);
   if (e.sequence != 0) put_in_session(e.session, e.sequence, bytes);
   return bytes;
 }
@@ -191,12 +208,18 @@ void put_time_offset(int64_t milliseconds, std::string& command) {
   command.insert(0, prefix);
 }
 
+void put_in_database(uint8_t db, std::string& command) {
+  if (db != 0) command.insert(0, {static_cast<char>(op::in_database), static_cast<char>(db)});
+}
+
 void put_in_line(uint64_t client, std::string& command) {
   const std::string number = encode_number(static_cast<int64_t>(client));
   const std::string_view args[] = {number};
-  std::string prefix;
-  encode(op::wait, static_cast<uint8_t>(command[1]), args, prefix);
-  command.replace(0, 2, prefix);
+  entry e;
+  parse(command, e);
+  std::string head;
+  encode(op::wait, e.flags, args, head);
+  command.replace(command.size() - e.args.bytes().size() - 2, 2, head);
 }
 
 std::string encode_number(int64_t n) {
@@ -209,9 +232,10 @@ std::string_view parse(std::string_view bytes, entry& out) {
   out.session = {};
   out.sequence = 0;
   out.time_offset = 0;
+  out.db = 0;
   if (!bytes.empty() && static_cast<op>(bytes[0]) == op::in_session)
     return parse_in_session(bytes, out);
-  return parse_dated(bytes, out);
+  return parse_in_database(bytes, out);
 }
 
 bool parse_sequence(std::string_view text, uint64_t& n) {

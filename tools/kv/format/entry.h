@@ -46,9 +46,13 @@ enum class op : uint8_t {
   leave = 23,        // client_number: it waits no more
   pipeline = 24,     // bytes of replies, (command)…: runs as many as fit
   // These are for version 1 and later.
-  watch = 25,   // key…
-  limits = 26,  // node, the node's limits, ids of all members (quotas.h)
-  dated = 27,   // time offset: a prefix, also of queries; the bytes of another entry follow
+  watch = 25,        // key…
+  limits = 26,       // node, the node's limits, ids of all members (quotas.h)
+  dated = 27,        // time offset: a prefix, also of queries; the bytes of another entry follow
+  in_database = 28,  // the same, before `dated`; its flags are the number of the database
+  subscribers = 29,  // node, (topic, clients)…; flags: complete (channels.h)
+  script = 30,       // the user's rules, source, number of keys, keys and arguments; never logged
+  effects = 31,      // of a script: reply, seed, (command, hash of its reply)…; flags: postponed
 
   // Queries.
   get = 128,           // key
@@ -66,9 +70,12 @@ enum class op : uint8_t {
   time = 140,          //
   busiest = 141,       // a number that names the count; flags: busiest_flag
   expiring = 142,      // as dbsize, of the keys that expire
+  read_script = 143,   // as `script`
+  keyspace = 144,      // the keys of each database, and those that expire
 };
 // Whether the command is refused in a batch without a time.
-constexpr bool needs_time(op what) { return what >= op::put && what <= op::dated; }
+constexpr bool needs_time(op what) { return what >= op::put && what <= op::effects; }
+constexpr bool is_script(op what) { return what == op::script || what == op::read_script; }
 
 enum set_flag : uint8_t {
   only_if_absent = 1,
@@ -80,6 +87,13 @@ enum set_flag : uint8_t {
 inline constexpr uint8_t long_reply = 1;
 // Of `wait`: the client goes on waiting. Otherwise it begins to.
 inline constexpr uint8_t asked_before = 2;
+// Of `subscribers`: the node has no other topics.
+inline constexpr uint8_t complete = 1;
+// Of `effects`: the leader has not run the script.
+inline constexpr uint8_t postponed = 1;
+
+inline constexpr uint8_t database_count = 16;
+
 // Names a client in the whole cluster, by its socket. Of an earlier client with the same name the
 // machine hears no more. The other bits are a hash of the node's id, which may have any 64 bits. It
 // tells all ids apart that differ by less than 2^39.
@@ -191,6 +205,7 @@ struct entry {
   std::string_view session;  // its id
   uint64_t sequence = 0;     // in the session; 0: there is none
   int64_t time_offset = 0;   // milliseconds that the log's time is ahead of the client's dates
+  uint8_t db = 0;
 };
 
 // Replaces `out` with the command.
@@ -203,7 +218,10 @@ void append_arguments(std::span<const std::string_view> args, std::string& out);
 void put_in_session(std::string_view id, uint64_t sequence, std::string& command);
 // Gives an encoded command, which is in no session yet, a time offset.
 void put_time_offset(int64_t milliseconds, std::string& command);
-// Makes an encoded `call` one whose client waits.
+// The same for its database, after that.
+void put_in_database(uint8_t db, std::string& command);
+
+// Makes an encoded `call` or `ask` one whose client waits.
 void put_in_line(uint64_t client, std::string& command);
 // Encodes a number for use as an argument. Keep the string until encode() returns.
 std::string encode_number(int64_t n);

@@ -20,6 +20,7 @@ enum class errc : uint8_t {
   no_room,            // for the reply, in its transaction or pipeline
   out_of_memory,
   over_budget,
+  conflict,  // a script must run again
 };
 
 // After each of these, nothing has happened.
@@ -66,13 +67,16 @@ inline constexpr refusal over_budget{
     errc::over_budget,
     "ERR the command needs more work or memory than --command_budget allows; nothing happened"};
 
+inline constexpr refusal script_conflict{
+    errc::conflict, "TRYAGAIN the script could not be committed; nothing happened"};
+
 // What kind of error a machine's reply is.
 inline errc error_in(std::string_view reply) {
   if (reply.size() < 3 || reply[0] != '-') return errc::none;
   for (const refusal& known :
        {unknown_operation, needs_version, reply_too_long, result_too_long, too_long_to_return,
         old_value_too_long, too_long_in_log, transaction_too_long, out_of_memory,
-        transaction_out_of_memory, over_budget})
+        transaction_out_of_memory, over_budget, script_conflict})
     if (reply.substr(1, reply.size() - 3) == known.text) return known.code;
   return reply.substr(1).starts_with(refused_for_member) ? errc::unknown_operation : errc::invalid;
 }

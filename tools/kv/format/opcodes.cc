@@ -222,16 +222,18 @@ struct links {
   std::array<const command*, 256> commands{};    // by op
 };
 
+[[gnu::noinline]] links link_all() {
+  links l;
+  for (const released& r : all_released) {
+    const command* c = find_command(r.name);
+    l.encoders[c->id] = r.encode;
+    if (r.decoded_from != op{}) l.commands[static_cast<uint8_t>(r.decoded_from)] = c;
+  }
+  return l;
+}
+
 const links& linked() {
-  static const links all = [] {
-    links l;
-    for (const released& r : all_released) {
-      const command* c = find_command(r.name);
-      l.encoders[c->id] = r.encode;
-      if (r.decoded_from != op{}) l.commands[static_cast<uint8_t>(r.decoded_from)] = c;
-    }
-    return l;
-  }();
+  static const links all = link_all();
   return all;
 }
 

@@ -16,6 +16,9 @@ namespace troupe::kv {
 
 // Whether version 0 knows the command only by an op.
 bool has_opcode(const command& c);
+// Whether that op does not tell FLUSHDB from FLUSHALL, so that later versions need the words.
+inline bool has_ambiguous_opcode(const command& c) { return c.name.starts_with("flush"); }
+
 // For such a command. False: no op has these words, mostly because they are wrong.
 bool encode_as_opcode(const invocation& i, std::string& out);
 // For all other commands, and for options that are newer than their command's op.

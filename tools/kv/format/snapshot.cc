@@ -21,7 +21,8 @@ enum class tag : uint8_t {
   page = 7,
   waiting = 8,
   watched = 9,
-  quotas = 10
+  quotas = 10,
+  subscribed = 11
 };
 
 void put(std::string& out, std::string_view a, std::string_view b) {
@@ -39,6 +40,14 @@ std::pair<std::string_view, std::string_view> take_two(taker& from) {
   return {both.substr(0, first), both.substr(first)};
 }
 
+void take_place(taker& from, lines::places& places) {
+  const auto [number, bytes] = take_two(from);
+  const auto client = from_bytes<uint64_t>(number);
+  const auto place = decode_place(bytes);
+  if (!client || !place) return from.fail("the snapshot has an invalid place");
+  places[*client] = *place;
+}
+
 }  // namespace
 
 snapshot::snapshot(table& data, memory_pages& collections, engine_state& rest)
@@ -49,10 +58,11 @@ snapshot::snapshot(table& data, memory_pages& collections, engine_state& rest)
       sessions_(rest.known),
       waiting_(rest.waiting.all()),
       watched_(rest.watched.all()),
+      subscribed_(rest.subscribed.all()),
       quotas_(rest.limits.encode()) {}
 
 void snapshot::put_beginning(std::string& piece) const {
-  const bool is_third = !watched_.empty() || !quotas_.empty();
+  const bool is_third = !watched_.empty() || !quotas_.empty() || !subscribed_.empty();
   piece += is_third ? third_pairs_magic : time_ ? timed_pairs_magic : pairs_magic;
   if (time_) {
     put_number(piece, tag::time);
@@ -102,7 +112,11 @@ absl::StatusOr<std::string> snapshot::next() {
     put_number(piece, tag::watched);
     piece += as_bytes(watched_.back());
   }
-  if (!waiting_.empty() || !watched_.empty()) return piece;
+  for (; !subscribed_.empty() && has_room(); subscribed_.erase(subscribed_.begin())) {
+    put_number(piece, tag::subscribed);
+    put(piece, subscribed_.begin()->first, as_bytes(subscribed_.begin()->second));
+  }
+  if (!waiting_.empty() || !watched_.empty() || !subscribed_.empty()) return piece;
   put_number(piece, tag::end);
   put_number(piece, pairs_);
   put_number(piece, known_);
@@ -138,6 +152,7 @@ absl::Status restore_pairs(taker& in, store& data, engine_state& rest,
   std::vector<sessions::entry> all;
   lines::places places;
   std::vector<watches::record> watched;
+  channels::records subscribed;
   rest.limits.restore({});
   uint64_t pages_left = 0;
   bool ended = false;
@@ -172,18 +187,15 @@ absl::Status restore_pairs(taker& in, store& data, engine_state& rest,
       if (used == 0) in.fail("the snapshot has an invalid session");
       all.push_back({std::string(id), sequence, std::string(answer), used});
     } else if (next == tag::waiting) {
-      const auto [number, bytes] = take_two(in);
-      uint64_t client = 0;
-      const auto place = decode_place(bytes);
-      if (number.size() != sizeof client || !place) in.fail("the snapshot has an invalid place");
-      if (!in.status().ok()) break;
-      std::memcpy(&client, number.data(), sizeof client);
-      places[client] = *place;
+      take_place(in, places);
     } else if (next == tag::watched) {
       if (const auto one = from_bytes<watches::record>(in.bytes(sizeof(watches::record))))
         watched.push_back(*one);
     } else if (next == tag::quotas) {
       if (!rest.limits.restore(take_two(in).second)) in.fail("the snapshot has invalid quotas");
+    } else if (next == tag::subscribed) {
+      const auto [key, number] = take_two(in);
+      subscribed.emplace(key, from_bytes<uint64_t>(number).value_or(0));
     } else if (next == tag::end) {
       ended = true;
     } else {
@@ -193,6 +205,7 @@ absl::Status restore_pairs(taker& in, store& data, engine_state& rest,
   const bool complete = in.number<uint64_t>() == data.size() &&
                         in.number<uint64_t>() == all.size() && pages_left == 0;
   if (!complete) in.fail("keys or sessions of the snapshot are missing");
+  if (!rest.subscribed.restore(subscribed)) in.fail("the snapshot has an invalid subscription");
   rest.watched.restore(watched);
   rest.known.restore(std::move(all), in.number<uint64_t>());
   rest.waiting.restore(std::move(places));

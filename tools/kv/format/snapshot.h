@@ -1,6 +1,6 @@
 // Turns the state of a key-value machine into bytes that fit every store, and back. Little endian:
 //
-//   "TROUPEK1", "TROUPEK2" if the log has told a time, or "TROUPEK3" if there is a 9 or a 10
+//   "TROUPEK1", "TROUPEK2" if the log has told a time, or "TROUPEK3" if there is a 9, 10 or 11
 //   5, u64 time, u64 number of pages                        not in the first form
 //   1, u32 key length, u32 value length, key, value         each string
 //   4, u64 time, the same                                   a string that expires at that time
@@ -10,6 +10,7 @@
 //   8, u32 8, u32 length, u64 client_number, lines::place                           who waits
 //   9, u64 hash, u64 changed, u64 watched                   each watched key (watches.h)
 //   10, u32 0, u32 length, quotas::encode                   if a member has limits
+//   11, u32 key length, u32 8, key, u64                     each record of channels.h
 //   3, u64 number of keys, u64 number of sessions, u64 sessions::given()            the end
 //
 // The magic comes first and the end last; the other records may be in any order. There is no
@@ -59,6 +60,7 @@ class snapshot final : public snapshot_source {
   sessions_view sessions_;
   lines::places waiting_;  // a copy, since they are few; those that are still to be read
   std::vector<watches::record> watched_;  // the same
+  channels::records subscribed_;          // the same
   const std::string quotas_;
   uint64_t pairs_ = 0;
   uint64_t known_ = 0;

@@ -4,12 +4,16 @@
 #include <cstdlib>
 #include <exception>
 #include <filesystem>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "actors/replicated/deduplicator.h"
 #include "storage/env/posix_env.h"
 #include "storage/try.h"
+#include "tools/kv/engine/databases.h"
 #include "tools/kv/rdb/write_value.h"
 #include "tools/kv/rocksdb_machine.h"
 
@@ -45,17 +49,14 @@ void write_key(database& data, const std::string& key, int64_t time_offset, rdb:
     rdb::write_date(value->expires, time_offset, out);
   }
   out.byte(rdb::type_for(value->type));
-  out.string(key);
+  out.string(without_prefix(key));
   rdb::write_value(data, *value, time_offset, out);
 }
 
-void write_database(uint64_t number, store& data, int64_t time_offset, rdb::output& out) {
-  if (data.size() == 0) return;
-  out.byte(rdb::mark::database);
-  out.length(number);
-  out.byte(rdb::mark::database_sizes);
-  out.length(data.size());
-  out.length(data.expiring());
+// The keys of all databases are mixed, as in the store.
+void write_databases(store& data, int64_t time_offset, rdb::output& out) {
+  const databases all(data);
+  std::optional<uint8_t> selected;
   uint64_t cursor = 0;
   do {
     constexpr uint64_t at_once = 256;
@@ -63,7 +64,12 @@ void write_database(uint64_t number, store& data, int64_t time_offset, rdb::outp
     cursor = data.scan(
         cursor, at_once, [&](std::string_view key) { keys.emplace_back(key); },
         [] { return true; });
-    for (const auto& key : keys) write_key(data, key, time_offset, out);
+    for (const auto& key : keys) {
+      const auto db = all.owner_of(key);
+      if (!db) continue;
+      if (std::exchange(selected, db) != db) out.byte(rdb::mark::database), out.length(*db);
+      write_key(data, key, time_offset, out);
+    }
   } while (cursor != 0 && out.ok());
 }
 
@@ -79,7 +85,7 @@ absl::Status write_file(rocksdb_machine& copy, storage::file& to, const std::ato
   };
   rdb::output out(append);
   out.bytes(absl::StrCat("REDIS", absl::Dec(rdb::written_version, absl::kZeroPad4)));
-  write_database(0, copy.data(), time_offset, out);
+  write_databases(copy.data(), time_offset, out);
   out.byte(rdb::mark::end);
   out.finish();
   return written.ok() ? to.sync() : written;
@@ -91,7 +97,9 @@ absl::Status convert(snapshot_source& from, const std::string& dir, storage::fil
   TROUPE_TRY_LET(const auto copy, rocksdb_machine::open({.dir = dir}));
   copy->set_version(kv_versions.newest);
   stoppable_source source(from, stop);
-  TROUPE_TRY(copy->restore(source));
+  section_reader state(source);
+  TROUPE_TRY(skip_sessions(state));
+  TROUPE_TRY(copy->restore(state));
   return write_file(*copy, to, stop, time_offset);
 } catch (const std::exception& e) {
   return absl::InternalError(e.what());

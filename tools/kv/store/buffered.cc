@@ -71,6 +71,13 @@ bool buffered_database::adds_data() const {
          std::ranges::any_of(changes_, [](const auto& c) { return c.second.exists; });
 }
 
+std::vector<std::string_view> buffered_database::changed_keys() const {
+  std::vector<std::string_view> keys;
+  for (const auto& [key, c] : changes_) keys.push_back(key);
+  std::ranges::sort(keys);
+  return keys;
+}
+
 void buffered_database::commit() {
   if (cleared_) base_.clear();
   if (buffered_pages_.has_changes()) base_.expect_collections();
@@ -97,6 +104,7 @@ void buffered_database::commit(std::string_view key, const change& c) {
 void buffered_database::discard() {
   buffered_pages_.discard();
   changes_.clear();
+  prefixed_sizes() = {};
   changed_hashes_ = std::vector<uint64_t>();
   std::string().swap(loaded_);
   cleared_ = false;
@@ -183,18 +191,18 @@ void buffered_database::hold(change& c, uint64_t bytes) {
   costs().hold(bytes);
 }
 
-void buffered_database::forget_value(change& c) {
+void buffered_database::forget_value(std::string_view key, change& c) {
   costs().release(c.held);
-  keys_ -= c.exists ? 1 : 0;
+  if (c.exists) --keys_, count(key, {.keys = -1});
   const change gone = std::exchange(c, {});
 }
 
 void buffered_database::write(std::string_view key, std::string_view bytes, log_time expires,
                               value_type type) {
   change& c = edit(key);
-  forget_value(c);
+  forget_value(key, c);
   hold(c, bytes.size());
-  ++keys_;
+  ++keys_, count(key, {.keys = 1});
   c.exists = true;
   c.expires = expires;
   c.type = type;
@@ -234,7 +242,7 @@ void buffered_database::write_part(std::string_view key, size_t first, std::stri
 std::optional<database::removed> buffered_database::remove(std::string_view key) {
   const auto old = look_up(key);
   if (!old) return std::nullopt;
-  forget_value(edit(key));
+  forget_value(key, edit(key));
   return removed{old->expires};
 }
 

@@ -42,14 +42,21 @@ class buffered_database final : public database {
  public:
   explicit buffered_database(database& base)
       : database(&buffered_pages_), base_(base), buffered_pages_(base.collections()) {}
+  buffered_database(const buffered_database&) = delete;
 
   void begin(uint64_t max_work, uint64_t max_memory);
   // Whether committing would write a value or a page.
   bool adds_data() const;
+  // As they are stored, in order.
+  std::vector<std::string_view> changed_keys() const;
   void commit();
   void discard();
 
   uint64_t size() const override { return keys_; }
+  // Only the keys are counted.
+  space_size prefixed(std::optional<key_space> space) const override {
+    return database::prefixed(space) += cleared_ ? space_size() : base_.prefixed(space);
+  }
   // Keys that were changed come last in their page.
   uint64_t scan(uint64_t cursor, uint64_t count,
                 absl::FunctionRef<void(std::string_view key)> visit,
@@ -87,7 +94,7 @@ class buffered_database final : public database {
 
   std::optional<value> stored_value(std::string_view key);
   change& edit(std::string_view key);
-  void forget_value(change& c);
+  void forget_value(std::string_view key, change& c);
   void hold(change& c, uint64_t bytes);
   void read_stored(std::string_view key, const change& c, size_t first, size_t count,
                    std::string& out);

@@ -9,6 +9,9 @@
 
 namespace troupe::kv {
 
+// Units of work for each byte of a budget.
+inline constexpr uint64_t work_per_byte = 8;
+
 // Unwinds a command to the executor, which discards its changes.
 struct budget_exceeded {};
 
@@ -19,6 +22,7 @@ class meter {
     work_ = held_ = borrowed_ = 0;
   }
   uint64_t work() const { return work_; }
+  uint64_t held() const { return held_; }
 
   void charge(uint64_t work) {
     if ((work_ += work) > max_work_) throw budget_exceeded();

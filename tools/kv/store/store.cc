@@ -12,11 +12,19 @@ uint64_t database::hash_of(std::string_view key) {
   return XXH3_64bits(key.data(), key.size()) >> 16;
 }
 
-bool database::discard(std::string_view key) {
+void database::tell(std::string_view key, change what) {
+  if (on_change_) on_change_(hash_of(stored(key)));
+  if (journal_ == nullptr || !selected_) return;
+  if (journal_->empty() || journal_->back().key != key || journal_->back().db != selected_->db)
+    journal_->push_back({std::string(key), selected_->db});
+  journal_->back().what = what;
+}
+
+bool database::discard(std::string_view key, change what) {
   charge(key.size());
-  const auto gone = remove(key);
+  const auto gone = remove(stored(key));
   if (!gone || is_over(gone->expires)) return false;
-  if (on_change_) on_change_(hash_of(key));
+  tell(key, what);
   return true;
 }
 
@@ -27,14 +35,14 @@ void database::drop_pages(std::string_view key) {
 
 void database::update(std::string_view key, value_type type, std::string_view bytes) {
   has_collections_ = true;
-  const auto old = look_up(key);
+  const auto old = look_up(stored(key));
   const auto expires = old ? old->expires : log_time();
   // What has expired is still there, and is not what the collection was.
   const bool is_new = is_over(expires);
-  if (is_new) drop_pages(key);
-  if (bytes.empty()) return void(discard(key));
-  note_change(key, bytes.size());
-  write(key, bytes, is_new ? log_time() : expires, type);
+  if (is_new) drop_pages(stored(key));
+  if (bytes.empty()) return void(discard(key, change::emptied));
+  write(note_change(key, bytes.size(), change::written), bytes, is_new ? log_time() : expires,
+        type);
 }
 
 }  // namespace troupe::kv

@@ -12,15 +12,25 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "proto/ids.h"
+#include "tools/kv/store/key_space.h"
 #include "tools/kv/store/pages.h"
 
 namespace troupe::kv {
 
 enum class value_type : uint8_t { string, hash, list, set, sorted_set, stream };
+
+// What a command did last to a key, for keyspace notifications.
+struct key_change {
+  enum class kind : uint8_t { written, written_to_expire, expires, persists, emptied, removed };
+  std::string key;
+  uint8_t db = 0;
+  kind what = kind::written;
+};
 
 class database {
  public:
@@ -42,7 +52,7 @@ class database {
   // An expired key is not found, nor counted by erase(), nor visited by scan().
   std::optional<value> find(std::string_view key) {
     charge(key.size());
-    auto found = look_up(key);
+    auto found = look_up(stored(key));
     if (found && is_over(found->expires)) found.reset();
     return found;
   }
@@ -56,7 +66,7 @@ class database {
   // that was there is dropped.
   void put(std::string_view key, std::string_view bytes, log_time expires = {},
            value_type type = value_type::string) {
-    note_change(key, bytes.size());
+    key = note_change(key, bytes.size(), expires ? change::written_to_expire : change::written);
     release(key);
     has_collections_ |= type != value_type::string;
     write(key, bytes, expires, type);
@@ -66,30 +76,29 @@ class database {
   // removed.
   void update(std::string_view key, value_type type, std::string_view bytes);
   // Removes a key, but not the pages of its collection.
-  void forget(std::string_view key) { note_change(key, 0), remove(key); }
+  void forget(std::string_view key) { remove(note_change(key, 0, change::removed)); }
   // Appends to the value of a key that find() finds. Returns the new size.
   size_t append(std::string_view key, std::string_view bytes) {
-    note_change(key, bytes.size());
+    key = note_change(key, bytes.size(), change::written);
     added_ += bytes.size();
     return extend(key, bytes);
   }
   // Replaces a part of such a value, which stays as long as it is.
   void overwrite(std::string_view key, size_t first, std::string_view part) {
-    note_change(key, part.size());
-    write_part(key, first, part);
+    write_part(note_change(key, part.size(), change::written), first, part);
   }
   // The same for when it expires; 0: never.
   void set_expiry(std::string_view key, log_time expires) {
-    note_change(key, 0);
-    write_expiry(key, expires);
+    write_expiry(note_change(key, 0, expires ? change::expires : change::persists), expires);
   }
   // False when there was no such key.
   bool erase(std::string_view key) {
-    release(key);
-    return discard(key);
+    release(stored(key));
+    return discard(key, change::removed);
   }
   void clear() {
     clear_keys();
+    prefixed_ = {};
     if (pages_ != nullptr) pages_->clear();
     has_collections_ = false;
   }
@@ -99,6 +108,33 @@ class database {
   void expect_collections() { has_collections_ = true; }
   pages& collections() { return *pages_; }
   meter& costs() { return pages_->costs(); }
+  // While there is one, the functions above take the keys of that space. Those below always have
+  // keys as they are stored.
+  struct selection {
+    key_space space{};
+    uint8_t db = 0;  // for the journal
+  };
+  // Returns the one before.
+  std::optional<selection> select(std::optional<selection> s) {
+    return std::exchange(selected_, s);
+  }
+  const std::optional<selection>& selected() const { return selected_; }
+  // Valid until the next call.
+  std::string_view stored(std::string_view key) {
+    return selected_ ? as_stored(selected_->space, key, key_buffer_) : key;
+  }
+  // Null: there is none. Returns the one before.
+  std::vector<key_change>* record_in(std::vector<key_change>* journal) {
+    return std::exchange(journal_, journal);
+  }
+
+  // The keys with a prefix: of one space, or of all.
+  virtual space_size prefixed(std::optional<key_space> space = {}) const {
+    return prefixed_.of(space);
+  }
+  uint64_t size_of(key_space space) const {
+    return prefixed(space).keys + (space == key_space() ? size() - prefixed().keys : 0);
+  }
   // The number of keys. Those that have expired count until they are removed.
   virtual uint64_t size() const = 0;
   // Grows by the bytes of new values and pages, by as many in every store.
@@ -107,7 +143,8 @@ class database {
 
   // Gets the hash of each key that is written or deleted, but not by clear() or by its expiry.
   using observer = std::function<void(uint64_t hash)>;
-  void observe(observer on_change) { on_change_ = std::move(on_change); }
+  // Returns the one before.
+  observer observe(observer on_change) { return std::exchange(on_change_, std::move(on_change)); }
 
   // The time of the calls that follow. It never goes back.
   void set_time(log_time now) { now_ = std::max(now_, now); }
@@ -131,6 +168,10 @@ class database {
   };
   // Times are whole milliseconds, so a key that expires now has up to one left.
   bool is_over(log_time expires) const { return expires && expires < now_; }
+  void count(std::string_view key, space_size more) {
+    if (has_prefix(key)) prefixed_.add(space_of(key), more);
+  }
+  space_sizes& prefixed_sizes() { return prefixed_; }
   // Drops the pages of the collection at a key that is about to go.
   void release(std::string_view key) {
     if (has_collections_) drop_pages(key);
@@ -138,6 +179,7 @@ class database {
 
  private:
   friend class buffered_database;
+  using change = key_change::kind;
 
   // These know nothing of the time.
   virtual std::optional<value> look_up(std::string_view key) = 0;
@@ -157,15 +199,22 @@ class database {
   void charge(size_t bytes) {
     if (pages_ != nullptr) pages_->costs().charge_access(bytes);
   }
-  void note_change(std::string_view key, size_t bytes) {
+  // Returns the key as it is stored.
+  std::string_view note_change(std::string_view key, size_t bytes, change what) {
     charge(key.size() + 2 * bytes);
-    if (on_change_) on_change_(hash_of(key));
+    if (on_change_ || journal_ != nullptr) tell(key, what);
+    return stored(key);
   }
-  bool discard(std::string_view key);
+  void tell(std::string_view key, change what);
+  bool discard(std::string_view key, change what);
   void drop_pages(std::string_view key);
 
   pages* const pages_;
   observer on_change_;
+  std::optional<selection> selected_;
+  std::string key_buffer_;
+  std::vector<key_change>* journal_ = nullptr;
+  space_sizes prefixed_;
   bool has_collections_ = false;
   uint64_t added_ = 0;
   log_time now_;

@@ -96,7 +96,8 @@ std::string encode_command(const std::vector<std::string>& words) {
   const std::vector<std::string_view> args(words.begin(), words.end());
   const invocation i{find_command(args[0]), args};
   std::string bytes;
-  if (!has_opcode(*i.what) || !i.what->fits(args.size()) || !encode_as_opcode(i, bytes))
+  if (!has_opcode(*i.what) || has_ambiguous_opcode(*i.what) || !i.what->fits(args.size()) ||
+      !encode_as_opcode(i, bytes))
     encode_as_words(i, bytes);
   return bytes;
 }

@@ -95,7 +95,7 @@ table::entry* table::insert(std::string_view key, uint64_t hash) {
   if (size_ == buckets_.size()) resize(bits_ + 1);
   entry*& head = buckets_[bucket_of(hash)];
   head = new entry{head, hash, views_, 0, {}, std::string(key), {}};
-  ++size_;
+  ++size_, count(key, {.keys = 1});
   bytes_ += key.size();
   return head;
 }
@@ -109,6 +109,7 @@ std::optional<store::removed> table::remove(std::string_view key) {
     if (view_ != nullptr && view_->needs(*e)) view_->keep(*e, std::move(e->value));
     const removed gone{e->expires};
     expire_at(*e, {});
+    count(key, {.keys = -1});
     *link = e->next;
     delete e;
     --size_;
@@ -136,6 +137,7 @@ void table::write_expiry(std::string_view key, log_time expires) {
 void table::expire_at(entry& e, log_time expires) {
   if (expires == e.expires) return;
   if (e.expires) expiring_.erase(&e);
+  count(e.key, {.expiring = (expires ? 1 : 0) - (e.expires ? 1 : 0)});
   e.expires = expires;
   if (expires) expiring_.insert(&e);
 }

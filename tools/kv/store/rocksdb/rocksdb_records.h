@@ -9,6 +9,7 @@
 //   'E' + hash + key + u32 number        the next `chunk_bytes` of a longer one
 //   'F' + u64 time + hash + key          nothing: the key expires at that time
 //   'G' + u64 number                     a page of a collection
+//   'K'                                  u32 key_space, space_size: each; from version 1 on
 //   'M'                                  state_header
 //   'N'                                  state_sizes
 //   'Q'                                  quotas::encode, from version 1 on
@@ -16,6 +17,7 @@
 //   'S' + id                             u64 sequence, u64 used, answer
 //   'W' + u64 client_number              lines::place: a client that waits
 //   'X' + u64 hash                       watches::record, from version 1 on
+//   'Y' + key                            u64: a record of channels.h, from version 1 on
 //
 // A hash is the 48 bits of store::hash_of. So the records of keys, the heads, are in the order of a
 // scan, and a scan reads no long value. In the names of records, numbers are big endian, else
@@ -42,6 +44,7 @@ inline constexpr std::string_view expiries_begin = "F";
 inline constexpr std::string_view data_end = "G";
 inline constexpr std::string_view pages_begin = "G";
 inline constexpr std::string_view pages_end = "H";
+inline constexpr std::string_view spaces_key = "K";
 inline constexpr std::string_view header_key = "M";
 inline constexpr std::string_view sizes_key = "N";
 inline constexpr std::string_view quotas_key = "Q";
@@ -52,6 +55,8 @@ inline constexpr std::string_view places_begin = "W";
 inline constexpr std::string_view places_end = "X";
 inline constexpr std::string_view watches_begin = "X";
 inline constexpr std::string_view watches_end = "Y";
+inline constexpr std::string_view channels_begin = "Y";
+inline constexpr std::string_view channels_end = "Z";
 
 // These replace `out`.
 void make_head_key(uint64_t hash, std::string_view key, std::string& out);

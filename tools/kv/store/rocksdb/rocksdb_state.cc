@@ -64,7 +64,8 @@ rocksdb_state::rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header
       data_(*db_, pages_, header, sizes.keys),
       rest_{sessions({}, [this](std::string_view id) { forgotten_.emplace_back(id); }),
             lines([this](uint64_t client) { moved_.insert(client); }),
-            watches([this](uint64_t hash) { rewatched_.insert(hash); })} {
+            watches([this](uint64_t hash) { rewatched_.insert(hash); }), quotas(),
+            channels([this](const std::string& key) { resubscribed_.insert(key); })} {
   data_.set_time(header.time);
 }
 
@@ -87,6 +88,8 @@ absl::StatusOr<std::unique_ptr<rocksdb_state>> rocksdb_state::open(const rocksdb
   if (auto s = state->load_runs(); !s.ok()) return s;
   if (auto s = state->load_places(); !s.ok()) return s;
   if (auto s = state->load_watches_and_quotas(); !s.ok()) return s;
+  if (auto s = state->load_channels(); !s.ok()) return s;
+  if (auto s = state->load_spaces(); !s.ok()) return s;
   return state;
 }
 
@@ -151,7 +154,54 @@ absl::Status rocksdb_state::load_watches_and_quotas() {
   return absl::OkStatus();
 }
 
+absl::Status rocksdb_state::load_channels() {
+  channels::records all;
+  bool valid = true;
+  const auto visit = [&](std::string_view key, std::string_view bytes) {
+    const auto number = from_bytes<uint64_t>(bytes);
+    if (number) all.emplace(key.substr(channels_begin.size()), *number);
+    return valid = number.has_value();
+  };
+  const auto read = walk(*db_, channels_begin, channels_end, visit);
+  if (!read.ok()) return status_of(read, db_->GetName());
+  if (!valid || !rest_.subscribed.restore(all))
+    return no_state(db_->GetName(), "the subscriptions are corrupt");
+  resubscribed_.clear();
+  return absl::OkStatus();
+}
+
+absl::Status rocksdb_state::load_spaces() {
+  const auto found = db_->Get({}, spaces_key, &written_spaces_);
+  if (!found.ok() && !found.IsNotFound()) return status_of(found, db_->GetName());
+  constexpr size_t each = sizeof(key_space) + sizeof(space_size);
+  for (std::string_view rest = written_spaces_; !rest.empty(); rest.remove_prefix(each)) {
+    const auto space = from_bytes<key_space>(rest.substr(0, sizeof(key_space)));
+    const auto size =
+        space ? from_bytes<space_size>(rest.substr(sizeof(key_space), sizeof(space_size)))
+              : std::nullopt;
+    if (!space || !size) return no_state(db_->GetName(), "the sizes of the databases are corrupt");
+    data_.prefixed_sizes().add(*space, *size);
+  }
+  return absl::OkStatus();
+}
+
+void rocksdb_state::write_spaces_and_channels(rocksdb::WriteBatch& batch) {
+  std::string spaces;
+  for (const auto& [space, size] : data_.prefixed_sizes().all())
+    spaces.append(as_bytes(space)).append(as_bytes(size));
+  if (spaces != written_spaces_)
+    check(batch.Put(spaces_key, written_spaces_ = std::move(spaces)), db_->GetName());
+  const auto& all = rest_.subscribed.all();
+  for (const auto& name : std::exchange(resubscribed_, {})) {
+    const auto key = std::string(channels_begin) + name;
+    const auto record = all.find(name);
+    check(record == all.end() ? batch.Delete(key) : batch.Put(key, as_bytes(record->second)),
+          db_->GetName());
+  }
+}
+
 void rocksdb_state::write_rest(rocksdb::WriteBatch& batch) {
+  write_spaces_and_channels(batch);
   for (const auto& [name, record] : std::exchange(changed_runs_, {})) {
     const auto key = std::string(runs_begin) + name;
     check(record.empty() ? batch.Delete(key) : batch.Put(key, record), db_->GetName());

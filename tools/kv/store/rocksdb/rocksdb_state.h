@@ -63,6 +63,9 @@ class rocksdb_state {
   absl::Status load_runs();
   absl::Status load_places();
   absl::Status load_watches_and_quotas();
+  absl::Status load_channels();
+  absl::Status load_spaces();
+  void write_spaces_and_channels(rocksdb::WriteBatch& batch);
   void write_rest(rocksdb::WriteBatch& batch);
   void shrink();
 
@@ -76,6 +79,8 @@ class rocksdb_state {
   std::set<uint64_t> rewatched_;        // the same for watched keys
   std::map<std::string, std::string> runs_, changed_runs_;
   std::string written_quotas_;
+  std::string written_spaces_;
+  std::set<std::string> resubscribed_;
   engine_state rest_;
   uint64_t clears_ = 0;
   uint64_t most_keys_ = 0;  // since the database last shrank

@@ -96,7 +96,7 @@ void rocksdb_store::write(std::string_view key, std::string_view bytes, log_time
   type_ = type;
   expire_at(expires);
   const uint32_t old = size_ ? chunks_of(*size_) : 0;
-  if (!size_) ++keys_, used_ += key.size() + overhead;
+  if (!size_) ++keys_, count(key, {.keys = 1}), used_ += key.size() + overhead;
   used_ += bytes.size() - size_.value_or(0);
   size_ = bytes.size();
   if (bytes.size() <= inline_bytes)
@@ -171,7 +171,7 @@ std::optional<store::removed> rocksdb_store::remove(std::string_view key) {
   erase_chunks(0, chunks_of(*size_));
   used_ -= key.size() + *size_ + overhead;
   size_.reset();
-  --keys_;
+  --keys_, count(key, {.keys = -1});
   return gone;
 }
 
@@ -192,6 +192,7 @@ void rocksdb_store::write_expiry(std::string_view key, log_time expires) {
 // head.
 void rocksdb_store::expire_at(log_time expires) {
   if (expires == expires_) return;
+  count(name_of(at_).key, {.expiring = (expires ? 1 : 0) - (expires_ ? 1 : 0)});
   if (expires_) {
     make_expiry_key(expires_, at_, scratch_);
     writes_.erase(scratch_);

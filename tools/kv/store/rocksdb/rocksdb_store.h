@@ -29,6 +29,8 @@ class rocksdb_store final : public store {
                 absl::FunctionRef<void(std::string_view key)> visit,
                 absl::FunctionRef<bool()> go_on) const override;
 
+  using store::prefixed_sizes;
+
   // Bytes of memory that the waiting changes take.
   size_t changed_bytes() const { return writes_.bytes(); }
   // Whether they begin by deleting all records as a range.

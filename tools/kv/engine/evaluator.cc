@@ -1,0 +1,180 @@
+#include "tools/kv/engine/evaluator.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "tools/kv/engine/databases.h"
+#include "tools/kv/engine/guards.h"
+
+namespace troupe::kv {
+namespace {
+
+// No script begins later than this in its evaluation, pipeline or transaction. Those of the first
+// two come again.
+constexpr std::chrono::milliseconds evaluation_time(3000), pipeline_time(20),
+    transaction_time(1000);
+
+constexpr refusal transaction_too_large{
+    errc::invalid,
+    "ERR the transaction with its scripts takes too much time or memory; nothing happened"};
+
+void add_part(std::string_view part, std::string& args) { append_arguments({&part, 1}, args); }
+
+}  // namespace
+
+evaluator::evaluator(const services& with, const engine_state& state, const context& now,
+                     log_time time)
+    : with_(with),
+      state_(state),
+      all_(*now.data),
+      context_{.data = &one_,
+               .version = now.version,
+               .index = now.index,
+               .clock = now.clock,
+               .time_offset = now.time_offset,
+               .subscribed = now.subscribed} {
+  all_.begin(UINT64_MAX, UINT64_MAX);
+  all_.set_time(time);
+}
+
+void evaluator::add(std::string_view bytes, frames& replacements) {
+  entry e;
+  if (!parse(bytes, e).empty()) return replacements.add(bytes);
+  if (e.what == op::pipeline) return replacements.add(replace_in_pipeline(e));
+  if (e.what == op::transact) return replacements.add(replace_in_transaction(e));
+  if (!is_script(e.what)) return writes_.push_back(e), replacements.add(bytes);
+  if (!can_run()) return replacements.add(effects_with({}, postponed));
+  const auto script = run(e);
+  if (!script.aborted()) one_.commit();
+  replacements.add(script.effects());
+}
+
+std::string evaluator::answer(const entry& script) { return run(script).reply(); }
+
+// The entry ends where the replicas will stop.
+std::string evaluator::replace_in_pipeline(entry whole) {
+  const auto began = clock::now();
+  auto room = static_cast<size_t>(arguments(whole.args).take_number());
+  std::string args;
+  add_part(whole.args.take(), args);
+  for (bool first = true; !whole.args.done() && (first || room >= max_old_value_bytes);
+       first = false) {
+    const auto bytes = whole.args.take();
+    entry part;
+    const bool valid = parse(bytes, part).empty();
+    if (!valid || !is_script(part.what)) {
+      if (valid) writes_.push_back(part);
+      add_part(bytes, args);
+      continue;
+    }
+    if (!can_run() || (!first && clock::now() > began + pipeline_time)) {
+      add_part(effects_with({}, postponed), args);
+      break;
+    }
+    const auto script = run(part);
+    add_part(script.effects(), args);
+    if (script.reply().size() > room) break;
+    room -= script.reply().size();
+    if (!script.aborted()) one_.commit();
+  }
+  whole.args = arguments(args);
+  return encode(whole);
+}
+
+// No limit applies a part of a transaction, so one that ends a script ends all of it.
+std::string evaluator::replace_in_transaction(entry whole) {
+  const auto began = clock::now();
+  const auto guards = whole.args.take();
+  // In a session, it may have been applied before.
+  const auto refuse = [&](std::string_view reply) {
+    stopped_ = true;
+    auto refusal = effects_with(reply);
+    if (whole.sequence != 0) put_in_session(whole.session, whole.sequence, refusal);
+    return refusal;
+  };
+  const bool runs = can_run() && hold(all_, state_.watched, guards);
+  std::string args;
+  add_part(guards, args);
+  while (!whole.args.done()) {
+    const auto bytes = whole.args.take();
+    entry part;
+    const bool valid = parse(bytes, part).empty();
+    if (!valid || !is_script(part.what)) {
+      if (valid && runs) writes_.push_back(part);
+      add_part(bytes, args);
+    } else if (!runs) {
+      add_part(effects_with({}, postponed), args);
+    } else if (clock::now() > began + transaction_time || args.size() > max_effects_bytes ||
+               is_over_budget()) {
+      return refuse(transaction_too_large.reply());
+    } else {
+      for (const auto& write : std::exchange(writes_, {})) forecast(write);
+      const auto script = run(part);
+      if (script.aborted()) return refuse(script.reply());
+      one_.commit();
+      add_part(script.effects(), args);
+    }
+  }
+  whole.args = arguments(args);
+  return encode(whole);
+}
+
+// Brings the buffer up to date, unless the evaluation has used up its time or memory.
+bool evaluator::can_run() {
+  const auto has_room = [this] {
+    stopped_ |= clock::now() > began_ + evaluation_time || bytes_ > max_effects_bytes ||
+                all_.costs().held() > max_effects_bytes / 2;
+    return !stopped_;
+  };
+  for (const auto& write : std::exchange(writes_, {}))
+    if (has_room()) forecast(write);
+  return has_room();
+}
+
+bool evaluator::is_over_budget() {
+  return all_.costs().held() > state_.limits.effective().command_budget + max_effects_bytes ||
+         clock::now() > began_ + 2 * evaluation_time;
+}
+
+void evaluator::begin_command() {
+  const uint64_t budget = state_.limits.effective().command_budget;
+  one_.discard();
+  one_.begin(work_per_byte * budget, budget);
+}
+
+script_run evaluator::run(const entry& script) {
+  begin_command();
+  const uint64_t seed = rng(context_.index.value ^ all_.time().value << 20).below(UINT64_MAX);
+  script_run done(with_, context_, script, seed + (scripts_++ << 32));
+  // Then replicas check the forecast itself.
+  if (done.saw_all_keys()) {
+    const databases directory(all_);
+    for (const auto key : all_.changed_keys())
+      if (const auto db = directory.owner_of(key))
+        done.expect(*db, without_prefix(key), all_.find(key).has_value());
+  }
+  bytes_ += done.size();
+  return done;
+}
+
+void evaluator::forecast(const entry& e) {
+  const invocation i = is_write(e.what) && !is_over_budget() ? decoder_.decode(e) : invocation();
+  if (i.what == nullptr || i.what->run.in_machine == nullptr) return;
+  context c = context_;
+  c.db = e.db;
+  c.time_offset = e.time_offset;
+  if (e.what == op::wait) {
+    c.waiting = &state_.waiting;
+    c.client = static_cast<uint64_t>(arguments(e.args).take_number());
+  }
+  reply_builder reply;
+  begin_command();
+  try {
+    execute(c, i, reply);
+  } catch (const budget_exceeded&) {
+    return;
+  }
+  one_.commit();
+}
+
+}  // namespace troupe::kv

@@ -1,0 +1,26 @@
+// Keyspace notifications. Each node makes those of its own subscribers, from what it applies.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "tools/kv/engine/context.h"
+#include "tools/kv/engine/registry.h"
+
+namespace troupe::kv {
+
+// Redis' `notify-keyspace-events`, as bits.
+std::optional<uint32_t> parse_notifications(std::string_view letters);
+std::string text_of_notifications(uint32_t bits);
+
+// Whether events of the class with this letter are published.
+bool notifies(const context& c, char letter);
+
+// These add to context::published.
+void notify(context& c, char letter, std::string_view event, uint8_t db, std::string_view key);
+void notify_changes(context& c, const invocation& i, std::span<const key_change> changes);
+
+}  // namespace troupe::kv

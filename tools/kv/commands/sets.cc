@@ -20,7 +20,7 @@ void sadd(call& c) {
   if (!members) return;
   int64_t added = 0;
   for (size_t i = 2; i < c.size(); ++i) added += members->put(c[i]) ? 1 : 0;
-  if (added > 0) c.keep(c[1], *members);
+  if (added > 0 || members->has_joined()) c.keep(c[1], *members);
   c.reply.integer(added);
 }
 
@@ -44,7 +44,7 @@ void smove(call& c) {
   if (moves && c[1] != c[2]) {
     from->erase(c[3]);
     c.keep(c[1], *from);
-    if (to->put(c[3]) || c.ctx.version < version_1) c.keep(c[2], *to);
+    if (to->put(c[3]) || to->has_joined() || c.ctx.version < version_1) c.keep(c[2], *to);
   }
   c.reply.integer(moves ? 1 : 0);
 }

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <random>
 #include <set>
 
@@ -24,6 +25,27 @@ TEST_P(sets, vanish_with_their_last_member) {
   EXPECT_EQ(say({"srem", "s", "a", "b"}), ":1\r\n");
   EXPECT_EQ(say({"spop", "t"}), "$1\r\na\r\n");
   EXPECT_EQ(m.run(op::exists, {"s", "t"}), ":0\r\n");
+}
+
+// Adding it writes its page again, which joins a short page with its neighbour.
+TEST_P(sets, stay_whole_when_a_member_is_added_again) {
+  for (const bool moves : {false, true}) {
+    std::mt19937_64 random(1);
+    std::set<std::string> model;
+    say({"del", "s"});
+    for (int i = 0; i < 3000; ++i) {
+      const size_t n = random() % 30;
+      const std::string member(1 + n * 7, 'm');
+      if (random() % 3 == 0)
+        say({"srem", "s", member}), model.erase(member);
+      else if (moves)
+        say({"sadd", "t", member}), say({"smove", "t", "s", member}), model.insert(member);
+      else
+        say({"sadd", "s", member}), model.insert(member);
+      const auto all = ask({"smembers", "s"});
+      ASSERT_EQ(static_cast<size_t>(std::ranges::count(all, '$')), model.size()) << i;
+    }
+  }
 }
 
 TEST_P(sets, may_be_stored_in_one_of_their_sources) {

@@ -33,6 +33,7 @@ class dictionary {
   uint64_t size() const { return tree_.size(); }
   // Of the memory that this object holds.
   size_t root_bytes() const { return tree_.root_bytes(); }
+  bool has_joined() const { return tree_.has_joined(); }
   // What these three return is valid until the next call.
   std::optional<std::string_view> find(std::string_view name) const;
   bool contains(std::string_view name) const { return find(name).has_value(); }

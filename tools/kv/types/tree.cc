@@ -250,6 +250,7 @@ void tree::join_neighbour(const std::string& page, slot& s, std::string& child) 
     child.insert(sizeof(page_head), bytes.substr(sizeof(page_head)));
   set_count(child, count);
   in_.remove(other.id());
+  has_joined_ |= &page == &root_;
   s.begin = std::min(s.begin, other.begin);
   s.end = std::max(s.end, other.end);
 }

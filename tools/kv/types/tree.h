@@ -44,6 +44,9 @@ class tree {
   // Whether there is more than the root.
   bool has_pages() const;
   size_t root_bytes() const { return root_.size(); }
+  // Whether two children of the root were joined. Even an entry that is replaced by itself can do
+  // that, and then the old root must not be used again.
+  bool has_joined() const { return has_joined_; }
 
   place find(std::string_view key) const;
   // Valid until the next call.
@@ -84,6 +87,7 @@ class tree {
 
   pages& in_;
   order order_;
+  bool has_joined_ = false;
   std::string root_;
 };
 

@@ -4,9 +4,17 @@
 #include <utility>
 
 #include "absl/container/inlined_vector.h"
+#include "proto/check.h"
 #include "tools/kv/store/memory/table_view.h"
 
 namespace troupe::kv {
+namespace {
+
+bool is_scanned_before(const record* a, const record* b) {
+  return a->hash != b->hash ? a->hash < b->hash : a->key() < b->key();
+}
+
+}  // namespace
 
 table::table(pages* collections)
     : store(collections), collections_(collections), buckets_(size_t{1} << min_bits, nullptr) {}
@@ -16,139 +24,148 @@ table::~table() {
   destroy(buckets_);
 }
 
-table::entry* table::entry_of(std::string_view key, uint64_t hash) const {
-  for (entry* e = buckets_[bucket_of(hash)]; e != nullptr; e = e->next)
-    if (e->hash == hash && e->key == key) return e;
-  return nullptr;
+record*& table::link_to(std::string_view key, uint64_t hash) {
+  record** link = &buckets_[bucket_of(hash)];
+  while (*link != nullptr && ((*link)->hash != hash || (*link)->key() != key))
+    link = &(*link)->next;
+  return *link;
 }
 
 // In the steps of a lookup, since each needs the memory of the one before: all buckets, the first
-// entries of their chains, the second ones, and so on.
+// records of their chains, the second ones, and so on.
 void table::fetch(std::span<const uint64_t> hashes) const {
   if (hashes.size() < 2) return;
-  const auto fetch_entry = [](const entry* e) {
-    __builtin_prefetch(e), __builtin_prefetch(&e->value);
+  // A short record is in two lines of the cache.
+  const auto fetch_record = [](const record* r) {
+    __builtin_prefetch(r), __builtin_prefetch(r + 2);
   };
   for (const auto hash : hashes) __builtin_prefetch(&buckets_[bucket_of(hash)]);
-  absl::InlinedVector<std::pair<const entry*, uint64_t>, 64> open;
+  absl::InlinedVector<std::pair<const record*, uint64_t>, 64> open;
   for (const auto hash : hashes)
-    if (const entry* e = buckets_[bucket_of(hash)]) fetch_entry(e), open.emplace_back(e, hash);
+    if (const record* r = buckets_[bucket_of(hash)]) fetch_record(r), open.emplace_back(r, hash);
   while (!open.empty()) {
     size_t left = 0;
-    for (const auto& [e, hash] : open) {
-      if (e->hash == hash)
-        __builtin_prefetch(e->key.data()), __builtin_prefetch(e->value.data());
-      else if (e->next != nullptr)
-        fetch_entry(e->next), open[left++] = {e->next, hash};
-    }
+    for (const auto& [r, hash] : open)
+      if (r->hash != hash && r->next != nullptr)
+        fetch_record(r->next), open[left++] = {r->next, hash};
     open.resize(left);
   }
 }
 
 std::optional<store::value> table::look_up(std::string_view key) {
-  const entry* e = entry_of(key, hash_of(key));
-  if (e == nullptr) return std::nullopt;
-  return value{e->value.size(), e->value.data(), e->expires, value_type(e->type)};
+  const record* r = link_to(key);
+  if (r == nullptr) return std::nullopt;
+  return value{r->value().size(), r->value().data(), r->expires(), value_type(r->type)};
 }
 
 void table::write(std::string_view key, std::string_view bytes, log_time expires, value_type type) {
   const uint64_t hash = hash_of(key);
-  entry* e = entry_of(key, hash);
-  const bool is_new = e == nullptr;
-  if (is_new) e = insert(key, hash);
-  bytes_ += bytes.size() - e->value.size();
-  if (!is_new && view_ != nullptr && view_->needs(*e))
-    view_->keep(*e, std::exchange(e->value, std::string(bytes)));
-  else if (e->value.capacity() > 2 * bytes.size() + overhead)
-    std::string(bytes).swap(e->value);  // assign() would keep the memory of the longer value
-  else
-    e->value.assign(bytes);
-  e->type = static_cast<uint8_t>(type);
-  expire_at(*e, expires);
+  record*& link = link_to(key, hash);
+  if (link == nullptr) {
+    auto made = record::make(key, {bytes}, expires);
+    made->type = static_cast<uint8_t>(type);
+    return insert(std::move(made), hash);
+  }
+  splice(link, 0, link->value().size(), bytes, expires);
+  link->type = static_cast<uint8_t>(type);
 }
 
 size_t table::extend(std::string_view key, std::string_view bytes) {
-  const uint64_t hash = hash_of(key);
-  entry* e = entry_of(key, hash);
-  if (e == nullptr)
-    e = insert(key, hash);
-  else if (view_ != nullptr && view_->needs(*e))
-    view_->keep(*e, e->value);
-  bytes_ += bytes.size();
-  // append() would double the allocation, and an rlimit counts all of it.
-  if (const size_t size = e->value.size() + bytes.size(); size > e->value.capacity()) {
-    std::string grown;
-    grown.reserve(size + e->value.size() / 8);
-    grown.append(e->value).append(bytes).swap(e->value);
-    return size;
-  }
-  return e->value.append(bytes).size();
+  record*& link = link_to(key);
+  if (link == nullptr) return write(key, bytes, {}, value_type::string), bytes.size();
+  splice(link, link->value().size(), 0, bytes, link->expires());
+  return link->value().size();
 }
 
 void table::write_part(std::string_view key, size_t first, std::string_view part) {
-  entry* e = entry_of(key, hash_of(key));
-  if (view_ != nullptr && view_->needs(*e)) view_->keep(*e, e->value);
-  e->value.replace(first, part.size(), part);
+  record*& link = link_to(key);
+  splice(link, first, part.size(), part, link->expires());
 }
 
-table::entry* table::insert(std::string_view key, uint64_t hash) {
+// Replaces `count` bytes of a value by `part`. A record that the view needs stays as it is.
+void table::splice(record*& link, size_t first, size_t count, std::string_view part,
+                   log_time expires) {
+  record& old = *link;
+  const auto bytes = old.value();
+  TROUPE_CHECK(first <= bytes.size(), "a value is changed within its bytes");
+  count = std::min(count, bytes.size() - first);
+  bytes_ += part.size() - count;
+  if (old.suits(bytes.size() + part.size() - count, expires) &&
+      (view_ == nullptr || !view_->needs(old))) {
+    old.replace(first, count, part);
+    if (expires == old.expires()) return;
+    unlist_expiry(old);
+    old.set_expires(expires);
+    return list_expiry(old, expiring_.end());
+  }
+  link =
+      record::make(old.key(), {bytes.substr(0, first), part, bytes.substr(first + count)}, expires)
+          .release();
+  link->next = old.next, link->hash = old.hash, link->view = views_, link->type = old.type;
+  // Mostly the new record has the place of the old one, which saves a search.
+  list_expiry(*link, retire(&old));
+}
+
+void table::insert(record::owner r, uint64_t hash) {
   if (size_ == buckets_.size()) resize(bits_ + 1);
-  entry*& head = buckets_[bucket_of(hash)];
-  head = new entry{head, hash, views_, 0, {}, std::string(key), {}};
-  ++size_, count(key, {.keys = 1});
-  bytes_ += key.size();
-  return head;
+  record*& head = buckets_[bucket_of(hash)];
+  r->next = head, r->hash = hash, r->view = views_;
+  head = r.release();
+  ++size_, count(head->key(), {.keys = 1});
+  bytes_ += head->key().size() + head->value().size();
+  list_expiry(*head, expiring_.end());
 }
 
 std::optional<store::removed> table::remove(std::string_view key) {
-  const uint64_t hash = hash_of(key);
-  for (entry** link = &buckets_[bucket_of(hash)]; *link != nullptr; link = &(*link)->next) {
-    entry* e = *link;
-    if (e->hash != hash || e->key != key) continue;
-    bytes_ -= key.size() + e->value.size();
-    if (view_ != nullptr && view_->needs(*e)) view_->keep(*e, std::move(e->value));
-    const removed gone{e->expires};
-    expire_at(*e, {});
-    count(key, {.keys = -1});
-    *link = e->next;
-    delete e;
-    --size_;
-    // The table shrinks, because a scan walks empty buckets too.
-    if (bits_ > min_bits && size_ < buckets_.size() / 8) resize(bits_ - 1);
-    return gone;
-  }
-  return std::nullopt;
+  record*& link = link_to(key);
+  if (link == nullptr) return std::nullopt;
+  const removed gone{link->expires()};
+  bytes_ -= key.size() + link->value().size();
+  --size_, count(key, {.keys = -1});
+  retire(std::exchange(link, link->next));
+  // The table shrinks, because a scan walks empty buckets too.
+  if (bits_ > min_bits && size_ < buckets_.size() / 8) resize(bits_ - 1);
+  return gone;
+}
+
+// Takes a record that is in no bucket any more. Returns what unlist_expiry() does.
+table::expiring_set::iterator table::retire(record* r) {
+  record::owner owned(r);
+  const auto next = unlist_expiry(*r);
+  if (view_ != nullptr && view_->needs(*r)) view_->keep(std::move(owned));
+  return next;
 }
 
 // -- expiry ---------------------------------------------------------------------------------------
 
-bool table::expires_first::operator()(const entry* a, const entry* b) const {
-  if (a->expires != b->expires) return a->expires < b->expires;
-  return a->hash != b->hash ? a->hash < b->hash : a->key < b->key;
+bool table::expires_first::operator()(const record* a, const record* b) const {
+  if (a->expires() != b->expires()) return a->expires() < b->expires();
+  return is_scanned_before(a, b);
 }
 
 void table::write_expiry(std::string_view key, log_time expires) {
-  entry* e = entry_of(key, hash_of(key));
-  if (e == nullptr || e->expires == expires) return;
-  if (view_ != nullptr && view_->needs(*e)) view_->keep(*e, e->value);
-  expire_at(*e, expires);
+  record*& link = link_to(key);
+  if (link != nullptr && link->expires() != expires) splice(link, 0, 0, {}, expires);
 }
 
-void table::expire_at(entry& e, log_time expires) {
-  if (expires == e.expires) return;
-  if (e.expires) expiring_.erase(&e);
-  count(e.key, {.expiring = (expires ? 1 : 0) - (e.expires ? 1 : 0)});
-  e.expires = expires;
-  if (expires) expiring_.insert(&e);
+void table::list_expiry(record& r, expiring_set::iterator hint) {
+  if (r.expires()) expiring_.insert(hint, &r), count(r.key(), {.expiring = 1});
+}
+
+// Returns the place where it was.
+table::expiring_set::iterator table::unlist_expiry(record& r) {
+  if (!r.expires()) return expiring_.end();
+  count(r.key(), {.expiring = -1});
+  return expiring_.erase(expiring_.find(&r));
 }
 
 log_time table::next_expiry() const {
-  return expiring_.empty() ? log_time() : (*expiring_.begin())->expires;
+  return expiring_.empty() ? log_time() : (*expiring_.begin())->expires();
 }
 
 void table::remove_expired(size_t most) {
   for (; most > 0 && is_over(next_expiry()); --most) {
-    const std::string& key = (*expiring_.begin())->key;
+    const auto key = (*expiring_.begin())->key();
     release(key);
     remove(key);
   }
@@ -157,7 +174,7 @@ void table::remove_expired(size_t most) {
 std::vector<std::string> table::first_to_expire(size_t most) const {
   std::vector<std::string> keys;
   for (auto e = expiring_.begin(); e != expiring_.end() && keys.size() < most; ++e)
-    keys.push_back((*e)->key);
+    keys.emplace_back((*e)->key());
   return keys;
 }
 
@@ -179,19 +196,17 @@ void table::clear_keys() {
 uint64_t table::scan(uint64_t cursor, uint64_t count,
                      absl::FunctionRef<void(std::string_view key)> visit,
                      absl::FunctionRef<bool()> go_on) const {
-  std::vector<const entry*> keys;
+  std::vector<const record*> keys;
   uint64_t seen = 0, last = 0;
   const size_t first = cursor < hash_limit ? bucket_of(cursor) : buckets_.size();
   for (size_t at = first; at < buckets_.size(); ++at) {
     keys.clear();
-    for (const entry* e = buckets_[at]; e != nullptr; e = e->next)
+    for (const record* e = buckets_[at]; e != nullptr; e = e->next)
       if (e->hash >= cursor) keys.push_back(e);
-    std::ranges::sort(keys, [](const entry* a, const entry* b) {
-      return a->hash != b->hash ? a->hash < b->hash : a->key < b->key;
-    });
-    for (const entry* e : keys) {
+    std::ranges::sort(keys, is_scanned_before);
+    for (const record* e : keys) {
       if (seen > 0 && e->hash != last && (seen >= count || !go_on())) return e->hash;
-      if (!is_over(e->expires)) visit(e->key);
+      if (!is_over(e->expires())) visit(e->key());
       ++seen, last = e->hash;
     }
   }
@@ -199,12 +214,8 @@ uint64_t table::scan(uint64_t cursor, uint64_t count,
 }
 
 void table::destroy(buckets& all) {
-  for (entry* e : all) {
-    while (e != nullptr) {
-      entry* next = e->next;
-      delete e;
-      e = next;
-    }
+  for (record* e : all) {
+    while (e != nullptr) record::deleter()(std::exchange(e, e->next));
   }
   all.clear();
 }
@@ -213,10 +224,10 @@ void table::resize(int bits) {
   buckets old(size_t{1} << bits, nullptr);
   old.swap(buckets_);
   bits_ = bits;
-  for (entry* e : old) {
+  for (record* e : old) {
     while (e != nullptr) {
-      entry* next = e->next;
-      entry*& head = buckets_[bucket_of(e->hash)];
+      record* next = e->next;
+      record*& head = buckets_[bucket_of(e->hash)];
       e->next = head;
       head = e;
       e = next;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "absl/container/btree_set.h"
+#include "tools/kv/store/memory/record.h"
 #include "tools/kv/store/store.h"
 
 namespace troupe::kv {
@@ -22,16 +23,6 @@ class table_view;
 
 class table final : public store {
  public:
-  struct entry {
-    entry* next;
-    uint64_t hash : 48;
-    uint64_t view : 13;  // number of the last view that does not need it any more; 0: none
-    uint64_t type : 3;
-    log_time expires;
-    std::string key;
-    std::string value;
-  };
-
   explicit table(pages* collections = nullptr);
   ~table() override;
   table(const table&) = delete;
@@ -52,12 +43,13 @@ class table final : public store {
 
  private:
   friend class table_view;
-  using buckets = std::vector<entry*>;
+  using buckets = std::vector<record*>;
   static constexpr int min_bits = 4;
   // The same on every node, so that all of them remove the same keys next.
   struct expires_first {
-    bool operator()(const entry* a, const entry* b) const;
+    bool operator()(const record* a, const record* b) const;
   };
+  using expiring_set = absl::btree_set<record*, expires_first>;
 
   size_t bucket_of(uint64_t hash) const { return hash >> (48 - bits_); }
   std::optional<value> look_up(std::string_view key) override;
@@ -68,21 +60,26 @@ class table final : public store {
   void write_expiry(std::string_view key, log_time expires) override;
   void clear_keys() override;
   std::optional<removed> remove(std::string_view key) override;
-  entry* entry_of(std::string_view key, uint64_t hash) const;
-  entry* insert(std::string_view key, uint64_t hash);
-  void expire_at(entry& e, log_time expires);
+  // What points to the record of a key; it is null if there is none.
+  record*& link_to(std::string_view key, uint64_t hash);
+  record*& link_to(std::string_view key) { return link_to(key, hash_of(key)); }
+  void insert(record::owner r, uint64_t hash);
+  void splice(record*& link, size_t first, size_t count, std::string_view part, log_time expires);
+  expiring_set::iterator retire(record* r);
+  void list_expiry(record& r, expiring_set::iterator hint);
+  expiring_set::iterator unlist_expiry(record& r);
   void resize(int bits);
   static void destroy(buckets& all);
 
   table_view* view_ = nullptr;
   uint16_t unfinished_views_ = 0;  // in a row
-  uint16_t views_ = 0;             // the number of the newest view; entry::view has room for it
+  uint16_t views_ = 0;             // the number of the newest view; record::view has room for it
   int bits_ = min_bits;
   size_t size_ = 0;
   uint64_t bytes_ = 0;  // of keys and values
   const pages* const collections_;
   buckets buckets_;
-  absl::btree_set<entry*, expires_first> expiring_;
+  expiring_set expiring_;
 };
 
 }  // namespace troupe::kv

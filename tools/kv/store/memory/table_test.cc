@@ -37,6 +37,35 @@ TEST(table, behaves_like_a_map) {
   EXPECT_FALSE(t.find("1"));
 }
 
+// A record moves when its value outgrows its block, or when it begins to expire.
+TEST(table, values_and_their_expiry_survive_changes_of_any_size) {
+  std::mt19937_64 random(4);
+  table t;
+  std::map<std::string, std::pair<std::string, log_time>> model;
+  for (int round = 0; round < 30'000; ++round) {
+    const std::string key(random() % 40, 'k');
+    const std::string part(random() % (1U << random() % 11), static_cast<char>(round));
+    const log_time time(random() % 2 * (1 + random() % 1000));
+    const auto [it, is_new] = model.try_emplace(key);
+    auto& [value, expires] = it->second;
+    const size_t first = random() % (value.size() + 1), what = is_new ? 0 : random() % 4;
+    if (what == 0) t.put(key, value = part, expires = time);
+    if (what == 1) t.append(key, part), value += part;
+    if (what == 2) t.set_expiry(key, expires = time);
+    if (what == 3 && first + part.size() <= value.size())
+      t.overwrite(key, first, part), value.replace(first, part.size(), part);
+    ASSERT_EQ(t.read(*t.find(key)), value);
+    ASSERT_EQ(t.find(key)->expires, expires);
+  }
+  t.set_time(log_time(500));
+  t.remove_expired(model.size());
+  uint64_t used = 0;
+  for (const auto& [key, kept] : model)
+    if (!kept.second || kept.second >= t.time())
+      used += key.size() + kept.first.size() + store::overhead;
+  EXPECT_EQ(t.used(), used);
+}
+
 TEST(table, the_hash_is_the_same_for_ever) {
   EXPECT_EQ(table::hash_of(""), 0x2d06800538d3u);
   EXPECT_LT(table::hash_of("key"), table::hash_limit);

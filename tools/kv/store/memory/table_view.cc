@@ -11,7 +11,7 @@ constexpr uint16_t numbers = (1 << 13) - 1;
 
 }  // namespace
 
-// An entry has the number of a view that has kept it, or that was there when the entry was added.
+// A record has the number of the view that was the newest when the record was made.
 // Numbers come again after `numbers` views, so the walk clears those that it passes. When that
 // many views were given up, all are cleared here.
 table_view::table_view(table& of) : table_(&of) {
@@ -32,10 +32,9 @@ table_view::~table_view() {
   table::destroy(taken_);
 }
 
-void table_view::keep(table::entry& e, std::string value) {
-  kept_bytes_ += e.key.size() + value.size();
-  kept_.push_back({e.key, std::move(value), e.expires, value_type(e.type)});
-  e.view = number_;
+void table_view::keep(record::owner old) {
+  kept_bytes_ += old->key().size() + old->value().size();
+  kept_.push_back(std::move(old));
 }
 
 void table_view::take_over() {

@@ -10,8 +10,7 @@
 // at a time.
 #pragma once
 
-#include <string>
-#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "tools/kv/store/memory/table.h"
@@ -29,18 +28,19 @@ class table_view {
   // false when all entries were passed.
   template <class Visit, class GoOn>
   bool read(Visit&& visit, GoOn&& go_on) {
+    const auto pass = [&](const record& r) {
+      visit(r.key(), r.value(), r.expires(), value_type(r.type));
+    };
     while (!kept_.empty()) {
       const auto one = std::move(kept_.back());
       kept_.pop_back();
-      kept_bytes_ -= one.key.size() + one.value.size();
-      visit(std::string_view(one.key), std::string_view(one.value), one.expires, one.type);
+      kept_bytes_ -= one->key().size() + one->value().size();
+      pass(*one);
       if (!go_on()) return true;
     }
     for (; cursor_ < table::hash_limit; next_bucket()) {
-      for (table::entry* e = bucket(); e != nullptr; e = e->next) {
-        if (needs(*e))
-          visit(std::string_view(e->key), std::string_view(e->value), e->expires,
-                value_type(e->type));
+      for (record* e = bucket(); e != nullptr; e = e->next) {
+        if (needs(*e)) pass(*e);
         if (e->view != 0) e->view = 0;
       }
       if (!go_on()) return next_bucket(), true;
@@ -54,20 +54,14 @@ class table_view {
 
  private:
   friend class table;
-  struct pair {
-    std::string key;
-    std::string value;
-    log_time expires;
-    value_type type;
-  };
 
   // Whether the walk still has to read this entry.
-  bool needs(const table::entry& e) const { return e.hash >= cursor_ && e.view != number_; }
-  void keep(table::entry& e, std::string value);
+  bool needs(const record& e) const { return e.hash >= cursor_ && e.view != number_; }
+  void keep(record::owner old);
   // Takes all entries from a table that is about to be cleared.
   void take_over();
   const table::buckets& walked() const { return table_ != nullptr ? table_->buckets_ : taken_; }
-  table::entry* bucket() const { return walked()[cursor_ >> (48 - bits())]; }
+  record* bucket() const { return walked()[cursor_ >> (48 - bits())]; }
   int bits() const { return table_ != nullptr ? table_->bits_ : taken_bits_; }
   void next_bucket();
 
@@ -76,7 +70,7 @@ class table_view {
   int taken_bits_ = 0;
   uint16_t number_;
   uint64_t cursor_ = 0;  // all entries below this hash were read
-  std::vector<pair> kept_;
+  std::vector<record::owner> kept_;
   size_t kept_bytes_ = 0;
 };
 

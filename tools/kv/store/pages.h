@@ -35,6 +35,11 @@ class pages {
   // Of the command that runs on these pages and on their keys.
   meter& costs() { return costs_; }
 
+  // Whether find() costs next to nothing and is not charged, and patch() copies no page.
+  virtual bool are_in_place() const { return false; }
+  // Replaces `count` bytes of a page that exists.
+  virtual void patch(page_id id, size_t first, size_t count, std::string_view part);
+
   // Writes a new page.
   page_id add(std::string_view bytes);
   // Grows by the bytes of each new page.

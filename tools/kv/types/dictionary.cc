@@ -2,6 +2,7 @@
 
 #include "tools/kv/format/big_endian.h"
 #include "tools/kv/store/store.h"
+#include "tools/kv/types/numbered_key.h"
 
 namespace troupe::kv {
 namespace {
@@ -9,13 +10,9 @@ namespace {
 // A name's key in the tree begins with its hash.
 constexpr size_t hash_bytes = 6;
 
-std::string key_by_hash(uint64_t hash, std::string_view name) {
-  std::string key;
-  key.reserve(hash_bytes + name.size());
-  append_big_endian(hash, hash_bytes, key);
-  return key.append(name);
+numbered_key<hash_bytes> key_by_hash(std::string_view name) {
+  return numbered_key<hash_bytes>(store::hash_of(name), name);
 }
-std::string key_by_hash(std::string_view name) { return key_by_hash(store::hash_of(name), name); }
 
 dictionary::entry named(const tree::entry& e) { return {e.key.substr(hash_bytes), e.value}; }
 
@@ -51,7 +48,7 @@ uint64_t dictionary::scan(uint64_t cursor, uint64_t count,
                           absl::FunctionRef<bool(entry)> visit) const {
   const bool whole = !tree_.has_pages();
   uint64_t last = 0, next = 0;
-  const uint64_t first = whole ? 0 : tree_.find(key_by_hash(cursor, {})).rank;
+  const uint64_t first = whole ? 0 : tree_.find(numbered_key<hash_bytes>(cursor)).rank;
   tree_.walk(first, [&](tree::entry e) {
     const uint64_t hash = big_endian_at(e.key, hash_bytes);
     if (!whole && count == 0 && hash != last) return next = hash, false;

@@ -2,6 +2,7 @@
 
 #include <cctype>
 #include <cerrno>
+#include <charconv>
 #include <cmath>
 #include <cstdio>
 #include <cstdlib>
@@ -36,7 +37,15 @@ std::string trimmed(std::string text) {
 
 }  // namespace
 
-bool parse_number(std::string_view text, double& n) { return parse(text, n, ::strtod); }
+// Most scores are integers, which are exact below 2^53 and need none of strtod()'s work.
+bool parse_number(std::string_view text, double& n) {
+  uint64_t whole = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), whole);
+  if (error != std::errc() || end != text.end() || text.size() > 15)
+    return parse(text, n, ::strtod);
+  n = static_cast<double>(whole);
+  return true;
+}
 bool parse_number(std::string_view text, long double& n) { return parse(text, n, ::strtold); }
 
 std::string text_of(long double n) {

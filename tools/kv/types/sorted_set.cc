@@ -3,6 +3,7 @@
 #include <bit>
 
 #include "tools/kv/format/big_endian.h"
+#include "tools/kv/types/numbered_key.h"
 
 namespace troupe::kv {
 namespace {
@@ -16,14 +17,14 @@ uint64_t order_of(double score) {
   return (bits & sign) != 0 ? ~bits : bits | sign;
 }
 
-std::string key_of(uint64_t order, std::string_view member = {}) {
-  std::string key;
-  key.reserve(score_bytes + member.size());
-  append_big_endian(order, score_bytes, key);
-  return key.append(member);
+using scored_key = numbered_key<score_bytes>;
+
+// The key of a member whose value in the dictionary this is.
+scored_key key_of(std::string_view value, std::string_view member) {
+  return scored_key(big_endian_at(value, score_bytes), member);
 }
 
-// What key_of() wrote first.
+// The score that a key or such a value begins with.
 double score_at(std::string_view key) {
   const uint64_t order = big_endian_at(key, score_bytes);
   return std::bit_cast<double>((order & sign) != 0 ? order ^ sign : ~order);
@@ -50,18 +51,18 @@ std::optional<double> sorted_set::score_of(std::string_view member) const {
 std::optional<uint64_t> sorted_set::rank_of(std::string_view member) const {
   const auto value = members_.find(member);
   if (!value) return std::nullopt;
-  return ordered_.find(std::string(*value).append(member)).rank;
+  return ordered_.find(key_of(*value, member)).rank;
 }
 
 sorted_set::entry sorted_set::at(uint64_t rank) const { return entry_in(ordered_.at(rank).key); }
 
 uint64_t sorted_set::count_below(double score, bool equal_too) const {
-  return ordered_.find(key_of(order_of(score) + (equal_too ? 1 : 0))).rank;
+  return ordered_.find(scored_key(order_of(score) + (equal_too ? 1 : 0))).rank;
 }
 
 uint64_t sorted_set::count_below(std::string_view member, bool equal_too) const {
   if (size() == 0) return 0;
-  auto key = key_of(order_of(at(0).score), member);
+  std::string key(scored_key(order_of(at(0).score), member));
   if (equal_too) key.push_back('\0');  // no key is between these two
   return ordered_.find(key).rank;
 }
@@ -91,13 +92,13 @@ void sorted_set::walk(range r, direction d, absl::FunctionRef<bool(entry)> visit
 }
 
 bool sorted_set::put(std::string_view member, double score) {
-  const auto value = key_of(order_of(score));
+  const scored_key value(order_of(score));
   const auto old = members_.find(member);
-  if (old == value) return false;
+  if (old == std::string_view(value)) return false;
   const bool is_new = !old;
-  if (old) ordered_.erase(ordered_.find(std::string(*old).append(member)).rank);
+  if (old) ordered_.erase(ordered_.find(key_of(*old, member)).rank);
   members_.put(member, value);
-  const auto key = std::string(value).append(member);
+  const scored_key key(order_of(score), member);
   ordered_.insert(ordered_.find(key).rank, {key, {}});
   return is_new;
 }

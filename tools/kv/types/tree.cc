@@ -1,7 +1,12 @@
 #include "tools/kv/types/tree.h"
 
+#include <endian.h>
+
 #include <algorithm>
+#include <compare>
+#include <cstddef>
 #include <cstring>
+#include <span>
 
 #include "proto/check.h"
 #include "tools/kv/format/entry.h"
@@ -51,7 +56,30 @@ void set_count(std::string& page, uint64_t count) {
 
 void append_slot(tree::entry e, std::string& out) {
   const std::string_view both[] = {e.key, e.value};
+  out.reserve(out.size() + e.key.size() + e.value.size() + 2);
   append_arguments(both, out);
+}
+
+[[gnu::noinline]] std::string_view long_part(std::string_view rest) {
+  return arguments(rest).take();
+}
+
+// Takes a key or a value of a slot. This is most of a search, and most of them are short.
+[[gnu::always_inline]] inline std::string_view take_part(const char*& at, const char* end) {
+  std::string_view part(at + 1, static_cast<uint8_t>(*at));
+  if (part.size() >= 0x80) [[unlikely]]
+    part = long_part({at, end});
+  at = part.end();
+  return part;
+}
+
+// Most keys begin with a hash or a number, so their first bytes decide without a call of memcmp.
+[[gnu::always_inline]] inline std::strong_ordering compare(std::string_view a, std::string_view b) {
+  if (std::min(a.size(), b.size()) >= sizeof(uint64_t)) {
+    const auto first = be64toh(head_at<uint64_t>(a)), second = be64toh(head_at<uint64_t>(b));
+    if (first != second) return first <=> second;
+  }
+  return a <=> b;
 }
 
 // Takes a page with its size before it.
@@ -78,13 +106,13 @@ struct tree::slot {
 
   page_id id() const { return head_at<child>(e.value).id; }
   // Steps to the next slot, at first to the first one; false at the end.
-  bool next(std::string_view page) {
+  [[gnu::always_inline]] bool next(std::string_view page) {
     if (end >= page.size()) return false;
-    arguments rest(page.substr(end));
-    e.key = rest.take();
-    e.value = rest.take();
+    const char* at = &page[end];
+    e.key = take_part(at, page.end());
+    e.value = take_part(at, page.end());
     begin = end;
-    end = page.size() - rest.bytes().size();
+    end = at - page.data();
     rank += count;
     count = head_of(page).level == 0 ? 1 : head_at<child>(e.value).count;
     return true;
@@ -106,21 +134,49 @@ bool tree::has_pages() const { return head_of(root_).level > 0; }
 
 tree::place tree::find(std::string_view key) const {
   in_.costs().charge_access(root_.size() + key.size());
+  if (const auto again = find_again(key)) return *again;
   std::string_view page = root_;
   place at;
-  while (head_of(page).level > 0) {
-    slot below, next;
-    while (next.next(page) && (below.count == 0 || next.e.key <= key)) below = next;
-    at.rank += below.rank;
-    page = in_.read(below.id());
+  size_t depth = 0;
+  for (; head_of(page).level > 0; ++depth) {
+    slot s;
+    s.next(page);
+    size_t end = s.end;
+    uint64_t before = 0;
+    while (s.next(page) && compare(s.e.key, key) <= 0) end = s.end, before = s.rank;
+    at.rank += before;
+    const page_id id = head_at<child>(page.substr(end - sizeof(child))).id;
+    page = in_.read(id);
+    if (depth < trail_.steps.size())
+      trail_.steps[depth] = {id, static_cast<uint32_t>(page.size()), head_of(page).count,
+                             static_cast<uint32_t>(end)};
   }
   const bool in_order = order_ == order::by_key || has_pages();
-  for (slot s; s.next(page); ++at.rank) {
-    at.found = s.e.key == key;
-    if (at.found) at.value = s.e.value;
-    if (at.found || (in_order && s.e.key > key)) return at;
+  slot s;
+  size_t begin = s.end;
+  for (; s.next(page); ++at.rank, begin = s.end) {
+    const auto relation = compare(s.e.key, key);
+    at.found = relation == 0;
+    if (at.found || (in_order && relation > 0)) break;
   }
+  if (at.found) at.value = s.e.value;
+  trail_.depth = depth <= trail_.steps.size() && in_.are_in_place() ? depth : 0;
+  trail_.rank = at.rank, trail_.begin = begin, trail_.end = at.found ? s.end : begin;
   return at;
+}
+
+std::optional<tree::place> tree::find_again(std::string_view key) const {
+  if (trail_.depth == 0 || trail_.begin == trail_.end) return std::nullopt;
+  slot s{.end = trail_.begin};
+  if (!s.next(in_.find(trail_.steps[trail_.depth - 1].page).value_or("")) || s.e.key != key)
+    return std::nullopt;
+  charge_trail();
+  return place{trail_.rank, true, s.e.value};
+}
+
+// As if its pages were read again: charges are the same in every store.
+void tree::charge_trail() const {
+  for (size_t i = 0; i < trail_.depth; ++i) in_.costs().charge_access(trail_.steps[i].size);
 }
 
 tree::entry tree::at(uint64_t rank) const {
@@ -183,6 +239,9 @@ bool tree::walk_back(std::string_view page, uint64_t last,
 void tree::change(uint64_t first, uint64_t count, const entry* added) {
   TROUPE_CHECK(first + count <= size(), "a tree is changed where it has no entries");
   in_.costs().charge_access(2 * root_.size());
+  const bool is_done = change_at_trail(first, count, added);
+  trail_.depth = 0;
+  if (is_done) return;
   const where at = first == 0 ? where::first : first == size() ? where::last : where::between;
   splice(root_, first, count, added, at);
   grow(at);
@@ -197,6 +256,41 @@ void tree::change(uint64_t first, uint64_t count, const entry* added) {
     root_ = in_.read(id);
     in_.remove(id);
   }
+}
+
+// Has the result of splice(), but writes only the bytes that change. Returns false, and does
+// nothing, if a page might be cut or joined, or get another first key.
+bool tree::change_at_trail(uint64_t first, uint64_t count, const entry* added) {
+  const bool at_entry = trail_.end > trail_.begin;
+  if (trail_.depth == 0 || first != trail_.rank || count != (at_entry ? 1 : 0) ||
+      trail_.begin == sizeof(page_head) || root_.size() > largest)
+    return false;
+  std::string bytes;
+  if (added != nullptr) append_slot(*added, bytes);
+  const auto steps = std::span(trail_.steps).first(trail_.depth);
+  const size_t replaced = trail_.end - trail_.begin;
+  for (const auto& step : steps) {
+    const size_t size = step.size + (&step == &steps.back() ? bytes.size() - replaced : 0);
+    if (size > largest || (count > 0 && size < smallest)) return false;
+  }
+  charge_trail();
+  in_.patch(steps.back().page, trail_.begin, replaced, bytes);
+  if ((added != nullptr) == at_entry) return true;
+  const int64_t more = added != nullptr ? 1 : -1;
+  set_count(root_, size() + more);
+  const trail::step* parent = nullptr;
+  for (const auto& step : steps) {
+    const auto in_head = static_cast<uint32_t>(step.entries + more);
+    in_.patch(step.page, offsetof(page_head, count), sizeof in_head, bytes_of(in_head));
+    const uint64_t in_slot = in_head;
+    const size_t at = step.above - sizeof in_slot;
+    if (parent == nullptr)
+      root_.replace(at, sizeof in_slot, bytes_of(in_slot));
+    else
+      in_.patch(parent->page, at, sizeof in_slot, bytes_of(in_slot));
+    parent = &step;
+  }
+  return true;
 }
 
 // The same for a page and what is below it. The page may become too large, or empty.
@@ -258,11 +352,11 @@ void tree::join_neighbour(const std::string& page, slot& s, std::string& child) 
 // Writes a changed child, in several pages if it is too large, and what `page` says about it.
 void tree::keep_child(std::string& page, slot s, std::string_view child, where at) {
   std::vector<std::string> parts;
-  cut(child, at, parts);
-  in_.write(s.id(), parts[0]);
+  if (child.size() > largest) cut(child, at, parts), child = parts[0];
+  in_.write(s.id(), child);
   std::string slots;
-  for (const auto& part : parts)
-    append_child(part, &part == &parts[0] ? s.id() : in_.add(part), slots);
+  append_child(child, s.id(), slots);
+  for (size_t i = 1; i < parts.size(); ++i) append_child(parts[i], in_.add(parts[i]), slots);
   page.replace(s.begin, s.end - s.begin, slots);
 }
 

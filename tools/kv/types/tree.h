@@ -9,7 +9,9 @@
 // One thread at a time.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -72,6 +74,24 @@ class tree {
   struct slot;
   enum class where : uint8_t { first, last, between };
 
+  // The way that find() took last, while the tree has not changed. Most commands search a key, and
+  // then search it again or change the tree there.
+  struct trail {
+    struct step {
+      page_id page;
+      uint32_t size;     // of that page
+      uint32_t entries;  // in and below it
+      uint32_t above;    // where the slot that names it ends, in the page above
+    };
+    std::array<step, 8> steps;
+    size_t depth = 0;  // 0: there is none
+    uint64_t rank = 0;
+    size_t begin = 0, end = 0;  // of the entry in the last page; equal if it was not found
+  };
+
+  std::optional<place> find_again(std::string_view key) const;
+  bool change_at_trail(uint64_t first, uint64_t count, const entry* added);
+  void charge_trail() const;
   void change(uint64_t first, uint64_t count, const entry* added);
   void splice(std::string& page, uint64_t first, uint64_t count, const entry* added, where at);
   void join_neighbour(const std::string& page, slot& s, std::string& child);
@@ -89,6 +109,7 @@ class tree {
   order order_;
   bool has_joined_ = false;
   std::string root_;
+  mutable trail trail_;
 };
 
 }  // namespace troupe::kv

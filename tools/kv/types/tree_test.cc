@@ -1,6 +1,7 @@
 #include "tools/kv/types/tree.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 #include <numeric>
 #include <random>
@@ -103,6 +104,46 @@ TEST(tree, finds_each_key_and_its_place) {
     }
     EXPECT_EQ(entries(t), std::vector<pair>(model.begin(), model.end()));
   }
+}
+
+// Pages that a tree must read and write as a whole, as on a disk.
+class whole_pages final : public pages {
+ public:
+  std::optional<std::string_view> find(page_id id) override { return all_.find(id); }
+  void write(page_id id, std::string_view bytes) override { all_.write(id, bytes); }
+  void remove(page_id id) override { all_.remove(id); }
+  void clear() override { all_.clear(); }
+  uint64_t used() const override { return all_.used(); }
+
+ private:
+  void on_missing(page_id /*id*/) override { std::abort(); }
+
+  memory_pages all_;
+};
+
+TEST_P(random_changes, lead_to_the_same_pages_and_charges_in_place) {
+  std::mt19937_64 random(GetParam());
+  memory_pages in_place;
+  whole_pages whole;
+  tree both[] = {empty_tree(in_place), empty_tree(whole)};
+  const size_t sizes[] = {1, 40, 400};
+  const size_t longest_key = sizes[random() % 3], longest_value = sizes[random() % 3];
+  for (int step = 0; step < 6000; ++step) {
+    const size_t n = random() % 1500;
+    const auto key = std::to_string(n) + std::string(n % longest_key, 'k');
+    const std::string value(random() % longest_value, 'v');
+    const bool erases = random() % 6000 < static_cast<size_t>(step);
+    for (tree& t : both) {
+      if (step % 2 == 0) t.find(key);
+      const auto at = t.find(key);
+      if (at.found) erases ? t.erase(at.rank) : t.replace(at.rank, {key, value});
+      if (!at.found && !erases) t.insert(at.rank, {key, value});
+    }
+    ASSERT_EQ(roots_of(both[0]), roots_of(both[1])) << step;
+    ASSERT_EQ(in_place.costs().work(), whole.costs().work()) << step;
+  }
+  for (uint64_t id = 0; id <= whole.pages_added(); ++id)
+    ASSERT_EQ(in_place.find(page_id{id}), whole.find(page_id{id})) << id;
 }
 
 TEST(tree, keeps_the_order_of_arrival_in_one_page) {

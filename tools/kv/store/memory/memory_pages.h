@@ -14,6 +14,8 @@ class memory_pages final : public pages {
   void write(page_id id, std::string_view bytes) override;
   void remove(page_id id) override;
   void clear() override { records_.clear(); }
+  bool are_in_place() const override { return true; }
+  void patch(page_id id, size_t first, size_t count, std::string_view part) override;
   uint64_t used() const override { return records_.used(); }
 
   // Under the bytes of their numbers.

@@ -42,6 +42,7 @@ class table final : public store {
                 absl::FunctionRef<bool()> go_on) const override;
 
  private:
+  friend class memory_pages;
   friend class table_view;
   using buckets = std::vector<record*>;
   static constexpr int min_bits = 4;

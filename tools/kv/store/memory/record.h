@@ -70,6 +70,7 @@ class record {
   uint64_t hash : 48 = 0;
   uint64_t view : 13 = 0;  // number of the last view that does not need it any more; 0: none
   uint64_t type : 3 = 0;
+  bool is_packed : 1 = false;  // packing.h
 
  private:
   record(size_t key_size, size_t value_size, bool has_time)
@@ -90,7 +91,7 @@ class record {
   char* at(size_t offset) { return reinterpret_cast<char*>(this) + offset; }
   const char* at(size_t offset) const { return reinterpret_cast<const char*>(this) + offset; }
 
-  uint32_t key_size_ : 31;
+  uint32_t key_size_ : 30;
   bool has_time_ : 1;
   uint32_t value_size_;
 };

@@ -5,6 +5,7 @@
 
 #include "absl/container/inlined_vector.h"
 #include "proto/check.h"
+#include "tools/kv/store/memory/packing.h"
 #include "tools/kv/store/memory/table_view.h"
 
 namespace troupe::kv {
@@ -12,6 +13,11 @@ namespace {
 
 bool is_scanned_before(const record* a, const record* b) {
   return a->hash != b->hash ? a->hash < b->hash : a->key() < b->key();
+}
+
+// How much longer the value is than what the record holds.
+size_t saved_in(const record& r) {
+  return r.is_packed ? unpacked_size(r.value()) - r.value().size() : 0;
 }
 
 }  // namespace
@@ -53,21 +59,28 @@ void table::fetch(std::span<const uint64_t> hashes) const {
 }
 
 std::optional<store::value> table::look_up(std::string_view key) {
-  const record* r = link_to(key);
+  const record* r = found_ = link_to(key);
   if (r == nullptr) return std::nullopt;
-  return value{r->value().size(), r->value().data(), r->expires(), value_type(r->type)};
+  return value{r->value().size() + saved_in(*r), r->is_packed ? nullptr : r->value().data(),
+               r->expires(), value_type(r->type)};
+}
+
+std::string_view table::load(size_t first, size_t count) {
+  return unpack_sorted_set(found_->value(), unpacked_).substr(first, count);
 }
 
 void table::write(std::string_view key, std::string_view bytes, log_time expires, value_type type) {
+  const bool packs = type == value_type::sorted_set && pack_sorted_set(bytes, packed_);
+  if (packs) bytes = packed_;
   const uint64_t hash = hash_of(key);
   record*& link = link_to(key, hash);
-  if (link == nullptr) {
-    auto made = record::make(key, {bytes}, expires);
-    made->type = static_cast<uint8_t>(type);
-    return insert(std::move(made), hash);
+  if (link != nullptr) {
+    bytes_ -= saved_in(*link);
+    splice(link, 0, link->value().size(), bytes, expires);
   }
-  splice(link, 0, link->value().size(), bytes, expires);
-  link->type = static_cast<uint8_t>(type);
+  record& r = link != nullptr ? *link : *insert(record::make(key, {bytes}, expires), hash);
+  r.type = static_cast<uint8_t>(type), r.is_packed = packs;
+  bytes_ += saved_in(r);
 }
 
 size_t table::extend(std::string_view key, std::string_view bytes) {
@@ -101,12 +114,13 @@ void table::splice(record*& link, size_t first, size_t count, std::string_view p
   link =
       record::make(old.key(), {bytes.substr(0, first), part, bytes.substr(first + count)}, expires)
           .release();
-  link->next = old.next, link->hash = old.hash, link->view = views_, link->type = old.type;
+  link->next = old.next, link->hash = old.hash, link->view = views_;
+  link->type = old.type, link->is_packed = old.is_packed;
   // Mostly the new record has the place of the old one, which saves a search.
   list_expiry(*link, retire(&old));
 }
 
-void table::insert(record::owner r, uint64_t hash) {
+record* table::insert(record::owner r, uint64_t hash) {
   if (size_ == buckets_.size()) resize(bits_ + 1);
   record*& head = buckets_[bucket_of(hash)];
   r->next = head, r->hash = hash, r->view = views_;
@@ -114,13 +128,14 @@ void table::insert(record::owner r, uint64_t hash) {
   ++size_, count(head->key(), {.keys = 1});
   bytes_ += head->key().size() + head->value().size();
   list_expiry(*head, expiring_.end());
+  return head;
 }
 
 std::optional<store::removed> table::remove(std::string_view key) {
   record*& link = link_to(key);
   if (link == nullptr) return std::nullopt;
   const removed gone{link->expires()};
-  bytes_ -= key.size() + link->value().size();
+  bytes_ -= key.size() + link->value().size() + saved_in(*link);
   --size_, count(key, {.keys = -1});
   retire(std::exchange(link, link->next));
   // The table shrinks, because a scan walks empty buckets too.

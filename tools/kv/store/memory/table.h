@@ -59,12 +59,13 @@ class table final : public store {
   size_t extend(std::string_view key, std::string_view bytes) override;
   void write_part(std::string_view key, size_t first, std::string_view part) override;
   void write_expiry(std::string_view key, log_time expires) override;
+  std::string_view load(size_t first, size_t count) override;
   void clear_keys() override;
   std::optional<removed> remove(std::string_view key) override;
   // What points to the record of a key; it is null if there is none.
   record*& link_to(std::string_view key, uint64_t hash);
   record*& link_to(std::string_view key) { return link_to(key, hash_of(key)); }
-  void insert(record::owner r, uint64_t hash);
+  record* insert(record::owner r, uint64_t hash);
   void splice(record*& link, size_t first, size_t count, std::string_view part, log_time expires);
   expiring_set::iterator retire(record* r);
   void list_expiry(record& r, expiring_set::iterator hint);
@@ -77,10 +78,12 @@ class table final : public store {
   uint16_t views_ = 0;             // the number of the newest view; record::view has room for it
   int bits_ = min_bits;
   size_t size_ = 0;
-  uint64_t bytes_ = 0;  // of keys and values
+  uint64_t bytes_ = 0;  // of keys and values, as if none were packed
   const pages* const collections_;
   buckets buckets_;
   expiring_set expiring_;
+  const record* found_ = nullptr;  // last, for load()
+  std::string packed_, unpacked_;
 };
 
 }  // namespace troupe::kv

@@ -10,9 +10,11 @@
 // at a time.
 #pragma once
 
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "tools/kv/store/memory/packing.h"
 #include "tools/kv/store/memory/table.h"
 
 namespace troupe::kv {
@@ -29,7 +31,8 @@ class table_view {
   template <class Visit, class GoOn>
   bool read(Visit&& visit, GoOn&& go_on) {
     const auto pass = [&](const record& r) {
-      visit(r.key(), r.value(), r.expires(), value_type(r.type));
+      visit(r.key(), r.is_packed ? unpack_sorted_set(r.value(), unpacked_) : r.value(), r.expires(),
+            value_type(r.type));
     };
     while (!kept_.empty()) {
       const auto one = std::move(kept_.back());
@@ -72,6 +75,7 @@ class table_view {
   uint64_t cursor_ = 0;  // all entries below this hash were read
   std::vector<record::owner> kept_;
   size_t kept_bytes_ = 0;
+  std::string unpacked_;
 };
 
 }  // namespace troupe::kv

@@ -1,6 +1,6 @@
 #include "tools/kv/store/memory/memory_pages.h"
 
-#include <algorithm>
+#include <cstring>
 
 #include "proto/check.h"
 
@@ -11,16 +11,27 @@ std::string_view name_of(const page_id& id) {
   return {reinterpret_cast<const char*>(&id), sizeof id};
 }
 
+// Fibonacci hashing gives consecutive numbers buckets of their own, and each other record in a
+// bucket would be one more miss of the processor's cache.
+uint64_t hash_of_name(std::string_view name) {
+  uint64_t number = 0;
+  std::memcpy(&number, name.data(), sizeof number);
+  return number * 0x9e3779b97f4a7c15 >> 16;
+}
+
 }  // namespace
 
+memory_pages::memory_pages() : records_(nullptr, hash_of_name) {}
+
 std::optional<std::string_view> memory_pages::find(page_id id) {
-  const record* found = records_.link_to(name_of(id));
-  if (found == nullptr) return std::nullopt;
+  const uint64_t hash = hash_of_name(name_of(id));
   // A search steps from slot to slot, so it would wait for each line of the cache in turn.
-  const auto page = found->value();
-  for (size_t at = 64; at < std::min<size_t>(page.size(), 1024); at += 64)
-    __builtin_prefetch(&page[at]);
-  return page;
+  constexpr size_t line = 64, usual_page = 768;
+  if (const record* first = records_.buckets_[records_.bucket_of(hash)])
+    for (size_t at = 0; at < usual_page; at += line)
+      __builtin_prefetch(reinterpret_cast<const char*>(first) + at);
+  const record* found = records_.link_to(name_of(id), hash);
+  return found != nullptr ? std::optional(found->value()) : std::nullopt;
 }
 
 void memory_pages::write(page_id id, std::string_view bytes) { records_.put(name_of(id), bytes); }

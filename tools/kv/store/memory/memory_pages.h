@@ -10,6 +10,8 @@ namespace troupe::kv {
 
 class memory_pages final : public pages {
  public:
+  memory_pages();
+
   std::optional<std::string_view> find(page_id id) override;
   void write(page_id id, std::string_view bytes) override;
   void remove(page_id id) override;

@@ -22,8 +22,11 @@ size_t saved_in(const record& r) {
 
 }  // namespace
 
-table::table(pages* collections)
-    : store(collections), collections_(collections), buckets_(size_t{1} << min_bits, nullptr) {}
+table::table(pages* collections, hash_function hash)
+    : store(collections),
+      collections_(collections),
+      hash_(hash),
+      buckets_(size_t{1} << min_bits, nullptr) {}
 
 table::~table() {
   if (view_ != nullptr) view_->take_over();
@@ -72,7 +75,7 @@ std::string_view table::load(size_t first, size_t count) {
 void table::write(std::string_view key, std::string_view bytes, log_time expires, value_type type) {
   const bool packs = type == value_type::sorted_set && pack_sorted_set(bytes, packed_);
   if (packs) bytes = packed_;
-  const uint64_t hash = hash_of(key);
+  const uint64_t hash = hash_(key);
   record*& link = link_to(key, hash);
   if (link != nullptr) {
     bytes_ -= saved_in(*link);

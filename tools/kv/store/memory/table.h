@@ -23,7 +23,10 @@ class table_view;
 
 class table final : public store {
  public:
-  explicit table(pages* collections = nullptr);
+  // Below hash_limit. With another one than hash_of(), a scan has another order than other stores'.
+  using hash_function = uint64_t (*)(std::string_view key);
+
+  explicit table(pages* collections = nullptr, hash_function hash = hash_of);
   ~table() override;
   table(const table&) = delete;
   table& operator=(const table&) = delete;
@@ -64,7 +67,7 @@ class table final : public store {
   std::optional<removed> remove(std::string_view key) override;
   // What points to the record of a key; it is null if there is none.
   record*& link_to(std::string_view key, uint64_t hash);
-  record*& link_to(std::string_view key) { return link_to(key, hash_of(key)); }
+  record*& link_to(std::string_view key) { return link_to(key, hash_(key)); }
   record* insert(record::owner r, uint64_t hash);
   void splice(record*& link, size_t first, size_t count, std::string_view part, log_time expires);
   expiring_set::iterator retire(record* r);
@@ -80,6 +83,7 @@ class table final : public store {
   size_t size_ = 0;
   uint64_t bytes_ = 0;  // of keys and values, as if none were packed
   const pages* const collections_;
+  const hash_function hash_;
   buckets buckets_;
   expiring_set expiring_;
   const record* found_ = nullptr;  // last, for load()

@@ -65,10 +65,10 @@ char* put_text(std::string_view text, char* at) { return at + text.copy(at, text
 uint8_t length_at(const char* at) { return static_cast<uint8_t>(*at); }
 
 // The slots of a first root.
-struct members_by_name {
+struct members_by_name {  // NOLINT(*-member-init): `sizes` says how much of the arrays is set
   packed_head sizes{};
-  std::array<const char*, most_members> slots;  // NOLINT(*-member-init): `sizes` says how many
-  std::array<uint64_t, most_members> hashes;    // NOLINT(*-member-init)
+  std::array<const char*, most_members> slots;
+  std::array<uint64_t, most_members> hashes;
 
   // False: the value does not have the shape and the size that these slots imply.
   bool read(std::string_view value) {

@@ -1,13 +1,19 @@
 """Troupe, etcd and Redis on this machine, in turns: what clients get of each, and what it costs.
 
-Troupe and etcd have three nodes, Redis is alone. Each write is on the disk before it is answered.
+Troupe and etcd have three nodes. Redis is alone, or has two replicas for which it does not wait.
+Each write is on the disk before it is answered. A second table has Troupe beside that replicated
+Redis, under redis-benchmark, and the memory of both.
 """
 
+import argparse
 import contextlib
+import csv
 import dataclasses
+import functools
 import glob
 import json
 import os
+import re
 import shutil
 import socket
 import statistics
@@ -16,11 +22,12 @@ import sys
 import tempfile
 import time
 import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 ROUNDS = 3
 VALUE = b'x' * 16
 BENCH = os.path.abspath('tools/bench/bench')
+NODE = os.path.abspath('tools/node/node')
 # Debian's redis-tools has the server under another name; redis-server would start a service.
 REDIS = '/usr/bin/redis-check-rdb'
 
@@ -50,6 +57,13 @@ class Result:
     rate: float
     median_us: float
     cpu_us: float
+
+
+@dataclasses.dataclass(frozen=True)
+class Servers:
+    """The port of the one that takes writes, and the process ids of all, with its own first."""
+    port: int
+    pids: list[int]
 
 
 @contextlib.contextmanager
@@ -101,27 +115,67 @@ def bench(load: Load, *flags: str) -> Result:
     return Result(float(rate), float(median), float(cpu))
 
 
-def measure_troupe(load: Load) -> Result:
-    """Measures three nodes."""
-    return bench(load)
+def ask(port: int, *words: str) -> str:
+    """Returns the answer to a command, or nothing."""
+    return subprocess.run(['redis-cli', '-p', str(port), *words],
+                          capture_output=True, check=False, text=True, timeout=30).stdout
 
 
 @contextlib.contextmanager
-def redis() -> Iterator[tuple[int, int]]:
+def troupe(node: str, *flags: str) -> Iterator[Servers]:
+    """Runs three nodes."""
+    free = free_ports(6)
+    rafts, ports = free[:3], free[3:]
+    cluster = ','.join(f'{i}=127.0.0.1:{raft}' for i, raft in enumerate(rafts, 1))
+    with tempfile.TemporaryDirectory() as directory, running(*(
+            [node, f'--id={i}', f'--cluster={cluster}', f'--client_address=127.0.0.1:{port}',
+             f'--data_dir={directory}/{i}', '--http_address=', *flags]
+            for i, port in enumerate(ports, 1))) as pids:
+        def leaders() -> list[int]:
+            return [i for i, port in enumerate(ports) if '"role":"leader"' in ask(port, 'STATUS')]
+        await_answer(leaders)
+        first = leaders()[0]
+        yield Servers(ports[first], pids[first:] + pids[:first])
+
+
+@contextlib.contextmanager
+def redis(*flags: str) -> Iterator[tuple[int, int]]:
     """Runs one Redis that syncs before it answers, and yields its port and process id."""
     port, = free_ports(1)
     with tempfile.TemporaryDirectory() as directory, running(
             ['redis-server', '--port', str(port), '--bind', '127.0.0.1', '--dir', directory,
-             '--save', '', '--appendonly', 'yes', '--appendfsync', 'always'],
+             '--save', '', '--appendonly', 'yes', '--appendfsync', 'always', *flags],
             program=REDIS) as pids:
         await_answer(lambda: socket.create_connection(('127.0.0.1', port)))
         yield port, pids[0]
 
 
-def measure_redis(load: Load) -> Result:
-    """Measures one Redis."""
-    with redis() as (port, pid):
-        return bench(load, f'--server=127.0.0.1:{port}', f'--server_pids={pid}')
+@contextlib.contextmanager
+def replicated_redis(replicas: int = 2) -> Iterator[Servers]:
+    """Runs such a Redis with replicas, which sync as it does."""
+    with contextlib.ExitStack() as stack:
+        port, pid = stack.enter_context(redis('--repl-diskless-sync-delay', '0'))
+        others = [stack.enter_context(redis('--replicaof', '127.0.0.1', str(port)))
+                  for _ in range(replicas)]
+        # A replica gets no writes until it has acknowledged its copy, and syncs none until it has
+        # written that copy to its own file.
+        for other, _ in others:
+            await_answer(functools.partial(is_replicating, port, other))
+        yield Servers(port, [pid, *(other for _, other in others)])
+
+
+def is_replicating(master: int, replica: int) -> bool:
+    """Returns whether a new write reaches the replica, and it has no file left to rewrite."""
+    count = ask(master, 'INCR', 'ready')
+    return count == ask(replica, 'GET', 'ready') and not re.search(
+        r'aof_rewrite_(in_progress|scheduled):1', ask(replica, 'INFO', 'persistence'))
+
+
+def measure_redis(replicas: int, load: Load) -> Result:
+    """Measures one Redis; the CPU of its replicas counts."""
+    with replicated_redis(replicas) as servers:
+        return bench(load, f'--server=127.0.0.1:{servers.port}',
+                     f'--server_pids={",".join(map(str, servers.pids))}')
 
 
 def cpu_seconds(pids: list[int]) -> float:
@@ -200,6 +254,60 @@ class Etcd:
         return Result(load.operations / seconds, median, cpu / load.operations * 1e6)
 
 
+def redis_benchmark(test: str, clients: int, batch: int, requests: int,
+                    servers: Servers) -> dict[str, float]:
+    """Returns the figures of one test of redis-benchmark, by their units."""
+    before = cpu_seconds(servers.pids)
+    done = subprocess.run(
+        ['redis-benchmark', '-p', str(servers.port), '-t', test, '-r', '100000', '-c', str(clients),
+         '-P', str(batch), '-n', str(requests), '--csv'],
+        capture_output=True, check=True, text=True, timeout=300)
+    cpu = cpu_seconds(servers.pids) - before
+    row, = csv.DictReader(done.stdout.splitlines())
+    return {'k/s': float(row['rps']) / 1000, 'p99, ms': float(row['p99_latency_ms']),
+            'CPU, µs': cpu / requests * 1e6}
+
+
+def resident_mib(pid: int) -> float:
+    """Returns the resident memory of a process."""
+    with open(f'/proc/{pid}/statm', encoding='ascii') as file:
+        return int(file.read().split()[1]) * os.sysconf('SC_PAGE_SIZE') / 2**20
+
+
+def memory(commands: Callable[[], Iterable[str]], servers: Servers) -> dict[str, float]:
+    """Returns the resident memory of the leader or master after the commands, and its growth."""
+    before = resident_mib(servers.pids[0])
+    subprocess.run(['redis-cli', '-p', str(servers.port), '--pipe'], input='\r\n'.join(
+        [*commands(), '']), stdout=subprocess.DEVNULL, check=True, text=True, timeout=300)
+    time.sleep(1)  # for what is freed in the background
+    after = resident_mib(servers.pids[0])
+    return {'MiB': after, 'MiB more than empty': after - before}
+
+
+def small_strings() -> Iterable[str]:
+    """Returns commands for a million keys and values of 16 bytes each."""
+    return (f'SET key:{i:012} {VALUE.decode()}' for i in range(1_000_000))
+
+
+def small_sorted_sets() -> Iterable[str]:
+    """Returns commands for 100,000 sorted sets of 10 members."""
+    return (f'ZADD key:{i:012} {(i + 7 * n) % 1000} member:{n}'
+            for i in range(100_000) for n in range(10))
+
+
+Trial = Callable[[Servers], dict[str, float]]
+PIPELINED_SET: Trial = functools.partial(redis_benchmark, 'set', 32, 64, 1_000_000)
+TRIALS: dict[str, Trial] = {
+    'SET, -c 1': functools.partial(redis_benchmark, 'set', 1, 1, 3_000),
+    'SET, -c 50': functools.partial(redis_benchmark, 'set', 50, 1, 60_000),
+    'SET, -c 32 -P 64': PIPELINED_SET,
+    'HSET, -c 32 -P 64': functools.partial(redis_benchmark, 'hset', 32, 64, 1_000_000),
+    'ZADD, -c 32 -P 64': functools.partial(redis_benchmark, 'zadd', 32, 64, 500_000),
+    'memory, 1 M small strings': functools.partial(memory, small_strings),
+    'memory, 100,000 sorted sets of 10': functools.partial(memory, small_sorted_sets)}
+Start = Callable[[], contextlib.AbstractContextManager[Servers]]
+
+
 def text_of(results: list[Result | None]) -> str:
     """Returns a cell of the table, with the medians."""
     known = [r for r in results if r]
@@ -216,20 +324,65 @@ def print_row(*cells: str) -> None:
     print('|', ' | '.join(cells), '|', flush=True)
 
 
-def main() -> None:
-    """Prints a Markdown table: rate, median latency, CPU of all servers for a command."""
+def print_head(*cells: str) -> None:
+    """Begins a Markdown table."""
+    print()
+    print_row(*cells)
+    print_row(*['---'] * len(cells))
+
+
+def compare_all(loads: list[Load], node: str) -> None:
+    """Prints a table: rate, median latency, CPU of all servers for a command."""
     if not shutil.which('h2load'):
         sys.exit('compare: h2load is missing: apt-get install nghttp2-client')
     with tempfile.TemporaryDirectory() as directory:
         subjects: dict[str, Callable[[Load], Result | None]] = {
-            'Troupe, 3 nodes': measure_troupe,
+            'Troupe, 3 nodes': lambda load: bench(load, f'--node={node}'),
             'etcd, 3 nodes': Etcd(directory).measure,
-            'Redis, 1 node': measure_redis}
-        print_row('', *subjects)
-        print_row(*['---'] * (len(subjects) + 1))
-        for load in LOADS:
+            'Redis, 1 node': functools.partial(measure_redis, 0),
+            'Redis, 2 replicas': functools.partial(measure_redis, 2)}
+        print_head('', *subjects)
+        for load in loads:
             rounds = [[measure(load) for measure in subjects.values()] for _ in range(ROUNDS)]
             print_row(load.name, *(text_of(list(results)) for results in zip(*rounds)))
+
+
+def compare_two(trials: dict[str, Trial], subjects: dict[str, Start]) -> None:
+    """Prints a table: the medians of two subjects, and the median and range of their ratios."""
+    def run(trial: Trial, start: Start) -> dict[str, float]:
+        with start() as servers:
+            return trial(servers)
+
+    if trials:
+        print_head('', '', *subjects, 'ratio')
+    for name, trial in trials.items():
+        rounds = [[run(trial, start) for start in subjects.values()] for _ in range(ROUNDS)]
+        for unit in rounds[0][0]:
+            pairs = [(ours[unit], theirs[unit]) for ours, theirs in rounds]
+            ratios = [ours / theirs for ours, theirs in pairs]
+            print_row(name, unit, *(f'{statistics.median(each):.1f}' for each in zip(*pairs)),
+                      f'{statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})')
+
+
+def main() -> None:
+    """Prints Markdown tables."""
+    parser = argparse.ArgumentParser(prog='compare', description=__doc__)
+    parser.add_argument('--only', default='',
+                        help='a regular expression: the rows whose names it is found in')
+    parser.add_argument('--node', default=NODE, help='the absolute path of another version')
+    flags = parser.parse_args()
+
+    def chosen(trials: dict[str, Trial]) -> dict[str, Trial]:
+        return {name: trial for name, trial in trials.items() if re.search(flags.only, name)}
+
+    if loads := [load for load in LOADS if re.search(flags.only, load.name)]:
+        compare_all(loads, flags.node)
+    in_memory = functools.partial(troupe, flags.node)
+    compare_two(chosen(TRIALS),
+                {'Troupe, 3 nodes': in_memory, 'Redis, 2 replicas': replicated_redis})
+    compare_two(chosen({'RocksDB, SET, -c 32 -P 64': PIPELINED_SET}),
+                {'on RocksDB': functools.partial(troupe, flags.node, '--machine=rocksdb'),
+                 'in memory': in_memory})
 
 
 if __name__ == '__main__':

@@ -36,8 +36,8 @@ class database {
  public:
   // The pages of the collections among the values; without any, all values are strings.
   explicit database(pages* collections = nullptr) : pages_(collections) {}
-  // The value of a key. If `bytes` is null, it is still on disk, and read() loads it. Valid until
-  // the next call.
+  // The value of a key. If `bytes` is null, it is on disk or packed, and read() loads it. Valid
+  // until the next call.
   struct value {
     size_t size = 0;
     const char* bytes = nullptr;

@@ -55,18 +55,18 @@ class PageTest(unittest.TestCase):
         self.await_shown('#summary', f'node {lost.number} leads', '3 of 3 nodes answer')
         for node in self.ports:
             self.await_shown('#nodes section', f'Node {node.number} ',
-                             f'votes for node {lost.number} ', 'free disk space')
+                             f'voted for node {lost.number} ', 'free disk space')
 
         lost.kill()
         leader = nodes.await_leader(others)
         self.await_shown('#summary', f'node {leader.number} leads', '2 of 3 nodes answer')
-        self.await_shown('#nodes section', f'Node {lost.number} does not answer')
+        self.await_shown('#nodes section', f'Node {lost.number} unreachable')
         term = leader.status()['vote']['term']
         for node in others:
             role = 'leader' if node is leader else 'follower'
             self.await_shown('#nodes section', f'Node {node.number} {role}',
-                             f'votes for node {leader.number} in term {term}')
-        self.await_shown('#followers tr', f'{lost.number} unreachable not known yet')
+                             f'voted for node {leader.number} in term {term}')
+        self.await_shown('#followers tr', f'{lost.number} unreachable unknown')
         self.await_shown('#followers tr', 'streaming')
         self.assertEqual(self.shown('#quorum .voter.lost'), [lost.number])
         self.assertEqual(self.shown('#quorum .group.lost'), [])
@@ -90,8 +90,8 @@ class PageTest(unittest.TestCase):
             node.signal(signal.SIGSTOP)
         # Two of the three new voters do not answer, so the change cannot end.
         ctl.run(door.raft_port, 'set-voters', door.number, '4', '5', timeout='1s')
-        self.await_shown('#quorum', 'The members change')
-        self.await_shown('#quorum .group.lost', '1 there, 2 needed')
+        self.await_shown('#quorum', 'Joint consensus')
+        self.await_shown('#quorum .group.lost', '1 up, 2 needed')
         self.look('change')
         for node in joining:
             node.signal(signal.SIGCONT)
@@ -105,10 +105,10 @@ class PageTest(unittest.TestCase):
         self.open(other)
         making = threading.Thread(target=snapshots.compact, args=(leader, other))
         making.start()
-        self.await_shown('#nodes section', f'Node {leader.number} leader', 'makes a snapshot')
+        self.await_shown('#nodes section', f'Node {leader.number} leader', 'taking a snapshot')
         making.join()
         away.launch()
-        self.await_shown('#nodes section', f'Node {away.number} ', 'receives a snapshot')
+        self.await_shown('#nodes section', f'Node {away.number} ', 'receiving a snapshot')
         self.await_shown('#followers tr', f'{away.number} snapshot, ')
         self.look('snapshot')
         away.await_ready()
@@ -145,7 +145,7 @@ class PageTest(unittest.TestCase):
             f'showAll({json.dumps(cluster)}), '
             '[...document.querySelectorAll("#nodes section:not(.silent) .bad")]'
             '.map(e => e.innerText)')
-        self.assertEqual(shown, ['3 MiB', '0 B', 'takes no writes until there is disk space'])
+        self.assertEqual(shown, ['3 MiB', '0 B', 'refuses writes: the disk is full'])
 
 
 if __name__ == '__main__':

@@ -41,7 +41,7 @@ class CtlTest(unittest.TestCase):
             # lacks.
             members = self.ctl(node.raft_port, 'members')
             for i, other in enumerate(cluster):
-                progress = ', leads' if other is leader else ', streaming, lacks '
+                progress = ', leads' if other is leader else ', streaming, lag '
                 self.assertIn(f'{i + 1} 127.0.0.1:{other.raft_port} voter{progress}', members)
             self.assertRegex(members, r'\nmajority\(1,2,3\) since T\d+\.N\d/\d+\n\Z')
         self.assertIn('streaming', self.ctl(leader.raft_port, 'status'))

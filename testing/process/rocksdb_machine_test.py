@@ -15,7 +15,7 @@ LARGE_MEGABYTES, LARGE_RESIDENT = 300, 200_000_000
 
 def held_at_start(node):
     """Returns the last entry that the node's machine had at its last start."""
-    line = next(line for line in node.log().splitlines() if "machine's database has all" in line)
+    line = next(line for line in node.log().splitlines() if 'database has applied up to' in line)
     return int(line.split()[-1])
 
 
@@ -98,7 +98,7 @@ class RocksdbMachineTest(unittest.TestCase):
         for manifest in glob.glob(f'{node.data_dir()}/machine/state/MANIFEST-*'):
             nodes.flip(manifest, os.path.getsize(manifest) // 2)
         node.start()
-        node.await_said("the machine's database is thrown away")
+        node.await_said('database is unusable; rebuilding it')
         self.assertEqual(node.call('GET', 'counter'), '200')
         self.assertEqual(contents(node), before)
 

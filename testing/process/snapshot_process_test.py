@@ -155,7 +155,7 @@ class ClusterTest(unittest.TestCase):
         for node in self.rest:
             node.kill()
         away.launch()
-        nodes.await_until('it says that its state is lost', lambda: "THE MACHINE'S STATE IS LOST" in
+        nodes.await_until('it says that its state is lost', lambda: 'THE STATE IS LOST' in
                           ctl.run(away.raft_port, 'status')[1])
         self.assertIn(f'{file} at offset ', away.status()['state_lost'])
         for node in self.rest:
@@ -244,7 +244,7 @@ class ClusterTest(unittest.TestCase):
         place = nodes.make_dir()
         file, directory = f'{place}/backup', f'{place}/new'
         ctl.do(away, 'backup', file)
-        for refused, why in ((file, 'it is there already'), ('', 'FILE: it is empty'),
+        for refused, why in ((file, 'it already exists'), ('', 'FILE: it is empty'),
                              (f'{leader.data_dir()}/log/x', 'in the data directory of a node')):
             code, _, said = ctl.run(away.raft_port, 'backup', refused)
             self.assertEqual(code, ctl.REFUSED if refused else ctl.USAGE)
@@ -263,7 +263,7 @@ class ClusterTest(unittest.TestCase):
 
         code, _, said = ctl.run(0, 'restore', file, directory, '7=127.0.0.1:1')
         self.assertEqual(code, ctl.REFUSED)
-        self.assertIn('it is there already', said)
+        self.assertIn('restored into an empty directory', said)
         nodes.flip(file, 1_000_000)
         header = f'{directory}/snapshots/beginning'
         for source, target, code, why in (
@@ -284,7 +284,7 @@ class ClusterTest(unittest.TestCase):
             node.kill()
         code, _, said = ctl.run(0, 'recover', leader.data_dir(), '--yes')
         self.assertEqual(code, ctl.DONE, said)
-        self.assertIn('behind a snapshot up to entry ', said)
+        self.assertIn('after a snapshot up to entry ', said)
         leader.start()
         nodes.await_leader([leader])
         self.assertEqual(leader.call('GET', 'counter'), '7')

@@ -59,7 +59,7 @@ class TlsTest(unittest.TestCase):
         follower = next(node for node in cluster if node is not leader)
         tls = certificates.flags(self.files, 'operator')
         ctl.do(follower, *tls, 'backup', f'{nodes.make_dir()}/backup')
-        self.assertIn('lacks nothing', ctl.do(follower, *tls, 'members'))
+        self.assertIn('lag 0', ctl.do(follower, *tls, 'members'))
 
     def test_a_certificate_that_others_will_refuse_is_named_at_the_start(self):
         node = nodes.one_node(self)

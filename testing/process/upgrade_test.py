@@ -78,7 +78,7 @@ class UpgradeTest(unittest.TestCase):
             return
         for asked in newer:  # the leader may be an older one
             self.assertRegex(self.expire_with(asked),
-                             r"^ERR this command is refused until node \d has today's version")
+                             r'^ERR this command is refused until node \d is upgraded')
 
     def check_dates(self) -> None:
         """Every version reads a date as any other wrote it."""

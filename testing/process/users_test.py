@@ -61,7 +61,7 @@ class UsersTest(unittest.TestCase):
         self.assertRegex(self.root('ACL', 'LOAD'), '^ERR .*users.acl: line 1: rule 2 ')
         self.assertEqual(self.alice('GET', 'app:1'), 'v')
         self.node.signal(signal.SIGHUP)
-        self.node.await_said('the users from before stay in force')
+        self.node.await_said('the previous users stay in effect')
         self.assertEqual(self.alice('GET', 'app:1'), 'v')
 
         self.write(ROOT)

@@ -88,8 +88,9 @@ exit_code refuse_without_leader(session& s) {
 
 exit_code explain(session& s, const std::optional<admin_reply>& reply) {
   if (!reply)
-    return say(unknown,
-               "no answer in time; the command may or may not take effect: check with `members`");
+    return say(
+        unknown,
+        "timeout: no answer in time; the command may or may not take effect: check with `members`");
   switch (reply->code) {
     case raft_errc::outcome_unknown:
       return say(
@@ -101,7 +102,7 @@ exit_code explain(session& s, const std::optional<admin_reply>& reply) {
       return say(refused, no_quorum);
     case raft_errc::change_in_progress:
       return say(refused,
-                 "another change of the members is in progress; wait for it, or end it with "
+                 "another membership change is in progress; wait for it, or cancel it with "
                  "`abort-change`");
     case raft_errc::busy:
       return say(refused, with_advice(reply->why, "try again"));

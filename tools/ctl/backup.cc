@@ -31,8 +31,8 @@ absl::StatusOr<snapshot_name> receive(
     auto piece = s.node.ask<backup_reply>(next, s.chosen.patience);
     if (!piece)
       return absl::UnavailableError(
-          "no answer in time, or the snapshot was replaced meanwhile and its node started again; "
-          "try again");
+          "timeout: no answer in time, or the snapshot was replaced meanwhile and its node started "
+          "again; try again");
     TROUPE_TRY(store(next.offset, piece->bytes));
     next = {piece->of, next.offset + piece->bytes.size()};
     shown.show(next.offset, piece->of.size);
@@ -90,7 +90,7 @@ absl::Status check_backup_file(const std::string& file) {
                ? absl::OkStatus()
                : absl::InvalidArgumentError("stdout is a terminal; redirect it");
   if (std::filesystem::exists(file, none))
-    return absl::FailedPreconditionError(absl::StrCat(file, ": it is there already"));
+    return absl::FailedPreconditionError(absl::StrCat(file, ": it already exists"));
   if (is_below_data_dir(file))
     return absl::FailedPreconditionError(
         absl::StrCat(file, ": that is in the data directory of a node; choose another place"));

@@ -97,7 +97,7 @@ std::string nodes_text(const cluster_look& c) {
     if (node) ends.insert(ends.end(), {node->purged, node->last});
   const auto [from, to] =
       ends.empty() ? std::ranges::minmax_result<log_index>() : std::ranges::minmax(ends);
-  std::vector<row> table = {{"node", "role", "votes for", "log", "last", "applied", "lacks",
+  std::vector<row> table = {{"node", "role", "voted for", "log", "last", "applied", "lag",
                              "snapshot", "disk", "free", "sync, longest"}};
   for (const auto& [id, node] : c.nodes)
     table.push_back(node ? row_of(*node, c, from, to)
@@ -128,8 +128,8 @@ std::string troubles_text(const cluster_look& c) {
     if (!node) continue;
     auto all = snapshots_under_way(*node);
     for (auto& text : clock_problems(*node)) all.push_back(std::move(text));
-    if (node->disk.quarantined) all.push_back("repairs what was corrupt on its disk");
-    if (node->disk.full) all.push_back("takes no writes until there is disk space");
+    if (node->disk.quarantined) all.push_back("is repairing corrupt data");
+    if (node->disk.full) all.push_back("refuses writes: the disk is full");
     if (!node->state_lost.empty()) all.push_back("has no state: " + node->state_lost);
     if (!node->machine.halted.empty()) all.push_back("has halted: " + node->machine.halted);
     for (const auto& text : all) absl::StrAppend(&out, "node ", id.value, " ", text, "\n");
@@ -145,7 +145,7 @@ std::string quorums_text(const cluster_look& c) {
         &out, "quorum ", text_of(config),
         config.satisfied(core::quorum_kind::write, answers) ? " answers\n" : " IS LOST\n");
   }
-  if (c.members.joint()) out += "The members change: until then, each of these is needed.\n";
+  if (c.members.joint()) out += "Joint consensus: each of these quorums is needed.\n";
   return out;
 }
 
@@ -153,16 +153,16 @@ std::string followers_text(const status& leader) {
   std::string out;
   for (const auto& p : leader.replication)
     absl::StrAppend(&out, "follower ", p.id.value, ": ", p.state, ", ", p.in_flight.value,
-                    " bytes in its window\n");
+                    " bytes in flight\n");
   return out;
 }
 
 std::string plots_text(const cluster_past& past) {
   if (past.writes.empty()) return "";
-  return absl::StrCat(
-      "writes a second: ", past.writes.back(), " ", plot(past.writes),
-      "\n99 % of them within: ", ms(std::chrono::nanoseconds(past.latencies.back())), " ",
-      plot(past.latencies), "\nreads a second: ", past.reads.back(), " ", plot(past.reads), "\n");
+  return absl::StrCat("writes/s: ", past.writes.back(), " ", plot(past.writes),
+                      "\np99 write latency: ", ms(std::chrono::nanoseconds(past.latencies.back())),
+                      " ", plot(past.latencies), "\nreads/s: ", past.reads.back(), " ",
+                      plot(past.reads), "\n");
 }
 
 }  // namespace

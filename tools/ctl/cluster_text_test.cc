@@ -37,18 +37,18 @@ TEST(ClusterText, ShowsAllMembersAtOneScale) {
   c.nodes[node_id(1)]->usage = usage{.keys = 7, .clients = 2, .memory = MiB(30)};
   EXPECT_EQ(cluster_text(c, {{0, 50, 100}, {0, 2'000'000, 1'000'000}, {"an event"}, {8, 0, 4}}),
             "node 1 leads, 2 of 3 nodes answer\n"
-            "writes a second: 100 ▁▄█\n"
-            "99 % of them within: 1.0 ms ▁█▄\n"
-            "reads a second: 4 █▁▄\n"
-            "node  role      votes for    log                   last  applied  lacks  snapshot  "
+            "writes/s: 100 ▁▄█\n"
+            "p99 write latency: 1.0 ms ▁█▄\n"
+            "reads/s: 4 █▁▄\n"
+            "node  role      voted for    log                   last  applied  lag  snapshot  "
             "disk     free     sync, longest\n"
-            "1     leader    1 in term 3  ####################  100   100      0      none      "
+            "1     leader    1 in term 3  ####################  100   100      0    none      "
             "1.0 GiB  3.0 GiB  1.5 ms, 20.0 ms\n"
-            "2     follower  1 in term 3  ##########..........  50    50       50     none      "
+            "2     follower  1 in term 3  ##########..........  50    50       50   none      "
             "1.0 GiB  3.0 GiB  1.5 ms, 20.0 ms\n"
             "3     does not answer at c:3\n"
             "node 1: 7 keys, 2 clients, 30 MiB of memory\n"
-            "follower 2: streaming, 1024 bytes in its window\n"
+            "follower 2: streaming, 1024 bytes in flight\n"
             "quorum majority(1,2,3) answers\n"
             "an event\n");
 }
@@ -61,11 +61,11 @@ TEST(ClusterText, SaysWhatIsWrong) {
   c.nodes[node_id(2)]->disk.quarantined = MiB(1);
   c.nodes[node_id(2)]->state_lost = "its snapshot is corrupt";
   const auto text = cluster_text(c, {});
-  for (const auto* line : {"no leader, 1 of 3 nodes answer\n", "quorum majority(1,2,3) IS LOST\n",
-                           "node 2 receives a snapshot, 25 % of 4 MiB\n",
-                           "node 2 repairs what was corrupt on its disk\n",
-                           "node 2 takes no writes until there is disk space\n",
-                           "node 2 has no state: its snapshot is corrupt\n"})
+  for (const auto* line :
+       {"no leader, 1 of 3 nodes answer\n", "quorum majority(1,2,3) IS LOST\n",
+        "node 2 is receiving a snapshot, 25 % of 4 MiB\n", "node 2 is repairing corrupt data\n",
+        "node 2 refuses writes: the disk is full\n",
+        "node 2 has no state: its snapshot is corrupt\n"})
     EXPECT_NE(text.find(line), std::string::npos) << line << text;
 }
 

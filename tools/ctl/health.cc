@@ -16,7 +16,7 @@ std::string problem_of(const survey& s, node_id id) {
   if (own.id != id)
     return absl::StrCat("is not at its address, where node ", own.id.value, " answers");
   if (own.disk.full) return "has a full disk";
-  if (!own.state_lost.empty()) return "has lost the state of its machine";
+  if (!own.state_lost.empty()) return "has lost its state";
   if (!own.machine.halted.empty()) return "has halted: " + own.machine.halted;
   if (own.machine.disputed) return "found that the members' states differ, without a majority";
   if (const auto peer = std::ranges::find(s.view.replication, id, &status::peer::id);

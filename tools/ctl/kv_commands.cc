@@ -66,7 +66,7 @@ action write(kv::op what, words args) {
           s.chosen.patience);
     });
     return o ? print_outcome(s, *o)
-             : say(unknown, "no answer in time; the write may or may not take effect");
+             : say(unknown, "timeout: no answer in time; the write may or may not take effect");
   };
 }
 
@@ -83,7 +83,7 @@ std::optional<outcome> ask_machine(session& s, const frames& queries) {
 absl::StatusOr<action> parse_get(words args) {
   return [query = encoded(kv::op::get, args)](session& s) {
     const auto o = ask_machine(s, query);
-    const auto code = o ? print_outcome(s, *o) : say(refused, "no answer in time");
+    const auto code = o ? print_outcome(s, *o) : say(refused, "timeout: no answer in time");
     return code == unknown ? refused : code;
   };
 }
@@ -110,7 +110,7 @@ exit_code on_top(session& s) {
     questions.add_all(encoded(kv::op::busiest, name, kv::of_keys));
     o = ask_machine(s, questions);
   }
-  if (!o) return say(refused, "no answer in time");
+  if (!o) return say(refused, "timeout: no answer in time");
   if (o->code != raft_errc::none) return explain_code(s, o->code), refused;
   std::vector<busiest> told;
   for (const auto reply : o->results) {

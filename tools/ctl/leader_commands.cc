@@ -39,7 +39,7 @@ absl::StatusOr<action> parse_transfer(words args) {
 
 exit_code on_abort_transfer(session& s) {
   const auto reply = ask_cluster(s, abort_transfer{});
-  return report_leader(s, reply, reply ? reply->leader : node_id{}, " leads on");
+  return report_leader(s, reply, reply ? reply->leader : node_id{}, " remains the leader");
 }
 
 // A list of the voters that do not answer.

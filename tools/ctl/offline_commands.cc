@@ -55,7 +55,8 @@ exit_code verify_dir(const std::string& dir, const choices& chosen) {
   if (const auto lost = s.lost())
     return say(
         static_cast<exit_code>(damaged),
-        absl::StrCat(lost->where, "; the log was cut there and ends at ", text_of(s.tail().last),
+        absl::StrCat(lost->where, "; the log was truncated there and ends at ",
+                     text_of(s.tail().last),
                      "; its node waits until it has repaired the log from other nodes up to ",
                      text_of(lost->last)));
   const auto snapshot = verify_snapshot(*files, dir, s);
@@ -78,7 +79,7 @@ exit_code verify_dir(const std::string& dir, const choices& chosen) {
         s.purged().last.index.next().value, " to ", text_of(s.tail().last), ": ",
         s.repaired().empty()
             ? "clean"
-            : absl::StrCat(is_read_only(dir) ? "can be mended: " : "mended: ", s.repaired()),
+            : absl::StrCat(is_read_only(dir) ? "can be repaired: " : "repaired: ", s.repaired()),
         "\n"));
   return static_cast<exit_code>(s.repaired().empty() ? clean : mended);
 }

@@ -54,7 +54,7 @@ exit_code report(storage::env& files, const remains& r, const std::string& dir,
 // When a node starts, it repairs a corrupt segment of its log, but no other corrupt file.
 absl::string_view way_forward(const absl::Status& damage) {
   return absl::StrContains(damage.message(), ".segment at offset ")
-             ? ". Start its node once: it cuts off the corrupt part of the log, and repairs the "
+             ? ". Start its node once: it quarantines the corrupt part of the log, and repairs the "
                "log from other nodes. If no other node has the entries, run `recover` again"
              : ". Nothing can be recovered from this directory. Try the directory of another node "
                "or a copy of this one, or make a new cluster from a backup with `ctl restore`";

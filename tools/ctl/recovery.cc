@@ -39,7 +39,7 @@ absl::Status begin(const storage::snapshot_meta& with, remains& r) {
 
 std::string commands_text(const remains& r) {
   const auto before =
-      r.snapshot ? absl::StrCat(" behind a snapshot up to entry ", r.snapshot.value) : "";
+      r.snapshot ? absl::StrCat(" after a snapshot up to entry ", r.snapshot.value) : "";
   return absl::StrCat(r.commands, " commands", before);
 }
 
@@ -78,7 +78,7 @@ absl::StatusOr<remains> read_remains(storage::log_storage& log, node_id node,
   };
   if (log.purged().last) {
     if (!snapshot || snapshot->last.last.index < log.purged().last.index)
-      return refuse("the log begins behind entry ", log.purged().last.index.value,
+      return refuse("the log begins after entry ", log.purged().last.index.value,
                     ", and no snapshot has what was before");
     if (const auto begun = begin(*snapshot, r); !begun.ok()) return begun;
   }

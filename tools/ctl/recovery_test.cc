@@ -80,7 +80,7 @@ TEST_F(recovery_test, what_is_no_member_or_has_no_whole_log_is_refused_with_a_re
   EXPECT_NE(refusal(7).find("node 7 is no member in its own log, which says majority(1,2,3)"),
             std::string::npos);
   ASSERT_TRUE(log_.purge(log_index(1)).ok());
-  EXPECT_NE(refusal(3).find("begins behind entry 1"), std::string::npos);
+  EXPECT_NE(refusal(3).find("begins after entry 1"), std::string::npos);
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ namespace {
 std::string vote_text(const vote& v) {
   if (!v.leader) return "none yet";
   return absl::StrCat("term ", v.leader.in.value, " of node ", v.leader.node.value,
-                      v.committed ? ", elected" : ", promised");
+                      v.committed ? ", elected" : ", granted");
 }
 
 std::string leader_text(const status& s) {
@@ -43,11 +43,10 @@ std::string progress_text(const status& s, node_id id) {
     if (p.state == "replaced")
       return ", came back with another data directory: remove it, then add it again";
     if (p.state == "refuses") return ", refuses what it is sent: its log says why";
-    if (unheard_of(p)) return absl::StrCat(", ", p.state, ", nothing heard of its log yet");
-    if (!p.matched && s.purged) return absl::StrCat(", ", p.state, ", lacks everything");
+    if (unheard_of(p)) return absl::StrCat(", ", p.state, ", match index unknown");
+    if (!p.matched && s.purged) return absl::StrCat(", ", p.state, ", needs a snapshot");
     const auto lacks = s.last.value - std::min(s.last, p.matched).value;
-    return absl::StrCat(", ", p.state, ", lacks ",
-                        lacks == 0 ? "nothing" : absl::StrCat(lacks, " entries"));
+    return absl::StrCat(", ", p.state, ", lag ", lacks);
   }
   return "";
 }
@@ -85,9 +84,9 @@ nlohmann::json counts_json(const busiest& b) {
 
 std::vector<std::string> snapshots_under_way(const status& s) {
   std::vector<std::string> all;
-  for (auto text : {progress_text("makes a snapshot,", s.making),
-                    progress_text("receives a snapshot,", s.receiving),
-                    progress_text("restores a snapshot,", s.restoring)})
+  for (auto text : {progress_text("is taking a snapshot,", s.making),
+                    progress_text("is receiving a snapshot,", s.receiving),
+                    progress_text("is loading a snapshot,", s.restoring)})
     if (!text.empty()) all.push_back(std::move(text));
   return all;
 }
@@ -125,13 +124,12 @@ std::string status_text(const status& s) {
                           ", committed ", s.committed.value, ", applied ", s.applied.value, "\n");
   if (s.snapshot)
     absl::StrAppend(&out, "snapshot: up to ", s.snapshot.value,
-                    s.purged ? absl::StrCat("; the log begins behind ", s.purged.value) : "", "\n");
+                    s.purged ? absl::StrCat("; the log begins after ", s.purged.value) : "", "\n");
   for (const auto& text : snapshots_under_way(s)) absl::StrAppend(&out, text, "\n");
   for (const auto& text : clock_problems(s)) absl::StrAppend(&out, text, "\n");
   if (s.disk) absl::StrAppend(&out, "disk: ", text_of(s.disk), "\n");
   if (!s.state_lost.empty())
-    absl::StrAppend(&out,
-                    "THE MACHINE'S STATE IS LOST on this node, which fetches it from other nodes: ",
+    absl::StrAppend(&out, "THE STATE IS LOST on this node, which fetches it from other nodes: ",
                     s.state_lost, "\n");
   if (s.machine.version || s.machine.offer.supported.newest)
     absl::StrAppend(&out, "machine: ", version_text(s.machine), "\n");
@@ -147,8 +145,8 @@ std::string status_text(const status& s) {
     for (const auto& p : s.replication)
       if (p.id == id)
         absl::StrAppend(&out, ", ", p.state, ", ",
-                        unheard_of(p) ? "nothing heard of its log yet"
-                                      : absl::StrCat("has up to ", p.matched.value, ", answered ",
+                        unheard_of(p) ? "match index unknown"
+                                      : absl::StrCat("match index ", p.matched.value, ", answered ",
                                                      p.last_ack_ms, " ms ago"),
                         p.snapshot ? ", " : "", progress_text("is sent a snapshot,", p.snapshot));
     out += '\n';

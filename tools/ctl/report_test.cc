@@ -73,7 +73,7 @@ TEST(Report, StatusForPeople) {
             "log: last 9, committed 9, applied 8\n"
             "members: majority(1,2)\n"
             "  1 a:1 voter\n"
-            "  2 b:2 voter, streaming, has up to 7, answered 12 ms ago\n");
+            "  2 b:2 voter, streaming, match index 7, answered 12 ms ago\n");
 }
 
 TEST(Report, WhatTheDiskHasAndWhatTheNodeDoesAboutIt) {
@@ -107,11 +107,11 @@ TEST(Report, WhatIsLostAndWhoWasNotHeardOf) {
             "vote: term 3 of node 1, elected\n"
             "log: last 9, committed 9, applied 8\n"
             "snapshot: up to 4\n"
-            "THE MACHINE'S STATE IS LOST on this node, which fetches it from other nodes: "
+            "THE STATE IS LOST on this node, which fetches it from other nodes: "
             "4.snapshot: it is missing\n"
             "members: majority(1,2)\n"
             "  1 a:1 voter\n"
-            "  2 b:2 voter, unreachable, nothing heard of its log yet\n");
+            "  2 b:2 voter, unreachable, match index unknown\n");
 }
 
 TEST(Report, MembersForPeople) {
@@ -124,8 +124,8 @@ TEST(Report, MembersForPeople) {
   s.replication.push_back({node_id(3), log_index(9), "probing", 0, {}});
   EXPECT_EQ(members_text(s),
             "1 a:1 voter, leads, priority 4\n"
-            "2 b:2 voter, streaming, lacks 2 entries\n"
-            "3 c:3 learner, probing, lacks nothing, its data directory is not known yet\n"
+            "2 b:2 voter, streaming, lag 2\n"
+            "3 c:3 learner, probing, lag 0, its data directory is not known yet\n"
             "majority(1,2) since T2.N3/5\n");
   s.members = {{core::quorum::majority({node_id(1)}), core::quorum::majority({node_id(2)})}, nodes};
   s.replication.clear();

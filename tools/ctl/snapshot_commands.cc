@@ -19,8 +19,9 @@ namespace {
 
 exit_code explain_here(session& s, const std::optional<admin_reply>& reply) {
   if (!reply)
-    return say(unknown,
-               "no answer in time; the command may or may not take effect: check with `status`");
+    return say(
+        unknown,
+        "timeout: no answer in time; the command may or may not take effect: check with `status`");
   if (reply->code == raft_errc::outcome_unknown)
     return say(unknown, absl::StrCat(reply->why, "; check with `status`"));
   return explain(s, reply);
@@ -41,7 +42,7 @@ std::variant<log_index, exit_code> make(session& s, node_id who) {
   if (reply && reply->code == raft_errc::none) return reply->at.index;
   if (!reply || reply->code != raft_errc::outcome_unknown) return explain_here(s, reply);
   auto now = status_of_member(s, who);
-  for (progress shown("makes a snapshot"); now && now->making; now = status_of_member(s, who)) {
+  for (progress shown("taking a snapshot"); now && now->making; now = status_of_member(s, who)) {
     shown.show(now->making.bytes, now->making.size);
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
@@ -69,7 +70,7 @@ absl::StatusOr<action> parse_purge(words args) {
   return [who = *who, index](session& s) {
     const auto reply = ask_cluster(s, purge_now{who, log_index(index)});
     if (!reply || reply->code != raft_errc::none) return explain_here(s, reply);
-    return report_index(s, who, reply->at.index, "purged_index", "'s log begins behind entry ");
+    return report_index(s, who, reply->at.index, "purged_index", "'s log begins after entry ");
   };
 }
 

@@ -123,7 +123,7 @@ void about_node::look(instant now) {
   while (!loads_.empty() && loads_.begin()->second.until <= now)
     loads_.extract(loads_.begin())
         .mapped()
-        .tell(error("UNKNOWN the disk does not answer; it may or may not take effect"));
+        .tell(error("UNKNOWN the disk does not respond; it may or may not take effect"));
 }
 
 }  // namespace troupe::tools

@@ -182,14 +182,14 @@ TEST_F(gateway_test, who_sends_what_an_older_member_does_not_know_hears_which_on
     clients[0]->send("SETEX newer 10 v");
     clients[1]->send("SET k v");
   });
-  EXPECT_THAT(clients[0]->read(), testing::HasSubstr("until node 3 has today's version"));
+  EXPECT_THAT(clients[0]->read(), testing::HasSubstr("until node 3 is upgraded"));
   EXPECT_EQ(clients[1]->read(), "OK");
 }
 
 TEST_F(gateway_test, who_sends_what_an_older_leader_does_not_know_hears_which_one_that_is) {
   const auto client = std::move(connect(1)[0]);
   client->send("SETEX newest 10 v");
-  EXPECT_THAT(client->read(), testing::HasSubstr("until node 4 has today's version"));
+  EXPECT_THAT(client->read(), testing::HasSubstr("until node 4 is upgraded"));
 }
 
 TEST_F(gateway_test, what_a_client_sent_before_it_hung_up_is_done) {

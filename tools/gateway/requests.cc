@@ -92,9 +92,9 @@ frames naming_older(const outcome& o) {
   const node_id older = o.older ? o.older : o.under.node;
   const std::string who = older ? "node " + std::to_string(older.value) : "the leader";
   std::string refusal;
-  const auto* heard = o.older ? ", and the leader has heard from it" : "";
-  resp::append_error(refusal,
-                     std::string(kv::refused_for_member) + who + " has today's version" + heard);
+  const auto* heard = o.older ? " and reachable" : "";
+  resp::append_error(refusal, std::string(kv::refused_for_member) + who + " is upgraded" + heard +
+                                  ": it requires a newer version");
   frames named;
   for (const auto reply : o.results)
     named.add(is_refused_for_older(reply) ? std::string_view(refusal) : reply);
@@ -242,7 +242,7 @@ void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool
   else if (o.code != raft_errc::none)
     fail(parts, failure_of(o.code), detail_of(o.code));
   else if (!fit(parts, o.results.size(), writes))
-    fail(parts, redis::failure::unknown, "the node's answer does not fit the question");
+    fail(parts, redis::failure::unknown, "the node's reply does not match the request");
   else if (std::any_of(o.results.begin(), o.results.end(), is_refused_for_older))
     deliver(parts, naming_older(o));
   else

@@ -27,7 +27,7 @@ absl::StatusOr<std::string> read_bytes(const std::string& path) {
   if (file < 0) return failed(path, std::strerror(errno));
   const absl::Cleanup close = [file] { ::close(file); };
   struct stat about {};
-  if (::fstat(file, &about) != 0 || !S_ISREG(about.st_mode)) return failed(path, "is no file");
+  if (::fstat(file, &about) != 0 || !S_ISREG(about.st_mode)) return failed(path, "is not a file");
   std::string bytes(redis::users::max_bytes + 1, '\0');
   size_t size = 0;
   while (size < bytes.size()) {
@@ -81,12 +81,11 @@ void users_file::serve() {
 absl::Status users_file::read_again() {
   auto users = read_users(path_);
   if (!users.ok()) {
-    const auto why =
-        absl::StrCat(users.status().message(), "; the users from before stay in force");
+    const auto why = absl::StrCat(users.status().message(), "; the previous users stay in effect");
     TROUPE_EVENT(warn) << why;
     return absl::InvalidArgumentError(why);
   }
-  TROUPE_EVENT(info) << path_ << ": " << (*users)->all().size() << " users are in force";
+  TROUPE_EVENT(info) << path_ << ": " << (*users)->all().size() << " users loaded";
   users_.set(*std::move(users));
   return absl::OkStatus();
 }

@@ -49,7 +49,7 @@ std::string hindrance(const metrics& m, const stalls& stalled, instant now,
   if (cut_off(m, now, timing)) return "the node leads, but no write quorum answers it";
   if (!m.state_lost.empty()) return "the node has no state: " + m.state_lost;
   if (!m.machine.halted.empty()) return "the state machine has halted: " + m.machine.halted;
-  if (m.restoring || !m.recovered()) return "the state is still coming in";
+  if (m.restoring || !m.recovered()) return "the state is still loading";
   return stall_beyond(unready_after, stalled);
 }
 

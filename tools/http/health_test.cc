@@ -51,10 +51,10 @@ TEST(health_test, a_node_without_a_leader_or_its_state_serves_nobody) {
   EXPECT_THAT(hindrance_of(m), HasSubstr("no member"));
   m = follower();
   m.applied = log_index(8);
-  EXPECT_THAT(hindrance_of(m), HasSubstr("coming in"));
+  EXPECT_THAT(hindrance_of(m), HasSubstr("still loading"));
   m = follower();
   m.restoring = {1, 2};
-  EXPECT_THAT(hindrance_of(m), HasSubstr("coming in"));
+  EXPECT_THAT(hindrance_of(m), HasSubstr("still loading"));
   m = follower();
   m.state_lost = "it is corrupt";
   EXPECT_THAT(hindrance_of(m), HasSubstr("it is corrupt"));

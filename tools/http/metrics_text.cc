@@ -12,37 +12,36 @@ namespace {
 
 void add_node(const measured_node& node, exposition& to) {
   const metrics& m = node.facts;
-  to.gauge("troupe_info", "What runs here; always 1.");
+  to.gauge("troupe_info", "Node id, version and build; always 1.");
   to.add(1, {{"node", std::to_string(m.id.value)},
              {"version", version},
              {"machine", node.machine},
              {"commit", tools::commit()}});
-  to.gauge("troupe_ready", "Whether clients get answers here, as /readyz says.");
+  to.gauge("troupe_ready", "1 while /readyz answers 200.");
   to.add(node.ready);
 }
 
 void add_leader_changes(const measured_node& node, exposition& to) {
-  to.counter("troupe_leader_changes_total", "How often the node heard of another leadership.");
+  to.counter("troupe_leader_changes_total", "Leader changes that the node has seen.");
   to.add(node.leaders.count());
-  to.histogram("troupe_leaderless_seconds",
-               "For how long the node knew no leader, each time that it lost one.");
+  to.histogram("troupe_leaderless_seconds", "Periods without a known leader.");
   to.add_seconds(node.leaders.without());
 }
 
 void add_clients(const tools::traffic& t, exposition& to) {
   to.gauge("troupe_client_connections", "Connections of Redis clients.");
   to.add(t.connections);
-  to.gauge("troupe_client_connections_max", "So many may be open.");
+  to.gauge("troupe_client_connections_max", "The limit of open connections.");
   to.add(t.most_connections);
   to.counter("troupe_client_connections_accepted_total", "Connections since the start.");
   to.add(t.accepted);
-  to.gauge("troupe_client_answers_bytes", "Answers that clients have asked for and not taken.");
+  to.gauge("troupe_client_answers_bytes", "Bytes of replies that clients have not read.");
   to.add(t.answer_bytes);
   to.counter("troupe_commands_total", "Commands that clients sent, by name.");
   for (const auto& [name, count] : t.commands)
     to.add(count, {{"command", name.empty() ? "unknown" : name}});
   to.counter("troupe_refusals_total",
-             "Commands that the node refused or lost, by the first word of the answer. Those of a "
+             "Commands that the node refused or lost, by the first word of the error. Those of a "
              "pipeline that fail together count once.");
   for (size_t why = 0; why < t.failures.size(); ++why)
     to.add(t.failures[why], {{"answer", redis::first_word(static_cast<redis::failure>(why))}});

@@ -147,7 +147,7 @@ class real_server final : public server, private httplib::Server {
     if (request.method != "GET" && request.method != "HEAD")
       return {405, "Only GET and HEAD: nothing can be changed here.\n"};
     const auto page = options_.pages.find(request.path);
-    return page == options_.pages.end() ? answer{404, "There is no such page.\n"} : page->second();
+    return page == options_.pages.end() ? answer{404, "No such endpoint.\n"} : page->second();
   }
 
   server_options options_;

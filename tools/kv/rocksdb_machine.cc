@@ -99,8 +99,8 @@ absl::Status rocksdb_machine::tidy_up() {
 absl::Status rocksdb_machine::remove_damaged() {
   const auto found = exists(files_, path("damaged"));
   if (!found.ok() || !*found) return found.status();
-  TROUPE_EVENT(warn) << "the machine's database is corrupt; the node deletes it and makes a new "
-                        "one from snapshot and log";
+  TROUPE_EVENT(warn)
+      << "the state machine's database is corrupt; rebuilding it from snapshot and log";
   if (auto s = remove_state(); !s.ok()) return s;
   return remove_tree(files_, path("damaged"));
 }
@@ -124,9 +124,8 @@ absl::Status rocksdb_machine::open_state() {
            (*opened)->incarnation() != options_.incarnation)
     why = path("state") + " belongs to another log";
   if (!why.empty()) {
-    TROUPE_EVENT(warn) << "the machine's database is thrown away, and the node makes a new one "
-                          "from snapshot and log: "
-                       << why;
+    TROUPE_EVENT(warn)
+        << "the state machine's database is unusable; rebuilding it from snapshot and log: " << why;
     opened = absl::UnknownError("closed");
     if (auto s = remove_state(); !s.ok()) return s;
     opened = rocksdb_state::open(o, path("state"));
@@ -256,7 +255,7 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
           : absl::ResourceExhaustedError("the disk is full");
   if (source.ok()) return *std::move(source);
   if (absl::IsDataLoss(source.status())) on_damage(source.status());
-  TROUPE_EVENT(warn) << "the machine cannot begin a snapshot: " << source.status().message();
+  TROUPE_EVENT(warn) << "the state machine cannot begin a snapshot: " << source.status().message();
   return nullptr;
 }
 

@@ -12,26 +12,25 @@
 #include "tools/flags/tls_flags.h"
 
 ABSL_FLAG(troupe::tools::path, tls_cert, {},
-          "PEM file with this node's certificate: the nodes and ctl then talk with TLS only");
+          "PEM file with this node's certificate: nodes and ctl then use mutual TLS");
 ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
 ABSL_FLAG(troupe::tools::path, tls_ca, {},
-          "PEM file with the authorities that sign the certificates of all nodes and operators");
+          "PEM file with the CAs that sign the certificates of all nodes and operators");
 ABSL_FLAG(std::string, tls_name, "",
           "the name in all nodes' certificates, if it is not the host of each one's address");
 ABSL_FLAG(std::string, tls_allowed_names, "",
           "names, separated by commas: a node or operator needs one of them in its certificate to "
           "use the raft port (any certificate of --tls_ca)");
 ABSL_FLAG(bool, tls_allow_plaintext, false,
-          "while a cluster moves to TLS: talk to nodes and operators without it, too");
+          "while a cluster moves to TLS: also allow plaintext with unauthenticated peers");
 ABSL_FLAG(troupe::tools::path, client_tls_cert, {},
-          "PEM file with the certificate for Redis clients: they then talk with TLS only");
+          "PEM file with the certificate for Redis clients: they must then use TLS");
 ABSL_FLAG(troupe::tools::path, client_tls_key, {}, "PEM file with the key of that certificate");
 ABSL_FLAG(troupe::tools::path, client_tls_ca, {},
-          "PEM file with authorities: Redis clients then need a certificate of one of them");
-ABSL_FLAG(
-    troupe::tools::path, users, {},
-    "a file that says which Redis clients may do what, in the syntax of Redis' ACL files; read "
-    "again on SIGHUP and by ACL LOAD (all clients may do everything)");
+          "PEM file with CAs: Redis clients then need a certificate from one of them");
+ABSL_FLAG(troupe::tools::path, users, {},
+          "ACL file for Redis clients, in Redis' syntax; reloaded on SIGHUP and by ACL LOAD (all "
+          "clients may do everything)");
 
 namespace troupe::tools {
 namespace {

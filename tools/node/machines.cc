@@ -25,13 +25,14 @@ absl::StatusOr<std::shared_ptr<machine>> open_machine(const node_flags& flags,
   o.with = links.services;
   auto opened = kv::rocksdb_machine::open(std::move(o));
   if (!opened.ok()) return opened.status();
-  TROUPE_EVENT(info) << "the machine's database has all up to entry " << (*opened)->applied();
+  TROUPE_EVENT(info) << "the state machine's database has applied up to entry "
+                     << (*opened)->applied();
   // The machine may have applied entries that the log does not have any more. With a synced log
   // they were committed by a quorum and come back the same. Without syncs, other entries may take
   // their place.
   if (!flags.sync && (*opened)->applied() > log.tail().last.index) {
-    TROUPE_EVENT(warn) << "the log lacks entries that the machine has applied; the machine deletes "
-                          "its state and makes a new one from snapshot and log";
+    TROUPE_EVENT(warn)
+        << "the state machine's database is ahead of the log; rebuilding it from snapshot and log";
     if (auto s = (*opened)->start_anew(); !s.ok()) return s;
   }
   return *std::move(opened);

@@ -79,7 +79,7 @@ void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
     if (const auto s = check_certificates(n.access, n.raft_text); !s.ok())
       warn(n, std::string(s.message()));
     if (!n.sync)
-      std::fprintf(stderr, "node %lu: --sync=never: A POWER CUT LOSES ACKNOWLEDGED WRITES\n",
+      std::fprintf(stderr, "node %lu: --sync=never: A POWER FAILURE LOSES ACKNOWLEDGED WRITES\n",
                    n.id.value);
   }
   const auto& first = nodes.front();

@@ -64,7 +64,7 @@ ABSL_FLAG(
     "for how long commands are held and retried while there is no leader; 0: they fail at once");
 ABSL_FLAG(
     std::string, sync, "always",
-    "always: acknowledge after fdatasync; never: for benchmarks only, a power cut loses data");
+    "always: acknowledge after fdatasync; never: for benchmarks only, a power failure loses data");
 ABSL_FLAG(std::string, notify_keyspace_events, "",
           "the keyspace notifications for this node's subscribers, in Redis' letters, such as Ex");
 ABSL_FLAG(std::string, log_level, "info", "error, warn, info, debug or trace");

@@ -138,7 +138,8 @@ TEST(connection, each_command_of_a_failed_run_gets_its_error) {
     return s.take_output();
   };
   const std::string busy =
-      "-BUSY too much is under way, or the state is not there yet; nothing happened, try again\r\n";
+      "-BUSY too many pending requests, or the state is not loaded yet; nothing happened, try "
+      "again\r\n";
   EXPECT_EQ(fail("SET a 1\r\nSET a 2\r\n", failure::busy), busy + busy);
   EXPECT_EQ(fail("SET a 1\r\n", failure::no_leader, "go\r\naway"), "-NOLEADER go  away\r\n");
   EXPECT_EQ(fail("SET a 1\r\n", failure::unknown, "lost"), "-UNKNOWN lost\r\n");

@@ -61,7 +61,7 @@ TEST(session_memory, an_answer_beyond_all_bounds_is_an_error) {
   const auto again = s.take_actions();
   ASSERT_EQ(again.at(0).most, 3000u);
   s.on_results(again[0].id, {});
-  EXPECT_STREQ(s.take_output().c_str(), "-ERR the answer is too long\r\n");
+  EXPECT_STREQ(s.take_output().c_str(), "-ERR the reply is too long\r\n");
 }
 
 // Many clients read large values and take no replies.

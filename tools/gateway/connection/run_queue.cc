@@ -26,7 +26,7 @@ constexpr uint32_t most_conflicts = 100;
 // The ticket of the action that gives up a client's place in line. No run has it.
 constexpr ticket of_leave = 0;
 
-constexpr std::string_view misfit = "the node's answer does not fit the question";
+constexpr std::string_view misfit = "the node's reply does not match the request";
 
 struct wording {
   std::string_view word;
@@ -38,12 +38,13 @@ wording wording_of(failure why) {
     case failure::malformed:
       return {"ERR", "the node does not understand this command; nothing happened"};
     case failure::busy:
-      return {"BUSY",
-              "too much is under way, or the state is not there yet; nothing happened, try again"};
+      return {
+          "BUSY",
+          "too many pending requests, or the state is not loaded yet; nothing happened, try again"};
     case failure::no_leader:
       return {"NOLEADER", "no leader can be reached; nothing happened, try again"};
     case failure::unknown:
-      return {"UNKNOWN", "the leader was lost on the way; it may or may not take effect"};
+      return {"UNKNOWN", "the leader was lost before it replied; it may or may not take effect"};
     case failure::read_only:
       return {"READONLY", "the disk is full or failing; nothing happened"};
   }
@@ -461,7 +462,7 @@ void run_queue::split(run& r) {
 void run_queue::take_replies(run& r, frames_view replies) {
   if (replies.size() > r.asked) return void(on_failure(r.todo.id, failure::unknown, misfit));
   if (replies.empty() && r.granted >= limits_.max_reply_bytes)
-    return void(on_failure(r.todo.id, failure::malformed, "the answer is too long"));
+    return void(on_failure(r.todo.id, failure::malformed, "the reply is too long"));
   for (const std::string_view reply : replies) {
     if (r.looks == watching::at_keys)
       append(r, watch_.on_tokens(reply));

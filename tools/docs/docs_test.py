@@ -63,6 +63,13 @@ def missing_messages(messages, tree):
             if not all(is_printed(part.strip(' :')) for part in re.split(r'<\w+>|…', message))]
 
 
+def stale_excerpts(page, tree):
+    """The lines of code blocks marked `from:` that their source does not have."""
+    for source, excerpt in re.findall(r'<!-- from: (\S+) -->\n```\w+\n(.*?)```', page, re.DOTALL):
+        lines = {line.strip() for line in tree[source].splitlines()}
+        yield from (line for line in excerpt.splitlines() if line.strip() not in lines)
+
+
 class DocsTest(unittest.TestCase):
     maxDiff = None
 
@@ -79,6 +86,13 @@ class DocsTest(unittest.TestCase):
         manual = {os.path.basename(path) for path in self.pages if path.startswith('tools/docs/')}
         listed = set(relative_links(self.tree['tools/docs/README.md']))
         self.assertEqual(manual - listed, {'README.md'})
+
+    def test_excerpts_are_in_their_sources(self):
+        stale = [(path, line) for path in self.pages
+                 for line in stale_excerpts(self.tree[path], self.tree)]
+        self.assertEqual(stale, [])
+        page = '<!-- from: a.cc -->\n```cpp\nkept;\ngone;\n```'
+        self.assertEqual(list(stale_excerpts(page, {'a.cc': '  kept;'})), ['gone;'])
 
     def test_troubleshooting_quotes_messages_of_the_sources(self):
         messages = quoted_messages(self.tree['tools/docs/troubleshooting.md'])

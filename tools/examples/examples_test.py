@@ -1,8 +1,7 @@
-"""The examples run, are short, and are what README.md shows."""
+"""The examples run, and are short."""
 
 import glob
 import os
-import re
 import subprocess
 import tempfile
 import unittest
@@ -10,7 +9,6 @@ import unittest
 from testing.process import nodes
 
 _PROGRAM = 'tools/examples/sum.cc'
-_README = 'tools/examples/README.md'
 
 
 def _text(path):
@@ -55,14 +53,6 @@ class ExamplesTest(unittest.TestCase):
 
     def test_it_is_shorter_than_60_lines(self):
         self.assertLess(len(_text(_PROGRAM).splitlines()), 60)
-
-    def test_the_readme_shows_them(self):
-        for source in {_PROGRAM, *re.findall(r'<!-- from: (\S+) -->', _text(_README))}:
-            shown = re.findall(rf'<!-- from: {source} -->\n```\w+\n(.*?)```', _text(_README), re.DOTALL)
-            self.assertTrue(shown)
-            program = {line.strip() for line in _text(source).splitlines()}
-            for line in ''.join(shown).splitlines():
-                self.assertIn(line.strip(), program)
 
 
 if __name__ == '__main__':

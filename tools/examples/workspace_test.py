@@ -1,4 +1,4 @@
-"""The workspaces that README.md shows build a program against a clone of this tree, and run it.
+"""The workspaces that the manual shows build a program against a clone of this tree, and run it.
 
 With Debian's Bazel through WORKSPACE, or with the Bazel 7 that $BAZEL_7 names through MODULE.bazel.
 """
@@ -47,9 +47,9 @@ class WorkspaceTest(unittest.TestCase):
         self.folder = f'{os.environ["TEST_TMPDIR"]}/{self.id()}'
         os.mkdir(self.folder)
         shutil.copy('tools/examples/sum.cc', self.folder)
-        with open('tools/examples/README.md', encoding='utf-8') as readme:
+        with open(f'{_CLONE}/tools/docs/embedding.md', encoding='utf-8') as page:
             shown = re.findall(r'<!-- file: (\S+)(?: for Bazel (\d))? -->\n```\w*\n(.*?)```',
-                               readme.read(), re.DOTALL)
+                               page.read(), re.DOTALL)
         for name, version, text in shown:
             if version in ('', '7' if _BAZEL_7 else '4'):
                 append(f'{self.folder}/{name}', text.replace('/srv/troupe', _CLONE))

@@ -1,4 +1,4 @@
-"""Runs the commands of the root README.md, and compares their output with the results there."""
+"""Runs the commands of README.md and the quick start, and compares their output with the pages."""
 
 import os
 import re
@@ -10,8 +10,9 @@ from testing.process import nodes
 _BLOCK = re.compile(r'<!-- run: (\w+) -->\n```sh\n(.*?)```', re.DOTALL)
 _RESULT = re.compile(r'^(\S.*?) {2,}# (.+)$')
 
-def blocks():
-    with open('README.md', encoding='utf-8') as file:
+
+def blocks(page):
+    with open(page, encoding='utf-8') as file:
         return _BLOCK.findall(file.read())
 
 
@@ -76,10 +77,15 @@ class ReadmeTest(unittest.TestCase):
         self.addCleanup(node.kill)
         return node.start()
 
-    def test_the_commands_do_what_it_says(self):
-        found = blocks()
-        self.assertEqual([kind for kind, _ in found],
-                         ['server', 'client', 'server', 'client', 'shell', 'shell'])
+    def test_the_readme(self):
+        self.run_page('README.md', ['server', 'client'])
+
+    def test_the_quick_start(self):
+        self.run_page('tools/docs/quickstart.md', ['server', 'client'] * 2 + ['shell'] * 3)
+
+    def run_page(self, page, kinds):
+        found = blocks(page)
+        self.assertEqual([kind for kind, _ in found], kinds)
         server = None
         for kind, text in found:
             if kind != 'client' and server:

@@ -82,10 +82,23 @@ class DocsTest(unittest.TestCase):
         broken = [(path, link) for path in self.pages for link in broken_links(path, self.tree)]
         self.assertEqual(broken, [])
 
-    def test_the_index_lists_every_page(self):
+    def test_both_tables_list_every_page(self):
         manual = {os.path.basename(path) for path in self.pages if path.startswith('tools/docs/')}
-        listed = set(relative_links(self.tree['tools/docs/README.md']))
-        self.assertEqual(manual - listed, {'README.md'})
+        for table in self.tree['tools/docs/README.md'], self.tree['README.md'].split('## Manual')[1]:
+            listed = {link.removeprefix('tools/docs/') for link in relative_links(table)}
+            self.assertEqual(manual - listed, {'README.md'})
+
+    def test_every_flag_is_documented(self):
+        for folder, pages in ('node', ('configuration', 'security')), ('ctl', ('ctl',)):
+            flags = {flag for path, text in self.tree.items() if path.startswith(f'tools/{folder}/')
+                     for flag in re.findall(r'ABSL_FLAG\(\s*[^,]+,\s*(\w+)', text)}
+            manual = ''.join(self.tree[f'tools/docs/{page}.md'] for page in pages)
+            self.assertIn('tls_ca', flags)
+            self.assertEqual(flags - set(re.findall(r'`--(\w+)', manual)), set())
+
+    def test_the_upgrade_page_has_the_current_version(self):
+        version, = re.findall(r'version = "(.*)"', self.tree['actors/messages/version.h'])
+        self.assertIn(f'\n### To {version}\n', self.tree['tools/docs/upgrade.md'])
 
     def test_excerpts_are_in_their_sources(self):
         stale = [(path, line) for path in self.pages
@@ -99,6 +112,13 @@ class DocsTest(unittest.TestCase):
         self.assertIn('NOLEADER', messages)
         self.assertEqual(missing_messages(messages, self.tree), [],
                          'write text that varies as <name> or …')
+
+    def test_other_pages_quote_log_lines_of_the_sources(self):
+        messages = [re.sub(r'\b(?:\d+|N)\b', '…', message)
+                    for path in self.pages if path.startswith('tools/docs/')
+                    for message in re.findall(r'\b(?:logs?|lines?)\s+`([^`]* [^`]*)`', self.tree[path])]
+        self.assertIn('spans were dropped', messages)
+        self.assertEqual(missing_messages(messages, self.tree), [])
 
     def test_the_reference_lists_exactly_the_exported_metrics(self):
         name = r'(?:troupe|process)_\w+'

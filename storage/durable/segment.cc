@@ -110,6 +110,8 @@ absl::Status segment::append(std::span<const batch_ptr> batches) {
     tail_ = b->tail();
   }
   if (!gathered_.empty()) TROUPE_TRY(write_at_end(gathered_));
+  // A log with small segments is one of many, which cannot each keep a buffer.
+  if (options_.size.value <= 4 * gather_limit) std::string().swap(gathered_);
   return zero_ahead(end_ - start);
 }
 

@@ -45,6 +45,7 @@ absl::StatusOr<std::unique_ptr<segmented_log>> segmented_log::open(env& files,
                  recover_segments(files, dir, owner, options.segments, durable, remember));
   log->purged_ = log->segments_.front()->header().previous;
   log->tail_ = log->newest().tail();
+  if (!options.reserve) TROUPE_TRY(remove_if_there(files, dir + "/" + std::string(reserve_name)));
   TROUPE_TRY(log->make_room());
   TROUPE_EVENT(info) << "recovered " << batches << " batches in " << log->segments_.size()
                      << " segments from " << dir << ": entries after " << log->purged_.last.index
@@ -105,7 +106,11 @@ absl::Status segmented_log::roll() {
 // An old reserve is removed first: if its renaming to a segment was not durable, it may hold that
 // segment's bytes.
 absl::Status segmented_log::make_room() {
-  if (reserved_) return absl::OkStatus();
+  if (has_room()) return absl::OkStatus();
+  if (!options_.reserve) {
+    files_.free_space(dir_);  // updates has_room()
+    return absl::OkStatus();
+  }
   if (lent_ != 0) {
     if (free_space() < lent_ + options_.segments.room()) return absl::OkStatus();
     lent_ = 0;
@@ -128,14 +133,15 @@ uint64_t segmented_log::free_space() const {
 
 // The few entries that are written to a full disk need little.
 absl::Status segmented_log::lend_room() {
-  if (reserved_ || lent_ != 0) return absl::OkStatus();
+  if (!options_.reserve || reserved_ || lent_ != 0) return absl::OkStatus();
   TROUPE_TRY_LET(lent_, newest().lend(options_.segments.room() / 4));
   return absl::OkStatus();
 }
 
 uint64_t segmented_log::reserve_left() const {
   const uint64_t size = options_.segments.size.value;
-  return size - std::min(size, segments_.back()->end() + lent_ + size / 8);
+  const uint64_t in_segment = size - std::min(size, segments_.back()->end() + lent_ + size / 8);
+  return options_.reserve ? in_segment : std::min(in_segment, files_.reserve_left());
 }
 
 absl::Status segmented_log::add_segment(const segment_header& header) {

@@ -34,6 +34,9 @@ struct log_options {
   byte_count cache = MiB(16);
   // The log counts the disk as full before it takes these last bytes, which a machine needs.
   byte_count left_free{0};
+  // Whether the log allocates its next segment ahead. If not, the env holds a reserve for many
+  // logs.
+  bool reserve = true;
 };
 
 class segmented_log {
@@ -75,8 +78,8 @@ class segmented_log {
   log_index purge_within(byte_count most, log_index last) const;
   // As log_storage::reset.
   absl::Status reset(const log_tail& to);
-  // As in log_storage. True while the space for the next segment is allocated.
-  bool has_room() const { return reserved_; }
+  // As in log_storage. With a reserve, true while the space for the next segment is allocated.
+  bool has_room() const { return options_.reserve ? reserved_ : files_.has_room(); }
   absl::Status make_room();
   // What the log may still take of the disk.
   uint64_t free_space() const;

@@ -98,6 +98,10 @@ class env {
   virtual absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) = 0;
   // How many bytes the disk of this directory has left; the greatest number when that is unknown.
   virtual uint64_t free_space(const std::string& /*dir*/) { return UINT64_MAX; }
+  // For logs without a reserve of their own (log_options): whether the disk is not full, and how
+  // many bytes one log may still write while it is. Both are cheap; free_space() updates them.
+  virtual bool has_room() const { return true; }
+  virtual uint64_t reserve_left() const { return 0; }
 };
 
 }  // namespace troupe::storage

@@ -19,7 +19,19 @@ enum class engine { files, rocksdb };
 // The directory of RocksDB's files, below the data directory.
 inline constexpr char rocksdb_dir_name[] = "rocksdb";
 
-// kFailedPrecondition when another engine than `mine` has written to `dir`.
+// Files in the directory of a host with many groups (groups/host_directory.h).
+inline constexpr char host_identity_file[] = "host.identity";
+inline constexpr char journal_file[] = "journal";
+// Exists from a clean close to the next start: the groups' files lack nothing.
+inline constexpr char empty_journal_marker[] = "journal.empty";
+
+// kFailedPrecondition when another engine than `mine` has written to `dir`, when `dir` is a host's
+// directory, or when it is a group's whose files may lag behind the host's journal.
 absl::Status check_engine(env& files, const std::string& dir, engine mine);
+// Only the first of these checks: for the host itself.
+absl::Status check_content(env& files, const std::string& dir, engine mine);
+// kFailedPrecondition when a host that is not running would replay its journal onto new files in
+// `dir`.
+absl::Status check_no_replay(env& files, const std::string& dir);
 
 }  // namespace troupe::storage

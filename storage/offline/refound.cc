@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/offline/reseal.h"
 #include "storage/offline/seed_writer.h"
@@ -93,6 +94,7 @@ absl::Status refound(env& files, durable_storage& old, const std::string& dir,
 
 absl::Status found_with_backup(env& files, snapshot_reader& backup, const std::string& dir,
                                node_id node, const refounding& how) {
+  TROUPE_TRY(check_no_replay(files, dir));
   const bool was_missing = absl::IsNotFound(files.list(dir).status());
   TROUPE_TRY(files.create_dirs(dir));
   auto status = fill_empty(files, dir, [&](const std::string& in) {

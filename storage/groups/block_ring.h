@@ -1,0 +1,51 @@
+// The blocks of the journal. Each is written twice, in different pages, and names the oldest block
+// that recovery needs. A block is overwritten only when a durable one says that it is not needed.
+//
+// One thread at a time. After an error the object must not be used.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <absl/functional/function_ref.h>
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include "storage/groups/ring_file.h"
+
+namespace troupe::storage {
+
+class block_ring {
+ public:
+  using visitor = absl::FunctionRef<absl::Status(std::string_view payload)>;
+
+  // Gives the needed blocks to `visit`, in order. They are durable, in two copies, when it returns.
+  // Needs no space. kDataLoss when both copies of one are corrupt and a later block exists.
+  static absl::StatusOr<block_ring> recover(ring_file from, visitor visit);
+
+  const journal_header& header() const { return file_.header(); }
+  // The bytes that no needed block takes.
+  uint64_t free() const { return header().capacity() - used_; }
+  uint64_t oldest() const { return next_ - sizes_.size(); }
+  uint64_t next() const { return next_; }
+
+  // Writes block next() and releases those before `oldest`. Durable when it returns.
+  // kResourceExhausted unless space remains for an empty block, which can release the others.
+  absl::Status append(std::string_view payload, uint64_t oldest);
+  absl::Status probe() { return file_.probe(); }
+
+ private:
+  explicit block_ring(ring_file from) : file_(std::move(from)) {}
+
+  ring_file file_;
+  std::deque<uint64_t> sizes_;  // of the needed blocks, oldest first
+  uint64_t used_ = 0;           // their sum
+  uint64_t next_ = 0;           // the sequence of the next block
+  uint64_t head_ = 0;           // its position
+  std::string frame_;           // scratch for append
+};
+
+}  // namespace troupe::storage

@@ -127,7 +127,7 @@ absl::Status journal::write_back(const pending_file& to, const overlay& changes)
 
 // For voids, and for the block that ends a checkpoint.
 uint64_t journal::margin() const {
-  return std::max(shape_.capacity() / 16, 2 * shape_.block_size(0));
+  return std::max(shape_.capacity() / 16, 4 * shape_.block_size(0));
 }
 
 bool journal::ring_takes(uint64_t bytes) const {

@@ -12,6 +12,17 @@
 #include "storage/try.h"
 
 namespace troupe::storage {
+namespace {
+
+// A small batch takes several times its size in memory. That adds up where a log is one of many.
+void limit_count(recent_batches& held, byte_count cache) {
+  if (held.empty()) return;
+  const auto oldest = held.find(held.first());
+  if (static_cast<uint64_t>(held.end() - oldest) > cache.value / 512)
+    held.take_until((*oldest)->last_index());
+}
+
+}  // namespace
 
 segmented_log::segmented_log(env& files, std::string dir, const identity& owner,
                              const log_options& options)
@@ -58,6 +69,7 @@ absl::StatusOr<std::unique_ptr<segmented_log>> segmented_log::open(env& files,
 void segmented_log::remember(const batch_ptr& b) {
   runs_.add(b->first_index(), b->leader());
   recent_.add(b);
+  if (!options_.reserve) limit_count(recent_, options_.cache);
   if (b->kind() == batch_kind::membership) memberships_.push_back(b);
   if (b->first_index() == log_index(1)) began_with_ = b->checksum();
 }

@@ -37,8 +37,8 @@ void timed(const char* what, size_t count, Work work) {
               n / took.count(), static_cast<double>(std::clock() - cpu) * 1e6 / CLOCKS_PER_SEC / n);
 }
 
-void append_one(log_storage& to) {
-  must(to.append({{batch_after(to.tail(), leader_of(1), 1, 256)}}));
+void append_one(log_storage& to, size_t bytes = 256) {
+  must(to.append({{batch_after(to.tail(), leader_of(1), 1, bytes)}}));
   must(to.sync());
 }
 
@@ -57,6 +57,15 @@ void append_in_threads(group_storage& host, const std::vector<group_files>& grou
     });
   for (; working != 0; std::this_thread::sleep_for(std::chrono::milliseconds(5)))
     if (host.wants_checkpoint()) must(host.checkpoint());
+}
+
+// The smallest batches have the largest overhead.
+void fill_caches(group_storage& host, const std::vector<group_files>& groups) {
+  const auto memory = mallinfo2().uordblks;
+  for (size_t i = 0; i < busy_groups; ++i)
+    for (size_t round = 0; round < rounds; ++round) append_one(*groups[i].log, 1);
+  must(host.checkpoint());
+  std::printf("%zu bytes more with a full cache\n", (mallinfo2().uordblks - memory) / busy_groups);
 }
 
 void measure(const std::string& dir, size_t count) {
@@ -79,6 +88,7 @@ void measure(const std::string& dir, size_t count) {
   timed("start the host", 1, start);
   timed("reopen groups", count, open_all);
   timed("checkpoint", count, [&] { must(host->checkpoint()); });
+  fill_caches(*host, groups);
   timed("append 256 bytes", busy_groups * rounds, [&] { append_in_threads(*host, groups); });
 }
 

@@ -65,6 +65,26 @@ TEST_F(host_test, the_files_of_a_group_keep_their_host_open) {
   expect_group("a", vote(), 1);
 }
 
+TEST_F(host_test, creating_and_reopening_a_group_take_few_syncs) {
+  options_.journal = MiB(1);
+  start();
+  log("first");
+  int syncs = 0;
+  disk_->set_fault([&](std::string_view call, const std::string& path) {
+    const bool makes_dir = call == "create_dirs" && !disk_->list(path).ok();
+    if (makes_dir || call.starts_with("sync")) ++syncs;
+    return absl::OkStatus();
+  });
+  log("a");
+  EXPECT_EQ(syncs, 13);
+  stop();
+  start();
+  syncs = 0;
+  log("a");
+  EXPECT_EQ(syncs, 3);
+  disk_->set_fault(nullptr);
+}
+
 TEST_F(host_test, a_record_is_the_old_or_the_new_one_after_a_power_cut) {
   const std::string longer(5000, 'n');
   start();

@@ -1,5 +1,7 @@
 // What the journal promises to the groups: shared syncs, and no loss to power cuts, rot, full disks
 // and groups that come back under an old name.
+#include <algorithm>
+
 #include <absl/strings/str_cat.h>
 
 #include "storage/groups/group_scene.h"
@@ -109,6 +111,49 @@ TEST_F(journal_test, power_cuts_in_a_checkpoint_and_again_in_recovery_lose_nothi
   }
 }
 
+TEST_F(journal_test, a_checkpoint_leaves_no_later_write_without_the_earlier_ones) {
+  promise_in_journal();
+  const memory_env before(*disk_);
+  for (uint64_t call = 1; call <= 20; ++call) {
+    SCOPED_TRACE(absl::StrCat("power cut at call ", call));
+    switch_to(before);
+    start();
+    append("b"), append("a");
+    disk_->power_off_at(call);
+    host_->checkpoint().IgnoreError();
+    cut_power(call);
+    start();
+    EXPECT_LE(log("a").tail().last.index, log("b").tail().last.index);
+  }
+}
+
+TEST_F(journal_test, a_new_segment_never_survives_without_the_one_before_it) {
+  options_.journal = MiB(1);
+  start();
+  for (int i = 0; i < 4; ++i) append("a", 3000);
+  cut_power(1);
+  start();
+  expect_group("a", vote(), 3);
+}
+
+TEST_F(journal_test, a_removed_segment_does_not_come_back_without_its_records) {
+  options_.journal = KiB(256);
+  start();
+  for (int i = 0; i < 2; ++i) append("a", 3000);
+  commit();
+  disk_->power_off_at(2);  // after the removal, before the sync of its directory
+  EXPECT_FALSE(log("a").purge(log_index(1)).ok());
+  const memory_env killed(*disk_);
+  for (uint64_t remains = 1; remains <= 8; ++remains) {
+    SCOPED_TRACE(absl::StrCat("remains ", remains));
+    switch_to(killed);
+    start();
+    cut_power(remains);
+    start();
+    expect_group("a", vote(), 2);
+  }
+}
+
 TEST_F(journal_test, any_rotten_sector_of_the_journal_loses_nothing) {
   promise_in_journal();
   const memory_env before(*disk_);
@@ -163,6 +208,7 @@ TEST_F(journal_test, a_torn_block_does_not_come_back_when_its_sequence_is_used_a
 }
 
 TEST_F(journal_test, a_host_starts_on_a_full_disk_with_an_empty_or_a_torn_journal) {
+  options_.journal = KiB(64);
   promise_in_journal();
   const memory_env with_records(*disk_);
   stop();
@@ -265,6 +311,15 @@ TEST_F(journal_test, a_batch_larger_than_the_journal_is_stored_in_bounded_memory
   cut_power(1);
   start();
   EXPECT_EQ(log("a").tail(), written);
+}
+
+TEST_F(journal_test, the_cache_of_a_group_holds_few_batches_however_small_they_are) {
+  options_.segment = MiB(1);
+  start();
+  const auto batches = batches_after({}, leader_of(1), 200, 1, 1);
+  ASSERT_TRUE(is_ok(log("a").append(batches)));
+  EXPECT_EQ(std::ranges::count_if(batches, [](const auto& b) { return b.use_count() > 1; }), 64);
+  EXPECT_EQ(log("a").read(log_index(1), MiB(1))->size(), batches.size());
 }
 
 TEST_F(journal_test, a_batch_that_the_disk_cannot_take_fails_only_its_group) {

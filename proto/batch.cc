@@ -68,7 +68,7 @@ absl::StatusOr<batch_ptr> batch::parse(std::string bytes) {
   if (bytes.size() < header_size || peek_length(bytes) != bytes.size())
     return absl::DataLossError("batch: length does not fit");
   const header h = read_header(bytes);
-  if (checksum_of(bytes) != h.checksum) return absl::DataLossError("batch: checksum does not fit");
+  if (checksum_of(bytes) != h.checksum) return absl::DataLossError("batch: checksum mismatch");
   if (!known(h)) return absl::UnimplementedError("batch: unknown version, kind or flags");
   if (!plausible(h)) return absl::DataLossError("batch: header makes no sense");
   const auto entries = std::string_view(bytes).substr(header_size);

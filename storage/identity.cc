@@ -46,7 +46,7 @@ absl::StatusOr<std::optional<identity>> read_identity(env& files, const std::str
   identity_bytes b{};
   std::memcpy(&b, bytes.data(), bytes.size());
   if (b.magic != identity_magic || b.checksum != checksum_of(b))
-    return absl::DataLossError(absl::StrCat(path, " at offset 0: the identity is damaged"));
+    return absl::DataLossError(absl::StrCat(path, " at offset 0: the identity is corrupt"));
   if (b.version != format_version || b.flags != 0)
     return absl::UnimplementedError(absl::StrCat(path, " at offset 0: unknown version ", b.version,
                                                  " (flags ", b.flags,

@@ -41,8 +41,8 @@ void leader::tell_address() {
   const auto& members = protocol_.members();
   auto nodes = members.nodes();
   auto& mine = nodes.at(own_id()).address;
-  TROUPE_EVENT(warn) << "n" << own_id() << ": no other node finds this one at " << mine
-                     << ", so the membership gets its present address, " << options_.node->address;
+  TROUPE_EVENT(warn) << "node " << own_id() << ": no other node finds this one at " << mine
+                     << ", so the membership gets its current address, " << options_.node->address;
   mine = options_.node->address;
   write_membership({members.configs(), std::move(nodes)});
 }

@@ -12,9 +12,9 @@ namespace troupe {
 caf::result<admin_reply> leader::on_transfer(const admin_request& m, node_id to) {
   if (to == own_id()) return admin_reply{raft_errc::none, to, {}, "it leads already"};
   if (handover_)
-    return admin_reply{raft_errc::busy, {}, {}, "the leadership is being handed over already"};
+    return admin_reply{raft_errc::busy, {}, {}, "a leadership transfer is already in progress"};
   if (change_)
-    return admin_reply{raft_errc::change_in_progress, {}, {}, "the members are being changed"};
+    return admin_reply{raft_errc::change_in_progress, {}, {}, "a membership change is in progress"};
   if (to && !protocol_.members().is_voter(to))
     return admin_reply{
         raft_errc::not_allowed, {}, {}, absl::StrCat("node ", to.value, " is no voter")};
@@ -33,7 +33,7 @@ caf::result<admin_reply> leader::on_abort_transfer() {
 }
 
 void leader::begin_handover(handover h) {
-  TROUPE_EVENT(info) << "n" << own_id() << " hands over to n" << h.to;
+  TROUPE_EVENT(info) << "node " << own_id() << " transfers the leadership to node " << h.to;
   handover_ = std::move(h);
   step_handover();
   watch();
@@ -92,13 +92,14 @@ void leader::on_outvoted(const outvoted& m) {
   const bool succeeded = handover_ && m.saved.leader.node == handover_->to;
   if (succeeded && !m.saved.committed) return;
   if (succeeded) on_succeeded(handover_->to);
-  TROUPE_EVENT(info) << "n" << own_id() << " is outvoted by " << m.saved;
+  TROUPE_EVENT(info) << "node " << own_id() << " has seen a higher vote, for node "
+                     << m.saved.leader.node << " in term " << m.saved.leader.in;
   self_->send(options_.server, m);
   end(raft_errc::deposed);
 }
 
 void leader::abandon_handover(raft_errc code, std::string why) {
-  TROUPE_EVENT(info) << "n" << own_id() << " leads on: " << why;
+  TROUPE_EVENT(info) << "node " << own_id() << " remains the leader: " << why;
   auto h = std::exchange(handover_, std::nullopt);
   relief_.on_declined(h->to);
   self_->send(options_.server, handing_over{});
@@ -137,7 +138,7 @@ void leader::on_tick(const tick& t) {
   if (handover_) step_handover();
   give_up_change_in_time();
   if (protocol_.disk_hangs(time) && !handover_) {
-    TROUPE_EVENT(warn) << "n" << own_id() << ": the disk does not answer";
+    TROUPE_EVENT(warn) << "node " << own_id() << ": the disk does not respond; stepping down";
     leave();
   }
   if (full_) note_disk(options_.node->board->disk_full());

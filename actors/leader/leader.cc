@@ -22,8 +22,8 @@ leader::leader(handle::pointer self, options o)
                 options_.node->board->get().machine.version},
       state_missing_(options_.state_missing),
       relief_(timing().rpc_timeout(), timing()) {
-  TROUPE_EVENT(info) << "n" << own_id() << " leads, vote " << options_.elected << ", log ends at "
-                     << options_.tail.last;
+  TROUPE_EVENT(info) << "node " << own_id() << " becomes the leader in term "
+                     << options_.elected.leader.in << ", log ends at " << options_.tail.last;
   for (const auto& [id, incarnation] : options_.voted)
     directories_.on_incarnation(options_.members, id, incarnation);
   directories_.on_incarnation(options_.members, own_id(), options_.incarnation);
@@ -56,8 +56,8 @@ leader::~leader() {
 }
 
 void leader::end(raft_errc why) {
-  TROUPE_EVENT(info) << "n" << own_id() << " stops leading " << options_.elected << ": "
-                     << to_string(why);
+  TROUPE_EVENT(info) << "node " << own_id() << " steps down as the leader of term "
+                     << options_.elected.leader.in << ": " << to_string(why);
   if (why == raft_errc::quorum_lost) why_refused_ = why;
   self_->quit(make_error(why));
 }

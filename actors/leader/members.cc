@@ -34,7 +34,7 @@ raft_errc leader::refuse_change(const change_members& c, std::string& why) const
       (!only_if.last_log || (only_if.last_log == protocol_.last().last && gathering_.empty())) &&
       only_if.membership.value_or(protocol_.members_at()) == protocol_.members_at();
   if (!holds) return raft_errc::precondition_failed;
-  if (handover_) return why = "the leadership is being handed over", raft_errc::busy;
+  if (handover_) return why = "a leadership transfer is in progress", raft_errc::busy;
   // A request that names the joint membership may redirect the change: its author has seen that
   // state.
   const bool redirects = only_if.membership && protocol_.members().joint();
@@ -61,8 +61,8 @@ node_id leader::replaced_in(const change_members& c) const {
 }
 
 route leader::who_asks() {
-  return route::of_current(self_,
-                           admin_reply{raft_errc::outcome_unknown, {}, {}, "the leader ended"});
+  return route::of_current(
+      self_, admin_reply{raft_errc::outcome_unknown, {}, {}, "the leader stepped down"});
 }
 
 caf::result<admin_reply> leader::on_change(const admin_request& m, const change_members& c) {
@@ -78,7 +78,7 @@ caf::result<admin_reply> leader::on_change(const admin_request& m, const change_
 }
 
 caf::result<admin_reply> leader::on_abort_change() {
-  if (handover_) return admin_reply{raft_errc::busy, {}, {}, "the leadership is handed over"};
+  if (handover_) return admin_reply{raft_errc::busy, {}, {}, "the leadership is being transferred"};
   if (!change_ && !protocol_.members().joint())
     return admin_reply{raft_errc::not_allowed, {}, {}, "no change is in progress"};
   if (change_ && !protocol_.members().joint() && !protocol_.members_committed() &&
@@ -93,8 +93,8 @@ caf::result<admin_reply> leader::on_abort_change() {
 void leader::begin_change(change c) {
   if (change_) finish_change(raft_errc::dropped, "another change took its place");
   if (!core::reached(protocol_.members(), c.goal))
-    TROUPE_EVENT(info) << "n" << own_id() << " changes the members from " << protocol_.members()
-                       << " to " << c.goal;
+    TROUPE_EVENT(info) << "node " << own_id() << " changes the membership from "
+                       << protocol_.members() << " to " << c.goal;
   if (tracing())
     c.span = tracing()->begin("raft.membership_change", "raft.voters", c.goal.voters().size());
   change_ = std::move(c);
@@ -117,7 +117,7 @@ void leader::step_change() {
     const bool leap = new_quorum && !core::can_follow(change_->goal, ready);
     if (too_early || leap || !protocol_.may_propose(*next)) return;
     write_membership(*next);
-    TROUPE_EVENT(info) << "members from " << protocol_.members_at() << " on: " << *next;
+    TROUPE_EVENT(info) << "membership at " << protocol_.members_at() << ": " << *next;
   } else if (protocol_.settled() && core::reached(members, change_->goal)) {
     finish_change(raft_errc::none, "");
   }
@@ -184,8 +184,9 @@ void leader::register_incarnations() {
   const bool first = protocol_.members_at() == options_.membership_at;
   if (!directories_.knows_incarnations() || (handover_ && handover_->closed)) return;
   if (!protocol_.settled() && !first) return;
-  TROUPE_EVENT(info) << "n" << own_id() << " registers the data directories of n"
-                     << absl::StrJoin(directories_.unregistered(), " n", absl::StreamFormatter());
+  TROUPE_EVENT(info) << "node " << own_id() << " registers the data directories of node "
+                     << absl::StrJoin(directories_.unregistered(), ", node ",
+                                      absl::StreamFormatter());
   write_membership(directories_.take_incarnations(protocol_.members()));
 }
 

@@ -92,9 +92,9 @@ void leader::make_way() {
   for (const auto id : relief_.declined()) better_off.erase(id);
   const auto to = protocol_.successor(now(), better_off);
   if (to && can_serve())
-    TROUPE_EVENT(warn) << "n" << own_id()
-                       << (stalled ? ": the state machine makes no progress, unlike that of n"
-                                   : ": the disk is far slower than that of n")
+    TROUPE_EVENT(warn) << "node " << own_id()
+                       << (stalled ? ": the state machine makes no progress, unlike that of node "
+                                   : ": the disk is far slower than that of node ")
                        << to;
   if (to) return begin_handover({to, now() + timing().election_timeout_max, false, {}});
   relief_.on_all_declined(now());

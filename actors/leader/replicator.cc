@@ -269,7 +269,7 @@ bool replicator::is_replaced(const core::append_reply& reply) {
 
 void replicator::on_replaced(uint64_t ticket) {
   if (!std::exchange(replaced_, true)) {
-    TROUPE_EVENT(warn) << "n" << options_.peer
+    TROUPE_EVENT(warn) << "node " << options_.peer
                        << " came back with another data directory, or an older copy of its own, "
                           "and is not counted any more; remove it and add it again";
     self_->send(options_.leader, forgot{options_.session, options_.peer, /*replaced=*/true});
@@ -284,7 +284,7 @@ void replicator::on_conflict(uint64_t ticket, const log_id& hint) {
   const auto matched = progress_.matched();
   progress_.on_conflict(ticket, hint);
   if (progress_.matched() < matched) {
-    TROUPE_EVENT(warn) << "n" << options_.peer << " has lost entries up to " << matched
+    TROUPE_EVENT(warn) << "node " << options_.peer << " has lost entries up to " << matched
                        << " that it had acknowledged; they are sent again";
     self_->send(options_.leader, forgot{options_.session, options_.peer, /*replaced=*/false});
   }

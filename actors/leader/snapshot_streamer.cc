@@ -20,7 +20,8 @@ snapshot_streamer::snapshot_streamer(handle::pointer self, options o)
       how_(options_.node->now->compaction()),
       pace_(how_.send_rate),
       backoff_(timing().heartbeat_interval, longest_backoff),
-      log_("sends n" + std::to_string(options_.peer.value) + " a snapshot", self->clock().now()) {
+      log_("sending a snapshot to node " + std::to_string(options_.peer.value),
+           self->clock().now()) {
   if (const auto* t = options_.node->board->tracing())
     span_ = t->begin("raft.snapshot.send", "raft.peer", options_.peer.value);
   open();
@@ -37,7 +38,7 @@ void snapshot_streamer::open() {
             from_ = o.from;
             furthest_ = 0;
             cursor_.emplace(from_->size());
-            TROUPE_EVENT(info) << "sends n" << options_.peer << " the snapshot up to "
+            TROUPE_EVENT(info) << "sending node " << options_.peer << " the snapshot up to "
                                << from_->name().last << ", of " << from_->size() << " bytes";
             pump();
           },
@@ -102,7 +103,7 @@ void snapshot_streamer::on_reply(uint64_t ticket, const core::snapshot_reply& re
   self_->send(options_.leader,
               acked{options_.session, options_.peer, {}, *sent, 0, reply.incarnation});
   if (reply.installed) {
-    TROUPE_EVENT(info) << "n" << options_.peer << " has installed the snapshot up to "
+    TROUPE_EVENT(info) << "node " << options_.peer << " has installed the snapshot up to "
                        << from_->name().last;
     finish(span_);
     self_->send(options_.replicator, streamed{from_->name().last});
@@ -153,7 +154,7 @@ void snapshot_streamer::show_progress() {
 
 void snapshot_streamer::back_off(const std::string& why) {
   if (std::exchange(told_, why) != why)
-    TROUPE_EVENT(warn) << "the snapshot for n" << options_.peer << " waits: " << why;
+    TROUPE_EVENT(warn) << "the snapshot for node " << options_.peer << " waits: " << why;
   paused_ = true;
   again_.set(self_, now() + backoff_.next());
 }

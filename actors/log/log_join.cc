@@ -54,8 +54,7 @@ absl::Status check_joint(storage::log_storage& log,
   if (ends >= begins) return absl::OkStatus();
   const auto what = newest ? absl::StrCat("and the newest snapshot ends at entry ", ends.value)
                            : std::string("and there is no snapshot of what was before");
-  return absl::DataLossError(
-      absl::StrCat("the log begins behind entry ", begins.value, ", ", what));
+  return absl::DataLossError(absl::StrCat("the log begins after entry ", begins.value, ", ", what));
 }
 
 bool holds(const storage::log_storage& log, const log_id& id) {
@@ -67,7 +66,7 @@ absl::Status join(storage::log_storage& log, const std::optional<storage::snapsh
   const auto& end = newest->last;
   if (holds(log, end.last)) return absl::OkStatus();
   TROUPE_EVENT(info) << "the log, which ends at " << log.tail().last
-                     << ", starts again behind the snapshot, which ends at " << end.last;
+                     << ", restarts after the snapshot, which ends at " << end.last;
   return log.reset(end);
 }
 

@@ -72,10 +72,10 @@ TEST_F(log_join_test, where_something_is_missing_between_the_two_it_says_what) {
   ASSERT_TRUE(log_.purge(log_index(4)).ok());
   EXPECT_EQ(join(log_, {}),
             absl::DataLossError(
-                "the log begins behind entry 4, and there is no snapshot of what was before"));
-  EXPECT_EQ(join(log_, up_to(3)),
-            absl::DataLossError(
-                "the log begins behind entry 4, and the newest snapshot ends at entry 3"));
+                "the log begins after entry 4, and there is no snapshot of what was before"));
+  EXPECT_EQ(
+      join(log_, up_to(3)),
+      absl::DataLossError("the log begins after entry 4, and the newest snapshot ends at entry 3"));
 }
 
 // Otherwise the node would lose its log.

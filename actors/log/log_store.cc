@@ -101,7 +101,7 @@ log_state log_store::describe() const {
 
 // The node cannot go on: the actors that are linked to this one end too.
 caf::error log_store::fail(const absl::Status& why) {
-  TROUPE_EVENT(error) << "log store stops: " << why.ToString();
+  TROUPE_EVENT(error) << "log store failed; exiting: " << why.ToString();
   board_->fail(raft_errc::storage_failed, why.ToString());
   const auto error = make_error(raft_errc::storage_failed);
   self_->quit(error);

@@ -25,8 +25,8 @@ std::string text_of(const disk_use& d) {
       d.sync == duration::zero()
           ? ""
           : absl::StrCat("; a sync takes ", ms(d.sync), ", at most ", ms(d.longest_sync)),
-      d.syncing > d.longest_sync ? absl::StrCat("; the present one has taken ", ms(d.syncing)) : "",
-      d.full ? "; IT IS FULL: writes are refused until there is space" : "; writes are taken");
+      d.syncing > d.longest_sync ? absl::StrCat("; the current one has taken ", ms(d.syncing)) : "",
+      d.full ? "; IT IS FULL: writes are refused until there is space" : "; writes are accepted");
 }
 
 }  // namespace troupe

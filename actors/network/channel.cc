@@ -114,8 +114,8 @@ void channel::on_data(const caf::io::new_data_msg& m) {
 
 void channel::on_closed() {
   if (accepted_ || encryption_.begun()) return end("the connection was lost");
-  end(absl::StrCat("it hung up without a word: does it ", encryption_.on() ? "speak" : "want",
-                   " TLS?"));
+  end(absl::StrCat("it closed the connection without a handshake: does it ",
+                   encryption_.on() ? "speak" : "want", " TLS?"));
 }
 
 // Each side sends one handshake. The one who has connected speaks first.
@@ -149,7 +149,7 @@ std::string channel::objection_to(const hello& theirs) const {
   if (!accepted_) return {};
   const auto& here = *options_.here;
   if (theirs.to && here.self && theirs.to != here.self)
-    return absl::StrCat("this is n", here.self.value, ", not n", theirs.to.value);
+    return absl::StrCat("this is node ", here.self.value, ", not node ", theirs.to.value);
   if (!encryption_.on()) return {};
   const auto& allowed = here.security.allowed_names;
   const auto is_peer = [this](const std::string& name) { return encryption_.peer_is(name); };
@@ -158,7 +158,8 @@ std::string channel::objection_to(const hello& theirs) const {
   const auto address = here.address_of(theirs.from);
   const auto name = here.security.name_at(address);
   if (address.empty() || encryption_.peer_is(name)) return {};
-  return absl::StrCat("the certificate is not for ", name, ", where n", theirs.from.value, " is");
+  return absl::StrCat("the certificate is not for ", name, ", where node ", theirs.from.value,
+                      " is");
 }
 
 bool channel::on_message() {
@@ -167,7 +168,7 @@ bool channel::on_message() {
     case frame_type::direct_message:
       break;
     case frame_type::down_message:
-      if (remote_server_ && header.from == remote_server_->id()) end("the node has ended");
+      if (remote_server_ && header.from == remote_server_->id()) end("the node has exited");
       return true;
     case frame_type::monitor_message:   // it hears of the end of each asker anyway
     case frame_type::client_handshake:  // CAF repeats it to select a connection
@@ -231,7 +232,7 @@ void channel::forward(const basp::envelope& m) {
 // CAF's broker keeps the proxy of an asker until it hears of its end.
 void channel::on_down(const caf::down_msg& m) {
   if (options_.here->server && m.source == options_.here->server.address())
-    return end("the node has ended");
+    return end("the node has exited");
   if (askers_.erase(m.source.id()) == 0) return;
   basp::write_down(output(), alias_, other_, m.source.id());
   send_output();
@@ -283,7 +284,7 @@ void channel::on_tick() {
   if (stage_ == stage::ending) return;
   // The opener of a channel has a deadline of its own for the greeting.
   if (tick_due_ - last_heard_ > options_.here->timeout && (accepted_ || stage_ == stage::open))
-    return end("silent for too long");
+    return end("heartbeat timeout");
   if (wr_buf(socket_).size() > most_unsent.value) return end("it does not read what it is sent");
   if (stage_ == stage::open) {
     basp::write_frame(output(), {frame_type::heartbeat}, {});

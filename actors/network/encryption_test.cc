@@ -67,13 +67,13 @@ TEST_F(encryption_test, who_is_refused_learns_why) {
   expect(port, with(no_certificate), "this side has no certificate");
   auto foreign = stranger_.issue(in_dir("foreign"));
   foreign.authorities = in_dir("authority.crt");
-  expect(port, with(foreign), "this side's certificate is signed by an unknown authority");
+  expect(port, with(foreign), "this side's certificate is signed by an unknown CA");
   const std::chrono::hours day(24);
   expect(port, issue("late", {.from = -2 * day, .until = -day}), "certificate has expired");
   expect(port, security{}, "does it want TLS?");
   // The same for servers.
   const auto unknown = there_.publish(0, {.security = with(stranger_.issue(in_dir("other")))});
-  expect(unknown, mine, "the peer's certificate is signed by an unknown authority");
+  expect(unknown, mine, "the peer's certificate is signed by an unknown CA");
   const auto elsewhere = there_.publish(0, {.security = issue("named", {.hosts = {"db7"}})});
   expect(elsewhere, mine, "is for db7");
   expect(there_.publish(), mine, "does it speak TLS?");
@@ -84,7 +84,7 @@ TEST_F(encryption_test, a_certificate_must_be_for_the_address_of_the_node_that_s
   const auto where = [](node_id id) { return id == node_id(2) ? "db2:7101" : ""; };
   const auto port = there_.publish(0, {node_id(1), {}, issue("server"), where});
   const auto localhost = issue("client");
-  EXPECT_EQ(talk(port, localhost, node_id(2)), "the certificate is not for db2, where n2 is");
+  EXPECT_EQ(talk(port, localhost, node_id(2)), "the certificate is not for db2, where node 2 is");
   EXPECT_EQ(talk(port, issue("db2", {.hosts = {"db2"}}), node_id(2)), "");
   EXPECT_EQ(talk(port, localhost, node_id(3)), "") << "it is no member yet";
   auto one_name = issue("cluster", {.hosts = {"troupe.internal"}});
@@ -95,7 +95,7 @@ TEST_F(encryption_test, a_certificate_must_be_for_the_address_of_the_node_that_s
 
 TEST_F(encryption_test, a_node_that_was_not_meant_says_so) {
   const auto port = there_.publish(0, {.self = node_id(1)});
-  EXPECT_EQ(talk(port, {}, node_id(3), node_id(2)), "this is n1, not n2");
+  EXPECT_EQ(talk(port, {}, node_id(3), node_id(2)), "this is node 1, not node 2");
   EXPECT_EQ(talk(port, {}, node_id(3), node_id(1)), "");
 }
 

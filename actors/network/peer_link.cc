@@ -123,7 +123,7 @@ peer_link::~peer_link() {
 }
 
 line::options peer_link::way(bool urgent) const {
-  const auto id = options_.peer ? absl::StrCat("n", options_.peer.value, " at ") : "";
+  const auto id = options_.peer ? absl::StrCat("node ", options_.peer.value, " at ") : "";
   return {.here = here_,
           .peer = options_.peer,
           .name = urgent ? id + options_.address : "",

@@ -72,7 +72,7 @@ void add_machine(const machine_status& m, exposition& to) {
 }
 
 void add_disk(const metrics& m, exposition& to) {
-  to.gauge("troupe_disk_full", "1 while the node takes no commands, since the disk is full.");
+  to.gauge("troupe_disk_full", "1 while the node refuses writes because the disk is full.");
   to.add(m.disk_full);
   if (!m.disk) return;
   to.gauge("troupe_disk_used_bytes", "Space that the files of the data directory take.");

@@ -23,7 +23,7 @@ void candidate::campaign(const vote& handed_by) {
                      voter_.cluster(), node_.config.mode);
   repeats_ = std::exchange(asked_for_, candidacy_->wanted()) == candidacy_->wanted();
   if (!repeats_) ask_anew();
-  TROUPE_EVENT(debug) << "n" << node_.id << " campaigns with " << candidacy_->wanted();
+  TROUPE_EVENT(debug) << "node " << node_.id << " campaigns with " << candidacy_->wanted();
   if (const auto* t = node_.board->tracing())
     span_ = t->begin("raft.election", "raft.term", candidacy_->wanted().leader.in.value);
   node_.board->post([](metrics& m) { ++m.totals.candidacies; });
@@ -115,7 +115,7 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
 
 void candidate::on_reply(const core::vote_reply& reply) {
   if (reply.removed && !std::exchange(removed_by_, reply.from))
-    warn_of_removal(node_.id, ", says n" + std::to_string(reply.from.value));
+    warn_of_removal(node_.id, ", says node " + std::to_string(reply.from.value));
   // Neither a node that lost its disk nor one that has no log yet counts here: it grants no vote.
   const bool votes = reply.granted || reply.last;
   if (votes && members_.members().admits(reply.from, reply.incarnation, reply.last))
@@ -143,7 +143,7 @@ void candidate::conclude(core::candidacy::result result) {
 }
 
 void warn_of_removal(node_id removed, const std::string& source) {
-  TROUPE_EVENT(warn) << "n" << removed << " was removed from the cluster" << source
+  TROUPE_EVENT(warn) << "node " << removed << " was removed from the cluster" << source
                      << "; stop it, or `ctl add-learner` it again";
 }
 

@@ -78,7 +78,8 @@ caf::result<core::transfer_reply> server::on_transfer_request(const core::transf
                     !leader_ && !node().board->disk_full() && !state_repairer_.state_missing() &&
                     m.last == voter_.log().last();
   if (!from_our_leader || !able) return core::transfer_reply{false};
-  TROUPE_EVENT(info) << "n" << node().id << " takes over from " << m.leader;
+  TROUPE_EVENT(info) << "node " << node().id << " starts an election: node " << m.leader.leader.node
+                     << " transfers the leadership of term " << m.leader.leader.in;
   campaign(/*handed_by=*/m.leader);
   return core::transfer_reply{true};
 }

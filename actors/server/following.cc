@@ -19,9 +19,8 @@ std::string way_forward(const core::append_request& m, const core::append_refusa
     return absl::StrCat(
         ". These are two clusters. Was one made by `ctl recover` (its data directory holds "
         "RECOVERED)? Then stop the members of the old one, and never empty the new one's "
-        "directory. "
-        "Was n",
-        id, " started with another --cluster than n", m.session.leader.leader.node.value,
+        "directory. Was node ",
+        id, " started with another --cluster than node ", m.session.leader.leader.node.value,
         " by mistake? Then stop it, empty its data directory, and start it with the same");
   return "";
 }
@@ -91,7 +90,7 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
   }
   const bool for_operators = verdict == core::verdict::failed || verdict == core::verdict::replaced;
   if (for_operators && std::exchange(last_refusal_, refusal.why) != refusal.why)
-    TROUPE_EVENT(warn) << "n" << node().id << " refuses an append: " << refusal.why
+    TROUPE_EVENT(warn) << "node " << node().id << " refuses an append: " << refusal.why
                        << way_forward(m, refusal);
   promise.deliver(std::move(refusal.reply));
 }
@@ -103,7 +102,8 @@ void server::watch_clock(const core::append_request& m) {
 // `wanted` is the vote of a leader that was elected.
 void server::follow_then(const vote& wanted, then next) {
   candidate_.cancel();
-  TROUPE_EVENT(info) << "n" << node().id << " follows " << wanted;
+  TROUPE_EVENT(info) << "node " << node().id << " follows leader " << wanted.leader.node
+                     << " in term " << wanted.leader.in;
   depose(wanted.leader.node);
   save_vote_then(wanted, std::move(next));
 }

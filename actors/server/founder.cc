@@ -39,9 +39,9 @@ void founder::on_reply(const core::vote_reply& reply) {
   if (founding_->decide() == state::begins) write();
   if (founding_->decide() != state::waits) return;
   cluster_exists_ = true;
-  TROUPE_EVENT(info) << "n" << node_.id
+  TROUPE_EVENT(info) << "node " << node_.id
                      << " waits for the leader's log: the cluster that it was to "
-                     << "bootstrap exists already, says n" << founding_->older();
+                     << "bootstrap exists already, says node " << founding_->older();
   again_.set(self_, self_->clock().now() + node_.config.timing.election_timeout_max);
 }
 
@@ -50,7 +50,7 @@ void founder::on_tick(const tick& t) {
   if (founding_->decide() == state::waits) return end();
   auto missing = founding_->missing();
   if (missing != waits_for_)
-    TROUPE_EVENT(info) << "n" << node_.id << " bootstraps the cluster when "
+    TROUPE_EVENT(info) << "node " << node_.id << " bootstraps the cluster when "
                        << absl::StrJoin(missing, ", ", absl::StreamFormatter())
                        << " have said that they have no data either";
   waits_for_ = std::move(missing);

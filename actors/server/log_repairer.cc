@@ -25,12 +25,12 @@ log_repairer::log_repairer(self_ptr self, const node_context& node, const core::
       patience_(shortest_patience()) {}
 
 void log_repairer::begin(const storage::lost_entries& missing) {
-  TROUPE_EVENT(warn) << "n" << node_.id << " has lost what its log held after "
+  TROUPE_EVENT(warn) << "node " << node_.id << " has lost what its log held after "
                      << voter_.log().last() << " and up to " << missing.last << ": "
                      << missing.where
-                     << ". It leads nobody and votes for no shorter log until its log is repaired, "
-                        "from what can still be read or from other nodes; where none has the "
-                        "entries, only `ctl recover` helps";
+                     << ". It does not campaign, and votes for no shorter log until its log is "
+                        "repaired, from what can still be read or from other nodes; where none has "
+                        "the entries, only `ctl recover` helps";
   repair({}, {});
 }
 
@@ -124,7 +124,7 @@ void log_repairer::on_tick(const tick& t) {
 }
 
 void log_repairer::warn_once(const std::string& what) {
-  if (std::exchange(told_, what) != what) TROUPE_EVENT(warn) << "n" << node_.id << " " << what;
+  if (std::exchange(told_, what) != what) TROUPE_EVENT(warn) << "node " << node_.id << " " << what;
 }
 
 }  // namespace troupe

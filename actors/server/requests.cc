@@ -60,7 +60,8 @@ caf::result<outcome> server::forward(const Message& m) {
   const auto leader = known_leader();
   const auto peer = peers_.find(leader);
   if (!peer || m.hops >= max_hops) return outcome{m.id, raft_errc::not_leader, leader, {}, {}};
-  TROUPE_EVENT(debug) << "n" << node().id << " forwards request=" << m.id << " to n" << leader;
+  TROUPE_EVENT(debug) << "node " << node().id << " forwards request=" << m.id << " to node "
+                      << leader;
   return forward_traced(onward(std::move(traced), leader), peer);
 }
 template caf::result<outcome> server::forward(const propose& m);

@@ -88,8 +88,8 @@ void server::start(const log_state& s) {
   whereabouts_.begin(options_.genesis);
   adopt_membership();
   for (const auto& [id, member] : options_.genesis.nodes()) peers_.hear(id, member.address);
-  TROUPE_EVENT(info) << "n" << node().id << " starts, vote " << s.saved << ", log ends at "
-                     << s.tail.last << ", members " << roster_.members();
+  TROUPE_EVENT(info) << "node " << node().id << " starts in term " << s.saved.leader.in
+                     << ", log ends at " << s.tail.last << ", members " << roster_.members();
   node().board->post([&](metrics& m) {
     m.life = node_life::running;
     m.found = s.tail.last.index;

@@ -76,8 +76,8 @@ void snapshot_fetcher::ask_for_piece(uint64_t offset) {
 void snapshot_fetcher::on_piece(uint64_t offset, const backup_reply& reply) {
   if (snapshot_ == snapshot_name{}) {
     snapshot_ = reply.of;
-    TROUPE_EVENT(info) << "fetches the snapshot up to " << reply.of.last << ", of " << reply.of.size
-                       << " bytes, from n" << from_;
+    TROUPE_EVENT(info) << "fetching the snapshot up to " << reply.of.last << ", of "
+                       << reply.of.size << " bytes, from node " << from_;
   }
   const auto& last = reply.of.last;
   const bool of_use = last.index >= options_.least && last.leader <= options_.greatest;

@@ -36,7 +36,7 @@ void server::judge_snapshot(const core::snapshot_request& m, snapshot_promise pr
   } else if (auto* answer = std::get_if<core::answered_snapshot>(&decision)) {
     const bool refused = answer->reply.verdict == core::verdict::failed;
     if (refused && std::exchange(last_refusal_, answer->why) != answer->why)
-      TROUPE_EVENT(warn) << "n" << node().id << " refuses a snapshot: " << answer->why;
+      TROUPE_EVENT(warn) << "node " << node().id << " refuses a snapshot: " << answer->why;
     promise.deliver(std::move(answer->reply));
   } else {
     const bool campaigned = candidate_.campaigns();
@@ -85,7 +85,7 @@ void server::install(const storage::snapshot_meta& meta, core::snapshot_reply re
 
 // Like saving a vote, this is one event: the next message is judged by the new log.
 void server::begin_behind(const storage::snapshot_meta& meta, std::function<void(bool)> next) {
-  TROUPE_EVENT(info) << "n" << node().id << " installs a snapshot up to " << meta.last.last;
+  TROUPE_EVENT(info) << "node " << node().id << " installs a snapshot up to " << meta.last.last;
   candidate_.cancel();
   self_->request(node().store, caf::infinite, reset_log{voter_.saved(), meta})
       .await(

@@ -37,7 +37,7 @@ void state_repairer::on_machine_state(const machine_state& m) {
 
 std::string state_repairer::why_missing() const {
   return state_.because == machine_state::cause::lost
-             ? "its machine has no state until another node sends one"
+             ? "its state machine has no state until another node sends one"
              : state_.why;
 }
 
@@ -123,7 +123,7 @@ void state_repairer::leave_it_to_leader() {
 }
 
 void state_repairer::warn_once(const std::string& what) {
-  if (std::exchange(told_, what) != what) TROUPE_EVENT(warn) << "n" << node_.id << " " << what;
+  if (std::exchange(told_, what) != what) TROUPE_EVENT(warn) << "node " << node_.id << " " << what;
 }
 
 void state_repairer::end_node() {
@@ -135,7 +135,7 @@ void state_repairer::end_node() {
       ": restore the directory from a copy, or a new one from a backup with `ctl restore`. Where "
       "other nodes have the state, `ctl remove ",
       node_.id.value, "` there, empty the directory, and start it with --join");
-  TROUPE_EVENT(error) << "n" << node_.id << " ends: " << why;
+  TROUPE_EVENT(error) << "node " << node_.id << " exits: " << why;
   node_.board->fail(raft_errc::storage_failed, why);
   self_->quit(make_error(raft_errc::storage_failed));
 }

@@ -86,10 +86,10 @@ void whereabouts::warn_of_solitude() {
   const auto known = nodes.find(node_.id);
   const bool moved = known != nodes.end() && known->second.address != node_.address;
   if (!moved || std::exchange(warned_, true)) return;
-  TROUPE_EVENT(warn) << "n" << node_.id
+  TROUPE_EVENT(warn) << "node " << node_.id
                      << " came back at another address, and finds no other member "
                      << "at the address in the membership. If they have moved too, start each node "
-                     << "with their present addresses in --cluster. If this directory is a copy, "
+                     << "with their current addresses in --cluster. If this directory is a copy, "
                         "`ctl recover DATA_DIR HOST:PORT` makes a separate cluster of it";
 }
 
@@ -145,9 +145,9 @@ void whereabouts::judge(const status& s, const peer_actor& peer) {
 void whereabouts::tell(const status& leader, const peer_actor& peer) {
   const auto& old = leader.members.nodes().at(node_.id).address;
   if (std::exchange(told_, old) != old)
-    TROUPE_EVENT(warn) << "n" << node_.id << ": the leader, n" << leader.id
+    TROUPE_EVENT(warn) << "node " << node_.id << ": the leader, node " << leader.id
                        << ", does not find this node at " << old
-                       << ", so the membership gets its present address, " << node_.address;
+                       << ", so the membership gets its current address, " << node_.address;
   change_members c;
   c.changes.push_back({core::member_change::kind::set_nodes, {{node_.id, {node_.address}}}, {}});
   c.only_if.membership = leader.membership_at;

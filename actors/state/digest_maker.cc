@@ -28,10 +28,10 @@ void digest_maker::run(const std::function<void()>& step) {
   try {
     step();
   } catch (const std::exception& e) {
-    TROUPE_EVENT(warn) << "the state machine gives up its digest: " << e.what();
+    TROUPE_EVENT(warn) << "the state machine's digest failed: " << e.what();
     from_.reset();
   } catch (...) {
-    TROUPE_EVENT(warn) << "the state machine gives up its digest";
+    TROUPE_EVENT(warn) << "the state machine's digest failed";
     from_.reset();
   }
   if (from_ && !std::exchange(woken_, true)) self_->send(self_, digest_more{});

@@ -28,7 +28,7 @@ void state_machine::halt(machine_state::cause because, std::string why) {
   digests_.give_up();
   snapshots_.give_up();
   if (because == machine_state::cause::lost)
-    TROUPE_EVENT(warn) << "the machine has no state: " << why;
+    TROUPE_EVENT(warn) << "the state machine has no state: " << why;
   else
     TROUPE_EVENT(error) << "state machine halted: " << why;
   show({true, std::move(why), because, std::max(applied_, stored_)});
@@ -126,8 +126,8 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
   committed_ = std::max(committed_, applied_);
   snapshots_.begin_behind(snapshot, size);
   guarded(0, {}, [&] { rules_.restore(snapshot.version); });
-  TROUPE_EVENT(info) << "the machine has the state of the snapshot up to " << snapshot.last.last
-                     << (applied_ >= held_ ? "" : ", and of later entries");
+  TROUPE_EVENT(info) << "the state machine is restored from the snapshot up to "
+                     << snapshot.last.last << (applied_ >= held_ ? "" : ", and has later entries");
 }
 
 // The log may go back so far that the machine needs no snapshot.

@@ -27,14 +27,14 @@ snapshot_build::snapshot_build(self_ptr self, context_ptr node,
       ended_(std::move(ended)),
       began_(self->clock().now()),
       pace_(node_->now->compaction().snapshot_rate),
-      log_("makes a snapshot", began_) {}
+      log_("taking a snapshot", began_) {}
 
 snapshot_build::~snapshot_build() {
   node_->board->post([](metrics& m) { m.making = {}; });
 }
 
 void snapshot_build::begin() {
-  TROUPE_EVENT(info) << "makes a snapshot up to " << meta_.last.last;
+  TROUPE_EVENT(info) << "taking a snapshot up to " << meta_.last.last;
   if (const auto* t = node_->board->tracing())
     span_ = t->begin("raft.snapshot.build", "raft.index", meta_.last.last.index.value);
   self_->request(node_->sink, caf::infinite, begin_snapshot{meta_, since_})
@@ -55,7 +55,7 @@ void snapshot_build::read_more() {
     return read_more_later(std::min(pace_.next() - now, longest_pause));
   auto piece = next_piece();
   if (!piece.ok()) {
-    TROUPE_EVENT(warn) << "the machine gives up its snapshot: " << piece.status().message();
+    TROUPE_EVENT(warn) << "the state machine's snapshot failed: " << piece.status().message();
     return end(raft_errc::machine_failed);
   }
   complete_ = piece->empty();
@@ -109,7 +109,7 @@ void snapshot_build::end(raft_errc how) {
   if (how == raft_errc::none) {
     finish(span_);
     const std::chrono::duration<double> took = self_->clock().now() - began_;
-    TROUPE_EVENT(info) << "made a snapshot up to " << meta_.last.last << ", of " << bytes_
+    TROUPE_EVENT(info) << "took a snapshot up to " << meta_.last.last << ", of " << bytes_
                        << " bytes of state, in " << took.count() << " s";
   }
   ended(how);

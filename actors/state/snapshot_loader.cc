@@ -25,7 +25,7 @@ void give_way(const snapshot_loader::options& o) {
 class state_in_file final : public snapshot_source {
  public:
   explicit state_in_file(const snapshot_loader::options& o)
-      : options_(o), from_(*o.from), log_("loads a snapshot", now()) {}
+      : options_(o), from_(*o.from), log_("loading a snapshot", now()) {}
 
   absl::StatusOr<std::string> next() override {
     auto block = from_.next();
@@ -38,7 +38,7 @@ class state_in_file final : public snapshot_source {
 
   // Reports the progress, once for each block.
   absl::Status go_on() {
-    if (*options_.stop) return absl::CancelledError("the node ends");
+    if (*options_.stop) return absl::CancelledError("the node exits");
     if (std::exchange(reported_, from_.position()) == from_.position()) return absl::OkStatus();
     give_way(options_);
     const snapshot_progress so_far{from_.position(), from_.size()};

@@ -85,9 +85,9 @@ std::unique_ptr<snapshot_source> snapshot_maker::begin_source() {
   try {
     return machine_.begin_snapshot();
   } catch (const std::exception& e) {
-    TROUPE_EVENT(warn) << "the machine cannot begin a snapshot: " << e.what();
+    TROUPE_EVENT(warn) << "the state machine cannot begin a snapshot: " << e.what();
   } catch (...) {
-    TROUPE_EVENT(warn) << "the machine cannot begin a snapshot: an exception";
+    TROUPE_EVENT(warn) << "the state machine cannot begin a snapshot: an exception";
   }
   return nullptr;
 }

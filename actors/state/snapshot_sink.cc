@@ -44,7 +44,7 @@ void snapshot_sink::give_up() {
 }
 
 caf::error snapshot_sink::fail(const absl::Status& why) {
-  TROUPE_EVENT(warn) << "a snapshot is given up: " << why.message();
+  TROUPE_EVENT(warn) << "snapshot aborted: " << why.message();
   give_up();
   if (absl::IsResourceExhausted(why)) store_->removed().free_all();
   return make_error(raft_errc::storage_failed);
@@ -94,8 +94,8 @@ absl::Status snapshot_sink::begin_to_receive(const snapshot_name& name) {
   auto part = store_->receive(name);
   if (!part.ok()) return part.status();
   received_.emplace(
-      incoming{name, *std::move(part), {"receives a snapshot", self_->clock().now()}});
-  TROUPE_EVENT(info) << "receives a snapshot up to " << name.last << ", of " << name.size
+      incoming{name, *std::move(part), {"receiving a snapshot", self_->clock().now()}});
+  TROUPE_EVENT(info) << "receiving a snapshot up to " << name.last << ", of " << name.size
                      << " bytes";
   return absl::OkStatus();
 }

@@ -251,7 +251,7 @@ bool state_machine::guarded(uint32_t wanted, const frames& results, Call call) {
 }
 
 void state_machine::fail(const std::string& why) {
-  TROUPE_EVENT(error) << "the machine fails, and the node with it: " << why;
+  TROUPE_EVENT(error) << "state machine failed; exiting: " << why;
   failed_ = true;
   options_.node->board->fail(raft_errc::machine_failed, why);
   self_->quit(make_error(raft_errc::machine_failed));

@@ -132,10 +132,9 @@ absl::Status durable_storage::cut(const log_note& known) {
   if (lost.first == 0) lost.first = known.first;
   // Nothing readable shows how far the log went.
   if (!lost.last) return absl::DataLossError(lost.where);
-  TROUPE_EVENT(warn)
-      << lost.where
-      << ": from there on the log is set aside, until the node has again what it held up to "
-      << lost.last;
+  TROUPE_EVENT(warn) << lost.where
+                     << ": the log is quarantined from there, until it is repaired up to "
+                     << lost.last;
   // On a full disk the copies use the reserve's space. Opening allocates a new reserve if it can.
   TROUPE_TRY(
       remove_if_there(files_, absl::StrCat(log_dir_of(dir_), "/", std::string(reserve_name))));
@@ -146,8 +145,7 @@ absl::Status durable_storage::cut(const log_note& known) {
 
 absl::Status durable_storage::forget_promise() {
   if (!lost_ || log_->tail().last < lost_->last) return absl::OkStatus();
-  TROUPE_EVENT(info) << "the log in " << dir_
-                     << " is as long again as it was before it was damaged";
+  TROUPE_EVENT(info) << "the log in " << dir_ << " is repaired to its length before the corruption";
   TROUPE_TRY(remove_promise(files_, dir_));
   TROUPE_TRY(files_.sync_dir(dir_));
   lost_.reset();

@@ -155,7 +155,7 @@ class examination {
     const auto at = [&](const char* what) {
       return absl::DataLossError(absl::StrCat(path_of(sequence), " at offset 0: ", what));
     };
-    if (!header) return at("segment header is damaged");
+    if (!header) return at("segment header is corrupt");
     if (first) return absl::OkStatus();
     const auto before = *std::prev(std::ranges::lower_bound(sequences_, sequence));
     if (before + 1 != sequence) return at("the segment before it is missing");
@@ -191,7 +191,7 @@ absl::StatusOr<std::string> free_path(env& files, const std::string& dir,
 absl::Status quarantine(env& files, const std::string& dir, uint64_t sequence) {
   const auto path = absl::StrCat(dir, "/", segment_name(sequence));
   TROUPE_TRY_LET(const auto to, free_path(files, dir, {sequence}));
-  TROUPE_EVENT(warn) << "sets aside " << path;
+  TROUPE_EVENT(warn) << "quarantining " << path;
   TROUPE_TRY(files.rename(path, to));
   return files.sync_dir(dir);
 }
@@ -247,7 +247,7 @@ absl::StatusOr<lost_entries> find_damage(env& files, const std::string& log_dir,
                                          const identity& owner, const known_of_log& known) {
   examination seen(files, log_dir, owner, known);
   TROUPE_TRY(seen.run());
-  if (!seen.damage()) return absl::InternalError(absl::StrCat(log_dir, ": nothing is damaged"));
+  if (!seen.damage()) return absl::InternalError(absl::StrCat(log_dir, ": nothing is corrupt"));
   return lost_entries{std::max({seen.last(), known.durable, known.covered}),
                       std::string(seen.damage()->what.message()), seen.began_with()};
 }

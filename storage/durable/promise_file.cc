@@ -49,7 +49,7 @@ absl::StatusOr<std::optional<lost_entries>> read_promise(env& files, const std::
   std::memcpy(&b, bytes.data(), bytes.size());
   const bool intact = b.magic == promise_magic && b.checksum == promise_checksum(b);
   if (!intact || b.text_length > longest_text)
-    return absl::DataLossError(absl::StrCat(path, " at offset 0: it is damaged"));
+    return absl::DataLossError(absl::StrCat(path, " at offset 0: it is corrupt"));
   if (b.version != promise_format)
     return absl::UnimplementedError(
         absl::StrCat(path, ": unknown version ", b.version, ": a newer Troupe wrote it"));

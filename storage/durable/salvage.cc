@@ -46,11 +46,11 @@ absl::Status salvage::take_stock() {
     const auto origin = parse_aside_name(name);
     if (!origin) continue;
     if (const auto read = look_into(name, *origin, found); !read.ok())
-      TROUPE_EVENT(warn) << "what was set aside cannot be read: " << read.message();
+      TROUPE_EVENT(warn) << "the quarantined data cannot be read: " << read.message();
   }
   uint64_t bytes = 0;
   for (const auto& run : found) bytes += run.end - run.begin;
-  TROUPE_EVENT(info) << "of what was set aside in " << dir_ << ", " << bytes
+  TROUPE_EVENT(info) << "of the quarantined data in " << dir_ << ", " << bytes
                      << " bytes can be read";
   for (const auto& run : found)
     TROUPE_EVENT(debug) << run.path << " at offset " << run.begin << ": entries after "

@@ -81,7 +81,7 @@ absl::StatusOr<segment_header> decode_header(std::string_view bytes) {
   if (bytes.size() < sizeof h) return absl::DataLossError("segment header is cut off");
   std::memcpy(&h, bytes.data(), sizeof h);
   if (h.magic != header_magic || h.checksum != checksum_of(h))
-    return absl::DataLossError("segment header is damaged");
+    return absl::DataLossError("segment header is corrupt");
   if (h.version != format_version || (h.flags & ~flag_starts_log) != 0)
     return absl::UnimplementedError(absl::StrCat("segment of unknown version ", h.version,
                                                  " (flags ", h.flags,

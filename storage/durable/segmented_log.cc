@@ -234,7 +234,7 @@ log_index segmented_log::purge_within(byte_count most, log_index last) const {
 }
 
 absl::Status segmented_log::reset(const log_tail& to) {
-  TROUPE_EVENT(info) << "the log " << dir_ << " starts again after " << to.last;
+  TROUPE_EVENT(info) << "the log " << dir_ << " restarts after " << to.last;
   segment_header header;
   header.sequence = newest().header().sequence + 1;
   header.previous = to;

@@ -71,7 +71,7 @@ absl::StatusOr<slot> read_slot(file& from, int number, const identity& owner) {
   std::memcpy(&b, bytes.data(), bytes.size());
   const std::string where = absl::StrCat(from.path(), " at offset ", offset, ": ");
   if (b.magic != vote_magic || b.checksum != vote_checksum(b))
-    return absl::DataLossError(where + "the vote is damaged");
+    return absl::DataLossError(where + "the vote is corrupt");
   if (b.version != vote_format || (b.flags & ~(committed_flag | joined_flag)) != 0)
     return absl::UnimplementedError(absl::StrCat(where, "unknown version ", b.version, " (flags ",
                                                  b.flags, "): a newer Troupe wrote it"));

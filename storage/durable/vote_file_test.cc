@@ -103,7 +103,7 @@ TEST_F(vote_file_test, a_vote_that_is_damaged_twice_is_an_error_and_not_no_vote)
   for (const uint64_t slot : slots) flip(slot + 50);
   const auto opened = open();
   EXPECT_TRUE(absl::IsDataLoss(opened));
-  EXPECT_EQ(opened.message(), "d/vote at offset 0: the vote is damaged");
+  EXPECT_EQ(opened.message(), "d/vote at offset 0: the vote is corrupt");
 }
 
 TEST_F(vote_file_test, a_cut_off_or_missing_file_is_an_error) {

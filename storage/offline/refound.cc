@@ -22,7 +22,7 @@ absl::StatusOr<std::unique_ptr<snapshot_reader>> beginning_of(env& files, durabl
   TROUPE_TRY_LET(const auto snapshots, snapshot_store::open(files, snapshots_of(dir)));
   const auto& newest = snapshots->newest();
   if (!newest || newest->meta.last.last.index < log.purged().last.index)
-    return absl::FailedPreconditionError(absl::StrCat("the log begins behind entry ",
+    return absl::FailedPreconditionError(absl::StrCat("the log begins after entry ",
                                                       log.purged().last.index.value,
                                                       ", and no snapshot has what was before"));
   return snapshots->read();

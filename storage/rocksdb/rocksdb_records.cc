@@ -65,7 +65,7 @@ absl::StatusOr<state_record> decode_state(std::string_view bytes) {
   state_bytes b{};
   std::memcpy(&b, bytes.data(), std::min(bytes.size(), sizeof b));
   if (bytes.size() != sizeof b || b.magic != state_magic || b.checksum != checksum_of(b))
-    return absl::DataLossError("the state record is damaged");
+    return absl::DataLossError("the state record is corrupt");
   if (b.version != format_version)
     return absl::UnimplementedError(
         absl::StrCat("state record of unknown version ", b.version, ": a newer Troupe wrote it"));

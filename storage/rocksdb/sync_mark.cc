@@ -63,7 +63,7 @@ absl::StatusOr<std::unique_ptr<sync_mark>> sync_mark::open(rocksdb::FileSystem& 
   mark_bytes b{};
   std::memcpy(&b, bytes.data(), bytes.size());
   if (b.magic != mark_magic || b.checksum != mark_checksum(b))
-    return absl::DataLossError(absl::StrCat(path, " at offset 0: the mark is damaged"));
+    return absl::DataLossError(absl::StrCat(path, " at offset 0: the mark is corrupt"));
   auto mark = std::unique_ptr<sync_mark>(new sync_mark(path, std::move(file)));
   mark->incarnation_ = b.incarnation;
   mark->number_ = b.number;

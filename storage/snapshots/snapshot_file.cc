@@ -206,15 +206,15 @@ absl::Status snapshot_reader::damaged(const char* what) const {
 absl::Status snapshot_reader::read_header(uint32_t flags) {
   header_bytes h{};
   TROUPE_TRY_LET(auto header, file_->read(0, sizeof h));
-  if (header.size() < sizeof h) return damaged("the header is not whole");
+  if (header.size() < sizeof h) return damaged("the header is truncated");
   std::memcpy(&h, header.data(), sizeof h);
   if (h.magic != snapshot_magic || h.membership_length > longest_membership)
     return damaged("this is no header of a snapshot");
   TROUPE_TRY_LET(const auto rest, file_->read(sizeof h, h.membership_length + sizeof seed_));
-  if (rest.size() < h.membership_length + sizeof seed_) return damaged("the header is not whole");
+  if (rest.size() < h.membership_length + sizeof seed_) return damaged("the header is truncated");
   header.append(rest, 0, h.membership_length);
   std::memcpy(&seed_, rest.data() + h.membership_length, sizeof seed_);
-  if (seed_ != XXH3_64bits(header.data(), header.size())) return damaged("the header is damaged");
+  if (seed_ != XXH3_64bits(header.data(), header.size())) return damaged("the header is corrupt");
   if (h.version != format_version || h.flags > (without_state | of_a_seed | versioned))
     return absl::UnimplementedError(absl::StrCat(file_->path(), " at offset 0: unknown version ",
                                                  h.version, " (flags ", h.flags,
@@ -223,7 +223,7 @@ absl::Status snapshot_reader::read_header(uint32_t flags) {
     return damaged(flags != whole ? "it is a whole snapshot" : "it is a header without a state");
   meta_ = meta_of(h, header.substr(sizeof h));
   if ((h.flags & of_a_seed) != 0) {
-    if (h.membership_length < sizeof(uint64_t)) return damaged("the header is not whole");
+    if (h.membership_length < sizeof(uint64_t)) return damaged("the header is truncated");
     const size_t length = h.membership_length - sizeof(uint64_t);
     std::memcpy(&meta_.seed_state.emplace().value, &meta_.membership[length], sizeof(uint64_t));
     meta_.membership.resize(length);
@@ -234,9 +234,9 @@ absl::Status snapshot_reader::read_header(uint32_t flags) {
 }
 
 absl::Status snapshot_reader::read_end() {
-  if (size_ < at_ + sizeof(block_bytes)) return damaged("it ends before its end");
+  if (size_ < at_ + sizeof(block_bytes)) return damaged("it is truncated");
   TROUPE_TRY_LET(const auto last, file_->read(size_ - sizeof end_, sizeof end_));
-  if (last.size() < sizeof end_) return damaged("it ends before its end");
+  if (last.size() < sizeof end_) return damaged("it is truncated");
   std::memcpy(&end_, last.data(), sizeof end_);
   return absl::OkStatus();
 }
@@ -268,14 +268,14 @@ absl::StatusOr<std::string> snapshot_reader::next_after_state() {
 absl::StatusOr<std::string> snapshot_reader::read_block() {
   block_bytes b{};
   TROUPE_TRY_LET(const auto fields, file_->read(at_, sizeof b));
-  if (fields.size() < sizeof b) return damaged("it ends before its end");
+  if (fields.size() < sizeof b) return damaged("it is truncated");
   std::memcpy(&b, fields.data(), sizeof b);
   if (b.length > snapshot_writer::block_size) return damaged("a block that is too long");
   TROUPE_TRY_LET(auto state, file_->read(at_ + sizeof b, b.length));
-  if (state.size() < b.length) return damaged("it ends before its end");
+  if (state.size() < b.length) return damaged("it is truncated");
   state_size_ += b.length;
   if (b.state_size != state_size_ || b.zero != 0 || b.checksum != checksum_of(b, state, chain_))
-    return damaged("the block is damaged");
+    return damaged("the block is corrupt");
   chain_ = b.checksum;
   at_ += sizeof b + b.length;
   if (b.length == 0) ++sections_;

@@ -150,7 +150,7 @@ absl::Status snapshot_store::look_at(const std::string& path) {
                        << " bytes";
     return absl::OkStatus();
   }
-  damaged_snapshot what{absl::StrCat(path, ": it was found to be damaged"), beginning_};
+  damaged_snapshot what{absl::StrCat(path, ": it was found to be corrupt"), beginning_};
   if (from.ok()) what.meta = (*from)->meta();
   if (!set_aside_before) what.why = std::string(from.status().message());
   if (!damaged_) damaged_ = std::move(what);
@@ -197,7 +197,7 @@ absl::StatusOr<std::unique_ptr<snapshot_reader>> snapshot_store::read() {
 
 absl::Status snapshot_store::rename_aside(const std::string& path) {
   const auto other = absl::StrCat(absl::StripSuffix(path, complete), aside);
-  TROUPE_EVENT(warn) << damaged_->why << "; it is set aside as " << other;
+  TROUPE_EVENT(warn) << damaged_->why << "; it is quarantined as " << other;
   TROUPE_TRY(files_.rename(path, other));
   return files_.sync_dir(dir_);
 }
@@ -259,7 +259,7 @@ absl::Status snapshot_store::keep() {
   TROUPE_TRY_LET(const auto kept, snapshot_reader::open(files_, path));
   newest_ = describe(*kept, path);
   damaged_.reset();
-  TROUPE_EVENT(info) << "kept the snapshot " << path << ", of " << kept->size() << " bytes";
+  TROUPE_EVENT(info) << "saved the snapshot " << path << ", of " << kept->size() << " bytes";
   return tidy_up();
 }
 

@@ -108,7 +108,7 @@ class ClientTlsTest(unittest.TestCase):
         cert, key, authority = certificates.flags(self.files, prefix='client_tls')
         for flags, why in (([cert], '--client_tls_key: is missing'),
                            ([authority], '--client_tls_cert: is missing'),
-                           ([cert, key.replace('node', 'app')], 'the key does not fit')):
+                           ([cert, key.replace('node', 'app')], 'the key does not match')):
             node = nodes.one_node(self)
             node.flags += flags
             node.launch()

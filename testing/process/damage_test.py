@@ -40,7 +40,7 @@ class DamageTest(unittest.TestCase):
     def expect_whole(self, node):
         nodes.await_same_log(self, self.cluster)
         self.assertEqual(node.call('READ', 'stale', 'GET', 'k199'), 'v199')
-        node.await_said('as long again')
+        node.await_said('is repaired to its length')
         node.stop()
         code, _, said = ctl.run(0, 'verify', node.data_dir())
         self.assertEqual(code, CLEAN, said)

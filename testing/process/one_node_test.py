@@ -43,7 +43,7 @@ class OneNodeTest(unittest.TestCase):
         self.assertGreater(disk['free_bytes'], 0)
         self.assertGreaterEqual(disk['longest_sync_ms'], disk['sync_ms'])
         self.assertTrue(disk['takes_writes'])
-        self.node.await_said('disk of', 'log ', 'free ', 'writes are taken')
+        self.node.await_said('disk of', 'log ', 'free ', 'writes are accepted')
 
     def test_memory_of_large_values_goes_back_to_the_system(self):
         self.node.start()

@@ -70,7 +70,7 @@ class PageTest(unittest.TestCase):
         self.await_shown('#followers tr', 'streaming')
         self.assertEqual(self.shown('#quorum .voter.lost'), [lost.number])
         self.assertEqual(self.shown('#quorum .group.lost'), [])
-        self.await_shown('#events li', f'no connection to n{lost.number}')
+        self.await_shown('#events li', f'no connection to node {lost.number}')
         # Each line of each plot has points: writes, reads, median and slowest write, the disk.
         nodes.await_until('the plots are live', lambda: self.page.run(
             '[...document.querySelectorAll("#plots path")]'

@@ -98,8 +98,8 @@ class RetryTest(unittest.TestCase):
         nodes.await_same_log(self, cluster)
         other.kill()
         leader.kill()
-        nodes.await_until('it has lost the leader', lambda: 'no connection to n' + leader.number
-                          in alone.log().rpartition('connected to n' + leader.number)[2])
+        nodes.await_until('it has lost the leader', lambda: 'no connection to node ' + leader.number
+                          in alone.log().rpartition('connected to node ' + leader.number)[2])
         with contextlib.closing(alone.connect()) as client:
             sent = time.monotonic()
             client.send(resp.encode(('SET', 'k', 'w')) * 20)

@@ -164,7 +164,7 @@ class ClusterTest(unittest.TestCase):
         leader.call('INCR', 'counter')
         await_same_state(self, self.cluster)
         away.await_said(f'{file} at offset ')
-        away.await_said('fetches the snapshot')
+        away.await_said('fetching the snapshot')
         away.stop()
         code, _, said = ctl.run(0, 'verify', away.data_dir())
         self.assertEqual(code, 0, said)
@@ -185,7 +185,7 @@ class ClusterTest(unittest.TestCase):
         self.assertIn('`ctl restore`', alone.log())
         code, _, said = ctl.run(0, 'recover', alone.data_dir(), '--yes')
         self.assertEqual(code, ctl.REFUSED)
-        self.assertIn('it was found to be damaged', said)
+        self.assertIn('it was found to be corrupt', said)
         self.assertIn('`ctl restore`', said)
 
     def test_who_joins_needs_the_member_that_it_asked_only_to_become_one(self):

@@ -47,7 +47,7 @@ class TlsTest(unittest.TestCase):
         outsider.flags = [f for f in outsider.flags if not f.startswith('--tls')]
         outsider.flags += certificates.flags(certificates.make('node=127.0.0.1'))
         outsider.launch()
-        outsider.await_said('unknown authority')
+        outsider.await_said('unknown CA')
         nodes.await_until('the others say why', lambda: any(
             'refused a connection from 127.0.0.1: ' in node.log() for node in rest))
         self.assertEqual(leader.call('SET', 'k', 'v'), 'OK')
@@ -76,7 +76,7 @@ class TlsTest(unittest.TestCase):
     def test_check_refuses_a_certificate_that_other_nodes_would(self):
         tls = certificates.flags(self.files)
         for flag, why in (('--tls_name=db1', 'not for db1'),
-                          (certificates.flags(certificates.make())[2], 'unknown authority'),
+                          (certificates.flags(certificates.make())[2], 'unknown CA'),
                           ('--tls_allowed_names=alice', 'none of --tls_allowed_names')):
             code, said = self.check(*tls, flag)
             self.assertEqual(code, 2, said)

@@ -19,31 +19,30 @@
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
 
+ABSL_FLAG(troupe::tools::path, config, {},
+          "configuration file with a line `name = value` for each flag; environment variables "
+          "TROUPE_CTL_NAME override it, and the command line overrides both");
 ABSL_FLAG(
-    troupe::tools::path, config, {},
-    "a file with lines `name = value` for flags; a variable TROUPE_CTL_NAME of the environment "
-    "is stronger, and the command line is stronger still");
-ABSL_FLAG(std::string, node, "127.0.0.1:7101",
-          "host:port of any member: its raft address; or several, with commas between: the first "
-          "that answers");
+    std::string, node, "127.0.0.1:7101",
+    "raft addresses of members, host[:port], separated by commas; the first that responds is used");
 ABSL_FLAG(absl::Duration, timeout, absl::Seconds(5),
-          "how long to wait for the connection, and then for the answer; a change of the members "
-          "waits as long for new voters to catch up");
+          "timeout for the connection, and again for the reply; a membership change waits as long "
+          "for new voters to catch up");
 ABSL_FLAG(troupe::tools::path, tls_cert, {},
           "PEM file with the operator's certificate, for nodes with TLS");
 ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
 ABSL_FLAG(troupe::tools::path, tls_ca, {},
-          "PEM file with the authorities that sign the nodes' certificates");
+          "PEM file with the CAs that sign the nodes' certificates");
 ABSL_FLAG(std::string, tls_name, "",
           "the name in the nodes' certificates, if it is not the host of --node");
 ABSL_FLAG(bool, json, false, "print JSON");
 ABSL_FLAG(std::string, read, "linearizable",
-          "how fresh `get` is: linearizable, lease, follower or stale");
+          "consistency of `get`: linearizable, lease, follower or stale");
 ABSL_FLAG(bool, wait, false, "`add-learner` waits until the learner is caught up");
 ABSL_FLAG(bool, retain, false, "voters that are removed become learners");
-ABSL_FLAG(std::string, if_membership, "",
-          "change the members only while this is the effective membership: its log id, as "
-          "`members` prints it");
+ABSL_FLAG(
+    std::string, if_membership, "",
+    "change the membership only if the effective one has this log id, as `members` prints it");
 ABSL_FLAG(bool, yes, false, "`recover` does not ask for confirmation");
 ABSL_FLAG(bool, stale, false,
           "`backup` needs no quorum and saves what the node has applied, which may lack "
@@ -77,9 +76,9 @@ std::string usage_text() {
   absl::StrAppend(&text, "Commands on the files of a node that is not running:\n");
   for (const auto& c : offline_commands()) absl::StrAppend(&text, "  ", c.name, c.arguments, "\n");
   return text +
-         "Exit code: 0 done, 1 refused and nothing changed, 2 wrong use, 3 outcome unknown; of "
-         "verify and log: 0 clean, 1 mended, 2 corrupt, 3 could not be read; of health: 0 healthy, "
-         "1 unavailable, 4 degraded; of check: 0 equal, 1 different, 4 incomplete.";
+         "Exit code: 0 done, 1 refused and nothing changed, 2 usage error, 3 outcome unknown; of "
+         "verify and log: 0 clean, 1 repaired, 2 corrupt, 3 could not be read; of health: 0 "
+         "healthy, 1 unavailable, 4 degraded; of check: 0 equal, 1 different, 4 incomplete.";
 }
 
 struct system_config : caf::actor_system_config {

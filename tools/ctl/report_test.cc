@@ -84,11 +84,12 @@ TEST(Report, WhatTheDiskHasAndWhatTheNodeDoesAboutIt) {
             .sync = std::chrono::microseconds(310),
             .longest_sync = std::chrono::milliseconds(5)};
   const std::string room = "disk: log 128 MiB, snapshots 3 MiB; free 4000 MiB; ";
-  EXPECT_NE(status_text(s).find(room + "a sync takes 0.31 ms, at most 5.00 ms; writes are taken\n"),
-            std::string::npos)
+  EXPECT_NE(
+      status_text(s).find(room + "a sync takes 0.31 ms, at most 5.00 ms; writes are accepted\n"),
+      std::string::npos)
       << status_text(s);
   s.disk.syncing = std::chrono::seconds(9);
-  EXPECT_NE(status_text(s).find("at most 5.00 ms; the present one has taken 9000.00 ms; writes"),
+  EXPECT_NE(status_text(s).find("at most 5.00 ms; the current one has taken 9000.00 ms; writes"),
             std::string::npos)
       << status_text(s);
   s.disk = {.log = MiB(128), .snapshots = MiB(3), .free = MiB(4000), .full = true};

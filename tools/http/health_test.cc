@@ -33,7 +33,7 @@ TEST(health_test, a_node_is_well_until_it_ends) {
   m.life = node_life::running;
   EXPECT_EQ(illness(m, {}), "");
   m.life = node_life::failed;
-  m.failure_text = "log store stops: <disk>";
+  m.failure_text = "log store failed; exiting: <disk>";
   EXPECT_THAT(illness(m, {}), HasSubstr("<disk>"));
 }
 

@@ -276,7 +276,7 @@ TEST(rocksdb_power_cut_test, a_disk_that_cannot_be_written_ends_the_machine_and_
   const auto said = error_of([&] {
     for (int round = 0; round < 100; ++round) s.play(*m.machine), m.machine->skip(s.end());
   });
-  EXPECT_NE(said.find("the machine's database machine/state: "), std::string::npos) << said;
+  EXPECT_NE(said.find("the state machine's database machine/state: "), std::string::npos) << said;
   EXPECT_NE(said.find("it does not write"), std::string::npos) << said;
   EXPECT_NE(error_of([&] { m.machine->skip(s.end() + 1); }), "") << "it is final";
   broken = false;
@@ -310,7 +310,7 @@ TEST(rocksdb_power_cut_test, damage_that_is_met_ends_the_machine_once_and_says_w
       m.machine->query(question, results);
     }
   });
-  EXPECT_NE(said.find("start the node again, which makes a new one"), std::string::npos) << said;
+  EXPECT_NE(said.find("restart the node, which rebuilds it"), std::string::npos) << said;
   for (int i = 0; i < 2; ++i) {
     ASSERT_TRUE(m.open().ok());
     EXPECT_EQ(m.machine->applied(), log_index(i == 0 ? 0 : 40));

@@ -56,7 +56,7 @@ const char* alert_text(int alert) {
     case SSL_AD_CERTIFICATE_EXPIRED:
       return "this side's certificate has expired";
     case SSL_AD_UNKNOWN_CA:
-      return "this side's certificate is signed by an unknown authority";
+      return "this side's certificate is signed by an unknown CA";
     case SSL_AD_CERTIFICATE_REQUIRED:
       return "this side has no certificate";
     case SSL_AD_PROTOCOL_VERSION:
@@ -73,7 +73,7 @@ std::string chain_fault(X509_STORE_CTX* chain) {
   const int error = ::X509_STORE_CTX_get_error(chain);
   std::string whose = "the peer's certificate";
   if (::X509_STORE_CTX_get_error_depth(chain) > 0 && certificate != nullptr)
-    whose = absl::StrCat("the certificate of the peer's authority (",
+    whose = absl::StrCat("the certificate of the peer's CA (",
                          text_of(::X509_get_subject_name(certificate)), ")");
   switch (error) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
@@ -93,7 +93,7 @@ std::string chain_fault(X509_STORE_CTX* chain) {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-      return absl::StrCat("the peer's certificate is signed by an unknown authority (",
+      return absl::StrCat("the peer's certificate is signed by an unknown CA (",
                           text_of(::X509_get_issuer_name(certificate)), ")");
     default:
       return absl::StrCat(whose, ": ", ::X509_verify_cert_error_string(error));

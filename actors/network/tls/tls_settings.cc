@@ -55,7 +55,7 @@ absl::Status use_certificate(SSL_CTX* context, const tls_files& files) {
   if (!read && ERR_GET_REASON(::ERR_peek_error()) != X509_R_KEY_VALUES_MISMATCH)
     return unusable(files.key, file_fault("private key"));
   if (!read || ::SSL_CTX_check_private_key(context) != 1)
-    return unusable(files.key, "the key does not fit the certificate " + files.certificate);
+    return unusable(files.key, "the key does not match the certificate " + files.certificate);
   return absl::OkStatus();
 }
 
@@ -70,7 +70,7 @@ constexpr const char* client_usage = "TLS clients (its key usage must allow clie
 // Rewords a peer's refusal for the owner of the certificate.
 std::string as_own_fault(const absl::Status& refusal, const char* usage) {
   return absl::StrReplaceAll(refusal.message(), {{"the peer's certificate", "it"},
-                                                 {"the peer's authority", "its CA"},
+                                                 {"the peer's CA", "its CA"},
                                                  {"this purpose (extended key usage)", usage}});
 }
 

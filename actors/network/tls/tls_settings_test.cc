@@ -44,7 +44,7 @@ TEST_F(tls_settings_test, a_key_fits_its_certificate) {
   const auto rsa = authority_.issue(path("rsa"), {.rsa = true});
   for (const auto& other : {client_files_, rsa})
     EXPECT_EQ(refusal({server_files_.certificate, other.key, other.authorities}),
-              other.key + ": the key does not fit the certificate " + server_files_.certificate);
+              other.key + ": the key does not match the certificate " + server_files_.certificate);
   meet(client_files_, rsa, "localhost");
   EXPECT_TRUE(client_.session->established());
 }

@@ -91,7 +91,7 @@ TEST_F(tls_test, an_unknown_authority_is_refused_by_either_side) {
   for (const auto& [authority, name] :
        {std::pair(&other, "other"), {&namesake, "test authority"}}) {
     const std::string why =
-        std::string("the peer's certificate is signed by an unknown authority (CN=") + name + ")";
+        std::string("the peer's certificate is signed by an unknown CA (CN=") + name + ")";
     auto stranger = authority->issue(path("stranger"), {.hosts = {"db1"}});
     stranger.authorities = client_files_.authorities;
     EXPECT_EQ(client_with(stranger).second, why);

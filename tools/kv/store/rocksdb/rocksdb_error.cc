@@ -6,7 +6,7 @@ namespace troupe::kv {
 namespace {
 
 std::string text_of(const std::string& path, const std::string& what) {
-  return absl::StrCat("the machine's database ", path, ": ", what);
+  return absl::StrCat("the state machine's database ", path, ": ", what);
 }
 
 }  // namespace
@@ -29,7 +29,7 @@ void check(const rocksdb::Status& s, const std::string& path) {
 void throw_damaged(const std::string& path, const std::string& what) {
   throw rocksdb_damage(
       text_of(path, what) +
-      ". It is corrupt: start the node again, which makes a new one from its snapshot and its log");
+      ". It is corrupt: restart the node, which rebuilds it from snapshot and log");
 }
 
 }  // namespace troupe::kv

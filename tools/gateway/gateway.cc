@@ -40,7 +40,9 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
       shared_(std::make_shared<redis::commons>(
           redis::commons{.machine = options_.machine_services,
                          .max_clients = options_.max_connections,
-                         .possible_clients = options_.max_connections})),
+                         .possible_clients = options_.max_connections,
+                         .default_reads = options_.lease_reads ? redis::read_mode::lease
+                                                               : redis::read_mode::linearizable})),
       waiting_(this, node, options_.invited),
       requests_(this, {server_,
                        node,

@@ -42,6 +42,7 @@ struct gateway_options {
   size_t max_connections = 20000;
   duration deadline = std::chrono::seconds(10);  // after it, a write's outcome is unknown
   retry_options retries;
+  bool lease_reads = false;  // a read without READ is one under the lease
   std::vector<std::string> master_names = {"mymaster"};  // for clients of a Sentinel; at least one
   size_t answer_bytes = 128 << 20;                 // of all connections, requested or not yet sent
   std::shared_ptr<kv::invitations> invited;        // the machine's; null: BLPOP finds nothing later

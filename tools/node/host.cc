@@ -206,6 +206,7 @@ class real_host final : public host {
     };
     g.machine = machine_name(flags_);
     g.traffic = traffic_;
+    g.lease_reads = flags_.lease_reads;
     g.master_names = flags_.master_names;
     g.retries = {flags_.retry_timeout, absl::Uniform<uint64_t>(absl::BitGen()),
                  [gauge = links_.gauge] { return gauge->get().version >= kv::version_1; }};

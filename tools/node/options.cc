@@ -65,6 +65,9 @@ ABSL_FLAG(
 ABSL_FLAG(
     std::string, sync, "always",
     "always: acknowledge after fdatasync; never: for benchmarks only, a power failure loses data");
+ABSL_FLAG(bool, lease_reads, false,
+          "reads need no round trip to the followers, and are linearizable only if no clock runs "
+          "more than --clock_drift times as fast as another");
 ABSL_FLAG(std::string, notify_keyspace_events, "",
           "the keyspace notifications for this node's subscribers, in Redis' letters, such as Ex");
 ABSL_FLAG(std::string, log_level, "info", "error, warn, info, debug or trace");
@@ -112,6 +115,7 @@ absl::Status read_for_clients(node_flags& f) {
   if (retry < absl::ZeroDuration() || retry > absl::Hours(1))
     return bad("retry_timeout", "must be from 0 to 1h");
   f.retry_timeout = absl::ToChronoNanoseconds(retry);
+  f.lease_reads = absl::GetFlag(FLAGS_lease_reads);
   const auto events = kv::parse_notifications(absl::GetFlag(FLAGS_notify_keyspace_events));
   if (!events) return bad("notify_keyspace_events", "takes letters of KEAg$lshzxetd");
   f.notifications = *events;

@@ -154,7 +154,7 @@ void set_admin(admin_request what, words command, request& out) {
 void translate(words command, client& who, request& out) {
   out.kind = request_kind::local;
   out.bytes.clear();
-  out.mode = read_mode::linearizable;
+  out.mode = who.shared->default_reads;
   out.argument = out.answer = 0;
   out.refused = out.waits = out.in_session = out.frees = out.is_script = out.may_be_too_new = false;
   const kv::command* c = find_and_count(command[0], who);

@@ -97,6 +97,7 @@ struct commons {
   script_cache scripts = {};
   size_t max_clients = 0, possible_clients = 0;                // as CONFIG has set it, and at most
   std::function<void(const client&, kv::words)> monitor = {};  // empty while nobody monitors
+  read_mode default_reads = read_mode::linearizable;           // without READ
 };
 
 // What HELLO, CLIENT and AUTH set and return.

@@ -147,6 +147,14 @@ TEST_F(translating, clients_may_ask_about_the_commands) {
             "*2\r\n$1\r\na\r\n$1\r\nb\r\n");
 }
 
+TEST_F(translating, a_read_without_a_mode_has_the_nodes_default) {
+  who.shared->default_reads = read_mode::lease;
+  EXPECT_EQ(encoded({"GET", "k"}), "128 0|k");
+  EXPECT_EQ(last.mode, read_mode::lease);
+  EXPECT_EQ(encoded({"READ", "linearizable", "GET", "k"}), "128 0|k");
+  EXPECT_EQ(last.mode, read_mode::linearizable);
+}
+
 TEST_F(translating, a_read_may_choose_its_mode) {
   EXPECT_EQ(encoded({"READ", "stale", "GET", "k"}), "128 0|k");
   EXPECT_EQ(last.mode, read_mode::stale);

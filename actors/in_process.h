@@ -15,9 +15,11 @@ namespace troupe {
 class in_process_network {
  public:
   // Thread safe, like the resolver.
-  void add(const raft& node) {
+  void add(const raft& node) { add(node.id(), node.server()); }
+  // The same for a host of groups.
+  void add(node_id id, const server_actor& server) {
     std::lock_guard lock(mutex_);
-    servers_.insert_or_assign(node.id(), node.server());
+    servers_.insert_or_assign(id, server);
   }
 
   // For node_options. It keeps the network alive, and returns an empty handle for a node that was

@@ -50,19 +50,12 @@ absl::StatusOr<node_options> node_options_of(const member_options& m) {
   node_options o{m.node};
   o.id = node_id(m.id);
   o.data_dir = m.data_dir;
-  if (!o.id) return invalid("id", "must be at least 1");
-  if (o.data_dir.empty()) return invalid("data-dir", "is missing");
-  if (m.request_timeout <= duration()) return invalid("request-timeout", "must be above 0");
-  TROUPE_TRY(check(m.node));
-  TROUPE_TRY_LET(auto members, parse_cluster(m.cluster));
+  TROUPE_TRY_LET(auto place, place_of(m));
+  auto& members = place.cluster;
   if (!members.empty() && !m.join.empty()) return invalid("join", "does not go with cluster");
   if (!members.empty() && !members.contains(o.id))
     return invalid("cluster", absl::StrCat("does not have node ", m.id));
-  if (members.empty() && m.address.empty())
-    return invalid("address", "is missing, and so is cluster");
-  o.address = m.address.empty() ? members[o.id] : m.address;
-  TROUPE_TRY(check_addresses("address", {o.address}));
-  if (!m.listen.empty()) TROUPE_TRY(check_addresses("listen", {m.listen}));
+  o.address = place.address;
   if (!m.join.empty()) TROUPE_TRY(check_addresses("join", items_of(m.join)));
   o.genesis_is_complete = !members.empty();
   if (members.empty() && m.join.empty()) members[o.id] = o.address;
@@ -121,13 +114,35 @@ absl::StatusOr<security> load_security(const tls_files& files) {
   return security{.tls = std::move(settings), .name = {}};
 }
 
+absl::StatusOr<security> own_security(const tls_files& files, const std::string& address) {
+  TROUPE_TRY_LET(auto how, load_security(files));
+  if (const auto why = how.tls ? how.tls->own_fault(how.name_at(address)) : ""; !why.empty())
+    return invalid("tls", "other nodes will refuse this certificate: " + why);
+  return how;
+}
+
+absl::StatusOr<member_place> place_of(const member_options& m) {
+  const node_id id(m.id);
+  if (!id) return invalid("id", "must be at least 1");
+  if (m.data_dir.empty()) return invalid("data-dir", "is missing");
+  if (m.request_timeout <= duration()) return invalid("request-timeout", "must be above 0");
+  TROUPE_TRY(check(m.node));
+  TROUPE_TRY_LET(auto members, parse_cluster(m.cluster));
+  if (m.address.empty() && !members.contains(id))
+    return members.empty() ? invalid("address", "is missing, and so is cluster")
+                           : invalid("cluster", absl::StrCat("does not have node ", m.id));
+  const auto address = m.address.empty() ? members[id] : m.address;
+  TROUPE_TRY(check_addresses("address", {address}));
+  if (!m.listen.empty()) TROUPE_TRY(check_addresses("listen", {m.listen}));
+  const auto listen = parse_endpoint(m.listen.empty() ? address : m.listen);
+  return member_place{std::move(members), address, listen.value_or(endpoint())};
+}
+
 absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,
                                   std::shared_ptr<machine> machine) {
   TROUPE_TRY(check_prepared(system));
   TROUPE_TRY_LET(auto o, node_options_of(options));
-  TROUPE_TRY_LET(const auto how, load_security(options.tls));
-  if (const auto why = how.tls ? how.tls->own_fault(how.name_at(o.address)) : ""; !why.empty())
-    return invalid("tls", "other nodes will refuse this certificate: " + why);
+  TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
   TROUPE_TRY_LET(o.storage, storage::open_on_disk(o.data_dir, o.id));
   TROUPE_TRY_LET(o.snapshots, storage::open_snapshots(o.data_dir));
   o.machine = std::move(machine);

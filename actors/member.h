@@ -1,6 +1,7 @@
 // The usual node in one call: durable, over TCP, with options that a person can type.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -26,6 +27,7 @@ struct member_options {
   tls_files tls = {};       // all empty: no TLS
   node_config node = {};
   duration request_timeout = default_request_timeout;  // of a replicated actor
+  host_budgets budgets = {};                           // of a host of groups (group_host.h)
 };
 
 // Opens the data directory, starts the node, listens, and joins if asked to. kInvalidArgument names
@@ -47,7 +49,17 @@ struct host_config : caf::actor_system_config {
   }
 };
 
-// -- checks that clients share with members --
+// -- checks that clients and hosts of groups share with members --
+
+struct member_place {
+  std::map<node_id, std::string> cluster;
+  std::string address;
+  endpoint listen;
+};
+// Checks all options but `join` and `tls`.
+absl::StatusOr<member_place> place_of(const member_options& options);
+// Also checks that other nodes will accept the certificate at this address.
+absl::StatusOr<security> own_security(const tls_files& files, const std::string& address);
 
 absl::Status check_prepared(caf::actor_system& system);
 // Each must be host:port. `option` begins the error.

@@ -12,6 +12,7 @@
 #include "actors/log/log_store.h"
 #include "actors/messages/lifetime.h"
 #include "actors/messages/message_name.h"
+#include "actors/messages/placement.h"
 #include "actors/server/server.h"
 #include "actors/state/snapshot_sink.h"
 #include "actors/state/state_machine.h"
@@ -31,12 +32,6 @@ void add_messages(caf::actor_system_config& config, exchange_list<Exchange...>) 
   (add_message<typename Exchange::request>(config), ...);
   (add_message<typename Exchange::reply>(config), ...);
   add_message<committed>(config);
-}
-
-template <class Class>
-typename Class::handle spawn(caf::actor_system& system, bool blocks, typename Class::options o) {
-  return blocks ? system.spawn<caf::detached>(as_actor<Class>, std::move(o))
-                : system.spawn(as_actor<Class>, std::move(o));
 }
 
 // A log that has entries may be shorter than the machine's state for a while, after corruption. The
@@ -89,36 +84,42 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.genesis_is_complete = options.genesis_is_complete;
   shared.clock = options.clock.value_or(wall_clock(system.clock().now()));
   shared.versions = {options.machine->supported_versions(), !config.auto_upgrade};
-  shared.board = std::make_shared<observed>(options.id, config.tracing);
+  shared.replica = options.replica;
+  const auto& host = options.replica.host;
+  shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
   shared.board->post([&](metrics& m) { m.machine.offer = shared.versions; });
   shared.board->measured().checked = system.clock().now();
-  shared.store =
-      spawn<log_store>(system, blocks, {options.storage, *beginning, shared.board, config.scrub});
+  shared.store = spawn_at<log_store>(
+      system, shared.for_disk(), {options.storage, *beginning, shared.board, config.scrub, host});
   if (options.snapshots)
-    shared.sink =
-        spawn<snapshot_sink>(system, blocks, {options.snapshots, shared.board, config.scrub});
+    shared.sink = spawn_at<snapshot_sink>(system, shared.for_disk(),
+                                          {options.snapshots, shared.board, config.scrub, host});
   const auto node = share(std::move(shared));
-  const auto machine =
-      spawn<state_machine>(system, options.machine->blocks(), {node, options.machine, *beginning});
+  const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
+                                               {node, options.machine, *beginning});
   const auto seed = options.seed != 0 ? options.seed : std::random_device{}();
-  const auto server = spawn<troupe::server>(
-      system, false, {node, machine, std::move(options.resolve), seed, std::move(options.genesis)});
+  const auto server = system.spawn(
+      as_actor<troupe::server>, troupe::server::options{node, machine, std::move(options.resolve),
+                                                        seed, std::move(options.genesis)});
   std::vector<caf::actor> company{caf::actor_cast<caf::actor>(server),
                                   caf::actor_cast<caf::actor>(machine),
                                   caf::actor_cast<caf::actor>(node->store)};
   if (node->sink) company.push_back(caf::actor_cast<caf::actor>(node->sink));
   auto inputs = std::make_shared<intakes>();
-  const auto edge =
-      spawn<troupe::edge>(system, false, {inputs, server, node->id, node->board, company});
+  const auto edge = spawn_at<troupe::edge>(system, node->for_program(false),
+                                           {inputs, server, node->id, node->board, company, host});
   // These two keep deadlines, whatever the program's actors do to the scheduler.
   const bool threads = compat::has_threads(system);
-  const auto herald = spawn<troupe::herald>(system, threads, {node->board, company});
-  const auto watchdog = spawn<troupe::watchdog>(system, threads, {inputs, node->board, company});
+  const auto herald =
+      spawn_at<troupe::herald>(system, node->for_program(threads), {node->board, company});
+  const auto watchdog = spawn_at<troupe::watchdog>(
+      system, {threads, host ? host->deadline_thread : nullptr}, {inputs, node->board, company});
   node->board->watch_timeout = [address = watchdog.address()](wait_timeout t) {
     caf::anon_send(caf::actor_cast<watchdog_actor>(address), std::move(t));
   };
   if (!options.data_dir.empty())
-    spawn<disk_watch>(system, blocks, {std::move(options.data_dir), node->board, company});
+    spawn_at<disk_watch>(system, node->for_disk(),
+                         {std::move(options.data_dir), node->board, company});
   lifetime::stop_at_exit(caf::actor_cast<caf::actor>(server));
   company.insert(company.end(),
                  {caf::actor_cast<caf::actor>(edge), caf::actor_cast<caf::actor>(herald),

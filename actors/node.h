@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
+#include "actors/board/host_context.h"
 #include "actors/board/wall_clock.h"
 #include "actors/machine.h"
 #include "actors/node_config.h"
@@ -33,6 +34,7 @@ struct node_options : node_config {
   // Nodes at other addresses than all of their membership look for each other only where `genesis`
   // says, if it has several nodes. With this flag, a genesis of one node counts, too.
   bool genesis_is_complete = false;
+  replica_context replica = {};  // set by a host (group_host.h)
 };
 
 // Whether a node can run with these options; errors as of check(node_config).

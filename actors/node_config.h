@@ -26,6 +26,14 @@ struct leader_limits {
   double clock_drift = 1.1;
 };
 
+// What the groups of a host (group_host.h) divide among them. Each has a small share in any case.
+struct host_budgets {
+  // For requests and entries in flight: at least 256 KiB for each group that is awake.
+  byte_count memory = MiB(256);
+  // For logs. A group makes a snapshot when it has used its share, which is at least 1 MiB.
+  byte_count log_space = MiB(4096);
+};
+
 struct node_config {
   core::timing timing;
   core::vote_mode mode = core::vote_mode::advanced;

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <stdexcept>
 #include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/groups/routing.h"
 #include "actors/messages/lifetime.h"
 #include "actors/replicated/courier.h"
 #include "actors/replicated/front.h"
@@ -100,11 +102,43 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
   const auto link_to = remote_resolver(system, timing, node_id(), how);
   for (const auto& address : addresses)
     o.servers.push_back(link_to(caf::actor_cast<server_actor>(o.partner), node_id(), address));
+  if (!options.group.empty())
+    for (auto& server : o.servers) server = addressed_to(id_of_group(options.group), server);
   if (auto s = check_cluster(system, what, o, options.connect_timeout); !s.ok()) {
     caf::anon_send_exit(o.partner, caf::exit_reason::user_shutdown);
     return absl::Status(s.code(), absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message()));
   }
   return front::start(system, std::move(o));
+}
+
+absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
+                                   const std::string& group, duration timeout) {
+  TROUPE_TRY(check_names(what));
+  TROUPE_TRY(storage::check_group_name(group));
+  const auto find_servers = host.servers_of(group);
+  front::options o{.kinds = what.kinds,
+                   .servers = find_servers(),
+                   .timeout = timeout,
+                   .attempt_timeout = front::attempt_timeout(host.config().timing),
+                   .partner = caf::actor_cast<caf::actor>(host.server()),
+                   .find_servers = find_servers};
+  if (!host.kind_of(group)) TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
+  return front::start(host.system(), std::move(o));
+}
+
+group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver) {
+  const bool has_outputs = what.decode_output != nullptr;
+  group_kind kind{std::move(name), {}};
+  kind.make_machine = [what, lacks_receiver = has_outputs && !receiver](const std::string&) {
+    if (lacks_receiver)
+      throw std::invalid_argument("it has outputs, and needs a receiver for them");
+    return exactly_once(std::make_shared<actor_machine>(what.make_state()));
+  };
+  if (has_outputs)
+    kind.on_start = [receiver, decode = what.decode_output](const std::string&, const raft& node) {
+      courier::attach(receiver.home_system(), node, receiver, decode);
+    };
+  return kind;
 }
 
 std::optional<raft> node_of(const caf::actor& handle) {

@@ -20,6 +20,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/exactly_once.h"
+#include "actors/group_host.h"
 #include "actors/member.h"
 #include "actors/replicated/typed_state.h"
 #include "caf/all.hpp"
@@ -34,6 +35,7 @@ struct client_options {
   tls_files tls = {};                                   // all empty: no TLS
   duration connect_timeout = std::chrono::seconds(10);  // for the first answer of a leader
   duration request_timeout = default_request_timeout;
+  std::string group = {};  // its name, if the addresses are those of hosts of groups
 };
 
 namespace untyped {
@@ -44,6 +46,9 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
 absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
                                    const std::vector<std::string>& addresses,
                                    const client_options& options);
+absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
+                                   const std::string& group, duration timeout);
+group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver);
 std::optional<raft> node_of(const caf::actor& handle);
 
 template <class T>
@@ -102,6 +107,35 @@ absl::StatusOr<replicated<T>> connect(caf::actor_system& system,
                                       const std::vector<std::string>& addresses,
                                       const client_options& options = {}) {
   return untyped::as<T>(untyped::connect(system, typed_state<T>::describe(), addresses, options));
+}
+
+// -- many replicated actors in one process (group_host.h) --
+
+// For start_group_host. The kind has the name of the type, or its `log_name`. `receiver` gets the
+// outputs of all groups of the kind that this host leads.
+template <class T>
+group_kind kind_of(caf::actor receiver = nullptr) {
+  return untyped::kind_of(log_name_of<T>(), typed_state<T>::describe(), std::move(receiver));
+}
+
+// The handle of a group on this host or on any that it knows. It stays valid when replicas move,
+// and exits with the host. The group does not end with the handle. If this host never had a
+// replica, the call blocks until the group's leader has answered, with the errors of the other
+// `connect`.
+template <class T>
+absl::StatusOr<replicated<T>> connect(const group_host& host, const std::string& group,
+                                      duration request_timeout = default_request_timeout) {
+  if (const auto kind = host.kind_of(group); kind && *kind != log_name_of<T>())
+    return absl::FailedPreconditionError(group + " is of the kind '" + *kind + "'");
+  return untyped::as<T>(untyped::connect(host, typed_state<T>::describe(), group, request_timeout));
+}
+
+// The same after group_host::create, which blocks. Each host may call it at each start.
+template <class T>
+absl::StatusOr<replicated<T>> spawn_replicated(const group_host& host, const std::string& group,
+                                               host_addresses on = {}) {
+  if (auto made = host.create(group, log_name_of<T>(), std::move(on)); !made.ok()) return made;
+  return connect<T>(host, group);
 }
 
 // The state machine of `T` without sessions, for //testing/kit. Its commands are

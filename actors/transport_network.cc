@@ -36,7 +36,12 @@ resolver transport_network::resolve(const core::timing& timing) const {
 }
 
 void transport_network::publish(const raft& node) const {
-  accept_over(*system_, port_, {node.id(), node.server(), node.config().timing});
+  publish(node.id(), node.server(), node.config().timing);
+}
+
+void transport_network::publish(node_id id, const server_actor& server,
+                                const core::timing& timing) const {
+  accept_over(*system_, port_, {id, server, timing});
 }
 
 }  // namespace troupe

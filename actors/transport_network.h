@@ -30,6 +30,8 @@ class transport_network {
   resolver resolve(const core::timing& timing) const;
   // Lets other nodes reach this one.
   void publish(const raft& node) const;
+  // The same for a host of groups.
+  void publish(node_id id, const server_actor& server, const core::timing& timing) const;
 
  private:
   transport_network(caf::actor_system& system, std::shared_ptr<transport_port> port)

@@ -15,6 +15,8 @@ class recent_batches {
   // Holds `most` bytes, and the `least` newest batches however large they are.
   explicit recent_batches(byte_count most, size_t least = 0) : most_(most), least_(least) {}
 
+  // Takes effect at the next add().
+  void set_most(byte_count most) { most_ = most; }
   // `newest` continues the one that was added last. Drops the oldest beyond the bound.
   void add(const batch_ptr& newest);
   // Drops all batches that hold an entry after `last`.

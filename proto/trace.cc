@@ -4,6 +4,8 @@
 
 #include <glog/logging.h>
 
+#include "proto/trace_subject.h"
+
 namespace troupe::trace {
 namespace {
 
@@ -26,6 +28,7 @@ std::atomic<int> verbosity{static_cast<int>(level::info)};
 
 line::~line() {
   google::LogMessage message(file_, number_, severity_of(level_));
+  if (const auto name = subject::current(); !name.empty()) message.stream() << '[' << name << "] ";
   for (const auto& span : spans) message.stream() << span << ' ';
   message.stream() << text_.str();
 }

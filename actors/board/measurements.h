@@ -43,6 +43,8 @@ struct measurements {
   std::atomic<uint64_t> spare{0};
   // This node leads, and takes only commands that free space.
   std::atomic<bool> short_of_space{false};
+  // The program uses the leader's lease, which only heartbeats renew: the group must not sleep.
+  std::atomic<bool> lease_wanted{false};
 
   // False, and nothing is taken, unless `least` bytes are spare.
   bool take_spare(uint64_t bytes, uint64_t least) {

@@ -35,7 +35,8 @@ struct metrics {
   struct peer {
     log_index matched;             // this much of the leader's log is on the peer's disk
     std::optional<instant> heard;  // when the last request that it answered was sent; none yet
-    // One word: streaming, probing, snapshot, unreachable, refuses or replaced; empty at first.
+    // One word: streaming, probing, snapshot, unreachable, refuses, replaced or asleep; empty at
+    // first.
     std::string_view state;
     byte_count in_flight;  // sent and not acknowledged
     instant answered;      // when its last answer came, or when the leader began to ask it
@@ -108,6 +109,7 @@ struct metrics {
   // only while it is valid.
   std::optional<leader_lease> lease;
   machine_status machine;
+  bool asleep = false;  // an idle replica on a host, which sends and expects no heartbeats
 
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.

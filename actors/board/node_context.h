@@ -1,9 +1,11 @@
 // The things that the actors of a node share. They are made once, before the actors that use them.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <string>
 
+#include "actors/board/host_context.h"
 #include "actors/board/observed.h"
 #include "actors/board/settings.h"
 #include "actors/board/wall_clock.h"
@@ -24,6 +26,31 @@ struct node_context {
   std::string address;  // these two as in node_options
   bool genesis_is_complete = false;
   core::version_offer versions = {};
+  replica_context replica = {};
+
+  // Where an actor runs that reads files, or that calls the program's code.
+  placement for_disk() const {
+    return {storage_blocks, replica.host ? replica.host->disk_threads : nullptr};
+  }
+  placement for_program(bool blocks) const {
+    return {blocks, replica.host ? replica.host->program_threads : nullptr};
+  }
+  // Bounds within the budgets of the host: for clients' requests, and for each queue of entries.
+  byte_count request_share() const {
+    return replica.host ? replica.host->memory_share() : no_bound;
+  }
+  byte_count queue_share(byte_count alone) const {
+    return std::min(alone, byte_count(request_share().value / 4));
+  }
+  core::compaction compaction() const {
+    auto policy = now->compaction();
+    if (!replica.host || !core::is_automatic(policy)) return policy;
+    const auto share = replica.host->log_share();
+    auto& after = policy.snapshot_after_bytes;
+    after = after ? std::min(after, share) : share;
+    policy.keep_bytes = std::min(policy.keep_bytes, byte_count(share.value / 4));
+    return policy;
+  }
 };
 
 using context_ptr = std::shared_ptr<const node_context>;

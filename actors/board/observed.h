@@ -58,8 +58,10 @@ class observed {
   // and at other times. Two changes in quick succession may make one call. It must not throw.
   using listener = absl::AnyInvocable<void(const metrics&)>;
 
-  explicit observed(node_id id = {}, const tracing_options& tracing = {})
-      : tracer_(tracing.sink ? std::make_unique<tracer>(id, tracing) : nullptr) {
+  explicit observed(node_id id = {}, const tracing_options& tracing = {},
+                    std::string group_name = {})
+      : group_name_(std::move(group_name)),
+        tracer_(tracing.sink ? std::make_unique<tracer>(id, tracing) : nullptr) {
     facts_.id = id;
   }
 
@@ -87,6 +89,7 @@ class observed {
   // -- for any thread ---------------------------------------------------------------------------
 
   metrics get() const;
+  const std::string& group_name() const { return group_name_; }  // empty at a plain node
   const measurements& measured() const { return measured_; }
   // Facts of them that are asked for with each request.
   bool disk_full() const;
@@ -140,6 +143,7 @@ class observed {
   news take_locked();
   raft_errc why_ended_locked() const;
 
+  const std::string group_name_;
   const std::unique_ptr<tracer> tracer_;
   measurements measured_;
   mutable std::mutex mutex_;

@@ -48,6 +48,7 @@ status status_of(const metrics& m, instant now) {
   s.clock_skew = m.clock_skew;
   s.usage = m.usage;
   s.machine = m.machine;
+  s.asleep = m.asleep;
   return s;
 }
 

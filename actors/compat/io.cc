@@ -1,7 +1,9 @@
 #include "actors/compat/io.h"
 
 #include <algorithm>
+#include <mutex>
 #include <utility>
+#include <vector>
 
 #include "actors/compat/actor.h"
 #include "actors/compat/system.h"
@@ -55,11 +57,24 @@ class scheduler final : public caf::scheduler::coordinator<caf::policy::work_ste
     auto* loop = loop_;
     if (loop == nullptr || dynamic_cast<quick_actor*>(job) == nullptr)
       return coordinator::enqueue(job);
-    loop->post([loop, actor = caf::intrusive_ptr<caf::resumable>(
-                          job, /*add_ref=*/false)]() mutable { loop->resume(std::move(actor)); });
+    std::unique_lock lock(mutex_);
+    ready_.emplace_back(job, /*add_ref=*/false);
+    const bool is_first = ready_.size() == 1;
+    lock.unlock();
+    if (is_first) loop->post([this] { run_ready(); });
   }
 
  private:
+  // A post from another thread costs two system calls, so all actors that are ready share one.
+  void run_ready() {
+    std::unique_lock lock(mutex_);
+    auto jobs = std::exchange(ready_, {});
+    lock.unlock();
+    for (auto& job : jobs) loop_->resume(std::move(job));
+  }
+
+  std::mutex mutex_;
+  std::vector<caf::intrusive_ptr<caf::resumable>> ready_;
   caf::io::network::default_multiplexer* loop_ = nullptr;  // null: all actors run here
 };
 

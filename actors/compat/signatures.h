@@ -5,6 +5,8 @@
 #include "caf/typed_actor.hpp"
 
 #if TROUPE_CAF_1
+#include <type_traits>
+
 #include "caf/result.hpp"
 #else
 #include "caf/replies_to.hpp"
@@ -30,3 +32,34 @@ using caf::replies_to;  // NOLINT(misc-unused-using-decls): for those who includ
 #endif
 
 }  // namespace troupe
+
+#if TROUPE_CAF_1 && CAF_VERSION < 10100
+
+namespace troupe {
+struct tick;
+}  // namespace troupe
+
+namespace troupe::compat {
+
+template <class Unwanted, class Kept, class... Rest>
+struct without {
+  using type = Kept;
+};
+template <class Unwanted, class... Kept, class First, class... Rest>
+struct without<Unwanted, caf::type_list<Kept...>, First, Rest...>
+    : without<Unwanted,
+              std::conditional_t<std::is_same_v<Unwanted, First>, caf::type_list<Kept...>,
+                                 caf::type_list<Kept..., First>>,
+              Rest...> {};
+
+}  // namespace troupe::compat
+
+// CAF 1.0 checks a behavior in memory that doubles with each signature: more than 19 GB for the
+// server's. This applies only to the interfaces of Troupe's own actors, which take a `tick`.
+template <class... Signature, class Unwanted>
+requires(std::is_same_v<Signature, caf::result<void>(troupe::tick)> ||
+         ...) struct caf::detail::tl_remove<caf::type_list<Signature...>, Unwanted>
+    : troupe::compat::without<Unwanted, caf::type_list<>, Signature...> {
+};
+
+#endif

@@ -243,7 +243,12 @@ snapshot_decision acceptor::on_snapshot_request(const snapshot_request& request,
 
 bool acceptor::newcomer() const { return state_.joined && state_.incarnation != 0 && !named_; }
 
-bool acceptor::lease_live(instant now) const { return now < leased_until_; }
+bool acceptor::lease_live(instant now) const { return asleep_ || now < leased_until_; }
+
+void acceptor::wake(instant alive) {
+  asleep_ = false;
+  leased_until_ = std::max(leased_until_, alive + timing_.lease());
+}
 
 // A node holds no lease of itself.
 void acceptor::hear_of_leader(instant now) {

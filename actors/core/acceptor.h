@@ -131,6 +131,11 @@ class acceptor {
   // not end it, and a candidacy of this node neither ends nor renews it.
   bool lease_live(instant now) const;
   instant leased_until() const { return leased_until_; }
+  // The lease does not end while the node sleeps (sleep.h). When it wakes, it goes on as if it had
+  // heard from its leader at `alive`, when that one's host last answered.
+  void fall_asleep(bool has_leader) { asleep_ = true, heard_ &= has_leader; }
+  void wake(instant alive);
+  bool asleep() const { return asleep_; }
   // This object tells the timer of grants and leaders; the caller tells it of this node's own
   // elections.
   election_timer& timer() { return timer_; }
@@ -195,6 +200,7 @@ class acceptor {
   log_index cluster_committed_;
   vote leased_to_;
   bool heard_ = false;
+  bool asleep_ = false;
   instant leased_until_;
   election_timer timer_;
 };

@@ -163,6 +163,10 @@ void leadership::on_membership(const membership& next, const log_id& at) {
   for (const auto& [id, node] : next.nodes()) peers_[id];
 }
 
+void leadership::on_woken(node_id id, instant now) {
+  if (const auto it = peers_.find(id); it != peers_.end()) it->second.answered = now;
+}
+
 bool leadership::answers(node_id id, instant now) const {
   const auto it = peers_.find(id);
   if (it == peers_.end()) return false;

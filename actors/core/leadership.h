@@ -89,6 +89,8 @@ class leadership {
   // and removed ones are forgotten.
   void on_membership(const membership& next, const log_id& at);
 
+  // The member slept until now, so its silence says nothing. This renews no lease.
+  void on_woken(node_id id, instant now);
   // The member answered within the last lease.
   bool answers(node_id id, instant now) const;
   // The member also has some of the log, and lacks at most `lag` entries.

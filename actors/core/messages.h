@@ -13,6 +13,14 @@
 #include "proto/ids.h"
 #include "proto/trace_context.h"
 
+namespace troupe {
+
+// Each request between nodes names the group that it is for, if its receiver is a host of many
+// groups (actors/group_host.h). 0: the only group of a plain node.
+using group_id = strong<struct group_id_tag>;
+
+}  // namespace troupe
+
 namespace troupe::core {
 
 // Identifies one replication stream of one leadership to one peer. Every message of a stream
@@ -37,6 +45,7 @@ struct vote_request {
   uint64_t incarnation = 0;    // of the candidate, see member
   std::string address;         // where the candidate is; empty: where the membership says
   known_directory voter = {};  // what the candidate's membership says about `to`
+  group_id group = {};
 };
 
 struct vote_reply {
@@ -67,6 +76,8 @@ struct append_request {
   std::optional<std::chrono::seconds> time_offset = std::chrono::seconds(0);
   std::vector<traced_write> traces = {};  // in the batches
   bool use_reserve = false;               // the leader takes only commands that free space
+  bool sleep = false;                     // no further heartbeat may come (sleep.h)
+  group_id group = {};
 };
 
 enum class verdict : uint8_t {
@@ -95,6 +106,7 @@ struct append_reply {
   version_offer versions = {};
   // With `failed`: that is the only reason, and the follower follows the leader all the same.
   bool disk_full = false;
+  bool asleep = false;  // the follower expects no heartbeats
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has
@@ -109,6 +121,7 @@ struct snapshot_request {
   uint64_t offset = 0;
   std::string bytes;
   uint64_t length = 0;  // of `bytes` before zstd compressed them; 0: they are not compressed
+  group_id group = {};
 };
 
 struct snapshot_reply {
@@ -126,6 +139,7 @@ struct transfer_request {
   vote leader;  // the sender; `to` obeys only while this is its saved vote
   log_id last;  // of the leader's log
   uint64_t cluster = 0;
+  group_id group = {};
 };
 struct transfer_reply {
   bool accepted = false;  // `to` has started an election

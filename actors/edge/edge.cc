@@ -8,9 +8,6 @@
 namespace troupe {
 namespace {
 
-// Messages under way at once. With so many, the next load grows.
-constexpr size_t most_under_way = 4;
-
 // The index of the first of `count` commands when the last one is at `last`.
 uint64_t first_of(log_index last, size_t count) { return last.value + 1 - count; }
 
@@ -98,8 +95,12 @@ void edge::on_wake() {
   send_reads();
 }
 
+// With so many messages under way, the next load grows. Where other groups keep disk and network
+// busy meanwhile, several would only make the batches smaller.
+size_t edge::most_under_way() const { return options_.host && options_.host->is_busy() ? 1 : 4; }
+
 void edge::send_writes() {
-  while (writes_ < most_under_way) {
+  while (writes_ < most_under_way()) {
     auto load = options_.from->writes.take();
     if (!load) return;
     propose m{next_id(), std::move(load->items)};
@@ -115,7 +116,7 @@ void edge::send_writes() {
 }
 
 void edge::send_reads() {
-  while (reads_ < most_under_way) {
+  while (reads_ < most_under_way()) {
     auto load = options_.from->reads.take();
     if (!load) return;
     read m{next_id(), std::move(load->items), load->under.mode};

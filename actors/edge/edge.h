@@ -8,6 +8,7 @@
 
 #include <memory>
 
+#include "actors/board/host_context.h"
 #include "actors/board/observed.h"
 #include "actors/edge/intake.h"
 #include "actors/messages/as_actor.h"
@@ -28,6 +29,7 @@ class edge {
     std::shared_ptr<observed> board;
     // The edge ends when the last of these has ended, so that all outcomes still reach it.
     std::vector<caf::actor> outlives;
+    std::shared_ptr<const host_context> host = nullptr;
   };
 
   edge(handle::pointer self, options o);
@@ -38,6 +40,7 @@ class edge {
  private:
   void on_wake();
   void on_committed(const committed& m);
+  size_t most_under_way() const;
   void send_writes();
   void send_reads();
   template <class Message>

@@ -149,6 +149,7 @@ void leader::on_tick(const tick& t) {
   check_if_due();
   if (time_.is_untold()) tell_time();
   watch();
+  doze_if_idle();
 }
 
 // Sets the alarm for the next deadline.
@@ -156,11 +157,14 @@ void leader::watch() {
   const auto time = now();
   // While the disk writes, another voter's may turn out to be far quicker.
   const bool writing = protocol_.durable(own_id()) != protocol_.last().last;
-  auto next = std::min(protocol_.deadline(time),
-                       time + (writing ? timing().heartbeat_interval : timing().lease()));
+  // The sooner the groups of a host sleep, the more of them can wake in a second.
+  const auto idle =
+      options_.node->replica.host ? 2 * timing().heartbeat_interval : timing().lease();
+  auto next =
+      std::min(protocol_.deadline(time), time + (writing ? timing().heartbeat_interval : idle));
   if (change_) next = std::min(next, change_->until);
   if (handover_) next = std::min({next, handover_->until, time + timing().heartbeat_interval});
-  watch_.set(self_, next);
+  sleep_.state() == core::activity::asleep ? watch_.cancel() : watch_.set(self_, next);
   publish();
 }
 

@@ -35,10 +35,12 @@ leader::leader(handle::pointer self, options o)
   switch_if_agreed();
   way_.next = now() + timing().rpc_timeout();
   watch();
+  tell_host();
 }
 
 leader::~leader() {
   caf::anon_send(options_.server, led{protocol_.committed()});
+  tell_host(/*ended=*/true);
   for (auto& b : uncommitted_)
     for (auto& c : b.claims) c.to.deliver_at_end(refusal(c.id, raft_errc::outcome_unknown));
   for (auto& c : gathering_.drop()) c.to.deliver_at_end(refusal(c.id, why_refused_));
@@ -79,12 +81,13 @@ void leader::write_first_entry() {
 raft_errc leader::refuse_now(size_t bytes) const {
   if (!protocol_.active(now())) return raft_errc::quorum_lost;
   if (bytes > max_command_bytes) return raft_errc::too_large;
-  if (!work_.allows(bytes)) return raft_errc::busy;
+  if (!work_.allows(bytes, options_.node->request_share())) return raft_errc::busy;
   return raft_errc::none;
 }
 
 caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_SPAN(debug, "leader.propose", "request=" << m.id << " commands=" << m.commands.size());
+  note_work();
   const size_t bytes = m.commands.bytes().size();
   if (!has_space_for(m)) return refusal(m.id, raft_errc::read_only);
   if (handover_ && handover_->closed) return refusal(m.id, raft_errc::busy);
@@ -136,6 +139,7 @@ void leader::on_seal() {
 }
 
 void leader::seal(batch_kind kind) {
+  note_work();
   const auto time = time_of_batch();
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
   if (kind == batch_kind::commands) machines_.is_new = false;
@@ -272,7 +276,10 @@ void leader::tell_proposers(const claimed_batch& b) {
   auto next = b.what->first_index();
   for (const auto& c : b.claims) {
     next += c.count;
-    if (c.notify) c.to.tell(self_, troupe::committed{c.id, {options_.elected.leader, next - 1}});
+    if (c.notify)
+      c.to.tell(self_,
+                troupe::committed{
+                    c.id, {options_.elected.leader, next - 1}, options_.node->replica.group});
   }
 }
 
@@ -307,6 +314,8 @@ void leader::on_acked(const acked& m) {
   note_start(m.from, m.started);
   if (change_ || directories_.has_news()) tend_members();
   if (handover_) step_handover();
+  sleep_.on_answer(m.from, m.asleep, m.sent);
+  sleep_if_agreed();
 }
 
 void leader::on_forgot(const forgot& m) {
@@ -339,6 +348,7 @@ void leader::publish() {
   options_.node->board->post([&](metrics& m) {
     if (m.vote != options_.elected) return;
     m.lease = lease;
+    m.asleep = sleep_.state() == core::activity::asleep;
     m.quorum_acked = acked;
     std::erase_if(m.replication, [&](const auto& p) { return !peers.contains(p.first); });
     for (const auto& [id, actor] : peers) m.replication[id].heard = protocol_.last_heard(id);
@@ -357,6 +367,7 @@ leader_actor::behavior_type leader::behavior() {
       [this](const seal_now&) { on_seal(); },
       [this](const handing_over& m) { on_succeeded(m.to); },
       [this](const machine_state& m) { on_machine_state(m); },
+      [this](const wake_up& m) { on_wake_up(m); },
       [this](const tick& t) { on_tick(t); },
   };
 }

@@ -10,8 +10,8 @@
 //
 // Reads are in reads.cc, writes that the machine replaces in evaluation.cc, changes of the
 // membership in members.cc, this node's own address in address.cc, machine versions and digests in
-// machine_orders.cc, the end of a leadership in handover.cc, and the search for another leader
-// while this one cannot serve in relief.cc.
+// machine_orders.cc, sleep in sleep.cc, the end of a leadership in handover.cc, and the search for
+// another leader while this one cannot serve in relief.cc.
 #pragma once
 
 #include <deque>
@@ -207,6 +207,18 @@ class leader {
   void on_tick(const tick& t);
   void watch();
 
+  // -- sleep, on a host of groups (sleep.cc) --
+  void note_work() {
+    sleep_.on_work();
+    if (sleep_.state() != core::activity::awake) wake();
+  }
+  void wake();
+  void on_wake_up(const wake_up& m);
+  bool is_idle() const;
+  void doze_if_idle();
+  void sleep_if_agreed();
+  void tell_host(bool ended = false);
+
   // -- while it cannot serve (relief.cc) --
   bool can_serve() const { return !full_ && !state_missing_; }
   void note_disk(bool full);
@@ -252,6 +264,7 @@ class leader {
   bool full_ = false;   // the disk is full, as the log store reported last
   bool state_missing_;  // see machine_state
   relief relief_;
+  core::leader_sleep sleep_{timing().lease(), now()};
   alarm watch_;
   // At the end, the answer to writes that were never appended and to reads that were not answered.
   raft_errc why_refused_ = raft_errc::not_leader;

@@ -15,6 +15,7 @@ namespace troupe {
 // -- what operators ask ---------------------------------------------------------------------------
 
 caf::result<admin_reply> leader::on_admin(const admin_request& m) {
+  note_work();
   if (!protocol_.active(now()) && !std::holds_alternative<abort_change>(m.command))
     return admin_reply{raft_errc::quorum_lost, {}, {}, ""};
   if (const auto* c = std::get_if<change_members>(&m.command)) return on_change(m, *c);

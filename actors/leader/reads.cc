@@ -10,6 +10,7 @@ namespace troupe {
 
 caf::result<outcome> leader::on_read(const read& m) {
   TROUPE_SPAN(debug, "leader.read", "request=" << m.id << " queries=" << m.queries.size());
+  note_work();
   query q{{}, {}, m.id, m.queries, now() + bounded(m.patience), m.most};
   if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return refusal(m.id, why);
   time_.read_clock(now());

@@ -59,6 +59,7 @@ void leader::refuse_gathered(raft_errc why) {
 }
 
 void leader::on_machine_state(const machine_state& m) {
+  note_work();
   state_missing_ = m.missing;
   relief_.begin_anew(now());
   if (state_missing_) refuse_held(raft_errc::busy), make_way();

@@ -2,6 +2,7 @@
 
 #include "actors/leader/snapshot_streamer.h"
 #include "actors/messages/membership_codec.h"
+#include "actors/messages/placement.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -18,7 +19,7 @@ replicator::replicator(handle::pointer self, options o)
       incarnation_(options_.directory.incarnation),
       last_sent_(now()),
       last_answer_(last_sent_) {
-  heartbeat_.set(self_, last_sent_ + timing().heartbeat_interval);
+  heartbeat_.set(self_, next_heartbeat());
 }
 
 // -- what the leader says -------------------------------------------------------------------------
@@ -47,12 +48,24 @@ void replicator::on_confirm(const confirm& m) {
   confirm_rest();
 }
 
+// The request that woke the leader follows this message, and saves a heartbeat.
+void replicator::on_activity(core::activity to) {
+  const bool slept = std::exchange(activity_, to) == core::activity::asleep;
+  if (slept) heartbeat_.set(self_, now() + timing().commit_notice());
+  if (to == core::activity::drowsy && progress_.may_confirm()) send(progress_.heartbeat(), {});
+  if (to == core::activity::asleep) heartbeat_.cancel(), recent_.clear();
+  publish();
+}
+
 // What cannot be sent now goes with the next request, or after the next answer.
 void replicator::confirm_rest() {
   if (round_sent_ < round_ && progress_.may_confirm()) send(progress_.heartbeat(), {});
   // Put off with each commit: while writes follow each other, the next one tells the follower. Then
   // the alarm is later, too, since each costs two threads a wake-up.
-  if (untold()) commit_notice_.set(self_, now() + timing().commit_notice() * (busy_ ? 4 : 1));
+  // On a busy host the next heartbeat does it, in a packet that it shares with other groups.
+  const auto& host = options_.node->replica.host;
+  if (untold() && !(host && host->is_busy()))
+    commit_notice_.set(self_, now() + timing().commit_notice() * (busy_ ? 4 : 1));
 }
 
 // Whether the follower could apply more if it knew the commit index.
@@ -70,7 +83,12 @@ void replicator::remember(const batch_ptr& b) {
     if (progress_.next_index() <= recent_.last()) return;
     recent_.clear();
   }
+  if (options_.node->replica.host) recent_.set_most(window());
   recent_.add(b);
+}
+
+byte_count replicator::window() const {
+  return options_.node->queue_share(options_.node->config.limits.replication.window);
 }
 
 // -- sending --------------------------------------------------------------------------------------
@@ -81,6 +99,7 @@ void replicator::pump() {
   while (progress_.may_send() && !reading_) {
     const bool probing = progress_.how() == core::progress::mode::probing;
     if (!probing && progress_.next_index() > progress_.last_index()) return;
+    if (!probing && options_.node->replica.host && progress_.in_flight() >= window()) return;
     auto step = progress_.next();
     std::vector<batch_ptr> batches;
     if (step.most && step.first <= progress_.last_index() && !gather(step, batches)) {
@@ -112,14 +131,14 @@ bool replicator::gather(core::progress::step& step, std::vector<batch_ptr>& batc
 
 void replicator::read_older(log_index from) {
   reading_ = true;
-  self_
-      ->request(options_.node->store, caf::infinite,
-                read_log{from, options_.node->config.limits.replication.window})
+  const auto most = window();
+  self_->request(options_.node->store, caf::infinite, read_log{from, most})
       .then(
-          [this, from](const log_slice& slice) {
+          [this, from, most](const log_slice& slice) {
             reading_ = false;
             TROUPE_EVENT(debug) << "reads from " << from << ", batches=" << slice.batches.size();
             recent_.clear();
+            if (options_.node->replica.host) recent_.set_most(most);
             for (const auto& b : slice.batches) recent_.add(b);
             pump();
           },
@@ -142,9 +161,7 @@ void replicator::stream_snapshot() {
   const snapshot_streamer::options o{options_.node,    options_.leader, self_,
                                      options_.peer,    options_.link,   options_.session,
                                      options_.cluster, incarnation_};
-  streamer_ = options_.node->storage_blocks
-                  ? self_->spawn<caf::linked + caf::detached>(as_actor<snapshot_streamer>, o)
-                  : self_->spawn<caf::linked>(as_actor<snapshot_streamer>, o);
+  streamer_ = spawn_at<snapshot_streamer, caf::linked>(*self_, options_.node->for_disk(), o);
 }
 
 void replicator::on_streamed(const streamed& m) {
@@ -185,6 +202,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.acknowledged = options_.directory.acknowledged;
   request.founded = options_.directory.founded;
   if (const auto* t = options_.node->board->tracing()) request.traces = t->writes_in(batches);
+  request.sleep = activity_ != core::activity::awake;
   request.batches = std::move(batches);
   request.time = clock_.at(now());
   request.time_offset = options_.node->board->time_offset();
@@ -237,15 +255,17 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
     self_->send(options_.leader, outvoted{reply.saved});
     return false;
   }
-  const bool matched = reply.verdict == core::verdict::matched;
-  if (matched) {
+  auto news = reply;
+  // On a host, heartbeats repeat what is durable. The leader would take them for quick writes.
+  if (options_.node->replica.host && reply.durable <= progress_.matched()) news.durable = {};
+  if (reply.verdict == core::verdict::matched) {
     progress_.on_matched(ticket, reply.durable, now());
     if (streamer_ && progress_.how() == core::progress::mode::streaming) end_streamer();
   } else {
     on_conflict(ticket, reply.hint);
   }
   last_answer_ = now();
-  tell_leader(reply, *sent);
+  tell_leader(news, *sent);
   return true;
 }
 
@@ -257,7 +277,7 @@ void replicator::tell_leader(const core::append_reply& reply, instant sent) {
   const auto started = matched ? reply.started : log_id{};
   self_->send(options_.leader, acked{options_.session, options_.peer, durable, sent, reply.round,
                                      incarnation_, reply.clock, started, reply.clock_set_by,
-                                     reply.applied, reply.versions, reply.disk_full});
+                                     reply.applied, reply.versions, reply.disk_full, reply.asleep});
 }
 
 // The follower is the node with the registered data directory or, without one, with the first that
@@ -310,13 +330,21 @@ void replicator::on_tick(const tick& t) {
 void replicator::keep_alive() {
   if (progress_.on_time(now(), timing().rpc_timeout())) unreachable_ = true;
   const bool heartbeats = options_.node->now->heartbeats();
-  if (now() >= last_sent_ + timing().heartbeat_interval) {
+  if (now() >= next_heartbeat()) {
     const auto before = last_sent_;
     paused_ = false;
     pump();
     if (last_sent_ == before && heartbeats) send(progress_.heartbeat(), {});
   }
-  heartbeat_.set(self_, (heartbeats ? last_sent_ : now()) + timing().heartbeat_interval);
+  heartbeat_.set(self_, heartbeats ? next_heartbeat() : now() + timing().heartbeat_interval);
+}
+
+// The groups of a host send theirs at the same moments, so that they share packets.
+instant replicator::next_heartbeat() const {
+  const auto interval = timing().heartbeat_interval;
+  if (!options_.node->replica.host) return last_sent_ + interval;
+  const auto latest = last_sent_ + interval * 3 / 2;
+  return latest - latest.time_since_epoch() % interval;
 }
 
 // -- what is shown --------------------------------------------------------------------------------
@@ -326,6 +354,7 @@ std::string_view replicator::state() const {
   if (refuses_) return "refuses";
   if (unreachable_) return "unreachable";
   if (streamer_) return "snapshot";
+  if (activity_ == core::activity::asleep) return "asleep";
   return progress_.how() == core::progress::mode::probing ? "probing" : "streaming";
 }
 
@@ -347,6 +376,7 @@ replicator_actor::behavior_type replicator::behavior() {
       [this](const replicate& m) { on_replicate(m); },
       [this](const confirm& m) { on_confirm(m); },
       [this](const streamed& m) { on_streamed(m); },
+      [this](const set_activity& m) { on_activity(m.to); },
       [this](const tick& t) { on_tick(t); },
   };
 }

@@ -44,6 +44,7 @@ class replicator {
   // -- from the leader --
   void on_replicate(const replicate& m);
   void on_confirm(const confirm& m);
+  void on_activity(core::activity to);
   void confirm_rest();
   bool untold() const;
   void tell_commit();
@@ -70,6 +71,8 @@ class replicator {
 
   void on_tick(const tick& t);
   void keep_alive();
+  instant next_heartbeat() const;
+  byte_count window() const;
   std::string_view state() const;
   void publish();
   const core::timing& timing() const { return options_.node->config.timing; }
@@ -90,6 +93,7 @@ class replicator {
   bool refuses_ = false;              // the follower's last answer was that it takes nothing
   bool replaced_ = false;  // the follower has another data directory than the registered one
 
+  core::activity activity_ = core::activity::awake;
   log_index committed_;
   // The commit index that the follower knows: at most the last entry that a request showed it to
   // have.

@@ -51,6 +51,7 @@ void snapshot_streamer::pump() {
   while (!paused_ && cursor_) {
     const auto piece = cursor_->next();
     if (!piece) return;
+    if (piece->length != 0 && cursor_->under_way() >= options_.node->queue_share(no_bound)) return;
     if (piece->length != 0 && !pace_.may_go(now())) return again_.set(self_, pace_.next());
     send(*piece);
   }

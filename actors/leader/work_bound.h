@@ -15,7 +15,10 @@ class work_bound {
   explicit work_bound(byte_count most) : most_(most) {}
 
   // A write counts until it is applied and on this node's disk, a read until it is confirmed.
-  bool allows(size_t bytes) const { return under_way_ + bytes <= most_; }
+  // Its `share` of a host's memory does not limit the size of a single request.
+  bool allows(size_t bytes, byte_count share) const {
+    return under_way_ + bytes <= (under_way_ ? std::min(most_, share) : most_);
+  }
   void add(size_t bytes) { under_way_ += bytes; }
   void remove(size_t bytes) { under_way_ = under_way_ - bytes; }
 

@@ -40,7 +40,11 @@ void answer_all(std::vector<caf::typed_response_promise<Reply>>& waiting, const 
 // -- start and end --------------------------------------------------------------------------------
 
 log_store::log_store(handle::pointer self, options o)
-    : self_(self), storage_(std::move(o.storage)), board_(std::move(o.board)), scrub_(o.scrub) {
+    : self_(self),
+      storage_(std::move(o.storage)),
+      board_(std::move(o.board)),
+      scrub_(o.scrub),
+      host_(std::move(o.host)) {
   auto status = begin(o.beginning);
   if (status.ok()) status = find_memberships(storage_->purged().last.index.next());
   if (status.ok()) status = find_time();
@@ -50,7 +54,8 @@ log_store::log_store(handle::pointer self, options o)
 }
 
 log_store::~log_store() {
-  answer_all(unsynced_, make_error(raft_errc::storage_failed));
+  for (auto& [since, next] : committing_) next(false);
+  answer_all(unsynced_.waiting, make_error(raft_errc::storage_failed));
   answer_all(purging_.waiting, make_error(raft_errc::storage_failed));
 }
 
@@ -114,7 +119,7 @@ caf::result<log_state> log_store::on_save_vote(const save_vote& m) {
   TROUPE_SPAN(debug, "log_store.save_vote",
               "wanted=" << m.wanted << " saved=" << storage_->saved_vote());
   if (auto status = storage_->save_vote(m.wanted); !status.ok()) return fail(status);
-  return describe();
+  return once_durable(describe());
 }
 
 caf::result<flushed> log_store::on_append(const append& m) {
@@ -125,15 +130,15 @@ caf::result<flushed> log_store::on_append(const append& m) {
     TROUPE_EVENT(debug) << "fenced " << m.fence << ", saved=" << storage_->saved_vote();
     return make_error(raft_errc::fenced);
   }
-  if (const auto* t = board_->tracing()) t->begin_each("raft.fsync", m.batches, spans_);
+  if (const auto* t = board_->tracing()) t->begin_each("raft.fsync", m.batches, unsynced_.spans);
   if (auto status = write(m); !status.ok()) return fail(status);
   TROUPE_EVENT(trace) << "written up to " << storage_->tail().last;
   auto promise = self_->make_response_promise<flushed>();
-  unsynced_.push_back(promise);
+  unsynced_.waiting.push_back(promise);
   // All appends that are in the mailbox now share one sync: the message to itself comes after them.
   if (self_->mailbox().empty())
     on_sync();
-  else if (unsynced_.size() == 1)
+  else if (unsynced_.waiting.size() == 1)
     self_->send(self_, sync_now{});
   return promise;
 }
@@ -154,29 +159,62 @@ absl::Status log_store::write(const append& m) {
 }
 
 void log_store::on_sync() {
-  TROUPE_SPAN(trace, "log_store.sync", "appends=" << unsynced_.size());
-  auto& measured = board_->measured();
-  const auto begun = self_->clock().now();
-  measured.sync_began = begun;
+  TROUPE_SPAN(trace, "log_store.sync", "appends=" << unsynced_.waiting.size());
+  unsynced_.begun = self_->clock().now();
+  if (committing_.empty()) board_->measured().sync_began = unsynced_.begun;
   auto status = storage_->sync();
-  measured.sync_began = instant::max();
-  const duration took = self_->clock().now() - begun;
-  measured.syncs.add(took);
   if (status.ok()) status = look_for_space();
   if (!status.ok()) {
     static_cast<void>(fail(status));
     return;
   }
-  finish(spans_);
-  const flushed fact{storage_->tail().last};
+  unsynced_.last = storage_->tail().last;
+  when_durable([this, round = std::exchange(unsynced_, {})](bool durable) mutable {
+    durable ? on_flushed(round) : answer_all(round.waiting, make_error(raft_errc::storage_failed));
+  });
+}
+
+void log_store::on_flushed(sync_round& round) {
+  auto& measured = board_->measured();
+  measured.sync_began = instant::max();
+  const duration took = self_->clock().now() - round.begun;
+  measured.syncs.add(took);
+  finish(round.spans);
   board_->post([&](metrics& b) {
-    b.last = fact.last;
+    b.last = round.last;
     ++b.totals.syncs;
     b.totals.syncing += took;
     b.longest_sync = std::max(b.longest_sync, took);
-    b.totals.appends += unsynced_.size();
+    b.totals.appends += round.waiting.size();
   });
-  answer_all(unsynced_, fact);
+  answer_all(round.waiting, flushed{round.last});
+}
+
+void log_store::when_durable(absl::AnyInvocable<void(bool)> next) {
+  if (!host_ || !host_->journal) return next(true);
+  committing_.emplace_back(self_->clock().now(), std::move(next));
+  board_->measured().sync_began = committing_.front().first;
+  self_->request(host_->journal, caf::infinite, commit_journal{})
+      .then(
+          [this](const done&) {
+            committing_.front().second(true);
+            committing_.pop_front();
+            board_->measured().sync_began =
+                committing_.empty() ? instant::max() : committing_.front().first;
+          },
+          [this](const caf::error& e) {
+            static_cast<void>(fail(absl::AbortedError("the journal: " + to_text(e))));
+          });
+}
+
+template <class Reply>
+caf::result<Reply> log_store::once_durable(Reply reply) {
+  auto promise = self_->make_response_promise<Reply>();
+  when_durable([promise, reply = std::move(reply)](bool durable) mutable {
+    durable ? promise.deliver(std::move(reply))
+            : promise.deliver(make_error(raft_errc::storage_failed));
+  });
+  return promise;
 }
 
 // Called after each sync and, while the disk is full, from time to time.
@@ -204,10 +242,10 @@ absl::Status log_store::look_for_space() {
   return absl::OkStatus();
 }
 
-done log_store::on_refuse(const refuse_directory& m) {
+caf::result<done> log_store::on_refuse(const refuse_directory& m) {
   if (const auto status = storage_->refuse(m.why); !status.ok())
     TROUPE_EVENT(warn) << "cannot mark the data directory as refused: " << status.ToString();
-  return {};
+  return once_durable(done{});
 }
 
 // -- reading --------------------------------------------------------------------------------------
@@ -267,7 +305,7 @@ caf::result<log_state> log_store::on_reset(const reset_log& m) {
     b.last = storage_->tail().last;
     b.found = std::min(b.found, b.last.index);
   });
-  return describe();
+  return once_durable(describe());
 }
 
 // -- corruption -----------------------------------------------------------------------------------
@@ -282,12 +320,13 @@ caf::result<repaired> log_store::on_repair(const repair_log& m) {
   if (status.ok()) status = look_for_space();
   if (!status.ok()) return fail(status);
   board_->post([&](metrics& b) { b.last = storage_->tail().last; });
-  return repaired{describe(), *missing};
+  return once_durable(repaired{describe(), *missing});
 }
 
 void log_store::scrub_later() {
   if (scrub_)
-    scrub_again_.set(self_, self_->clock().now() + core::time_for(scrub_chunk.value, scrub_));
+    scrub_again_.set(self_, self_->clock().now() +
+                                scrub_pause(core::time_for(scrub_chunk.value, scrub_), host_));
 }
 
 // -- time -----------------------------------------------------------------------------------------

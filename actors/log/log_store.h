@@ -12,12 +12,17 @@
 // a lease. The log store also verifies what is on the disk, a little at a time
 // (log_storage::scrub), so corruption is found while other nodes have the entries.
 //
+// On a host of groups, a sync only puts the writes into the host's journal. Answers then wait until
+// that is committed, which the logs of all groups do together.
+//
 // A failed write ends the log store with raft_errc::storage_failed, and its node with it. After a
 // failed fsync nothing is known about the file, so no write is retried and then acknowledged.
 #pragma once
 
+#include <deque>
 #include <memory>
 
+#include "actors/board/host_context.h"
 #include "actors/board/observed.h"
 #include "actors/log/log_join.h"
 #include "actors/log/membership_log.h"
@@ -37,6 +42,7 @@ class log_store {
     log_beginning beginning;
     std::shared_ptr<observed> board;
     byte_count scrub;  // bytes that are verified each second; 0: none
+    std::shared_ptr<host_context> host = nullptr;
   };
 
   log_store(handle::pointer self, options o);
@@ -52,6 +58,14 @@ class log_store {
     std::vector<caf::typed_response_promise<log_state>> waiting;
   };
 
+  // The appends that share a sync.
+  struct sync_round {
+    std::vector<caf::typed_response_promise<flushed>> waiting;
+    std::vector<span_ptr> spans;  // of the sampled writes in them
+    instant begun = {};
+    log_id last = {};
+  };
+
   caf::result<log_state> on_save_vote(const save_vote& m);
   caf::result<flushed> on_append(const append& m);
   caf::result<log_slice> on_read(const read_log& m);
@@ -59,9 +73,14 @@ class log_store {
   caf::result<log_slice> on_find(const find_batches& m);
   caf::result<log_state> on_purge(const purge_log& m);
   caf::result<log_state> on_reset(const reset_log& m);
-  done on_refuse(const refuse_directory& m);
+  caf::result<done> on_refuse(const refuse_directory& m);
   void on_sync();
+  void on_flushed(sync_round& round);
   void on_tick(const tick& t);
+
+  void when_durable(absl::AnyInvocable<void(bool durable)> next);
+  template <class Reply>
+  caf::result<Reply> once_durable(Reply reply);
 
   absl::Status begin(const log_beginning& b);
   absl::Status begin_behind(const storage::snapshot_meta& snapshot);
@@ -81,14 +100,16 @@ class log_store {
   membership_log memberships_;
   log_index compacted_;  // a snapshot of this node covers everything up to here
   log_time time_;        // of the last batch
-  std::vector<caf::typed_response_promise<flushed>> unsynced_;  // written, not yet durable
-  std::vector<span_ptr> spans_;                                 // of the sampled writes in them
+  sync_round unsynced_;
+  std::deque<std::pair<instant, absl::AnyInvocable<void(bool)>>>
+      committing_;  // wait for the journal, in order
   purge_in_parts purging_;
   bool full_ = false;  // the disk is full
   alarm space_;
   instant looked_;    // for space
   instant appended_;  // when the last batch was written, blank ones aside
   const byte_count scrub_;
+  const std::shared_ptr<host_context> host_;
   alarm scrub_again_;
 };
 

@@ -21,13 +21,25 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <type_traits>
 #include <utility>
 
 #include "actors/messages/answering.h"
 #include "actors/messages/lifetime.h"
+#include "proto/trace_subject.h"
 
 namespace troupe {
+
+namespace compat {
+class thread_pool;
+}  // namespace compat
+
+// Which threads run an actor (placement.h).
+struct placement {
+  bool own_thread = false;                              // or else those of the scheduler
+  std::shared_ptr<compat::thread_pool> pool = nullptr;  // in place of either
+};
 
 template <class Class>
 struct base_of {
@@ -46,22 +58,49 @@ inline constexpr bool is_quick_class = requires {
 template <class Class, class Base = typename base_of<Class>::type>
 using caf_base = std::conditional_t<is_quick_class<Class>, compat::quick<Base>, Base>;
 
+// The name of the group whose actor gets these options; empty at a plain node.
+template <class Options>
+std::string group_name_in(const Options& o) {
+  if constexpr (requires { o.board->group_name(); })
+    return o.board ? o.board->group_name() : "";
+  else if constexpr (requires { o.node->board->group_name(); })
+    return o.node->board->group_name();
+  else
+    return "";
+}
+
 // The CAF actor around an object of the class.
-template <class Class>
-struct actor_of final : caf_base<Class> {
-  explicit actor_of(caf::actor_config& config) : caf_base<Class>(config) {}
+template <class Class, class Base>
+struct basic_actor : Base {
+  using Base::Base;
 
   const char* name() const override { return Class::actor_name; }
   void on_exit() override { me.reset(); }
+  caf::resumable::resume_result resume(compat::context* where, size_t most) override {
+    const trace::subject of(group_name);
+    return Base::resume(where, most);
+  }
+
+  typename Class::handle::behavior_type begin(typename Class::options o) {
+    lifetime::manage(this);
+    group_name = group_name_in(o);
+    const trace::subject of(group_name);
+    me = std::make_unique<Class>(this, std::move(o));
+    return me->behavior();
+  }
 
   std::unique_ptr<Class> me;
+  std::string group_name;
+};
+
+template <class Class>
+struct actor_of final : basic_actor<Class, caf_base<Class>> {
+  explicit actor_of(caf::actor_config& config) : basic_actor<Class, caf_base<Class>>(config) {}
 };
 
 template <class Class>
 typename Class::handle::behavior_type as_actor(actor_of<Class>* self, typename Class::options o) {
-  lifetime::manage(self);
-  self->me = std::make_unique<Class>(self, std::move(o));
-  return self->me->behavior();
+  return self->begin(std::move(o));
 }
 
 }  // namespace troupe

@@ -7,6 +7,7 @@
 //                                leader, server ──apply──► state_machine ──outcome──► clients
 #pragma once
 
+#include "actors/messages/host_messages.h"
 #include "actors/messages/messages.h"
 #include "caf/typed_actor.hpp"
 
@@ -23,7 +24,8 @@ using server_actor =
     peer_actor::extend<reacts_to<outvoted>, reacts_to<led>, replies_to<adopt>::with<peer_handles>,
                        replies_to<configure>::with<done>, reacts_to<handing_over>,
                        reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
-                       replies_to<read_entries>::with<entry_slice>, reacts_to<tick>>;
+                       replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
+                       reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =
@@ -31,11 +33,12 @@ using leader_actor =
                      replies_to<admin_request>::with<admin_reply>, reacts_to<acked>,
                      reacts_to<forgot>, reacts_to<outvoted>, reacts_to<applied>,
                      reacts_to<seal_now>, reacts_to<handing_over>, reacts_to<machine_state>,
-                     reacts_to<tick>>;
+                     reacts_to<wake_up>, reacts_to<tick>>;
 
 // One for each follower and replication session.
-using replicator_actor = caf::typed_actor<reacts_to<replicate>, reacts_to<confirm>,
-                                          reacts_to<streamed>, reacts_to<tick>>;
+using replicator_actor =
+    caf::typed_actor<reacts_to<replicate>, reacts_to<confirm>, reacts_to<streamed>,
+                     reacts_to<set_activity>, reacts_to<tick>>;
 
 // One for each snapshot that is sent to a follower.
 using snapshot_streamer_actor = caf::typed_actor<reacts_to<tick>>;
@@ -74,5 +77,13 @@ using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, react
 
 // Tells those who wait for something to become true of the node.
 using herald_actor = caf::typed_actor<reacts_to<stir>, reacts_to<tick>>;
+
+// One for each host of groups: makes the logs of all its replicas durable.
+using journal_actor = caf::typed_actor<replies_to<commit_journal>::with<done>, reacts_to<sync_now>>;
+
+// One for each host of groups: watches the other hosts, wakes replicas and spreads the leaders.
+using coordinator_actor =
+    caf::typed_actor<replies_to<admin_request>::with<admin_reply>, reacts_to<leader_state>,
+                     reacts_to<follower_state>, reacts_to<tick>>;
 
 }  // namespace troupe

@@ -29,6 +29,15 @@ struct population {
       TROUPE_EVENT(error) << running << " actors have not exited; does a machine hang?";
   }
 
+  void enter() {
+    const std::lock_guard lock(mutex);
+    ++running;
+  }
+  void leave() {
+    const std::lock_guard lock(mutex);
+    if (--running == 0) empty.notify_all();
+  }
+
   std::mutex mutex;
   std::condition_variable empty;
   size_t running = 0;
@@ -57,15 +66,16 @@ std::shared_ptr<population> population_of(caf::actor_system& system) {
 void manage(caf::local_actor* self) {
   const auto actors = population_of(self->home_system());
   if (!actors) return;
-  {
-    const std::lock_guard lock(actors->mutex);
-    ++actors->running;
-  }
-  self->attach_functor([actors] {
-    const std::lock_guard lock(actors->mutex);
-    if (--actors->running == 0) actors->empty.notify_all();
-  });
+  actors->enter();
+  self->attach_functor([actors] { actors->leave(); });
   self->unregister_from_system();
+}
+
+std::shared_ptr<void> hold(caf::actor_system& system) {
+  const auto actors = population_of(system);
+  if (!actors) return nullptr;
+  actors->enter();
+  return {actors.get(), [actors](void*) { actors->leave(); }};
 }
 
 void stop_at_exit(const caf::actor& actor) {

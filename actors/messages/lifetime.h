@@ -7,12 +7,17 @@
 // A system without threads of its own, as in the simulation, counts all actors as usual.
 #pragma once
 
+#include <memory>
+
 #include "caf/fwd.hpp"
 
 namespace troupe::lifetime {
 
 // Each of Troupe's actors calls this when it starts.
 void manage(caf::local_actor* self);
+
+// The system waits for the end of the result, as for that of an actor.
+std::shared_ptr<void> hold(caf::actor_system& system);
 
 // The actor gets an exit message when the system ends.
 void stop_at_exit(const caf::actor& actor);

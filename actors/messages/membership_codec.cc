@@ -89,9 +89,11 @@ std::optional<core::membership> decode_membership(std::string_view bytes) {
   return from_proto(message);
 }
 
-batch_ptr first_batch(const core::membership& members) {
+batch_ptr first_batch(const core::membership& members, uint64_t group) {
+  auto entry = to_proto(members);
+  entry.set_group(group);
   batch_builder builder;
-  builder.add(encode_membership(members));
+  builder.add(entry.SerializeAsString());
   return builder.seal(batch_kind::membership, leader_id{}, log_tail{});
 }
 

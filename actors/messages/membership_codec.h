@@ -15,6 +15,7 @@ std::optional<core::membership> decode_membership(std::string_view bytes);
 
 // The first batch of a cluster's log. It names no leader, so every node that is given the same
 // membership makes the same bytes. Its checksum is the cluster's id.
-batch_ptr first_batch(const core::membership& members);
+// `group` tells the groups of a host apart, which may have the same members.
+batch_ptr first_batch(const core::membership& members, uint64_t group = 0);
 
 }  // namespace troupe

@@ -56,12 +56,14 @@ struct propose {
   trace_context trace = {};
   bool frees_space = false;  // these two as in write_options
   bool evaluate = false;
+  group_id group = {};
 };
 // A plain message to the proposer, before the outcome: the commands are committed and will be
 // applied.
 struct committed {
   request_id id;
   log_id at;  // of the last command
+  group_id group = {};
 };
 
 enum class read_mode : uint8_t {
@@ -83,6 +85,7 @@ struct read {
   byte_count most = no_bound;  // of results; where there are more, the last queries get none
   uint64_t incarnation = 0;    // as in propose
   trace_context trace = {};
+  group_id group = {};
 };
 
 // The answer to propose and read.
@@ -185,6 +188,7 @@ struct find_batches {
 struct fetch_request {
   uint64_t cluster = 0;
   storage::missing_batches wanted;
+  group_id group = {};
 };
 // The batches are those of storage::log_storage::find. Another cluster's member answers
 // not_allowed.
@@ -198,6 +202,7 @@ struct fetch_reply {
 struct backup_request {
   snapshot_name of;  // empty: the newest; one that was replaced can be read to its end
   uint64_t offset = 0;
+  group_id group = {};
 };
 // Without bytes, the snapshot ends here. The answer is not_allowed when there is no such snapshot.
 struct backup_reply {
@@ -253,6 +258,7 @@ struct query {
 // Asks for the hash of the log up to `index`, which must be equal on all nodes.
 struct hash_log {
   log_index index;
+  group_id group = {};
 };
 struct log_hash {
   std::optional<uint64_t> hash;  // none: the entry is not applied, or was purged
@@ -304,6 +310,7 @@ struct acked {
   log_index applied = {};
   core::version_offer versions = {};
   bool disk_full = false;
+  bool asleep = false;
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.
@@ -359,6 +366,7 @@ struct tick {
 // one.
 struct initialize {
   core::membership members;
+  group_id group = {};
 };
 struct done {};
 // Changes settings of this node while it runs.
@@ -399,8 +407,14 @@ struct rebuild {  // the node `who`, whose machine has halted, begins to fetch a
                   // snapshot
   node_id who;
 };
-using admin_command = std::variant<change_members, abort_change, transfer, abort_transfer, elect,
-                                   snapshot_now, purge_now, switch_version, check_states, rebuild>;
+// For a host of groups itself: a HostRequest or a Pulse of proto/host.proto.
+struct host_command {
+  std::string bytes;
+  bool is_pulse = false;
+};
+using admin_command =
+    std::variant<change_members, abort_change, transfer, abort_transfer, elect, snapshot_now,
+                 purge_now, switch_version, check_states, rebuild, host_command>;
 
 // Any member takes this request and forwards it to the leader, or to the node that the command
 // names.
@@ -410,19 +424,22 @@ struct admin_request {
   duration patience = std::chrono::seconds(10);  // for a node to catch up; then the order fails
   uint32_t hops = 0;
   uint64_t incarnation = 0;  // as in propose
+  group_id group = {};
 };
 // With `none` the order is done: a change is committed, a new leader is known, or a candidate asks
 // for votes. After some errors a part is done, and `why` says which.
 struct admin_reply {
   raft_errc code = raft_errc::none;
-  node_id leader;   // with not_leader: the node to ask, when it is known
-  log_id at;        // the last membership written for a change; of a snapshot: its end
-  std::string why;  // one line, for people
+  node_id leader;          // with not_leader: the node to ask, when it is known
+  log_id at;               // the last membership written for a change; of a snapshot: its end
+  std::string why;         // one line, for people
+  std::string bytes = {};  // of a host_command: a HostReply or a PulseReply
 };
 
 // The board of a node (actors/board/metrics.h) as other nodes and operators see it.
 struct status_request {
   node_id of;  // a member that the node asks in its turn; 0: the node itself
+  group_id group = {};
 };
 struct status {
   struct peer {
@@ -457,6 +474,7 @@ struct status {
   std::optional<troupe::usage> usage = {};
   machine_status machine = {};
   std::string client_address = {};  // node_config::client_address
+  bool asleep = false;
 };
 
 }  // namespace troupe

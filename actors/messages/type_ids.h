@@ -41,7 +41,10 @@ using message_types = compat::type_list<
     struct wake, struct stir, struct tick, struct wait_timeout, std::shared_ptr<errand>,
     // connections
     struct dial_request, struct dialed, struct greeting, struct greeted, struct refused,
-    struct outgoing, struct envelope>;
+    struct outgoing, struct envelope,
+    // hosts of groups
+    struct leader_state, struct follower_state, struct wake_up, struct set_activity,
+    struct commit_journal>;
 // clang-format on
 
 }  // namespace troupe

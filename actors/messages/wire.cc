@@ -51,6 +51,7 @@ parts encode(const core::vote_request& m) {
   h.set_voter_incarnation(m.voter.incarnation);
   if (m.voter.acknowledged) put(m.voter.acknowledged, h.mutable_voter_acknowledged());
   h.set_voter_founded(m.voter.founded.value);
+  h.set_group(m.group.value);
   return only(h);
 }
 
@@ -61,6 +62,7 @@ bool decode(received bytes, core::vote_request& m) {
   m = {node_id(h.from()),  node_id(h.to()), h.candidacy(),   get(h.vote()), get(h.last()),
        get(h.handed_by()), h.cluster(),     h.incarnation(), h.address()};
   m.voter = {h.voter_incarnation(), get(h.voter_acknowledged()), log_time(h.voter_founded())};
+  m.group = group_id(h.group());
   return true;
 }
 
@@ -111,6 +113,8 @@ parts encode(const core::append_request& m) {
     put(write.context, out->mutable_context());
   }
   h.set_use_reserve(m.use_reserve);
+  h.set_group(m.group.value);
+  h.set_sleep(m.sleep);
   return with_batches(h, m.batches);
 }
 
@@ -134,6 +138,8 @@ bool decode(received bytes, core::append_request& m) {
   m.traces.clear();
   for (const auto& write : h.traces())
     m.traces.push_back({get(write.batch()), get(write.context())});
+  m.group = group_id(h.group());
+  m.sleep = h.sleep();
   return take_batches(bytes, m.batches);
 }
 
@@ -153,6 +159,7 @@ parts encode(const core::append_reply& m) {
   h.set_applied(m.applied.value);
   h.set_disk_full(m.disk_full);
   if (m.versions != core::version_offer()) put(m.versions, h.mutable_versions());
+  h.set_asleep(m.asleep);
   return only(h);
 }
 
@@ -173,6 +180,7 @@ bool decode(received bytes, core::append_reply& m) {
        log_index(h.applied()),
        get(h.versions()),
        h.disk_full()};
+  m.asleep = h.asleep();
   return true;
 }
 
@@ -183,6 +191,7 @@ parts encode(const core::transfer_request& m) {
   put(m.leader, h.mutable_leader());
   put(m.last, h.mutable_last());
   h.set_cluster(m.cluster);
+  h.set_group(m.group.value);
   return only(h);
 }
 
@@ -191,6 +200,7 @@ bool decode(received bytes, core::transfer_request& m) {
   proto::TransferRequest h;
   if (!parse(bytes, 0, h)) return false;
   m = {node_id(h.to()), get(h.leader()), get(h.last()), h.cluster()};
+  m.group = group_id(h.group());
   return true;
 }
 
@@ -216,6 +226,7 @@ parts encode(const fetch_request& m) {
   h.set_after(m.wanted.after.value);
   put(m.wanted.end.last, h.mutable_last());
   h.set_checksum(m.wanted.end.checksum);
+  h.set_group(m.group.value);
   return only(h);
 }
 
@@ -224,6 +235,7 @@ bool decode(received bytes, fetch_request& m) {
   proto::FetchRequest h;
   if (!parse(bytes, 0, h)) return false;
   m = {h.cluster(), {log_index(h.after()), {get(h.last()), h.checksum()}}};
+  m.group = group_id(h.group());
   return true;
 }
 
@@ -253,6 +265,7 @@ parts encode(const propose& m) {
   h.set_patience_ms(ms_of(m.patience));
   h.set_incarnation(m.incarnation);
   if (m.trace.sampled) put(m.trace, h.mutable_trace());
+  h.set_group(m.group.value);
   return {h.SerializeAsString(), {&m.commands.bytes()}};
 }
 
@@ -269,6 +282,7 @@ bool decode(received bytes, propose& m) {
   if (h.patience_ms() != 0) m.patience = of_ms(h.patience_ms());
   m.incarnation = h.incarnation();
   m.trace = get(h.trace());
+  m.group = group_id(h.group());
   return take(bytes, h.count(), m.commands);
 }
 
@@ -283,6 +297,7 @@ parts encode(const read& m) {
   if (m.most != no_bound) h.set_most(m.most.value);
   h.set_incarnation(m.incarnation);
   if (m.trace.sampled) put(m.trace, h.mutable_trace());
+  h.set_group(m.group.value);
   return {h.SerializeAsString(), {&m.queries.bytes()}};
 }
 
@@ -297,6 +312,7 @@ bool decode(received bytes, read& m) {
   m.most = h.most() != 0 ? byte_count(h.most()) : no_bound;
   m.incarnation = h.incarnation();
   m.trace = get(h.trace());
+  m.group = group_id(h.group());
   return take(bytes, h.count(), m.queries);
 }
 
@@ -331,6 +347,7 @@ parts encode(const committed& m) {
   proto::CommittedNotice h;
   h.set_request(m.id.value);
   put(m.at, h.mutable_at());
+  h.set_group(m.group.value);
   return only(h);
 }
 
@@ -339,6 +356,7 @@ bool decode(received bytes, committed& m) {
   proto::CommittedNotice h;
   if (!parse(bytes, 0, h)) return false;
   m = {request_id(h.request()), get(h.at())};
+  m.group = group_id(h.group());
   return true;
 }
 

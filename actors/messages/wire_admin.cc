@@ -135,6 +135,8 @@ void put(const admin_command& command, proto::AdminRequest* out) {
     out->mutable_check_states();
   else if (const auto* r = std::get_if<rebuild>(&command))
     out->set_rebuild(r->who.value);
+  else if (const auto* h = std::get_if<host_command>(&command))
+    h->is_pulse ? out->set_pulse(h->bytes) : out->set_host(h->bytes);
   else
     put(std::get<purge_now>(command), out->mutable_purge());
 }
@@ -170,6 +172,12 @@ bool get(const proto::AdminRequest& in, admin_command& command) {
     case proto::AdminRequest::kRebuild:
       command = rebuild{node_id(in.rebuild())};
       return true;
+    case proto::AdminRequest::kHost:
+      command = host_command{in.host()};
+      return true;
+    case proto::AdminRequest::kPulse:
+      command = host_command{in.pulse(), /*is_pulse=*/true};
+      return true;
     default:
       return false;
   }
@@ -183,6 +191,7 @@ parts encode(const admin_request& m) {
   h.set_patience_ms(ms_of(m.patience));
   h.set_incarnation(m.incarnation);
   put(m.command, &h);
+  h.set_group(m.group.value);
   return only(h);
 }
 
@@ -194,6 +203,7 @@ bool decode(received bytes, admin_request& m) {
   m.hops = h.hops();
   m.patience = of_ms(h.patience_ms());
   m.incarnation = h.incarnation();
+  m.group = group_id(h.group());
   return get(h, m.command);
 }
 
@@ -204,6 +214,7 @@ parts encode(const admin_reply& m) {
   h.set_leader(m.leader.value);
   put(m.at, h.mutable_at());
   h.set_why(m.why);
+  h.set_host(m.bytes);
   return only(h);
 }
 
@@ -212,12 +223,15 @@ bool decode(received bytes, admin_reply& m) {
   proto::AdminReply h;
   if (!parse(bytes, 0, h)) return false;
   m = {code_of(h.code()), node_id(h.leader()), get(h.at()), h.why()};
+  m.bytes = h.host();
   return true;
 }
 
 template <>
 parts encode(const initialize& m) {
-  return only(to_proto(m.members));
+  auto h = to_proto(m.members);
+  h.set_group(m.group.value);
+  return only(h);
 }
 
 template <>
@@ -225,7 +239,7 @@ bool decode(received bytes, initialize& m) {
   proto::Membership h;
   if (!parse(bytes, 0, h)) return false;
   auto members = from_proto(h);
-  if (members) m.members = std::move(*members);
+  if (members) m = {std::move(*members), group_id(h.group())};
   return members.has_value();
 }
 
@@ -241,6 +255,7 @@ template <>
 parts encode(const status_request& m) {
   proto::StatusRequest h;
   h.set_of(m.of.value);
+  h.set_group(m.group.value);
   return only(h);
 }
 template <>
@@ -248,6 +263,7 @@ bool decode(received bytes, status_request& m) {
   proto::StatusRequest h;
   if (!parse(bytes, 0, h)) return false;
   m.of = node_id(h.of());
+  m.group = group_id(h.group());
   return true;
 }
 
@@ -255,6 +271,7 @@ template <>
 parts encode(const hash_log& m) {
   proto::HashLogRequest h;
   h.set_index(m.index.value);
+  h.set_group(m.group.value);
   return only(h);
 }
 
@@ -263,6 +280,7 @@ bool decode(received bytes, hash_log& m) {
   proto::HashLogRequest h;
   if (!parse(bytes, 0, h)) return false;
   m.index = log_index(h.index());
+  m.group = group_id(h.group());
   return true;
 }
 
@@ -321,6 +339,7 @@ parts encode(const status& m) {
   if (m.usage) put(*m.usage, h.mutable_usage());
   put(m.machine, h.mutable_machine());
   h.set_client_address(m.client_address);
+  h.set_asleep(m.asleep);
   return only(h);
 }
 
@@ -364,6 +383,7 @@ bool decode(received bytes, status& m) {
   for (const auto& p : h.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});
+  m.asleep = h.asleep();
   return true;
 }
 

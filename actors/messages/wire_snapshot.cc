@@ -41,6 +41,7 @@ parts encode(const core::snapshot_request& m) {
   h.set_offset(m.offset);
   h.set_piece_checksum(checksum_of(m.bytes));
   h.set_length(m.length);
+  h.set_group(m.group.value);
   return {h.SerializeAsString(), {&m.bytes}};
 }
 
@@ -50,6 +51,7 @@ bool decode(received bytes, core::snapshot_request& m) {
   if (!parse(bytes, 1, h) || h.length() > core::chunk_cursor::longest) return false;
   m = {node_id(h.to()),   get(h.session()), h.cluster(), h.incarnation(),
        get(h.snapshot()), h.offset(),       {},          h.length()};
+  m.group = group_id(h.group());
   return take_chunk(bytes, h.piece_checksum(), m.bytes);
 }
 
@@ -80,6 +82,7 @@ parts encode(const backup_request& m) {
   proto::BackupRequest h;
   put(m.of, h.mutable_of());
   h.set_offset(m.offset);
+  h.set_group(m.group.value);
   return only(h);
 }
 
@@ -88,6 +91,7 @@ bool decode(received bytes, backup_request& m) {
   proto::BackupRequest h;
   if (!parse(bytes, 0, h)) return false;
   m = {get(h.of()), h.offset()};
+  m.group = group_id(h.group());
   return true;
 }
 

@@ -84,6 +84,7 @@ caf::behavior channel::make_behavior() {
         return opener_ = make_response_promise();
       },
       [this](caf::close_atom) { hang_up(); },
+      [this](const wake&) { gathers_ = false, send_output(); },
       [this](const outgoing& m) {
         forward(m.message);
         return caf::delegated<void>();
@@ -226,7 +227,13 @@ void channel::forward(const basp::envelope& m) {
                                          : make_error(caf::sec::request_receiver_down));
   else if (m.from != 0 && askers_.try_emplace(m.from, current_sender()).second)
     monitor(current_sender());
-  send_output();
+  send_soon();
+}
+
+// Small messages that are in the mailbox now share one packet, as the heartbeats of many groups do.
+void channel::send_soon() {
+  if (mailbox().empty() || output().size() >= large_read) return send_output();
+  if (!std::exchange(gathers_, true)) send(this, wake{});
 }
 
 // CAF's broker keeps the proxy of an asker until it hears of its end.
@@ -273,6 +280,7 @@ void channel::greet(const std::string& refusal) {
   if (options_.here->server && refusal.empty()) {
     mine.server = options_.here->server.id();
     mine.interface = own_interface();
+    if (options_.here->has_groups) mine.interface.insert(groups_signature);
   }
   basp::write_handshake(output(), accepted_ ? basp::side::server : basp::side::client, mine);
   send_output();

@@ -64,6 +64,7 @@ struct network_identity {
   // A member's address; empty: it is none, or this side does not know its members.
   std::function<std::string(node_id)> address_of = [](node_id) { return std::string(); };
   duration timeout = connection_timeout({});  // for a connection on which nothing arrives
+  bool has_groups = false;                    // `server` is the router of a host
 };
 
 class channel final : public caf::io::broker {
@@ -100,6 +101,7 @@ class channel final : public caf::io::broker {
   void on_down(const caf::down_msg& m);
   basp::buffer& output();
   void send_output();
+  void send_soon();
   void send_wire();
   void on_tick();
   void greet(const std::string& refusal = {});
@@ -113,6 +115,7 @@ class channel final : public caf::io::broker {
   std::string who_;  // the other side's address
   encryption encryption_;
   basp::buffer unencrypted_, wire_;  // to be sent
+  bool gathers_ = false;             // a `wake` is in the mailbox
   bool caf_sends_ = false;           // what the kernel did not take
   stage stage_ = stage::greeting;
   frame_reader reader_;

@@ -55,6 +55,7 @@ void line::on_greeting(const greeting& g) {
     return retry(g.why);
   }
   unknown_ = options_.connect ? g.unknown : requests_missing_in(g.interface);
+  has_groups_ = options_.connect || g.interface.contains(groups_signature);
   if (unknown_.contains(typeid(core::vote_request)))
     return retry("what is published there is not a Troupe server");
   if (!options_.name.empty()) TROUPE_EVENT(info) << "connected to " << options_.name;

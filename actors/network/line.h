@@ -50,6 +50,9 @@ class line {
   // Whether the peer's version has this request.
   bool knows(std::type_index request) const { return !unknown_.contains(request); }
 
+  // A node of a release would ignore the group of a request, and take it for one of its own.
+  bool takes(group_id group) const { return !group || has_groups_; }
+
   // Whether this was the end of the connection.
   bool on_down(const caf::down_msg& m);
   void on_tick(const tick& t);
@@ -66,6 +69,7 @@ class line {
   caf::actor channel_;
   peer_actor remote_;
   std::set<std::type_index> unknown_;  // the requests that the peer's version does not have
+  bool has_groups_ = false;
   core::backoff backoff_;
   std::string last_failure_;
   // The same without TLS, for a peer that has none yet.

@@ -73,6 +73,7 @@ inline server_actor::behavior_type echo(server_actor::pointer self, node_id lead
       [](const backup_request&) { return backup_reply{}; },
       [](const snapshot_kept&) {},
       [](const digested&) {},
+      [](const wake_up&) {},
       [](const read_entries&) { return entry_slice{}; },
       [](const tick&) {},
   };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "actors/messages/patience.h"
@@ -100,6 +101,10 @@ bool is_urgent(const Request&) {
          std::is_same_v<Request, core::transfer_request>;
 }
 bool is_urgent(const core::append_request& m) { return m.batches.empty(); }
+bool is_urgent(const admin_request& m) {
+  const auto* command = std::get_if<host_command>(&m.command);
+  return command != nullptr && command->is_pulse;
+}
 
 }  // namespace
 
@@ -172,26 +177,32 @@ void peer_link::fail_late() {
 
 // An election takes about as long as clients have waited now, or less.
 void peer_link::ask_who_leads() {
-  const auto for_leader = [](const auto& f) { return f.second.for_leader; };
-  if (std::ranges::none_of(flights_, for_leader)) return;
+  std::set<group_id> groups;
+  for (const auto& [ticket, f] : flights_)
+    if (f.for_leader) groups.insert(f.group);
+  for (const auto group : groups) ask_who_leads(group);
+}
+
+void peer_link::ask_who_leads(group_id group) {
   // A server says who leads when it may not pass a request on.
   read question;
   question.hops = std::numeric_limits<uint32_t>::max();
+  question.group = group;
   self_->request(options_.owner, options_.timing.rpc_timeout(), question)
       .then(
-          [this](const outcome& o) {
+          [this, group](const outcome& o) {
             const bool owner_leads = o.code == raft_errc::none;
-            on_answer(owner_leads || (o.leader && o.leader != options_.peer));
+            on_answer(group, owner_leads || (o.leader && o.leader != options_.peer));
           },
-          [this](const caf::error&) { on_answer(false); });
+          [this, group](const caf::error&) { on_answer(group, false); });
 }
 
 // A leader that handed over in order still answers, so it gets a little time for that.
-void peer_link::on_answer(bool another_leads) {
+void peer_link::on_answer(group_id group, bool another_leads) {
   const auto soon = self_->clock().now() + options_.timing.election_timeout_min;
   if (!another_leads) return doubt_.set_by(self_, soon);
   for (auto& [ticket, f] : flights_)
-    if (f.for_leader) f.until = std::min(f.until, soon);
+    if (f.for_leader && f.group == group) f.until = std::min(f.until, soon);
   late_.set_by(self_, soon);
 }
 
@@ -211,7 +222,7 @@ const line* peer_link::line_for(const Request& m) const {
   const auto [first, second] =
       is_urgent(m) ? std::pair(&urgent_, &bulk_) : std::pair(&bulk_, &urgent_);
   const line* l = first->remote() ? first : second;
-  return l->remote() && l->knows(typeid(Request)) ? l : nullptr;
+  return l->remote() && l->knows(typeid(Request)) && l->takes(m.group) ? l : nullptr;
 }
 
 template <class Exchange>
@@ -243,8 +254,8 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
   constexpr bool for_leader = std::is_same_v<reply, outcome>;
   if (for_leader) doubt_.set_by(self_, self_->clock().now() + options_.timing.election_timeout_max);
   auto sent = self_->request(over->remote(), caf::infinite, m);
-  flights_.emplace(ticket,
-                   flight{over, size, until, sent.id(), fail, for_leader, id, std::move(proposer)});
+  flights_.emplace(ticket, flight{over, size, until, sent.id(), fail, for_leader, id,
+                                  std::move(proposer), m.group});
   sent.then(
       [this, ticket, promise](reply& r) mutable {
         if (land(ticket)) promise.deliver(std::move(r));
@@ -261,7 +272,7 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
 
 void peer_link::on_committed(const committed& m) {
   for (const auto& [ticket, f] : flights_)
-    if (f.id == m.id) tell(self_, f.proposer, m);
+    if (f.id == m.id && f.group == m.group) tell(self_, f.proposer, m);
 }
 
 namespace {

@@ -8,7 +8,7 @@
 // request that was sent is unknown. A peer that was cut off breaks none for a while, so the link
 // gives up what clients have asked of it as soon as another node leads. A request that the peer's
 // version does not know is not sent. The requests that were sent and not answered are bounded in
-// bytes.
+// bytes. Between two hosts, one link serves all groups.
 #pragma once
 
 #include <functional>
@@ -66,6 +66,7 @@ class peer_link {
     // The proposal, and the actor that wants to hear of its commit; few do.
     request_id id;
     caf::strong_actor_ptr proposer;
+    group_id group;
   };
 
   line::options way(bool urgent) const;
@@ -76,7 +77,8 @@ class peer_link {
   void fail_if(const std::function<bool(const flight&)>& over);
   void fail_late();
   void ask_who_leads();
-  void on_answer(bool another_leads);
+  void ask_who_leads(group_id group);
+  void on_answer(group_id group, bool another_leads);
   bool land(uint64_t ticket);
   void on_committed(const committed& m);
 

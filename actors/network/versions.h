@@ -10,6 +10,9 @@ namespace troupe {
 // The signatures that a server publishes in its handshake.
 std::set<std::string> own_interface();
 
+// A host of groups publishes this one, too.
+inline constexpr char groups_signature[] = "troupe::groups";
+
 // The requests of exchanges.h that an actor with this interface does not take. An actor that is no
 // Troupe node takes none.
 std::set<std::type_index> requests_missing_in(const std::set<std::string>& interface);

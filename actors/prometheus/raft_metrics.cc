@@ -146,7 +146,7 @@ void add_followers(const metrics& m, instant now, exposition& to) {
        });
   each("troupe_follower_silent_seconds", "Time since the follower last answered.",
        [&](const metrics::peer& p, const std::string& id) {
-         if (p.answered != instant())
+         if (p.answered != instant() && !m.asleep)
            to.add_seconds(std::max(duration(), now - p.answered), {{"follower", id}});
        });
 }

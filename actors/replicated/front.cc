@@ -108,7 +108,7 @@ void front::send_round(lane l, round& r, Message m) {
   m.id = request_id(options_.session + r.number);
   m.patience = options_.attempt_timeout;
   m.trace = r.trace;
-  auto sent = request(options_.servers[server_], caf::infinite, std::move(m));
+  auto sent = request(servers_[server_], caf::infinite, std::move(m));
   attempts_.add(this, sent.id(), clock().now() + options_.attempt_timeout);
   const auto land = [this, l, number = r.number, server = server_,
                      id = sent.id()](const outcome& o) {
@@ -123,8 +123,10 @@ void front::send_round(lane l, round& r, Message m) {
 
 void front::on_outcome(lane l, uint64_t number, size_t server, const outcome& o) {
   seen_ = std::max(seen_, o.index);
-  if (o.code != raft_errc::none && server == server_)
-    server_ = (server + 1) % options_.servers.size();
+  if (o.code != raft_errc::none && server == server_) {
+    server_ = (server + 1) % servers_.size();
+    if (server_ == 0 && options_.find_servers) servers_ = options_.find_servers();
+  }
   auto* r = queue_.find(l, number);
   if (r == nullptr) return;
   r->in_flight = false;

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -32,6 +33,8 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     bool owns_partner = false;     // and it with the front
     std::optional<raft> node = {};
     uint64_t session = 0;  // 0: a random one
+    // Replaces `servers` when each has failed once, since the replicas of a group may move.
+    std::function<std::vector<peer_actor>()> find_servers = {};
   };
 
   // A server reports most failures earlier than this.
@@ -67,6 +70,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
 
   const options options_;
   request_queue queue_;
+  std::vector<peer_actor> servers_ = options_.servers;
   size_t server_ = 0;
   log_index seen_;                // the greatest of any outcome
   std::optional<instant> woken_;  // when the `wake` was sent that is in the mailbox

@@ -30,6 +30,11 @@ void server::save_vote_then(const vote& wanted, then next) {
 caf::result<core::vote_reply> server::on_vote_request(const core::vote_request& m) {
   if (m.to == node().id && guard_.on_addressed(m.cluster, m.voter, static_cast<bool>(leader_)))
     return make_error(raft_errc::storage_failed);
+  // A replica that was removed may not know it, and must not keep the group awake.
+  if (!known_leader() || roster_.members().contains(m.from)) {
+    if (node().replica.host && !leader_ && known_leader()) wake_leader();
+    wake_group();
+  }
   if (m.cluster == voter_.cluster() && roster_.members().admits(m.from, m.incarnation, m.last))
     peers_.hear(m.from, m.address);
   // A node that may not campaign asks nobody by itself. It finds a member that moved in this way,
@@ -72,6 +77,7 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
 
 // Only the leader that this node follows counts: a request of an earlier leader comes too late.
 caf::result<core::transfer_reply> server::on_transfer_request(const core::transfer_request& m) {
+  wake();
   const bool from_our_leader = m.cluster == voter_.cluster() && m.leader.committed &&
                                m.leader == voter_.saved() && m.leader.leader.node != m.to;
   const bool able = m.to == node().id && roster_.members().is_voter(m.to) && may_campaign() &&
@@ -127,6 +133,7 @@ bool server::resumes_leading() const {
 }
 
 void server::lead() {
+  wake();
   leader::options o;
   o.node = options_.node;
   o.server = self_;
@@ -188,7 +195,9 @@ void server::on_led(const led& m) {
 // Sets the alarm for what this node does next, and shows what has changed.
 void server::arm() {
   if (founder_.at_work()) return publish();
-  if (campaigns_by_itself())
+  if (voter_.asleep())
+    election_.cancel();
+  else if (campaigns_by_itself())
     election_.set(self_, candidate_.next_look());
   else if (!leader_ && known_leader())
     election_.set(self_, voter_.leased_until());  // then the node knows of no leader any more

@@ -25,6 +25,13 @@ std::string way_forward(const core::append_request& m, const core::append_refusa
   return "";
 }
 
+// Whether a heartbeat ends where the log on the disk does. After a snapshot or a lost answer the
+// leader may not know that, and an idle group has no further append that would tell it.
+bool is_on_disk(const node_context& node, const core::append_request& m) {
+  return node.replica.host && m.batches.empty() && m.committed == m.previous.index &&
+         node.board->get().last == m.previous;
+}
+
 }  // namespace
 
 caf::result<core::append_reply> server::on_append_request(const core::append_request& m) {
@@ -39,6 +46,7 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
     return;
   }
+  if (!m.sleep || m.session.leader.leader != shown_leader_) wake();
   const bool full = node().board->disk_full();
   auto& measured = node().board->measured();
   auto decision = voter_.on_append_request(m, now(), full, byte_count(measured.spare));
@@ -57,6 +65,8 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   if (auto* refused = std::get_if<core::append_refusal>(&decision)) describe(refused->reply);
   if (const auto heard = voter_.cluster_committed(); heard > voter_.committed())
     node().board->post([&](metrics& all) { all.cluster_committed = heard; });
+  const bool sleeps = std::holds_alternative<core::accepted_append>(decision) && may_sleep(m);
+  if (!sleeps) wake();
   if (auto* first = std::get_if<core::save_vote_first>(&decision))
     return follow_then(first->wanted, [this, m, promise] { judge_append(m, promise); });
   if (auto* refusal = std::get_if<core::append_refusal>(&decision))
@@ -69,6 +79,9 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   watch_clock(m);
   if (auto* t = node().board->tracing())
     for (const auto& traced : m.traces) t->note(traced);
+  if (sleeps) fall_asleep(voter_.saved().leader);
+  accepted.reply.asleep = sleeps;
+  if (is_on_disk(node(), m)) accepted.reply.durable = m.previous;
   write(std::move(accepted), std::move(promise));
   hand_committed_over();
   if (campaigned || shown_leader_ != voter_.saved().leader) arm();

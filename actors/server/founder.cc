@@ -58,7 +58,7 @@ void founder::on_tick(const tick& t) {
 }
 
 void founder::write() {
-  batch_ptr first = first_batch(founding_->first());
+  batch_ptr first = first_batch(founding_->first(), node_.replica.identity);
   self_->request(node_.store, caf::infinite, append{voter_.saved(), {}, {std::move(first)}})
       .await([this](const flushed&) { written_(); },
              [this](const caf::error& e) {
@@ -75,7 +75,8 @@ void founder::on_membership() {
 // The cluster is bootstrapped, a leader sent its log, or none did in time.
 void founder::end() {
   if (!founding_) return;
-  const bool begun = first_batch(founding_->first())->checksum() == voter_.cluster();
+  const bool begun =
+      first_batch(founding_->first(), node_.replica.identity)->checksum() == voter_.cluster();
   if (begun)
     asked_by_.deliver(self_, done{});
   else

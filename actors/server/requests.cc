@@ -51,6 +51,7 @@ caf::result<outcome> server::forward_traced(Message m, const peer_actor& leader)
 
 template <class Message>
 caf::result<outcome> server::forward(const Message& m) {
+  wake();
   // A leader whose machine has no state cannot serve, and looks for another leader.
   if ((leader_ && state_repairer_.state_missing()) || is_for_another(m.incarnation))
     return outcome{m.id, raft_errc::not_leader, {}, {}, {}};
@@ -89,6 +90,7 @@ caf::result<outcome> server::on_read(const read& m) {
 // A follower's read (thesis 6.4). The leader answers an empty read with the index of its state, and
 // this node answers the queries when it has applied as much.
 caf::result<outcome> server::read_here(const read& m) {
+  wake();
   const auto leader = peers_.find(known_leader());
   if (!leader) return outcome{m.id, raft_errc::not_leader, known_leader(), {}, {}};
   const auto patience = bounded(m.patience);
@@ -154,6 +156,7 @@ void server::publish() {
       m.members_before = before;
     }
     if (leader_) return;
+    m.asleep = voter_.asleep();
     m.quorum_acked.reset();
     m.lease.reset();
     m.replication.clear();
@@ -179,7 +182,8 @@ caf::result<status> server::on_status_request(const status_request& m) {
 caf::result<done> server::on_initialize(const initialize& m) {
   if (!m.members.check(node().config.mode).ok() || !m.members.contains(node().id))
     return make_error(raft_errc::invalid);
-  if (first_batch(m.members)->checksum() == voter_.cluster()) return done{};
+  if (first_batch(m.members, node().replica.identity)->checksum() == voter_.cluster())
+    return done{};
   if (voter_.acknowledged() || voter_.saved().leader) return make_error(raft_errc::not_allowed);
   peers_.update(m.members);
   founder_.begin(m.members, route::of_current(self_, make_error(raft_errc::outcome_unknown)));
@@ -188,6 +192,7 @@ caf::result<done> server::on_initialize(const initialize& m) {
 
 done server::on_configure(const configure& m) {
   node().now->change(m);
+  wake_group();
   if (m.compaction) self_->send(options_.machine, m);  // a snapshot may be due now
   arm();
   return {};
@@ -195,6 +200,10 @@ done server::on_configure(const configure& m) {
 
 caf::result<admin_reply> server::on_admin(const admin_request& m) {
   if (is_for_another(m.incarnation)) return admin_reply{raft_errc::not_leader, {}, {}, ""};
+  if (std::holds_alternative<host_command>(m.command))
+    return admin_reply{
+        raft_errc::not_allowed, {}, {}, "this is a single node, and no host of groups"};
+  wake();
   if (const auto* e = std::get_if<elect>(&m.command)) return on_elect(m, e->who);
   if (const auto* s = std::get_if<snapshot_now>(&m.command)) return on_snapshot_now(m, s->who);
   if (const auto* p = std::get_if<purge_now>(&m.command)) return on_purge_now(m, *p);

@@ -1,5 +1,7 @@
 #include "actors/server/server.h"
 
+#include "actors/messages/addressing.h"
+#include "actors/messages/membership_codec.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -9,6 +11,14 @@ namespace {
 
 core::acceptor nobody(const node_context& node) {
   return {{.id = node.id}, node.config.timing, node.config.mode, instant(), duration()};
+}
+
+// A node without a log follows any leader. But a group's name may have been another group's, and
+// the founders of a group know its id.
+bool is_of_earlier_group(const server::options& o, uint64_t cluster) {
+  const auto& replica = o.node->replica;
+  return replica.host && !o.genesis.empty() &&
+         first_batch(o.genesis, replica.identity)->checksum() != cluster;
 }
 
 }  // namespace
@@ -73,6 +83,7 @@ server::~server() {
     if (m.life != node_life::failed) m.life = node_life::stopping;
   });
   if (leader_) leader_.end(raft_errc::shutting_down);
+  if (voter_.asleep()) voter_.wake(instant::min()), tell_host({});
 }
 
 void server::start(const log_state& s) {
@@ -105,6 +116,9 @@ void server::start(const log_state& s) {
     return founder_.begin(options_.genesis, {});
   }
   resumes_leading() ? lead() : settle();
+  // The host says whose turn it is.
+  if (node().replica.host && campaigns_by_itself() && roster_.members().voters().size() > 1)
+    fall_asleep({});
 }
 
 // Other nodes have what this one lacks. When even the members are lost, the first ones may be
@@ -211,30 +225,44 @@ void server::on_tick(const tick& t) {
   if (guard_.on_tick(t, static_cast<bool>(leader_))) settle();
   if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
-  if (campaigns_by_itself()) campaign_in_time();
+  if (campaigns_by_itself() && !waits_for_host()) campaign_in_time();
   arm();
+}
+
+// A request may have been meant for a host of groups that was at this address before.
+template <class Request, class Reply>
+auto server::for_own_group(caf::result<Reply> (server::*handler)(const Request&)) {
+  return [this, handler](const Request& m) -> caf::result<Reply> {
+    if (m.group && m.group != node().replica.group) return no_replica(m);
+    if constexpr (requires { m.session; })
+      if (voter_.cluster() == 0 && is_of_earlier_group(options_, m.cluster)) return no_replica(m);
+    return (this->*handler)(m);
+  };
+}
+
+// Other nodes know only the server.
+caf::result<log_hash> server::on_hash_log(const hash_log& m) {
+  return self_->delegate(options_.machine, m);
 }
 
 server_actor::behavior_type server::behavior() {
   return {
-      [this](const core::vote_request& m) { return on_vote_request(m); },
-      [this](const core::append_request& m) { return on_append_request(m); },
-      [this](const core::snapshot_request& m) { return on_snapshot_request(m); },
-      [this](const core::transfer_request& m) { return on_transfer_request(m); },
-      [this](const propose& m) { return forward(m); },
-      [this](const read& m) { return on_read(m); },
-      [this](const admin_request& m) { return on_admin(m); },
-      [this](const initialize& m) { return on_initialize(m); },
-      [this](const status_request& m) { return on_status_request(m); },
-      // Other nodes know only the server.
-      [this](const hash_log& m) -> caf::result<log_hash> {
-        return self_->delegate(options_.machine, m);
-      },
+      for_own_group(&server::on_vote_request),
+      for_own_group(&server::on_append_request),
+      for_own_group(&server::on_snapshot_request),
+      for_own_group(&server::on_transfer_request),
+      for_own_group(&server::forward<propose>),
+      for_own_group(&server::on_read),
+      for_own_group(&server::on_admin),
+      for_own_group(&server::on_initialize),
+      for_own_group(&server::on_status_request),
+      for_own_group(&server::on_hash_log),
+      for_own_group(&server::on_fetch_request),
+      for_own_group(&server::on_backup_request),
       [this](const read_entries& m) -> caf::result<entry_slice> {
         return self_->delegate(options_.machine, m);
       },
-      [this](const fetch_request& m) { return on_fetch_request(m); },
-      [this](const backup_request& m) { return on_backup_request(m); },
+      [this](const wake_up& m) { wake_group(m); },
       [this](const configure& m) { return on_configure(m); },
       [this](const adopt& m) { return on_adopt(m); },
       [this](const handing_over& m) { leader_.transfer_to(m.to); },

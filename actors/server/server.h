@@ -6,7 +6,8 @@
 // actor while the node leads. The log store refuses whichever of the two is out of date.
 //
 // Votes and elections are in elections.cc, requests of a leader in following.cc and snapshots.cc,
-// clients and operators in requests.cc. A task that needs a state of its own has its own object.
+// clients and operators in requests.cc, sleep in sleep.cc. A task that needs a state of its own has
+// its own object.
 #pragma once
 
 #include <functional>
@@ -84,6 +85,8 @@ class server {
   core::membership located_members() const { return whereabouts_.relocated(roster_.members()); }
   caf::result<peer_handles> on_adopt(const adopt& m);
   void prefer();
+  template <class Request, class Reply>
+  auto for_own_group(caf::result<Reply> (server::*handler)(const Request&));
   void on_tick(const tick& t);
 
   // -- votes and elections (elections.cc) --
@@ -132,6 +135,15 @@ class server {
   caf::result<admin_reply> on_purge_now(const admin_request& m, const purge_now& p);
   caf::result<admin_reply> on_rebuild(const admin_request& m, node_id who);
 
+  // -- sleep, on a host of groups (sleep.cc) --
+  bool may_sleep(const core::append_request& m) const;
+  void fall_asleep(leader_id under);
+  bool waits_for_host();
+  void wake();
+  void wake_leader();
+  void wake_group(const wake_up& m = {});
+  void tell_host(leader_id under);
+
   // -- clients and operators (requests.cc) --
   template <class Message>
   caf::result<outcome> forward(const Message& m);
@@ -145,6 +157,7 @@ class server {
   caf::result<outcome> on_read(const read& m);
   caf::result<outcome> read_here(const read& m);
   query query_of(const read& m);
+  caf::result<log_hash> on_hash_log(const hash_log& m);
   caf::result<fetch_reply> on_fetch_request(const fetch_request& m);
   caf::result<done> on_initialize(const initialize& m);
   done on_configure(const configure& m);

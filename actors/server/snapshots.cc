@@ -24,6 +24,7 @@ admin_reply refusal(std::string why) { return {raft_errc::not_allowed, {}, {}, s
 // -- from a leader --------------------------------------------------------------------------------
 
 caf::result<core::snapshot_reply> server::on_snapshot_request(const core::snapshot_request& m) {
+  wake();
   auto promise = self_->make_response_promise<core::snapshot_reply>();
   judge_snapshot(m, promise);
   return promise;
@@ -106,6 +107,7 @@ void server::begin_behind(const storage::snapshot_meta& meta, std::function<void
 // -- from another member, because the machine has no state ----------------------------------------
 
 void server::on_machine_state(const machine_state& m) {
+  wake();
   if (m.missing) know_others();
   state_repairer_.on_machine_state(m);
   if (leader_) self_->send(leader_.actor(), m);
@@ -140,9 +142,8 @@ std::vector<log_index> server::needed_by_followers() const {
 }
 
 void server::on_snapshot_kept(const snapshot_kept& m) {
-  purge(
-      core::purge_point(node().now->compaction(), m.last, m.before, m.since, needed_by_followers()),
-      [](const caf::error&) {});
+  purge(core::purge_point(node().compaction(), m.last, m.before, m.since, needed_by_followers()),
+        [](const caf::error&) {});
 }
 
 // While this node leads, its voter's view of the log is out of date in any case.

@@ -3,18 +3,13 @@
 #include <algorithm>
 
 namespace troupe {
-namespace {
 
-// For batches without claims that wait behind a gap.
-constexpr byte_count batch_bound = MiB(32);
-
-}  // namespace
-
-void apply_queue::add(const batch_ptr& b, std::vector<claim> claims, log_index applied) {
+void apply_queue::add(const batch_ptr& b, std::vector<claim> claims, log_index applied,
+                      byte_count bound) {
   // A leader that is being deposed may still commit a batch that this node, following the next
   // leader, has applied already. The results are gone, so the claims are dropped.
   if (b->last_index() <= applied) return;
-  if (claims.empty() && bytes_ > batch_bound && b->first_index() > applied.next()) return;
+  if (claims.empty() && bytes_ > bound && b->first_index() > applied.next()) return;
   auto [at, added] = waiting_.try_emplace(b->first_index(), item{b, {}});
   if (added) bytes_ += b->size().value;
   if (!claims.empty()) at->second.claims = std::move(claims);

@@ -18,8 +18,12 @@ class apply_queue {
     std::vector<claim> claims;
   };
 
+  // For batches without claims that wait behind a gap.
+  static constexpr byte_count usual_bound = MiB(32);
+
   // The machine has applied all entries up to `applied`.
-  void add(const batch_ptr& b, std::vector<claim> claims, log_index applied);
+  void add(const batch_ptr& b, std::vector<claim> claims, log_index applied,
+           byte_count bound = usual_bound);
   // The next batch after `applied`, if it is here and committed.
   std::optional<item> take_next(log_index applied, log_index committed);
   // Whether the batch that begins at `index` is here.

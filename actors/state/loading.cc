@@ -1,4 +1,5 @@
 // How the state machine loads a snapshot, and halts without a state that it can use.
+#include "actors/messages/placement.h"
 #include "actors/messages/tell.h"
 #include "actors/state/state_machine.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -93,8 +94,7 @@ void state_machine::load(const opened_snapshot& o) {
   const snapshot_loader::options how{options_.hosted, o.from, stop_loading_, options_.node,
                                      own_thread};
   const auto loader =
-      own_thread ? self_->spawn<caf::linked + caf::detached>(as_actor<snapshot_loader>, how)
-                 : self_->spawn<caf::linked>(as_actor<snapshot_loader>, how);
+      spawn_at<snapshot_loader, caf::linked>(*self_, options_.node->for_program(own_thread), how);
   self_->request(loader, caf::infinite, load_machine{})
       .then([this, from = o.from](const loaded_machine& r) { on_loaded(r, *from); },
             [this](const caf::error& e) { self_->quit(e); });

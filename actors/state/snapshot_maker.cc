@@ -58,7 +58,7 @@ void snapshot_maker::make_if_due() {
 
 void snapshot_maker::begin_if_due() {
   const bool due =
-      (wanted_ && now_.last.last) || core::snapshot_is_due(node_->now->compaction(), since_);
+      (wanted_ && now_.last.last) || core::snapshot_is_due(node_->compaction(), since_);
   const bool may = node_->sink && !build_ && ready_();
   if (due && may && self_->clock().now() >= not_before_) begin();
 }

@@ -18,7 +18,11 @@ constexpr duration free_pause = std::chrono::milliseconds(20), read_pause = std:
 }  // namespace
 
 snapshot_sink::snapshot_sink(handle::pointer self, options o)
-    : self_(self), store_(std::move(o.store)), board_(std::move(o.board)), scrub_(o.scrub) {
+    : self_(self),
+      store_(std::move(o.store)),
+      board_(std::move(o.board)),
+      scrub_(o.scrub),
+      host_(std::move(o.host)) {
   scrub_later();
   board_->post([&](metrics& m) { m.snapshot = newest(); });
 }
@@ -210,7 +214,7 @@ void snapshot_sink::on_watch(const watch_snapshots& m) {
 void snapshot_sink::scrub_later() {
   if (!scrub_) return;
   const auto pause = core::time_for(storage::snapshot_writer::block_size, scrub_);
-  scrub_again_.set(self_, self_->clock().now() + pause);
+  scrub_again_.set(self_, self_->clock().now() + scrub_pause(pause, host_));
 }
 
 // Verifies the next block, or the first one again.

@@ -17,6 +17,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/board/host_context.h"
 #include "actors/board/observed.h"
 #include "actors/board/progress_log.h"
 #include "actors/messages/alarm.h"
@@ -35,6 +36,7 @@ class snapshot_sink {
     std::shared_ptr<storage::snapshot_store> store;
     std::shared_ptr<observed> board;
     byte_count scrub;  // bytes that are verified each second; 0: none
+    std::shared_ptr<host_context> host = nullptr;
   };
 
   snapshot_sink(handle::pointer self, options o);
@@ -91,6 +93,7 @@ class snapshot_sink {
   alarm copy_is_over_;
 
   const byte_count scrub_;
+  const std::shared_ptr<host_context> host_;
   alarm scrub_again_;
   std::unique_ptr<storage::snapshot_reader> verified_;  // read as far as it is verified
   std::string unreadable_;                              // why, as reported last

@@ -63,7 +63,7 @@ void state_machine::on_apply(apply& m) {
   committed_ = std::max(committed_, m.upto);
   for (size_t i = 0; i < m.batches.size(); ++i)
     waiting_.add(m.batches[i], m.claims.empty() ? std::vector<claim>{} : std::move(m.claims[i]),
-                 applied_);
+                 applied_, options_.node->queue_share(apply_queue::usual_bound));
   advance();
   if (!m.report) return;
   listener_ = self_->current_sender();
@@ -213,7 +213,9 @@ bool state_machine::apply_run(log_index first, frames_view commands, frames& res
 void state_machine::read_gap() {
   if (reading_ || waiting_.has(applied_.next())) return;
   reading_ = true;
-  self_->request(options_.node->store, caf::infinite, read_log{applied_.next(), gap_slice})
+  self_
+      ->request(options_.node->store, caf::infinite,
+                read_log{applied_.next(), options_.node->queue_share(gap_slice)})
       .then(
           // Entries beyond `known` may have been overwritten since they were read.
           [this, known = committed_](const log_slice& slice) {

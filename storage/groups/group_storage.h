@@ -84,7 +84,7 @@ struct group_storage_options {
   // A random number for a new journal.
   uint64_t salt = 0;
   // The size of a new journal: at least 16 pages and 8 KiB. An existing one keeps its own.
-  byte_count journal = MiB(128);
+  byte_count journal = MiB(64);
   byte_count segment = MiB(1);
   // What the disk may corrupt at once, for a new journal; at least 64. Smaller only in tests.
   uint64_t page = 4096;

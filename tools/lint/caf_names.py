@@ -13,7 +13,8 @@ _EXEMPT = ('actors/compat/', 'testing/host/', 'testing/released/')
 _NAME = re.compile(r'\bcaf(?:::\w+)+|\b(?:TROUPE_)?CAF_[A-Z0-9_]+')
 _HEADER = re.compile(r'^#include ["<](caf/[^">]+)', re.MULTILINE)
 _MEMBER = re.compile(
-    r'(?:\.|->)(?:render|add_message_type|add_error_category|message_types|num_workers|groups)\b'
+    r'(?:\.|->)(?:render|add_message_type|add_error_category|message_types|num_workers)\b'
+    r'|(?<=system)(?:_|\(\))?\.groups\b'
     r'|\bself_?->state\b|_atom::value\b|\bstateful_base\b|\bis_caf_1\b'
     r'|\bInspector::(?:result_type|reads_state|writes_state)\b|\bmove_content_to_message\b')
 _SETTING = re.compile(

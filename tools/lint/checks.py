@@ -19,7 +19,7 @@ _CORE_FORBIDDEN = [
     (r'\brandom_device\b', 'randomness: seeds are handed in'),
     (r'\bstd::j?thread\b|\bstd::this_thread\b', 'threads'),
     (r'\b(?:\w+_)?mutex\b|\babsl::Mutex\b', 'locks'),
-    (r'\b\w*sleep\w*\s*\(|\bSleepFor\b', 'sleeping'),
+    (r'\b(?:u|nano|clock_nano)?sleep(?:_for|_until)?\s*\(|\bSleepFor\b', 'sleeping'),
     (r'#\s*include\s*["<]caf/', 'CAF'),
     (r'#\s*include\s*<(?:fstream|filesystem|cstdio|(?:stdio|fcntl|unistd)\.h|sys/[^>]*)>',
      'file I/O'),

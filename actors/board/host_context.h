@@ -1,0 +1,85 @@
+// What the replicas of one host (actors/group_host.h) share. Thread safe.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "actors/messages/as_actor.h"
+#include "actors/messages/interfaces.h"
+#include "actors/node_config.h"
+
+namespace troupe {
+
+// When the other hosts last answered a pulse.
+class pulse_table {
+ public:
+  explicit pulse_table(const core::timing& timing) : timeout_(2 * timing.lease()) {}
+
+  duration timeout() const { return timeout_; }
+  void note(node_id host, instant at) {
+    const std::lock_guard lock(mutex_);
+    heard_[host] = at;
+  }
+  // instant::min(): never.
+  instant last(node_id host) const {
+    const std::lock_guard lock(mutex_);
+    const auto it = heard_.find(host);
+    return it == heard_.end() ? instant::min() : it->second;
+  }
+  bool is_up(node_id host, instant now) const { return now < last(host) + timeout_; }
+  // Whether `self` and the hosts that are up are such a quorum.
+  bool has_quorum(const core::membership& members, core::quorum_kind kind, node_id self,
+                  instant now) const {
+    return members.satisfied(kind, [&](node_id id) { return id == self || is_up(id, now); });
+  }
+
+ private:
+  const duration timeout_;
+  mutable std::mutex mutex_;
+  std::map<node_id, instant> heard_;
+};
+
+struct host_context {
+  host_context(const core::timing& timing, const host_budgets& given)
+      : budgets(given), pulses(timing) {}
+
+  // What one replica may keep in each of its queues.
+  byte_count memory_share() const { return share(budgets.memory, awake, KiB(256)); }
+  // So many groups are awake that they keep disk and network busy, and each should send less often.
+  bool is_busy() const { return awake > 4; }
+  byte_count log_share() const { return share(budgets.log_space, replicas, MiB(1)); }
+
+  const host_budgets budgets;
+  pulse_table pulses;
+  std::atomic<size_t> replicas = 0, awake = 0;
+  std::atomic<bool> stopping = false;  // it wants no further leaderships
+
+  // These are set before the first replica starts. A system without threads has no pools.
+  std::shared_ptr<compat::thread_pool> disk_threads, program_threads, deadline_thread;
+  journal_actor journal;  // null: each log syncs by itself
+  coordinator_actor coordinator;
+
+ private:
+  static byte_count share(byte_count of, size_t among, byte_count least) {
+    return std::max(least, byte_count(of.value / std::max<size_t>(among, 1)));
+  }
+};
+
+// What makes a node a replica on a host; all empty for a plain node.
+struct replica_context {
+  std::shared_ptr<host_context> host = nullptr;
+  std::string name = {};
+  group_id group = {};
+  uint64_t identity = 0;  // differs between groups that had the same name
+};
+
+// The replicas of a host share one rate of scrubbing.
+inline duration scrub_pause(duration alone, const std::shared_ptr<host_context>& host) {
+  return host ? alone * std::max<int64_t>(static_cast<int64_t>(host->replicas), 1) : alone;
+}
+
+}  // namespace troupe

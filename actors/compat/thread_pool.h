@@ -1,0 +1,91 @@
+// Threads for actors that may block, where there are too many of them to detach each.
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+#include "actors/compat/mail.h"
+#include "caf/resumable.hpp"
+
+#if TROUPE_CAF_1
+#include "caf/scheduler.hpp"
+#else
+#include "caf/execution_unit.hpp"
+#endif
+
+namespace troupe::compat {
+
+// Thread safe. Threads start when there is work, and end when the pool's last actor has exited.
+class thread_pool final : public context, public std::enable_shared_from_this<thread_pool> {
+ public:
+  // Each thread holds one result of this function, so that the system can wait for it.
+  using token_source = std::function<std::shared_ptr<void>()>;
+
+  thread_pool(caf::actor_system& system, size_t threads, token_source token);
+
+  // Call it from time to time. If no thread has become free for waiting actors since the last call,
+  // it adds threads, so that actors that hang stop no others. These end when they are idle.
+  void relieve();
+
+  void add_actor();
+  void remove_actor();
+
+#if TROUPE_CAF_1
+  void schedule(caf::resumable* job) override { push(job); }
+  void delay(caf::resumable* job) override { push(job); }
+  void start() override {}
+  void stop() override {}
+#else
+  void exec_later(caf::resumable* job) override { push(job); }
+#endif
+
+ private:
+  static constexpr size_t max_threads = 256;
+
+  void push(caf::resumable* job);
+  void add_thread();
+  void work();
+  caf::resumable* next_job(std::unique_lock<std::mutex>& lock);
+
+  caf::actor_system& home_;
+  const size_t size_;
+  const token_source token_;
+  std::mutex mutex_;
+  std::condition_variable work_;
+  std::deque<caf::resumable*> jobs_;  // each actor at most once, with a reference
+  size_t actors_ = 0, threads_ = 0, idle_ = 0;
+  bool stuck_ = false;  // jobs waited at the last relieve(), and none was taken since
+};
+
+// An actor that runs only in its pool.
+template <class Base>
+class pooled : public Base {
+ public:
+  pooled(caf::actor_config& config, std::shared_ptr<thread_pool> pool)
+      : Base(config), pool_(std::move(pool)) {}
+
+#if TROUPE_CAF_1
+  bool enqueue(caf::mailbox_element_ptr mail, context* /*where*/) override {
+    return Base::enqueue(std::move(mail), pool_.get());
+  }
+#else
+  using Base::enqueue;
+  void enqueue(caf::mailbox_element_ptr mail, context* /*where*/) override {
+    Base::enqueue(std::move(mail), pool_.get());
+  }
+#endif
+  void launch(context* /*where*/, bool lazy, bool hide) override {
+    pool_->add_actor();
+    this->attach_functor([pool = pool_] { pool->remove_actor(); });
+    Base::launch(pool_.get(), lazy, hide);
+  }
+
+ private:
+  const std::shared_ptr<thread_pool> pool_;
+};
+
+}  // namespace troupe::compat

@@ -1,0 +1,288 @@
+#include "actors/group_host.h"
+
+#include <algorithm>
+#include <random>
+#include <thread>
+
+#include "absl/strings/str_cat.h"
+#include "actors/compat/system.h"
+#include "actors/groups/coordinator.h"
+#include "actors/groups/group_admin.h"
+#include "actors/groups/journal_writer.h"
+#include "actors/groups/registry.h"
+#include "actors/groups/routing.h"
+#include "actors/messages/placement.h"
+#include "actors/network/listener.h"
+#include "caf/scoped_actor.hpp"
+#include "storage/try.h"
+
+namespace troupe {
+
+// It holds neither context nor storage, which end with the host's actors.
+struct group_host::shared {
+  ~shared() { stop(); }
+
+  void stop() const {
+    caf::anon_send_exit(caf::actor_cast<caf::actor>(root), caf::exit_reason::user_shutdown);
+  }
+  admin_reply call(node_id host, const std::string& address, admin_request request,
+                   std::vector<host_links::link_ptr>& held) const;
+  absl::Status administer(duration timeout,
+                          const std::function<absl::Status(group_admin&)>& change) const;
+
+  caf::actor_system* system = nullptr;
+  node_id id;
+  node_config config;
+  host_addresses cluster;
+  server_actor router;
+  std::shared_ptr<host_links> links;
+  std::shared_ptr<replica_set> replicas;
+  std::weak_ptr<host_context> context;
+  std::weak_ptr<storage::group_storage> storage;
+  caf::actor_addr root;
+  troupe::exits exits;
+};
+
+// -- the start ------------------------------------------------------------------------------------
+
+namespace {
+
+const node_config& config_of(const group_host_options& o) { return o; }
+
+absl::Status check_host(const group_host_options& o) {
+  const auto bad = [](const char* why) { return absl::InvalidArgumentError(why); };
+  if (!o.id) return bad("id: must be at least 1");
+  if (o.address.empty()) return bad("address: is missing");
+  if (!o.storage) return bad("storage: is missing");
+  if (!o.resolve) return bad("resolve: is missing");
+  if (o.disk_threads == 0 || o.disk_threads > 256)
+    return bad("disk_threads: must be from 1 to 256");
+  if (!o.skip_entries.empty()) return bad("skip_entries: is for a single node");
+  for (const auto& kind : o.kinds)
+    if (!kind.make_machine || std::ranges::count(o.kinds, kind.name, &group_kind::name) != 1)
+      return bad("kinds: each needs a name of its own, and make_machine");
+  return check(config_of(o));
+}
+
+std::shared_ptr<compat::thread_pool> pool_of(caf::actor_system& system, size_t threads) {
+  if (!compat::has_threads(system)) return nullptr;
+  return std::make_shared<compat::thread_pool>(system, threads,
+                                               [&system] { return lifetime::hold(system); });
+}
+
+std::shared_ptr<host_context> context_for(caf::actor_system& system, const group_host_options& o) {
+  auto host = std::make_shared<host_context>(o.timing, o.budgets);
+  host->disk_threads = pool_of(system, o.disk_threads);
+  host->program_threads = pool_of(system, std::clamp(std::thread::hardware_concurrency(), 2u, 64u));
+  host->deadline_thread = pool_of(system, 1);
+  return host;
+}
+
+node_options common_options(const group_host_options& o, std::shared_ptr<host_context> host) {
+  node_options common{config_of(o)};
+  common.id = o.id;
+  common.seed = o.seed;
+  common.clock = o.clock;
+  common.storage_blocks = host->disk_threads != nullptr;
+  common.replica.host = std::move(host);
+  return common;
+}
+
+}  // namespace
+
+absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_host_options o) {
+  TROUPE_TRY(check_host(o));
+  if (std::random_device rng; o.seed == 0) o.seed = uint64_t{rng()} << 32 | rng();
+  const auto host = context_for(system, o);
+  auto p = std::make_shared<group_host::shared>();
+  p->system = &system, p->id = o.id, p->config = config_of(o), p->cluster = o.cluster;
+  p->context = host, p->storage = o.storage;
+  p->router = router::make(system);
+  p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
+  const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
+  const auto journal =
+      spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)}, {o.storage, checkpoints});
+  if (o.storage->defers_syncs()) host->journal = journal;
+  const pulses::options own{o.id, o.address, std::mt19937_64(~o.seed)() | 1, p->links};
+  host->coordinator = spawn_at<coordinator>(
+      system, {}, {own, host, o.storage, journal, p->config, o.balance_leaders});
+  p->replicas = std::make_shared<replica_set>(
+      system,
+      replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router});
+  const auto loaded = p->replicas->load();
+  const auto root = caf::actor_cast<caf::actor>(
+      spawn_at<registry>(system, {.pool = host->disk_threads},
+                         {o.id, p->replicas, p->links, host->coordinator, journal}));
+  router::of(p->router).open(caf::actor_cast<caf::strong_actor_ptr>(host->coordinator),
+                             caf::actor_cast<caf::strong_actor_ptr>(root));
+  lifetime::stop_at_exit(root);
+  p->root = root.address();
+  p->exits =
+      exits({root, caf::actor_cast<caf::actor>(host->coordinator),
+             caf::actor_cast<caf::actor>(journal), caf::actor_cast<caf::actor>(checkpoints)});
+  TROUPE_TRY(loaded);
+  return group_host(std::move(p));
+}
+
+absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
+                                            const member_options& options,
+                                            std::vector<group_kind> kinds) {
+  TROUPE_TRY(check_prepared(system));
+  if (!options.join.empty())
+    return absl::InvalidArgumentError("join: a new host gets cluster and address instead");
+  TROUPE_TRY_LET(auto place, place_of(options));
+  group_host_options o{options.node};
+  o.id = node_id(options.id), o.address = place.address, o.cluster = std::move(place.cluster);
+  if (o.cluster.empty()) o.cluster[o.id] = o.address;
+  o.kinds = std::move(kinds);
+  o.budgets = options.budgets;
+  TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
+  TROUPE_TRY_LET(o.storage, storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
+  o.resolve = remote_resolver(system, o.timing, o.id, how);
+  TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
+  const auto port = publish(host, place.listen, how);
+  if (port.ok()) return host;
+  host.shutdown(std::chrono::seconds(10));
+  return port.status();
+}
+
+absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at, const security& how) {
+  network_identity here{host.id(), host.server(), how};
+  here.address_of = [links = host.p_->links](node_id id) { return links->addresses()[id]; };
+  here.timeout = connection_timeout(host.config().timing);
+  here.has_groups = true;
+  if (how.tls) tls_settings::keep_fresh(how.tls);
+  return listen(host.system(), at, std::make_shared<network_identity>(std::move(here)));
+}
+
+// -- what is known --------------------------------------------------------------------------------
+
+std::vector<std::string> group_host::group_names() const {
+  std::vector<std::string> names;
+  for (const auto& r : p_->replicas->all()) names.push_back(r.record.name());
+  return names;
+}
+
+absl::StatusOr<raft> group_host::find(const std::string& group) const {
+  return p_->replicas->find(group).value_or(replica_set::replica()).node;
+}
+
+std::optional<std::string> group_host::kind_of(const std::string& group) const {
+  const auto own = p_->replicas->find(group);
+  if (!own || own->record.state() == proto::Group::REMOVED) return std::nullopt;
+  return own->record.kind();
+}
+
+node_id group_host::id() const { return p_->id; }
+const node_config& group_host::config() const { return p_->config; }
+caf::actor_system& group_host::system() const { return *p_->system; }
+host_addresses group_host::hosts() const { return p_->links->addresses(); }
+const server_actor& group_host::server() const { return p_->router; }
+
+bool group_host::reaches(node_id other) const {
+  const auto host = p_->context.lock();
+  return host && (other == id() || host->pulses.is_up(other, system().clock().now()));
+}
+
+storage::group_storage::usage group_host::disk() const {
+  const auto storage = p_->storage.lock();
+  return storage ? storage->used() : storage::group_storage::usage();
+}
+
+std::function<std::vector<peer_actor>()> group_host::servers_of(const std::string& group) const {
+  return [links = p_->links, own = p_->router, id = id_of_group(group)] {
+    std::vector servers{addressed_to(id, own)};
+    for (const auto& link : links->all()) servers.push_back(addressed_to(id, link->actor, link));
+    return servers;
+  };
+}
+
+// -- groups ---------------------------------------------------------------------------------------
+
+// A new link needs a moment to connect, so it is held for the next attempt.
+admin_reply group_host::shared::call(node_id host, const std::string& address,
+                                     admin_request request,
+                                     std::vector<host_links::link_ptr>& held) const {
+  const auto link = links->to(host, address);
+  if (!link) return {raft_errc::not_leader, {}, {}, ""};
+  if (std::ranges::find(held, link) == held.end()) held.push_back(link);
+  admin_reply reply{raft_errc::outcome_unknown, {}, {}, "no answer in time"};
+  const caf::scoped_actor self(*system);
+  const auto timeout = request.patience + config.timing.election_timeout_max;
+  self->request(link->actor, timeout, std::move(request))
+      .receive([&](admin_reply& got) { reply = std::move(got); }, [](const caf::error&) {});
+  return reply;
+}
+
+absl::Status group_host::shared::administer(
+    duration timeout, const std::function<absl::Status(group_admin&)>& change) const {
+  if (exits.await(duration())) return absl::FailedPreconditionError("this host has stopped");
+  std::vector<host_links::link_ptr> held;
+  group_admin admin(
+      [&](node_id host, const std::string& address, admin_request request) {
+        return call(host, address, std::move(request), held);
+      },
+      links->addresses(), timeout);
+  return change(admin);
+}
+
+absl::Status group_host::create(const std::string& group, const std::string& kind,
+                                host_addresses on, duration timeout) const {
+  // At a restart, other hosts may be down.
+  if (const auto own = p_->replicas->find(group); own && own->record.kind() == kind) {
+    const bool runs = own->node.ok() && !own->node->board()->ended();
+    const auto has_members = [](const metrics& m) { return m.life != node_life::starting; };
+    if (runs) own->node->wait(has_members, timeout).wait();
+    if (own->record.state() == proto::Group::MOVED || (runs && own->node->is_initialized()))
+      return absl::OkStatus();
+  }
+  return p_->administer(timeout, [&](group_admin& admin) {
+    return admin.create(group, kind, on.empty() ? p_->cluster : on);
+  });
+}
+
+absl::Status group_host::remove(const std::string& group, duration timeout) const {
+  return p_->administer(timeout, [&](group_admin& admin) { return admin.remove(group); });
+}
+
+absl::Status group_host::move_replica(const std::string& group, node_id from, node_id to,
+                                      duration timeout) const {
+  return p_->administer(timeout,
+                        [&](group_admin& admin) { return admin.move(group, from, to, ""); });
+}
+
+absl::Status group_host::add_replica(const std::string& group, node_id on, duration timeout) const {
+  return move_replica(group, {}, on, timeout);
+}
+
+absl::Status group_host::remove_replica(const std::string& group, node_id from,
+                                        duration timeout) const {
+  return move_replica(group, from, {}, timeout);
+}
+
+// -- the end --------------------------------------------------------------------------------------
+
+void group_host::stop() { p_->stop(); }
+
+bool group_host::shutdown(duration patience) {
+  const auto until = std::chrono::steady_clock::now() + bounded(patience);
+  const auto left = [&] { return until - std::chrono::steady_clock::now(); };
+  if (const auto host = p_->context.lock()) host->stopping = true;
+  auto replicas = p_->replicas->all();
+  std::erase_if(replicas, [](const auto& r) { return !r.node.ok(); });
+  std::vector<std::future<admin_reply>> transfers;
+  const auto longest = 2 * config().timing.election_timeout_max;
+  for (auto& r : replicas) {
+    if (!r.node->is_leader() || left() < bounded(patience) / 2) continue;
+    transfers.push_back(r.node->order(transfer{}, longest, longest));
+    if (transfers.size() > wake_queue::max_waking)
+      transfers[transfers.size() - 1 - wake_queue::max_waking].wait_for(left() / 2);
+  }
+  for (const auto& answer : transfers) answer.wait_for(left() / 2);
+  stop();
+  for (auto& r : replicas) r.node->stop();
+  const auto has_exited = [&](auto& r) { return r.node->shutdown(left()); };
+  return std::ranges::all_of(replicas, has_exited) && p_->exits.await(left());
+}
+
+}  // namespace troupe

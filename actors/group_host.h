@@ -1,0 +1,116 @@
+// Many Raft groups in one process. tools/docs/groups.md is the manual.
+//
+// A host has one port, one link to each other host, one journal, and a few threads. Each of its
+// replicas is a node with its own actors and its own `raft` handle, and has the host's id.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "actors/groups/group_kind.h"
+#include "actors/groups/host_links.h"
+#include "actors/member.h"
+#include "storage/groups/group_storage.h"
+
+namespace troupe {
+
+// The node_config is that of each replica. Its rate of scrubbing is shared among them.
+struct group_host_options : node_config {
+  node_id id{1};
+  std::string address;  // where other hosts reach this one
+  // The hosts on which groups are created by default, and looked for. It need not have this one.
+  host_addresses cluster;
+  std::vector<group_kind> kinds;
+  std::shared_ptr<storage::group_storage> storage;
+  resolver resolve;
+  host_budgets budgets = {};
+  size_t disk_threads = 4;
+  bool balance_leaders = true;      // it transfers leaderships to hosts that have fewer
+  uint64_t seed = 0;                // 0: a random one
+  std::optional<wall_clock> clock;  // none: the system's
+};
+
+// Cheap to copy, and thread safe. The host runs until shutdown() or stop() is called, its journal
+// fails, or the last handle or the actor system is destroyed.
+class group_host {
+ public:
+  struct shared;
+  explicit group_host(std::shared_ptr<shared> p) : p_(std::move(p)) {}
+
+  // -- the replicas on this host ------------------------------------------------------------------
+
+  // Sorted.
+  std::vector<std::string> group_names() const;
+  // kNotFound, or the reason why it could not start. The handle does not keep the replica running.
+  absl::StatusOr<raft> find(const std::string& group) const;
+  std::optional<std::string> kind_of(const std::string& group) const;
+
+  // -- groups -------------------------------------------------------------------------------------
+  //
+  // These calls block, so an actor must not make them. Any host takes them for any group. They are
+  // idempotent: after kUnavailable, the same call finishes what this one began.
+
+  // Starts a replica on each host of `on`, by default those of `cluster`. For a new group, all
+  // of hosts() must answer too, since any may have one of this name. A group that exists keeps its
+  // members, and those of its first replicas that have failed start again.
+  absl::Status create(const std::string& group, const std::string& kind, host_addresses on = {},
+                      duration timeout = default_request_timeout) const;
+  // Deletes all replicas and their data. The name can then be used for a new group.
+  absl::Status remove(const std::string& group, duration timeout = default_request_timeout) const;
+  // While the group serves, `to` gets a replica, which catches up and takes the place of the voter
+  // on `from`. `to` must be one of hosts().
+  absl::Status move_replica(const std::string& group, node_id from, node_id to,
+                            duration timeout = default_request_timeout) const;
+  absl::Status add_replica(const std::string& group, node_id on,
+                           duration timeout = default_request_timeout) const;
+  absl::Status remove_replica(const std::string& group, node_id from,
+                              duration timeout = default_request_timeout) const;
+
+  // -- the host -----------------------------------------------------------------------------------
+
+  node_id id() const;
+  const node_config& config() const;
+  caf::actor_system& system() const;
+  // This one, those of `cluster`, those that share a group with it, and those that know it.
+  host_addresses hosts() const;
+  // Whether that host has answered lately.
+  bool reaches(node_id other) const;
+  storage::group_storage::usage disk() const;
+  // What other hosts must reach. Publish it as the server of a plain node is published. It exits
+  // with the host.
+  const server_actor& server() const;
+  // For a client of the group: its replica on each of hosts(), this host's first. One without a
+  // replica answers `not_leader`. The function does not keep the host running.
+  std::function<std::vector<peer_actor>()> servers_of(const std::string& group) const;
+
+  // Hands over its leaderships and stops. True when its files are closed; false after `patience`.
+  // It blocks, like raft::shutdown.
+  bool shutdown(duration patience = duration::max());
+  // Without a handover, and without waiting.
+  void stop();
+
+ private:
+  friend absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at,
+                                          const security& how);
+
+  std::shared_ptr<shared> p_;
+};
+
+// Starts the replicas that the storage has. One that cannot start does not stop the others.
+absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_host_options options);
+
+// The usual host in one call: durable, and over TCP. `options.cluster` need not have this host if
+// `options.address` is set: that is how a host is added, and `join` is not used.
+absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
+                                            const member_options& options,
+                                            std::vector<group_kind> kinds);
+
+// Lets other hosts reach this one over TCP. Returns the port that was bound.
+absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at,
+                                 const security& how = {});
+
+}  // namespace troupe

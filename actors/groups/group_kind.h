@@ -1,0 +1,22 @@
+// Which state machine a group has. A host stores the name with each group, and starts the group
+// again by it. All hosts that may get a replica need the kind under the same name.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/machine.h"
+#include "actors/raft.h"
+
+namespace troupe {
+
+struct group_kind {
+  std::string name;
+  // Null, or an exception from either function, fails only this replica.
+  std::function<std::shared_ptr<machine>(const std::string& group)> make_machine;
+  // Called after each start of a replica, on a thread of the host. It must not wait for the host.
+  std::function<void(const std::string& group, const raft& replica)> on_start = {};
+};
+
+}  // namespace troupe

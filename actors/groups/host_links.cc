@@ -1,0 +1,61 @@
+#include "actors/groups/host_links.h"
+
+#include "actors/groups/routing.h"
+#include "caf/send.hpp"
+
+namespace troupe {
+
+// As in peer_table::leave.
+host_links::link::~link() { caf::anon_send_exit(actor, caf::exit_reason::normal); }
+
+host_links::host_links(node_id id, std::string address, server_actor own, resolver resolve,
+                       host_addresses cluster)
+    : id_(id),
+      address_(std::move(address)),
+      own_(std::move(own)),
+      cluster_(std::move(cluster)),
+      resolve_(std::move(resolve)) {}
+
+host_links::link_ptr host_links::to(node_id id, const std::string& address) {
+  const std::lock_guard lock(mutex_);
+  if (!resolve_) return nullptr;
+  auto& known = links_[{id, address}];
+  if (auto found = known.lock()) return found;
+  auto actor = id == id_ ? peer_actor(own_) : resolve_(own_, id, address);
+  if (!actor) return nullptr;
+  auto made = std::make_shared<link>(id, address, std::move(actor));
+  known = made;
+  if (cluster_.contains(id) && cluster_.at(id) == address) of_cluster_[id] = made;
+  return made;
+}
+
+peer_actor host_links::to(node_id id, const std::string& address, group_id group) {
+  const auto shared = to(id, address);
+  return shared ? addressed_to(group, shared->actor, shared) : peer_actor();
+}
+
+std::vector<host_links::link_ptr> host_links::all() {
+  for (const auto& [id, address] : cluster_) to(id, address);
+  std::vector<link_ptr> open;
+  const std::lock_guard lock(mutex_);
+  std::erase_if(links_, [](const auto& entry) { return entry.second.expired(); });
+  for (const auto& [key, known] : links_)
+    if (auto found = known.lock(); found && found->id != id_) open.push_back(std::move(found));
+  return open;
+}
+
+host_addresses host_links::addresses() {
+  auto known = cluster_;
+  for (const auto& other : all()) known.emplace(other->id, other->address);
+  known[id_] = address_;
+  return known;
+}
+
+void host_links::close() {
+  const std::lock_guard lock(mutex_);
+  resolve_ = nullptr;
+  links_.clear();
+  of_cluster_.clear();
+}
+
+}  // namespace troupe

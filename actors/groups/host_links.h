@@ -1,0 +1,60 @@
+// The links of a host to other hosts: one to each, for all groups. Thread safe.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/server/peer_table.h"
+
+namespace troupe {
+
+using host_addresses = std::map<node_id, std::string>;
+
+class host_links {
+ public:
+  // It is closed when nobody holds it any more.
+  struct link {
+    link(node_id host, std::string at, peer_actor to)
+        : id(host), address(std::move(at)), actor(std::move(to)) {}
+    ~link();
+    link(const link&) = delete;
+    link& operator=(const link&) = delete;
+
+    const node_id id;
+    const std::string address;
+    const peer_actor actor;
+  };
+  using link_ptr = std::shared_ptr<link>;
+
+  // `own`: the router of this host. `cluster`: the hosts that are known without any group.
+  host_links(node_id id, std::string address, server_actor own, resolver resolve,
+             host_addresses cluster);
+
+  // Null if the resolver does not know the host yet.
+  link_ptr to(node_id id, const std::string& address);
+  // The same for the requests of one group.
+  peer_actor to(node_id id, const std::string& address, group_id group);
+  // To all other hosts that are known.
+  std::vector<link_ptr> all();
+  // Their addresses, and this host's.
+  host_addresses addresses();
+
+  // Makes no further links.
+  void close();
+
+ private:
+  const node_id id_;
+  const std::string address_;
+  const server_actor own_;
+  const host_addresses cluster_;
+  std::mutex mutex_;
+  resolver resolve_;
+  std::map<std::pair<node_id, std::string>, std::weak_ptr<link>> links_;
+  std::map<node_id, link_ptr> of_cluster_;
+};
+
+}  // namespace troupe

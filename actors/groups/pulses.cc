@@ -1,0 +1,106 @@
+#include "actors/groups/pulses.h"
+
+#include <xxhash.h>
+
+#include "proto/host.pb.h"
+#include "proto/trace.h"
+
+namespace troupe {
+namespace {
+
+constexpr size_t max_callers = 256;
+constexpr std::chrono::minutes caller_timeout(1);
+
+uint64_t hash_of_leadership(group_id group, leader_id leader) {
+  return XXH3_64bits_withSeed(&leader.in.value, sizeof leader.in.value, group.value);
+}
+
+}  // namespace
+
+void pulses::add_leadership(group_id group, leader_id leader) {
+  own_.insert(hash_of_leadership(group, leader));
+  ++epoch_;
+}
+
+void pulses::remove_leadership(group_id group, leader_id leader) {
+  own_.erase(hash_of_leadership(group, leader));
+  ++epoch_;
+}
+
+bool pulses::is_listed(group_id group, leader_id leader) const {
+  const auto host = others_.find(leader.node);
+  return host != others_.end() && host->second.leads.contains(hash_of_leadership(group, leader));
+}
+
+std::map<node_id, size_t> pulses::leadership_counts() const {
+  std::map<node_id, size_t> counts;
+  for (const auto& [id, host] : others_)
+    if (host.up && host.takes_leaderships) counts[id] = host.leads.size();
+  return counts;
+}
+
+admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships) {
+  proto::Pulse in;
+  if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
+  if (const node_id from(in.from()); callers_.contains(from) || callers_.size() < max_callers)
+    callers_[from] = {options_.links->to(from, in.address()), now() + caller_timeout};
+  proto::PulseReply out;
+  out.set_from(options_.id.value);
+  out.set_run(options_.run);
+  out.set_epoch(epoch_);
+  out.set_takes_leaderships(takes_leaderships);
+  if (in.run() != options_.run || in.epoch() != epoch_)
+    out.mutable_leaderships()->Add(own_.begin(), own_.end());
+  return {raft_errc::none, {}, {}, "", out.SerializeAsString()};
+}
+
+// What arrived while this process was held up is not read yet, so only the time until `due` counts.
+void pulses::send(instant due) {
+  std::erase_if(callers_, [&](const auto& c) { return due >= c.second.until; });
+  for (const auto& link : options_.links->all()) send_to(*link);
+  for (auto& [id, host] : others_) {
+    if (!host.up || table_.is_up(id, due)) continue;
+    TROUPE_EVENT(warn) << "host " << id << " does not answer";
+    host.up = false;
+    on_.lost(id);
+  }
+}
+
+void pulses::send_to(const host_links::link& to) {
+  const auto& host = others_[to.id];
+  proto::Pulse out;
+  out.set_from(options_.id.value);
+  out.set_address(options_.address);
+  out.set_run(host.run);
+  out.set_epoch(host.epoch);
+  const admin_request request{{}, host_command{out.SerializeAsString(), true}, table_.timeout()};
+  self_->request(to.actor, table_.timeout(), request)
+      .then(
+          [this, id = to.id, run = host.run, epoch = host.epoch,
+           asked = now()](const admin_reply& r) {
+            proto::PulseReply in;
+            if (r.code == raft_errc::none && in.ParseFromString(r.bytes) && in.from() == id.value)
+              on_reply(id, in, in.run() != run || in.epoch() != epoch, asked);
+          },
+          [](const caf::error&) { /* it is asked again */ });
+}
+
+void pulses::on_reply(node_id from, const proto::PulseReply& reply, bool has_list, instant asked) {
+  auto& host = others_[from];
+  const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
+  if (asked < host.asked || (!has_list && !is_known)) return;
+  // A replica may have given up its election since the timeout, before the next `send` noticed.
+  const bool came = !host.up || !table_.is_up(from, now()) || reply.run() != host.run;
+  if (!is_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
+  host.up = true;
+  host.takes_leaderships = reply.takes_leaderships();
+  host.run = reply.run(), host.epoch = reply.epoch(), host.asked = asked;
+  table_.note(from, now());
+  if (came) {
+    TROUPE_EVENT(info) << "host " << from << " answers";
+    on_.came(from);
+  }
+  on_.answered(from, asked, !is_known);
+}
+
+}  // namespace troupe

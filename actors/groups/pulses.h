@@ -1,0 +1,81 @@
+// The pulses between hosts, which stand in for the heartbeats of sleeping groups. An answer says
+// that a host runs, and which groups it leads. It renews no lease.
+//
+// Part of the coordinator actor.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "absl/container/flat_hash_set.h"
+#include "actors/board/host_context.h"
+#include "actors/groups/host_links.h"
+#include "caf/typed_event_based_actor.hpp"
+
+namespace troupe {
+
+namespace proto {
+class PulseReply;
+}  // namespace proto
+
+class pulses {
+ public:
+  struct options {
+    node_id id;
+    std::string address;
+    uint64_t run = 0;
+    std::shared_ptr<host_links> links;
+  };
+  struct events {
+    std::function<void(node_id)> came;  // for the first time, after a loss, or after a restart
+    std::function<void(node_id)> lost;
+    std::function<void(node_id, instant asked, bool has_new_list)> answered;
+  };
+
+  pulses(coordinator_actor::pointer self, pulse_table& table, options o, events on)
+      : self_(self), table_(table), options_(std::move(o)), on_(std::move(on)) {}
+
+  // Asks all other hosts. Those that had not answered for long at `due` are lost.
+  void send(instant due);
+  admin_reply answer(const std::string& pulse, bool takes_leaderships);
+
+  // Of this host.
+  void add_leadership(group_id group, leader_id leader);
+  void remove_leadership(group_id group, leader_id leader);
+
+  // As of the last answer of the leader's host.
+  bool is_listed(group_id group, leader_id leader) const;
+  // Of the hosts that are up and take further ones.
+  std::map<node_id, size_t> leadership_counts() const;
+
+ private:
+  using leaderships = absl::flat_hash_set<uint64_t>;
+  struct other_host {
+    bool up = false, takes_leaderships = false;
+    uint64_t run = 0, epoch = 0;
+    instant asked = instant::min();  // the last pulse that was answered
+    leaderships leads;
+  };
+  // A host that shares no group with this one is known while it sends pulses.
+  struct caller {
+    host_links::link_ptr link;
+    instant until;
+  };
+
+  void send_to(const host_links::link& to);
+  void on_reply(node_id from, const proto::PulseReply& reply, bool has_list, instant asked);
+  instant now() const { return self_->clock().now(); }
+
+  coordinator_actor::pointer self_;
+  pulse_table& table_;
+  const options options_;
+  const events on_;
+  leaderships own_;
+  uint64_t epoch_ = 0;
+  std::map<node_id, other_host> others_;
+  std::map<node_id, caller> callers_;
+};
+
+}  // namespace troupe

@@ -1,0 +1,222 @@
+#include "actors/groups/replica_set.h"
+
+#include <algorithm>
+#include <exception>
+
+#include <xxhash.h>
+
+#include "absl/strings/str_cat.h"
+#include "actors/groups/routing.h"
+#include "actors/messages/membership_proto.h"
+#include "proto/trace_subject.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+bool is_live(const proto::Group& record) { return record.state() == proto::Group::LIVE; }
+
+// kFailedPrecondition of the storage: actors that exit still hold the files.
+absl::Status again_if_held(const absl::Status& status) {
+  return absl::IsFailedPrecondition(status) ? absl::AbortedError(status.message()) : status;
+}
+
+// Whether an order to start `wanted` is for the replica that `has` names, or may replace its
+// record.
+absl::Status check_order(const proto::Group& has, const proto::Group& wanted) {
+  const bool same_generation = wanted.generation() == has.generation();
+  if (is_live(has)) {
+    const bool same_founders = !wanted.has_first() || !has.has_first() ||
+                               from_proto(wanted.first()) == from_proto(has.first());
+    if (same_generation && same_founders && wanted.kind() == has.kind()) return absl::OkStatus();
+    return absl::FailedPreconditionError("another group has this name");
+  }
+  const bool returns = same_generation && has.state() == proto::Group::MOVED && !wanted.has_first();
+  if (returns || wanted.generation() > has.generation()) return absl::OkStatus();
+  return absl::FailedPreconditionError("its replica here was removed");
+}
+
+bool is_member_after(const raft& node, log_index index) {
+  const auto m = node.metrics();
+  return m.members_at.index > index && m.members.contains(m.id);
+}
+
+}  // namespace
+
+replica_set::replica_set(caf::actor_system& system, options o)
+    : system_(system), options_(std::move(o)), rng_(options_.node.seed) {}
+
+// -- reading --------------------------------------------------------------------------------------
+
+std::optional<replica_set::replica> replica_set::find(const std::string& name) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = replicas_.find(id_of_group(name));
+  if (found == replicas_.end() || found->second.record.name() != name) return std::nullopt;
+  return found->second;
+}
+
+std::vector<replica_set::replica> replica_set::all() const {
+  std::vector<replica> live;
+  std::unique_lock lock(mutex_);
+  for (const auto& [id, r] : replicas_)
+    if (is_live(r.record)) live.push_back(r);
+  lock.unlock();
+  std::ranges::sort(
+      live, {}, [](const replica& r) -> const auto& { return r.record.name(); });
+  return live;
+}
+
+const group_kind* replica_set::kind_named(const std::string& name) const {
+  const auto found = std::ranges::find(options_.kinds, name, &group_kind::name);
+  return found == options_.kinds.end() ? nullptr : &*found;
+}
+
+// -- starting -------------------------------------------------------------------------------------
+
+absl::Status replica_set::load() {
+  TROUPE_TRY_LET(const auto catalog, options_.storage->catalog());
+  for (const auto& [name, bytes] : catalog) {
+    proto::Group record;
+    if (!record.ParseFromString(bytes) || record.name() != name)
+      return absl::DataLossError(absl::StrCat("the catalog's record of ", name, " is corrupt"));
+    const std::lock_guard lock(mutex_);
+    replicas_[id_of_group(name)].record = std::move(record);
+  }
+  for (const auto& [name, bytes] : catalog) {
+    const auto record = find(name).value_or(replica()).record;
+    const trace::subject of(name);
+    if (const auto status = is_live(record) ? run(record) : erase(name); !status.ok())
+      TROUPE_EVENT(error) << status.message();
+  }
+  return absl::OkStatus();
+}
+
+absl::Status replica_set::check_new(const proto::Group& wanted, const proto::Group* before) const {
+  TROUPE_TRY(storage::check_group_name(wanted.name()));
+  if (!is_live(wanted) || wanted.erased()) return absl::InvalidArgumentError("it has ended");
+  if (kind_named(wanted.kind()) == nullptr)
+    return absl::FailedPreconditionError(absl::StrCat("there is no kind '", wanted.kind(), "'"));
+  if (wanted.has_first()) {
+    const auto first = from_proto(wanted.first());
+    if (!first || !first->contains(options_.node.id) || !first->check(options_.node.mode).ok())
+      return absl::InvalidArgumentError("its members are not valid, or lack this host");
+  }
+  if (before != nullptr) return check_order(*before, wanted);
+  const std::lock_guard lock(mutex_);
+  if (!replicas_.contains(id_of_group(wanted.name()))) return absl::OkStatus();
+  return absl::FailedPreconditionError("another group's name has the same hash");
+}
+
+absl::Status replica_set::start(const proto::Group& wanted) {
+  const auto before = find(wanted.name());
+  TROUPE_TRY(check_new(wanted, before ? &before->record : nullptr));
+  if (before && is_live(before->record)) {
+    const bool runs = before->node.ok() && !before->node->board()->ended();
+    return runs ? absl::OkStatus() : run(before->record);
+  }
+  if (before) TROUPE_TRY(erase(wanted.name()));
+  TROUPE_TRY(save(wanted));
+  return run(wanted);
+}
+
+absl::Status replica_set::save(const proto::Group& record) {
+  TROUPE_TRY(options_.storage->put(record.name(), record.SerializeAsString()));
+  const std::lock_guard lock(mutex_);
+  replicas_[id_of_group(record.name())].record = record;
+  return absl::OkStatus();
+}
+
+// The program's code must not end the registry, and with it all groups.
+absl::Status replica_set::run(const proto::Group& record) {
+  const auto& name = record.name();
+  const trace::subject of(name);
+  absl::StatusOr<raft> node;
+  try {
+    node = start_node_of(record);
+    set_node(name, node);
+    if (node.ok() && kind_named(record.kind())->on_start)
+      kind_named(record.kind())->on_start(name, *node);
+    return node.status();
+  } catch (const std::exception& e) {
+    node = absl::InternalError(absl::StrCat("its kind threw: ", e.what()));
+  } catch (...) {
+    node = absl::InternalError("its kind threw");
+  }
+  set_node(name, node);
+  return node.status();
+}
+
+absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record) {
+  const auto& name = record.name();
+  const auto* kind = kind_named(record.kind());
+  if (kind == nullptr)
+    return absl::FailedPreconditionError(absl::StrCat("there is no kind '", record.kind(), "'"));
+  auto files = options_.storage->open(name, rng_() | 1);
+  if (!files.ok()) return again_if_held(files.status());
+  auto o = options_.node;
+  o.storage = std::move(files->log);
+  o.snapshots = std::move(files->snapshots);
+  o.machine = kind->make_machine(name);
+  o.seed = rng_() | 1;
+  o.genesis = from_proto(record.first()).value_or(core::membership());
+  o.replica.name = name;
+  o.replica.group = id_of_group(name);
+  o.replica.identity = XXH3_64bits_withSeed(name.data(), name.size(), record.generation());
+  o.resolve = [links = options_.links, group = o.replica.group](const server_actor&, node_id id,
+                                                                const std::string& address) {
+    return links->to(id, address, group);
+  };
+  return start_node(system_, std::move(o));
+}
+
+void replica_set::set_node(const std::string& name, absl::StatusOr<raft> node) {
+  const auto group = id_of_group(name);
+  router::of(options_.router).set_server(group, node.ok() ? node->server() : server_actor());
+  auto& count = options_.node.replica.host->replicas;
+  if (node.ok()) ++count;
+  std::unique_lock lock(mutex_);
+  std::swap(replicas_[group].node, node);
+  lock.unlock();
+  if (node.ok()) --count, node->stop();
+}
+
+// -- stopping -------------------------------------------------------------------------------------
+
+absl::Status replica_set::stop(const proto::Group& ended) {
+  if (ended.state() != proto::Group::MOVED && ended.state() != proto::Group::REMOVED)
+    return absl::InvalidArgumentError("it has not ended");
+  const auto before = find(ended.name());
+  if (!before || before->record.generation() > ended.generation()) return absl::OkStatus();
+  auto record = before->record;
+  if (record.generation() == ended.generation() && record.state() >= ended.state())
+    return absl::OkStatus();
+  if (ended.moved_at() != 0 && before->node.ok() &&
+      is_member_after(*before->node, log_index(ended.moved_at())))
+    return absl::FailedPreconditionError("the replica was added again");
+  *record.mutable_hosts() = ended.hosts();
+  record.set_state(ended.state());
+  record.set_generation(ended.generation());
+  record.clear_first();
+  TROUPE_TRY(save(record));
+  set_node(record.name(), replica().node);
+  return absl::OkStatus();
+}
+
+// Once they are gone, an operator may restore a backup in their place.
+absl::Status replica_set::erase(const std::string& name) {
+  auto ended = find(name);
+  if (!ended || is_live(ended->record) || ended->record.erased()) return absl::OkStatus();
+  TROUPE_TRY(again_if_held(options_.storage->erase(name)));
+  ended->record.set_erased(true);
+  return save(ended->record);
+}
+
+void replica_set::close() {
+  for (auto& r : all())
+    if (r.node.ok()) r.node->stop();
+  router::of(options_.router).close();
+  options_.links->close();
+  options_ = {};
+}
+
+}  // namespace troupe

@@ -1,0 +1,45 @@
+// The sleeping replicas that a host must wake, a few at a time. A thousand groups that elect at
+// once would make each other miss their timeouts. A replica that a client asks does not wait here.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include "actors/core/messages.h"
+
+namespace troupe {
+
+class wake_queue {
+ public:
+  static constexpr size_t max_waking = 128;
+  // A group that stays busy gives up its place after this time.
+  static constexpr duration longest_turn = std::chrono::seconds(1);
+
+  // Hosts go through the groups in different orders, so that two seldom campaign for the same one.
+  explicit wake_queue(uint64_t seed) : order_(seed) {}
+
+  void add(group_id group) { waiting_.insert(group.value ^ order_); }
+  // The replica is awake already, or gone.
+  void remove(group_id group) { waiting_.erase(group.value ^ order_); }
+  void on_asleep(group_id group) { waking_.erase(group); }
+  void expire(instant now) {
+    std::erase_if(waking_, [&](const auto& turn) { return now >= turn.second + longest_turn; });
+  }
+
+  // The group whose turn begins now.
+  std::optional<group_id> take(instant now) {
+    if (waiting_.empty() || waking_.size() >= max_waking) return std::nullopt;
+    const group_id group(waiting_.extract(waiting_.begin()).value() ^ order_);
+    waking_[group] = now;
+    return group;
+  }
+  bool empty() const { return waiting_.empty(); }
+
+ private:
+  const uint64_t order_;
+  std::set<uint64_t> waiting_;
+  std::map<group_id, instant> waking_;
+};
+
+}  // namespace troupe

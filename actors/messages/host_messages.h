@@ -1,0 +1,48 @@
+// What the replicas of a host (actors/group_host.h) and its own actors say to each other.
+#pragma once
+
+#include <memory>
+
+#include "actors/core/messages.h"
+#include "actors/core/sleep.h"
+#include "caf/actor_addr.hpp"
+
+namespace troupe {
+
+class observed;
+
+struct replica_ref {
+  group_id group;
+  caf::actor_addr server;
+  std::shared_ptr<const observed> board;
+};
+
+// From a leader to its host: at its start, when it falls asleep or wakes, and at its end.
+struct leader_state {
+  replica_ref of;
+  leader_id leader;
+  bool asleep = false;
+  bool ended = false;
+};
+// From a server to its host. One that sleeps without a leader waits for its turn to campaign.
+struct follower_state {
+  replica_ref of;
+  leader_id leader;
+  bool asleep = false;
+};
+
+// To a server, which passes it on to its leader.
+struct wake_up {
+  bool write = false;  // the disk may hang, and a write shows whether another node's is better
+};
+// From a leader to its replicators.
+struct set_activity {
+  core::activity to;
+};
+
+// To the journal. `done` answers when all that the logs of the host have written is durable.
+struct commit_journal {
+  bool probe = false;  // use the disk even if nothing was written
+};
+
+}  // namespace troupe

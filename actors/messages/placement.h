@@ -1,0 +1,39 @@
+// Spawns an actor on the threads that its `placement` names.
+#pragma once
+
+#include <memory>
+#include <utility>
+
+#include "actors/compat/thread_pool.h"
+#include "actors/messages/as_actor.h"
+#include "caf/spawn_options.hpp"
+
+namespace troupe {
+
+template <class Class>
+class pooled_actor final : public basic_actor<Class, compat::pooled<caf_base<Class>>> {
+ public:
+  pooled_actor(caf::actor_config& config, std::shared_ptr<compat::thread_pool> pool,
+               typename Class::options o)
+      : basic_actor<Class, compat::pooled<caf_base<Class>>>(config, std::move(pool)),
+        options_(std::move(o)) {}
+
+  typename caf_base<Class>::behavior_type make_behavior() override {
+    return this->begin(std::move(options_));
+  }
+
+ private:
+  typename Class::options options_;
+};
+
+// `parent` is an actor or the system.
+template <class Class, caf::spawn_options Flags = caf::no_spawn_options, class Parent>
+typename Class::handle spawn_at(Parent& parent, const placement& where, typename Class::options o) {
+  if (where.pool)
+    return parent.template spawn<pooled_actor<Class>, Flags>(where.pool, std::move(o));
+  if (where.own_thread)
+    return parent.template spawn<Flags + caf::detached>(as_actor<Class>, std::move(o));
+  return parent.template spawn<Flags>(as_actor<Class>, std::move(o));
+}
+
+}  // namespace troupe

@@ -1,0 +1,90 @@
+#include "actors/prometheus/host_metrics.h"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/prometheus/exposition.h"
+
+namespace troupe {
+namespace {
+
+// A name has no character that a label would have to escape (storage::check_group_name).
+using group_metrics = std::map<std::string, metrics>;
+
+// One that could not start counts as failed.
+group_metrics metrics_of(const group_host& host) {
+  group_metrics all;
+  for (const auto& name : host.group_names()) {
+    const auto replica = host.find(name);
+    all[name] = replica.ok() ? replica->metrics() : metrics{.life = node_life::failed};
+  }
+  return all;
+}
+
+bool is_down(const metrics& m) {
+  return m.life > node_life::running || !m.machine.halted.empty() || !m.state_lost.empty();
+}
+
+void add_counts(const group_metrics& all, exposition& to) {
+  const auto count = [&](std::string_view name, std::string_view help, auto holds) {
+    to.gauge(name, help);
+    to.add(std::ranges::count_if(all, holds, &group_metrics::value_type::second));
+  };
+  count("troupe_groups", "Groups with a replica on this host.",
+        [](const metrics&) { return true; });
+  count("troupe_groups_led", "Groups that this host leads.",
+        [](const metrics& m) { return m.role == node_role::leader; });
+  count("troupe_groups_asleep", "Replicas that send and expect no heartbeats.",
+        [](const metrics& m) { return m.asleep && !is_down(m); });
+  count("troupe_groups_without_leader", "Running replicas that know of no leader.",
+        [](const metrics& m) { return !m.leader && !is_down(m); });
+  count("troupe_groups_failed", "Replicas that have stopped, or whose machine has halted.",
+        is_down);
+}
+
+void add_host(const group_host& host, exposition& to) {
+  to.gauge("troupe_host_up", "1 while that host answers this one's pulses.");
+  for (const auto& [id, address] : host.hosts())
+    to.add(host.reaches(id) ? 1 : 0, {{"host", std::to_string(id.value)}});
+  const auto disk = host.disk();
+  to.counter("troupe_journal_syncs_total", "Syncs of the journal, which all groups share.");
+  to.add(disk.commits);
+  to.gauge("troupe_journal_pending_bytes",
+           "What is in the journal and not yet in the groups' files.");
+  to.add(disk.pending.value);
+  to.gauge("troupe_disk_full", "1 while the groups take no commands, since the disk is full.");
+  to.add(disk.full ? 1 : 0);
+  to.gauge("troupe_disk_free_bytes", "Free space on that disk, if its file system reports it.");
+  if (disk.free != no_bound) to.add(disk.free.value);
+}
+
+void add_each(const group_metrics& all, exposition& to) {
+  const auto each = [&](auto value) {
+    for (const auto& [name, m] : all) to.add(value(m), {{"group", name}});
+  };
+  to.gauge("troupe_group_up", "1 while the replica runs and its machine applies entries.");
+  each([](const metrics& m) { return is_down(m) ? 0 : 1; });
+  to.gauge("troupe_group_leader_id", "The host that leads, as far as this one knows; 0 for none.");
+  each([](const metrics& m) { return m.leader.node.value; });
+  to.gauge("troupe_group_term", "The term of the replica's vote.");
+  each([](const metrics& m) { return m.vote.leader.in.value; });
+  to.gauge("troupe_group_committed_index", "The last entry that a leader said to be committed.");
+  each([](const metrics& m) { return m.cluster_committed.value; });
+  to.gauge("troupe_group_applied_index", "The last entry that is in the replica's state.");
+  each([](const metrics& m) { return m.applied.value; });
+  to.counter("troupe_group_commands_applied_total", "Commands that its state machine applied.");
+  each([](const metrics& m) { return m.totals.commands; });
+}
+
+}  // namespace
+
+std::string prometheus_text(const group_host& host, group_series series) {
+  const auto all = metrics_of(host);
+  exposition to;
+  add_counts(all, to);
+  add_host(host, to);
+  if (series == group_series::each) add_each(all, to);
+  return to.take();
+}
+
+}  // namespace troupe

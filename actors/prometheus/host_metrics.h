@@ -1,0 +1,16 @@
+// The metrics of a host of groups, for Prometheus. tools/docs/groups.md lists them.
+#pragma once
+
+#include <string>
+
+#include "actors/group_host.h"
+
+namespace troupe {
+
+// Each group adds six series.
+enum class group_series { none, each };
+
+// The body of a response to GET /metrics. It asks no actor, so any thread may call it.
+std::string prometheus_text(const group_host& host, group_series series = group_series::each);
+
+}  // namespace troupe

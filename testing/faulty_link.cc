@@ -29,14 +29,14 @@ T recoded(const T& m) {
 }
 
 // These replies must be on the sender's disk before the other side receives them.
-void observe(network& net, node_id from, const core::vote_reply& reply) {
-  net.observer().on_vote_reply(from, reply);
+void observe(judge& observer, node_id from, const core::vote_reply& reply) {
+  observer.on_vote_reply(from, reply);
 }
-void observe(network& net, node_id from, const core::append_reply& reply) {
-  net.observer().on_append_reply(from, reply);
+void observe(judge& observer, node_id from, const core::append_reply& reply) {
+  observer.on_append_reply(from, reply);
 }
 template <class Reply>
-void observe(network&, node_id, const Reply&) {}
+void observe(judge&, node_id, const Reply&) {}
 
 // The estimated size of a message on a line is this header and its payload.
 constexpr byte_count header(100);
@@ -78,6 +78,7 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
 
   caf::result<Reply> start(const Request& m) {
     auto promise = promise_;
+    group_ = m.group;
     if (!net_.alive(from_)) return promise;
     if (net_.deserted(address_)) return find_nobody(m), promise;
     show(from_.id, to_, m);
@@ -128,7 +129,8 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
   void go_back(const endpoint& there, const Answer& answer) {
     if (!net_.alive(there)) return lost();
     show(to_, from_.id, answer);
-    if (!net_.current(to_).is_impostor) observe(net_, to_, answer);
+    auto* observer = net_.observer(to_, group_);
+    if (observer != nullptr && !net_.current(to_).is_impostor) observe(*observer, to_, answer);
     const auto arrivals = net_.fate(to_, from_.id, false);
     const auto line = net_.pass(to_, from_.id, size_of(answer), now());
     if (arrivals.empty()) return lost();
@@ -153,6 +155,7 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
   network& net_;
   endpoint from_;
   node_id to_;
+  group_id group_;
   const std::string address_;
   caf::typed_response_promise<Reply> promise_;
   bool finished_ = false;

@@ -80,7 +80,11 @@ void nemesis::partition() {
   // Leaders are hit more often than other nodes.
   const auto victim = !leaders.empty() && chance_.chance(0.5) ? chance_.one_of(leaders)
                                                               : ids[chance_.below(ids.size())];
-  const auto kind = chance_.below(7);
+  cut_links(net_, ids, victim, chance_);
+}
+
+void cut_links(network& net, const std::vector<node_id>& ids, node_id victim, dice& chance) {
+  const auto kind = chance.below(7);
   TROUPE_EVENT(debug) << "SIM partition of kind " << kind << " around n" << victim;
   switch (kind) {
     case 0:
@@ -89,23 +93,23 @@ void nemesis::partition() {
     case 2:
     case 3:
       for (const auto id : ids) {
-        if (kind != 2) net_.cut(victim, id);
-        if (kind != 3) net_.cut(id, victim);
+        if (kind != 2) net.cut(victim, id);
+        if (kind != 3) net.cut(id, victim);
       }
       break;
     case 4:    // two sides
     case 5: {  // and a bridge that reaches both
       std::map<node_id, bool> side;
-      for (const auto id : ids) side[id] = chance_.chance(0.5);
+      for (const auto id : ids) side[id] = chance.chance(0.5);
       for (const auto a : ids)
         for (const auto b : ids)
-          if (side[a] != side[b] && (kind == 4 || (a != victim && b != victim))) net_.cut(a, b);
+          if (side[a] != side[b] && (kind == 4 || (a != victim && b != victim))) net.cut(a, b);
       break;
     }
     case 6:  // any directions
       for (const auto a : ids)
         for (const auto b : ids)
-          if (chance_.chance(0.25)) net_.cut(a, b);
+          if (chance.chance(0.25)) net.cut(a, b);
   }
 }
 

@@ -6,6 +6,9 @@
 
 namespace troupe::sim {
 
+// Makes a partition of any kind, or none. Most kinds are around `victim`.
+void cut_links(network& net, const std::vector<node_id>& ids, node_id victim, dice& chance);
+
 class nemesis {
  public:
   nemesis(const scenario& s, cluster& c, const judge& seen, network& net, mistakes& made,

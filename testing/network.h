@@ -53,7 +53,12 @@ struct line {
 
 class network {
  public:
-  network(dice& chance, judge& observer) : chance_(chance), observer_(observer) {}
+  // The judge of a node's replies to the requests of a group; null: there is none.
+  using judges = std::function<judge*(node_id, group_id)>;
+
+  network(dice& chance, judges observers) : chance_(chance), observers_(std::move(observers)) {}
+  network(dice& chance, judge& observer)
+      : network(chance, [&observer](node_id, group_id) { return &observer; }) {}
 
   // -- nodes ------------------------------------------------------------------------------------
 
@@ -104,7 +109,7 @@ class network {
   bool tells_unreachable() { return chance_.chance(weather_.unreachable); }
   bool recodes() { return chance_.chance(weather_.recode); }
 
-  judge& observer() { return observer_; }
+  judge* observer(node_id at, group_id group) { return observers_(at, group); }
 
   // Is shown every message when it is sent, also one that will be lost.
   using witness = std::function<void(node_id from, node_id to, const caf::message&)>;
@@ -119,7 +124,7 @@ class network {
   };
 
   dice& chance_;
-  judge& observer_;
+  judges observers_;
   witness witness_;
   weather weather_;
   std::map<node_id, server_at> servers_;

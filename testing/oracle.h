@@ -25,7 +25,8 @@ class oracle {
  public:
   using complaint = std::function<void(const std::string&)>;
 
-  explicit oracle(complaint c) : complaint_(std::move(c)) {}
+  // The numbers of its commands are greater than `after`.
+  explicit oracle(complaint c, uint64_t after = 0) : complaint_(std::move(c)), commands_(after) {}
 
   // -- what nodes do ----------------------------------------------------------------------------
 
@@ -73,7 +74,7 @@ class oracle {
   void require(bool holds, const Parts&... why);
 
   complaint complaint_;
-  uint64_t commands_ = 0;
+  uint64_t commands_;
   uint64_t operations_ = 0;
   uint64_t answered_ = 0;  // the longest list in any answer
   std::map<operation, pending> open_;

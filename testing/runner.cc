@@ -64,7 +64,7 @@ void run_child(shared_page& p, const runner_options& o, uint64_t from, double bu
   for (uint64_t seed = from; seed < o.first + o.seeds && seconds_since(start) < budget; ++seed) {
     p.seed = seed;
     p.running = true;
-    const report r = simulate(seed, o.each);
+    const report r = o.run ? o.run(seed) : simulate(seed, o.each);
     p.running = false;
     ++p.finished;
     for (size_t i = 0; i < std::size(totals); ++i) p.sums[i] += r.*totals[i];

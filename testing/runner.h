@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,8 @@ struct runner_options {
   uint64_t first = 1;
   uint64_t seeds = 100;
   simulation_options each;
-  std::string guests_flag = "--redis";  // with which //testing:simulate has those of `each`
+  std::function<report(uint64_t seed)> run;  // if not empty, another simulation than `simulate`
+  std::string guests_flag = "--redis";       // with which //testing:simulate has those of `each`
   std::string replay;  // if not empty, this and the seed repeat a failure, in place of that program
   bool verbose = false;
   bool stop_at_failure = true;

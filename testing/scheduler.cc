@@ -90,6 +90,7 @@ caf::actor_id scheduler::run_one() {
   const auto* actor = actor_of(jobs.front());
   const auto id = actor == nullptr ? caf::actor_id(1) : actor->id();
   const char* name = actor == nullptr ? "?" : actor->name();
+  last_name_ = name;
   note(id);
   note(XXH3_64bits(name, std::char_traits<char>::length(name)));
   TROUPE_SPAN(trace, "step", name << '#' << id << " t=" << now().time_since_epoch().count() / 1000);

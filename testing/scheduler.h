@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <vector>
 
 #include "actors/compat/virtual_system.h"
@@ -51,6 +52,8 @@ class scheduler {
   // Lets one actor handle one message, or moves time to the next timeout, but never beyond `limit`.
   // Returns the actor's id; 0 when time moved.
   caf::actor_id step(instant limit);
+  // The name of the actor that ran last.
+  std::string_view last_name() const { return last_name_; }
 
   // A hash over all steps so far: the actors' names and ids, and the time. Callers of note() add
   // facts of their own.
@@ -79,6 +82,7 @@ class scheduler {
   std::unique_ptr<compat::virtual_system> virtual_;
   std::set<caf::actor_id> paused_;
   std::map<caf::actor_id, slow_actor> slow_;
+  std::string_view last_name_;
   double impatience_ = 0;
   uint64_t trace_ = 0;
   uint64_t steps_ = 0;

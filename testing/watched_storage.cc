@@ -1,5 +1,7 @@
 #include "testing/watched_storage.h"
 
+#include <utility>
+
 namespace troupe::sim {
 
 namespace {
@@ -18,7 +20,7 @@ absl::StatusOr<batches> read_after(log_index at, storage::log_storage& from) {
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<watched_storage>> watched_storage::open(
-    std::unique_ptr<storage::log_storage> watched, node_id node, judge& observer) {
+    std::shared_ptr<storage::log_storage> watched, node_id node, judge& observer) {
   auto log = read_after(watched->purged().last.index, *watched);
   if (!log.ok()) return log.status();
   const auto lost = watched->lost();
@@ -31,6 +33,21 @@ absl::Status watched_storage::present() const {
   return detached_ ? absl::AbortedError("its process has ended") : absl::OkStatus();
 }
 
+void watched_storage::when_durable(std::function<void()> report) {
+  defers_ ? deferred_.push_back(std::move(report)) : report();
+}
+
+// Nobody waits for the reset at a start.
+void watched_storage::report_appended(const batch_ptr& b) {
+  const auto report = [this, b] { observer_.on_appended(node_, b); };
+  resetting_ ? when_durable(report) : report();
+}
+
+void watched_storage::on_commit() {
+  for (const auto& report : std::exchange(deferred_, {}))
+    if (!detached_) report();
+}
+
 // After a failure the judge learns the content of the log when the storage is opened again.
 absl::StatusOr<std::optional<storage::missing_batches>> watched_storage::restore() {
   if (auto s = present(); !s.ok()) return s;
@@ -39,8 +56,8 @@ absl::StatusOr<std::optional<storage::missing_batches>> watched_storage::restore
   if (!missing.ok() || tail().last.index == before) return missing;
   const auto put_back = read_after(before, *watched_);
   if (!put_back.ok()) return put_back.status();
-  for (const auto& b : *put_back) observer_.on_appended(node_, b);
-  observer_.on_synced(node_);
+  for (const auto& b : *put_back) report_appended(b);
+  when_durable([this] { observer_.on_synced(node_); });
   return missing;
 }
 
@@ -52,24 +69,22 @@ absl::Status watched_storage::keep_aside(std::span<const batch_ptr> batches) {
 absl::Status watched_storage::save_vote(const vote& v) {
   if (auto s = present(); !s.ok()) return s;
   auto saved = watched_->save_vote(v);
-  if (saved.ok())
-    observer_.on_vote_saved(node_, v);
-  else
-    observer_.on_vote_in_doubt(node_, v);
+  observer_.on_vote_in_doubt(node_, v);
+  if (saved.ok()) when_durable([this, v] { observer_.on_vote_saved(node_, v); });
   return saved;
 }
 
 absl::Status watched_storage::append(std::span<const batch_ptr> batches) {
   if (auto s = present(); !s.ok()) return s;
   if (auto s = watched_->append(batches); !s.ok()) return s;
-  for (const auto& b : batches) observer_.on_appended(node_, b);
+  for (const auto& b : batches) report_appended(b);
   return absl::OkStatus();
 }
 
 absl::Status watched_storage::sync() {
   if (auto s = present(); !s.ok()) return s;
   if (auto s = watched_->sync(); !s.ok()) return s;
-  observer_.on_synced(node_);
+  when_durable([this] { observer_.on_synced(node_); });
   return absl::OkStatus();
 }
 
@@ -90,7 +105,8 @@ absl::Status watched_storage::purge(log_index last) {
 absl::Status watched_storage::reset(const log_tail& to) {
   if (auto s = present(); !s.ok()) return s;
   if (auto s = watched_->reset(to); !s.ok()) return s;
-  observer_.on_reset(node_, to);
+  resetting_ = true;
+  when_durable([this, to] { resetting_ = false, observer_.on_reset(node_, to); });
   return absl::OkStatus();
 }
 

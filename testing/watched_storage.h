@@ -2,7 +2,9 @@
 // which is the end of its process, it does and reports nothing.
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <vector>
 
 #include "storage/log_storage.h"
 #include "testing/judge.h"
@@ -13,9 +15,12 @@ class watched_storage final : public storage::log_storage {
  public:
   // Reads the whole log and reports it. Returns an error when the log cannot be read.
   static absl::StatusOr<std::shared_ptr<watched_storage>> open(
-      std::unique_ptr<storage::log_storage> watched, node_id node, judge& observer);
+      std::shared_ptr<storage::log_storage> watched, node_id node, judge& observer);
 
   void detach() { detached_ = true; }
+  // For a log behind a journal: what it calls durable is so only at the next on_commit().
+  void defer_syncs() { defers_ = true; }
+  void on_commit();
 
   uint64_t incarnation() const override { return watched_->incarnation(); }
   vote saved_vote() const override { return watched_->saved_vote(); }
@@ -50,14 +55,19 @@ class watched_storage final : public storage::log_storage {
   absl::StatusOr<std::vector<batch_ptr>> memberships(log_index from) override;
 
  private:
-  watched_storage(std::unique_ptr<storage::log_storage> watched, node_id node, judge& observer)
+  watched_storage(std::shared_ptr<storage::log_storage> watched, node_id node, judge& observer)
       : watched_(std::move(watched)), node_(node), observer_(observer) {}
   absl::Status present() const;
+  void when_durable(std::function<void()> report);
+  void report_appended(const batch_ptr& b);
 
-  std::unique_ptr<storage::log_storage> watched_;
+  std::shared_ptr<storage::log_storage> watched_;
   node_id node_;
   judge& observer_;
   bool detached_ = false;
+  bool defers_ = false;
+  bool resetting_ = false;  // the judge has not been told yet
+  std::vector<std::function<void()>> deferred_;
 };
 
 }  // namespace troupe::sim

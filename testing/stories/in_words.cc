@@ -143,6 +143,7 @@ struct in_words {
   std::string operator()(const switch_version&) const { return "switch the machine version"; }
   std::string operator()(const check_states&) const { return "compare the states"; }
   std::string operator()(const rebuild& r) const { return "rebuild " + name_of(r.who); }
+  std::string operator()(const host_command&) const { return "a command for a host"; }
   std::string operator()(const abort_change&) const { return "abort the change"; }
   std::string operator()(const abort_transfer&) const { return "abort the transfer"; }
 

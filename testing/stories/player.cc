@@ -119,7 +119,7 @@ player::~player() {
 
 void player::open(const std::vector<node_id>& members, const std::vector<node_id>& others) {
   stage_ = std::make_unique<stage>(options_for(members.size(), others.size()), seed_);
-  facts_ = std::make_unique<facts>(nodes(), net().observer().seen());
+  facts_ = std::make_unique<facts>(nodes(), net().observer({}, {})->seen());
   net().set_weather(one_millisecond());
   // Of two answers that are awaited, that of the lesser node always comes first.
   for (const auto from : nodes().ids())

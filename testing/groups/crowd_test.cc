@@ -1,0 +1,92 @@
+// Many groups that do the same thing at once.
+#include <map>
+
+#include "testing/groups/scene.h"
+
+namespace troupe::sim {
+namespace {
+
+class crowd_test : public scene {
+ protected:
+  static constexpr size_t many = 200;  // more than wake_queue::max_waking
+
+  crowd_test() { options_.journal = MiB(1), options_.segment_size = KiB(2); }
+
+  bool all_have_leaders() { return led_by({}) == 0; }
+};
+
+TEST_F(crowd_test, groups_that_start_or_wake_at_once_all_elect_while_pulses_stay_on_time) {
+  begin(many);
+  for (const auto id : all().ids()) at(id).kill();
+  for (const auto id : all().ids()) restart(id);
+  auto last = all().now();
+  duration longest{0};
+  watch<admin_reply>([&](node_id from, node_id to, const admin_reply&) {
+    if (from == n1 && to == n2) longest = std::max(longest, all().now() - last), last = all().now();
+  });
+  EXPECT_TRUE(all_sleep_within(10s));
+
+  const auto before = elections(), orphans = led_by(n3);
+  at(n3).kill();
+  EXPECT_TRUE(within(3s, [&] { return all_have_leaders(); }));
+  EXPECT_LE(elections() - before, orphans * 11 / 10);
+  all().net().watch(nullptr);
+  EXPECT_LT(longest, options_.timing.election_timeout_min);
+}
+
+TEST_F(crowd_test, a_host_that_is_far_behind_in_every_group_gets_a_bounded_amount_at_once) {
+  constexpr size_t groups = 16, writes = 64, entry = 16 << 10;
+  options_.segment_size = KiB(256);
+  options_.budgets.memory = MiB(4);
+  begin(groups);
+  at(n3).kill();
+  ASSERT_TRUE(within(3s, [&] { return all_have_leaders(); }));
+  for (size_t round = 0; round < writes; ++round) {
+    for (size_t i = 1; i < groups; ++i) begin_write(leader(i), i, entry);
+    ASSERT_TRUE(write(leader(), 0, entry));
+  }
+  run_for(3s);
+  at(n3).slow_disk(200ms, 200ms);
+  restart(n3);
+  uint64_t most = 0;
+  EXPECT_TRUE(within(60s, [&] {
+    uint64_t in_flight = 0;
+    for (size_t i = 0; i < groups; ++i)
+      in_flight += replica_on(leader(i), i).metrics().replication[n3].in_flight.value;
+    most = std::max(most, in_flight);
+    return all_sleep_within(0s);
+  }));
+  EXPECT_GT(most, entry);
+  EXPECT_LE(most, options_.budgets.memory.value);
+}
+
+TEST_F(crowd_test, leaders_spread_over_the_hosts_and_then_stay) {
+  options_.balance_leaders = true;
+  begin(60);
+  at(n3).kill();
+  run_for(5s);
+  restart(n3);
+  run_for(15s);
+  for (const auto id : all().ids()) EXPECT_NEAR(static_cast<double>(led_by(id)), 20, 1);
+  const auto before = elections();
+  run_for(60s);
+  EXPECT_EQ(elections(), before);
+  EXPECT_TRUE(all_sleep_within(0s));
+}
+
+TEST_F(crowd_test, no_leadership_is_offered_to_a_replica_that_does_not_run) {
+  options_.balance_leaders = true;
+  begin(6);
+  for (size_t i = 0; i < plans_.size(); ++i) replica_on(n3, i).handle().stop();
+  run_for(3s);
+  for (size_t i = 0; i < plans_.size(); ++i) ASSERT_TRUE(write(n1, i));
+  run_for(10s);
+  size_t requests = 0;
+  watch<core::append_request>([&](node_id, node_id, const core::append_request&) { ++requests; });
+  run_for(10s);  // until just before the sweep
+  all().net().watch(nullptr);
+  EXPECT_EQ(requests, 0U);
+}
+
+}  // namespace
+}  // namespace troupe::sim

@@ -1,0 +1,69 @@
+// One run of a replica. It reports the decisions of the replica's actors to its group's judge.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "testing/groups/group.h"
+
+namespace troupe::sim {
+
+class replica {
+ public:
+  // The replicas of one group that run, by host.
+  using finder = std::function<replica*(node_id)>;
+
+  replica(node_id id, group& of, std::weak_ptr<watched_storage> log, finder others);
+  // The actors may go on for some steps, but the judge hears nothing of that.
+  ~replica();
+  replica(const replica&) = delete;
+  replica& operator=(const replica&) = delete;
+
+  std::shared_ptr<ledger> make_machine();
+  void on_start(const raft& handle) { handle_ = handle; }
+  void on_commit() {
+    if (const auto log = log_.lock()) log->on_commit();
+  }
+  // Call it after each step of one of its actors.
+  void observe(caf::actor_id ran);
+
+  bool has_started() const { return handle_.has_value(); }
+  bool has_exited() const;
+  group& of() const { return group_; }
+  raft handle() const { return handle_.value(); }  // NOLINT(bugprone-unchecked-optional-access)
+  troupe::metrics metrics() const { return handle().metrics(); }
+  const ledger& machine() const { return *machine_; }
+  // Null while it does not lead.
+  leader_actor current_leader() const;
+
+ private:
+  struct seen_leader {
+    leader_actor actor;
+    vote elected;
+    batches log;               // at its election
+    core::membership members;  // the effective ones before its last step
+    log_index committed;
+  };
+
+  void observe_server(const server& s);
+  void observe_election(const server& s);
+  void observe_leader(seen_leader& l);
+  void note_last_words(log_index upto);
+  void on_applied(log_index index, uint64_t command, const entry& e);
+
+  const node_id id_;
+  group& group_;
+  judge& judge_ = group_.rules;
+  const std::weak_ptr<watched_storage> log_;  // a replica that failed must release its files
+  const finder others_;
+  std::shared_ptr<ledger> machine_;
+  std::optional<raft> handle_;
+  log_index committed_;  // as a follower
+  log_index known_;      // the greater one of that and the commits of its leaderships
+  std::map<caf::actor_id, seen_leader> leaders_;
+  caf::actor_id newest_leader_ = 0;
+  std::optional<seen_leader> ended_;  // the last one that ended by itself
+};
+
+}  // namespace troupe::sim

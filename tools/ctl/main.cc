@@ -13,6 +13,7 @@
 #include "caf/actor_system_config.hpp"
 #include "proto/trace.h"
 #include "tools/ctl/command.h"
+#include "tools/ctl/group_commands.h"
 #include "tools/ctl/member_words.h"
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
@@ -25,6 +26,7 @@ ABSL_FLAG(troupe::tools::path, config, {},
 ABSL_FLAG(
     std::string, node, "127.0.0.1:7101",
     "raft addresses of members, host[:port], separated by commas; the first that responds is used");
+ABSL_FLAG(std::string, group, "", "the group that a command is for, if --node is a host of groups");
 ABSL_FLAG(absl::Duration, timeout, absl::Seconds(5),
           "timeout for the connection, and again for the reply; a membership change waits as long "
           "for new voters to catch up");
@@ -62,8 +64,9 @@ namespace {
 
 std::vector<command> all_commands() {
   std::vector<command> all;
-  for (const auto group : {status_commands(), member_commands(), leader_commands(),
-                           snapshot_commands(), machine_commands(), kv_commands()})
+  for (const auto group :
+       {status_commands(), member_commands(), leader_commands(), snapshot_commands(),
+        machine_commands(), group_commands(), kv_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }
@@ -172,7 +175,12 @@ exit_code run_ctl(int argc, char** argv) {
   caf::actor_system system{config};
   auto node = remote_node::connect_to_any(system, *addresses, chosen->patience, *tls);
   if (!node.ok()) return say_why(node.status());
-  session s{&system, std::move(*node), *chosen};
+  const bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0;
+  auto target = is_for_host
+                    ? std::move(node)
+                    : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen->patience);
+  if (!target.ok()) return say_why(target.status());
+  session s{&system, *std::move(target), *chosen};
   return (*act)(s);
 }
 

@@ -23,15 +23,15 @@ remote_node::~remote_node() { caf::anon_send_exit(channel_, caf::exit_reason::us
 
 absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
                                                  const std::string& address, duration patience,
-                                                 const security& tls) {
+                                                 const security& tls, node_id id) {
   const auto at = parse_endpoint(address);
   if (!at) return absl::InvalidArgumentError(absl::StrCat("'", address, "' is not host:port"));
   auto socket = dial(*at, patience);
   if (!socket.ok()) return socket.status();
-  remote_node node(system, tls,
-                   open_channel(system, (*socket)->take(),
-                                std::make_shared<network_identity>(network_identity{{}, {}, tls}),
-                                node_id{}, address));
+  remote_node node(
+      system, tls,
+      open_channel(system, (*socket)->take(),
+                   std::make_shared<network_identity>(network_identity{{}, {}, tls}), id, address));
   const auto found = greet(system, node.channel_, patience);
   if (!found.server)
     return absl::UnavailableError(absl::StrCat(address, ": no Troupe node answers there (",
@@ -40,6 +40,7 @@ absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
     return absl::FailedPreconditionError(absl::StrCat(
         address, ": the program there is no Troupe node of a version that this ctl knows"));
   node.node_ = caf::actor_cast<peer_actor>(found.server);
+  node.has_groups_ = found.interface.contains(groups_signature);
   return node;
 }
 

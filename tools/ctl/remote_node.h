@@ -20,17 +20,25 @@ class remote_node {
   remote_node& operator=(remote_node&&) = delete;
   ~remote_node();
 
-  // An error says in one line why there is no connection.
+  // An error says in one line why there is no connection. With an `id`, no other node accepts it.
   static absl::StatusOr<remote_node> connect(caf::actor_system& system, const std::string& address,
-                                             duration patience, const security& tls);
+                                             duration patience, const security& tls,
+                                             node_id id = {});
   // Asks one after the other; the first that answers is it.
   static absl::StatusOr<remote_node> connect_to_any(caf::actor_system& system,
                                                     const std::vector<std::string>& addresses,
                                                     duration patience, const security& tls);
   // Connects to another node in the same way.
-  absl::StatusOr<remote_node> connect_to(const std::string& address, duration patience) const {
-    return connect(*system_, address, patience, tls_);
+  absl::StatusOr<remote_node> connect_to(const std::string& address, duration patience,
+                                         node_id id = {}) const {
+    auto other = connect(*system_, address, patience, tls_, id);
+    if (other.ok()) other->select(group_);
+    return other;
   }
+
+  // Whether it is a host of groups. Requests are then for the group that was selected.
+  bool has_groups() const { return has_groups_; }
+  void select(group_id group) { group_ = group; }
 
   // Returns nothing when no answer came in time: the node may still have done what was asked. A
   // reply with the code `invalid` may come from a node of another version, which does not know the
@@ -39,6 +47,7 @@ class remote_node {
   std::optional<Reply> ask(Request m, duration patience) {
     caf::scoped_actor self{*system_};
     std::optional<Reply> answer;
+    if (!m.group) m.group = group_;
     self->request(node_, patience, std::move(m))
         .receive([&](Reply& reply) { answer = std::move(reply); },
                  [&](const caf::error& e) {
@@ -57,6 +66,8 @@ class remote_node {
   security tls_;
   caf::actor channel_;
   peer_actor node_;
+  bool has_groups_ = false;
+  group_id group_;
 };
 
 }  // namespace troupe::tools

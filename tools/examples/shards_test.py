@@ -1,0 +1,130 @@
+"""The sharded store as processes, and ctl at its hosts."""
+
+import json
+import os
+import pathlib
+import unittest
+
+from testing.process import certificates, ctl, nodes, programs
+
+SHARDS = 16
+KEYS = [chr(ord('a') + i) for i in range(SHARDS)]  # one in each shard
+
+
+class ShardsTest(unittest.TestCase):
+
+    def host(self, number, *flags):
+        cluster = ','.join(f'{i + 1}=127.0.0.1:{self.port + i}' for i in range(3))
+        port = self.port + number - 1
+        return programs.Member(self, 'tools/examples/shards', number, port,
+                               f'--troupe.cluster={cluster}', f'--troupe.address=127.0.0.1:{port}',
+                               *flags).start()
+
+    def start(self, *flags):
+        self.port = nodes.free_ports(5)
+        self.hosts = [self.host(number, *flags) for number in (1, 2, 3)]
+        for host in self.hosts:
+            self.assertEqual(host.ask('get a'), '0')
+
+    def groups(self, host):
+        return {g['name']: g for g in json.loads(ctl.do(host, '--json', 'groups'))['groups']}
+
+    def test_it_grows_from_three_hosts_to_five_under_load_and_survives_a_kill(self):
+        self.start()
+        client, rounds = self.hosts[0], 0
+
+        def values():
+            return [line for line in client.lines[1:] if not line.startswith('spread')]
+
+        def load():
+            nonlocal rounds
+            rounds += 1
+            client.tell('\n'.join(f'add {key} 1' for key in KEYS))
+            nodes.await_until('all answers', lambda: len(values()) == rounds * SHARDS, 90)
+
+        def reports():
+            load()
+            said = [line for host in self.hosts for line in host.lines if line.startswith('spread')]
+            return len(said) == 3 and said
+
+        load()
+        self.hosts += [self.host(4), self.host(5)]
+        for host in self.hosts[3:]:
+            self.assertEqual(host.ask('get a'), '1')
+        for host in self.hosts[:3]:
+            host.tell('spread 5')
+        self.assertEqual(nodes.await_until('the moves', reports, 200), ['spread: OK'] * 3)
+        for host in self.hosts:
+            mine = [n for n in range(SHARDS) if (host.number - 1 - n) % 5 < 3]
+            self.assertEqual(set(self.groups(host)), {f'shard-{n}' for n in mine})
+
+        def leaders_are_spread():
+            led = [sum(g['role'] == 'leader' for g in self.groups(h).values()) for h in self.hosts]
+            return sum(led) == SHARDS and min(led) >= 2
+        nodes.await_until('leaders on all hosts', leaders_are_spread, 60)
+        self.hosts[3].kill()
+        load()
+        self.assertEqual(values(), [str(n + 1) for n in range(rounds) for _ in KEYS])
+        self.assertEqual(self.hosts[3].start().ask('get p'), str(rounds))
+        for host in self.hosts:
+            self.assertEqual(host.end(), 0)
+
+    def test_no_acknowledged_write_is_lost_when_all_hosts_are_killed(self):
+        self.start()
+        for key in KEYS:
+            self.assertEqual(self.hosts[0].ask(f'add {key} 7'), '7')
+        for host in self.hosts:
+            host.kill()
+        for host in self.hosts[1:]:
+            host.start()
+        self.assertEqual({self.hosts[1].ask(f'get {key}') for key in KEYS}, {'7'})
+
+    def test_ctl_backs_up_removes_restores_and_moves_a_group(self):
+        self.start()
+        first, second, _ = self.hosts
+        self.assertEqual(first.ask('add a 5'), '5')  # in shard-1
+        self.assertIn('healthy', ctl.do(second, '--group=shard-1', 'health'))
+        folder = nodes.make_dir()
+        ctl.do(second, '--group=shard-1', 'backup', f'{folder}/backup')
+        ctl.do(second, 'remove-group', 'shard-1')
+        self.assertNotIn('shard-1', self.groups(first))
+        ctl.do(first, 'restore', f'{folder}/backup', f'{folder}/data', f'1=127.0.0.1:{self.port}')
+        os.rename(f'{folder}/data', f'{first.directory}/data/groups/shard-1')
+        ctl.do(second, 'create-group', 'shard-1', 'shard', '1')
+        self.assertEqual(ctl.do(second, '--group=shard-1', 'leader'), '1\n')
+        ctl.do(first, 'add-replica', 'shard-1', '2')
+        ctl.do(first, 'move-replica', 'shard-1', '1', '3')
+        self.assertNotIn('shard-1', self.groups(first))
+        self.assertEqual(second.ask('add a 1'), '6')
+        self.assertEqual(self.groups(second)['shard-1']['voters'], [2, 3])
+        ctl.do(first, 'remove-replica', 'shard-1', '2')
+        self.assertRegex(ctl.do(self.hosts[2], 'groups'), r'shard-1 \(shard\): leader, .* voters 3')
+
+    def test_ctl_says_what_is_wrong_with_a_command(self):
+        self.start()
+        for words, code, why in (
+                (['status'], ctl.USAGE, 'name one with --group'),
+                (['--group=none', 'status'], ctl.REFUSED, 'no host that answers runs a replica'),
+                (['create-group', 'a/b', 'shard', '1'], ctl.USAGE, 'name'),
+                (['create-group', 'new', 'bank', '1'], ctl.REFUSED, "there is no kind 'bank'"),
+                (['create-group', 'new', 'shard', '9'], ctl.USAGE, 'host 9 is not known'),
+                (['remove-group', 'none'], ctl.REFUSED, 'there is no group none'),
+                (['move-replica', 'shard-0', '1', '2'], ctl.REFUSED, 'already has a replica')):
+            got, _, said = ctl.run(self.port, *words, timeout='30s')
+            self.assertEqual(got, code, (words, said))
+            self.assertIn(why, said)
+
+    def test_hosts_talk_over_tls(self):
+        files = certificates.make('node=127.0.0.1', 'operator')
+        self.start(*(flag.replace('--tls_', '--troupe.tls-') for flag in certificates.flags(files)))
+        self.assertEqual(self.hosts[2].ask('add a 5'), '5')
+        ctl.do(self.hosts[0], *certificates.flags(files, 'operator'), 'remove-group', 'shard-0')
+        self.assertEqual(ctl.run(self.port, 'groups')[0], ctl.REFUSED)
+
+    def test_it_has_at_most_120_lines(self):
+        lines = pathlib.Path('tools/examples/shards.cc').read_text(encoding='utf-8').splitlines()
+        self.assertLessEqual(len(lines), 120)
+
+
+if __name__ == '__main__':
+    unittest.main()

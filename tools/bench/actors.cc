@@ -49,18 +49,19 @@ replicated<put_counter> spawn_unreplicated(caf::actor_system& system) {
   });
 }
 
-measured run(const replicated<put_counter>& target, const work& w) {
+measured run(const std::vector<replicated<put_counter>>& targets, const work& w) {
   const auto rounds = std::max<uint64_t>(1, w.operations / w.clients / w.batch);
-  std::vector<caller> callers(
-      w.clients, {nullptr, target, {std::string(w.value_bytes, 'x')}, w.batch, rounds});
-  const caf::scoped_actor self(target.home_system());
+  std::vector<caller> callers(w.clients,
+                              {nullptr, {}, {std::string(w.value_bytes, 'x')}, w.batch, rounds});
+  for (size_t i = 0; i < callers.size(); ++i) callers[i].target = targets[i % targets.size()];
+  const caf::scoped_actor self(targets[0].home_system());
   const std::vector<int> process = {::getpid()};
   const auto before = usage_of(process);
   const auto start = steady::now();
   std::vector<caf::actor> actors;
   actors.reserve(callers.size());
   for (auto& c : callers)
-    actors.push_back(self->spawn([&c](caf::event_based_actor* actor) {
+    actors.push_back(c.target.home_system().spawn([&c](caf::event_based_actor* actor) {
       c.self = actor;
       c.send();
     }));

@@ -26,7 +26,7 @@ auto inspect(auto& f, put_counter& c) { return troupe::fields(f, c.count); }
 // The same handler in an ordinary actor: what CAF itself allows.
 replicated<put_counter> spawn_unreplicated(caf::actor_system& system);
 
-measured run(const replicated<put_counter>& target, const work& w);
+measured run(const std::vector<replicated<put_counter>>& targets, const work& w);
 
 }  // namespace troupe::bench
 

@@ -13,6 +13,8 @@ ABSL_FLAG(std::string, transport, "in-process",
 ABSL_FLAG(std::string, store, "memory", "memory, or disk: the durable engine with fdatasync");
 ABSL_FLAG(std::string, handle, "raw",
           "raw: calls of troupe::raft; typed: actors that ask a replicated actor; or both");
+ABSL_FLAG(uint64_t, groups, 0,
+          "each node is a host of so many groups, which share the clients; 0: plain nodes");
 ABSL_FLAG(std::string, scheduler, "tuned", "tuned, or default: CAF's own, with its own settings");
 
 namespace troupe::bench {
@@ -31,15 +33,18 @@ absl::Status measure_handle(cluster_options options, bool disk) {
   const uint64_t slower = options.tcp || disk ? 20 : options.typed ? 4 : 1;
   const auto operations = [&](size_t clients) { return usual_operations(clients) / slower; };
   if (!options.typed)
-    return print_table({"put", [&](const work& w) { return run((*c)->leader(), w); }, operations});
-  const auto measure = [&](const char* unit, const replicated<put_counter>& target) {
-    return print_table({unit, [&](const work& w) { return run(target, w); }, operations});
+    return print_table({"put", [&](const work& w) { return run((*c)->leaders(), w); }, operations});
+  const auto measure = [&](const char* unit, const std::vector<replicated<put_counter>>& targets) {
+    return print_table({unit, [&](const work& w) { return run(targets, w); }, operations});
   };
-  if (auto s = measure("request", (*c)->actor()); !s.ok()) return s;
-  return measure("plain request", spawn_unreplicated((*c)->actor().home_system()));
+  const auto actors = (*c)->actors();
+  if (auto s = measure("request", actors); !s.ok()) return s;
+  return measure("plain request", {spawn_unreplicated(actors[0].home_system())});
 }
 
 }  // namespace
+
+bool has_groups() { return absl::GetFlag(FLAGS_groups) != 0; }
 
 absl::Status measure_calls(size_t members) {
   const auto transport = absl::GetFlag(FLAGS_transport);
@@ -56,6 +61,9 @@ absl::Status measure_calls(size_t members) {
     return absl::InvalidArgumentError("--scheduler must be tuned or default");
   cluster_options options{
       members, transport == "tcp", {}, absl::GetFlag(FLAGS_threads), scheduler == "tuned"};
+  options.group_count = absl::GetFlag(FLAGS_groups);
+  if (options.group_count > 100'000)
+    return absl::InvalidArgumentError("--groups must be at most 100000");
   if (handle != "typed")
     if (auto s = measure_handle(options, store == "disk"); !s.ok()) return s;
   options.typed = true;

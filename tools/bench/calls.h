@@ -7,6 +7,8 @@
 
 namespace troupe::bench {
 
+// Whether --groups is set.
+bool has_groups();
 absl::Status measure_calls(size_t members);
 
 }  // namespace troupe::bench

@@ -10,11 +10,11 @@
 #include "caf/actor_system.hpp"
 #include "storage/memory_storage.h"
 #include "storage/on_disk.h"
+#include "tools/bench/hosts.h"
 
 namespace troupe::bench {
 namespace {
 
-// Counts the commands and keeps nothing else, like the machine of openraft's benchmark.
 class counter : public machine {
  public:
   void apply(log_index, frames_view commands, frames& results) override {
@@ -27,21 +27,6 @@ class counter : public machine {
   uint64_t applied_ = 0;
 };
 
-struct system_config : caf::actor_system_config {
-  explicit system_config(const cluster_options& o) {
-    o.tcp ? prepare_remote(*this, {}) : prepare(*this);
-    if (o.tuned) tune(*this);
-    if (o.threads != 0) set(compat::setting("scheduler.max-threads"), o.threads);
-  }
-};
-
-// An actor system and its config, in the order in which they must live.
-struct world {
-  explicit world(const cluster_options& o) : config(o), system(config) {}
-  system_config config;
-  caf::actor_system system;
-};
-
 class real_cluster final : public cluster {
  public:
   explicit real_cluster(const cluster_options& options) : options_(options) {}
@@ -50,8 +35,8 @@ class real_cluster final : public cluster {
     for (auto& n : nodes_) n.shutdown();
   }
 
-  raft& leader() override { return nodes_[leader_]; }
-  const replicated<put_counter>& actor() override { return actors_.at(leader_); }
+  std::vector<raft> leaders() override { return {nodes_[leader_]}; }
+  std::vector<replicated<put_counter>> actors() override { return {actors_.at(leader_)}; }
 
   absl::Status run() {
     for (size_t i = 0; i < options_.members; ++i)
@@ -85,7 +70,7 @@ class real_cluster final : public cluster {
     o.id = id;
     o.storage = *storage;
     o.storage_blocks = !options_.disk_dir.empty();
-    o.machine = std::make_shared<counter>();
+    o.machine = make_counter();
     o.resolve = options_.tcp ? remote_resolver(system, o.timing)
                              : in_process_network::resolver_of(network_);
     auto node = start(system, std::move(o));
@@ -121,7 +106,16 @@ class real_cluster final : public cluster {
 
 }  // namespace
 
+std::shared_ptr<machine> make_counter() { return std::make_shared<counter>(); }
+
+world::config_of::config_of(const cluster_options& o) {
+  o.tcp ? prepare_remote(*this, {}) : prepare(*this);
+  if (o.tuned) tune(*this);
+  if (o.threads != 0) set(compat::setting("scheduler.max-threads"), o.threads);
+}
+
 absl::StatusOr<std::unique_ptr<cluster>> cluster::start(const cluster_options& options) {
+  if (options.group_count != 0) return start_hosts(options);
   auto c = std::make_unique<real_cluster>(options);
   if (auto s = c->run(); !s.ok()) return s;
   return c;

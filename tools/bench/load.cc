@@ -15,7 +15,6 @@ using clock = std::chrono::steady_clock;
 constexpr size_t most_samples = 4'000'000;
 
 struct shared {
-  raft* leader;
   std::string value;
   std::atomic<int64_t> to_send;
   std::atomic<size_t> running;
@@ -26,7 +25,7 @@ struct shared {
 
 class client {
  public:
-  explicit client(shared& s, size_t batch) : shared_(&s), batch_(batch) {}
+  client(shared& s, raft& leader, size_t batch) : shared_(&s), leader_(&leader), batch_(batch) {}
 
   void send() {
     const auto got =
@@ -39,14 +38,14 @@ class client {
     sampled_ = ++rounds_ % shared_->sample_every == 0;
     if (sampled_) sent_ = clock::now();
     for (size_t i = 0; i < batch_; ++i)
-      shared_->leader->write(shared_->value, [this](const answer& a) { on_answer(a); });
+      leader_->write(shared_->value, [this](const answer& a) { on_answer(a); });
   }
 
   const std::vector<uint64_t>& latencies() const { return latencies_; }
   uint64_t rounds() const { return rounds_; }
 
  private:
-  // All answers come from the one edge actor, so there is one call at a time.
+  // All answers of a client come from one edge actor, so there is one call at a time.
   void on_answer(const answer& a) {
     if (a.code != raft_errc::none) shared_->failures.fetch_add(1, std::memory_order_relaxed);
     if (--outstanding_ != 0) return;
@@ -55,6 +54,7 @@ class client {
   }
 
   shared* shared_;
+  raft* leader_;
   size_t batch_;
   size_t outstanding_ = 0;
   bool sampled_ = false;
@@ -71,12 +71,15 @@ uint64_t measured::percentile(double p) const {
   return latencies[at];
 }
 
-measured run(raft& leader, const work& w) {
-  shared s{&leader, std::string(w.value_bytes, 'x'), {}, {}, {}, 1, {}};
+measured run(std::vector<raft> leaders, const work& w) {
+  shared s{std::string(w.value_bytes, 'x'), {}, {}, {}, 1, {}};
   s.to_send = static_cast<int64_t>(w.operations);
   s.running = w.clients;
   s.sample_every = std::max<uint64_t>(1, w.operations / w.batch / most_samples);
-  std::vector<client> clients(w.clients, client(s, w.batch));
+  std::vector<client> clients;
+  clients.reserve(w.clients);
+  for (size_t i = 0; i < w.clients; ++i)
+    clients.emplace_back(s, leaders[i % leaders.size()], w.batch);
   const std::vector<int> self = {::getpid()};
   const auto before = usage_of(self);
   const auto start = clock::now();

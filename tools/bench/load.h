@@ -28,7 +28,7 @@ struct measured {
   uint64_t percentile(double p) const;
 };
 
-// Runs the work against the leader.
-measured run(raft& leader, const work& w);
+// Runs the work against the leaders, each of which gets an equal number of the clients.
+measured run(std::vector<raft> leaders, const work& w);
 
 }  // namespace troupe::bench

@@ -26,6 +26,9 @@ absl::Status measure() {
     return absl::InvalidArgumentError("--members must be from 1 to 9");
   if (auto s = check_table_flags(); !s.ok()) return s;
   if (clients_over == "calls") return measure_calls(members);
+  if (clients_over == "resp" && has_groups())
+    return absl::InvalidArgumentError(
+        "--groups needs --clients_over=calls: the Redis node is one group");
   if (clients_over == "resp") return measure_resp(members);
   return absl::InvalidArgumentError("--clients_over must be calls or resp");
 }

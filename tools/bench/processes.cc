@@ -16,9 +16,8 @@
 #include "absl/strings/str_cat.h"
 
 namespace troupe::bench {
-namespace {
 
-// Ports that are free now. All are held until all are found, so they differ.
+// All are held until all are found, so they differ.
 std::vector<uint16_t> free_ports(size_t count) {
   std::vector<int> held;
   std::vector<uint16_t> ports;
@@ -36,6 +35,8 @@ std::vector<uint16_t> free_ports(size_t count) {
   for (const int fd : held) ::close(fd);
   return ports;
 }
+
+namespace {
 
 // The process ends with this one, however that ends. What it prints goes to the file `log`.
 int spawn(std::vector<std::string> words, const std::string& log) {

@@ -10,6 +10,9 @@
 
 namespace troupe::bench {
 
+// Ports that are free now, and differ; fewer if there are no more.
+std::vector<uint16_t> free_ports(size_t count);
+
 class processes {
  public:
   // `program` is the node's, and `machine` its flag. When this returns, the cluster has a leader

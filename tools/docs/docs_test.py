@@ -84,7 +84,8 @@ class DocsTest(unittest.TestCase):
 
     def test_both_tables_list_every_page(self):
         manual = {os.path.basename(path) for path in self.pages if path.startswith('tools/docs/')}
-        for table in self.tree['tools/docs/README.md'], self.tree['README.md'].split('## Manual')[1]:
+        in_readme = self.tree['README.md'].split('## Manual')[1]
+        for table in self.tree['tools/docs/README.md'], in_readme:
             listed = {link.removeprefix('tools/docs/') for link in relative_links(table)}
             self.assertEqual(manual - listed, {'README.md'})
 
@@ -116,7 +117,8 @@ class DocsTest(unittest.TestCase):
     def test_other_pages_quote_log_lines_of_the_sources(self):
         messages = [re.sub(r'\b(?:\d+|N)\b', '…', message)
                     for path in self.pages if path.startswith('tools/docs/')
-                    for message in re.findall(r'\b(?:logs?|lines?)\s+`([^`]* [^`]*)`', self.tree[path])]
+                    for message in re.findall(r'\b(?:logs?|lines?)\s+`([^`]* [^`]*)`',
+                                              self.tree[path])]
         self.assertIn('spans were dropped', messages)
         self.assertEqual(missing_messages(messages, self.tree), [])
 
@@ -125,7 +127,8 @@ class DocsTest(unittest.TestCase):
         http = {path: text for path, text in self.tree.items()
                 if path.startswith(('tools/http/', 'actors/prometheus/'))}
         exported = {string for string in product_strings(http) if re.fullmatch(name, string)}
-        listed = set(re.findall(f'`({name})[`{{]', self.tree['tools/docs/monitoring.md']))
+        pages = self.tree['tools/docs/monitoring.md'] + self.tree['tools/docs/groups.md']
+        listed = set(re.findall(f'`({name})[`{{]', pages))
         self.assertIn('troupe_info', exported)
         self.assertEqual(exported, listed)
 

@@ -202,14 +202,21 @@ class answering : public Base {
   }
 };
 
-// The scheduler of io.cc looks for this base.
-class quick_actor {
- protected:
-  virtual ~quick_actor() = default;
-};
+// Says which actor is being scheduled in this thread, for the scheduler of io.cc. A dynamic_cast
+// there would cost as much as the message.
+inline thread_local const caf::resumable* scheduled_quick_actor = nullptr;
+
 template <class Base>
-struct quick : Base, quick_actor {
+class quick : public Base {
+ public:
   using Base::Base;
+  using Base::enqueue;
+
+  void enqueue(caf::mailbox_element_ptr mail, context* where) override {
+    scheduled_quick_actor = this;
+    Base::enqueue(std::move(mail), where);
+    scheduled_quick_actor = nullptr;
+  }
 };
 
 #endif

@@ -1,4 +1,9 @@
 // Threads for actors that may block, where there are too many of them to detach each.
+//
+// One thread takes all that waits, and wakes the receivers of what was sent when it is done
+// (wakeups.h). It may block at any time, so a monitor thread looks at a busy pool every 2 ms: it
+// makes those wake-ups, and lets a further thread take what waits. A pool of one thread has no
+// monitor, and defers nothing.
 #pragma once
 
 #include <condition_variable>
@@ -9,6 +14,7 @@
 #include <utility>
 
 #include "actors/compat/mail.h"
+#include "actors/compat/wakeups.h"
 #include "caf/resumable.hpp"
 
 #if TROUPE_CAF_1
@@ -20,7 +26,7 @@
 namespace troupe::compat {
 
 // Thread safe. Threads start when there is work, and end when the pool's last actor has exited.
-class thread_pool final : public context, public std::enable_shared_from_this<thread_pool> {
+class thread_pool final : public context, public sleeper {
  public:
   // Each thread holds one result of this function, so that the system can wait for it.
   using token_source = std::function<std::shared_ptr<void>()>;
@@ -33,6 +39,7 @@ class thread_pool final : public context, public std::enable_shared_from_this<th
 
   void add_actor();
   void remove_actor();
+  void wake() override;
 
 #if TROUPE_CAF_1
   void schedule(caf::resumable* job) override { push(job); }
@@ -47,18 +54,27 @@ class thread_pool final : public context, public std::enable_shared_from_this<th
   static constexpr size_t max_threads = 256;
 
   void push(caf::resumable* job);
-  void add_thread();
+  bool needs_thread() const { return !jobs_.empty() && attentive_ == 0 && woken_ == 0; }
+  void start_thread(void (thread_pool::*run)());
   void work();
-  caf::resumable* next_job(std::unique_lock<std::mutex>& lock);
+  bool await_job(std::unique_lock<std::mutex>& lock);
+  void watch();
+  void monitor();
 
   caf::actor_system& home_;
   const size_t size_;
   const token_source token_;
+  wakeups deferred_;
   std::mutex mutex_;
-  std::condition_variable work_;
+  std::condition_variable work_, busy_;
   std::deque<caf::resumable*> jobs_;  // each actor at most once, with a reference
   size_t actors_ = 0, threads_ = 0, idle_ = 0;
-  bool stuck_ = false;  // jobs waited at the last relieve(), and none was taken since
+  size_t woken_ = 0;      // threads that were started or notified, and have not looked yet
+  uint64_t period_ = 1;   // of the monitor
+  size_t attentive_ = 0;  // threads that run a job which they took in this period
+  bool has_monitor_ = false;
+  bool watched_ = false;  // a job was taken in this period
+  bool stuck_ = false;    // jobs waited at the last relieve(), and none was taken since
 };
 
 // An actor that runs only in its pool.

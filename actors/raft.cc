@@ -4,6 +4,7 @@
 
 #include "actors/edge/ask.h"
 #include "actors/machine.h"
+#include "actors/messages/patience.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
@@ -22,13 +23,13 @@ outcome_callback fulfil(std::shared_ptr<std::promise<outcome>> promise) {
 }
 
 // Wakes edge and watchdog if necessary. Returns why nothing was taken, or `none`.
-raft_errc settle(const raft::parts& p, intake::pushed how) {
+raft_errc settle(const raft::parts& p, intake::pushed how, duration deadline) {
   switch (how) {
     case intake::pushed::first:
       caf::anon_send(p.edge, wake{});
       [[fallthrough]];
     case intake::pushed::more:
-      if (auto& watched = p.inputs->watched; !watched && !watched.exchange(true))
+      if (p.inputs->watch(bounded(deadline)))
         caf::anon_send(caf::actor_cast<watchdog_actor>(p.watchdog), wake{});
       return raft_errc::none;
     case intake::pushed::full:
@@ -42,7 +43,8 @@ raft_errc settle(const raft::parts& p, intake::pushed how) {
 }
 
 void push_whole(const raft::parts& p, intake& in, intake::load load) {
-  const auto why = settle(p, in.push(std::move(load)));
+  const auto deadline = load.under.deadline;
+  const auto why = settle(p, in.push(std::move(load)), deadline);
   if (why != raft_errc::none) answer_load(load, outcome{{}, why, {}, {}, {}}, false);
 }
 
@@ -62,7 +64,8 @@ void push(const raft::parts& p, intake& in, std::string_view item, const intake:
     if (on_commit) load.on_commit.emplace_back(0, std::move(on_commit));
     return push_whole(p, in, std::move(load));
   }
-  const auto why = settle(p, in.push(item, under, std::move(done), std::move(on_commit)));
+  const auto why =
+      settle(p, in.push(item, under, std::move(done), std::move(on_commit)), under.deadline);
   if (why != raft_errc::none && done) done({why, {}, {}, {}});
 }
 
@@ -98,8 +101,10 @@ void raft::write(std::string_view command, callback done, write_options how) {
 
 raft_errc raft::write_and_forget(std::string_view command) {
   const write_options as_usual;
-  return settle(*p_, p_->inputs->writes.push(
-                         command, {{}, read_mode::linearizable, as_usual.deadline}, {}, {}));
+  return settle(
+      *p_,
+      p_->inputs->writes.push(command, {{}, read_mode::linearizable, as_usual.deadline}, {}, {}),
+      as_usual.deadline);
 }
 
 std::future<outcome> raft::write_many(frames commands, write_options how) {

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/board/herald.h"
+#include "actors/edge/watchdog.h"
 #include "actors/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
@@ -56,6 +57,24 @@ class edge_test : public virtual_raft_test {
   // How long the edge waits for each.
   std::shared_ptr<std::vector<duration>> proposals_ = std::make_shared<std::vector<duration>>();
 };
+
+TEST_F(edge_test, calls_that_no_edge_takes_time_out_in_time_behind_one_with_a_far_deadline) {
+  const auto fake = system_.spawn(server, 1, proposals_);
+  const auto dog = system_.spawn(as_actor<watchdog>, watchdog::options{inputs_, board_, {fake}});
+  raft::parts parts{&system_, node_id(1), {}, {}, {}, {}, {}, {}, inputs_, board_};
+  parts.watchdog = dog.address();
+  raft node(std::move(parts));
+  const auto began = now();
+  auto far = node.write("x", {.deadline = 10s});
+  run();
+  EXPECT_EQ(got(node.write("y", {.deadline = 100ms})).code, raft_errc::busy);
+  EXPECT_GE(now() - began, 100ms);
+  EXPECT_LE(now() - began, 140ms);
+  EXPECT_EQ(got(std::move(far)).code, raft_errc::busy);
+  EXPECT_GE(now() - began, 10s);
+  EXPECT_LE(now() - began, 10'200ms);
+  caf::anon_send_exit(fake, caf::exit_reason::user_shutdown);
+}
 
 TEST_F(edge_test, a_commit_that_nobody_told_of_is_told_with_the_outcome) {
   auto node = node_of(2);

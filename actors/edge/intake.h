@@ -103,8 +103,15 @@ struct intakes {
   std::map<request_id, intake::load> sent;
   // Held around the program's callbacks, which run one at a time. Taken before `sending`.
   std::timed_mutex answering;
-  // The watchdog will look again without being woken.
-  std::atomic<bool> watched = false;
+  // The watchdog will look again without being woken, soon enough for calls with this deadline.
+  std::atomic<duration> watched = duration::max();
+
+  // Lowers `watched` to `deadline`, and returns whether it was higher.
+  bool watch(duration deadline) {
+    for (auto now = watched.load(); deadline < now;)
+      if (watched.compare_exchange_weak(now, deadline)) return true;
+    return false;
+  }
 };
 
 }  // namespace troupe

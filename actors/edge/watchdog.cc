@@ -1,5 +1,7 @@
 #include "actors/edge/watchdog.h"
 
+#include <algorithm>
+
 #include "actors/edge/edge.h"
 #include "actors/messages/end_after.h"
 #include "caf/send.hpp"
@@ -32,9 +34,28 @@ bool expire(intakes& calls, instant now, bool only_futures) {
   return others;
 }
 
-bool has_calls(intakes& calls) {
+struct most_urgent {
+  duration deadline = duration::max();  // the shortest of all calls
+  instant until = instant::max();       // the first
+};
+
+most_urgent most_urgent_of(intakes& calls) {
+  most_urgent found;
+  const auto note = [&](const intake::load& l) {
+    found.deadline = std::min(found.deadline, bounded(l.under.deadline));
+    found.until = std::min(found.until, l.until.value_or(instant::max()));
+    return false;
+  };
   const std::lock_guard table(calls.sending);
-  return !calls.sent.empty() || !calls.writes.empty() || !calls.reads.empty();
+  for (auto* in : {&calls.writes, &calls.reads}) in->take_if(note);
+  for (const auto& [id, load] : calls.sent) note(load);
+  return found;
+}
+
+// A call that the edge does not take gets its deadline at the next look. With many groups, looks
+// that are more frequent than the deadlines need would cost much.
+duration pause_for(duration deadline) {
+  return std::clamp(deadline / 64, watchdog::interval, 10 * watchdog::interval);
 }
 
 }  // namespace
@@ -46,15 +67,16 @@ watchdog::watchdog(handle::pointer self, options o)
   self_->attach_functor([alive = watchdog_actor(self_)] {});
 }
 
-// The flag is cleared first: a later push either wakes this actor or is seen by it.
+// `watched` is reset first: a later push either wakes this actor or is seen by it.
 void watchdog::look_at_calls() {
-  calls_->watched = false;
+  calls_->watched = duration::max();
   const auto now = self_->clock().now();
   for (auto* in : {&calls_->writes, &calls_->reads}) in->set_deadlines(now);
   if (expire(*calls_, now, /*only_futures=*/true)) ask_herald(now);
-  if (!has_calls(*calls_)) return;
-  calls_->watched = true;
-  next_call_.set_by(self_, now + interval);
+  const auto [deadline, until] = most_urgent_of(*calls_);
+  if (deadline == duration::max()) return;
+  calls_->watch(deadline);
+  next_call_.set_by(self_, std::clamp(until, now + interval, now + pause_for(deadline)));
 }
 
 // The herald must not wait long for a callback that the edge makes. It is asked again at the next
@@ -94,7 +116,9 @@ void watchdog::look_at_waits() {
 watchdog_actor::behavior_type watchdog::behavior() {
   return {
       // Most calls are answered before the first look.
-      [this](const wake&) { next_call_.set_by(self_, self_->clock().now() + interval); },
+      [this](const wake&) {
+        next_call_.set_by(self_, self_->clock().now() + pause_for(calls_->watched));
+      },
       [this](const errand_ptr& e) { e->run(self_); },
       [this](const wait_timeout& t) { on_timeout(t); },
       [this](const tick& t) {

@@ -35,7 +35,7 @@ class errand {
 class watchdog {
  public:
   static constexpr const char* actor_name = "watchdog";
-  // A deadline fires at most twice this late.
+  // A deadline fires at most twice this late, or by 2 % of its length.
   static constexpr duration interval = std::chrono::milliseconds(20);
   using handle = watchdog_actor;
   struct options {

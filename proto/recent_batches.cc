@@ -36,6 +36,10 @@ std::vector<batch_ptr> recent_batches::take_until(log_index upto) {
   return taken;
 }
 
+void recent_batches::drop_until(log_index upto) {
+  while (!empty() && batches_.front()->last_index() <= upto) drop_front();
+}
+
 void recent_batches::clear() {
   batches_.clear();
   held_ = {};

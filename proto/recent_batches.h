@@ -23,6 +23,7 @@ class recent_batches {
   void truncate_after(log_index last);
   // Gives away the batches that end at `upto` or before it, in order.
   std::vector<batch_ptr> take_until(log_index upto);
+  void drop_until(log_index upto);
   void clear();
 
   bool empty() const { return batches_.empty(); }

@@ -38,6 +38,14 @@ TEST(recent_batches_test, the_oldest_are_dropped_beyond_the_bound) {
   EXPECT_EQ(holding_three(byte_count(1), /*least=*/1).first(), log_index(5));
 }
 
+TEST(recent_batches_test, only_whole_batches_are_dropped) {
+  auto held = holding_three();
+  held.drop_until(log_index(3));
+  EXPECT_EQ(held.first(), log_index(3));
+  held.drop_until(log_index(6));
+  EXPECT_TRUE(held.empty());
+}
+
 TEST(recent_batches_test, a_truncated_entry_takes_its_whole_batch_along) {
   auto held = holding_three();
   held.truncate_after(log_index(5));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <mutex>
 
 #include "actors/board/histogram.h"
 
@@ -53,6 +54,17 @@ struct measurements {
     return false;
   }
 
+  // On a host, a sync may begin before the last one has ended in another thread.
+  std::mutex open_syncs_mutex;
+  size_t open_syncs = 0;
+  void begin_sync(instant now) {
+    const std::lock_guard lock(open_syncs_mutex);
+    if (open_syncs++ == 0) sync_began = now;
+  }
+  void end_sync(instant now) {
+    const std::lock_guard lock(open_syncs_mutex);
+    sync_began = --open_syncs == 0 ? instant::max() : now;
+  }
   // How long the sync has taken so far that runs now; 0: none does.
   duration syncing(instant now) const { return std::max(duration(), now - sync_began.load()); }
 };

@@ -35,6 +35,20 @@ struct node_context {
   placement for_program(bool blocks) const {
     return {blocks, replica.host ? replica.host->program_threads : nullptr};
   }
+  bool is_on_busy_host() const { return replica.host && replica.host->is_busy(); }
+  // While writes follow each other, a follower may get what is committed to its machine so much
+  // later.
+  duration apply_step() const {
+    const auto& timing = config.timing;
+    return is_on_busy_host() ? timing.heartbeat_interval : 2 * timing.commit_notice();
+  }
+  // The groups of a host set their timers to the same moments, so that they share wake-ups and
+  // packets.
+  instant shared_moment(instant about) const {
+    if (!replica.host) return about;
+    const auto latest = about + config.timing.heartbeat_interval / 2;
+    return latest - latest.time_since_epoch() % config.timing.heartbeat_interval;
+  }
   // Bounds within the budgets of the host: for clients' requests, and for each queue of entries.
   byte_count request_share() const {
     return replica.host ? replica.host->memory_share() : no_bound;

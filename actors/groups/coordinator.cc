@@ -153,7 +153,7 @@ void coordinator::probe_disk() {
     TROUPE_EVENT(warn) << "the disk does not answer";
     return wake_leaders_if([](const replica_ref&) { return true; });
   }
-  self_->request(options_.journal, caf::infinite, commit_journal{.probe = true})
+  self_->request(options_.journal, caf::infinite, probe_journal{})
       .then([this](const done&) { probing_ = disk_hangs_ = false; },
             [](const caf::error&) { /* the host exits */ });
 }

@@ -14,18 +14,20 @@ checkpointer::handle::behavior_type checkpointer::behavior() {
   }};
 }
 
-journal_writer::~journal_writer() {
-  for (auto& promise : waiting_) promise.deliver(make_error(raft_errc::storage_failed));
+caf::result<done> journal_writer::on_probe() {
+  probe_ = true;
+  add({[to = route::of_current(self_, raft_errc::storage_failed)](compat::context* where, instant) {
+    to.deliver_in(where, done{});
+  }});
+  return caf::delegated<done>{};
 }
 
-caf::result<done> journal_writer::on_commit(const commit_journal& m) {
-  (m.probe ? probe_ : written_) = true;
-  auto promise = waiting_.emplace_back(self_->make_response_promise<done>());
+void journal_writer::add(commit_journal m) {
+  waiting_.push_back(std::move(m));
   if (self_->mailbox().empty())
     sync();
   else if (waiting_.size() == 1)
     self_->send(self_, sync_now{});
-  return promise;
 }
 
 void journal_writer::sync() {
@@ -36,7 +38,10 @@ void journal_writer::sync() {
     TROUPE_EVENT(error) << "the journal failed; the host exits: " << status.ToString();
     return self_->quit(make_error(raft_errc::storage_failed, status.ToString()));
   }
-  for (auto& promise : std::exchange(waiting_, {})) promise.deliver(done{});
+  const compat::wakeups::deferral deferral(deferred_);
+  const auto now = self_->clock().now();
+  for (const auto& commit : waiting_) commit.then(self_->context(), now);
+  waiting_.clear();
   // An idle host gives back the memory of what is only in the journal.
   const bool idle = probes && !std::exchange(written_, false);
   if (storage.wants_checkpoint() || (idle && storage.used().pending)) checkpoint();
@@ -50,8 +55,8 @@ void journal_writer::checkpoint() {
 }
 
 journal_actor::behavior_type journal_writer::behavior() {
-  return {[this](const commit_journal& m) { return on_commit(m); },
-          [this](const sync_now&) { sync(); }};
+  return {[this](commit_journal& m) { written_ = true, add(std::move(m)); },
+          [this](const probe_journal&) { return on_probe(); }, [this](const sync_now&) { sync(); }};
 }
 
 }  // namespace troupe

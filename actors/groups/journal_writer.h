@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/compat/wakeups.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -37,17 +38,18 @@ class journal_writer {
   };
 
   journal_writer(handle::pointer self, options o) : self_(self), options_(std::move(o)) {}
-  ~journal_writer();
   handle::behavior_type behavior();
 
  private:
-  caf::result<done> on_commit(const commit_journal& m);
+  caf::result<done> on_probe();
+  void add(commit_journal m);
   void sync();
   void checkpoint();
 
   handle::pointer self_;
   const options options_;
-  std::vector<caf::typed_response_promise<done>> waiting_;
+  std::vector<commit_journal> waiting_;
+  compat::wakeups deferred_;
   bool probe_ = false;
   bool written_ = false;  // since the last probe
   bool checkpointing_ = false;

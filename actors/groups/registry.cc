@@ -34,7 +34,14 @@ raft_errc code_of_status(const absl::Status& status) {
 }  // namespace
 
 registry::registry(handle::pointer self, options o) : options_(std::move(o)) {
-  self->set_down_handler([self](const caf::down_msg& m) { self->quit(m.reason); });
+  // The log stores do not hear of it: the journal answers for them.
+  self->set_down_handler([this, self](const caf::down_msg& m) {
+    for (const auto& r : options_.replicas->all())
+      if (r.node.ok())
+        std::const_pointer_cast<observed>(r.node->board())
+            ->fail(raft_errc::storage_failed, "the journal: " + to_text(m.reason));
+    self->quit(m.reason);
+  });
   self->monitor(options_.journal);
 }
 

@@ -26,7 +26,7 @@ void leader::evaluate_held() {
     if (commands->bytes().size() >= limits().batch.value) break;
     commands->add_all(q.waiting[q.in_machine].what.commands);
   }
-  q.frozen = has_time() ? time_.read(now(), agreed_time()) : log_time();
+  q.frozen = has_time() ? time_.read(now(), agreed_time(now())) : log_time();
   q.began = now();
   const machine::moment at{*q.frozen, time_.offset()};
   const auto replacements = std::make_shared<std::optional<frames>>();

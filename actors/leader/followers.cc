@@ -30,7 +30,7 @@ void followers::begin(node_id id, const core::membership& members, const log_id&
   auto actor = self_->spawn<caf::linked>(
       as_actor<replicator>, replicator::options{node_, self_, id, link, session, cluster_,
                                                 members.directory_of(id), b.log});
-  for (const auto& batch : b.rest) self_->send(actor, replicate{batch, b.now.committed});
+  for (const auto& batch : b.rest) self_->send(actor, troupe::replicate{batch, b.now.committed});
   self_->send(actor, b.now);
   all_.emplace(id, follower{std::move(actor), link, session, members.nodes().at(id).address});
 }
@@ -39,6 +39,15 @@ void followers::begin(node_id id, const core::membership& members, const log_id&
 void followers::end(const replicator_actor& actor) {
   self_->unlink_from(actor);
   caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
+}
+
+void followers::replicate(const batch_ptr& b, log_index committed, bool thrifty) {
+  for (auto& [id, f] : all_)
+    self_->send(f.actor, troupe::replicate{b, committed, thrifty && !f.needed});
+}
+
+void followers::on_commit(const core::leadership& protocol) {
+  for (auto& [id, f] : all_) f.needed = protocol.durable(id).index >= protocol.committed();
 }
 
 peer_actor followers::link(node_id id) const {

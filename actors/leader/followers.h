@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/board/node_context.h"
+#include "actors/core/leadership.h"
 #include "actors/leader/replicator.h"
 #include "caf/typed_event_based_actor.hpp"
 
@@ -45,6 +46,11 @@ class followers {
     for (auto& [id, f] : all_) self_->send(f.actor, m);
   }
 
+  // Sends a new batch to all. With `thrifty`, those that the last commit did not need may wait with
+  // it, and then get several batches in one request.
+  void replicate(const batch_ptr& b, log_index committed, bool thrifty);
+  void on_commit(const core::leadership& protocol);
+
   size_t size() const { return all_.size(); }
   std::map<node_id, replicator_actor> actors() const;
 
@@ -54,6 +60,7 @@ class followers {
     peer_actor link;
     core::session session;
     std::string address;
+    bool needed = true;  // by the last commit
   };
 
   void begin(node_id id, const core::membership& members, const log_id& members_at,

@@ -120,6 +120,7 @@ void leader::leave() {
 }
 
 void leader::on_tick(const tick& t) {
+  if (notice_.on_tick(self_, t)) tell_commit();
   if (time_.on_tick(self_, t)) tell_time();
   if (time_.gives_up_members(self_, t)) on_seal();
   const auto due = watch_.deadline();
@@ -160,8 +161,10 @@ void leader::watch() {
   // The sooner the groups of a host sleep, the more of them can wake in a second.
   const auto idle =
       options_.node->replica.host ? 2 * timing().heartbeat_interval : timing().lease();
-  auto next =
-      std::min(protocol_.deadline(time), time + (writing ? timing().heartbeat_interval : idle));
+  const auto look = options_.node->is_on_busy_host()
+                        ? options_.node->shared_moment(time + idle)
+                        : time + (writing ? timing().heartbeat_interval : idle);
+  auto next = std::min(protocol_.deadline(time), look);
   if (change_) next = std::min(next, change_->until);
   if (handover_) next = std::min({next, handover_->until, time + timing().heartbeat_interval});
   sleep_.state() == core::activity::asleep ? watch_.cancel() : watch_.set(self_, next);

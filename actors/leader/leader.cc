@@ -140,7 +140,8 @@ void leader::on_seal() {
 
 void leader::seal(batch_kind kind) {
   note_work();
-  const auto time = time_of_batch();
+  const auto at = now();
+  const auto time = time_of_batch(at);
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
   if (kind == batch_kind::commands) machines_.is_new = false;
   if (!time)
@@ -153,21 +154,22 @@ void leader::seal(batch_kind kind) {
               "batch=" << b->first_index() << ".." << b->last() << " request=" << b->request()
                        << " bytes=" << b->size());
   TROUPE_EVENT(debug) << "to the log store and " << followers_.size() << " followers";
-  protocol_.on_appended(b->tail(), now());
+  protocol_.on_appended(b->tail(), at);
   log_.append(b->leader(), b->last_index());
-  times_.on_appended(*b, now());
+  times_.on_appended(*b, at);
+  notice_.on_batch(at);
   uncommitted_.push_back(std::move(sealed));
   write(b);
 }
 
-log_time leader::time_of_batch() {
+log_time leader::time_of_batch(instant now) {
   if (evaluations_.frozen) return time_.seal_at(*evaluations_.frozen);
   if (!has_time()) return {};
-  return time_.seal(now(), agreed_time());
+  return time_.seal(now, agreed_time(now));
 }
 
-log_time leader::agreed_time() {
-  return protocol_.agreed_time(now(), time_.read_clock(now()).time);
+log_time leader::agreed_time(instant now) {
+  return protocol_.agreed_time(now, time_.read_clock(now).time);
 }
 
 bool leader::heard_since_resume() const { return protocol_.quorum_heard(now()) >= time_.resumed(); }
@@ -228,14 +230,18 @@ void leader::on_applied(const applied& m) {
 
 // Sends the batch to this node's disk and to the followers at the same time (thesis 10.2.1).
 void leader::write(const batch_ptr& b) {
-  followers_.tell(replicate{b, protocol_.committed()});
+  const bool thrifty = options_.node->is_on_busy_host() && b->kind() == batch_kind::commands &&
+                       notice_.batches_follow_within(timing().heartbeat_interval) && !change_ &&
+                       !handover_;
+  followers_.replicate(b, protocol_.committed(), thrifty);
   self_->request(options_.node->store, caf::infinite, append{options_.elected, {}, {b}})
       .then(
           [this, last = b->last()](const flushed&) {
             note_disk(options_.node->board->disk_full());
-            times_.reach(write_stage::durable, last.index, now());
+            const auto at = now();
+            times_.reach(write_stage::durable, last.index, at);
             work_.on_flushed(last.index);
-            commit(protocol_.on_flushed(last, now()));
+            commit(protocol_.on_flushed(last, at), at);
           },
           [this](const caf::error& e) {
             const auto code = code_of(e, raft_errc::storage_failed);
@@ -243,12 +249,13 @@ void leader::write(const batch_ptr& b) {
           });
 }
 
-void leader::commit(std::optional<log_index> committed) {
+void leader::commit(std::optional<log_index> committed, instant now) {
   if (!committed) return;
   // Whoever sees that this node serves must find the offset.
   if (!options_.node->board->time_offset()) compare_clocks();
   options_.node->board->post_committed(*committed);
-  times_.reach(write_stage::committed, *committed, now());
+  followers_.on_commit(protocol_);
+  times_.reach(write_stage::committed, *committed, now);
   apply m{*committed, {}, {}, /*report=*/true};
   while (!uncommitted_.empty() && uncommitted_.front().what->last_index() <= *committed) {
     auto& b = uncommitted_.front();
@@ -266,9 +273,7 @@ void leader::commit(std::optional<log_index> committed) {
   release_reads();
   tend_members();
   answer_machine_orders();
-  // The next batch tells the followers. When there is none, a notice soon does.
-  if (uncommitted_.empty() && gathering_.empty())
-    followers_.tell(confirm{protocol_.round(), *committed});
+  if (uncommitted_.empty() && gathering_.empty()) notice_.on_commit(self_, now);
 }
 
 // Called before the machine gets them, so that the notice comes before the outcome.
@@ -287,29 +292,33 @@ void leader::tell_proposers(const claimed_batch& b) {
 
 void leader::on_acked(const acked& m) {
   if (!followers_.current(m.from, m.session)) return;
+  const auto at = now();
   replaced_.erase(m.from);
   relief_.machine().on_follower(m.from, m.applied);
   relief_.on_follower_disk(m.from, m.disk_full);
   note_space();
   directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
-  protocol_.on_clock(m.from, m.clock, m.sent, now(), m.clock_set_by);
-  machines_.offers.hear(m.from, m.versions, now());
+  protocol_.on_clock(m.from, m.clock, m.sent, at, m.clock_set_by);
+  machines_.offers.hear(m.from, m.versions, at);
   switch_if_agreed();
-  const auto agreed = agreed_time();
+  const auto agreed = agreed_time(at);
   if (time_.learn(agreed)) on_seal();
-  if (time_.is_behind(now(), agreed)) {
+  if (time_.is_behind(at, agreed)) {
     tell_time();
     reads_.begin_round(protocol_.read_index());
   }
-  commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, now()));
+  commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at), at);
   const bool is_older = !m.clock;
   if (time_.awaits_members() && (is_older || heard_from_all())) {
     time_.stop_awaiting();
     on_seal();
   }
   // An idle leader hears from each follower once in a heartbeat; a busy one need not post more
-  // often.
-  if (m.sent >= lease_.published + timing().heartbeat_interval / 2) publish();
+  // often. On a busy host, watch() does it.
+  const auto heartbeat = timing().heartbeat_interval;
+  const bool watch_posts =
+      options_.node->is_on_busy_host() && !options_.node->board->measured().lease_wanted;
+  if (m.sent >= lease_.published + (watch_posts ? 3 * heartbeat : heartbeat / 2)) publish();
   if (reads_.has_unconfirmed()) confirm_reads();
   note_start(m.from, m.started);
   if (change_ || directories_.has_news()) tend_members();
@@ -358,12 +367,12 @@ void leader::publish() {
 leader_actor::behavior_type leader::behavior() {
   return {
       [this](const propose& m) { return on_propose(m); },
+      [this](const acked& m) { on_acked(m); },
+      [this](const applied& m) { on_applied(m); },
       [this](const read& m) { return on_read(m); },
       [this](const admin_request& m) { return on_admin(m); },
-      [this](const acked& m) { on_acked(m); },
       [this](const forgot& m) { on_forgot(m); },
       [this](const outvoted& m) { on_outvoted(m); },
-      [this](const applied& m) { on_applied(m); },
       [this](const seal_now&) { on_seal(); },
       [this](const handing_over& m) { on_succeeded(m.to); },
       [this](const machine_state& m) { on_machine_state(m); },

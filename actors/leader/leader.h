@@ -25,6 +25,7 @@
 #include "actors/core/log_clock.h"
 #include "actors/core/log_view.h"
 #include "actors/core/registrar.h"
+#include "actors/leader/commit_notice.h"
 #include "actors/leader/evaluation.h"
 #include "actors/leader/followers.h"
 #include "actors/leader/machine_orders.h"
@@ -123,8 +124,8 @@ class leader {
   // A member of an older version could not read it. Once the log has a batch with a time, such a
   // member cannot follow any more.
   bool has_time() const { return time_.runs() || !protocol_.older_member(); }
-  log_time time_of_batch();
-  log_time agreed_time();
+  log_time time_of_batch(instant now);
+  log_time agreed_time(instant now);
   void compare_clocks();
   bool heard_since_resume() const;
   raft_errc why_no_time() const;
@@ -132,7 +133,8 @@ class leader {
   void tell_time();
   void on_applied(const applied& m);
   void write(const batch_ptr& b);
-  void commit(std::optional<log_index> committed);
+  void commit(std::optional<log_index> committed, instant now);
+  void tell_commit() { followers_.tell(confirm{protocol_.round(), protocol_.committed()}); }
   void tell_proposers(const claimed_batch& b);
   raft_errc refuse_now(size_t bytes) const;
   outcome refusal(request_id id, raft_errc code) const { return {id, code, {}, {}, {}}; }
@@ -242,6 +244,7 @@ class leader {
   core::log_view log_;
   timekeeper time_;
   followers followers_;
+  commit_notice notice_{*options_.node};
 
   evaluation_queue evaluations_;
   proposals gathering_;

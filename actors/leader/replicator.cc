@@ -27,11 +27,20 @@ replicator::replicator(handle::pointer self, options o)
 void replicator::on_replicate(const replicate& m) {
   progress_.on_log_appended(m.batch->leader(), m.batch->last_index());
   committed_ = std::max(committed_, m.committed);
-  busy_ = now() < last_sent_ + timing().commit_notice();
   clock_.note(m.batch->time(), now());
   if (m.batch->kind() == batch_kind::membership) note_membership(*m.batch);
   remember(m.batch);
+  hold_back(m);
   pump();
+}
+
+// Not for a follower that is behind, and not more than is worth a request of its own.
+void replicator::hold_back(const replicate& m) {
+  constexpr byte_count most = KiB(32);
+  const bool keeps_up = held_back_ || (progress_.how() == core::progress::mode::streaming &&
+                                       progress_.next_index() == m.batch->first_index());
+  const auto all = held_back_ + m.batch->size().value;
+  held_back_ = m.may_wait && keeps_up && all <= most ? all : byte_count(0);
 }
 
 // A batch from before this session may be of a directory that the peer had before.
@@ -44,6 +53,7 @@ void replicator::note_membership(const batch& b) {
 void replicator::on_confirm(const confirm& m) {
   round_ = std::max(round_, m.round);
   committed_ = std::max(committed_, m.committed);
+  held_back_ = {};
   pump();
   confirm_rest();
 }
@@ -59,22 +69,13 @@ void replicator::on_activity(core::activity to) {
 
 // What cannot be sent now goes with the next request, or after the next answer.
 void replicator::confirm_rest() {
-  if (round_sent_ < round_ && progress_.may_confirm()) send(progress_.heartbeat(), {});
-  // Put off with each commit: while writes follow each other, the next one tells the follower. Then
-  // the alarm is later, too, since each costs two threads a wake-up.
-  // On a busy host the next heartbeat does it, in a packet that it shares with other groups.
-  const auto& host = options_.node->replica.host;
-  if (untold() && !(host && host->is_busy()))
-    commit_notice_.set(self_, now() + timing().commit_notice() * (busy_ ? 4 : 1));
+  if ((round_sent_ < round_ || (untold() && !held_back_)) && progress_.may_confirm())
+    send(progress_.heartbeat(), {});
 }
 
 // Whether the follower could apply more if it knew the commit index.
 bool replicator::untold() const {
   return committed_sent_ < std::min(committed_, progress_.matched().index);
-}
-
-void replicator::tell_commit() {
-  if (untold() && progress_.may_confirm()) send(progress_.heartbeat(), {});
 }
 
 void replicator::remember(const batch_ptr& b) {
@@ -95,7 +96,7 @@ byte_count replicator::window() const {
 
 // Sends as much as the window allows.
 void replicator::pump() {
-  if (paused_) return;
+  if (paused_ || held_back_) return;
   while (progress_.may_send() && !reading_) {
     const bool probing = progress_.how() == core::progress::mode::probing;
     if (!probing && progress_.next_index() > progress_.last_index()) return;
@@ -187,10 +188,10 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   for (const auto& b : batches) size += b->size().value;
   const auto last = batches.empty() ? step.previous : batches.back()->last();
   TROUPE_EVENT(trace) << size << " bytes up to " << last << ", committed " << committed_;
-  progress_.sent(step, last, size, now());
+  last_sent_ = now();
+  progress_.sent(step, last, size, last_sent_);
   round_sent_ = round_;
   committed_sent_ = std::max(committed_sent_, std::min(committed_, last.index));
-  last_sent_ = now();
   core::append_request request;
   request.to = options_.peer;
   request.session = options_.session;
@@ -204,7 +205,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   if (const auto* t = options_.node->board->tracing()) request.traces = t->writes_in(batches);
   request.sleep = activity_ != core::activity::awake;
   request.batches = std::move(batches);
-  request.time = clock_.at(now());
+  request.time = clock_.at(last_sent_);
   request.time_offset = options_.node->board->time_offset();
   request.use_reserve = options_.node->board->measured().short_of_space;
   // This deadline is an upper bound. The progress gives up a payload earlier, by what it has
@@ -212,7 +213,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   const auto deadline = size ? timing().rpc_timeout(progress_.in_flight()) + timing().slowest_disk
                              : timing().rpc_timeout();
   auto sent = self_->request(options_.link, caf::infinite, std::move(request));
-  deadlines_.add(self_, sent.id(), now() + deadline);
+  deadlines_.add(self_, sent.id(), last_sent_ + deadline);
   sent.then(
       [this, id = sent.id(), t = step.ticket](const core::append_reply& reply) {
         deadlines_.remove(id);
@@ -255,16 +256,17 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
     self_->send(options_.leader, outvoted{reply.saved});
     return false;
   }
+  last_answer_ = now();
   auto news = reply;
   // On a host, heartbeats repeat what is durable. The leader would take them for quick writes.
   if (options_.node->replica.host && reply.durable <= progress_.matched()) news.durable = {};
   if (reply.verdict == core::verdict::matched) {
-    progress_.on_matched(ticket, reply.durable, now());
+    progress_.on_matched(ticket, reply.durable, last_answer_);
+    recent_.drop_until(progress_.matched().index);
     if (streamer_ && progress_.how() == core::progress::mode::streaming) end_streamer();
   } else {
     on_conflict(ticket, reply.hint);
   }
-  last_answer_ = now();
   tell_leader(news, *sent);
   return true;
 }
@@ -322,7 +324,6 @@ void replicator::on_error(uint64_t ticket) {
 // time.
 void replicator::on_tick(const tick& t) {
   deadlines_.on_tick(self_, t);
-  if (commit_notice_.on_tick(self_, t)) tell_commit();
   if (heartbeat_.on_tick(self_, t)) keep_alive();
   publish();
 }
@@ -333,18 +334,15 @@ void replicator::keep_alive() {
   if (now() >= next_heartbeat()) {
     const auto before = last_sent_;
     paused_ = false;
+    held_back_ = {};
     pump();
     if (last_sent_ == before && heartbeats) send(progress_.heartbeat(), {});
   }
   heartbeat_.set(self_, heartbeats ? next_heartbeat() : now() + timing().heartbeat_interval);
 }
 
-// The groups of a host send theirs at the same moments, so that they share packets.
 instant replicator::next_heartbeat() const {
-  const auto interval = timing().heartbeat_interval;
-  if (!options_.node->replica.host) return last_sent_ + interval;
-  const auto latest = last_sent_ + interval * 3 / 2;
-  return latest - latest.time_since_epoch() % interval;
+  return options_.node->shared_moment(last_sent_ + timing().heartbeat_interval);
 }
 
 // -- what is shown --------------------------------------------------------------------------------

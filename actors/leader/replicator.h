@@ -3,8 +3,8 @@
 // The leader sends every batch to the replicator, which keeps what the follower may still need,
 // within a bound in bytes, and reads the rest from the log store. It sends requests as the window
 // allows, and a heartbeat only when nothing else was sent for a heartbeat interval, or when the
-// follower must learn of a commit in time. A follower that needs purged entries gets a snapshot
-// from a streamer, and heartbeats meanwhile. The replicator ends with its leader.
+// leader asks for one (commit_notice.h, reads.cc). A follower that needs purged entries gets a
+// snapshot from a streamer, and heartbeats meanwhile. The replicator ends with its leader.
 #pragma once
 
 #include <memory>
@@ -47,7 +47,7 @@ class replicator {
   void on_activity(core::activity to);
   void confirm_rest();
   bool untold() const;
-  void tell_commit();
+  void hold_back(const replicate& m);
   void remember(const batch_ptr& b);
   void note_membership(const batch& b);
 
@@ -87,7 +87,7 @@ class replicator {
   uint64_t incarnation_;              // that the follower must have; 0 before its first answer
   snapshot_streamer_actor streamer_;  // while the follower needs a snapshot
   bool reading_ = false;              // older batches, from the log
-  bool busy_ = false;                 // writes follow each other quickly
+  byte_count held_back_;              // of batches that wait for the next heartbeat
   bool paused_ = false;               // nothing is sent until the next heartbeat is due
   bool unreachable_ = false;          // a request failed, and none was answered since
   bool refuses_ = false;              // the follower's last answer was that it takes nothing
@@ -104,7 +104,6 @@ class replicator {
   instant last_answer_;
   deadlines deadlines_;
   alarm heartbeat_;
-  alarm commit_notice_;
 };
 
 }  // namespace troupe

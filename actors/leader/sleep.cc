@@ -21,6 +21,7 @@ void leader::doze_if_idle() {
   if (!options_.node->replica.host || sleep_.take_work() || !is_idle()) return;
   if (sleep_.state() == core::activity::awake) {
     sleep_.doze(now());
+    if (notice_.take()) tell_commit();
     followers_.tell(set_activity{core::activity::drowsy});
   }
   sleep_if_agreed();

@@ -53,11 +53,7 @@ log_store::log_store(handle::pointer self, options o)
   scrub_later();
 }
 
-log_store::~log_store() {
-  for (auto& [since, next] : committing_) next(false);
-  answer_all(unsynced_.waiting, make_error(raft_errc::storage_failed));
-  answer_all(purging_.waiting, make_error(raft_errc::storage_failed));
-}
+log_store::~log_store() { answer_all(purging_.waiting, make_error(raft_errc::storage_failed)); }
 
 absl::Status log_store::begin(const log_beginning& b) {
   const bool complete = b.lost.empty();
@@ -133,14 +129,14 @@ caf::result<flushed> log_store::on_append(const append& m) {
   if (const auto* t = board_->tracing()) t->begin_each("raft.fsync", m.batches, unsynced_.spans);
   if (auto status = write(m); !status.ok()) return fail(status);
   TROUPE_EVENT(trace) << "written up to " << storage_->tail().last;
-  auto promise = self_->make_response_promise<flushed>();
-  unsynced_.waiting.push_back(promise);
+  auto to = route::of_current(self_, raft_errc::storage_failed);
+  unsynced_.waiting.push_back(std::move(to));
   // All appends that are in the mailbox now share one sync: the message to itself comes after them.
   if (self_->mailbox().empty())
     on_sync();
   else if (unsynced_.waiting.size() == 1)
     self_->send(self_, sync_now{});
-  return promise;
+  return caf::delegated<flushed>{};
 }
 
 absl::Status log_store::write(const append& m) {
@@ -161,7 +157,7 @@ absl::Status log_store::write(const append& m) {
 void log_store::on_sync() {
   TROUPE_SPAN(trace, "log_store.sync", "appends=" << unsynced_.waiting.size());
   unsynced_.begun = self_->clock().now();
-  if (committing_.empty()) board_->measured().sync_began = unsynced_.begun;
+  board_->measured().begin_sync(unsynced_.begun);
   auto status = storage_->sync();
   if (status.ok()) status = look_for_space();
   if (!status.ok()) {
@@ -169,52 +165,39 @@ void log_store::on_sync() {
     return;
   }
   unsynced_.last = storage_->tail().last;
-  when_durable([this, round = std::exchange(unsynced_, {})](bool durable) mutable {
-    durable ? on_flushed(round) : answer_all(round.waiting, make_error(raft_errc::storage_failed));
-  });
+  when_durable(
+      [board = board_, round = std::exchange(unsynced_, {})](
+          compat::context* where, instant now) mutable { round.finish(*board, where, now); });
 }
 
-void log_store::on_flushed(sync_round& round) {
-  auto& measured = board_->measured();
-  measured.sync_began = instant::max();
-  const duration took = self_->clock().now() - round.begun;
-  measured.syncs.add(took);
-  finish(round.spans);
-  board_->post([&](metrics& b) {
-    b.last = round.last;
+void log_store::sync_round::finish(observed& board, compat::context* where, instant now) {
+  const duration took = now - begun;
+  board.measured().end_sync(now);
+  board.measured().syncs.add(took);
+  troupe::finish(spans);
+  board.post([&](metrics& b) {
+    b.last = last;
     ++b.totals.syncs;
     b.totals.syncing += took;
     b.longest_sync = std::max(b.longest_sync, took);
-    b.totals.appends += round.waiting.size();
+    b.totals.appends += waiting.size();
   });
-  answer_all(round.waiting, flushed{round.last});
+  for (const auto& to : waiting) to.deliver_in(where, flushed{last});
 }
 
-void log_store::when_durable(absl::AnyInvocable<void(bool)> next) {
-  if (!host_ || !host_->journal) return next(true);
-  committing_.emplace_back(self_->clock().now(), std::move(next));
-  board_->measured().sync_began = committing_.front().first;
-  self_->request(host_->journal, caf::infinite, commit_journal{})
-      .then(
-          [this](const done&) {
-            committing_.front().second(true);
-            committing_.pop_front();
-            board_->measured().sync_began =
-                committing_.empty() ? instant::max() : committing_.front().first;
-          },
-          [this](const caf::error& e) {
-            static_cast<void>(fail(absl::AbortedError("the journal: " + to_text(e))));
-          });
+// `next` may run in another thread, and after this actor has exited.
+template <class Next>
+void log_store::when_durable(Next next) {
+  if (!host_ || !host_->journal) return next(self_->context(), self_->clock().now());
+  self_->send(host_->journal, commit_journal{std::move(next)});
 }
 
 template <class Reply>
 caf::result<Reply> log_store::once_durable(Reply reply) {
-  auto promise = self_->make_response_promise<Reply>();
-  when_durable([promise, reply = std::move(reply)](bool durable) mutable {
-    durable ? promise.deliver(std::move(reply))
-            : promise.deliver(make_error(raft_errc::storage_failed));
-  });
-  return promise;
+  when_durable(
+      [to = route::of_current(self_, raft_errc::storage_failed), reply = std::move(reply)](
+          compat::context* where, instant) mutable { to.deliver_in(where, std::move(reply)); });
+  return caf::delegated<Reply>{};
 }
 
 // Called after each sync and, while the disk is full, from time to time.
@@ -350,9 +333,9 @@ void log_store::on_tick(const tick& t) {
 
 log_store_actor::behavior_type log_store::behavior() {
   return {
+      [this](const append& m) { return on_append(m); },
       [this](const describe_log&) { return describe(); },
       [this](const save_vote& m) { return on_save_vote(m); },
-      [this](const append& m) { return on_append(m); },
       [this](const read_log& m) { return on_read(m); },
       [this](const repair_log& m) { return on_repair(m); },
       [this](const find_batches& m) { return on_find(m); },

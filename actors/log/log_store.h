@@ -13,15 +13,15 @@
 // (log_storage::scrub), so corruption is found while other nodes have the entries.
 //
 // On a host of groups, a sync only puts the writes into the host's journal. Answers then wait until
-// that is committed, which the logs of all groups do together.
+// that is committed, which the logs of all groups do together, and the journal sends them.
 //
 // A failed write ends the log store with raft_errc::storage_failed, and its node with it. After a
 // failed fsync nothing is known about the file, so no write is retried and then acknowledged.
 #pragma once
 
-#include <deque>
 #include <memory>
 
+#include "absl/container/inlined_vector.h"
 #include "actors/board/host_context.h"
 #include "actors/board/observed.h"
 #include "actors/log/log_join.h"
@@ -60,7 +60,9 @@ class log_store {
 
   // The appends that share a sync.
   struct sync_round {
-    std::vector<caf::typed_response_promise<flushed>> waiting;
+    void finish(observed& board, compat::context* where, instant now);
+
+    absl::InlinedVector<route, 2> waiting;
     std::vector<span_ptr> spans;  // of the sampled writes in them
     instant begun = {};
     log_id last = {};
@@ -75,10 +77,10 @@ class log_store {
   caf::result<log_state> on_reset(const reset_log& m);
   caf::result<done> on_refuse(const refuse_directory& m);
   void on_sync();
-  void on_flushed(sync_round& round);
   void on_tick(const tick& t);
 
-  void when_durable(absl::AnyInvocable<void(bool durable)> next);
+  template <class Next>
+  void when_durable(Next next);
   template <class Reply>
   caf::result<Reply> once_durable(Reply reply);
 
@@ -101,8 +103,6 @@ class log_store {
   log_index compacted_;  // a snapshot of this node covers everything up to here
   log_time time_;        // of the last batch
   sync_round unsynced_;
-  std::deque<std::pair<instant, absl::AnyInvocable<void(bool)>>>
-      committing_;  // wait for the journal, in order
   purge_in_parts purging_;
   bool full_ = false;  // the disk is full
   alarm space_;

@@ -1,8 +1,10 @@
 // What the replicas of a host (actors/group_host.h) and its own actors say to each other.
 #pragma once
 
+#include <functional>
 #include <memory>
 
+#include "actors/compat/mail.h"
 #include "actors/core/messages.h"
 #include "actors/core/sleep.h"
 #include "caf/actor_addr.hpp"
@@ -40,9 +42,12 @@ struct set_activity {
   core::activity to;
 };
 
-// To the journal. `done` answers when all that the logs of the host have written is durable.
+// To the journal. It calls `then` in its own thread when all that the logs of the host have written
+// is durable, or drops it if it fails. An answer by way of the log store would wake another thread.
 struct commit_journal {
-  bool probe = false;  // use the disk even if nothing was written
+  std::function<void(compat::context* where, instant now)> then;
 };
+// The same, but it uses the disk even if nothing was written, and `done` answers.
+struct probe_journal {};
 
 }  // namespace troupe

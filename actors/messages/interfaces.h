@@ -79,7 +79,8 @@ using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, react
 using herald_actor = caf::typed_actor<reacts_to<stir>, reacts_to<tick>>;
 
 // One for each host of groups: makes the logs of all its replicas durable.
-using journal_actor = caf::typed_actor<replies_to<commit_journal>::with<done>, reacts_to<sync_now>>;
+using journal_actor = caf::typed_actor<reacts_to<commit_journal>,
+                                       replies_to<probe_journal>::with<done>, reacts_to<sync_now>>;
 
 // One for each host of groups: watches the other hosts, wakes replicas and spreads the leaders.
 using coordinator_actor =

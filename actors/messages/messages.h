@@ -289,6 +289,7 @@ struct visit {
 struct replicate {
   batch_ptr batch;
   log_index committed;
+  bool may_wait = false;  // other followers make a quorum, so it may go with the next heartbeat
 };
 // The replicator must have this round acknowledged, unless a request carried it already, and spread
 // `committed`.

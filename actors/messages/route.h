@@ -9,6 +9,7 @@
 #pragma once
 
 #include <memory>
+#include <type_traits>
 
 #include "actors/compat/mail.h"
 #include "caf/actor_cast.hpp"
@@ -22,7 +23,7 @@ class route {
   route() = default;
 
   // To the sender of the message that `self` handles right now; its handler returns a `delegated`.
-  // `dropped`, a reply or a caf::error, is the answer when nobody gives another one.
+  // `dropped`, a reply, a caf::error or its code, is the answer when nobody gives another one.
   template <class Self, class Reply>
   static route of_current(Self* self, Reply dropped) {
     // Not by way of a promise: CAF 1.x answers one that is dropped with an error.
@@ -43,11 +44,17 @@ class route {
     way_->to = nullptr;
   }
 
+  // The same from no actor, in the thread of `where`.
+  template <class T>
+  void deliver_in(compat::context* where, T&& answer) const {
+    if (way_) way_->say(where, std::forward<T>(answer));
+  }
+
   // The same, for an actor that ends. Its last handle may be gone, and CAF would destroy it twice
   // if it became the sender of a message.
   template <class T>
   void deliver_at_end(T&& answer) const {
-    if (way_) way_->say_at_end(std::forward<T>(answer));
+    deliver_in(nullptr, std::forward<T>(answer));
   }
 
   // Sends a plain message before the answer.
@@ -63,9 +70,9 @@ class route {
     way(caf::strong_actor_ptr t, caf::message_id i) : to(std::move(t)), id(i) {}
 
     template <class T>
-    void say_at_end(T&& answer) {
+    void say(compat::context* where, T&& answer) {
       if (!to) return;
-      compat::enqueue(to, nullptr, id.response_id(), std::forward<T>(answer), nullptr);
+      compat::enqueue(to, nullptr, id.response_id(), std::forward<T>(answer), where);
       to = nullptr;
     }
 
@@ -76,7 +83,13 @@ class route {
   struct way_of : way {
     way_of(caf::strong_actor_ptr t, caf::message_id i, Reply d)
         : way(std::move(t), i), dropped(std::move(d)) {}
-    ~way_of() { this->say_at_end(std::move(dropped)); }
+    ~way_of() {
+      if (!this->to) return;
+      if constexpr (std::is_enum_v<Reply>)
+        this->say(nullptr, make_error(dropped));
+      else
+        this->say(nullptr, std::move(dropped));
+    }
 
     Reply dropped;
   };

@@ -1,11 +1,27 @@
 // The protocol's and the clients' messages.
 #include "actors/messages/wire.h"
 
+#include <cstddef>
+
+#include <google/protobuf/arena.h>
+
 #include "actors/messages/messages.h"
 #include "actors/messages/wire_vocabulary.h"
 
 namespace troupe::wire {
 namespace {
+
+// A header with its nested messages on the stack. Each would otherwise be an allocation.
+template <class Header>
+class on_stack {
+ public:
+  Header& operator*() { return *header_; }
+
+ private:
+  alignas(std::max_align_t) char block_[1024];
+  google::protobuf::Arena arena_{block_, sizeof block_};
+  Header* header_ = google::protobuf::Arena::CreateMessage<Header>(&arena_);
+};
 
 // A client's message has one payload: its frames.
 bool take(received& bytes, uint32_t count, frames& out) {
@@ -94,7 +110,8 @@ bool decode(received bytes, core::vote_reply& m) {
 
 template <>
 parts encode(const core::append_request& m) {
-  proto::AppendHeader h;
+  on_stack<proto::AppendHeader> header;
+  auto& h = *header;
   h.set_to(m.to.value);
   put(m.session, h.mutable_session());
   put(m.previous, h.mutable_previous());
@@ -120,7 +137,8 @@ parts encode(const core::append_request& m) {
 
 template <>
 bool decode(received bytes, core::append_request& m) {
-  proto::AppendHeader h;
+  on_stack<proto::AppendHeader> header;
+  auto& h = *header;
   if (!h.ParseFromString(bytes.header)) return false;
   m.to = node_id(h.to());
   m.session = get(h.session());
@@ -145,7 +163,8 @@ bool decode(received bytes, core::append_request& m) {
 
 template <>
 parts encode(const core::append_reply& m) {
-  proto::AppendReply h;
+  on_stack<proto::AppendReply> header;
+  auto& h = *header;
   put(m.session, h.mutable_session());
   h.set_round(m.round);
   h.set_verdict(static_cast<proto::AppendReply::Verdict>(m.verdict));
@@ -165,7 +184,8 @@ parts encode(const core::append_reply& m) {
 
 template <>
 bool decode(received bytes, core::append_reply& m) {
-  proto::AppendReply h;
+  on_stack<proto::AppendReply> header;
+  auto& h = *header;
   if (!parse(bytes, 0, h) || !proto::AppendReply::Verdict_IsValid(h.verdict())) return false;
   m = {get(h.session()),
        h.round(),

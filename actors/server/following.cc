@@ -49,8 +49,9 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   if (!m.sleep || m.session.leader.leader != shown_leader_) wake();
   const bool full = node().board->disk_full();
   auto& measured = node().board->measured();
-  auto decision = voter_.on_append_request(m, now(), full, byte_count(measured.spare));
-  const auto describe = [this, clock = node().clock.read(now())](core::append_reply& reply) {
+  const auto at = now();
+  auto decision = voter_.on_append_request(m, at, full, byte_count(measured.spare));
+  const auto describe = [this, clock = node().clock.read(at)](core::append_reply& reply) {
     reply.applied = node().board->measured().applied.load(std::memory_order_relaxed);
     reply.versions = node().versions;
     reply.clock = clock.time;
@@ -74,16 +75,21 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   const bool campaigned = candidate_.campaigns();
   auto& accepted = std::get<core::accepted_append>(decision);
   candidate_.on_leader_alive(accepted.truncate_after || !accepted.batches.empty());
-  if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), now());
-  clock_.catch_up(m.time, now());
+  if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), at);
+  clock_.catch_up(m.time, at);
   watch_clock(m);
   if (auto* t = node().board->tracing())
     for (const auto& traced : m.traces) t->note(traced);
   if (sleeps) fall_asleep(voter_.saved().leader);
   accepted.reply.asleep = sleeps;
   if (is_on_disk(node(), m)) accepted.reply.durable = m.previous;
+  // Each hand-over wakes the machine's thread. A request with new entries is followed by another
+  // that tells their commit, so what is committed now may wait for that.
+  const bool may_wait = !accepted.batches.empty() &&
+                        voter_.committed() < voter_.log().last().index &&
+                        feed_.is_recent(at, node().apply_step()) && !feed_.is_awaited();
   write(std::move(accepted), std::move(promise));
-  hand_committed_over();
+  if (!may_wait) hand_committed_over();
   if (campaigned || shown_leader_ != voter_.saved().leader) arm();
 }
 
@@ -149,7 +155,7 @@ void server::hand_committed_over() {
   const auto committed = voter_.committed();
   if (!feed_.has_news(committed)) return;
   node().board->post_committed(committed);
-  self_->send(options_.machine, apply{committed, feed_.take_until(committed), {}, false});
+  self_->send(options_.machine, apply{committed, feed_.take_until(committed, now()), {}, false});
 }
 
 }  // namespace troupe

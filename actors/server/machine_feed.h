@@ -3,6 +3,8 @@
 // log in their turn.
 #pragma once
 
+#include <algorithm>
+
 #include "actors/core/acceptor.h"
 #include "proto/recent_batches.h"
 
@@ -24,14 +26,21 @@ class machine_feed {
 
   // Whether `committed` is more than the machine was told.
   bool has_news(log_index committed) const { return committed > told_; }
-  std::vector<batch_ptr> take_until(log_index committed) {
+  // A read waits for this entry.
+  void await(log_index index) { awaited_ = std::max(awaited_, index); }
+  bool is_awaited() const { return told_ < awaited_; }
+  // Whether it was told less than `step` ago.
+  bool is_recent(instant now, duration step) const { return now < told_at_ + step; }
+  std::vector<batch_ptr> take_until(log_index committed, instant now) {
     told_ = committed;
+    told_at_ = now;
     return accepted_.take_until(committed);
   }
 
  private:
   recent_batches accepted_{MiB(64)};
-  log_index told_;
+  log_index told_, awaited_;
+  instant told_at_ = instant::min();
 };
 
 }  // namespace troupe

@@ -104,6 +104,8 @@ caf::result<outcome> server::read_here(const read& m) {
           [this, q, refuse](const outcome& o) mutable {
             if (o.code != raft_errc::none) return refuse(q, o.code);
             q.index = o.index;
+            feed_.await(o.index);
+            hand_committed_over();
             self_->send(options_.machine, std::move(q));
           },
           [q, refuse](const caf::error&) { refuse(q, raft_errc::not_leader); });

@@ -225,6 +225,7 @@ void server::on_tick(const tick& t) {
   if (guard_.on_tick(t, static_cast<bool>(leader_))) settle();
   if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
+  hand_committed_over();  // the leader may be lost
   if (campaigns_by_itself() && !waits_for_host()) campaign_in_time();
   arm();
 }
@@ -245,14 +246,15 @@ caf::result<log_hash> server::on_hash_log(const hash_log& m) {
   return self_->delegate(options_.machine, m);
 }
 
+// CAF tries the handlers in order, so the frequent ones are first.
 server_actor::behavior_type server::behavior() {
   return {
-      for_own_group(&server::on_vote_request),
       for_own_group(&server::on_append_request),
-      for_own_group(&server::on_snapshot_request),
-      for_own_group(&server::on_transfer_request),
       for_own_group(&server::forward<propose>),
       for_own_group(&server::on_read),
+      for_own_group(&server::on_vote_request),
+      for_own_group(&server::on_snapshot_request),
+      for_own_group(&server::on_transfer_request),
       for_own_group(&server::on_admin),
       for_own_group(&server::on_initialize),
       for_own_group(&server::on_status_request),

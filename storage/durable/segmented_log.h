@@ -31,7 +31,7 @@ namespace troupe::storage {
 struct log_options {
   segment_options segments;
   // Bound on the newest batches that are kept in memory.
-  byte_count cache = MiB(16);
+  byte_count cache = MiB(2);
   // The log counts the disk as full before it takes these last bytes, which a machine needs.
   byte_count left_free{0};
   // Whether the log allocates its next segment ahead. If not, the env holds a reserve for many

@@ -188,7 +188,8 @@ void host::watch_journal(caf::actor_id journal) {
     if (next == nullptr || !fleet_.net().alive({id_, run})) return duration(0);
     const auto& m = next->content();
     const bool syncs = m.match_elements<sync_now>() ||
-                       (m.match_elements<commit_journal>() && actor.mailbox().size() == 1);
+                       ((m.match_elements<commit_journal>() || m.match_elements<probe_journal>()) &&
+                        actor.mailbox().size() == 1);
     return syncs ? fleet_.chance().between(sync_time_.first, sync_time_.second) : duration(0);
   });
 }

@@ -79,7 +79,7 @@ measured run(std::vector<raft> leaders, const work& w) {
   std::vector<client> clients;
   clients.reserve(w.clients);
   for (size_t i = 0; i < w.clients; ++i)
-    clients.emplace_back(s, leaders[i % leaders.size()], w.batch);
+    clients.emplace_back(s, leaders[i * leaders.size() / w.clients], w.batch);
   const std::vector<int> self = {::getpid()};
   const auto before = usage_of(self);
   const auto start = clock::now();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 
 #include <hiredis/read.h>
 
@@ -21,6 +22,12 @@ constexpr std::string_view bad_array = "invalid multibulk length";
 constexpr std::string_view bad_bulk = "invalid bulk length";
 
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+
+bool is_line_end(std::string_view text, size_t at) {
+  return at + 2 <= text.size() && text[at] == '\r' && text[at + 1] == '\n';
+}
 
 char type_byte(int type) {
   switch (type) {
@@ -53,6 +60,18 @@ bool hopeless_header(std::string_view unread) {
   const size_t newline = unread.find('\n');
   if (newline != std::string_view::npos) return newline == 0 || unread[newline - 1] != '\r';
   return unread.size() > max_header_bytes;
+}
+
+// Takes a line such as `$12` from `text`. Nothing, if it is incomplete or has an unusual form.
+std::optional<size_t> take_length(char type, std::string_view& text) {
+  constexpr size_t most_digits = 6;
+  size_t length = 0, at = 1;
+  for (; at < text.size() && at <= most_digits && is_digit(text[at]); ++at)
+    length = 10 * length + (text[at] - '0');
+  if (at == 1 || text[0] != type || (text[1] == '0' && at > 2) || !is_line_end(text, at))
+    return std::nullopt;
+  text.remove_prefix(at + 2);
+  return length;
 }
 
 }  // namespace
@@ -142,12 +161,30 @@ parser::step parser::advance() {
       redisReaderGetReply(reader_.get(), nullptr);
       return step::need_more;
     }
+    if (!begun && read_whole_command()) return step::command;
     const step s = begun || unread().front() == '*' ? read_command() : read_inline();
     if (s != step::command) return s;
     in_command_ = false;
     // As Redis does, this passes over empty lines and arrays.
     if (!ends_.empty()) return finish();
   }
+}
+
+// Most commands are complete and correct, and their arguments can stay where they are. That takes a
+// fraction of hiredis' time. False: nothing was read, and hiredis shall judge the bytes.
+bool parser::read_whole_command() {
+  std::string_view rest = unread();
+  const size_t count = take_length('*', rest).value_or(0);
+  if (count == 0 || count > limits_.arguments) return false;
+  for (size_t room = limits_.command_bytes; arguments_.size() < count;) {
+    const auto size = take_length('$', rest);
+    if (!size || *size > room || !is_line_end(rest, *size)) return arguments_.clear(), false;
+    arguments_.emplace_back(rest.data(), *size);
+    rest.remove_prefix(*size + 2);
+    room -= *size;
+  }
+  reader_->pos = reader_->len - rest.size();
+  return true;
 }
 
 parser::step parser::read_inline() {

@@ -1,4 +1,5 @@
-// Turns bytes of a Redis client into commands: hiredis' reader does the work, bounds are kept here.
+// Turns bytes of a Redis client into commands. Those that arrive at once are read here; hiredis'
+// reader takes the others and all that is wrong, and bounds are kept here.
 //
 // hiredis calls functions that collect the arguments in one flat buffer, so nothing is allocated
 // for each argument, nor for a length that was only announced. A bulk that is too long is refused
@@ -63,6 +64,7 @@ class parser {
 
   bool between_commands() const;
   step advance();
+  bool read_whole_command();
   step read_inline();
   step read_command();
   step check_unfinished();

@@ -107,6 +107,17 @@ TEST(parser, a_bulk_that_is_too_long_is_refused_by_its_header) {
             "!Protocol error: a command is longer than 8 bytes");
 }
 
+TEST(parser, a_command_that_arrives_at_once_is_judged_like_any_other) {
+  const std::string two = "*2\r\n$3\r\nGET\r\n$1\r\na\r\n";
+  EXPECT_EQ(read_all(two + two, {.arguments = 2, .command_bytes = 4}), "[GET|a][GET|a]");
+  EXPECT_EQ(read_all(two, {.arguments = 1}), "!Protocol error: invalid multibulk length");
+  for (size_t at = 0; at < two.size(); ++at)
+    for (const char c : std::string_view("019*$-\r\n")) {
+      read_all(std::string(two).replace(at, 1, 1, c) + two);
+      read_all(std::string(two).insert(at, 1, c) + two);
+    }
+}
+
 TEST(parser, only_bulks_are_arguments) {
   EXPECT_EQ(read_all("*1\r\n*1\r\n$1\r\na\r\n"), "!Protocol error: expected '$', got \"*\"");
   EXPECT_EQ(read_all("*1\r\n*-1\r\n"), "!Protocol error: expected '$', got \"*\"");

@@ -26,9 +26,11 @@ struct root_head {
   bool operator==(const root_head&) const = default;
 };
 
-// The packed form is this, the mark, and the members in the order of the second root.
+// The packed form is this, the mark, the prefix that all names have, and the members in the order
+// of the second root.
 struct packed_head {
-  uint16_t count, name_bytes;
+  uint8_t count, prefix_size;
+  uint16_t name_bytes;  // of whole names
 
   size_t slot_bytes(size_t each) const { return count * each + name_bytes; }
   root_head root(size_t each) const {
@@ -41,11 +43,13 @@ struct packed_head {
     return second_root() + sizeof(root_head) + slot_bytes(second_slot_bytes);
   }
 };
-// Then come the score, without the zeros at its end that integers have, and the name.
+// Then come the score, without the zeros at its end that integers have, and the rest of the name.
 struct member_head {
-  uint8_t position;  // in the first root
-  uint8_t score_size, name_size;
+  uint16_t position : 6;  // in the first root
+  uint16_t zeros : 3;
+  uint16_t rest_size : 7;
 };
+static_assert(most_members <= 1 << 6 && longest_name < 1 << 7);
 
 template <class Plain>
 Plain plain_at(const char* at) {
@@ -64,9 +68,14 @@ char* put_text(std::string_view text, char* at) { return at + text.copy(at, text
 
 uint8_t length_at(const char* at) { return static_cast<uint8_t>(*at); }
 
+std::string_view common_prefix(std::string_view a, std::string_view b) {
+  return b.starts_with(a) ? a : std::string_view(a.begin(), std::ranges::mismatch(a, b).in1);
+}
+
 // The slots of a first root.
 struct members_by_name {  // NOLINT(*-member-init): `sizes` says how much of the arrays is set
   packed_head sizes{};
+  std::string_view prefix;
   std::array<const char*, most_members> slots;
   std::array<uint64_t, most_members> hashes;
 
@@ -85,7 +94,10 @@ struct members_by_name {  // NOLINT(*-member-init): `sizes` says how much of the
       slots[sizes.count] = slot.data();
       hashes[sizes.count] = be64toh(plain_at<uint64_t>(&slot[1])) >> 16;
       sizes.name_bytes += name_size;
+      const auto name = slot.substr(1 + hash_bytes, name_size);
+      prefix = sizes.count == 0 ? name : common_prefix(prefix, name);
     }
+    sizes.prefix_size = static_cast<uint8_t>(prefix.size());
     return value.size() == sizes.value_size() && head == sizes.root(first_slot_bytes) &&
            plain_at<root_head>(&value[sizes.second_root()]) == sizes.root(second_slot_bytes);
   }
@@ -110,6 +122,7 @@ bool pack_sorted_set(std::string_view value, std::string& packed) {
   if (!members.read(value)) return false;
   packed.resize(value.size());
   char* out = put_text(value.substr(0, mark_bytes), put_plain(members.sizes, packed.data()));
+  out = put_text(members.prefix, out);
   for (auto rest = value.substr(members.sizes.second_root() + sizeof(root_head)); !rest.empty();) {
     const size_t name_size = length_at(rest.data()) - score_bytes;
     if (name_size > longest_name || rest.size() < second_slot_bytes + name_size ||
@@ -119,12 +132,13 @@ bool pack_sorted_set(std::string_view value, std::string& packed) {
     const auto name = rest.substr(1 + score_bytes, name_size);
     const size_t position = members.take(name, score);
     if (position == members.sizes.count) return false;
-    const member_head head{static_cast<uint8_t>(position),
-                           static_cast<uint8_t>(score_bytes - std::countr_zero(be64toh(score)) / 8),
-                           static_cast<uint8_t>(name_size)};
+    const auto own = name.substr(members.prefix.size());
+    const member_head head{static_cast<uint16_t>(position),
+                           static_cast<uint16_t>(std::min(7, std::countr_zero(be64toh(score)) / 8)),
+                           static_cast<uint16_t>(own.size())};
     out = put_plain(head, out);
     put_plain(score, out);
-    out = put_text(name, out + head.score_size);
+    out = put_text(own, out + score_bytes - head.zeros);
     rest.remove_prefix(second_slot_bytes + name_size);
   }
   packed.resize(out - packed.data());
@@ -136,16 +150,18 @@ std::string_view unpack_sorted_set(std::string_view packed, std::string& buffer)
   buffer.resize(sizes.value_size());
   std::array<const char*, most_members> slots;  // NOLINT(*-member-init): each member sets its own
   char* out = put_plain(sizes.root(second_slot_bytes), &buffer[sizes.second_root()]);
-  for (const char* at = packed.data() + sizeof sizes + mark_bytes; at != packed.end();) {
+  const auto prefix = packed.substr(sizeof sizes + mark_bytes, sizes.prefix_size);
+  for (const char* at = prefix.end(); at != packed.end();) {
     const auto head = plain_at<member_head>(at);
-    at += sizeof head;
+    const std::string_view score(at + sizeof head, score_bytes - head.zeros);
+    const std::string_view own(score.end(), head.rest_size);
     slots[head.position] = out;
-    *out++ = static_cast<char>(score_bytes + head.name_size);
+    *out++ = static_cast<char>(score_bytes + prefix.size() + own.size());
     put_plain(uint64_t{0}, out);
-    put_text({at, head.score_size}, out);
-    out = put_text({at + head.score_size, head.name_size}, out + score_bytes);
+    put_text(score, out);
+    out = put_text(own, put_text(prefix, out + score_bytes));
     *out++ = 0;
-    at += head.score_size + head.name_size;
+    at = own.end();
   }
   out = put_text(packed.substr(sizeof sizes, mark_bytes), buffer.data());
   out = put_plain(sizes.root(first_slot_bytes), out);

@@ -33,6 +33,14 @@ TEST(packing, makes_a_small_sorted_set_a_third_as_long) {
   EXPECT_EQ(unpack_sorted_set(packed, buffer), value);
 }
 
+TEST(packing, keeps_the_common_prefix_of_the_members_once) {
+  std::string plain, prefixed, buffer;
+  ASSERT_TRUE(pack_sorted_set(sorted_set_of(10, 0), plain));
+  ASSERT_TRUE(pack_sorted_set(sorted_set_of(10, 50), prefixed));
+  EXPECT_EQ(prefixed.size(), plain.size() + 50);
+  EXPECT_EQ(unpack_sorted_set(prefixed, buffer), sorted_set_of(10, 50));
+}
+
 TEST(packing, leaves_pages_and_long_members_alone) {
   std::string packed;
   EXPECT_TRUE(pack_sorted_set(sorted_set_of(2, 118), packed));

@@ -1,5 +1,5 @@
 // Measures how many commands a second each machine applies: batches of 256 over small and large key
-// sets.
+// sets. In memory also HSET and ZADD, on one collection with so many members.
 //
 // With a number of MiB as its argument, it writes as much to the machine on RocksDB instead, in
 // values of 1 KiB, and prints how much memory that takes and how long a snapshot blocks the
@@ -35,6 +35,19 @@ void encode_incr(const std::string& key, std::string& out) {
 void encode_get(const std::string& key, std::string& out) {
   const std::string_view args[] = {key};
   encode(op::get, 0, args, out);
+}
+
+void encode_hset(const std::string& field, std::string& out) {
+  const std::string_view args[] = {"hset", "hash", field, "0123456789abcdef"};
+  encode(op::call, 0, args, out);
+}
+
+// Each one moves its member.
+void encode_zadd(const std::string& member, std::string& out) {
+  static std::minstd_rand random;
+  const std::string score = std::to_string(random() % 100'000);
+  const std::string_view args[] = {"zadd", "sorted", score, member};
+  encode(op::call, 0, args, out);
 }
 
 std::vector<frames> make_batches(encoder encode_one, uint64_t keys) {
@@ -181,10 +194,14 @@ int main(int argc, char** argv) {
   using namespace troupe::kv;
   if (argc == 2) return fill_and_measure(std::stoull(argv[1])), 0;
   std::printf("in memory\n");
-  measure_all([](const char* name, encoder encode_one, bool writes, uint64_t keys) {
+  const auto in_memory = [](const char* name, encoder encode_one, bool writes, uint64_t keys) {
     machine m;
+    m.set_time(troupe::log_time(1));
     measure(name, m, encode_one, writes, keys);
-  });
+  };
+  measure_all(in_memory);
+  in_memory("hset", encode_hset, true, 100'000);
+  in_memory("zadd", encode_zadd, true, 100'000);
   std::printf("on RocksDB\n");
   measure_all([](const char* name, encoder encode_one, bool writes, uint64_t keys) {
     on_disk m;

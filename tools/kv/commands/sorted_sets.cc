@@ -1,8 +1,8 @@
 // The commands on sorted sets and their members. Those on ranges are in sorted_set_ranges.cc, and
 // those on several sets in sorted_set_unions.cc.
 #include <cmath>
-#include <vector>
 
+#include "absl/container/fixed_array.h"
 #include "tools/kv/commands/named_entries.h"
 #include "tools/kv/commands/pop_words.h"
 #include "tools/kv/engine/call.h"
@@ -52,7 +52,7 @@ void add(call& c, bool increases) {
     return c.reply.error("ERR GT, LT, and/or NX options at the same time are not compatible");
   if (options.incr && count > 1)
     return c.reply.error("ERR INCR option supports a single increment-element pair");
-  std::vector<double> scores(count);
+  absl::FixedArray<double> scores(count);
   for (size_t i = 0; i < count; ++i)
     if (!c.read(first + 2 * i, scores[i])) return;
   if (!c.are_names(first + 1, 2)) return;

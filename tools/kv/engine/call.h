@@ -22,6 +22,7 @@
 #include <string>
 #include <string_view>
 
+#include "absl/cleanup/cleanup.h"
 #include "tools/kv/engine/context.h"
 #include "tools/kv/engine/registry.h"
 #include "tools/kv/engine/reply_builder.h"
@@ -132,8 +133,13 @@ std::optional<Collection> call::open(std::string_view key) {
 
 template <class Collection>
 void call::keep(std::string_view key, const Collection& c) {
-  std::string bytes;
-  if (c.size() > 0) c.append_to(bytes = new_collection(now()));
+  constexpr size_t most_kept = 8 << 10;
+  std::string& bytes = ctx.scratch;
+  bytes.clear();
+  if (c.size() > 0) c.append_to(bytes += new_collection(now()));
+  const absl::Cleanup shrink = [&bytes] {
+    if (bytes.capacity() > most_kept) std::string().swap(bytes);
+  };
   data().update(key, Collection::type, bytes);
 }
 

@@ -46,6 +46,8 @@ struct context {
   bool has_subscribers = false;
   uint32_t notifications = 0;
   std::vector<message> published = {};
+
+  std::string scratch = {};  // for call::keep(), which then need not allocate
 };
 
 }  // namespace troupe::kv

@@ -264,8 +264,10 @@ invocation decoder::decode(const entry& e) {
   }
   if (e.what == op::wait) args.take();
   while (!args.done()) words_.push_back(args.take());
-  const command* c = find_command(words_[0]);
-  return {c != nullptr && c->name == words_[0] ? c : nullptr, words_};
+  const auto is_named = [&] { return last_ != nullptr && last_->name == words_[0]; };
+  if (is_named()) return {last_, words_};
+  last_ = find_command(words_[0]);
+  return {is_named() ? last_ : nullptr, words_};
 }
 
 const command* decoder::from_opcode(op what, uint8_t flags, arguments args) {

@@ -37,6 +37,7 @@ class decoder {
   void add_number(int64_t n);
 
   std::vector<std::string_view> words_;
+  const command* last_ = nullptr;  // that was named by its word; most entries repeat it
   char numbers_[2][24] = {};
   size_t numbers_used_ = 0;
 };

@@ -4,17 +4,6 @@
 
 namespace troupe::kv {
 
-std::string_view pages::read(page_id id) {
-  const auto found = find(id);
-  if (!found) on_missing(id);
-  costs_.charge_access(found->size());
-  return *found;
-}
-
-void pages::patch(page_id id, size_t first, size_t count, std::string_view part) {
-  write(id, std::string(read(id)).replace(first, count, part));
-}
-
 pages::ledger pages::read_ledger() {
   ledger l;
   if (const auto found = find(page_id{}); found && found->size() == sizeof l)

@@ -18,14 +18,33 @@ namespace troupe::kv {
 
 enum class page_id : uint64_t {};
 
+// Changes pages where they are, without a copy.
+class page_editor {
+ public:
+  // Both take a page that exists. They return its bytes, which may be overwritten until the next
+  // call.
+  virtual char* edit(page_id id) = 0;
+  // Replaces `count` bytes first.
+  virtual char* patch(page_id id, size_t first, size_t count, std::string_view part) = 0;
+
+ protected:
+  ~page_editor() = default;
+};
+
 class pages {
  public:
+  explicit pages(page_editor* editor = nullptr) : editor_(editor) {}
   virtual ~pages() = default;
 
   // Each page is valid until the next call.
   virtual std::optional<std::string_view> find(page_id id) = 0;
   // One that must exist.
-  std::string_view read(page_id id);
+  std::string_view read(page_id id) {
+    const auto found = find(id);
+    if (!found) on_missing(id);
+    costs_.charge_access(found->size());
+    return *found;
+  }
   // Inserts or replaces.
   virtual void write(page_id id, std::string_view bytes) = 0;
   virtual void remove(page_id id) = 0;
@@ -35,10 +54,8 @@ class pages {
   // Of the command that runs on these pages and on their keys.
   meter& costs() { return costs_; }
 
-  // Whether find() costs next to nothing and is not charged, and patch() copies no page.
-  virtual bool are_in_place() const { return false; }
-  // Replaces `count` bytes of a page that exists.
-  virtual void patch(page_id id, size_t first, size_t count, std::string_view part);
+  // Not null if the pages are in memory. Then find() costs next to nothing and is not charged.
+  page_editor* editor() const { return editor_; }
 
   // Writes a new page.
   page_id add(std::string_view bytes);
@@ -65,6 +82,7 @@ class pages {
   ledger read_ledger();
   void write_ledger(const ledger& l);
 
+  page_editor* editor_;
   meter costs_;
   uint64_t added_ = 0, pages_added_ = 0;
 };

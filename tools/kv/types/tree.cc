@@ -49,15 +49,31 @@ std::string_view bytes_of(const Head& head) {
   return {reinterpret_cast<const char*>(&head), sizeof head};
 }
 
-void set_count(std::string& page, uint64_t count) {
-  const page_head head{head_of(page).level, static_cast<uint32_t>(count)};
-  std::memcpy(page.data(), &head, sizeof head);
+template <class Number>
+void put_number(Number n, char* at) {
+  std::memcpy(at, &n, sizeof n);
 }
+
+void set_count(char* page, uint64_t count) {
+  put_number(static_cast<uint32_t>(count), page + offsetof(page_head, count));
+}
+void set_count(std::string& page, uint64_t count) { set_count(page.data(), count); }
 
 void append_slot(tree::entry e, std::string& out) {
   const std::string_view both[] = {e.key, e.value};
   out.reserve(out.size() + e.key.size() + e.value.size() + 2);
   append_arguments(both, out);
+}
+
+// The bytes of append_slot(), for an entry of at most `largest` bytes. It needs room for 4 more.
+std::string_view put_slot(tree::entry e, char* room) {
+  char* at = room;
+  for (const auto part : {e.key, e.value}) {
+    if (part.size() >= 0x80) *at++ = static_cast<char>(part.size() | 0x80);
+    *at++ = static_cast<char>(part.size() >= 0x80 ? part.size() >> 7 : part.size());
+    at += part.copy(at, part.size());
+  }
+  return {room, at};
 }
 
 [[gnu::noinline]] std::string_view long_part(std::string_view rest) {
@@ -73,13 +89,71 @@ void append_slot(tree::entry e, std::string& out) {
   return part;
 }
 
-// Most keys begin with a hash or a number, so their first bytes decide without a call of memcmp.
-[[gnu::always_inline]] inline std::strong_ordering compare(std::string_view a, std::string_view b) {
-  if (std::min(a.size(), b.size()) >= sizeof(uint64_t)) {
-    const auto first = be64toh(head_at<uint64_t>(a)), second = be64toh(head_at<uint64_t>(b));
-    if (first != second) return first <=> second;
+// A key that is searched. Most keys begin with a hash or a number, so their first bytes decide
+// without a call of memcmp.
+class wanted_key {
+ public:
+  explicit wanted_key(std::string_view key) : key_(key) {
+    std::array<char, sizeof first_> padded{};
+    if (key.size() < padded.size()) key.copy(padded.data(), key.size());
+    first_ = first_bytes(key.size() < padded.size() ? padded.data() : key.data());
   }
-  return a <=> b;
+
+  // How another key compares to this one.
+  [[gnu::always_inline]] std::strong_ordering order_of(std::string_view other) const {
+    if (other.size() >= sizeof first_) [[likely]] {
+      const uint64_t first = first_bytes(other.data());
+      if (first < first_) [[likely]]
+        return std::strong_ordering::less;
+      if (first > first_) return std::strong_ordering::greater;
+    }
+    return other <=> key_;
+  }
+
+ private:
+  static uint64_t first_bytes(const char* key) {
+    return be64toh(head_at<uint64_t>({key, sizeof first_}));
+  }
+
+  std::string_view key_;
+  uint64_t first_ = 0;  // with zeros behind a short key
+};
+
+// Where a search has stopped in a page.
+struct stop {
+  size_t begin = 0, end = 0;  // of the slot
+  uint64_t rank = 0;          // of its first entry
+};
+
+// The slot of the last child that begins at the key or before it, or else the first slot. The
+// values here have one length, so each step waits for one byte only.
+stop search_inner(std::string_view page, wanted_key key) {
+  const char* at = page.data() + sizeof(page_head);
+  take_part(at, page.end());
+  uint64_t rank = 0;
+  for (at += 1 + sizeof(child); at < page.end();) {
+    const char* next = at;
+    if (key.order_of(take_part(next, page.end())) > 0) break;
+    rank += head_at<child>({at - sizeof(child), at}).count;
+    at = next + 1 + sizeof(child);
+  }
+  return {.end = static_cast<size_t>(at - page.data()), .rank = rank};
+}
+
+// The slot that has the key, or the empty place where it belongs.
+stop search_leaf(std::string_view page, wanted_key key, bool in_order) {
+  const char* at = page.data() + sizeof(page_head);
+  const auto offset = [&](const char* of) { return static_cast<size_t>(of - page.data()); };
+  uint64_t rank = 0;
+  for (; at < page.end(); ++rank) {
+    const char* next = at;
+    const auto relation = key.order_of(take_part(next, page.end()));
+    if (relation > 0 && in_order) break;
+    take_part(next, page.end());
+    if (relation == 0) return {offset(at), offset(next), rank};
+    at = next;
+  }
+  return {offset(at), offset(at), rank};
 }
 
 // Takes a page with its size before it.
@@ -135,34 +209,25 @@ bool tree::has_pages() const { return head_of(root_).level > 0; }
 tree::place tree::find(std::string_view key) const {
   in_.costs().charge_access(root_.size() + key.size());
   if (const auto again = find_again(key)) return *again;
+  const wanted_key wanted(key);
   std::string_view page = root_;
-  place at;
+  uint64_t rank = 0;
   size_t depth = 0;
   for (; head_of(page).level > 0; ++depth) {
-    slot s;
-    s.next(page);
-    size_t end = s.end;
-    uint64_t before = 0;
-    while (s.next(page) && compare(s.e.key, key) <= 0) end = s.end, before = s.rank;
-    at.rank += before;
-    const page_id id = head_at<child>(page.substr(end - sizeof(child))).id;
+    const stop above = search_inner(page, wanted);
+    rank += above.rank;
+    const page_id id = head_at<child>(page.substr(above.end - sizeof(child))).id;
     page = in_.read(id);
     if (depth < trail_.steps.size())
       trail_.steps[depth] = {id, static_cast<uint32_t>(page.size()), head_of(page).count,
-                             static_cast<uint32_t>(end)};
+                             static_cast<uint32_t>(above.end)};
   }
-  const bool in_order = order_ == order::by_key || has_pages();
-  slot s;
-  size_t begin = s.end;
-  for (; s.next(page); ++at.rank, begin = s.end) {
-    const auto relation = compare(s.e.key, key);
-    at.found = relation == 0;
-    if (at.found || (in_order && relation > 0)) break;
-  }
-  if (at.found) at.value = s.e.value;
-  trail_.depth = depth <= trail_.steps.size() && in_.are_in_place() ? depth : 0;
-  trail_.rank = at.rank, trail_.begin = begin, trail_.end = at.found ? s.end : begin;
-  return at;
+  const stop at = search_leaf(page, wanted, order_ == order::by_key || depth > 0);
+  trail_.depth = depth <= trail_.steps.size() && in_.editor() != nullptr ? depth : 0;
+  trail_.rank = rank + at.rank, trail_.begin = at.begin, trail_.end = at.end;
+  slot s{.end = at.begin};
+  const bool found = at.end > at.begin && s.next(page);
+  return {trail_.rank, found, s.e.value};
 }
 
 std::optional<tree::place> tree::find_again(std::string_view key) const {
@@ -263,10 +328,11 @@ void tree::change(uint64_t first, uint64_t count, const entry* added) {
 bool tree::change_at_trail(uint64_t first, uint64_t count, const entry* added) {
   const bool at_entry = trail_.end > trail_.begin;
   if (trail_.depth == 0 || first != trail_.rank || count != (at_entry ? 1 : 0) ||
-      trail_.begin == sizeof(page_head) || root_.size() > largest)
+      root_.size() > largest || !keeps_first_key(added))
     return false;
-  std::string bytes;
-  if (added != nullptr) append_slot(*added, bytes);
+  if (added != nullptr && added->key.size() + added->value.size() > largest) return false;
+  std::array<char, largest + 4> room;  // NOLINT(*-member-init): only what is put there is read
+  const auto bytes = added != nullptr ? put_slot(*added, room.data()) : std::string_view();
   const auto steps = std::span(trail_.steps).first(trail_.depth);
   const size_t replaced = trail_.end - trail_.begin;
   for (const auto& step : steps) {
@@ -274,23 +340,31 @@ bool tree::change_at_trail(uint64_t first, uint64_t count, const entry* added) {
     if (size > largest || (count > 0 && size < smallest)) return false;
   }
   charge_trail();
-  in_.patch(steps.back().page, trail_.begin, replaced, bytes);
-  if ((added != nullptr) == at_entry) return true;
-  const int64_t more = added != nullptr ? 1 : -1;
-  set_count(root_, size() + more);
-  const trail::step* parent = nullptr;
-  for (const auto& step : steps) {
-    const auto in_head = static_cast<uint32_t>(step.entries + more);
-    in_.patch(step.page, offsetof(page_head, count), sizeof in_head, bytes_of(in_head));
-    const uint64_t in_slot = in_head;
-    const size_t at = step.above - sizeof in_slot;
-    if (parent == nullptr)
-      root_.replace(at, sizeof in_slot, bytes_of(in_slot));
-    else
-      in_.patch(parent->page, at, sizeof in_slot, bytes_of(in_slot));
-    parent = &step;
-  }
+  char* const leaf = in_.editor()->patch(steps.back().page, trail_.begin, replaced, bytes);
+  if ((added != nullptr) != at_entry) count_along_trail(leaf, at_entry ? -1 : 1);
   return true;
+}
+
+// Of the last page of the trail.
+bool tree::keeps_first_key(const entry* added) const {
+  if (trail_.begin > sizeof(page_head)) return true;
+  slot first;
+  return added != nullptr && trail_.end > trail_.begin &&
+         first.next(in_.find(trail_.steps[trail_.depth - 1].page).value_or("")) &&
+         first.e.key == added->key;
+}
+
+// Each page has its count in its head, and in its slot in the page above.
+void tree::count_along_trail(char* leaf, int64_t more) {
+  char* page = leaf;
+  for (size_t i = trail_.depth; i-- > 0;) {
+    const auto& step = trail_.steps[i];
+    const uint64_t count = step.entries + more;
+    set_count(page, count);
+    page = i > 0 ? in_.editor()->edit(trail_.steps[i - 1].page) : root_.data();
+    put_number(count, page + step.above - sizeof count);
+  }
+  set_count(root_, size() + more);
 }
 
 // The same for a page and what is below it. The page may become too large, or empty.

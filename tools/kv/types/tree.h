@@ -76,7 +76,7 @@ class tree {
 
   // The way that find() took last, while the tree has not changed. Most commands search a key, and
   // then search it again or change the tree there.
-  struct trail {
+  struct trail {  // NOLINT(*-member-init): `depth` says how many of the steps are set
     struct step {
       page_id page;
       uint32_t size;     // of that page
@@ -90,7 +90,9 @@ class tree {
   };
 
   std::optional<place> find_again(std::string_view key) const;
+  bool keeps_first_key(const entry* added) const;
   bool change_at_trail(uint64_t first, uint64_t count, const entry* added);
+  void count_along_trail(char* leaf, int64_t more);
   void charge_trail() const;
   void change(uint64_t first, uint64_t count, const entry* added);
   void splice(std::string& page, uint64_t first, uint64_t count, const entry* added, where at);

@@ -5,10 +5,12 @@
 #include <map>
 #include <numeric>
 #include <random>
+#include <set>
 
 #include <gtest/gtest.h>
 
 #include "tools/kv/store/memory/memory_pages.h"
+#include "tools/kv/store/memory/table_view.h"
 
 namespace troupe::kv {
 namespace {
@@ -104,6 +106,41 @@ TEST(tree, finds_each_key_and_its_place) {
     }
     EXPECT_EQ(entries(t), std::vector<pair>(model.begin(), model.end()));
   }
+}
+
+TEST(tree, orders_keys_by_all_their_bytes) {
+  std::mt19937_64 random(8);
+  memory_pages in;
+  tree t = empty_tree(in);
+  std::set<std::string> model;
+  for (int i = 0; i < 5000; ++i) {
+    std::string key(random() % 12, '\0');
+    for (char& c : key) c = random() % 4 == 0 ? '\xff' : '\0';
+    const auto at = t.find(key);
+    const auto [in_model, is_new] = model.insert(key);
+    ASSERT_EQ(at.found, !is_new);
+    ASSERT_EQ(at.rank, std::distance(model.begin(), in_model));
+    if (is_new) t.insert(at.rank, {key, "value"});
+  }
+}
+
+TEST(tree, a_change_in_place_leaves_a_view_its_pages) {
+  memory_pages in;
+  tree t = empty_tree(in);
+  const auto add = [&](int n) {
+    const auto key = std::to_string(n);
+    t.insert(t.find(key).rank, {key, std::string(100, 'v')});
+  };
+  const auto read = [](table_view&& view) {
+    std::map<std::string, std::string> all;
+    view.read([&](auto id, auto page, auto...) { all.emplace(id, page); }, [] { return true; });
+    return all;
+  };
+  for (int i = 0; i < 2000; ++i) add(i * 7 % 2000 * 2);
+  const auto before = read(table_view(in.records()));
+  table_view view(in.records());
+  for (int i = 0; i < 2000; i += 50) add(2 * i + 1);
+  EXPECT_TRUE(read(std::move(view)) == before);
 }
 
 // Pages that a tree must read and write as a whole, as on a disk.

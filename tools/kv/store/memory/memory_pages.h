@@ -8,7 +8,7 @@
 
 namespace troupe::kv {
 
-class memory_pages final : public pages {
+class memory_pages final : public pages, public page_editor {
  public:
   memory_pages();
 
@@ -16,8 +16,8 @@ class memory_pages final : public pages {
   void write(page_id id, std::string_view bytes) override;
   void remove(page_id id) override;
   void clear() override { records_.clear(); }
-  bool are_in_place() const override { return true; }
-  void patch(page_id id, size_t first, size_t count, std::string_view part) override;
+  char* edit(page_id id) override;
+  char* patch(page_id id, size_t first, size_t count, std::string_view part) override;
   uint64_t used() const override { return records_.used(); }
 
   // Under the bytes of their numbers.
@@ -25,6 +25,7 @@ class memory_pages final : public pages {
 
  private:
   void on_missing(page_id id) override;
+  record*& link_to(page_id id);
 
   table records_;
 };

@@ -23,14 +23,16 @@ class record {
   };
   using owner = std::unique_ptr<record, deleter>;
 
-  // The value is the concatenation of `parts`.
+  // The value is the concatenation of `parts`. The sizes of blocks differ by `least_step` or more,
+  // which is a power of two.
   static owner make(std::string_view key, std::initializer_list<std::string_view> parts,
-                    log_time expires) {
+                    log_time expires, size_t least_step) {
     size_t size = 0;
     for (const auto part : parts) size += part.size();
     // EXPIRE must not have to copy a long value.
     const bool has_time = expires || size > 256;
-    void* const block = ::operator new(block_size(key_offset(has_time) + key.size() + size));
+    void* const block =
+        ::operator new(block_size(key_offset(has_time) + key.size() + size, least_step));
     owner made(new (block) record(key.size(), size, has_time));
     made->set_expires(expires);
     char* end = put(key, made->at(key_offset(has_time)));
@@ -42,6 +44,7 @@ class record {
 
   std::string_view key() const { return {at(key_offset(has_time_)), key_size_}; }
   std::string_view value() const { return {at(value_offset()), value_size_}; }
+  char* value_to_edit() { return at(value_offset()); }
   log_time expires() const {
     log_time time;
     if (has_time_) std::memcpy(&time.value, at(sizeof(record)), sizeof time);
@@ -49,9 +52,10 @@ class record {
   }
 
   // Whether the block has the right size for such a value and time, so that these may follow:
-  bool suits(size_t value_size, log_time expires) const {
+  bool suits(size_t value_size, log_time expires, size_t least_step) const {
     return (has_time_ || !expires) &&
-           block_size(value_offset() + value_size) == block_size(value_offset() + value_size_);
+           (value_size == value_size_ || block_size(value_offset() + value_size, least_step) ==
+                                             block_size(value_offset() + value_size_, least_step));
   }
   void set_expires(log_time time) {
     if (has_time_) std::memcpy(at(sizeof(record)), &time.value, sizeof time);
@@ -76,10 +80,10 @@ class record {
   record(size_t key_size, size_t value_size, bool has_time)
       : key_size_(key_size), has_time_(has_time), value_size_(value_size) {}
 
-  // Sizes come in steps of at most a sixteenth, so a value that grows is seldom copied, and no
-  // capacity is stored. malloc adds 8 bytes and rounds up to 16.
-  static size_t block_size(size_t bytes) {
-    const size_t step = std::max<size_t>(16, std::bit_floor(bytes + 7) / 16);
+  // Large sizes come in steps of at most a sixteenth, so a value that grows is seldom copied, and
+  // no capacity is stored. malloc adds 8 bytes and rounds up to 16.
+  static size_t block_size(size_t bytes, size_t least_step) {
+    const size_t step = std::max(least_step, std::bit_floor(bytes + 7) / 16);
     return ((bytes + 7) | (step - 1)) - 7;
   }
   // std::ranges::copy of g++ 12 would copy byte by byte.

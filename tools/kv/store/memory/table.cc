@@ -22,10 +22,11 @@ size_t saved_in(const record& r) {
 
 }  // namespace
 
-table::table(pages* collections, hash_function hash)
+table::table(pages* collections, hash_function hash, size_t least_step)
     : store(collections),
       collections_(collections),
       hash_(hash),
+      least_step_(least_step),
       buckets_(size_t{1} << min_bits, nullptr) {}
 
 table::~table() {
@@ -81,7 +82,8 @@ void table::write(std::string_view key, std::string_view bytes, log_time expires
     bytes_ -= saved_in(*link);
     splice(link, 0, link->value().size(), bytes, expires);
   }
-  record& r = link != nullptr ? *link : *insert(record::make(key, {bytes}, expires), hash);
+  record& r =
+      link != nullptr ? *link : *insert(record::make(key, {bytes}, expires, least_step_), hash);
   r.type = static_cast<uint8_t>(type), r.is_packed = packs;
   bytes_ += saved_in(r);
 }
@@ -106,7 +108,7 @@ void table::splice(record*& link, size_t first, size_t count, std::string_view p
   TROUPE_CHECK(first <= bytes.size(), "a value is changed within its bytes");
   count = std::min(count, bytes.size() - first);
   bytes_ += part.size() - count;
-  if (old.suits(bytes.size() + part.size() - count, expires) &&
+  if (old.suits(bytes.size() + part.size() - count, expires, least_step_) &&
       (view_ == nullptr || !view_->needs(old))) {
     old.replace(first, count, part);
     if (expires == old.expires()) return;
@@ -114,9 +116,9 @@ void table::splice(record*& link, size_t first, size_t count, std::string_view p
     old.set_expires(expires);
     return list_expiry(old, expiring_.end());
   }
-  link =
-      record::make(old.key(), {bytes.substr(0, first), part, bytes.substr(first + count)}, expires)
-          .release();
+  link = record::make(old.key(), {bytes.substr(0, first), part, bytes.substr(first + count)},
+                      expires, least_step_)
+             .release();
   link->next = old.next, link->hash = old.hash, link->view = views_;
   link->type = old.type, link->is_packed = old.is_packed;
   // Mostly the new record has the place of the old one, which saves a search.

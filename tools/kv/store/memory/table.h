@@ -26,7 +26,9 @@ class table final : public store {
   // Below hash_limit. With another one than hash_of(), a scan has another order than other stores'.
   using hash_function = uint64_t (*)(std::string_view key);
 
-  explicit table(pages* collections = nullptr, hash_function hash = hash_of);
+  // `least_step`: as for a record.
+  explicit table(pages* collections = nullptr, hash_function hash = hash_of,
+                 size_t least_step = 16);
   ~table() override;
   table(const table&) = delete;
   table& operator=(const table&) = delete;
@@ -84,6 +86,7 @@ class table final : public store {
   uint64_t bytes_ = 0;  // of keys and values, as if none were packed
   const pages* const collections_;
   const hash_function hash_;
+  const size_t least_step_;
   buckets buckets_;
   expiring_set expiring_;
   const record* found_ = nullptr;  // last, for load()

@@ -56,6 +56,7 @@ class table_view {
   bool took_over() const { return table_ == nullptr; }
 
  private:
+  friend class memory_pages;
   friend class table;
 
   // Whether the walk still has to read this entry.

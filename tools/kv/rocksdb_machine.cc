@@ -19,7 +19,7 @@
 namespace troupe::kv {
 namespace {
 
-// Changes take about this much memory before they are written, however much is applied at once.
+// A long batch, or a snapshot that is loaded, adds about this much to the changes that wait.
 constexpr size_t most_changes = 4 << 20;
 
 }  // namespace
@@ -66,7 +66,16 @@ rocksdb::Options options_for_a_machine(const database_memory& memory) {
 rocksdb_machine::rocksdb_machine(rocksdb_machine_options options)
     : options_(std::move(options)), files_(*options_.database.env->GetFileSystem()) {}
 
-rocksdb_machine::~rocksdb_machine() = default;
+// RocksDB would close without waiting for a flush that has not begun yet.
+rocksdb_machine::~rocksdb_machine() {
+  if (!state_) return;
+  try {
+    if (between_entries_) commit();
+    check(state_->database().Flush({}), path("state"));
+  } catch (const std::exception& e) {
+    TROUPE_EVENT(warn) << "the next start applies more of the log: " << e.what();
+  }
+}
 
 absl::StatusOr<std::unique_ptr<rocksdb_machine>> rocksdb_machine::open(
     rocksdb_machine_options options) {
@@ -136,7 +145,8 @@ absl::Status rocksdb_machine::open_state() {
   state_->rest().waiting.set_gateway(options_.gateway);
   engine_ = std::make_unique<engine>(state_->data(), state_->rest(), options_.gauge, options_.with);
   engine_->set_version(version_);
-  merges_early_ = false;
+  merges_early_ = between_entries_ = false;
+  failure_ = nullptr;
   return fit_to_disk();
 }
 
@@ -150,13 +160,15 @@ absl::Status rocksdb_machine::start_anew() {
 // -- commands -------------------------------------------------------------------------------------
 
 void rocksdb_machine::apply(log_index first, frames_view batch, frames& results) {
-  watch_for_damage([&] {
+  if (batch.empty()) return;
+  const size_t most = options_.database.write_buffer_size + most_changes;
+  change([&] {
     for (const std::string_view bytes : batch) {
       engine_->apply(first, bytes, results);
-      if (state_->changed_bytes() > most_changes) state_->commit(first);
+      if (state_->changed_bytes() > most) state_->commit(first);
       first = first.next();
     }
-    if (!batch.empty()) state_->commit(first - 1);
+    reach(first - 1, batch.bytes().size());
     engine_->show();
   });
 }
@@ -170,11 +182,12 @@ void rocksdb_machine::evaluate(moment now, frames_view commands, frames& replace
 }
 
 void rocksdb_machine::set_time(log_time now) {
-  watch_for_damage([&] { engine_->set_time(now), engine_->show(); });
+  between_entries_ = false;
+  change([&] { engine_->set_time(now), engine_->show(); });
 }
 
 void rocksdb_machine::skip(log_index last) {
-  watch_for_damage([&] { state_->commit(last); });
+  change([&] { reach(last, 0); });
 }
 
 void rocksdb_machine::begin_new_cluster(log_index last) {
@@ -182,11 +195,33 @@ void rocksdb_machine::begin_new_cluster(log_index last) {
   skip(last);
 }
 
+void rocksdb_machine::reach(log_index last, size_t bytes) {
+  state_->reach(last, bytes);
+  between_entries_ = true;
+}
+
+void rocksdb_machine::commit() {
+  if (!state_->is_committed()) change([&] { state_->commit(state_->applied()); });
+}
+
+// Runs `call`, whose failure is final. A node goes on after a snapshot or digest that could not
+// begin, but the commit for it has lost its changes.
+template <class Call>
+void rocksdb_machine::change(Call call) {
+  try {
+    watch_for_damage(call);
+  } catch (...) {
+    failure_ = std::current_exception();
+    throw;
+  }
+}
+
 // Runs `call`. Corruption ends the node, and the mark on disk makes the next start delete the
 // state: otherwise the node would run into the same corruption again.
 template <class Call>
 void rocksdb_machine::watch_for_damage(Call call) {
   if (!damage_.empty()) throw_damaged(path("state"), damage_);
+  if (failure_) std::rethrow_exception(failure_);
   try {
     call();
   } catch (const rocksdb_damage& e) {
@@ -246,6 +281,7 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
   const auto on_damage = [this](const absl::Status& why) {
     note_damage(std::string(why.message()));
   };
+  commit();
   if (const auto s = fit_to_disk(); !s.ok()) TROUPE_EVENT(warn) << s.message();
   const uint64_t for_merges = 4 * options_.database.write_buffer_size;
   const auto has_room = [this, for_merges] { return free_space() > for_merges; };
@@ -260,6 +296,7 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
 }
 
 std::unique_ptr<digest_source> rocksdb_machine::begin_digest() {
+  commit();
   return digest_on_rocksdb(*state_);
 }
 

@@ -14,6 +14,7 @@
 // One thread at a time. Errors of the disk are thrown (rocksdb_error.h), and end the node.
 #pragma once
 
+#include <exception>
 #include <memory>
 #include <string>
 
@@ -25,11 +26,11 @@
 
 namespace troupe::kv {
 
-// Memory that a database may take, in bytes. The table blocks that are being read, and the changes
-// of the commands that are applied together, come on top.
+// Memory that a database may take, in bytes. The table blocks that are being read, and a copy of
+// the changes while they are committed, come on top.
 struct database_memory {
   size_t cache = 64 << 20;         // blocks, indices and filters of its tables
-  size_t write_buffer = 16 << 20;  // there are two; a snapshot begins with writing one
+  size_t write_buffer = 16 << 20;  // there are two, and as many bytes of changes wait for them
 };
 // How many files a database has open at most, apart from a few for its own log.
 inline constexpr int machine_files = 256;
@@ -50,6 +51,7 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
  public:
   // Errors are those of the disk, which neither snapshot nor log can repair.
   static absl::StatusOr<std::unique_ptr<rocksdb_machine>> open(rocksdb_machine_options options);
+  // Commits the changes that wait, so that the next start has nothing to apply.
   ~rocksdb_machine() override;
 
   void apply(log_index first, frames_view batch, frames& results) override;
@@ -74,6 +76,7 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   bool blocks() const override { return true; }
   records load_records() override { return std::exchange(state_->runs(), {}); }
   void store_record(const std::string& key, std::string value) override {
+    between_entries_ = false;
     state_->store_run(key, std::move(value));
   }
   absl::Status restore_with(snapshot_source& from, const records& all) override;
@@ -95,6 +98,10 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   absl::Status open_state();
   template <class Call>
   void watch_for_damage(Call call);
+  template <class Call>
+  void change(Call call);
+  void reach(log_index last, size_t bytes);
+  void commit();
   void note_damage(const std::string& why);
   uint64_t free_space() const;
   uint64_t room() const;
@@ -107,8 +114,10 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   std::unique_ptr<rocksdb_state> state_;
   std::unique_ptr<engine> engine_;  // over state_
   machine_version version_;
-  bool merges_early_ = false;  // the database of state_ does
-  std::string damage_;         // why the state is deleted at the next start
+  bool merges_early_ = false;     // the database of state_ does
+  bool between_entries_ = false;  // state_ has the changes up to its applied(), and no others
+  std::exception_ptr failure_;    // of a change, which state_ has in part
+  std::string damage_;            // why the state is deleted at the next start
 };
 
 }  // namespace troupe::kv

@@ -92,6 +92,7 @@ struct script {
       frames results;
       m.set_time(time_of(i));
       m.apply(firsts[i], log[i], results);
+      if (i % 4 == 1) m.begin_digest();  // for its commit
       if (i % 16 == 7) {
         const auto source = m.begin_snapshot();
         if (source != nullptr && i % 32 == 7) source->next().IgnoreError();
@@ -158,6 +159,53 @@ void add_sets(frames& commands, const std::string& prefix, int count) {
     encode(op::set, 0, std::vector<std::string_view>{prefix + std::to_string(i), prefix}, bytes);
     commands.add(bytes);
   }
+}
+
+// Applies the commands so many times. Returns how many of those times are left after a power cut.
+uint64_t rounds_left_of(const frames& commands, uint64_t rounds) {
+  machine_on_memory m;
+  EXPECT_TRUE(m.open().ok());
+  frames results;
+  while (rounds-- > 0) m.machine->apply(m.machine->applied().next(), commands, results);
+  m.files.power_off_at(1);
+  m.crash(0);
+  EXPECT_TRUE(m.open().ok());
+  return m.machine->applied().value / commands.size();
+}
+
+TEST(rocksdb_power_cut_test, changes_of_a_few_keys_wait_in_memory_but_not_for_ever) {
+  frames commands;
+  add_sets(commands, std::string(100, 'x'), 10);
+  EXPECT_EQ(rounds_left_of(commands, 100), 0u);
+  EXPECT_GT(rounds_left_of(commands, 2000), 1500u);
+}
+
+// The commands are too short to make a commit due.
+TEST(rocksdb_power_cut_test, no_more_changes_wait_than_fill_a_write_buffer) {
+  machine_on_memory m;
+  ASSERT_TRUE(m.open().ok());
+  m.machine->set_time(log_time(1));
+  for (int i = 0; i < 100; ++i) {
+    frames commands, results;
+    commands.add(encode_command({"SETRANGE", std::to_string(i), "10000", "x"}));
+    m.machine->apply(log_index(1 + i), commands, results);
+  }
+  m.files.power_off_at(1);
+  m.crash(0);
+  ASSERT_TRUE(m.open().ok());
+  EXPECT_GT(m.machine->applied(), log_index(50));
+}
+
+// The next start is told that time again, and would remove more garbage than other replicas.
+TEST(rocksdb_power_cut_test, a_time_whose_entries_were_not_applied_is_not_stored_at_the_end) {
+  machine_on_memory m;
+  for (const uint64_t time : {100, 200}) {
+    ASSERT_TRUE(m.open().ok());
+    m.machine->set_time(log_time(time));
+    if (time == 100) m.machine->skip(log_index(1));
+  }
+  ASSERT_TRUE(m.open().ok());
+  EXPECT_EQ(m.machine->time_of_state(), log_time(100));
 }
 
 // So many keys are deleted as a range, and their tables are removed at once. What is written after

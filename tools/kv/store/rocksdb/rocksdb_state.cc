@@ -59,6 +59,7 @@ absl::StatusOr<state_sizes> read_sizes(rocksdb::DB& db, const state_header& head
 rocksdb_state::rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header,
                              const state_sizes& sizes)
     : db_(std::move(db)),
+      write_buffer_(db_->GetOptions().write_buffer_size),
       header_(header),
       pages_(*db_, sizes.pages),
       data_(*db_, pages_, header, sizes.keys),
@@ -202,6 +203,7 @@ void rocksdb_state::write_spaces_and_channels(rocksdb::WriteBatch& batch) {
 
 void rocksdb_state::write_rest(rocksdb::WriteBatch& batch) {
   write_spaces_and_channels(batch);
+  run_bytes_ = 0;
   for (const auto& [name, record] : std::exchange(changed_runs_, {})) {
     const auto key = std::string(runs_begin) + name;
     check(record.empty() ? batch.Delete(key) : batch.Put(key, record), db_->GetName());
@@ -228,8 +230,15 @@ void rocksdb_state::write_rest(rocksdb::WriteBatch& batch) {
     check(batch.Put(quotas_key, written_quotas_ = std::move(quotas)), db_->GetName());
 }
 
+size_t rocksdb_state::changed_bytes() const {
+  constexpr size_t each = 100;
+  const size_t others = forgotten_.size() + moved_.size() + rewatched_.size() +
+                        changed_runs_.size() + resubscribed_.size();
+  return data_.changed_bytes() + pages_.changed_bytes() + run_bytes_ + each * others;
+}
+
 void rocksdb_state::commit(log_index applied) {
-  rocksdb::WriteBatch batch;
+  rocksdb::WriteBatch batch(changed_bytes());
   // Keys and pages are cleared together, and one of them may have been few records.
   const bool cleared = data_.cleared() || pages_.cleared();
   clears_ += cleared;
@@ -246,20 +255,34 @@ void rocksdb_state::commit(log_index applied) {
   check(cleared ? write_and_remove(*db_, no_wal, batch, data_begin, pages_end)
                 : db_->Write(no_wal, &batch),
         db_->GetName());
-  shrink();
+  committed_ = true;
 }
 
-// When most keys are gone, a scan would mostly pass their records. These are cleared away once they
-// are in a table.
-void rocksdb_state::shrink() {
-  constexpr uint64_t few = 10'000;
-  most_keys_ = std::max(most_keys_, data_.size());
-  if (most_keys_ < 2 * data_.size() + few) return;
-  most_keys_ = data_.size();
+void rocksdb_state::reach(log_index applied, size_t bytes) {
+  header_.applied = applied;
+  committed_ = false;
+  unflushed_ += bytes;
+  // Changes of a few keys never fill a buffer, and a start would have ever more log to apply.
+  const bool due =
+      has_shrunk() || changed_bytes() > write_buffer_ || unflushed_ > 4 * write_buffer_;
+  if (due || data_.cleared() || pages_.cleared()) commit(applied);
+  if (!due) return;
+  // The next commit then finds an empty memtable, where each record follows the one before it.
+  unflushed_ = 0;
   rocksdb::FlushOptions later;
   later.wait = false;
   later.allow_write_stall = true;
   check(db_->Flush(later), db_->GetName());
+}
+
+// When most keys are gone, a scan would mostly pass their records. These are cleared away once they
+// are in a table.
+bool rocksdb_state::has_shrunk() {
+  constexpr uint64_t few = 10'000;
+  most_keys_ = std::max(most_keys_, data_.size());
+  if (most_keys_ < 2 * data_.size() + few) return false;
+  most_keys_ = data_.size();
+  return true;
 }
 
 absl::Status rocksdb_state::flush() {

@@ -1,9 +1,9 @@
 // The state of a key-value machine in one database: keys, sessions, the clients that wait, and the
 // last log entry in them.
 //
-// A commit is one write without RocksDB's write-ahead log, because the node's own log is durable.
-// After a crash the database is as an earlier commit left it. flush() makes the last commit
-// durable.
+// The node's own log is durable, so changes wait in memory until a commit is due, and a commit is
+// one write without RocksDB's write-ahead log. After a crash the database is as an earlier commit
+// left it. flush() makes the last commit durable.
 //
 // Sessions and clients are also kept in memory, since their size is bounded.
 //
@@ -35,14 +35,15 @@ class rocksdb_state {
 
   rocksdb_store& data() { return data_; }
   // Bytes of memory that the changes since the last commit take.
-  size_t changed_bytes() const { return data_.changed_bytes() + pages_.changed_bytes(); }
+  size_t changed_bytes() const;
   engine_state& rest() { return rest_; }
   // The records of session_storage as the database was opened, and changes for the next commit.
   std::map<std::string, std::string>& runs() { return runs_; }
   void store_run(const std::string& key, std::string value) {
+    run_bytes_ += key.size() + value.size();
     changed_runs_[key] = std::move(value);
   }
-  // As of the last commit.
+  // As of the last commit() or reach().
   log_index applied() const { return header_.applied; }
   uint64_t incarnation() const { return header_.incarnation; }
   // Takes effect with the next commit.
@@ -54,6 +55,11 @@ class rocksdb_state {
   // Writes all changes since the last commit at once. Commits and reads throw the errors of
   // rocksdb_error.h.
   void commit(log_index applied);
+  // The changes are those of the log up to `applied`, which is `bytes` longer than at the last
+  // call. Commits them and begins a flush when they take more memory than a write buffer.
+  void reach(log_index applied, size_t bytes);
+  // Whether the database has what was reached last.
+  bool is_committed() const { return committed_; }
   absl::Status flush();
 
  private:
@@ -67,9 +73,10 @@ class rocksdb_state {
   absl::Status load_spaces();
   void write_spaces_and_channels(rocksdb::WriteBatch& batch);
   void write_rest(rocksdb::WriteBatch& batch);
-  void shrink();
+  bool has_shrunk();
 
   const std::unique_ptr<rocksdb::DB> db_;
+  const size_t write_buffer_;
   state_header header_;
   rocksdb_pages pages_;
   rocksdb_store data_;
@@ -78,11 +85,14 @@ class rocksdb_state {
   std::set<uint64_t> moved_;            // clients whose places have changed since the last commit
   std::set<uint64_t> rewatched_;        // the same for watched keys
   std::map<std::string, std::string> runs_, changed_runs_;
+  size_t run_bytes_ = 0;  // of all stored since the last commit
   std::string written_quotas_;
   std::string written_spaces_;
   std::set<std::string> resubscribed_;
   engine_state rest_;
+  bool committed_ = true;
   uint64_t clears_ = 0;
+  uint64_t unflushed_ = 0;  // bytes of the log since reach() last began a flush
   uint64_t most_keys_ = 0;  // since the database last shrank
 };
 

@@ -2,10 +2,8 @@
 
 #include <algorithm>
 
-#include "proto/check.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/store/rocksdb/rocksdb_records.h"
-#include "tools/kv/store/rocksdb/rocksdb_walk.h"
 
 namespace troupe::kv {
 namespace {
@@ -211,7 +209,6 @@ void rocksdb_store::expire_at(log_time expires) {
 // records yet, and would look at each.
 void rocksdb_store::remove_expired(size_t most) {
   if (!is_over(next_expiry_)) return;
-  TROUPE_CHECK(writes_.empty(), "the records are read from the database alone");
   const auto from = std::exchange(swept_, std::string(data_end));
   next_expiry_ = {};
   std::vector<std::string> expired;
@@ -222,7 +219,7 @@ void rocksdb_store::remove_expired(size_t most) {
     swept_ = record_key;
     return false;
   };
-  check(walk(db_, from, data_end, visit), db_.GetName());
+  writes_.walk(from, data_end, visit);
   for (const auto& key : expired) {
     release(key);
     remove(key);

@@ -22,7 +22,6 @@ class rocksdb_store final : public store {
   uint64_t size() const override { return keys_; }
   uint64_t expiring() const override { return expiring_; }
   log_time next_expiry() const override { return next_expiry_; }
-  // Allowed only while no change waits for move_to().
   void remove_expired(size_t most) override;
   std::vector<std::string> first_to_expire(size_t most) const override;
   uint64_t scan(uint64_t cursor, uint64_t count,

@@ -1,18 +1,18 @@
 // Changes to the records of a database that were not written yet. Reads see them.
 //
-// Commands that are applied together often change the same few keys, and all their changes become
-// one write of the database. (RocksDB's WriteBatchWithIndex cannot remove a range.)
+// A change costs a lookup in a hash table, and the database gets only the last one of each record.
+// (RocksDB's WriteBatchWithIndex keeps them all in a skip list, and cannot remove a range.)
 //
 // Errors of the database are thrown (rocksdb_error.h). One thread at a time.
 #pragma once
 
-#include <functional>
+#include <memory_resource>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
+#include "absl/container/btree_set.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/functional/function_ref.h"
 #include "rocksdb/db.h"
@@ -42,7 +42,6 @@ class rocksdb_writes {
 
   // Whether all records of the database will be erased as a range.
   bool cleared() const { return cleared_; }
-  bool empty() const { return changes_.empty() && !cleared_; }
   // About how much memory the changes take.
   size_t bytes() const { return bytes_; }
   // Moves all changes to `batch`.
@@ -50,21 +49,21 @@ class rocksdb_writes {
 
  private:
   using change = std::optional<std::string>;  // nothing: the record is erased
-  using sorted_changes = std::vector<std::pair<std::string_view, const change*>>;
-  struct hash {
-    using is_transparent = void;
-    size_t operator()(std::string_view key) const { return absl::Hash<std::string_view>()(key); }
-  };
 
   change& at(std::string_view key);
-  sorted_changes in_order(std::string_view begin, std::string_view end) const;
+  std::string& record_at(std::string_view key);
+  void drop_changes();
   bool erase_few();
 
   rocksdb::DB& db_;
   const std::string begin_;
   const std::string end_;
-  bool cleared_ = false;  // no record in the database counts any more
-  absl::flat_hash_map<std::string, change, hash, std::equal_to<>> changes_;
+  bool cleared_ = false;                      // no record in the database counts any more
+  std::pmr::monotonic_buffer_resource keys_;  // the bytes of the keys below
+  absl::flat_hash_map<std::string_view, change> changes_;
+  // Each key is in one of these. Most loads never walk, so only a walk moves keys into order.
+  mutable absl::btree_set<std::string_view> ordered_;
+  mutable std::vector<std::string_view> unordered_;
   size_t bytes_ = 0;
   rocksdb::PinnableSlice found_;
 };

@@ -12,6 +12,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "proto/file_place.h"
 #include "proto/frames.h"
 #include "proto/ids.h"
 #include "proto/machine_entries.h"
@@ -27,6 +28,12 @@ class snapshot_source {
   // The next piece, of any size above 0. An empty piece means that there are no more. An error is
   // final.
   virtual absl::StatusOr<std::string> next() = 0;
+
+  // Where a file has the piece that next() returned last. The snapshot may then hard-link that file
+  // and not write the piece. Give a file's pieces in order, with no others in between. The file
+  // must keep its name while the source exists, and those bytes for ever: it may be removed, but
+  // never overwritten or cut. A source that passes on the pieces of another one forwards this call.
+  virtual std::optional<file_place> place_of_piece() const { return std::nullopt; }
 
   // Bytes of memory that the source holds to keep the old state readable. When they are many, the
   // node reads the state as fast as the disk takes it, whatever the rate.

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
+#include <map>
 #include <utility>
 
 #include "actors/messages/end_after.h"
@@ -40,7 +40,8 @@ bool differ_much(const disk_use& a, const disk_use& b) {
 
 disk_use look_at_files(const std::string& data_dir) {
   disk_use found;
-  std::set<ino_t> seen;  // a checkpoint of the machine's database links its files
+  // Checkpoints and snapshots link files of the machine, which count as state while it has them.
+  std::map<ino_t, std::pair<byte_count*, uint64_t>> linked;
   std::error_code gone;
   constexpr auto readable = fs::directory_options::skip_permission_denied;  // not lost+found
   for (fs::recursive_directory_iterator at(data_dir, readable, gone), end; !gone && at != end;
@@ -48,12 +49,16 @@ disk_use look_at_files(const std::string& data_dir) {
     if (at->path().filename() == "before-recovery") at.disable_recursion_pending();
     struct stat file {};
     if (::lstat(at->path().c_str(), &file) != 0 || !S_ISREG(file.st_mode)) continue;
-    if (file.st_nlink > 1 && !seen.insert(file.st_ino).second) continue;
     constexpr uint64_t block = 512;  // of st_blocks
     // Some file systems count no blocks.
-    part_of(found, at->path().lexically_relative(data_dir)) +=
-        file.st_blocks != 0 ? file.st_blocks * block : file.st_size;
+    const uint64_t size = file.st_blocks != 0 ? file.st_blocks * block : file.st_size;
+    auto& part = part_of(found, at->path().lexically_relative(data_dir));
+    if (file.st_nlink <= 1)
+      part += size;
+    else if (&part == &found.state || !linked.contains(file.st_ino))
+      linked[file.st_ino] = {&part, size};
   }
+  for (const auto& [inode, file] : linked) *file.first += file.second;
   if (fs::exists(data_dir, gone))
     found.free = byte_count(storage::make_posix_env()->free_space(data_dir));
   return found;

@@ -51,6 +51,16 @@ TEST_F(disk_watch_test, a_file_with_two_names_counts_once) {
   EXPECT_LT(look_at_files(dir_).state, MiB(7));
 }
 
+TEST_F(disk_watch_test, a_file_that_a_snapshot_links_is_state_while_the_machine_has_it) {
+  write("snapshots/1-0.link", 6 << 20);
+  fs::create_directories(dir_ + "/machine");
+  fs::create_hard_link(dir_ + "/snapshots/1-0.link", dir_ + "/machine/000007.sst");
+  EXPECT_EQ(look_at_files(dir_).snapshots, byte_count(0));
+  EXPECT_GE(look_at_files(dir_).state, MiB(6));
+  fs::remove(dir_ + "/machine/000007.sst");
+  EXPECT_GE(look_at_files(dir_).snapshots, MiB(6));
+}
+
 TEST_F(disk_watch_test, a_file_system_without_a_size_is_not_full) {
   EXPECT_EQ(look_at_files("/proc/self/fdinfo").free, no_bound);
 }

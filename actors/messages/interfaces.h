@@ -58,7 +58,7 @@ using log_store_actor = caf::typed_actor<
 // The only writer of snapshots on its node: those of its own machine, and those that another node
 // sends.
 using snapshot_sink_actor = caf::typed_actor<
-    replies_to<begin_snapshot>::with<done>, replies_to<add_to_snapshot>::with<done>,
+    replies_to<begin_snapshot>::with<done>, replies_to<add_to_snapshot>::with<added_to_snapshot>,
     replies_to<stage>::with<staged>, replies_to<open_snapshot>::with<opened_snapshot>,
     replies_to<backup_request>::with<backup_reply>, replies_to<quarantine>::with<done>,
     reacts_to<watch_snapshots>, reacts_to<diverged>, reacts_to<tick>>;

@@ -7,6 +7,7 @@
 
 #include "actors/core/compaction.h"
 #include "caf/actor_control_block.hpp"
+#include "proto/file_place.h"
 #include "proto/ids.h"
 #include "storage/snapshots/snapshot_file.h"
 
@@ -24,6 +25,11 @@ struct begin_snapshot {
 // The next piece of the state. The answer comes when the piece is written.
 struct add_to_snapshot {
   std::string state;  // empty: the snapshot is complete; answered when it is durable and the newest
+  std::optional<file_place> place =
+      std::nullopt;  // of the same bytes, in a file that may be linked
+};
+struct added_to_snapshot {
+  bool linked = false;  // so the piece was not written
 };
 // A piece of another node's snapshot, from the server or a fetcher.
 struct stage {

@@ -44,7 +44,9 @@ using message_types = compat::type_list<
     struct outgoing, struct envelope,
     // hosts of groups
     struct leader_state, struct follower_state, struct wake_up, struct set_activity,
-    struct commit_journal, struct probe_journal>;
+    struct commit_journal, struct probe_journal,
+    // links of snapshots
+    struct added_to_snapshot>;
 // clang-format on
 
 }  // namespace troupe

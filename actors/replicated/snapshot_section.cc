@@ -23,6 +23,10 @@ class section_source final : public snapshot_source {
     given_ += piece.size();
     return piece;
   }
+  // Until `rest_` has given a piece, it knows no place.
+  std::optional<file_place> place_of_piece() const override {
+    return rest_ ? rest_->place_of_piece() : std::nullopt;
+  }
   size_t held() const override { return bytes_.size() + (rest_ ? rest_->held() : 0); }
 
  private:

@@ -4,6 +4,7 @@
 
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
@@ -13,6 +14,12 @@ constexpr size_t most_under_way = 4;
 // slow snapshot takes.
 constexpr size_t much_held = 16 << 20;
 constexpr duration longest_pause = std::chrono::milliseconds(10);
+// A piece of a linked file is only read, for its checksum, so the rate allows so many times more.
+constexpr size_t faster_if_linked = 16;
+
+// One bad sector in a linked file takes the state and its snapshot. Only another member could
+// replace them then.
+bool may_link(const metrics& here) { return here.members.nodes().size() > 1; }
 
 }  // namespace
 
@@ -25,6 +32,7 @@ snapshot_build::snapshot_build(self_ptr self, context_ptr node,
       meta_(std::move(meta)),
       since_(since),
       ended_(std::move(ended)),
+      may_link_(may_link(node_->board->get())),
       began_(self->clock().now()),
       pace_(node_->now->compaction().snapshot_rate),
       log_("taking a snapshot", began_) {}
@@ -58,9 +66,10 @@ void snapshot_build::read_more() {
     TROUPE_EVENT(warn) << "the state machine's snapshot failed: " << piece.status().message();
     return end(raft_errc::machine_failed);
   }
-  complete_ = piece->empty();
-  bytes_ += piece->size();
-  pace_.went(piece->size(), now);
+  const size_t size = piece->state.size();
+  complete_ = size == 0;
+  bytes_ += size;
+  pace_.went(piece->place ? size / faster_if_linked : size, now);
   const snapshot_progress so_far{bytes_, since_.size.value};
   node_->board->post([&](metrics& m) { m.making = so_far; });
   log_.note(so_far, now);
@@ -69,9 +78,10 @@ void snapshot_build::read_more() {
 }
 
 // An exception only ends the snapshot: reading changes nothing.
-absl::StatusOr<std::string> snapshot_build::next_piece() {
+absl::StatusOr<add_to_snapshot> snapshot_build::next_piece() {
   try {
-    return from_->next();
+    TROUPE_TRY_LET(auto state, from_->next());
+    return add_to_snapshot{std::move(state), may_link_ ? from_->place_of_piece() : std::nullopt};
   } catch (const std::exception& e) {
     return absl::InternalError(e.what());
   } catch (...) {
@@ -79,13 +89,16 @@ absl::StatusOr<std::string> snapshot_build::next_piece() {
   }
 }
 
-void snapshot_build::send(std::string piece) {
+void snapshot_build::send(add_to_snapshot piece) {
   ++under_way_;
-  self_->request(node_->sink, caf::infinite, add_to_snapshot{std::move(piece)})
+  const size_t offered = piece.place ? piece.state.size() : 0;
+  self_->request(node_->sink, caf::infinite, std::move(piece))
       .then(
-          [me = weak_from_this()](const done&) {
+          [me = weak_from_this(), offered](const added_to_snapshot& added) {
             const auto build = me.lock();
             if (!build) return;
+            if (offered != 0 && !added.linked)
+              build->pace_.went(offered - offered / faster_if_linked, build->self_->clock().now());
             --build->under_way_;
             if (build->complete_ && build->under_way_ == 0) return build->end(raft_errc::none);
             build->read_more_later({});

@@ -38,8 +38,8 @@ class snapshot_build : public std::enable_shared_from_this<snapshot_build> {
   byte_count size() const { return byte_count(bytes_); }
 
  private:
-  absl::StatusOr<std::string> next_piece();
-  void send(std::string piece);
+  absl::StatusOr<add_to_snapshot> next_piece();
+  void send(add_to_snapshot piece);
   void read_more_later(duration pause);
   void end(raft_errc how);
 
@@ -49,6 +49,7 @@ class snapshot_build : public std::enable_shared_from_this<snapshot_build> {
   const storage::snapshot_meta meta_;
   const core::growth since_;
   on_end ended_;
+  const bool may_link_;
   uint64_t bytes_ = 0;
   size_t under_way_ = 0;   // pieces
   bool waking_ = false;    // snapshot_more is under way

@@ -41,6 +41,41 @@ TEST_F(snapshot_maker_test, commands_are_applied_while_one_is_made) {
   EXPECT_TRUE(done);
 }
 
+// A machine that has its state in a file. A copy of that takes ten seconds.
+class snapshot_links_test : public state_machine_fixture {
+ protected:
+  duration make_with(const std::map<node_id, std::string>& members, const std::string& file) {
+    const std::string text(100, 'x');
+    start({0, byte_count(0), 0, byte_count(10)});
+    board_->post([&](metrics& m) { m.members = core::membership::of_majority(members); });
+    EXPECT_TRUE(files_.create_dirs("machine").ok());
+    EXPECT_TRUE(
+        files_.open("machine/text", storage::open_mode::create).value()->write(0, text).ok());
+    hosted_->file = file;
+    give(text);
+    const auto began = now();
+    EXPECT_EQ(std::get<log_index>(make()), log_index(100));
+    EXPECT_EQ(store_->read().value()->next().value(), text);
+    return now() - began;
+  }
+  bool has_links() { return store_->read().value()->links() != storage::link_set::none; }
+};
+
+TEST_F(snapshot_links_test, files_of_the_machine_are_linked_faster_than_the_rate) {
+  EXPECT_LT(make_with({{node_id(1), "a"}, {node_id(2), "b"}}, "machine/text"), 1s);
+  EXPECT_TRUE(has_links());
+}
+
+TEST_F(snapshot_links_test, a_file_that_cannot_be_linked_is_copied_at_the_rate) {
+  EXPECT_GT(make_with({{node_id(1), "a"}, {node_id(2), "b"}}, "elsewhere/text"), 9s);
+  EXPECT_FALSE(has_links());
+}
+
+TEST_F(snapshot_links_test, a_node_that_is_alone_keeps_a_second_copy) {
+  make_with({{node_id(1), "a"}}, "machine/text");
+  EXPECT_FALSE(has_links());
+}
+
 TEST_F(snapshot_maker_test, one_is_made_before_the_log_takes_its_room) {
   start({1'000'000, byte_count(0), 0, byte_count(0)});
   board_->measured().room = KiB(100);

@@ -81,14 +81,19 @@ caf::result<done> snapshot_sink::on_begin(const begin_snapshot& m) {
   return done{};
 }
 
-caf::result<done> snapshot_sink::on_add(const add_to_snapshot& m) {
+caf::result<added_to_snapshot> snapshot_sink::on_add(const add_to_snapshot& m) {
   if (!own_) return make_error(raft_errc::busy);
+  if (m.place && !m.state.empty()) {
+    const auto linked = own_->add_from(m.state, *m.place);
+    if (!linked.ok()) return fail(linked.status());
+    return added_to_snapshot{*linked};
+  }
   auto status = m.state.empty() ? own_->finish() : own_->add(m.state);
   const auto before = newest();
   if (status.ok() && m.state.empty()) status = keep();
   if (!status.ok()) return fail(status);
   if (m.state.empty()) tell(self_, watchers_.server, snapshot_kept{newest(), before, since_});
-  return done{};
+  return added_to_snapshot{};
 }
 
 // -- of another node ------------------------------------------------------------------------------

@@ -52,7 +52,7 @@ class snapshot_sink {
 
   // -- of this node --
   caf::result<done> on_begin(const begin_snapshot& m);
-  caf::result<done> on_add(const add_to_snapshot& m);
+  caf::result<added_to_snapshot> on_add(const add_to_snapshot& m);
 
   // -- of another node --
   caf::result<staged> on_stage(const stage& m);

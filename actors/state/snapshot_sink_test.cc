@@ -46,8 +46,8 @@ class snapshot_sink_test : public virtual_raft_test {
   }
   bool make(uint64_t index, const std::string& state) {
     return ask<done>(begin_snapshot{meta_at(index)}).index() == 0 &&
-           ask<done>(add_to_snapshot{state}).index() == 0 &&
-           ask<done>(add_to_snapshot{""}).index() == 0;
+           ask<added_to_snapshot>(add_to_snapshot{state}).index() == 0 &&
+           ask<added_to_snapshot>(add_to_snapshot{""}).index() == 0;
   }
 
   // The bytes of a snapshot that another node has.
@@ -186,7 +186,7 @@ TEST_F(snapshot_sink_test, what_a_leader_sends_goes_before_what_the_node_makes) 
   const auto o = elsewhere(7, "seven");
   ASSERT_EQ(ask<done>(begin_snapshot{meta_at(5)}).index(), 0u);
   stage_bytes(o.name, 0, "");
-  EXPECT_EQ(std::get<raft_errc>(ask<done>(add_to_snapshot{"x"})), raft_errc::busy);
+  EXPECT_EQ(std::get<raft_errc>(ask<added_to_snapshot>(add_to_snapshot{"x"})), raft_errc::busy);
   EXPECT_EQ(std::get<raft_errc>(ask<done>(begin_snapshot{meta_at(6)})), raft_errc::busy);
 }
 

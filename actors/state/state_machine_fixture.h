@@ -53,6 +53,7 @@ class letters final : public machine {
   bool durable = false;
   bool defers = false, throws = false, breaks = false, refuses = false, doubts = false;
   int begun = 0, pieces = 0;
+  std::string file;                 // a source says that this has its text
   size_t held = 0;                  // by a source
   std::function<void()> meanwhile;  // called during restore()
 
@@ -63,6 +64,10 @@ class letters final : public machine {
       if (of_.breaks) return absl::InternalError("its memory is gone");
       ++of_.pieces;
       return at_ == text_.size() ? std::string() : text_.substr(at_++, 1);
+    }
+    std::optional<file_place> place_of_piece() const override {
+      if (of_.file.empty()) return std::nullopt;
+      return file_place{of_.file, at_ - 1};
     }
     size_t held() const override { return of_.held; }
     letters& of_;

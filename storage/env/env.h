@@ -49,11 +49,18 @@ class file {
   // Makes everything durable that was written and truncated before. After an error nothing counts
   // as durable, whatever a later sync returns: the kernel reports a lost page only once.
   virtual absl::Status sync() = 0;
+  // Opens another file of the same directory for reading, for a holder that does not keep the env.
+  virtual absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) {
+    return absl::UnimplementedError("open " + path_beside(name));
+  }
 
   const std::string& path() const { return path_; }
 
  protected:
   explicit file(std::string path) : path_(std::move(path)) {}
+  std::string path_beside(const std::string& name) const {
+    return path_.substr(0, path_.rfind('/') + 1) + name;
+  }
 
  private:
   std::string path_;
@@ -84,6 +91,11 @@ class env {
   // Atomically swaps the names of two directories in the same directory. kUnimplemented, with
   // nothing changed, when the file system cannot.
   virtual absl::Status exchange(const std::string& a, const std::string& b) = 0;
+  // Gives the file `from` a second name, which must be unused. Fails between two file systems, and
+  // on one that has no hard links.
+  virtual absl::Status link(const std::string& from, const std::string& to) {
+    return absl::UnimplementedError("link " + to + " to " + from);
+  }
 
   // Makes the directory and its missing parents; durable when it returns.
   virtual absl::Status create_dirs(const std::string& path) = 0;

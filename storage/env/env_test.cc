@@ -99,6 +99,17 @@ TEST_P(env_test, opening_says_whether_the_file_must_exist) {
   EXPECT_EQ(*(*again)->read(0, 5), "x");
 }
 
+TEST_P(env_test, a_link_is_a_second_name_that_outlives_the_first) {
+  const auto f = make("f"), other = make("other");
+  EXPECT_TRUE(absl::IsNotFound(other->open_beside("g").status()));
+  EXPECT_TRUE(absl::IsNotFound(files_->link(path("none"), path("g"))));
+  EXPECT_TRUE(absl::IsAlreadyExists(files_->link(path("f"), path("other"))));
+  ASSERT_TRUE(files_->link(path("f"), path("g")).ok());
+  ASSERT_TRUE(f->write(0, "x").ok());
+  ASSERT_TRUE(files_->remove(path("f")).ok());
+  EXPECT_EQ(*other->open_beside("g").value()->read(0, 5), "x");
+}
+
 TEST_P(env_test, files_are_listed_renamed_and_removed) {
   ASSERT_TRUE(make("b")->write(0, "b").ok());
   ASSERT_TRUE(make("a")->write(0, "a").ok());

@@ -1,6 +1,7 @@
 #include "storage/env/memory_env.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -82,6 +83,7 @@ struct memory_env::inode {
   uint64_t allocated = 0;
   bool is_dir = false;
   bool locked = false;
+  bool linked = false;  // it may have several names
 
   uint64_t cost() const { return std::max<uint64_t>(live.size(), allocated); }
 };
@@ -138,6 +140,11 @@ class memory_file final : public file {
     for (const auto& c : node_->unsynced) apply_all(c, node_->durable);
     node_->unsynced.clear();
     return absl::OkStatus();
+  }
+
+  absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
+    if (auto s = alive(); !s.ok()) return s;
+    return env_.open(path_beside(name), open_mode::reading);
   }
 
  private:
@@ -236,7 +243,9 @@ void memory_env::power_off_at(uint64_t call) { power_off_call_ = calls_ + call; 
 
 uint64_t memory_env::used() const {
   uint64_t sum = 0;
-  for (const auto& [path, node] : live_) sum += node->cost();
+  std::set<const inode*> seen;
+  for (const auto& [path, node] : live_)
+    if (!node->linked || seen.insert(node.get()).second) sum += node->cost();
   return sum;
 }
 
@@ -336,6 +345,20 @@ absl::Status memory_env::rename(const std::string& from, const std::string& to) 
 absl::Status memory_env::exchange(const std::string& a, const std::string& b) {
   if (auto s = require_dir(b); !power_off_ && !s.ok()) return s;
   return move("exchange", a, b);
+}
+
+absl::Status memory_env::link(const std::string& from, const std::string& to) {
+  if (power_off_) return power_error();
+  const auto found = live_.find(from);
+  if (found == live_.end() || found->second->is_dir)
+    return absl::NotFoundError(absl::StrCat("link ", to, " to ", from, ": not found"));
+  if (auto s = require_dir(parent_of(to)); !s.ok()) return s;
+  if (live_.contains(to)) return absl::AlreadyExistsError(absl::StrCat("link ", to));
+  bool last = false;
+  if (auto s = enter("link", to, &last); !s.ok()) return s;
+  found->second->linked = true;
+  change_entry({parent_of(to), "", to, found->second});
+  return last ? power_error() : absl::OkStatus();
 }
 
 absl::Status memory_env::move(const char* call, const std::string& from, const std::string& to) {

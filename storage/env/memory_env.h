@@ -65,6 +65,7 @@ class memory_env final : public env {
   absl::Status remove(const std::string& path) override;
   absl::Status rename(const std::string& from, const std::string& to) override;
   absl::Status exchange(const std::string& a, const std::string& b) override;
+  absl::Status link(const std::string& from, const std::string& to) override;
   absl::Status create_dirs(const std::string& path) override;
   absl::StatusOr<std::vector<std::string>> list(const std::string& dir) override;
   absl::StatusOr<std::vector<std::string>> list_dirs(const std::string& dir) override;

@@ -133,6 +133,10 @@ class posix_file final : public file {
     return absl::OkStatus();
   }
 
+  absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
+    return make_posix_env(mode_)->open(path_beside(name), open_mode::reading);
+  }
+
  private:
   const descriptor fd_;
   const sync_mode mode_;
@@ -212,6 +216,12 @@ class posix_env final : public env {
       return absl::UnimplementedError(
           absl::StrCat(doing, " ", a, ": this file system has no such operation"));
     return error(doing, a, code);
+  }
+
+  absl::Status link(const std::string& from, const std::string& to) override {
+    if (::linkat(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), AT_SYMLINK_FOLLOW) < 0)
+      return error(absl::StrCat("link ", to, " to"), from, errno);
+    return absl::OkStatus();
   }
 
   absl::Status create_dirs(const std::string& path) override {

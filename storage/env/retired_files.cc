@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "proto/trace.h"
+#include "storage/env/files.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -27,9 +28,24 @@ absl::Status retired_files::add(env& files, const std::string& path,
   return absl::OkStatus();
 }
 
+void retired_files::add_link(env& files, const std::string& path,
+                             std::weak_ptr<const void> readers) {
+  links_.try_emplace(path, link{&files, std::move(readers)});
+}
+
+bool retired_files::remove_a_link() {
+  const auto found =
+      std::ranges::find_if(links_, [](const auto& l) { return l.second.readers.expired(); });
+  if (found == links_.end()) return false;
+  if (const auto s = remove_if_there(*found->second.files, found->first); !s.ok())
+    TROUPE_EVENT(warn) << "cannot remove a link: " << s.message();
+  links_.erase(found);
+  return true;
+}
+
 bool retired_files::free_some() {
   const auto found = std::ranges::find_if(files_, &retired::unread);
-  if (found == files_.end()) return false;
+  if (found == files_.end()) return remove_a_link();
   const auto done = cut(*found->bytes);
   if (!done.ok()) TROUPE_EVENT(warn) << "a removed file is freed in one go: " << done.status();
   // Closing the file frees whatever is left of it.
@@ -37,6 +53,9 @@ bool retired_files::free_some() {
   return true;
 }
 
-void retired_files::free_all() { std::erase_if(files_, std::mem_fn(&retired::unread)); }
+void retired_files::free_all() {
+  std::erase_if(files_, std::mem_fn(&retired::unread));
+  while (remove_a_link()) continue;
+}
 
 }  // namespace troupe::storage

@@ -2,12 +2,13 @@
 //
 // Unlinking a large file keeps the journal of its file system busy, and every sync meanwhile waits:
 // a tenth of a second for 1 GiB on ext4. If the process ends or the power fails, the file system
-// frees the rest. Another hard link to such a file sees it being cut.
+// frees the rest. Another hard link to such a file sees it being cut, unless add_link() was used.
 //
 // One thread at a time.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,8 +28,12 @@ class retired_files {
   // whatever is left of the file. The bytes stay until `readers` has expired. kNotFound when there
   // is no such file; otherwise errors of the disk.
   absl::Status add(env& files, const std::string& path, std::weak_ptr<const void> readers = {});
+  // For a file that may have other names, and so is never cut. Its name stays until `readers` has
+  // expired, and its removal counts as one piece. Adding a path again changes nothing. `files` must
+  // outlive this object.
+  void add_link(env& files, const std::string& path, std::weak_ptr<const void> readers = {});
   // True when nothing is left to free.
-  bool empty() const { return files_.empty(); }
+  bool empty() const { return files_.empty() && links_.empty(); }
   // Frees a piece of a file that nobody reads; false when all remaining files are being read.
   bool free_some();
   // Frees all files that nobody reads, in one go: for a full disk.
@@ -41,7 +46,15 @@ class retired_files {
     bool unread() const { return readers.expired(); }
   };
 
+  struct link {
+    env* files = nullptr;
+    std::weak_ptr<const void> readers;
+  };
+
+  bool remove_a_link();
+
   std::vector<retired> files_;
+  std::map<std::string, link> links_;  // by their paths
 };
 
 }  // namespace troupe::storage

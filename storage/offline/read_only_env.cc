@@ -17,6 +17,9 @@ class read_only_file final : public file {
     return real_->read(offset, length);
   }
   absl::StatusOr<uint64_t> size() override { return real_->size(); }
+  absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
+    return real_->open_beside(name);
+  }
   absl::Status write(uint64_t, std::string_view) override { return {}; }
   absl::Status truncate(uint64_t) override { return {}; }
   absl::Status allocate(uint64_t) override { return {}; }

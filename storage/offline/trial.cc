@@ -32,6 +32,9 @@ class tried_file final : public file {
     return real_->read(offset, length);
   }
   absl::StatusOr<uint64_t> size() override { return real_->size(); }
+  absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
+    return real_->open_beside(name);
+  }
   absl::Status write(uint64_t, std::string_view) override { return absl::OkStatus(); }
   absl::Status sync() override { return absl::OkStatus(); }
   absl::Status truncate(uint64_t) override { return would_change(path()); }

@@ -1,6 +1,7 @@
 #include "storage/snapshots/snapshot_file.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstring>
 
 #include <absl/strings/str_cat.h>
@@ -20,6 +21,8 @@ constexpr uint32_t whole = 0, without_state = 1;
 constexpr uint32_t of_a_seed = 2;
 // The machine version is above 0, so a release that knows no versions must refuse the snapshot.
 constexpr uint32_t versioned = 4;
+// The file leaves out what its links have. No checksum but the header's own covers this flag.
+constexpr uint32_t with_links = 8;
 // A longer one cannot be a membership.
 constexpr uint32_t longest_membership = 1 << 20;
 
@@ -58,6 +61,18 @@ std::string_view bytes_of(const Struct& s) {
 uint64_t checksum_of(const block_bytes& b, std::string_view state, uint64_t before) {
   const uint64_t parts[] = {XXH3_64bits(state.data(), state.size()), b.length, b.state_size};
   return XXH3_64bits_withSeed(parts, sizeof parts, before);
+}
+
+// Appends the checksum.
+std::string sealed(std::string header) {
+  const uint64_t checksum = XXH3_64bits(header.data(), header.size());
+  return header.append(bytes_of(checksum));
+}
+
+std::string with_flag_flipped(std::string header, uint32_t flag) {
+  char& lowest = header[offsetof(header_bytes, flags)];
+  lowest = static_cast<char>(lowest ^ flag);
+  return header;
 }
 
 header_bytes header_of(const snapshot_meta& m) {
@@ -113,11 +128,10 @@ absl::Status snapshot_writer::begin(const snapshot_meta& meta, uint32_t flags) {
     fields.flags |= of_a_seed;
     fields.membership_length += sizeof(uint64_t);
   }
-  auto header = absl::StrCat(std::string(bytes_of(fields)), meta.membership);
-  if (meta.seed_state) header.append(bytes_of(meta.seed_state->value));
-  chain_ = XXH3_64bits(header.data(), header.size());
-  header.append(bytes_of(chain_));
-  return write(header);
+  header_ = absl::StrCat(std::string(bytes_of(fields)), meta.membership);
+  if (meta.seed_state) header_.append(bytes_of(meta.seed_state->value));
+  chain_ = XXH3_64bits(header_.data(), header_.size());
+  return write(sealed(header_));
 }
 
 // Where the disk has not as much room, the file may still fit.
@@ -135,34 +149,53 @@ absl::Status snapshot_writer::write(std::string_view bytes) {
   return file_->sync();
 }
 
-absl::Status snapshot_writer::write_block(std::string_view state) {
-  state_size_ += state.size();
-  block_bytes b{static_cast<uint32_t>(state.size()), 0, state_size_, 0};
-  b.checksum = chain_ = checksum_of(b, state, chain_);
+absl::Status snapshot_writer::write_block() {
+  state_size_ += block_.size();
+  block_bytes b{static_cast<uint32_t>(block_.size()), 0, state_size_, 0};
+  b.checksum = chain_ = checksum_of(b, block_, chain_);
+  for (; !linked_.empty(); linked_.pop_back())
+    block_.erase(linked_.back().first, linked_.back().second);
   TROUPE_TRY(write(bytes_of(b)));
-  return state.empty() ? absl::OkStatus() : write(state);
+  if (!block_.empty()) TROUPE_TRY(write(block_));
+  block_.clear();
+  return absl::OkStatus();
 }
 
-absl::Status snapshot_writer::add(std::string_view state) {
+absl::Status snapshot_writer::fill_blocks(std::string_view state, bool linked) {
   while (!state.empty()) {
     const size_t count = std::min(block_size - block_.size(), state.size());
+    if (linked) linked_.emplace_back(block_.size(), count);
     block_.append(state.substr(0, count));
     state.remove_prefix(count);
-    if (block_.size() < block_size) continue;
-    TROUPE_TRY(write_block(block_));
-    block_.clear();
+    if (block_.size() == block_size) TROUPE_TRY(write_block());
   }
   return absl::OkStatus();
 }
 
+absl::Status snapshot_writer::add(std::string_view state) { return fill_blocks(state, false); }
+
+absl::StatusOr<bool> snapshot_writer::add_from(std::string_view state, const file_place& place) {
+  const bool linked = links_ && links_->add(state_size_ + block_.size(), state, place);
+  // The reserve was meant for a copy.
+  if (linked && std::exchange(reserved_, 0) != 0) TROUPE_TRY(file_->truncate(size_));
+  TROUPE_TRY(fill_blocks(state, linked));
+  return linked;
+}
+
 absl::Status snapshot_writer::end_section() {
-  if (!block_.empty()) TROUPE_TRY(write_block(block_));
-  block_.clear();
-  return write_block({});
+  if (!block_.empty()) TROUPE_TRY(write_block());
+  return write_block();
+}
+
+absl::Status snapshot_writer::write_links(link_writer& links) {
+  TROUPE_TRY_LET(const auto table, links.finish());
+  TROUPE_TRY(write(table));
+  return file_->write(0, sealed(with_flag_flipped(header_, with_links)));
 }
 
 absl::Status snapshot_writer::finish() {
   TROUPE_TRY(end_section());
+  if (links_ && !links_->empty()) TROUPE_TRY(write_links(*links_));
   if (reserved_ > size_) TROUPE_TRY(file_->truncate(size_));
   return file_->sync();
 }
@@ -215,12 +248,16 @@ absl::Status snapshot_reader::read_header(uint32_t flags) {
   header.append(rest, 0, h.membership_length);
   std::memcpy(&seed_, rest.data() + h.membership_length, sizeof seed_);
   if (seed_ != XXH3_64bits(header.data(), header.size())) return damaged("the header is corrupt");
-  if (h.version != format_version || h.flags > (without_state | of_a_seed | versioned))
+  if (h.version != format_version || h.flags > (without_state | of_a_seed | versioned | with_links))
     return absl::UnimplementedError(absl::StrCat(file_->path(), " at offset 0: unknown version ",
                                                  h.version, " (flags ", h.flags,
                                                  "): a newer Troupe wrote it"));
   if ((h.flags & without_state) != flags)
     return damaged(flags != whole ? "it is a whole snapshot" : "it is a header without a state");
+  if ((h.flags & with_links) != 0) {
+    TROUPE_TRY(join(sealed(with_flag_flipped(std::move(header), with_links))));
+    return read_header(flags);
+  }
   meta_ = meta_of(h, header.substr(sizeof h));
   if ((h.flags & of_a_seed) != 0) {
     if (h.membership_length < sizeof(uint64_t)) return damaged("the header is truncated");
@@ -230,6 +267,17 @@ absl::Status snapshot_reader::read_header(uint32_t flags) {
   }
   begin_ = header.size() + sizeof seed_;
   rewind();
+  return absl::OkStatus();
+}
+
+// From here on, the file seems to have this header, and all bytes of the state.
+absl::Status snapshot_reader::join(std::string header) {
+  if (size_ == 0) return damaged("it is only a part of a snapshot, which links other files");
+  TROUPE_TRY_LET(auto joined, join_links(std::move(file_), {std::move(header), sizeof(block_bytes),
+                                                            snapshot_writer::block_size}));
+  file_ = std::move(joined.bytes);
+  links_ = joined.links;
+  TROUPE_TRY_LET(size_, file_->size());
   return absl::OkStatus();
 }
 

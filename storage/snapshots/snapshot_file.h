@@ -2,7 +2,8 @@
 // else the log said up to there. A node sends the file as it is, so copies have the same bytes.
 //
 // Header, blocks of state, end; FORMAT.md has the bytes. Each checksum covers the one before it, so
-// a block that is corrupt, missing, or from another snapshot is detected.
+// a block that is corrupt, missing, or from another snapshot is detected. A snapshot with links
+// (links.h) leaves bytes out of its own file, and is read as if it had them.
 //
 // One thread at a time.
 #pragma once
@@ -12,6 +13,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <absl/functional/function_ref.h>
 #include <absl/status/status.h>
@@ -20,6 +23,7 @@
 #include "proto/ids.h"
 #include "proto/machine_entries.h"
 #include "storage/env/env.h"
+#include "storage/snapshots/links.h"
 
 namespace troupe::storage {
 
@@ -56,6 +60,11 @@ class snapshot_writer {
   // while the file is written. finish() gives the rest back.
   absl::Status reserve(byte_count likely_size);
   absl::Status add(std::string_view state);
+  // Lets add_from() link files. Not for a seed.
+  void link_with(link_writer links) { links_.emplace(std::move(links)); }
+  // Adds bytes that a file which never changes has at `place`. True if the snapshot links that
+  // file, false if it has copied them.
+  absl::StatusOr<bool> add_from(std::string_view state, const file_place& place);
   // Ends the state of a seed. What is added next is its second section.
   absl::Status end_section();
   // Durable when it returns, except for the file's name.
@@ -67,7 +76,9 @@ class snapshot_writer {
 
   absl::Status begin(const snapshot_meta& meta, uint32_t flags);
   absl::Status write(std::string_view bytes);
-  absl::Status write_block(std::string_view state);
+  absl::Status fill_blocks(std::string_view state, bool linked);
+  absl::Status write_block();
+  absl::Status write_links(link_writer& links);
 
   const std::unique_ptr<file> file_;
   uint64_t size_ = 0;
@@ -76,6 +87,9 @@ class snapshot_writer {
   uint64_t state_size_ = 0;
   uint64_t chain_ = 0;  // the last checksum that was written
   std::string block_;   // not full yet
+  std::string header_;  // without its checksum
+  std::optional<link_writer> links_;
+  std::vector<std::pair<size_t, size_t>> linked_;  // offsets and lengths in block_
 };
 
 // Reads a snapshot file and verifies everything that it returns.
@@ -93,6 +107,7 @@ class snapshot_reader {
 
   const snapshot_meta& meta() const { return meta_; }
   uint64_t size() const { return size_; }
+  link_set links() const { return links_; }
   // The name according to the file itself; verify() checks it.
   snapshot_name name() const { return {meta_.last.last, size_, end_}; }
   // Any bytes of the file, fewer only at its end; not verified.
@@ -117,6 +132,7 @@ class snapshot_reader {
                                                                   const std::string& path,
                                                                   uint32_t flags);
   absl::Status read_header(uint32_t flags);
+  absl::Status join(std::string header);
   absl::Status read_end();
   absl::StatusOr<std::string> read_block();
   bool ended() const { return sections_ == (meta_.seed_state ? 2 : 1); }
@@ -124,8 +140,9 @@ class snapshot_reader {
   void rewind();
 
   std::shared_ptr<const void> held_;  // declared before the file, so released after it
-  const std::unique_ptr<file> file_;
+  std::unique_ptr<file> file_;
   snapshot_meta meta_;
+  link_set links_ = link_set::none;
   uint64_t size_ = 0;
   uint64_t end_ = 0;    // the checksum at the end of the file
   uint64_t begin_ = 0;  // the offset where the header ends,

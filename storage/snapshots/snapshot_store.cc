@@ -70,6 +70,8 @@ absl::StatusOr<std::unique_ptr<snapshot_store>> snapshot_store::open(env& files,
   auto opened = std::unique_ptr<snapshot_store>(new snapshot_store(files, dir));
   TROUPE_TRY_LET(auto names, files.list(dir));
   std::ranges::sort(names, std::greater());
+  for (const auto& name : names)
+    opened->begun_links_ = std::max(opened->begun_links_, set_of_link(name).value_or(link_set()));
   TROUPE_TRY(opened->read_beginning());
   TROUPE_TRY(opened->read_diverged());
   for (const auto& name : names)
@@ -146,6 +148,8 @@ absl::Status snapshot_store::look_at(const std::string& path) {
   if (!from.ok() && !damaged) return from.status();
   if (from.ok() && !set_aside_before) {
     newest_ = describe(**from, path);
+    newest_links_ = (*from)->links();
+    begun_links_ = std::max(begun_links_, newest_links_);
     TROUPE_EVENT(info) << "the newest snapshot is " << path << ", of " << (*from)->size()
                        << " bytes";
     return absl::OkStatus();
@@ -165,6 +169,7 @@ absl::Status snapshot_store::tidy_up() {
   TROUPE_TRY_LET(const auto names, files_.list(dir_));
   bool removed = newest_ && !std::exchange(diverged_, {}).empty();
   if (removed) TROUPE_TRY(remove_if_there(files_, absl::StrCat(dir_, "/", diverged_file)));
+  std::weak_ptr<const void> readers_of_links;
   for (const auto& name : names) {
     const auto path = dir_ + "/" + name;
     const auto id = parse_name(name);
@@ -173,11 +178,24 @@ absl::Status snapshot_store::tidy_up() {
     if (!superseded && !absl::EndsWith(name, unfinished)) continue;
     const auto readers = id ? readers_[*id] : std::weak_ptr<const void>();
     TROUPE_TRY(removed_.add(files_, path, readers));
+    if (!readers.expired()) readers_of_links = readers;
     if (id) readers_.erase(*id);
     removed = true;
   }
+  // A corrupt snapshot keeps its links, and may not be able to say which they are.
+  if (!damaged_)
+    retire_links(
+        names, [this](link_set set) { return set != newest_links_; }, readers_of_links);
   // The removal must be durable: if an older snapshot came back, the log might begin after its end.
   return removed ? files_.sync_dir(dir_) : absl::OkStatus();
+}
+
+void snapshot_store::retire_links(const std::vector<std::string>& names,
+                                  absl::FunctionRef<bool(link_set)> unused,
+                                  const std::weak_ptr<const void>& readers) {
+  for (const auto& name : names)
+    if (const auto set = set_of_link(name); set && unused(*set))
+      removed_.add_link(files_, dir_ + "/" + name, readers);
 }
 
 // The header is only a second copy, so an error, such as a full disk, is no failure.
@@ -217,18 +235,24 @@ std::string snapshot_store::part_of(const log_id& last) const {
   return absl::StrCat(dir_, "/", name_of(last), unfinished);
 }
 
+absl::Status snapshot_store::begin_at(const log_id& last) {
+  TROUPE_TRY(give_up());
+  begun_ = last;
+  begun_links_ = link_set{static_cast<uint64_t>(begun_links_) + 1};
+  return absl::OkStatus();
+}
+
 absl::StatusOr<std::unique_ptr<snapshot_writer>> snapshot_store::begin(const snapshot_meta& meta,
                                                                        byte_count likely_size) {
-  TROUPE_TRY(give_up());
-  begun_ = meta.last.last;
+  TROUPE_TRY(begin_at(meta.last.last));
   TROUPE_TRY_LET(auto to, snapshot_writer::create(files_, part_of(*begun_), meta));
   TROUPE_TRY(to->reserve(likely_size));
+  if (!meta.seed_state) to->link_with({files_, dir_, begun_links_});
   return to;
 }
 
 absl::StatusOr<std::unique_ptr<snapshot_part>> snapshot_store::receive(const snapshot_name& name) {
-  TROUPE_TRY(give_up());
-  begun_ = name.last;
+  TROUPE_TRY(begin_at(name.last));
   TROUPE_TRY_LET(auto to, files_.open(part_of(*begun_), open_mode::create));
   return std::make_unique<snapshot_part>(std::move(to));
 }
@@ -236,7 +260,7 @@ absl::StatusOr<std::unique_ptr<snapshot_part>> snapshot_store::receive(const sna
 absl::StatusOr<snapshot_meta> snapshot_store::verify(const snapshot_name& name) const {
   const auto path = part_of(name.last);
   TROUPE_TRY_LET(const auto received, snapshot_reader::open(files_, path));
-  if (received->name() != name)
+  if (received->name() != name || received->links() != link_set::none)
     return absl::DataLossError(absl::StrCat(path, " at offset 0: this is another snapshot"));
   TROUPE_TRY(received->verify());
   return received->meta();
@@ -247,7 +271,11 @@ absl::Status snapshot_store::give_up() {
   const auto path = part_of(*begun_);
   begun_.reset();
   const auto gone = removed_.add(files_, path);
-  return absl::IsNotFound(gone) ? absl::OkStatus() : gone;
+  // After a keep() that failed, the file may have its final name, and then needs its links.
+  if (!gone.ok()) return absl::IsNotFound(gone) ? absl::OkStatus() : gone;
+  TROUPE_TRY_LET(const auto names, files_.list(dir_));
+  retire_links(names, [this](link_set set) { return set == begun_links_; });
+  return absl::OkStatus();
 }
 
 absl::Status snapshot_store::keep() {
@@ -258,6 +286,7 @@ absl::Status snapshot_store::keep() {
   begun_.reset();
   TROUPE_TRY_LET(const auto kept, snapshot_reader::open(files_, path));
   newest_ = describe(*kept, path);
+  newest_links_ = kept->links();
   damaged_.reset();
   TROUPE_EVENT(info) << "saved the snapshot " << path << ", of " << kept->size() << " bytes";
   return tidy_up();

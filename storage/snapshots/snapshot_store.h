@@ -4,6 +4,7 @@
 //   <dir>/<name>.part                      is being built or fetched; it does not count yet
 //   <dir>/<name>.damaged                   a corrupt one, quarantined until there is another: its
 //                                          header may still be readable
+//   <dir>/<set>-<number>.link              a file of the machine that is a part of one (links.h)
 //   <dir>/beginning                        a copy of the newest header, in case that snapshot is
 //                                          corrupt or gone
 //   <dir>/DIVERGED                         why the node's state is wrong, until there is a snapshot
@@ -19,7 +20,9 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include <absl/functional/function_ref.h>
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
@@ -112,6 +115,7 @@ class snapshot_store {
 
   std::string path_of(const log_id& last) const;
   std::string part_of(const log_id& last) const;
+  absl::Status begin_at(const log_id& last);
   absl::Status read_beginning();
   absl::Status read_diverged();
   absl::Status write_diverged();
@@ -120,6 +124,8 @@ class snapshot_store {
   absl::Status look_at(const std::string& path);
   absl::Status rename_aside(const std::string& path);
   absl::Status tidy_up();
+  void retire_links(const std::vector<std::string>& names, absl::FunctionRef<bool(link_set)> unused,
+                    const std::weak_ptr<const void>& readers = {});
 
   env& files_;
   const std::string dir_;
@@ -128,6 +134,8 @@ class snapshot_store {
   std::optional<snapshot_meta> beginning_;
   std::string diverged_;
   std::optional<log_id> begun_;
+  link_set newest_links_ = link_set::none;
+  link_set begun_links_ = link_set::none;                // no link has a greater set
   std::map<log_id, std::weak_ptr<const void>> readers_;  // of the snapshots that have a name
   retired_files removed_;
 };

@@ -6,7 +6,7 @@ import os
 import shutil
 import unittest
 
-from testing.process import nodes, snapshot_process_test
+from testing.process import ctl, nodes, snapshot_process_test
 
 ON_ROCKSDB = ('--machine=rocksdb',)
 # Several times the size of its cache.
@@ -101,6 +101,31 @@ class RocksdbMachineTest(unittest.TestCase):
         node.await_said('database is unusable; rebuilding it')
         self.assertEqual(node.call('GET', 'counter'), '200')
         self.assertEqual(contents(node), before)
+
+    def test_a_corrupt_table_that_the_snapshot_links_is_replaced_by_another_member(self):
+        cluster = nodes.three_nodes(self, *ON_ROCKSDB)
+        leader = nodes.await_leader(cluster)
+        snapshot_process_test.fill(leader, 4)
+        snapshot_process_test.await_same_state(self, cluster)
+        for node in cluster:
+            snapshot_process_test.compact(node, leader)
+        victim = next(node for node in cluster if node is not leader)
+        victim.stop()
+        self.assertEqual(ctl.run(0, 'verify', victim.data_dir())[0], 0)
+        table = max(glob.glob(f'{victim.data_dir()}/machine/state/*.sst'), key=os.path.getsize)
+        self.assertEqual(os.stat(table).st_nlink, 2)
+        nodes.flip(table, 1000)
+        self.assertEqual(ctl.run(0, 'verify', victim.data_dir())[0], 2)
+        # The scrub finds it, and so does the snapshot that is then taken.
+        victim.launch()
+
+        def has_exited():
+            leader.call('INCR', 'counter')
+            return victim.process.poll() is not None
+        nodes.await_until('it exits', has_exited)
+        victim.start()
+        snapshot_process_test.await_same_state(self, cluster)
+        self.assertEqual(contents(victim), contents(leader))
 
     def test_a_cluster_moves_from_memory_one_node_after_another(self):
         cluster = nodes.three_nodes(self)

@@ -289,6 +289,9 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
       room() > for_merges
           ? checkpoint_source::begin(state_->database(), path("checkpoint"), on_damage, has_room)
           : absl::ResourceExhaustedError("the disk is full");
+  // The releases cannot read links, and a node may return to one until version 1. Where room is
+  // short, a copy takes its space now, while linked tables would take it from later merges.
+  if (source.ok() && version_ >= version_1 && !merges_early_) (*source)->offer_links();
   if (source.ok()) return *std::move(source);
   if (absl::IsDataLoss(source.status())) on_damage(source.status());
   TROUPE_EVENT(warn) << "the state machine cannot begin a snapshot: " << source.status().message();

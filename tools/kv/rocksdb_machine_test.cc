@@ -247,6 +247,30 @@ TEST(rocksdb_machine_test, a_snapshot_leaves_no_files_behind) {
   EXPECT_EQ(m.run(op::get, {"k"}), "$1\r\nv\r\n");
 }
 
+// The releases, to which a node of version 0 may return, cannot read a snapshot with links.
+TEST(rocksdb_machine_test, from_version_1_on_a_snapshot_says_where_its_tables_are) {
+  for (const auto version : {machine_version(), version_1}) {
+    any_machine m(rocksdb);
+    m.set_version(version);
+    std::mt19937_64 random(1);
+    std::string value;
+    while (value.size() < 200'000) put_number(value, random());
+    m.run(op::set, {"k", value});
+    const auto source = m.get().begin_snapshot();
+    size_t placed = 0;
+    for (auto piece = *source->next(); !piece.empty(); piece = *source->next()) {
+      const auto place = source->place_of_piece();
+      if (!place) continue;
+      EXPECT_TRUE(place->path.ends_with(".sst")) << place->path;
+      std::string found(piece.size(), 0);
+      std::ifstream(place->path).seekg(place->offset).read(found.data(), found.size());
+      EXPECT_TRUE(found == piece);
+      placed += piece.size();
+    }
+    EXPECT_EQ(placed / value.size(), version ? 1u : 0u);
+  }
+}
+
 TEST(rocksdb_machine_test, only_names_of_a_database_are_taken) {
   for (const auto* good : {"CURRENT", "MANIFEST-000012", "000007.sst", "7.sst"})
     EXPECT_TRUE(is_name_of_database(good)) << good;

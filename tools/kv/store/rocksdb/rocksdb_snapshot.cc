@@ -92,22 +92,20 @@ absl::StatusOr<std::string> checkpoint_source::next() {
   return piece;
 }
 
+// A piece has bytes of one file, or what stands between two files.
 absl::StatusOr<std::string> checkpoint_source::read_piece() {
   std::string piece;
+  place_.reset();
   if (ended_) return piece;
-  piece.reserve(piece_bytes + 256);
-  if (begun_ == 0 && !file_) piece += files_magic;
-  while (piece.size() < piece_bytes) {
-    if (left_ > 0) {
-      if (auto s = add_bytes(piece); !s.ok()) return s;
-    } else if (begun_ < names_.size()) {
-      if (auto s = begin_file(names_[begun_++], piece); !s.ok()) return s;
-    } else {
-      put_number(piece, tag::end);
-      put_number(piece, uint64_t{names_.size()});
-      ended_ = true;
-      break;
-    }
+  if (begun_ == 0) piece = files_magic;
+  if (left_ > 0) {
+    if (auto s = read_bytes(piece); !s.ok()) return s;
+  } else if (begun_ < names_.size()) {
+    if (auto s = begin_file(names_[begun_++], piece); !s.ok()) return s;
+  } else {
+    put_number(piece, tag::end);
+    put_number(piece, uint64_t{names_.size()});
+    ended_ = true;
   }
   return piece;
 }
@@ -116,6 +114,7 @@ absl::Status checkpoint_source::begin_file(const std::string& name, std::string&
   const auto path = dir_ + "/" + name;
   auto s = files_->NewSequentialFile(path, {}, &file_, nullptr);
   if (s.ok()) s = files_->GetFileSize(path, {}, &left_, nullptr);
+  read_ = 0;
   sum_ = sums_of_ && sums_.contains(name) ? sums_of_->CreateFileChecksumGenerator({}) : nullptr;
   put_number(piece, tag::file);
   put_number(piece, static_cast<uint32_t>(name.size()));
@@ -124,17 +123,18 @@ absl::Status checkpoint_source::begin_file(const std::string& name, std::string&
   return status_of(s, path);
 }
 
-absl::Status checkpoint_source::add_bytes(std::string& piece) {
-  const size_t wanted = std::min<uint64_t>(left_, piece_bytes - piece.size());
-  const size_t before = piece.size();
-  piece.resize(before + wanted);
+absl::Status checkpoint_source::read_bytes(std::string& piece) {
+  piece.resize(std::min<uint64_t>(left_, piece_bytes));
   rocksdb::Slice bytes;
-  const auto s = file_->Read(wanted, {}, &bytes, piece.data() + before, nullptr);
+  const auto s = file_->Read(piece.size(), {}, &bytes, piece.data(), nullptr);
   if (!s.ok()) return status_of(s, dir_);
-  if (bytes.size() != wanted) return absl::DataLossError(dir_ + ": a file is too short");
-  if (bytes.data() != piece.data() + before) piece.replace(before, wanted, bytes.ToStringView());
-  left_ -= wanted;
-  if (sum_) sum_->Update(piece.data() + before, wanted);
+  if (bytes.size() != piece.size()) return absl::DataLossError(dir_ + ": a file is too short");
+  if (bytes.data() != piece.data()) piece = bytes.ToStringView();
+  const auto& name = names_[begun_ - 1];
+  if (offers_links_ && name.ends_with(".sst")) place_ = {dir_ + "/" + name, read_};
+  left_ -= piece.size();
+  read_ += piece.size();
+  if (sum_) sum_->Update(piece.data(), piece.size());
   return left_ == 0 ? check_file() : absl::OkStatus();
 }
 

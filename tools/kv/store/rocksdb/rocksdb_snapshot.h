@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ class checkpoint_source final : public snapshot_source {
   ~checkpoint_source() override;
 
   absl::StatusOr<std::string> next() override;
+  // From now on it says where the pieces of tables are.
+  void offer_links() { offers_links_ = true; }
+  std::optional<file_place> place_of_piece() const override { return place_; }
 
  private:
   checkpoint_source(rocksdb::DB& database, std::string dir,
@@ -42,7 +46,7 @@ class checkpoint_source final : public snapshot_source {
   absl::Status note_sums(rocksdb::DB& database);
   absl::StatusOr<std::string> read_piece();
   absl::Status begin_file(const std::string& name, std::string& piece);
-  absl::Status add_bytes(std::string& piece);
+  absl::Status read_bytes(std::string& piece);
   absl::Status check_file();
 
   const std::shared_ptr<rocksdb::FileSystem> files_;
@@ -56,7 +60,10 @@ class checkpoint_source final : public snapshot_source {
   size_t begun_ = 0;  // how many of names_ were opened
   std::unique_ptr<rocksdb::FSSequentialFile> file_;
   uint64_t left_ = 0;  // bytes of file_ that were not read
+  uint64_t read_ = 0;  // and those that were
   bool ended_ = false;
+  bool offers_links_ = false;
+  std::optional<file_place> place_;
 };
 
 // Whether a file that another node sent may have that name: it is a name in a RocksDB database, and

@@ -21,6 +21,17 @@ bool all_others_know(const world& w, node_id id, const auto& property) {
   });
 }
 
+// A request from before this entry may still be on its way, and cannot tell a copy that it is old.
+log_index newest_membership(const world& w) {
+  log_index newest;
+  for (const auto& [id, disk] : w.disks) {
+    log_id at;
+    members_in(disk.log, &at);
+    newest = std::max(newest, at.index);
+  }
+  return newest;
+}
+
 }  // namespace
 
 void mistakes::make_one() {
@@ -77,8 +88,9 @@ void mistakes::start_copy(node_id id, bool in_place) {
   const auto old = copies_.extract(id).mapped();
   TROUPE_EVENT(debug) << "SIM an old copy of n" << id << " starts "
                       << (in_place ? "in its place" : "beside it");
+  const auto may_get = in_place ? newest_membership(judge_.seen()) : log_index();
   if (in_place) cluster_.wipe(id);
-  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, end_of(old)))
+  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, std::max(end_of(old), may_get)))
     ++(in_place ? counts_.rollbacks : counts_.clones);
 }
 

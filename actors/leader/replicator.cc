@@ -34,13 +34,15 @@ void replicator::on_replicate(const replicate& m) {
   pump();
 }
 
-// Not for a follower that is behind, and not more than is worth a request of its own.
+// Not for a follower that is behind, or where a read may wait for a commit, and not more than is
+// worth a request of its own.
 void replicator::hold_back(const replicate& m) {
   constexpr byte_count most = KiB(32);
   const bool keeps_up = held_back_ || (progress_.how() == core::progress::mode::streaming &&
                                        progress_.next_index() == m.batch->first_index());
   const auto all = held_back_ + m.batch->size().value;
-  held_back_ = m.may_wait && keeps_up && all <= most ? all : byte_count(0);
+  const bool holds = m.may_wait && keeps_up && committed_sent_ >= read_at_ && all <= most;
+  held_back_ = holds ? all : byte_count(0);
 }
 
 // A batch from before this session may be of a directory that the peer had before.
@@ -51,7 +53,7 @@ void replicator::note_membership(const batch& b) {
 }
 
 void replicator::on_confirm(const confirm& m) {
-  round_ = std::max(round_, m.round);
+  if (m.round > round_) round_ = m.round, read_at_ = progress_.last_index();
   committed_ = std::max(committed_, m.committed);
   held_back_ = {};
   pump();

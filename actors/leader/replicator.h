@@ -98,6 +98,7 @@ class replicator {
   // The commit index that the follower knows: at most the last entry that a request showed it to
   // have.
   log_index committed_sent_;
+  log_index read_at_;        // the end of the log when the newest round began
   uint64_t round_ = 0;       // the newest to be confirmed
   uint64_t round_sent_ = 0;  // the greatest round that a request carried
   instant last_sent_;

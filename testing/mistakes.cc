@@ -1,6 +1,7 @@
 #include "testing/mistakes.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "proto/trace.h"
 #include "testing/losses.h"
@@ -21,7 +22,6 @@ bool all_others_know(const world& w, node_id id, const auto& property) {
   });
 }
 
-// A request from before this entry may still be on its way, and cannot tell a copy that it is old.
 log_index newest_membership(const world& w) {
   log_index newest;
   for (const auto& [id, disk] : w.disks) {
@@ -35,6 +35,9 @@ log_index newest_membership(const world& w) {
 }  // namespace
 
 void mistakes::make_one() {
+  const auto members_at = newest_membership(judge_.seen());
+  if (members_at != std::exchange(members_at_, members_at))
+    older_requests_until_ = cluster_.system().clock().now() + scenario_.weather_.long_delay_max;
   if (impostor_) return;
   const auto all = cluster_.ids();
   const auto id = all[chance_.below(all.size())];
@@ -88,10 +91,10 @@ void mistakes::start_copy(node_id id, bool in_place) {
   const auto old = copies_.extract(id).mapped();
   TROUPE_EVENT(debug) << "SIM an old copy of n" << id << " starts "
                       << (in_place ? "in its place" : "beside it");
-  const auto may_get = in_place ? newest_membership(judge_.seen()) : log_index();
   if (in_place) cluster_.wipe(id);
-  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, std::max(end_of(old), may_get)))
+  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, end_of(old)))
     ++(in_place ? counts_.rollbacks : counts_.clones);
+  may_pass_ = in_place && cluster_.system().clock().now() < older_requests_until_;
 }
 
 void mistakes::wipe_founder() {
@@ -120,12 +123,14 @@ bool mistakes::start(const impostor::options& o, log_index last, bool is_separat
   id_ = o.id;
   last_ = last;
   is_separate_ = is_separate;
+  may_pass_ = false;
   return true;
 }
 
 void mistakes::observe() {
   if (!impostor_) return;
   const auto name = "an impostor of n" + std::to_string(id_.value);
+  if (may_pass_ && impostor_->applied() > last_) return impostor_.reset();
   if (impostor_->applied() > last_) judge_.complain(name + " applies a command of the cluster");
   if (const auto why = impostor_->failure(); !why.empty()) {
     if (is_separate_ || why.find("refused for good") == std::string::npos)

@@ -60,6 +60,11 @@ class mistakes {
   node_id id_;
   log_index last_;            // of the impostor's log at its start
   bool is_separate_ = false;  // it is a cluster of its own, which nothing may stop
+  // A request from before a start was registered may still be on its way. It cannot tell a copy
+  // that it is old, and may give it the entry that it lacks.
+  log_index members_at_;
+  instant older_requests_until_;
+  bool may_pass_ = false;
   counts counts_;
 };
 

@@ -15,8 +15,10 @@ class HttpTest(unittest.TestCase):
         node = nodes.one_node(self)
         port = pages.serve(node)
         node.start()
-        code, text = pages.get(port, '/status')
-        self.assertEqual((code, json.loads(text)), (200, node.status()))
+        self.assertEqual(pages.get(port, '/status')[0], 200)
+        # A new node still writes entries of its own.
+        nodes.await_until('both are the same',
+                          lambda: json.loads(pages.get(port, '/status')[1]) == node.status())
 
     def test_a_node_is_ready_while_it_can_serve_clients(self):
         ports = pages.three_nodes(self)

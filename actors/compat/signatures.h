@@ -39,6 +39,8 @@ namespace troupe {
 struct tick;
 }  // namespace troupe
 
+#if CAF_MINOR_VERSION == 0
+
 namespace troupe::compat {
 
 template <class Unwanted, class Kept, class... Rest>
@@ -62,4 +64,5 @@ requires(std::is_same_v<Signature, caf::result<void>(troupe::tick)> ||
     : troupe::compat::without<Unwanted, caf::type_list<>, Signature...> {
 };
 
+#endif
 #endif

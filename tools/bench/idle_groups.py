@@ -4,10 +4,11 @@ import argparse
 import contextlib
 import os
 import pathlib
-import socket
 import subprocess
 import tempfile
 import time
+
+from tools.bench.compare import free_ports
 
 MEASURED_SECONDS = 10
 COLUMNS = ('groups', 'CPU of a process', 'memory a group', 'disk a group', 'threads', 'sockets',
@@ -66,13 +67,6 @@ class Host:
     def sockets(self) -> int:
         links = [os.path.realpath(fd) for fd in (self.proc / 'fd').iterdir()]
         return sum('socket:' in link for link in links)
-
-
-def free_ports(count: int) -> list[int]:
-    with contextlib.ExitStack() as held:
-        servers = [held.enter_context(socket.create_server(('127.0.0.1', 0))) for _ in range(count)]
-        ports = [server.getsockname()[1] for server in servers]
-    return ports
 
 
 def await_leaders(hosts: list[Host], groups: int, at_rest: bool) -> None:

@@ -1,22 +1,10 @@
 #include "actors/compat/io.h"
 
 #include <algorithm>
-#include <memory>
-#include <mutex>
-#include <utility>
-#include <vector>
 
-#include "actors/compat/actor.h"
 #include "actors/compat/system.h"
-#include "actors/compat/wakeups.h"
 #include "caf/actor_system_config.hpp"
 #include "caf/io/middleman.hpp"
-
-#if !TROUPE_CAF_1
-#include "caf/io/network/default_multiplexer.hpp"
-#include "caf/policy/work_stealing.hpp"
-#include "caf/scheduler/coordinator.hpp"
-#endif
 
 namespace troupe::compat {
 
@@ -35,92 +23,13 @@ void run_quick_actors_in_loop(caf::actor_system_config& config) {
 
 #else
 
-namespace {
-
-// The quick actors that have mail. A post from another thread costs two system calls, so all that
-// are ready share one.
-class loop_queue final : public sleeper {
- public:
-  explicit loop_queue(caf::io::network::default_multiplexer& loop) : loop_(loop) {}
-
-  void push(caf::resumable* job) {
-    std::unique_lock lock(mutex_);
-    ready_.emplace_back(job, /*add_ref=*/false);
-    if (posted_) return;
-    lock.unlock();
-    request_wakeup();
-  }
-
-  void wake() override {
-    std::unique_lock lock(mutex_);
-    if (ready_.empty() || std::exchange(posted_, true)) return;
-    lock.unlock();
-    loop_.post([this] { run(); });
-  }
-
- private:
-  // Then the sockets have their turn.
-  static constexpr int max_hops = 8;
-
-  void run() {
-    const wakeups::deferral deferral(deferred_);
-    for (int hop = 0; hop < max_hops; ++hop) {
-      std::unique_lock lock(mutex_);
-      running_.swap(ready_);
-      posted_ = !running_.empty();
-      if (!posted_) return;
-      lock.unlock();
-      for (auto& job : running_) loop_.resume(std::move(job));
-      running_.clear();
-    }
-    loop_.post([this] { run(); });
-  }
-
-  caf::io::network::default_multiplexer& loop_;
-  wakeups deferred_;
-  std::mutex mutex_;
-  std::vector<caf::intrusive_ptr<caf::resumable>> ready_, running_;
-  bool posted_ = false;
-};
-
-class scheduler final : public caf::scheduler::coordinator<caf::policy::work_stealing> {
- public:
-  using coordinator::coordinator;
-
-  // What caf::actor_system_config::load calls.
-  static caf::actor_system::module* make(caf::actor_system& system,
-                                         caf::detail::type_list<> /*arguments*/) {
-    return new scheduler(system);
-  }
-
- protected:
-  // Quick actors have exited before the event loop stops (messages/lifetime.h).
-  void start() override {
-    if (system().has_middleman()) {
-      auto* backend = &system().middleman().backend();
-      if (auto* loop = dynamic_cast<caf::io::network::default_multiplexer*>(backend))
-        quick_ = std::make_shared<loop_queue>(*loop);
-    }
-    coordinator::start();
-  }
-
-  void enqueue(caf::resumable* job) override {
-    quick_&& job == scheduled_quick_actor ? quick_->push(job) : coordinator::enqueue(job);
-  }
-
- private:
-  std::shared_ptr<loop_queue> quick_;  // null: all actors run here
-};
-
-}  // namespace
-
 // Of two modules of one kind CAF keeps the later.
 void load_middleman(caf::actor_system_config& config) {
   auto& modules = config.load<caf::io::middleman>().module_factories;
   std::ranges::rotate(modules, std::prev(modules.end()));
 }
 
-void run_quick_actors_in_loop(caf::actor_system_config& config) { config.load<scheduler>(); }
+// tuned_scheduler.cc has run_quick_actors_in_loop.
 
 #endif
 

@@ -1,0 +1,105 @@
+// The scheduler of `tune` on CAF 0.17: quick actors run in the event loop (io.h), all others on
+// workers.h, and message_clock.h has their delayed messages.
+#include <memory>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "actors/compat/actor.h"
+#include "actors/compat/io.h"
+#include "actors/compat/message_clock.h"
+#include "actors/compat/wakeups.h"
+#include "actors/compat/workers.h"
+#include "caf/actor_system_config.hpp"
+#include "caf/io/middleman.hpp"
+#include "caf/io/network/default_multiplexer.hpp"
+
+namespace troupe::compat {
+namespace {
+
+// The quick actors that have mail. A post from another thread costs two system calls, so all that
+// are ready share one.
+class loop_queue final : public sleeper {
+ public:
+  explicit loop_queue(caf::io::network::default_multiplexer& loop) : loop_(loop) {}
+
+  void push(caf::resumable* job) {
+    std::unique_lock lock(mutex_);
+    ready_.emplace_back(job, /*add_ref=*/false);
+    if (posted_) return;
+    lock.unlock();
+    request_wakeup();
+  }
+
+  void wake() override {
+    std::unique_lock lock(mutex_);
+    if (ready_.empty() || std::exchange(posted_, true)) return;
+    lock.unlock();
+    loop_.post([this] { run(); });
+  }
+
+ private:
+  // Then the sockets have their turn.
+  static constexpr int max_hops = 8;
+
+  void run() {
+    const wakeups::deferral deferral(deferred_);
+    drop_unused_logger();
+    for (int hop = 0; hop < max_hops; ++hop) {
+      std::unique_lock lock(mutex_);
+      running_.swap(ready_);
+      posted_ = !running_.empty();
+      if (!posted_) return;
+      lock.unlock();
+      for (auto& job : running_) loop_.resume(std::move(job));
+      running_.clear();
+    }
+    loop_.post([this] { run(); });
+  }
+
+  caf::io::network::default_multiplexer& loop_;
+  wakeups deferred_;
+  std::mutex mutex_;
+  std::vector<caf::intrusive_ptr<caf::resumable>> ready_, running_;
+  bool posted_ = false;
+};
+
+class scheduler final : public workers {
+ public:
+  using workers::workers;
+
+  // What caf::actor_system_config::load calls.
+  static caf::actor_system::module* make(caf::actor_system& system,
+                                         caf::detail::type_list<> /*arguments*/) {
+    return new scheduler(system);
+  }
+
+ protected:
+  // Quick actors have exited before the event loop stops (messages/lifetime.h).
+  void start() override {
+    if (system().has_middleman()) {
+      auto* backend = &system().middleman().backend();
+      if (auto* loop = dynamic_cast<caf::io::network::default_multiplexer*>(backend))
+        quick_ = std::make_shared<loop_queue>(*loop);
+    }
+    messages_.start(system());
+    workers::start();
+  }
+  void stop() override { messages_.stop(), workers::stop(); }
+  message_clock& clock() noexcept override { return messages_; }
+
+  void enqueue(caf::resumable* job) override {
+    if (quick_ && job == scheduled_quick_actor) return quick_->push(job);
+    workers::enqueue(job);
+  }
+
+ private:
+  std::shared_ptr<loop_queue> quick_;  // null: all actors run here
+  message_clock messages_{workers::clock()};
+};
+
+}  // namespace
+
+void run_quick_actors_in_loop(caf::actor_system_config& config) { config.load<scheduler>(); }
+
+}  // namespace troupe::compat

@@ -1,0 +1,72 @@
+// The worker threads of the tuned scheduler on CAF 0.17. They are CAF's own, less what costs a
+// third of a short message: a dynamic_cast and a table of the logger for each actor that runs, and
+// a queue that allocates for each job and is walked whole for each theft.
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "caf/policy/work_stealing.hpp"
+#include "caf/scheduler/coordinator.hpp"
+
+namespace troupe::compat {
+
+// With a logger, CAF notes in a locked table which actor each thread runs, even if it was built to
+// log nothing. Each spawn sets the logger again.
+inline void drop_unused_logger() {
+  if constexpr (CAF_LOG_LEVEL == CAF_LOG_LEVEL_QUIET)
+    caf::logger::set_current_actor_system(nullptr);
+}
+
+// Thread safe. It has the interface of CAF's queue.
+class job_queue {
+ public:
+  void append(caf::resumable* job);
+  void prepend(caf::resumable* job);
+  // Null when it is empty.
+  caf::resumable* take_head() { return take(/*head=*/true); }
+  caf::resumable* take_tail() { return take(/*head=*/false); }
+  size_t size() const { return size_.load(std::memory_order_relaxed); }
+  bool empty() const { return size() == 0; }
+
+ private:
+  caf::resumable* take(bool head);
+
+  std::mutex mutex_;
+  std::deque<caf::resumable*> jobs_;
+  std::atomic<size_t> size_ = 0;  // so that idle workers poll without the mutex
+};
+
+struct worker_policy : caf::policy::work_stealing {
+  struct worker_data : work_stealing::worker_data {
+    using work_stealing::worker_data::worker_data;
+    worker_data(const worker_data& other) : work_stealing::worker_data(other) {}
+
+    job_queue queue;  // hides CAF's
+  };
+
+  static void internal_enqueue(caf::scheduler::worker<worker_policy>* self, caf::resumable* job);
+};
+
+class workers : public caf::scheduler::coordinator<worker_policy> {
+ public:
+  using coordinator::coordinator;
+
+ protected:
+  void start() override;
+  void enqueue(caf::resumable* job) override;
+
+ private:
+  class waker;
+
+  std::vector<std::shared_ptr<waker>> wakers_;  // one for each worker
+  std::atomic<size_t> next_ = 0;
+};
+
+}  // namespace troupe::compat
+
+template <>
+void caf::scheduler::worker<troupe::compat::worker_policy>::run();

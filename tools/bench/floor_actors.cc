@@ -1,9 +1,8 @@
 // The least that one write after another can cost on CAF: the actors of three nodes in one process,
 // which only pass a number on. Prints the writes a second.
 //
-//   client ─► leader ─► log store ───────────────────────────────────────► leader ─► machine ─►
-//   client
-//                  └──► replicator ─► follower ─► log store ─► follower ─► replicator ─┘   (twice)
+//   client ─► leader ─► log store ─► leader ─► machine ─► client
+//               └─► replicator ─► follower ─► log store, and the same way back (twice)
 #include <array>
 #include <chrono>
 #include <cstdint>
@@ -14,6 +13,7 @@
 
 #include "actors/compat/system.h"
 #include "actors/node.h"
+#include "actors/remote.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/event_based_actor.hpp"
@@ -64,6 +64,7 @@ caf::behavior client(caf::event_based_actor* self, std::promise<void>* done) {
 int main() {
   caf::actor_system_config config;
   troupe::prepare(config);
+  troupe::tune(config);
   config.set(troupe::compat::setting("scheduler.max-threads"), size_t{1});
   std::promise<void> done;
   caf::actor_system system(config);

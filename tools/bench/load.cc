@@ -16,7 +16,9 @@ constexpr size_t most_samples = 4'000'000;
 
 struct shared {
   std::string value;
-  std::atomic<int64_t> to_send;
+  // Clients take their work in parts, or the cores would contend for this counter.
+  uint64_t rounds_at_once;
+  std::atomic<int64_t> to_send;  // parts
   std::atomic<size_t> running;
   std::atomic<uint64_t> failures{0};
   uint64_t sample_every = 1;
@@ -28,9 +30,7 @@ class client {
   client(shared& s, raft& leader, size_t batch) : shared_(&s), leader_(&leader), batch_(batch) {}
 
   void send() {
-    const auto got =
-        shared_->to_send.fetch_sub(static_cast<int64_t>(batch_), std::memory_order_relaxed);
-    if (got <= 0) {
+    if (rounds_ % shared_->rounds_at_once == 0 && shared_->to_send.fetch_sub(1) <= 0) {
       if (shared_->running.fetch_sub(1) == 1) shared_->finished.set_value();
       return;
     }
@@ -72,8 +72,10 @@ uint64_t measured::percentile(double p) const {
 }
 
 measured run(std::vector<raft> leaders, const work& w) {
-  shared s{std::string(w.value_bytes, 'x'), {}, {}, {}, 1, {}};
-  s.to_send = static_cast<int64_t>(w.operations);
+  const uint64_t rounds = (w.operations + w.batch - 1) / w.batch;
+  const auto at_once = std::clamp<uint64_t>(rounds / w.clients / 16, 1, 16);
+  shared s{std::string(w.value_bytes, 'x'), at_once, {}, {}, {}, 1, {}};
+  s.to_send = static_cast<int64_t>((rounds + at_once - 1) / at_once);
   s.running = w.clients;
   s.sample_every = std::max<uint64_t>(1, w.operations / w.batch / most_samples);
   std::vector<client> clients;

@@ -5,6 +5,7 @@
 namespace troupe::compat {
 
 void message_clock::start(caf::actor_system& system) {
+  const std::lock_guard lock(mutex_);
   running_ = true;
   thread_ = std::thread([this, &system] {
     caf::detail::set_thread_name("troupe.clock");

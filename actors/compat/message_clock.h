@@ -16,6 +16,7 @@
 namespace troupe::compat {
 
 // Thread safe. It keeps the messages to actors between start() and stop(); `others` gets the rest.
+// The base class is only what a coordinator's clock() must return.
 class message_clock final : public caf::detail::thread_safe_actor_clock {
  public:
   explicit message_clock(caf::actor_clock& others) : others_(others) {}

@@ -66,7 +66,7 @@ class loop_queue final : public sleeper {
 
 class scheduler final : public workers {
  public:
-  using workers::workers;
+  using coordinator::coordinator;
 
   // What caf::actor_system_config::load calls.
   static caf::actor_system::module* make(caf::actor_system& system,
@@ -82,8 +82,8 @@ class scheduler final : public workers {
       if (auto* loop = dynamic_cast<caf::io::network::default_multiplexer*>(backend))
         quick_ = std::make_shared<loop_queue>(*loop);
     }
-    messages_.start(system());
     workers::start();
+    messages_.start(system());
   }
   void stop() override { messages_.stop(), workers::stop(); }
   message_clock& clock() noexcept override { return messages_; }

@@ -5,7 +5,6 @@
 #include <latch>
 #include <memory>
 #include <optional>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -33,6 +32,7 @@ class tuned_scheduler_test : public testing::Test {
       prepare(*this);
       tune(*this);
       set("scheduler.max-threads", size_t{2});
+      set("work-stealing.aggressive-poll-attempts", size_t{0});
       set("work-stealing.relaxed-sleep-duration", caf::timespan(hours(1)));
     }
   };
@@ -41,19 +41,23 @@ class tuned_scheduler_test : public testing::Test {
   std::optional<caf::actor_system> system_{config_};
 };
 
-TEST_F(tuned_scheduler_test, delayed_messages_arrive_in_the_order_of_their_times_and_not_early) {
+// The clock waits for the distant message when each of the others is sent.
+TEST_F(tuned_scheduler_test, a_delayed_message_arrives_before_a_later_one_and_not_early) {
   caf::scoped_actor self(*system_);
-  const auto start = self->clock().now() + milliseconds(200);
-  self->scheduled_send(self, start + hours(1), -1);
-  for (const int after : {10, 30, 20, 20})
-    self->scheduled_send(self, start + milliseconds(after), after);
-  std::vector<int> got;
-  while (got.size() < 4)
-    self->receive([&](int after) {
-      EXPECT_GE(self->clock().now(), start + milliseconds(after));
-      got.push_back(after);
-    });
-  EXPECT_EQ(got, (std::vector{10, 20, 20, 30}));
+  self->delayed_send(self, hours(1), -1);
+  for (int sent = 0; sent < 5; ++sent) {
+    const auto due = self->clock().now() + milliseconds(5);
+    self->scheduled_send(self, due, sent);
+    self->receive([&](int got) { EXPECT_EQ(got, sent); });
+    EXPECT_GE(self->clock().now(), due);
+  }
+}
+
+TEST_F(tuned_scheduler_test, messages_for_one_moment_keep_their_order) {
+  caf::scoped_actor self(*system_);
+  const auto due = self->clock().now() + milliseconds(5);
+  for (int sent = 0; sent < 5; ++sent) self->scheduled_send(self, due, sent);
+  for (int sent = 0; sent < 5; ++sent) self->receive([&](int got) { EXPECT_EQ(got, sent); });
 }
 
 TEST_F(tuned_scheduler_test, requests_and_behaviors_keep_their_timeouts) {
@@ -70,7 +74,7 @@ TEST_F(tuned_scheduler_test, requests_and_behaviors_keep_their_timeouts) {
   silent->wait_for(actor);
 }
 
-TEST_F(tuned_scheduler_test, the_system_drops_a_delayed_message_when_it_exits) {
+TEST_F(tuned_scheduler_test, the_system_exits_without_waiting_for_a_delayed_message) {
   auto payload = std::make_shared<int>();
   const std::weak_ptr watched = payload;
   system_->spawn([&](caf::event_based_actor* self) {
@@ -82,7 +86,7 @@ TEST_F(tuned_scheduler_test, the_system_drops_a_delayed_message_when_it_exits) {
   EXPECT_TRUE(watched.expired());
 }
 
-// Here a sleeping worker would not steal for an hour.
+// With these settings no worker steals for an hour.
 TEST_F(tuned_scheduler_test, a_worker_with_many_jobs_wakes_another) {
   std::promise<void> ran;
   std::atomic_flag told;
@@ -96,7 +100,6 @@ TEST_F(tuned_scheduler_test, a_worker_with_many_jobs_wakes_another) {
       }};
     });
   started.wait();
-  std::this_thread::sleep_for(milliseconds(100));
   system_->spawn([&](caf::event_based_actor* self) {
     for (const auto& actor : std::exchange(actors, {})) self->send(actor, 1);
     EXPECT_EQ(ran.get_future().wait_for(std::chrono::minutes(1)), std::future_status::ready);

@@ -1,7 +1,5 @@
 #include "actors/compat/workers.h"
 
-#include "actors/compat/wakeups.h"
-
 namespace troupe::compat {
 
 void job_queue::append(caf::resumable* job) {
@@ -33,39 +31,6 @@ void worker_policy::internal_enqueue(caf::scheduler::worker<worker_policy>* self
   auto& own = self->data().queue;
   own.size() < many ? own.prepend(job) : self->system().scheduler().enqueue(job);
 }
-
-// The next worker has its turn when this one is woken. So a thread that defers its wake-ups gives
-// all its jobs to one worker.
-class workers::waker final : public sleeper {
- public:
-  waker(worker_policy::worker_data& worker, std::atomic<size_t>& next)
-      : worker_(worker), next_(next) {}
-
-  void push(caf::resumable* job) {
-    worker_.queue.append(job);
-    request_wakeup();
-  }
-
-  void wake() override {
-    ++next_;
-    std::unique_lock lock(worker_.waitdata.lock);
-    const bool needed = worker_.waitdata.sleeping && !worker_.queue.empty();
-    lock.unlock();
-    if (needed) worker_.waitdata.cv.notify_one();
-  }
-
- private:
-  worker_policy::worker_data& worker_;
-  std::atomic<size_t>& next_;
-};
-
-void workers::start() {
-  coordinator::start();
-  for (size_t i = 0; i < num_workers(); ++i)
-    wakers_.push_back(std::make_shared<waker>(worker_by_id(i)->data(), next_));
-}
-
-void workers::enqueue(caf::resumable* job) { wakers_[next_ % wakers_.size()]->push(job); }
 
 }  // namespace troupe::compat
 

@@ -5,9 +5,7 @@
 
 #include <atomic>
 #include <deque>
-#include <memory>
 #include <mutex>
-#include <vector>
 
 #include "caf/policy/work_stealing.hpp"
 #include "caf/scheduler/coordinator.hpp"
@@ -51,20 +49,7 @@ struct worker_policy : caf::policy::work_stealing {
   static void internal_enqueue(caf::scheduler::worker<worker_policy>* self, caf::resumable* job);
 };
 
-class workers : public caf::scheduler::coordinator<worker_policy> {
- public:
-  using coordinator::coordinator;
-
- protected:
-  void start() override;
-  void enqueue(caf::resumable* job) override;
-
- private:
-  class waker;
-
-  std::vector<std::shared_ptr<waker>> wakers_;  // one for each worker
-  std::atomic<size_t> next_ = 0;
-};
+using workers = caf::scheduler::coordinator<worker_policy>;
 
 }  // namespace troupe::compat
 

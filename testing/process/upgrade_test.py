@@ -108,6 +108,9 @@ class UpgradeTest(unittest.TestCase):
             self.replace(last, f'{OLDER}/node')
             self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
             self.replace(last)
+        for command in ('EVAL', 'return 1', 0), ('XADD', 'stream', '*', 'f', 'v'):
+            with self.assertRaisesRegex(resp.Error, 'later machine version; see `ctl versions`'):
+                first.call(*command)
         nodes.await_until('the switch', lambda: ctl.run(first.raft_port, 'upgrade')[0] == ctl.DONE)
         for node in self.cluster:
             node.await_said('machine version 1 from entry')

@@ -189,7 +189,8 @@ TEST_F(gateway_test, who_sends_what_an_older_member_does_not_know_hears_which_on
 TEST_F(gateway_test, who_sends_what_an_older_leader_does_not_know_hears_which_one_that_is) {
   const auto client = std::move(connect(1)[0]);
   client->send("SETEX newest 10 v");
-  EXPECT_THAT(client->read(), testing::HasSubstr("until node 4 is upgraded"));
+  EXPECT_THAT(client->read(),
+              testing::HasSubstr("until node 4 is upgraded and the cluster has switched"));
 }
 
 TEST_F(gateway_test, what_a_client_sent_before_it_hung_up_is_done) {

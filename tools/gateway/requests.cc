@@ -87,14 +87,16 @@ bool is_refused_for_older(std::string_view reply) {
   return reply.starts_with('-') && kv::error_in(reply) == kv::errc::unknown_operation;
 }
 
-// Names the older member: the leader itself, if it spares no other.
+// Names the older member: the leader itself, if it spares no other. That one may also be upgraded
+// already, and await the switch of the machine version.
 frames naming_older(const outcome& o) {
   const node_id older = o.older ? o.older : o.under.node;
   const std::string who = older ? "node " + std::to_string(older.value) : "the leader";
   std::string refusal;
-  const auto* heard = o.older ? " and reachable" : "";
-  resp::append_error(refusal, std::string(kv::refused_for_member) + who + " is upgraded" + heard +
-                                  ": it requires a newer version");
+  const auto* more = o.older ? " and reachable: it requires a newer version"
+                             : " and the cluster has switched to a later machine version; see "
+                               "`ctl versions`";
+  resp::append_error(refusal, std::string(kv::refused_for_member) + who + " is upgraded" + more);
   frames named;
   for (const auto reply : o.results)
     named.add(is_refused_for_older(reply) ? std::string_view(refusal) : reply);

@@ -466,6 +466,8 @@ void run_queue::take_replies(run& r, frames_view replies) {
   for (const std::string_view reply : replies) {
     if (r.looks == watching::at_keys)
       append(r, watch_.on_tokens(reply));
+    else if (r.kind == request_kind::write && kv::error_in(reply) == kv::errc::unknown_operation)
+      append(r, kv::needs_version.reply());  // the machine's words are those of an older member
     else
       append(r, r.looks == watching::at_keys_too ? watch_.open(reply) : reply);
   }

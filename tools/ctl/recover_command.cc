@@ -46,8 +46,9 @@ exit_code report(storage::env& files, const remains& r, const std::string& dir,
     print(absl::StrCat(
         "node ", r.node.value, " is a cluster of its own: start it with --id=", r.node.value,
         " --data_dir=", dir, " --raft_address=", address,
-        " and the --machine that it had, then others with --join\nthe old files are in ", old, "\n",
-        advice));
+        ", the --machine that it had, and --join for the nodes to come; then those with --join\n"
+        "the old files are in ",
+        old, "\n", advice));
   return done;
 }
 

@@ -58,8 +58,8 @@ exit_code report_restored(const founder& who, const std::string& dir, log_index 
     print(absl::StrCat("node ", who.id.value, " is a cluster of its own with all up to entry ",
                        end.value, ": start it with --id=", who.id.value, " --data_dir=", dir,
                        " --raft_address=", who.address,
-                       " and the --machine of the node that was backed up, then others with "
-                       "--join\n",
+                       ", the --machine of the node that was backed up, and --join for the nodes "
+                       "to come; then those with --join\n",
                        advice));
   return done;
 }

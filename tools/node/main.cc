@@ -87,7 +87,7 @@ void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
                first.access.clients.tls ? " --tls --cacert CA.crt" : "",
                first.access.users ? " --user NAME --askpass" : "",
                first.client_address.host.c_str(), first.client_address.port);
-  if (nodes.size() == 1 && hosts.front()->alone())
+  if (nodes.size() == 1 && first.join.empty() && hosts.front()->alone())
     std::fprintf(stderr,
                  "a second node: start it with another --id, --join=%s and addresses of its own, "
                  "and add a --join with its address to this node's flags; or begin with several: "

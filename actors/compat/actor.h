@@ -202,7 +202,7 @@ class answering : public Base {
   }
 };
 
-// Says which actor is being scheduled in this thread, for the scheduler of io.cc. A dynamic_cast
+// Says which actor is being scheduled in this thread, for tuned_scheduler.cc. A dynamic_cast
 // there would cost as much as the message.
 inline thread_local const caf::resumable* scheduled_quick_actor = nullptr;
 

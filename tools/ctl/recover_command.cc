@@ -43,12 +43,9 @@ exit_code report(storage::env& files, const remains& r, const std::string& dir,
                      {"put_aside", old}}) +
           "\n");
   else
-    print(absl::StrCat(
-        "node ", r.node.value, " is a cluster of its own: start it with --id=", r.node.value,
-        " --data_dir=", dir, " --raft_address=", address,
-        ", the --machine that it had, and --join for the nodes to come; then those with --join\n"
-        "the old files are in ",
-        old, "\n", advice));
+    print(absl::StrCat("node ", r.node.value,
+                       " is a cluster of its own: ", how_to_start(r.node.value, dir, address),
+                       "the old files are in ", old, "\n", advice));
   return done;
 }
 

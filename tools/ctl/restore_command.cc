@@ -56,11 +56,7 @@ exit_code report_restored(const founder& who, const std::string& dir, log_index 
           "\n");
   else
     print(absl::StrCat("node ", who.id.value, " is a cluster of its own with all up to entry ",
-                       end.value, ": start it with --id=", who.id.value, " --data_dir=", dir,
-                       " --raft_address=", who.address,
-                       ", the --machine of the node that was backed up, and --join for the nodes "
-                       "to come; then those with --join\n",
-                       advice));
+                       end.value, ": ", how_to_start(who.id.value, dir, who.address), advice));
   return done;
 }
 

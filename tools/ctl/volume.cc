@@ -116,6 +116,12 @@ absl::StatusOr<std::unique_ptr<storage::env>> env_for_writing(const std::string&
   return env_of(named);
 }
 
+std::string how_to_start(uint64_t id, const std::string& dir, const std::string& address) {
+  return absl::StrCat("start it with --id=", id, " --data_dir=", dir, " --raft_address=", address,
+                      ", the --machine that had this data, and --join for the nodes to come; then "
+                      "those with --join\n");
+}
+
 std::string hand_over_dir(const std::string& dir) {
   if (::geteuid() != 0) return "";
   const auto owner = owner_of_data(dir), present = owner_of(dir);

@@ -27,5 +27,7 @@ absl::StatusOr<std::unique_ptr<storage::env>> env_for_writing(const std::string&
 // Gives `dir` itself to the owner of its files: a new volume belongs to root. Returns a line for
 // the operator when the service's user may not be able to use it, and otherwise nothing.
 std::string hand_over_dir(const std::string& dir);
+// Tells the operator how to start the node of a directory that has a new cluster of one.
+std::string how_to_start(uint64_t id, const std::string& dir, const std::string& address);
 
 }  // namespace troupe::tools

@@ -20,6 +20,7 @@ class pulse_table {
   explicit pulse_table(const core::timing& timing) : timeout_(2 * timing.lease()) {}
 
   duration timeout() const { return timeout_; }
+  duration period() const { return timeout_ / 6; }
   void note(node_id host, instant at) {
     const std::lock_guard lock(mutex_);
     heard_[host] = at;

@@ -36,11 +36,18 @@ struct node_context {
     return {blocks, replica.host ? replica.host->program_threads : nullptr};
   }
   bool is_on_busy_host() const { return replica.host && replica.host->is_busy(); }
+  // Heartbeats that no client waits for can overload a host with many groups, so a busy one sends
+  // only as many as keep the followers' leases. The leader's own, if in use, needs more margin.
+  duration heartbeat_interval() const {
+    const auto usual = config.timing.heartbeat_interval;
+    if (!is_on_busy_host() || board->measured().lease_wanted) return usual;
+    return std::clamp(config.timing.lease() / 2, usual, 3 * usual);
+  }
   // While writes follow each other, a follower may get what is committed to its machine so much
   // later.
   duration apply_step() const {
     const auto& timing = config.timing;
-    return is_on_busy_host() ? timing.heartbeat_interval : 2 * timing.commit_notice();
+    return is_on_busy_host() ? 2 * timing.heartbeat_interval : 2 * timing.commit_notice();
   }
   // The groups of a host set their timers to the same moments, so that they share wake-ups and
   // packets.

@@ -89,6 +89,12 @@ class observed {
   // -- for any thread ---------------------------------------------------------------------------
 
   metrics get() const;
+  // What `of` makes of the metrics, under the lock. A copy of them all takes microseconds.
+  template <class Function>
+  auto read(Function&& of) const {
+    const std::lock_guard lock(mutex_);
+    return std::invoke(of, facts_);
+  }
   const std::string& group_name() const { return group_name_; }  // empty at a plain node
   const measurements& measured() const { return measured_; }
   // Facts of them that are asked for with each request.

@@ -83,7 +83,9 @@ void coordinator::on_follower(const follower_state& m) {
 }
 
 bool coordinator::has_quorum(const replica_ref& r, core::quorum_kind kind) const {
-  return host_.pulses.has_quorum(r.board->get().members, kind, options_.own.id, now());
+  return r.board->read([&](const metrics& m) {
+    return host_.pulses.has_quorum(m.members, kind, options_.own.id, now());
+  });
 }
 
 void coordinator::wake_leaders_if(const std::function<bool(const replica_ref&)>& wanted) {
@@ -107,7 +109,9 @@ void coordinator::wake_next() {
 // -- other hosts ----------------------------------------------------------------------------------
 
 void coordinator::on_host_came(node_id id) {
-  wake_leaders_if([id](const replica_ref& r) { return r.board->get().members.contains(id); });
+  queue_.start_slowly();
+  const auto is_member = [id](const metrics& m) { return m.members.contains(id); };
+  wake_leaders_if([&](const replica_ref& r) { return r.board->read(is_member); });
   for (const auto& [group, s] : sleepers_)
     if (!s.leader && has_quorum(s.of, core::quorum_kind::read)) queue_.add(group);
   if (options_.balance_leaders) balance_.set(self_, now() + balance_interval);
@@ -137,12 +141,12 @@ void coordinator::on_tick(const tick& t) {
   if (balance_.on_tick(self_, t)) balance();
   const auto due = pulse_.deadline();
   if (!pulse_.on_tick(self_, t)) return;
-  pulse_.set(self_, now() + host_.pulses.timeout() / 6);
+  pulse_.set(self_, now() + host_.pulses.period());
   pulses_.send(due.value_or(now()));
   for (const auto& pool : {host_.disk_threads, host_.program_threads})
     if (pool) pool->relieve();
   if (now() >= next_sweep_) sweep();
-  queue_.expire(now());
+  queue_.on_pulse(now(), pulses_.take_late());
   wake_next();
 }
 
@@ -165,11 +169,12 @@ void coordinator::sweep() {
   const auto interval = options_.config.check_interval;
   const bool checks = interval > duration() && now() >= next_check_;
   if (checks) next_check_ = now() + bounded(interval) + sweep_interval;
-  wake_leaders_if([&](const replica_ref& r) {
-    return checks || std::ranges::any_of(r.board->get().replication, [&](const auto& follower) {
-             return follower.second.state != "asleep" && host_.pulses.is_up(follower.first, now());
-           });
-  });
+  const auto misses_one = [this](const metrics& m) {
+    return std::ranges::any_of(m.replication, [&](const auto& follower) {
+      return follower.second.state != "asleep" && host_.pulses.is_up(follower.first, now());
+    });
+  };
+  wake_leaders_if([&](const replica_ref& r) { return checks || r.board->read(misses_one); });
 }
 
 // A transfer that fails is not repeated before the other groups have had their turn.
@@ -177,12 +182,13 @@ void coordinator::balance() {
   const bool settled = queue_.empty() && !host_.stopping;
   leader_balance round(options_.own.id, settled ? leaders_.size() : 0, pulses_.leadership_counts());
   for (size_t left = leaders_.size(); left > 0 && !round.is_done(); --left) {
+    if (round.given() == queue_.window()) break;
     auto next = leaders_.upper_bound(balanced_);
     if (next == leaders_.end()) next = leaders_.begin();
     balanced_ = next->first;
     const auto& of = next->second.of;
-    const auto group = of.board->get();
-    if (const auto to = round.successor(group.members, absent_in(group)))
+    const auto choose = [&](const metrics& m) { return round.successor(m.members, absent_in(m)); };
+    if (const auto to = of.board->read(choose))
       caf::anon_send(server_of(of), admin_request{{}, transfer{to}, balance_interval});
   }
   const bool in_vain = !round.is_done() && round.given() == 0;

@@ -1,5 +1,7 @@
 #include "actors/groups/pulses.h"
 
+#include <algorithm>
+
 #include <xxhash.h>
 
 #include "proto/host.pb.h"
@@ -85,6 +87,13 @@ void pulses::send_to(const host_links::link& to) {
           [](const caf::error&) { /* it is asked again */ });
 }
 
+// A distant host is not late. Nor is one whose path has become longer, since the usual time creeps
+// up.
+void pulses::note_round_trip(other_host& host, duration took) {
+  host.round_trip = std::min(took, host.round_trip.value_or(took) + table_.period() / 100);
+  late_ |= took > *host.round_trip + table_.period();
+}
+
 void pulses::on_reply(node_id from, const proto::PulseReply& reply, bool has_list, instant asked) {
   auto& host = others_[from];
   const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
@@ -92,6 +101,7 @@ void pulses::on_reply(node_id from, const proto::PulseReply& reply, bool has_lis
   // A replica may have given up its election since the timeout, before the next `send` noticed.
   const bool came = !host.up || !table_.is_up(from, now()) || reply.run() != host.run;
   if (!is_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
+  note_round_trip(host, now() - asked);
   host.up = true;
   host.takes_leaderships = reply.takes_leaderships();
   host.run = reply.run(), host.epoch = reply.epoch(), host.asked = asked;

@@ -7,7 +7,9 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/container/flat_hash_set.h"
 #include "actors/board/host_context.h"
@@ -45,6 +47,8 @@ class pulses {
   void add_leadership(group_id group, leader_id leader);
   void remove_leadership(group_id group, leader_id leader);
 
+  // Whether an answer since the last call took longer than usual: this host or the other is behind.
+  bool take_late() { return std::exchange(late_, false); }
   // As of the last answer of the leader's host.
   bool is_listed(group_id group, leader_id leader) const;
   // Of the hosts that are up and take further ones.
@@ -55,7 +59,8 @@ class pulses {
   struct other_host {
     bool up = false, takes_leaderships = false;
     uint64_t run = 0, epoch = 0;
-    instant asked = instant::min();  // the last pulse that was answered
+    instant asked = instant::min();      // the last pulse that was answered
+    std::optional<duration> round_trip;  // without load
     leaderships leads;
   };
   // A host that shares no group with this one is known while it sends pulses.
@@ -65,6 +70,7 @@ class pulses {
   };
 
   void send_to(const host_links::link& to);
+  void note_round_trip(other_host& host, duration took);
   void on_reply(node_id from, const proto::PulseReply& reply, bool has_list, instant asked);
   instant now() const { return self_->clock().now(); }
 
@@ -74,6 +80,7 @@ class pulses {
   const events on_;
   leaderships own_;
   uint64_t epoch_ = 0;
+  bool late_ = false;
   std::map<node_id, other_host> others_;
   std::map<node_id, caller> callers_;
 };

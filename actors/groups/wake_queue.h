@@ -2,6 +2,7 @@
 // once would make each other miss their timeouts. A replica that a client asks does not wait here.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,7 +13,7 @@ namespace troupe {
 
 class wake_queue {
  public:
-  static constexpr size_t max_waking = 128;
+  static constexpr size_t min_waking = 8, max_waking = 128;
   // A group that stays busy gives up its place after this time.
   static constexpr duration longest_turn = std::chrono::seconds(1);
 
@@ -23,21 +24,27 @@ class wake_queue {
   // The replica is awake already, or gone.
   void remove(group_id group) { waiting_.erase(group.value ^ order_); }
   void on_asleep(group_id group) { waking_.erase(group); }
-  void expire(instant now) {
+  // Call it at each pulse. How many elections a host bears depends on its machine, so their number
+  // halves while answers are late.
+  void on_pulse(instant now, bool late) {
+    window_ = std::clamp(late ? window_ / 2 : window_ + min_waking, min_waking, max_waking);
     std::erase_if(waking_, [&](const auto& turn) { return now >= turn.second + longest_turn; });
   }
+  void start_slowly() { window_ = min_waking; }
 
   // The group whose turn begins now.
   std::optional<group_id> take(instant now) {
-    if (waiting_.empty() || waking_.size() >= max_waking) return std::nullopt;
+    if (waiting_.empty() || waking_.size() >= window_) return std::nullopt;
     const group_id group(waiting_.extract(waiting_.begin()).value() ^ order_);
     waking_[group] = now;
     return group;
   }
   bool empty() const { return waiting_.empty(); }
+  size_t window() const { return window_; }
 
  private:
   const uint64_t order_;
+  size_t window_ = max_waking;
   std::set<uint64_t> waiting_;
   std::map<group_id, instant> waking_;
 };

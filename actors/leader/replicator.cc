@@ -344,7 +344,7 @@ void replicator::keep_alive() {
 }
 
 instant replicator::next_heartbeat() const {
-  return options_.node->shared_moment(last_sent_ + timing().heartbeat_interval);
+  return options_.node->shared_moment(last_sent_ + options_.node->heartbeat_interval());
 }
 
 // -- what is shown --------------------------------------------------------------------------------

@@ -58,11 +58,15 @@ instant candidate::due() {
   return voter_.election_deadline();
 }
 
+// A host that is behind with the answers for its many groups would never catch up if it got further
+// requests meanwhile. They may also be lost, so the next waits only for a lease.
 void candidate::call_roll() {
   roll_.on_called(now());
+  std::erase_if(called_,
+                [&](const auto& c) { return now() >= c.second + node_.config.timing.lease(); });
   for (const auto& request :
        core::roll(members_.members(), node_.id, voter_.log().last(), voter_.cluster()))
-    ask(request);
+    if (!node_.replica.host || called_.emplace(request.to, now()).second) ask(request);
 }
 
 duration candidate::slowest_voter() const {
@@ -97,6 +101,7 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
       .then(
           [this, peer, to = request.to, binds, saves,
            asked = now()](const core::vote_reply& reply) {
+            called_.erase(to);
             if (reply.from != to) return;
             // The data directory proves that this is the member, and no node of another cluster.
             const auto known = members_.members().directory_of(to);

@@ -88,6 +88,7 @@ class candidate {
   jitter& chance_;
   events on_;
   core::roll_call roll_;
+  std::map<node_id, instant> called_;  // on a host: voters that owe an answer to a roll call
   core::vote_times times_;
   std::optional<core::candidacy> candidacy_;
   uint64_t number_;            // of the newest candidacy

@@ -29,7 +29,7 @@ std::string way_forward(const core::append_request& m, const core::append_refusa
 // leader may not know that, and an idle group has no further append that would tell it.
 bool is_on_disk(const node_context& node, const core::append_request& m) {
   return node.replica.host && m.batches.empty() && m.committed == m.previous.index &&
-         node.board->get().last == m.previous;
+         node.board->read(&metrics::last) == m.previous;
 }
 
 }  // namespace

@@ -27,6 +27,11 @@ class busy_test : public scene {
     answers_ = 0;
     longest_ = {};
   }
+  // These reads keep the first groups awake, and cause no request while the lease lasts.
+  void read_leases_for(duration time, size_t count) {
+    for (const auto end = all().now() + time; all().now() < end; run_for(50ms))
+      for (size_t i = 0; i < count; ++i) begin_read(leader(i), read_mode::lease, i);
+  }
   void TearDown() override {
     all().net().watch(nullptr);
     scene::TearDown();
@@ -63,7 +68,7 @@ TEST_F(busy_test, a_follower_that_commits_do_not_need_gets_many_batches_at_once)
   const auto [a, b] = others(leader());
   EXPECT_GT(answers_, 100U);
   EXPECT_LT(requests_[a] + requests_[b], answers_ * 3 / 2);
-  run_for(4 * options_.timing.heartbeat_interval);
+  run_for(6 * options_.timing.heartbeat_interval);
   for (const auto id : {a, b})
     EXPECT_EQ(replica_on(id).metrics().applied, replica_on(leader()).metrics().last.index);
   EXPECT_TRUE(all_sleep_within(2s));
@@ -87,7 +92,46 @@ TEST_F(busy_test, the_loss_of_either_follower_delays_a_write_until_the_next_hear
     write_for(3s);
   }
   EXPECT_EQ(leader(), led);
-  EXPECT_LT(longest_, 2 * options_.timing.heartbeat_interval);
+  EXPECT_LT(longest_, 4 * options_.timing.heartbeat_interval);
+}
+
+TEST_F(busy_test, many_groups_that_are_awake_send_a_third_of_the_heartbeats) {
+  begin(groups);
+  size_t heartbeats = 0;
+  watch<core::append_request>([&](node_id, node_id to, const core::append_request& m) {
+    if (m.group == id_of_group("g0") && to == others(leader()).first) ++heartbeats;
+  });
+  read_leases_for(1s, groups);
+  heartbeats = 0;
+  read_leases_for(3s, groups);
+  EXPECT_NEAR(static_cast<double>(heartbeats), 20, 1);
+  read_leases_for(1s, 1);
+  heartbeats = 0;
+  read_leases_for(3s, 1);
+  EXPECT_NEAR(static_cast<double>(heartbeats), 60, 1);
+}
+
+TEST_F(busy_test, a_lease_that_the_program_uses_keeps_its_margin) {
+  begin(groups);
+  raft node = replica_on(leader()).handle();
+  ASSERT_EQ(node.while_leading([](const auto&) {}, [](const auto&) {}), raft_errc::none);
+  read_leases_for(1s, groups);
+  duration least = options_.timing.lease();
+  for (int i = 0; i < 1000; ++i, run_for(1ms)) {
+    if (i % 50 == 0)
+      for (size_t n = 0; n < groups; ++n) begin_read(leader(n), read_mode::lease, n);
+    least = std::min(least, node.metrics().lease.value().until - all().now());
+  }
+  EXPECT_GT(least, options_.timing.lease() / 2);
+}
+
+TEST_F(busy_test, lost_heartbeats_cause_no_election) {
+  begin(groups);
+  const auto before = elections();
+  all().net().set_weather({.loss = 0.02});
+  read_leases_for(10s, groups);
+  all().net().set_weather({});
+  EXPECT_EQ(elections(), before);
 }
 
 TEST_F(busy_test, a_read_at_either_follower_waits_for_no_heartbeat) {

@@ -1,6 +1,8 @@
 // Many groups that do the same thing at once.
 #include <map>
+#include <set>
 
+#include "actors/groups/wake_queue.h"
 #include "testing/groups/scene.h"
 
 namespace troupe::sim {
@@ -13,6 +15,17 @@ class crowd_test : public scene {
   crowd_test() { options_.journal = MiB(1), options_.segment_size = KiB(2); }
 
   bool all_have_leaders() { return led_by({}) == 0; }
+
+  // How many groups ask for votes in the first second after a host was killed.
+  size_t woken_by_a_failure() {
+    std::set<group_id> woken;
+    watch<core::vote_request>([&](node_id, node_id, const auto& m) { woken.insert(m.group); });
+    at(n3).kill();
+    run_for(1s);
+    all().net().watch(nullptr);
+    EXPECT_TRUE(within(30s, [&] { return all_have_leaders(); }));
+    return woken.size();
+  }
 };
 
 TEST_F(crowd_test, groups_that_start_or_wake_at_once_all_elect_while_pulses_stay_on_time) {
@@ -32,6 +45,48 @@ TEST_F(crowd_test, groups_that_start_or_wake_at_once_all_elect_while_pulses_stay
   EXPECT_LE(elections() - before, orphans * 11 / 10);
   all().net().watch(nullptr);
   EXPECT_LT(longest, options_.timing.election_timeout_min);
+}
+
+// Work takes no virtual time, so a network that slows down stands in for hosts that fall behind.
+TEST_F(crowd_test, while_pulses_are_late_few_groups_wake_at_once_and_all_still_elect) {
+  begin(many);
+  all().net().set_weather({.delay_min = 75ms, .delay_max = 75ms});
+  EXPECT_LE(woken_by_a_failure(), 2 * wake_queue::min_waking);
+}
+
+TEST_F(crowd_test, hosts_that_are_only_distant_wake_many_groups_at_once) {
+  begin(many);
+  all().net().set_weather({.delay_min = 75ms, .delay_max = 75ms});
+  run_for(15s);
+  EXPECT_GT(woken_by_a_failure(), 4 * wake_queue::min_waking);
+}
+
+TEST_F(crowd_test, a_voter_that_is_slow_to_answer_is_asked_once_at_a_time_whether_it_has_a_leader) {
+  begin();
+  const auto lost = leader();
+  all().net().set_weather({.delay_min = 100ms, .delay_max = 100ms});
+  std::map<node_id, instant> last;
+  duration shortest = 1s;
+  watch<core::vote_request>([&](node_id from, node_id to, const core::vote_request& m) {
+    if (to == lost || m.wanted != vote{}) return;
+    if (last.contains(from)) shortest = std::min(shortest, all().now() - last[from]);
+    last[from] = all().now();
+  });
+  at(lost).kill();
+  EXPECT_TRUE(within(5s, [&] { return all_have_leaders(); }));
+  all().net().watch(nullptr);
+  EXPECT_FALSE(last.empty());
+  EXPECT_GE(shortest, 200ms);
+}
+
+TEST_F(crowd_test, a_host_that_is_cut_off_soon_leads_no_group) {
+  begin(many);
+  isolate(n3);
+  const auto leads = [&](const group& one) {
+    return all().replica_of(one, n3)->metrics().role == node_role::leader;
+  };
+  ASSERT_GT(std::ranges::count_if(all().groups(), leads), 4 * wake_queue::min_waking);
+  EXPECT_TRUE(within(3s, [&] { return std::ranges::none_of(all().groups(), leads); }));
 }
 
 TEST_F(crowd_test, a_host_that_is_far_behind_in_every_group_gets_a_bounded_amount_at_once) {

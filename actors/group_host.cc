@@ -100,8 +100,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->router = router::make(system);
   p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
-  const auto journal =
-      spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)}, {o.storage, checkpoints});
+  const auto journal = spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)},
+                                                {o.storage, checkpoints, host});
   if (o.storage->defers_syncs()) host->journal = journal;
   const pulses::options own{o.id, o.address, std::mt19937_64(~o.seed)() | 1, p->links};
   host->coordinator = spawn_at<coordinator>(

@@ -19,7 +19,8 @@ void prepare_remote(caf::actor_system_config& config, const core::timing& timing
 
 // For a program whose main work is its nodes. Runs their quick actors in the thread of the
 // sockets (compat/io.h), and sets CAF's threads, throughput and polling for low latency. Later
-// settings override these.
+// settings override these. On CAF 0.17, a delayed message and a timeout that are due at nearly the
+// same time may then arrive in either order.
 void tune(caf::actor_system_config& config);
 
 // Spawns a peer_link for each peer. `system` must outlive the resolver, and its config must have

@@ -52,6 +52,8 @@ log_index recent_batches::first() const {
 
 std::deque<batch_ptr>::const_iterator recent_batches::find(log_index index) const {
   TROUPE_CHECK(first() <= index, "only what is held is asked for");
+  // Most often the oldest is asked for, and a search would touch batches that have left the cache.
+  if (index <= batches_.front()->last_index()) return batches_.begin();
   return std::partition_point(batches_.begin(), batches_.end(),
                               [&](const batch_ptr& b) { return b->last_index() < index; });
 }

@@ -15,7 +15,7 @@ namespace {
 
 constexpr size_t messages_per_turn = 64;
 constexpr size_t jobs_per_flush = 64;
-constexpr std::chrono::milliseconds monitor_period(5);
+constexpr std::chrono::milliseconds monitor_period(10);
 constexpr std::chrono::seconds idle_timeout(10);
 
 }  // namespace

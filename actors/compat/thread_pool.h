@@ -1,7 +1,7 @@
 // Threads for actors that may block, where there are too many of them to detach each.
 //
 // One thread takes all that waits, and wakes the receivers of what was sent when it is done
-// (wakeups.h). It may block at any time, so a monitor thread looks at a busy pool every 5 ms: it
+// (wakeups.h). It may block at any time, so a monitor thread looks at a busy pool every 10 ms: it
 // makes those wake-ups, and lets a further thread take what waits. A pool of one thread has no
 // monitor, and defers nothing.
 #pragma once

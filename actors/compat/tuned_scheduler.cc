@@ -17,6 +17,15 @@
 namespace troupe::compat {
 namespace {
 
+// With many groups an actor has left the cache since its last message, and CAF would miss it line
+// by line.
+void prefetch(const caf::resumable* job) {
+  constexpr size_t cache_line = 64;
+  const void* const actor = static_cast<const caf::scheduled_actor*>(job);
+  for (size_t at = 0; at < sizeof(caf::scheduled_actor); at += cache_line)
+    __builtin_prefetch(static_cast<const char*>(actor) + at);
+}
+
 // The quick actors that have mail. A post from another thread costs two system calls, so all that
 // are ready share one.
 class loop_queue final : public sleeper {
@@ -51,7 +60,10 @@ class loop_queue final : public sleeper {
       posted_ = !running_.empty();
       if (!posted_) return;
       lock.unlock();
-      for (auto& job : running_) loop_.resume(std::move(job));
+      for (auto& job : running_) {
+        prefetch(job.get());
+        loop_.resume(std::move(job));
+      }
       running_.clear();
     }
     loop_.post([this] { run(); });
@@ -64,9 +76,11 @@ class loop_queue final : public sleeper {
   bool posted_ = false;
 };
 
+using workers = caf::scheduler::coordinator<worker_policy>;
+
 class scheduler final : public workers {
  public:
-  using coordinator::coordinator;
+  using workers::workers;
 
   // What caf::actor_system_config::load calls.
   static caf::actor_system::module* make(caf::actor_system& system,

@@ -49,8 +49,6 @@ struct worker_policy : caf::policy::work_stealing {
   static void internal_enqueue(caf::scheduler::worker<worker_policy>* self, caf::resumable* job);
 };
 
-using workers = caf::scheduler::coordinator<worker_policy>;
-
 }  // namespace troupe::compat
 
 template <>

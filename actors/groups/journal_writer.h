@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/board/host_context.h"
 #include "actors/compat/wakeups.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
@@ -35,6 +36,7 @@ class journal_writer {
   struct options {
     std::shared_ptr<storage::group_storage> storage;
     checkpointer::handle checkpoints;
+    std::weak_ptr<const host_context> host;
   };
 
   journal_writer(handle::pointer self, options o) : self_(self), options_(std::move(o)) {}
@@ -44,6 +46,7 @@ class journal_writer {
   caf::result<done> on_probe();
   void add(commit_journal m);
   void sync();
+  void choose_policy();
   void checkpoint();
 
   handle::pointer self_;
@@ -53,6 +56,7 @@ class journal_writer {
   bool probe_ = false;
   bool written_ = false;  // since the last probe
   bool checkpointing_ = false;
+  bool is_batch_ = false;  // this actor has set its thread to SCHED_BATCH
 };
 
 }  // namespace troupe

@@ -209,8 +209,9 @@ absl::Status log_store::look_for_space() {
   }
   const auto now = self_->clock().now();
   if (full) space_.set(self_, now + space_pause);
-  // Other programs' files need not be noticed at each sync.
-  if (full != full_ || now >= looked_ + space_pause) {
+  // Other programs' files need not be noticed at each sync, nor by each of many groups.
+  const auto pause = host_ && host_->is_busy() ? 10 * space_pause : space_pause;
+  if (full != full_ || now >= looked_ + pause) {
     looked_ = now;
     board_->measured().room = full ? byte_count(0) : storage_->free_space();
   }

@@ -19,7 +19,7 @@ void limit_count(recent_batches& held, byte_count cache) {
   if (held.empty()) return;
   const auto oldest = held.find(held.first());
   if (static_cast<uint64_t>(held.end() - oldest) > cache.value / 512)
-    held.take_until((*oldest)->last_index());
+    held.drop_until((*oldest)->last_index());
 }
 
 }  // namespace

@@ -154,8 +154,12 @@ absl::Status group_admin::create(const std::string& name, const std::string& kin
       TROUPE_TRY(stop(host, std::exchange(has, std::nullopt)->group(), proto::Group::REMOVED));
   for (const auto& founder : group.first().nodes()) {
     const auto has = found.find(node_id(founder.id()));
-    if (has != found.end() && (!has->second || has->second->group().state() == proto::Group::LIVE))
-      TROUPE_TRY(order(has->first, request));
+    if (has == found.end() || (has->second && has->second->group().state() != proto::Group::LIVE))
+      continue;
+    // A replica that cannot start again fails alone: the group exists without it.
+    const auto started = order(has->first, request);
+    const bool had_failed = has->second && !has->second->failure().empty();
+    if (!had_failed || !is_bootstrapped(found)) TROUPE_TRY(started);
   }
   return absl::OkStatus();
 }

@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/membership_proto.h"
 #include "proto/trace_subject.h"
@@ -95,7 +96,9 @@ absl::Status replica_set::check_new(const proto::Group& wanted, const proto::Gro
   TROUPE_TRY(storage::check_group_name(wanted.name()));
   if (!is_live(wanted) || wanted.erased()) return absl::InvalidArgumentError("it has ended");
   if (kind_named(wanted.kind()) == nullptr)
-    return absl::FailedPreconditionError(absl::StrCat("there is no kind '", wanted.kind(), "'"));
+    return absl::FailedPreconditionError(absl::StrCat(
+        "there is no kind '", wanted.kind().substr(0, 200), "'; there are: ",
+        absl::StrJoin(options_.kinds, ", ", [](auto* out, const auto& k) { *out += k.name; })));
   if (wanted.has_first()) {
     const auto first = from_proto(wanted.first());
     if (!first || !first->contains(options_.node.id) || !first->check(options_.node.mode).ok())
@@ -116,7 +119,15 @@ absl::Status replica_set::start(const proto::Group& wanted) {
   }
   if (before) TROUPE_TRY(erase(wanted.name()));
   TROUPE_TRY(save(wanted));
-  return run(wanted);
+  auto status = run(wanted, /*joins=*/!wanted.has_first());
+  if (!absl::IsAlreadyExists(status)) return status;
+  // No replica after all. The files are not its own, so they must not be deleted.
+  auto ended = wanted;
+  ended.set_state(proto::Group::MOVED);
+  ended.set_erased(true);
+  TROUPE_TRY(save(ended));
+  set_node(ended.name(), replica().node);
+  return status;
 }
 
 absl::Status replica_set::save(const proto::Group& record) {
@@ -127,12 +138,12 @@ absl::Status replica_set::save(const proto::Group& record) {
 }
 
 // The program's code must not end the registry, and with it all groups.
-absl::Status replica_set::run(const proto::Group& record) {
+absl::Status replica_set::run(const proto::Group& record, bool joins) {
   const auto& name = record.name();
   const trace::subject of(name);
   absl::StatusOr<raft> node;
   try {
-    node = start_node_of(record);
+    node = start_node_of(record, joins);
     set_node(name, node);
     if (node.ok() && kind_named(record.kind())->on_start)
       kind_named(record.kind())->on_start(name, *node);
@@ -146,13 +157,18 @@ absl::Status replica_set::run(const proto::Group& record) {
   return node.status();
 }
 
-absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record) {
+absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool joins) {
   const auto& name = record.name();
   const auto* kind = kind_named(record.kind());
   if (kind == nullptr)
     return absl::FailedPreconditionError(absl::StrCat("there is no kind '", record.kind(), "'"));
   auto files = options_.storage->open(name, rng_() | 1);
   if (!files.ok()) return again_if_held(files.status());
+  // A restored backup would lead as a second group of this name.
+  if (joins && files->log->tail().last)
+    return absl::AlreadyExistsError(
+        absl::StrCat("groups/", name, " has data already; delete that directory, or remove the ",
+                     "group and create it on this host to use the data"));
   auto o = options_.node;
   o.storage = std::move(files->log);
   o.snapshots = std::move(files->snapshots);

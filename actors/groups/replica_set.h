@@ -58,8 +58,9 @@ class replica_set {
  private:
   absl::Status check_new(const proto::Group& wanted, const proto::Group* before) const;
   absl::Status save(const proto::Group& record);
-  absl::Status run(const proto::Group& record);
-  absl::StatusOr<raft> start_node_of(const proto::Group& record);
+  // One that `joins` must find no data: kAlreadyExists.
+  absl::Status run(const proto::Group& record, bool joins = false);
+  absl::StatusOr<raft> start_node_of(const proto::Group& record, bool joins);
   void set_node(const std::string& name, absl::StatusOr<raft> node);
   const group_kind* kind_named(const std::string& name) const;
 

@@ -2,6 +2,9 @@
 
 #include <functional>
 
+#include <absl/strings/str_cat.h>
+
+#include "storage/groups/group_storage.h"
 #include "storage/groups/twin_file.h"
 #include "storage/try.h"
 
@@ -22,9 +25,14 @@ absl::StatusOr<std::map<std::string, std::string>> group_catalog::read() {
   TROUPE_TRY_LET(const auto names, files_.list(dir_));
   std::map<std::string, std::string> records;
   for (const auto& name : names) {
-    if (name.starts_with('.')) continue;
+    if (!check_group_name(name).ok()) continue;
     const std::lock_guard guard(mutex_of(name));
-    TROUPE_TRY_LET(records[name], read_twin_file(files_, dir_, name));
+    auto record = read_twin_file(files_, dir_, name);
+    if (absl::IsDataLoss(record.status()))
+      return absl::DataLossError(absl::StrCat(
+          record.status().message(), ". Delete this file and groups/", name,
+          ". If this host had a replica, then `ctl remove-replica` and `ctl add-replica` it"));
+    TROUPE_TRY_LET(records[name], std::move(record));
   }
   return records;
 }

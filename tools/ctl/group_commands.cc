@@ -87,19 +87,20 @@ exit_code show_groups(session& s) {
 // -- changes --------------------------------------------------------------------------------------
 
 group_admin::caller caller_by(const remote_node& first) {
-  const auto open = std::make_shared<std::map<std::string, remote_node>>();
+  // By id as well: only a new connection checks which host is at the address.
+  const auto open = std::make_shared<std::map<std::pair<node_id, std::string>, remote_node>>();
   return
       [&first, open](node_id id, const std::string& address, admin_request request) -> admin_reply {
-        if (!open->contains(address)) {
+        if (!open->contains({id, address})) {
           auto host = first.connect_to(address, request.patience, id);
           if (!host.ok())
             return {raft_errc::not_leader, {}, {}, std::string(host.status().message())};
-          open->emplace(address, *std::move(host));
+          open->emplace(std::pair(id, address), *std::move(host));
         }
         const auto timeout = request.patience + std::chrono::milliseconds(500);
-        if (auto reply = open->at(address).ask<admin_reply>(std::move(request), timeout))
+        if (auto reply = open->at({id, address}).ask<admin_reply>(std::move(request), timeout))
           return *reply;
-        open->erase(address);
+        open->erase({id, address});
         return {raft_errc::outcome_unknown, {}, {}, "no answer in time"};
       };
 }

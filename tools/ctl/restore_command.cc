@@ -1,5 +1,7 @@
 #include "tools/ctl/restore_command.h"
 
+#include <filesystem>
+
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -49,6 +51,15 @@ absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::
   return how;
 }
 
+std::string next_step(const founder& who, const std::filesystem::path& dir) {
+  std::error_code ignored;
+  const auto groups = dir.parent_path();
+  if (groups.filename() != "groups" || !exists(groups.parent_path() / "catalog", ignored))
+    return how_to_start(who.id.value, dir, who.address);
+  return absl::StrCat("remove the group if it exists; then `ctl create-group ",
+                      dir.filename().string(), " KIND ", who.id.value, "`\n");
+}
+
 exit_code report_restored(const founder& who, const std::string& dir, log_index end, bool json) {
   const auto advice = hand_over_dir(dir);
   if (json)
@@ -56,7 +67,7 @@ exit_code report_restored(const founder& who, const std::string& dir, log_index 
           "\n");
   else
     print(absl::StrCat("node ", who.id.value, " is a cluster of its own with all up to entry ",
-                       end.value, ": ", how_to_start(who.id.value, dir, who.address), advice));
+                       end.value, ": ", next_step(who, dir), advice));
   return done;
 }
 

@@ -100,6 +100,51 @@ class ShardsTest(unittest.TestCase):
         ctl.do(first, 'remove-replica', 'shard-1', '2')
         self.assertRegex(ctl.do(self.hosts[2], 'groups'), r'shard-1 \(shard\): leader, .* voters 3')
 
+    def test_a_backup_that_is_restored_beside_its_group_waits_until_that_is_removed(self):
+        self.start()
+        first, _, third = self.hosts
+        self.assertEqual(first.ask('add a 5'), '5')  # in shard-1
+        backup = f'{nodes.make_dir()}/backup'
+        ctl.do(first, '--group=shard-1', 'backup', backup)
+        self.assertEqual(first.ask('add a 1'), '6')
+        ctl.do(first, 'remove-replica', 'shard-1', '3')
+        said = ctl.do(first, 'restore', backup, f'{third.directory}/data/groups/shard-1',
+                      f'3=127.0.0.1:{third.raft_port}')
+        self.assertIn('create-group shard-1 KIND 3', said)
+        got, _, said = ctl.run(self.port, 'add-replica', 'shard-1', '3', timeout='30s')
+        self.assertEqual(got, ctl.REFUSED, said)
+        self.assertIn('has data already', said)
+        self.assertNotIn('shard-1', self.groups(third))
+        ctl.do(first, 'remove-group', 'shard-1')
+        ctl.do(first, 'create-group', 'shard-1', 'shard', '3')
+        self.assertEqual(first.ask('get a'), '5')
+
+    def test_a_host_starts_with_a_corrupt_replica_and_with_a_stray_file_in_its_catalog(self):
+        self.start()
+        first, _, third = self.hosts
+        self.assertEqual(third.ask('add a 5'), '5')  # in shard-1
+        self.assertEqual(third.end(), 0)
+        data = pathlib.Path(third.directory, 'data')
+        (data / 'groups/shard-1/vote').write_bytes(b'x' * 8192)
+        (data / 'catalog/shard-2~').write_bytes(b'x')
+        self.assertEqual(third.start().ask('add a 1'), '6')
+        self.assertIn('corrupt', self.groups(third)['shard-1']['failure'])
+        ctl.do(first, 'remove-replica', 'shard-1', '3')
+        ctl.do(first, 'add-replica', 'shard-1', '3')
+        self.assertEqual(self.groups(third)['shard-1']['failure'], '')
+
+    def test_no_replica_is_added_at_the_address_of_another_host(self):
+        self.start()
+        first, _, third = self.hosts
+        ctl.do(first, 'create-group', 'one', 'shard', '1')
+        nodes.await_until('a leader', lambda: self.groups(first)['one']['role'] == 'leader', 60)
+        got, _, said = ctl.run(self.port, 'add-replica', 'one', f'2=127.0.0.1:{third.raft_port}',
+                               timeout='2s')
+        self.assertNotEqual(got, 0, said)
+        self.assertNotIn('one', self.groups(third))
+        ctl.do(first, 'add-replica', 'one', '2')
+        self.assertEqual(self.groups(first)['one']['voters'], [1, 2])
+
     def test_ctl_says_what_is_wrong_with_a_command(self):
         self.start()
         for words, code, why in (

@@ -180,9 +180,9 @@ void coordinator::sweep() {
 // A transfer that fails is not repeated before the other groups have had their turn.
 void coordinator::balance() {
   const bool settled = queue_.empty() && !host_.stopping;
-  leader_balance round(options_.own.id, settled ? leaders_.size() : 0, pulses_.leadership_counts());
+  leader_balance round(options_.own.id, settled ? leaders_.size() : 0, pulses_.leadership_counts(),
+                       queue_.window());
   for (size_t left = leaders_.size(); left > 0 && !round.is_done(); --left) {
-    if (round.given() == queue_.window()) break;
     auto next = leaders_.upper_bound(balanced_);
     if (next == leaders_.end()) next = leaders_.begin();
     balanced_ = next->first;

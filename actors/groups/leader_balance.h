@@ -11,18 +11,17 @@ namespace troupe {
 
 class leader_balance {
  public:
-  static constexpr size_t max_transfers = 128;
-
   // `others`: how many groups each host leads that may lead more. Other hosts give to the same
   // ones at the same time, so each closes only its part of a difference.
-  leader_balance(node_id self, size_t own, const std::map<node_id, size_t>& others)
-      : self_(self), own_(own) {
+  leader_balance(node_id self, size_t own, const std::map<node_id, size_t>& others,
+                 size_t max_transfers)
+      : self_(self), max_transfers_(max_transfers), own_(own) {
     for (const auto& [id, leads] : others)
       if (leads + 1 < own)
         takers_[id] = {leads, std::max<size_t>((own - leads) / (others.size() + 1), 1)};
   }
 
-  bool is_done() const { return takers_.empty() || given_ == max_transfers; }
+  bool is_done() const { return takers_.empty() || given_ == max_transfers_; }
   size_t given() const { return given_; }
 
   // The voter that should lead this group; 0: this host. `absent` replicas cannot take over,
@@ -48,6 +47,7 @@ class leader_balance {
   };
 
   const node_id self_;
+  const size_t max_transfers_;
   size_t own_, given_ = 0;
   std::map<node_id, taking_host> takers_;
 };

@@ -4,7 +4,9 @@
 #include <optional>
 #include <thread>
 
+#include "actors/compat/prefetch.h"
 #include "caf/actor_system.hpp"
+#include "caf/scheduled_actor.hpp"
 
 #if !TROUPE_CAF_1
 #include "caf/scoped_execution_unit.hpp"
@@ -111,6 +113,7 @@ void thread_pool::work() {
     watch();
     const auto began = period_;
     lock.unlock();
+    prefetch(static_cast<const caf::scheduled_actor*>(job), sizeof(caf::scheduled_actor));
     const bool again = job->resume(&others, messages_per_turn) == caf::resumable::resume_later;
     if (!again) intrusive_ptr_release(job);
     if (taken % jobs_per_flush == 0) deferred_.flush();

@@ -8,6 +8,7 @@
 #include "actors/compat/actor.h"
 #include "actors/compat/io.h"
 #include "actors/compat/message_clock.h"
+#include "actors/compat/prefetch.h"
 #include "actors/compat/wakeups.h"
 #include "actors/compat/workers.h"
 #include "caf/actor_system_config.hpp"
@@ -16,15 +17,6 @@
 
 namespace troupe::compat {
 namespace {
-
-// With many groups an actor has left the cache since its last message, and CAF would miss it line
-// by line.
-void prefetch(const caf::resumable* job) {
-  constexpr size_t cache_line = 64;
-  const void* const actor = static_cast<const caf::scheduled_actor*>(job);
-  for (size_t at = 0; at < sizeof(caf::scheduled_actor); at += cache_line)
-    __builtin_prefetch(static_cast<const char*>(actor) + at);
-}
 
 // The quick actors that have mail. A post from another thread costs two system calls, so all that
 // are ready share one.
@@ -61,7 +53,7 @@ class loop_queue final : public sleeper {
       if (!posted_) return;
       lock.unlock();
       for (auto& job : running_) {
-        prefetch(job.get());
+        prefetch(static_cast<const caf::scheduled_actor*>(job.get()), sizeof(caf::scheduled_actor));
         loop_.resume(std::move(job));
       }
       running_.clear();

@@ -25,6 +25,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "actors/compat/prefetch.h"
 #include "actors/messages/answering.h"
 #include "actors/messages/lifetime.h"
 #include "proto/trace_subject.h"
@@ -77,6 +78,7 @@ struct basic_actor : Base {
   const char* name() const override { return Class::actor_name; }
   void on_exit() override { me.reset(); }
   caf::resumable::resume_result resume(compat::context* where, size_t most) override {
+    if (me) compat::prefetch(me.get(), sizeof(Class));
     const trace::subject of(group_name);
     return Base::resume(where, most);
   }

@@ -17,15 +17,26 @@ duration read_clock(clockid_t id) {
 // The steady clock stands still while the machine is suspended; the boot clock does not.
 struct system_clocks {
   duration steady{}, boot{}, real{};
+  bool is_exact = false;
 };
 
 // The thread may be preempted between two readings, which would look like a jump.
 system_clocks read_together() {
   system_clocks all;
-  for (int tries = 0; tries < 5; ++tries) {
+  for (int tries = 0; tries < 5 && !all.is_exact; ++tries) {
     all = {read_clock(CLOCK_MONOTONIC), read_clock(CLOCK_BOOTTIME), read_clock(CLOCK_REALTIME)};
-    if (read_clock(CLOCK_MONOTONIC) - all.steady < std::chrono::microseconds(500)) break;
+    all.is_exact = read_clock(CLOCK_MONOTONIC) - all.steady < std::chrono::microseconds(500);
   }
+  return all;
+}
+
+// Only the distances between the clocks are current. They change with that between the coarse
+// clocks, which are much quicker to read.
+system_clocks read_distances() {
+  thread_local duration known{};
+  thread_local system_clocks all;
+  const auto distance = read_clock(CLOCK_REALTIME_COARSE) - read_clock(CLOCK_MONOTONIC_COARSE);
+  if (std::exchange(known, distance) != distance || !all.is_exact) all = read_together();
   return all;
 }
 
@@ -35,7 +46,7 @@ wall_clock::wall_clock(instant now) : at_(now) {
   const auto first = read_together();
   time_ = log_time(std::max<int64_t>(1, duration_cast<milliseconds>(first.real).count()));
   jumped_ = [first] {
-    const auto last = read_together();
+    const auto last = read_distances();
     const auto passed = last.boot - first.boot;
     return jumps{duration_cast<milliseconds>(passed - (last.steady - first.steady)),
                  duration_cast<milliseconds>(last.real - first.real - passed)};

@@ -11,7 +11,8 @@
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): libc's names are reserved
 extern "C" int clock_gettime(clockid_t clock, timespec* time) {
   const auto code = static_cast<int>(::syscall(SYS_clock_gettime, clock, time));
-  if (code != 0 || (clock != CLOCK_BOOTTIME && clock != CLOCK_REALTIME)) return code;
+  const bool real = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+  if (code != 0 || (clock != CLOCK_BOOTTIME && !real)) return code;
   char path[PATH_MAX];
   std::snprintf(path, sizeof path, "%s/clock", std::getenv("HOME"));
   long suspended = 0, set = 0;
@@ -19,6 +20,6 @@ extern "C" int clock_gettime(clockid_t clock, timespec* time) {
     if (std::fscanf(file, "%ld %ld", &suspended, &set) != 2) suspended = set = 0;
     std::fclose(file);
   }
-  time->tv_sec += suspended + (clock == CLOCK_REALTIME ? set : 0);
+  time->tv_sec += suspended + (real ? set : 0);
   return 0;
 }

@@ -26,6 +26,11 @@ void observed::post_committed(log_index index) {
   });
 }
 
+void observed::post_leader(caf::actor_addr leader) {
+  std::lock_guard lock(mutex_);
+  leader_.swap(leader);
+}
+
 void observed::fail(raft_errc why, std::string text) {
   post([&](metrics& m) {
     if (m.failure != raft_errc::none) return;
@@ -48,6 +53,11 @@ bool observed::disk_full() const {
 std::optional<std::chrono::seconds> observed::time_offset() const {
   std::lock_guard lock(mutex_);
   return facts_.time_offset;
+}
+
+caf::actor_addr observed::leader() const {
+  std::lock_guard lock(mutex_);
+  return leader_;
 }
 
 bool observed::ended() const {

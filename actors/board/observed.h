@@ -18,6 +18,7 @@
 #include "actors/board/measurements.h"
 #include "actors/board/metrics.h"
 #include "actors/board/tracer.h"
+#include "caf/actor_addr.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -79,6 +80,8 @@ class observed {
   }
   // Entries up to here are committed. Posted before the machine applies them, which may take long.
   void post_committed(log_index index);
+  // The actor that leads on this node; empty when the leadership is over.
+  void post_leader(caf::actor_addr leader);
   // What they count without a post.
   measurements& measured() { return measured_; }
   // Null without a sink. Where the level `debug` is removed at compile time, so are the spans.
@@ -100,6 +103,7 @@ class observed {
   // Facts of them that are asked for with each request.
   bool disk_full() const;
   std::optional<std::chrono::seconds> time_offset() const;
+  caf::actor_addr leader() const;
   // Whether the node has stopped taking requests.
   bool ended() const;
   // Why it has: what failed, or shutting_down.
@@ -154,6 +158,7 @@ class observed {
   measurements measured_;
   mutable std::mutex mutex_;
   metrics facts_;
+  caf::actor_addr leader_;
   bool closed_ = false;
   std::vector<wait> waits_;
   std::vector<listener> listeners_;

@@ -1,5 +1,7 @@
 #include "actors/edge/edge.h"
 
+#include <algorithm>
+
 #include "actors/messages/end_after.h"
 #include "actors/messages/patience.h"
 #include "caf/sec.hpp"
@@ -99,6 +101,14 @@ void edge::on_wake() {
 // busy meanwhile, several would only make the batches smaller.
 size_t edge::most_under_way() const { return options_.host && options_.host->is_busy() ? 1 : 4; }
 
+// The server would only pass a write on to this node's leader. But it samples traces, and a write
+// must not overtake what is on its way through the server.
+edge::proposal_actor edge::receiver_of_write() const {
+  if (writes_ + reads_ > 0 || given_up_ || options_.board->tracing()) return options_.server;
+  const auto leader = caf::actor_cast<proposal_actor>(options_.board->leader());
+  return leader ? leader : proposal_actor(options_.server);
+}
+
 void edge::send_writes() {
   while (writes_ < most_under_way()) {
     auto load = options_.from->writes.take();
@@ -110,7 +120,7 @@ void edge::send_writes() {
     m.trace = load->trace;
     m.notify_commit = !load->on_commit.empty();
     const bool last = load->last;
-    submit(std::move(*load), writes_, std::move(m));
+    submit(receiver_of_write(), std::move(*load), writes_, std::move(m));
     if (last) return;
   }
 }
@@ -122,13 +132,13 @@ void edge::send_reads() {
     read m{next_id(), std::move(load->items), load->under.mode};
     m.trace = load->trace;
     const bool last = load->last;
-    submit(std::move(*load), reads_, std::move(m));
+    submit(options_.server, std::move(*load), reads_, std::move(m));
     if (last) return;
   }
 }
 
-template <class Message>
-void edge::submit(intake::load load, size_t& in_flight, Message message) {
+template <class Receiver, class Message>
+void edge::submit(const Receiver& to, intake::load load, size_t& in_flight, Message message) {
   const auto id = message.id;
   const auto now = self_->clock().now();
   const auto until = load.until.value_or(now + bounded(load.under.deadline));
@@ -136,15 +146,17 @@ void edge::submit(intake::load load, size_t& in_flight, Message message) {
   message.patience = bounded(until - now);
   options_.from->sent.emplace(id, std::move(load));
   ++in_flight;
-  auto sent = self_->request(options_.server, caf::infinite, std::move(message));
+  auto sent = self_->request(to, caf::infinite, std::move(message));
   deadlines_.add(self_, sent.id(), until);
   sent.then(
       [this, id, &in_flight, request = sent.id()](const outcome& o) {
         deadlines_.remove(request);
+        if (id > given_up_) given_up_ = {};
         finish(in_flight, id, o);
       },
       [this, id, &in_flight, request = sent.id()](const caf::error& e) {
         deadlines_.remove(request);
+        given_up_ = std::max(given_up_, id);
         finish(in_flight, id, outcome{id, code_of_failure(e, *options_.board), {}, {}, {}});
       });
 }

@@ -38,13 +38,16 @@ class edge {
   handle::behavior_type behavior();
 
  private:
+  using proposal_actor = caf::typed_actor<replies_to<propose>::with<outcome>>;
+
   void on_wake();
   void on_committed(const committed& m);
   size_t most_under_way() const;
+  proposal_actor receiver_of_write() const;
   void send_writes();
   void send_reads();
-  template <class Message>
-  void submit(intake::load load, size_t& in_flight, Message message);
+  template <class Receiver, class Message>
+  void submit(const Receiver& to, intake::load load, size_t& in_flight, Message message);
   void finish(size_t& in_flight, request_id id, const outcome& o);
   request_id next_id();
 
@@ -52,6 +55,7 @@ class edge {
   options options_;
   uint64_t requests_ = 0;
   size_t writes_ = 0, reads_ = 0;  // messages in flight
+  request_id given_up_;            // may still wait at the server, until a later one is answered
   deadlines deadlines_;
 };
 

@@ -88,6 +88,34 @@ TEST_F(edge_test, a_commit_that_nobody_told_of_is_told_with_the_outcome) {
   EXPECT_EQ(told, "a6 b7 ");
 }
 
+TEST_F(edge_test, a_write_goes_straight_to_the_own_leader_unless_it_could_overtake_a_request) {
+  auto node = node_of(1);
+  const auto at_leader = std::make_shared<std::vector<duration>>();
+  const auto leader = system_.spawn(server, 1, at_leader);
+  auto first = node.write("a", {.deadline = 10s});
+  run();
+  board_->post_leader(leader.address());
+  got(node.write("b", {.deadline = 20s}));
+  got(std::move(first));
+  got(node.write("c", {.deadline = 30s}));
+  board_->post_leader({});
+  got(node.write("d", {.deadline = 40s}));
+  EXPECT_EQ(*proposals_, (std::vector<duration>{10s, 20s, 40s}));
+  EXPECT_EQ(*at_leader, std::vector<duration>{30s});
+}
+
+TEST_F(edge_test, a_write_does_not_overtake_one_that_timed_out_at_the_server) {
+  auto node = node_of(1);
+  EXPECT_EQ(got(node.write("a", {.deadline = 100ms})).code, raft_errc::outcome_unknown);
+  const auto at_leader = std::make_shared<std::vector<duration>>();
+  const auto leader = system_.spawn(server, 1, at_leader);
+  board_->post_leader(leader.address());
+  got(node.write("b", {.deadline = 20s}));
+  got(node.write("c", {.deadline = 30s}));
+  EXPECT_EQ(*proposals_, (std::vector<duration>{100ms, 20s}));
+  EXPECT_EQ(*at_leader, std::vector<duration>{30s});
+}
+
 TEST_F(edge_test, a_write_says_how_long_it_is_waited_for) {
   auto node = node_of(1);
   got(node.write("a", {.deadline = 20min}));

@@ -89,6 +89,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_SPAN(debug, "leader.propose", "request=" << m.id << " commands=" << m.commands.size());
   note_work();
   const size_t bytes = m.commands.bytes().size();
+  if (state_missing_) return refusal(m.id, raft_errc::not_leader);
   if (!has_space_for(m)) return refusal(m.id, raft_errc::read_only);
   if (handover_ && handover_->closed) return refusal(m.id, raft_errc::busy);
   if (const auto why = refuse_now(bytes); why != raft_errc::none) return refusal(m.id, why);

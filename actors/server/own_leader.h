@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/board/observed.h"
 #include "actors/core/acceptor.h"
 #include "actors/messages/interfaces.h"
 #include "caf/send.hpp"
@@ -14,24 +15,26 @@ namespace troupe {
 
 class own_leader {
  public:
+  explicit own_leader(observed& board) : board_(board) {}
+
   explicit operator bool() const { return static_cast<bool>(actor_); }
   const leader_actor& actor() const { return actor_; }
 
   void begin(leader_actor spawned) {
-    actor_ = std::move(spawned);
+    set(std::move(spawned));
     successor_ = {};
     campaign_again_ = false;
   }
   // The message has no sender: a server to which no handle is left must not become one (route.h).
   void end(raft_errc why) {
-    caf::anon_send(caf::actor_cast<caf::actor>(actor_),
-                   caf::exit_msg{actor_.address(), make_error(why)});
-    actor_ = nullptr;
+    const auto ending = caf::actor_cast<caf::actor>(actor_);
+    set({});
+    caf::anon_send(ending, caf::exit_msg{ending.address(), make_error(why)});
   }
   // Whether it was the leader that ended, by itself.
   bool ended(const caf::down_msg& m) {
     if (!actor_ || m.source != actor_.address()) return false;
-    actor_ = nullptr;
+    set({});
     return true;
   }
   // Whether the node campaigns at once when the leader has ended.
@@ -60,6 +63,12 @@ class own_leader {
   void note_committed(log_index committed) { committed_ = std::max(committed_, committed); }
 
  private:
+  void set(leader_actor actor) {
+    actor_ = std::move(actor);
+    board_.post_leader(actor_.address());
+  }
+
+  observed& board_;
   leader_actor actor_;
   node_id successor_;
   bool campaign_again_ = false;

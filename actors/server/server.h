@@ -189,7 +189,7 @@ class server {
   leader_id shown_leader_;              // on the board
   const char* last_refusal_ = nullptr;  // of a leader's request; reported once
 
-  own_leader leader_;
+  own_leader leader_{*node().board};
   machine_feed feed_;
   alarm election_;
   candidate candidate_;

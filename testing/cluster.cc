@@ -316,9 +316,9 @@ void cluster::slow_down(node& n, const log_store_actor& store) {
     const auto* next = actor.peek_at_next_mailbox_element();
     if (next == nullptr) return duration(0);
     const auto& m = next->content();
+    const bool appends = m.match_elements<append>() || m.match_elements<append_and_reply>();
     const bool syncs = m.match_elements<save_vote>() || m.match_elements<reset_log>() ||
-                       m.match_elements<sync_now>() ||
-                       (m.match_elements<append>() && actor.mailbox().size() == 1);
+                       m.match_elements<sync_now>() || (appends && actor.mailbox().size() == 1);
     return syncs ? chance_.between(slow.first, slow.second) : duration(0);
   });
 }

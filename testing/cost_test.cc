@@ -140,16 +140,16 @@ costs cost_of_a_write(int clients, size_t bytes) {
 
 TEST(cost_test, a_client_that_awaits_each_answer) {
   const auto c = cost_of_a_write(1, 16);
-  EXPECT_LE(c.messages, 22);
-  EXPECT_LE(c.wake_ups, 21);
+  EXPECT_LE(c.messages, 18.5);
+  EXPECT_LE(c.wake_ups, 17.5);
   EXPECT_LE(c.syncs, members);
   EXPECT_LE(c.allocations, 80);
 }
 
 TEST(cost_test, clients_at_the_same_time_share_the_work) {
   const auto c = cost_of_a_write(50, 16);
-  EXPECT_LE(c.messages, 0.45);
-  EXPECT_LE(c.wake_ups, 0.45);
+  EXPECT_LE(c.messages, 0.38);
+  EXPECT_LE(c.wake_ups, 0.38);
   EXPECT_LE(c.syncs, members / 50.0);
   EXPECT_LE(c.allocations, 2.2);
 }

@@ -36,6 +36,9 @@ struct measurements {
   histogram syncs{time_bounds};                     // of the log
   std::atomic<instant> sync_began{instant::max()};  // of the one that runs now; max: none does
   std::atomic<log_index> applied{};                 // the last batch that the machine has finished
+  // How long the last append of this follower took until it was durable; max: none since it was
+  // last taken.
+  std::atomic<duration> follower_write{duration::max()};
   std::atomic<instant> checked{
       instant()};  // when the states were last compared, or the node started
   // What the disk can still take, as of the last sync of the log; 0 while writes are refused.

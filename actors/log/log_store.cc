@@ -118,7 +118,9 @@ caf::result<log_state> log_store::on_save_vote(const save_vote& m) {
   return once_durable(describe());
 }
 
-caf::result<flushed> log_store::on_append(const append& m) {
+// `whole`: the message that `m` came in, at a follower.
+template <class Reply>
+caf::result<Reply> log_store::on_append(const append& m, const append_and_reply* whole) {
   TROUPE_SPAN(trace, "log_store.append",
               "fence=" << m.fence << " batches=" << m.batches.size()
                        << " request=" << request_of(m.batches));
@@ -129,14 +131,18 @@ caf::result<flushed> log_store::on_append(const append& m) {
   if (const auto* t = board_->tracing()) t->begin_each("raft.fsync", m.batches, unsynced_.spans);
   if (auto status = write(m); !status.ok()) return fail(status);
   TROUPE_EVENT(trace) << "written up to " << storage_->tail().last;
-  auto to = route::of_current(self_, raft_errc::storage_failed);
-  unsynced_.waiting.push_back(std::move(to));
+  writer asker{route::of_current(self_, raft_errc::storage_failed)};
+  if (whole != nullptr) {
+    asker.reply = whole->reply;
+    unsynced_.accepted = unsynced_.accepted.value_or(whole->accepted);
+  }
+  unsynced_.waiting.push_back(std::move(asker));
   // All appends that are in the mailbox now share one sync: the message to itself comes after them.
   if (self_->mailbox().empty())
     on_sync();
   else if (unsynced_.waiting.size() == 1)
     self_->send(self_, sync_now{});
-  return caf::delegated<flushed>{};
+  return caf::delegated<Reply>{};
 }
 
 absl::Status log_store::write(const append& m) {
@@ -182,7 +188,12 @@ void log_store::sync_round::finish(observed& board, compat::context* where, inst
     b.longest_sync = std::max(b.longest_sync, took);
     b.totals.appends += waiting.size();
   });
-  for (const auto& to : waiting) to.deliver_in(where, flushed{last});
+  if (accepted) board.measured().follower_write = now - *accepted;
+  for (const auto& asker : waiting) asker.answer(where, last);
+}
+
+void log_store::writer::answer(compat::context* where, const log_id& last) const {
+  reply ? to.deliver_in(where, *reply) : to.deliver_in(where, flushed{last});
 }
 
 // `next` may run in another thread, and after this actor has exited.
@@ -334,7 +345,8 @@ void log_store::on_tick(const tick& t) {
 
 log_store_actor::behavior_type log_store::behavior() {
   return {
-      [this](const append& m) { return on_append(m); },
+      [this](const append& m) { return on_append<flushed>(m); },
+      [this](const append_and_reply& m) { return on_append<core::append_reply>(m.what, &m); },
       [this](const describe_log&) { return describe(); },
       [this](const save_vote& m) { return on_save_vote(m); },
       [this](const read_log& m) { return on_read(m); },

@@ -20,6 +20,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "absl/container/inlined_vector.h"
 #include "actors/board/host_context.h"
@@ -58,18 +59,27 @@ class log_store {
     std::vector<caf::typed_response_promise<log_state>> waiting;
   };
 
+  struct writer {
+    void answer(compat::context* where, const log_id& last) const;
+
+    route to;
+    std::optional<core::append_reply> reply = {};  // in place of `flushed`
+  };
+
   // The appends that share a sync.
   struct sync_round {
     void finish(observed& board, compat::context* where, instant now);
 
-    absl::InlinedVector<route, 2> waiting;
-    std::vector<span_ptr> spans;  // of the sampled writes in them
+    absl::InlinedVector<writer, 1> waiting;
+    std::vector<span_ptr> spans;           // of the sampled writes in them
+    std::optional<instant> accepted = {};  // the first of them, by a follower
     instant begun = {};
     log_id last = {};
   };
 
   caf::result<log_state> on_save_vote(const save_vote& m);
-  caf::result<flushed> on_append(const append& m);
+  template <class Reply>
+  caf::result<Reply> on_append(const append& m, const append_and_reply* whole = nullptr);
   caf::result<log_slice> on_read(const read_log& m);
   caf::result<repaired> on_repair(const repair_log& m);
   caf::result<log_slice> on_find(const find_batches& m);

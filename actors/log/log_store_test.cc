@@ -74,6 +74,20 @@ TEST_F(log_store_test, an_append_alone_is_synced_at_once) {
   EXPECT_TRUE(sent->reply);
 }
 
+TEST_F(log_store_test, a_followers_reply_goes_out_only_if_its_batches_are_durable) {
+  save(vote_1);
+  const auto follow = [&](const vote& fence) {
+    const append what{fence, {}, {batch_after(disk_->tail(), leader_of(1))}};
+    return ask<core::append_reply>(append_and_reply{what, {.round = 7}, {}});
+  };
+  const auto syncs = disk_->syncs;
+  EXPECT_EQ(follow(vote_1).reply.value().round, 7U);
+  EXPECT_EQ(disk_->syncs, syncs + 1);
+  EXPECT_EQ(follow(vote_2).error, raft_errc::fenced);
+  disk_->fail_syncs = true;
+  EXPECT_EQ(follow(vote_1).error, raft_errc::storage_failed);
+}
+
 TEST_F(log_store_test, appends_among_other_requests_are_all_answered) {
   save(vote_1);
   auto sent = send_three();

@@ -141,6 +141,13 @@ struct append {
 struct flushed {
   log_id last;  // the log's end when it was flushed
 };
+// A follower's append. The server delegates the leader's request with it, and the log store sends
+// `reply` when the batches are durable.
+struct append_and_reply {
+  append what;
+  core::append_reply reply;
+  instant accepted;
+};
 // Internal to log_store: it has written everything from its mailbox, and can sync.
 struct sync_now {};
 // Removes all entries up to `upto`, which a snapshot covers. log_state answers.

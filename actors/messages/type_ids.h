@@ -46,7 +46,9 @@ using message_types = compat::type_list<
     struct leader_state, struct follower_state, struct wake_up, struct set_activity,
     struct commit_journal, struct probe_journal,
     // links of snapshots
-    struct added_to_snapshot>;
+    struct added_to_snapshot,
+    // log
+    struct append_and_reply>;
 // clang-format on
 
 }  // namespace troupe

@@ -49,6 +49,8 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   if (!m.sleep || m.session.leader.leader != shown_leader_) wake();
   const bool full = node().board->disk_full();
   auto& measured = node().board->measured();
+  if (const auto took = measured.follower_write.exchange(duration::max()); took != duration::max())
+    candidate_.note_save(node().id, took);
   const auto at = now();
   auto decision = voter_.on_append_request(m, at, full, byte_count(measured.spare));
   const auto describe = [this, clock = node().clock.read(at)](core::append_reply& reply) {
@@ -135,20 +137,9 @@ void server::write(core::accepted_append decision, append_promise promise) {
   }
   feed_.add(decision);
   note_membership(decision);
-  auto reply = std::move(decision.reply);
-  self_
-      ->request(node().store, caf::infinite,
-                append{voter_.saved(), decision.truncate_after, std::move(decision.batches)})
-      .then(
-          [this, promise, reply, begun = now()](const flushed&) mutable {
-            candidate_.note_save(node().id, now() - begun);
-            promise.deliver(std::move(reply));
-          },
-          [promise, reply](const caf::error&) mutable {
-            reply.verdict = core::verdict::failed;
-            reply.durable = {};
-            promise.deliver(std::move(reply));
-          });
+  append entries{voter_.saved(), decision.truncate_after, std::move(decision.batches)};
+  promise.delegate(node().store,
+                   append_and_reply{std::move(entries), std::move(decision.reply), now()});
 }
 
 void server::hand_committed_over() {

@@ -57,7 +57,8 @@ struct host_context {
   const host_budgets budgets;
   pulse_table pulses;
   std::atomic<size_t> replicas = 0, awake = 0;
-  std::atomic<bool> stopping = false;  // it wants no further leaderships
+  std::atomic<size_t> servers_awake = 0;  // includes those whose leader sleeps
+  std::atomic<bool> stopping = false;     // it wants no further leaderships
 
   // These are set before the first replica starts. A system without threads has no pools.
   std::shared_ptr<compat::thread_pool> disk_threads, program_threads, deadline_thread;

@@ -94,8 +94,8 @@ void coordinator::wake_leaders_if(const std::function<bool(const replica_ref&)>&
 }
 
 void coordinator::wake_next() {
-  const size_t replicas = host_.replicas;
-  host_.awake = replicas - std::min(replicas, sleepers_.size() + sleeping_leaders_);
+  const size_t servers = host_.servers_awake;
+  host_.awake = servers - std::min(servers, sleeping_leaders_);
   while (const auto group = queue_.take(now())) {
     const auto leader = leaders_.find(*group);
     const auto follower = sleepers_.find(*group);

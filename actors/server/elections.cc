@@ -194,6 +194,7 @@ void server::on_led(const led& m) {
 
 // Sets the alarm for what this node does next, and shows what has changed.
 void server::arm() {
+  count_as_awake(!voter_.asleep());
   if (founder_.at_work()) return publish();
   if (voter_.asleep())
     election_.cancel();

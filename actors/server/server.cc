@@ -46,6 +46,7 @@ server::server(handle::pointer self, options o)
       whereabouts_(self, node(), voter_, roster_, peers_,
                    [this](const status& s) { return !leader_ && !guard_.on_status(s); }) {
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
+  count_as_awake(true);
   self_->link_to(node().store);
   self_->link_to(options_.machine);
   if (node().sink) self_->link_to(node().sink);
@@ -83,6 +84,7 @@ server::~server() {
     if (m.life != node_life::failed) m.life = node_life::stopping;
   });
   if (leader_) leader_.end(raft_errc::shutting_down);
+  count_as_awake(false);
   if (voter_.asleep()) voter_.wake(instant::min()), tell_host({});
 }
 

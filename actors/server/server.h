@@ -142,6 +142,7 @@ class server {
   void wake();
   void wake_leader();
   void wake_group(const wake_up& m = {});
+  void count_as_awake(bool awake);
   void tell_host(leader_id under);
 
   // -- clients and operators (requests.cc) --
@@ -178,6 +179,7 @@ class server {
   jitter chance_;
   core::acceptor voter_;
   bool started_ = false;  // the log's state is known
+  bool counted_ = false;  // in host_context::servers_awake
   log_tail tail_;         // the end of the log, as the log store reported last
   core::log_clock clock_;
   clock_watch clock_watch_;

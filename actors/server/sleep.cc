@@ -18,8 +18,8 @@ bool server::may_sleep(const core::append_request& m) const {
 void server::fall_asleep(leader_id under) {
   if (voter_.asleep()) return;
   voter_.fall_asleep(/*has_leader=*/static_cast<bool>(under));
-  tell_host(under);
   arm();
+  tell_host(under);
 }
 
 // With a thousand groups, elections that cannot succeed would take all of the host's time. A
@@ -38,8 +38,8 @@ bool server::waits_for_host() {
 void server::wake() {
   if (!voter_.asleep()) return;
   voter_.wake(node().replica.host->pulses.last(known_leader()));
-  tell_host({});
   arm();
+  tell_host({});
 }
 
 // A node that asks for votes may not reach the leader, which must wake before its lease here ends.
@@ -56,6 +56,12 @@ void server::wake_leader() {
 void server::wake_group(const wake_up& m) {
   if (leader_ && node().replica.host) self_->send(leader_.actor(), m);
   wake();
+}
+
+void server::count_as_awake(bool awake) {
+  const auto& host = node().replica.host;
+  if (!host || std::exchange(counted_, awake) == awake) return;
+  awake ? ++host->servers_awake : --host->servers_awake;
 }
 
 void server::tell_host(leader_id under) {

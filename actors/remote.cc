@@ -68,7 +68,7 @@ absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, co
   // CAF may never destroy a broker at the end of its system, and the board holds the span sink.
   here.address_of = [weak = std::weak_ptr(node.board())](node_id id) {
     const auto board = weak.lock();
-    const auto members = board ? board->get().members : core::membership();
+    const auto members = board ? board->read(&metrics::members) : core::membership();
     const auto it = members.nodes().find(id);
     return it == members.nodes().end() ? "" : it->second.address;
   };

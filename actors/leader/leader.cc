@@ -19,7 +19,7 @@ leader::leader(handle::pointer self, options o)
       work_(limits().under_way),
       times_(options_.node->board->measured()),
       machines_{{own_id(), options_.node->versions, timing().lease()},
-                options_.node->board->get().machine.version},
+                options_.node->board->read(&metrics::machine).version},
       state_missing_(options_.state_missing),
       relief_(timing().rpc_timeout(), timing()) {
   TROUPE_EVENT(info) << "node " << own_id() << " becomes the leader in term "

@@ -42,7 +42,7 @@ bool leader::has_space_for(const propose& m) {
 
 // The log gives up what it keeps for followers behind the newest snapshot, and another one is due.
 void leader::make_room() {
-  const purge_now all{own_id(), options_.node->board->get().snapshot};
+  const purge_now all{own_id(), options_.node->board->read(&metrics::snapshot)};
   const auto patience = timing().rpc_timeout();
   self_->request(options_.server, patience, admin_request{{}, all, patience})
       .then([](const admin_reply&) {}, [](const caf::error&) { /* a snapshot may still do it */ });

@@ -168,7 +168,7 @@ void server::depose(node_id successor) {
   if (!leader_) return;
   caf::anon_send(leader_.actor(), handing_over{successor});
   leader_.end(raft_errc::deposed);
-  leader_.note_committed(node().board->get().committed);
+  leader_.note_committed(node().board->read(&metrics::committed));
   voter_.timer().start(now(), chance_());
 }
 

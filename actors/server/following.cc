@@ -106,7 +106,7 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
   }
   if (refusal.why == core::no_room) {
     hand_committed_over();
-    purge(node().board->get().snapshot, [](const caf::error&) {});
+    purge(node().board->read(&metrics::snapshot), [](const caf::error&) {});
     self_->send(options_.machine, configure{});  // a snapshot is due now, which makes room
   }
   const bool for_operators = verdict == core::verdict::failed || verdict == core::verdict::replaced;

@@ -136,7 +136,7 @@ std::vector<log_index> server::needed_by_followers() const {
   std::vector<log_index> ends;
   if (!leader_) return ends;
   const auto recently = now() - 10 * node().config.timing.election_timeout_max;
-  for (const auto& [id, peer] : node().board->get().replication)
+  for (const auto& [id, peer] : node().board->read(&metrics::replication))
     if (peer.heard && *peer.heard >= recently) ends.push_back(peer.matched);
   return ends;
 }
@@ -213,7 +213,7 @@ caf::result<admin_reply> server::on_rebuild(const admin_request& m, node_id who)
 
 caf::result<admin_reply> server::on_purge_now(const admin_request& m, const purge_now& p) {
   if (p.who != node().id) return pass_to_member(m, p.who);
-  const auto covered = node().board->get().snapshot;
+  const auto covered = node().board->read(&metrics::snapshot);
   if (p.upto > covered)
     return refusal(absl::StrCat(covered ? absl::StrCat("its snapshot ends at ", covered.value)
                                         : std::string("it has no snapshot"),
@@ -223,7 +223,7 @@ caf::result<admin_reply> server::on_purge_now(const admin_request& m, const purg
       route::of_current(self_, admin_reply{raft_errc::outcome_unknown, {}, {}, "no answer"});
   purge(p.upto, [this, to](const caf::error& e) {
     const auto code = e ? code_of(e, raft_errc::outcome_unknown) : raft_errc::none;
-    const auto purged = node().board->get().purged;
+    const auto purged = node().board->read(&metrics::purged);
     to.deliver(self_, admin_reply{code, node().id, {{}, purged}, ""});
   });
   return caf::delegated<admin_reply>{};

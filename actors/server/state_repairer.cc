@@ -43,7 +43,7 @@ std::string state_repairer::why_missing() const {
 
 bool state_repairer::rebuild() {
   if (state_.because == machine_state::cause::lost) return false;
-  ordered_at_ = node_.board->get().cluster_committed;
+  ordered_at_ = node_.board->read(&metrics::cluster_committed);
   if (!std::exchange(wanted_, true)) write_then_fetch();
   return true;
 }

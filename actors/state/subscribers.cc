@@ -47,7 +47,7 @@ entry_slice subscribers::slice_of(const request& r, const log_slice& found,
                                   log_index applied) const {
   if (!usable_()) return {raft_errc::busy, {}, r.from};
   if (const auto first = machine_.effects_known_from(); r.from < first)
-    return {raft_errc::purged, {}, std::max(first, node_.board->get().purged.next())};
+    return {raft_errc::purged, {}, std::max(first, node_.board->read(&metrics::purged).next())};
   entry_slice slice{raft_errc::none, {}, r.from};
   size_t bytes = 0;
   for (const auto& b : found.batches) {

@@ -241,7 +241,7 @@ TEST_F(handover_test, a_transfer_to_a_learner_a_stranger_or_oneself_changes_noth
   const auto vote = s.nodes().voter_of(leader_).saved();
   EXPECT_FALSE(takes_over(node_id(4), vote, last_at(node_id(4)))) << "it is no voter";
   for (const node_id who : {node_id(4), node_id(9)})
-    EXPECT_EQ(s.admin(leader_, elect{who}).why, "only a voter stands for election");
+    EXPECT_EQ(s.admin(leader_, elect{who}).why, "only a voter can be a candidate");
   EXPECT_EQ(s.leader(), leader_);
 }
 
@@ -254,7 +254,7 @@ TEST_F(handover_test, a_transfer_to_who_lost_its_disk_is_refused_at_once_with_th
   const auto reply = s.admin(leader_, transfer{wiped});
   EXPECT_EQ(reply.code, raft_errc::not_allowed);
   EXPECT_NE(reply.why.find("another data directory"), std::string::npos) << reply.why;
-  EXPECT_EQ(s.admin(leader_, elect{wiped}).why, "only a voter stands for election");
+  EXPECT_EQ(s.admin(leader_, elect{wiped}).why, "only a voter can be a candidate");
 }
 
 // The node's log says that it is a voter, but no log names its data directory.

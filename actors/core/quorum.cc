@@ -135,7 +135,7 @@ absl::Status quorum::check_form() const {
   collect_voters(*this, found);
   std::ranges::sort(found);
   if (auto twice = std::ranges::adjacent_find(found); twice != found.end())
-    return refuse(absl::StrCat("voter ", twice->value, " stands twice"));
+    return refuse(absl::StrCat("voter ", twice->value, " is listed twice"));
   return absl::OkStatus();
 }
 

@@ -185,7 +185,7 @@ class parser {
     const auto id = number("a node id");
     if (!id) return std::nullopt;
     if (!voters_.insert(node_id(*id)).second)
-      return fail(at, absl::StrCat("voter ", *id, " stands twice"));
+      return fail(at, absl::StrCat("voter ", *id, " is listed twice"));
     return node_id(*id);
   }
 

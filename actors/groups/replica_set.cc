@@ -94,7 +94,8 @@ absl::Status replica_set::load() {
 
 absl::Status replica_set::check_new(const proto::Group& wanted, const proto::Group* before) const {
   TROUPE_TRY(storage::check_group_name(wanted.name()));
-  if (!is_live(wanted) || wanted.erased()) return absl::InvalidArgumentError("it has ended");
+  if (!is_live(wanted) || wanted.erased())
+    return absl::InvalidArgumentError("it was moved or removed");
   if (kind_named(wanted.kind()) == nullptr)
     return absl::FailedPreconditionError(absl::StrCat(
         "there is no kind '", wanted.kind().substr(0, 200), "'; there are: ",
@@ -200,7 +201,7 @@ void replica_set::set_node(const std::string& name, absl::StatusOr<raft> node) {
 
 absl::Status replica_set::stop(const proto::Group& ended) {
   if (ended.state() != proto::Group::MOVED && ended.state() != proto::Group::REMOVED)
-    return absl::InvalidArgumentError("it has not ended");
+    return absl::InvalidArgumentError("it was not moved or removed");
   const auto before = find(ended.name());
   if (!before || before->record.generation() > ended.generation()) return absl::OkStatus();
   auto record = before->record;

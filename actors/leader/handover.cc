@@ -10,7 +10,7 @@ namespace troupe {
 // -- transfer -------------------------------------------------------------------------------------
 
 caf::result<admin_reply> leader::on_transfer(const admin_request& m, node_id to) {
-  if (to == own_id()) return admin_reply{raft_errc::none, to, {}, "it leads already"};
+  if (to == own_id()) return admin_reply{raft_errc::none, to, {}, "it is already the leader"};
   if (handover_)
     return admin_reply{raft_errc::busy, {}, {}, "a leadership transfer is already in progress"};
   if (change_)

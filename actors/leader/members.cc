@@ -25,7 +25,7 @@ caf::result<admin_reply> leader::on_admin(const admin_request& m) {
   if (std::holds_alternative<switch_version>(m.command) ||
       std::holds_alternative<check_states>(m.command))
     return on_machine_order(m.command);
-  return admin_reply{raft_errc::none, own_id(), {}, "it leads already"};
+  return admin_reply{raft_errc::none, own_id(), {}, "it is already the leader"};
 }
 
 raft_errc leader::refuse_change(const change_members& c, std::string& why) const {
@@ -247,8 +247,9 @@ void leader::give_up_change_in_time() {
     return tend_members();
   }
   change_->until = instant::max();
-  change_->who_asked.deliver(self_, admin_reply{raft_errc::outcome_unknown, own_id(),
-                                                change_->written, "the change goes on"});
+  change_->who_asked.deliver(self_,
+                             admin_reply{raft_errc::outcome_unknown, own_id(), change_->written,
+                                         "the change is still in progress"});
 }
 
 // A joint membership that was never committed may have lost its new quorum. The old quorum then

@@ -137,7 +137,7 @@ bool channel::on_handshake() {
     greet();
     send(options_.listener, greeted{options_.number});
   } else if (theirs->server == 0) {
-    answer({nullptr, {}, "nobody is published there"});
+    answer({nullptr, {}, "no actor is published there"});
   } else {
     remote_server_ = proxy::make(system(), address(), proxies_, theirs->server);
     answer({remote_server_, std::move(theirs->interface), {}});

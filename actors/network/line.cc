@@ -39,7 +39,7 @@ void line::connect() {
             else
               retry(d.why);
           },
-          [this](const caf::error&) { retry("the dialer ended"); });
+          [this](const caf::error&) { retry("the dialer exited"); });
 }
 
 void line::greet(caf::actor channel) {

@@ -230,9 +230,9 @@ caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
   const auto refuse = [](node_id leader, std::string why) {
     return admin_reply{raft_errc::not_allowed, leader, {}, std::move(why)};
   };
-  if (!roster_.members().is_voter(who)) return refuse({}, "only a voter stands for election");
+  if (!roster_.members().is_voter(who)) return refuse({}, "only a voter can be a candidate");
   if (who != node().id) return pass_on(m, who);
-  if (leader_) return admin_reply{{}, node().id, {}, "it leads already"};
+  if (leader_) return admin_reply{{}, node().id, {}, "it is already the leader"};
   // The leader's lease binds this node's own vote too: a lease read could be stale otherwise.
   if (voter_.lease_live(now()))
     return refuse(known_leader(),

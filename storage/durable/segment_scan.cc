@@ -64,7 +64,7 @@ absl::StatusOr<scan_result> scan_segment(
     const auto rest = content.substr(at.end);
     if (const auto m = decode_mark(header, at.end, rest)) {
       if (m->tail != at.tail) {
-        at.damage = damage_at(path, at.end, "a mark that was made behind other batches");
+        at.damage = damage_at(path, at.end, "a mark that was written after other batches");
         return at;
       }
       at.end += mark::size;

@@ -38,7 +38,7 @@ printout describe_versions(const member_statuses& members) {
 
 std::string version_text(const machine_status& m) {
   return absl::StrCat("runs version ", m.version.value, ", supports ", m.offer.supported.text(),
-                      m.offer.on_order ? ", upgrades only on order" : "");
+                      m.offer.on_order ? ", upgrades manually" : "");
 }
 
 machine_version common_version(const member_statuses& members) {

@@ -265,8 +265,8 @@ class real_host final : public host {
 absl::Status with_way_forward(const absl::Status& why, node_id id) {
   if (!absl::IsDataLoss(why)) return why;
   return absl::DataLossError(absl::StrCat(
-      why.message(), ". This node no longer knows how it voted, so it cannot go on: `ctl remove ",
-      id.value,
+      why.message(),
+      ". This node no longer knows how it voted, so it cannot continue: `ctl remove ", id.value,
       "` at another node, empty the directory, and start it with --join. If no other node has the "
       "data, restore the directory from a copy"));
 }

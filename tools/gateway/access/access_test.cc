@@ -180,8 +180,8 @@ TEST(users, names_the_line_and_the_reason) {
   refused("-@dangerouss", "'-@dangerouss' names no category");
   refused("&", "no channel pattern");
   refused("(+get ~x)", "selectors");
-  refused("%X~a", "before the ~");
-  refused("%R", "before the ~");
+  refused("%X~a", "the ~ of a key pattern");
+  refused("%R", "the ~ of a key pattern");
   refused("~", "no key pattern");
   refused("~" + std::string(1025, 'x'), "longer than 1024");
   refused("#123", "64 hexadecimal digits");

@@ -89,7 +89,7 @@ bool user::apply_word(std::string_view rule) {
 
 std::string user::add_hash(std::string_view hex) {
   if (hex.size() != hash_digits || !std::ranges::all_of(hex, is_hexadecimal))
-    return "after # stands the SHA-256 of a password, 64 hexadecimal digits";
+    return "# must be followed by the SHA-256 of a password, 64 hexadecimal digits";
   nopass_ = false;
   std::string hash = lower(hex);
   if (std::ranges::find(hashes_, hash) == hashes_.end()) hashes_.push_back(std::move(hash));
@@ -101,7 +101,7 @@ std::string user::add_pattern(std::string_view rule) {
   const std::string access = lower(rule.substr(0, tilde));
   const bool both = access.empty() || access == "%rw" || access == "%wr";
   if (tilde == std::string_view::npos || (!both && access != "%r" && access != "%w"))
-    return "before the ~ of a key pattern stands %R, %W, %RW or nothing";
+    return "the ~ of a key pattern must follow %R, %W, %RW or nothing";
   const auto keys = rule.substr(tilde + 1);
   if (keys.empty()) return "there is no key pattern after ~";
   if (keys.size() > kv::max_pattern_bytes) return "a key pattern is longer than 1024 bytes";

@@ -379,7 +379,7 @@ void engine::tell_busiest(entry e) {
   const auto name = e.args.take_number();
   if (e.flags == 0) return busiest_.begin(name), reply_.ok();
   if (!busiest_.is(name))
-    return reply_.error("ERR another node leads now, or somebody else began to count; try again");
+    return reply_.error("ERR another node leads now, or another `ctl top` has begun; try again");
   reply_.bulk(e.flags == of_keys ? busiest_.keys() : busiest_.commands());
 }
 

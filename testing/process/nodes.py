@@ -204,6 +204,9 @@ class Node:
 
     def signal(self, number):
         self.process.send_signal(number)
+        if number == signal.SIGSTOP:
+            # Its other threads run on until one has taken the signal.
+            os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def connect(self):
         return resp.Connection(self.client_port, host=self.host, tls=self.tls)

@@ -137,7 +137,7 @@ TEST_F(busy_test, lost_heartbeats_cause_no_election) {
 TEST_F(busy_test, a_read_at_either_follower_waits_for_no_heartbeat) {
   begin_writing(groups);
   const auto [a, b] = others(leader());
-  for (int i = 0; i < 10; ++i) {
+  for (int i = 0; i < 60; ++i) {
     const auto read = begin_read(i % 2 == 0 ? a : b, read_mode::follower);
     write_for(options_.timing.heartbeat_interval / 2);
     ASSERT_TRUE(read->came) << i;

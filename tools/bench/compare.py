@@ -268,20 +268,18 @@ def redis_benchmark(test: str, clients: int, batch: int, requests: int,
             'CPU, µs': cpu / requests * 1e6}
 
 
-def resident_mib(pid: int) -> float:
-    """Returns the resident memory of a process."""
-    with open(f'/proc/{pid}/statm', encoding='ascii') as file:
-        return int(file.read().split()[1]) * os.sysconf('SC_PAGE_SIZE') / 2**20
-
-
 def memory(commands: Callable[[], Iterable[str]], servers: Servers) -> dict[str, float]:
-    """Returns the resident memory of the leader or master after the commands, and its growth."""
-    before = resident_mib(servers.pids[0])
+    """Returns the resident memory of the leader or master after the commands.
+
+    Its private part lacks the clean pages of the program and its libraries, which processes share.
+    """
     subprocess.run(['redis-cli', '-p', str(servers.port), '--pipe'], input='\r\n'.join(
         [*commands(), '']), stdout=subprocess.DEVNULL, check=True, text=True, timeout=300)
     time.sleep(1)  # for what is freed in the background
-    after = resident_mib(servers.pids[0])
-    return {'MiB': after, 'MiB more than empty': after - before}
+    with open(f'/proc/{servers.pids[0]}/statm', encoding='ascii') as file:
+        resident, shared = (int(pages) * os.sysconf('SC_PAGE_SIZE') / 2**20
+                            for pages in file.read().split()[1:3])
+    return {'MiB': resident, 'private MiB': resident - shared}
 
 
 def small_strings() -> Iterable[str]:

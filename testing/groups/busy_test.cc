@@ -27,11 +27,6 @@ class busy_test : public scene {
     answers_ = 0;
     longest_ = {};
   }
-  // These reads keep the first groups awake, and cause no request while the lease lasts.
-  void read_leases_for(duration time, size_t count) {
-    for (const auto end = all().now() + time; all().now() < end; run_for(50ms))
-      for (size_t i = 0; i < count; ++i) begin_read(leader(i), read_mode::lease, i);
-  }
   void TearDown() override {
     all().net().watch(nullptr);
     scene::TearDown();

@@ -148,16 +148,12 @@ TEST_F(identity_test, replicas_that_have_failed_do_not_make_their_host_busy) {
   read poison{request_id(1), {}, read_mode::stale};
   poison.queries.add("poison");
   for (size_t i = 1; i < plans_.size(); ++i) await(send<outcome>(all().door(g(i), host), poison));
-  const auto keep_awake_for = [&](duration time) {
-    for (const auto end = all().now() + time; all().now() < end; run_for(50ms))
-      begin_read(host, read_mode::lease, 0);
-  };
-  keep_awake_for(3s);
+  read_leases_for(3s, 1);
   size_t heartbeats = 0;
   watch<core::append_request>([&](node_id, node_id to, const core::append_request& m) {
     if (m.group == id_of_group("g0") && to == others(host).first) ++heartbeats;
   });
-  keep_awake_for(3s);
+  read_leases_for(3s, 1);
   all().net().watch(nullptr);
   EXPECT_NEAR(static_cast<double>(heartbeats), 60, 1);
 

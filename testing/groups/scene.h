@@ -170,6 +170,11 @@ class scene : public ::testing::Test {
     m.queries.add("list");
     return operate(to, g(number), g(number).truth.begin_read(mode), std::move(m));
   }
+  // These reads keep the first groups awake, and cause no request while the lease lasts.
+  void read_leases_for(duration time, size_t count) {
+    for (const auto end = all().now() + time; all().now() < end; run_for(50ms))
+      for (size_t i = 0; i < count; ++i) begin_read(leader(i), read_mode::lease, i);
+  }
   bool succeeds(const pending<outcome>& p) {
     const auto a = await(p);
     return a.came && a.error == raft_errc::none && a.reply.code == raft_errc::none;

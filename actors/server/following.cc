@@ -13,8 +13,8 @@ std::string way_forward(const core::append_request& m, const core::append_refusa
   if (refusal.reply.verdict == core::verdict::replaced)
     return absl::StrCat(
         ". What it promised and acknowledged there is lost, so it may not continue under this id "
-        "as "
-        "if nothing had happened. If that directory is gone for good: `ctl remove ",
+        "as if nothing had happened. "
+        "If that directory is gone for good: `ctl remove ",
         id, "`; with --join it then joins by itself, else `ctl add-learner` and `ctl promote` it");
   if (refusal.why == core::another_cluster)
     return absl::StrCat(

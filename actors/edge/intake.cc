@@ -13,6 +13,9 @@ constexpr size_t closure_cost = 64;
 constexpr size_t item_cost = sizeof(uint32_t) + sizeof(callback) + closure_cost;
 constexpr size_t notice_cost = sizeof(std::pair<uint32_t, commit_callback>) + closure_cost;
 
+// Memory that is reserved ahead is not counted against the bound.
+constexpr size_t most_expected = 256;
+
 }  // namespace
 
 size_t intake::cost_of(const load& l) {
@@ -41,8 +44,11 @@ intake::pushed intake::push(std::string_view item, const terms& t, callback&& do
   const size_t cost =
       item.size() + item_cost + (on_commit ? notice_cost : 0) + (joins ? 0 : load_cost);
   if (const auto refused = refuse(item.size(), cost)) return *refused;
-  if (!joins) loads_.emplace_back().under = t;
-  auto& l = loads_.back();
+  auto& l = joins ? loads_.back() : loads_.emplace_back();
+  if (!joins) {
+    l.under = t;
+    l.callbacks.reserve(std::exchange(expected_, 0));
+  }
   if (on_commit) l.on_commit.emplace_back(l.items.size(), std::move(on_commit));
   l.items.add(item);
   l.callbacks.push_back(std::move(done));
@@ -70,6 +76,7 @@ std::optional<intake::load> intake::take() {
   loads_.pop_front();
   oldest->last = loads_.empty();
   bytes_ -= cost_of(*oldest);
+  expected_ = std::min(oldest->callbacks.size(), most_expected);
   return oldest;
 }
 

@@ -89,8 +89,9 @@ class intake {
 
   std::mutex mutex_;
   std::deque<load> loads_;
-  size_t bytes_ = 0;    // of all loads
-  bool awake_ = false;  // the edge will take the loads
+  size_t bytes_ = 0;     // of all loads
+  size_t expected_ = 0;  // items in the next load: clients that are answered together ask together
+  bool awake_ = false;   // the edge will take the loads
   bool closed_ = false;
 };
 

@@ -8,4 +8,9 @@ namespace troupe::compat {
 
 void prefetch(const void* object, size_t size);
 
+template <class T>
+void prefetch(const T* object) {
+  prefetch(object, sizeof(T));
+}
+
 }  // namespace troupe::compat

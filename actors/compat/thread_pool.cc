@@ -113,7 +113,7 @@ void thread_pool::work() {
     watch();
     const auto began = period_;
     lock.unlock();
-    prefetch(static_cast<const caf::scheduled_actor*>(job), sizeof(caf::scheduled_actor));
+    prefetch(static_cast<const caf::scheduled_actor*>(job));
     const bool again = job->resume(&others, messages_per_turn) == caf::resumable::resume_later;
     if (!again) intrusive_ptr_release(job);
     if (taken % jobs_per_flush == 0) deferred_.flush();

@@ -53,7 +53,7 @@ class loop_queue final : public sleeper {
       if (!posted_) return;
       lock.unlock();
       for (auto& job : running_) {
-        prefetch(static_cast<const caf::scheduled_actor*>(job.get()), sizeof(caf::scheduled_actor));
+        prefetch(static_cast<const caf::scheduled_actor*>(job.get()));
         loop_.resume(std::move(job));
       }
       running_.clear();

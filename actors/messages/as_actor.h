@@ -78,7 +78,7 @@ struct basic_actor : Base {
   const char* name() const override { return Class::actor_name; }
   void on_exit() override { me.reset(); }
   caf::resumable::resume_result resume(compat::context* where, size_t most) override {
-    if (me) compat::prefetch(me.get(), sizeof(Class));
+    if (me) compat::prefetch(me.get());
     const trace::subject of(group_name);
     return Base::resume(where, most);
   }

@@ -18,6 +18,9 @@ caf::result<outcome> leader::on_read(const read& m) {
   if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
     return refusal(m.id, why);
   if (tracing()) q.span = tracing()->begin("raft.read", m.trace);
+  // The asker waits until its own node has the index. The read index is enough for that, and a busy
+  // host may hold later entries back from that node.
+  q.asks_for_index = m.queries.empty();
   work_.add(q.cost());
   q.to = route::of_current(self_, refusal(m.id, raft_errc::not_leader));
   // Once a transfer has asked a successor to campaign, another leader may be elected within the

@@ -118,9 +118,8 @@ caf::result<log_state> log_store::on_save_vote(const save_vote& m) {
   return once_durable(describe());
 }
 
-// `whole`: the message that `m` came in, at a follower.
 template <class Reply>
-caf::result<Reply> log_store::on_append(const append& m, const append_and_reply* whole) {
+caf::result<Reply> log_store::on_append(const append& m, std::optional<prepared_reply> reply) {
   TROUPE_SPAN(trace, "log_store.append",
               "fence=" << m.fence << " batches=" << m.batches.size()
                        << " request=" << request_of(m.batches));
@@ -131,12 +130,8 @@ caf::result<Reply> log_store::on_append(const append& m, const append_and_reply*
   if (const auto* t = board_->tracing()) t->begin_each("raft.fsync", m.batches, unsynced_.spans);
   if (auto status = write(m); !status.ok()) return fail(status);
   TROUPE_EVENT(trace) << "written up to " << storage_->tail().last;
-  writer asker{route::of_current(self_, raft_errc::storage_failed)};
-  if (whole != nullptr) {
-    asker.reply = whole->reply;
-    unsynced_.accepted = unsynced_.accepted.value_or(whole->accepted);
-  }
-  unsynced_.waiting.push_back(std::move(asker));
+  unsynced_.waiting.push_back(
+      {route::of_current(self_, raft_errc::storage_failed), std::move(reply)});
   // All appends that are in the mailbox now share one sync: the message to itself comes after them.
   if (self_->mailbox().empty())
     on_sync();
@@ -188,12 +183,14 @@ void log_store::sync_round::finish(observed& board, compat::context* where, inst
     b.longest_sync = std::max(b.longest_sync, took);
     b.totals.appends += waiting.size();
   });
-  if (accepted) board.measured().follower_write = now - *accepted;
+  if (!waiting.empty())
+    if (const auto& oldest = waiting.front().reply)
+      board.measured().follower_write = now - oldest->since;
   for (const auto& asker : waiting) asker.answer(where, last);
 }
 
 void log_store::writer::answer(compat::context* where, const log_id& last) const {
-  reply ? to.deliver_in(where, *reply) : to.deliver_in(where, flushed{last});
+  reply ? to.deliver_in(where, reply->what) : to.deliver_in(where, flushed{last});
 }
 
 // `next` may run in another thread, and after this actor has exited.
@@ -345,8 +342,8 @@ void log_store::on_tick(const tick& t) {
 
 log_store_actor::behavior_type log_store::behavior() {
   return {
-      [this](const append& m) { return on_append<flushed>(m); },
-      [this](const append_and_reply& m) { return on_append<core::append_reply>(m.what, &m); },
+      [this](const append& m) { return on_append<flushed>(m, std::nullopt); },
+      [this](const append_and_reply& m) { return on_append<core::append_reply>(m.what, m.reply); },
       [this](const describe_log&) { return describe(); },
       [this](const save_vote& m) { return on_save_vote(m); },
       [this](const read_log& m) { return on_read(m); },

@@ -63,7 +63,7 @@ class log_store {
     void answer(compat::context* where, const log_id& last) const;
 
     route to;
-    std::optional<core::append_reply> reply = {};  // in place of `flushed`
+    std::optional<prepared_reply> reply;  // in place of `flushed`
   };
 
   // The appends that share a sync.
@@ -71,15 +71,14 @@ class log_store {
     void finish(observed& board, compat::context* where, instant now);
 
     absl::InlinedVector<writer, 1> waiting;
-    std::vector<span_ptr> spans;           // of the sampled writes in them
-    std::optional<instant> accepted = {};  // the first of them, by a follower
+    std::vector<span_ptr> spans;  // of the sampled writes in them
     instant begun = {};
     log_id last = {};
   };
 
   caf::result<log_state> on_save_vote(const save_vote& m);
   template <class Reply>
-  caf::result<Reply> on_append(const append& m, const append_and_reply* whole = nullptr);
+  caf::result<Reply> on_append(const append& m, std::optional<prepared_reply> reply);
   caf::result<log_slice> on_read(const read_log& m);
   caf::result<repaired> on_repair(const repair_log& m);
   caf::result<log_slice> on_find(const find_batches& m);

@@ -78,7 +78,7 @@ TEST_F(log_store_test, a_followers_reply_goes_out_only_if_its_batches_are_durabl
   save(vote_1);
   const auto follow = [&](const vote& fence) {
     const append what{fence, {}, {batch_after(disk_->tail(), leader_of(1))}};
-    return ask<core::append_reply>(append_and_reply{what, {.round = 7}, {}});
+    return ask<core::append_reply>(append_and_reply{what, {{.round = 7}, {}}});
   };
   const auto syncs = disk_->syncs;
   EXPECT_EQ(follow(vote_1).reply.value().round, 7U);

@@ -92,8 +92,10 @@ struct read {
 struct outcome {
   request_id id;
   raft_errc code = raft_errc::none;
-  node_id leader;   // with not_leader: the node to ask instead, when it is known
-  log_index index;  // the last command's place in the log; for reads, the state that answered
+  node_id leader;  // with not_leader: the node to ask instead, when it is known
+  // The last command's place in the log. For reads, the state that answered; for a read without
+  // queries that a leader confirmed, its read index.
+  log_index index;
   // With code none there is one for each command or query, else none. A read gets those that fit.
   frames results;
   leader_id under;  // the leadership that put a write into the log; {under, index} is its log id
@@ -141,12 +143,15 @@ struct append {
 struct flushed {
   log_id last;  // the log's end when it was flushed
 };
+struct prepared_reply {
+  core::append_reply what;
+  instant since;
+};
 // A follower's append. The server delegates the leader's request with it, and the log store sends
 // `reply` when the batches are durable.
 struct append_and_reply {
   append what;
-  core::append_reply reply;
-  instant accepted;
+  prepared_reply reply;
 };
 // Internal to log_store: it has written everything from its mailbox, and can sync.
 struct sync_now {};
@@ -258,6 +263,7 @@ struct query {
   instant until = instant::max();  // then the query is refused
   byte_count most = no_bound;      // as in read
   std::shared_ptr<open_span> span = {};
+  bool asks_for_index = false;  // the outcome has `index`, even if more is applied
 
   // The memory that a waiting query takes: a barrier has no bytes of its own.
   size_t cost() const { return queries.bytes().size() + 64; }

@@ -140,7 +140,7 @@ void server::write(core::accepted_append decision, append_promise promise) {
   note_membership(decision);
   append entries{voter_.saved(), decision.truncate_after, std::move(decision.batches)};
   promise.delegate(node().store,
-                   append_and_reply{std::move(entries), std::move(decision.reply), now()});
+                   append_and_reply{std::move(entries), {std::move(decision.reply), now()}});
 }
 
 void server::hand_committed_over() {

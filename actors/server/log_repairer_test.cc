@@ -39,7 +39,7 @@ caf::behavior store(caf::event_based_actor*, std::shared_ptr<script> s) {
         return all;
       },
       [](const append&) { return flushed{}; },
-      [](const append_and_reply& m) { return m.reply; },
+      [](const append_and_reply& m) { return m.reply.what; },
       [](const tick&) {},
   };
 }

@@ -306,10 +306,7 @@ void state_machine::on_answer_more() {
 }
 
 void state_machine::answer(const query& q) {
-  // Without queries, the asker waits until its own node has the index. The read index is enough for
-  // that, and a busy host may hold later entries back from it. A stale read has no read index.
-  const bool asks_for_index = q.queries.empty() && q.index > version_known_from();
-  outcome answer{q.id, raft_errc::none, {}, asks_for_index ? q.index : applied_, {}};
+  outcome answer{q.id, raft_errc::none, {}, q.asks_for_index ? q.index : applied_, {}};
   frames& results = answer.results;
   const auto* t = options_.node->board->tracing();
   auto span = t != nullptr && q.span ? t->begin("raft.query", q.span->context()) : nullptr;

@@ -44,11 +44,11 @@ intake::pushed intake::push(std::string_view item, const terms& t, callback&& do
   const size_t cost =
       item.size() + item_cost + (on_commit ? notice_cost : 0) + (joins ? 0 : load_cost);
   if (const auto refused = refuse(item.size(), cost)) return *refused;
-  auto& l = joins ? loads_.back() : loads_.emplace_back();
   if (!joins) {
-    l.under = t;
-    l.callbacks.reserve(std::exchange(expected_, 0));
+    loads_.emplace_back().under = t;
+    loads_.back().callbacks.reserve(std::exchange(expected_, 0));
   }
+  auto& l = loads_.back();
   if (on_commit) l.on_commit.emplace_back(l.items.size(), std::move(on_commit));
   l.items.add(item);
   l.callbacks.push_back(std::move(done));

@@ -94,7 +94,7 @@ struct outcome {
   raft_errc code = raft_errc::none;
   node_id leader;  // with not_leader: the node to ask instead, when it is known
   // The last command's place in the log. For reads, the state that answered; for a read without
-  // queries that a leader confirmed, its read index.
+  // queries that the leader answers, its read index.
   log_index index;
   // With code none there is one for each command or query, else none. A read gets those that fit.
   frames results;
@@ -145,7 +145,7 @@ struct flushed {
 };
 struct prepared_reply {
   core::append_reply what;
-  instant since;
+  instant since;  // elections allow for the time that a write takes
 };
 // A follower's append. The server delegates the leader's request with it, and the log store sends
 // `reply` when the batches are durable.

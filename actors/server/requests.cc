@@ -87,7 +87,7 @@ caf::result<outcome> server::on_read(const read& m) {
   return caf::delegated<outcome>{};
 }
 
-// A follower's read (thesis 6.4). The leader answers an empty read with the index of its state, and
+// A follower's read (thesis 6.4). The leader answers an empty read with its read index, and
 // this node answers the queries when it has applied as much.
 caf::result<outcome> server::read_here(const read& m) {
   wake();

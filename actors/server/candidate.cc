@@ -1,5 +1,6 @@
 #include "actors/server/candidate.h"
 
+#include "actors/server/advice.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
@@ -120,7 +121,7 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
 
 void candidate::on_reply(const core::vote_reply& reply) {
   if (reply.removed && !std::exchange(removed_by_, reply.from))
-    warn_of_removal(node_.id, ", says node " + std::to_string(reply.from.value));
+    warn_of_removal(node_, ", says node " + std::to_string(reply.from.value));
   // Neither a node that lost its disk nor one that has no log yet counts here: it grants no vote.
   const bool votes = reply.granted || reply.last;
   if (votes && members_.members().admits(reply.from, reply.incarnation, reply.last))
@@ -145,11 +146,6 @@ void candidate::conclude(core::candidacy::result result) {
     if (!seen_.committed) voter_.timer().on_outvoted(now(), chance_());
   }
   on_.changed();
-}
-
-void warn_of_removal(node_id removed, const std::string& source) {
-  TROUPE_EVENT(warn) << "node " << removed << " was removed from the cluster" << source
-                     << "; stop it, or `ctl add-learner` it again";
 }
 
 }  // namespace troupe

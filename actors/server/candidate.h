@@ -102,7 +102,4 @@ class candidate {
   span_ptr span_;
 };
 
-// `source`: how this node knows, as in ", says n2".
-void warn_of_removal(node_id removed, const std::string& source);
-
 }  // namespace troupe

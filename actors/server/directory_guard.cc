@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/messages/membership_codec.h"
+#include "actors/server/advice.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -76,13 +77,13 @@ bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory
   } else if (missed_growth(known)) {
     refuse_copy(absl::StrCat("it is from before the cluster of node ", id, " had other members"));
   } else if (replaces_founder(cluster, known)) {
-    refuse(absl::StrCat(
-        "it was empty and bootstrapped a new cluster, but node ", id,
-        " at this address is the founder of a cluster that still exists. To return to that one: "
-        "`ctl remove ",
-        id,
+    const auto plain = absl::StrCat(
+        "To return to that one: `ctl remove ", id,
         "` there, empty this directory, and start with --join. To keep the new cluster instead: "
-        "`ctl recover` this directory, and remove the node from the old cluster"));
+        "`ctl recover` this directory, and remove the node from the old cluster");
+    refuse(absl::StrCat("it was empty and bootstrapped a new cluster, but node ", id,
+                        " at this address is the founder of a cluster that still exists. ",
+                        replacement_advice(node_, plain)));
   }
   return refused_;
 }
@@ -129,10 +130,12 @@ bool directory_guard::replaces_founder(uint64_t cluster, const core::known_direc
 // -- the end --------------------------------------------------------------------------------------
 
 void directory_guard::refuse_copy(const std::string& proof) {
-  refuse(absl::StrCat("it is a copy, or was rolled back: ", proof,
-                      ". `ctl recover DATA_DIR HOST:PORT` makes a separate cluster of a copy. To "
-                      "replace the member instead: `ctl remove ",
-                      node_.id.value, "`, empty this directory, and start with --join"));
+  const auto plain = absl::StrCat(
+      "`ctl recover DATA_DIR HOST:PORT` makes a separate cluster of a copy. To replace the member "
+      "instead: `ctl remove ",
+      node_.id.value, "`, empty this directory, and start with --join");
+  refuse(absl::StrCat("it is a copy, or was rolled back: ", proof, ". ",
+                      replacement_advice(node_, plain)));
 }
 
 // The server handles nothing else any more.

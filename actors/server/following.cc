@@ -1,5 +1,6 @@
 // The server as a follower: how it handles the appends of a leader.
 #include "absl/strings/str_cat.h"
+#include "actors/server/advice.h"
 #include "actors/server/server.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -8,14 +9,20 @@ namespace troupe {
 namespace {
 
 // Advice about a refusal, in the words of tools/node and tools/ctl.
-std::string way_forward(const core::append_request& m, const core::append_refusal& refusal) {
+std::string way_forward(const node_context& node, const core::append_request& m,
+                        const core::append_refusal& refusal) {
   const auto id = m.to.value;
-  if (refusal.reply.verdict == core::verdict::replaced)
+  if (refusal.reply.verdict == core::verdict::replaced) {
+    const auto plain = absl::StrCat(
+        "If that directory is gone for good: `ctl remove ", id,
+        "`; with --join it then joins by itself, else `ctl add-learner` and `ctl promote` it");
     return absl::StrCat(
         ". What it promised and acknowledged there is lost, so it may not continue under this id "
-        "as if nothing had happened. "
-        "If that directory is gone for good: `ctl remove ",
-        id, "`; with --join it then joins by itself, else `ctl add-learner` and `ctl promote` it");
+        "as if nothing had happened. ",
+        replacement_advice(node, plain));
+  }
+  if (refusal.why == core::another_cluster && node.replica.host)
+    return ". Two groups have this name. Back up the one to keep, remove the group, and restore it";
   if (refusal.why == core::another_cluster)
     return absl::StrCat(
         ". These are two clusters. Was one made by `ctl recover` (its data directory holds "
@@ -113,7 +120,7 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
   const bool for_operators = verdict == core::verdict::failed || verdict == core::verdict::replaced;
   if (for_operators && std::exchange(last_refusal_, refusal.why) != refusal.why)
     TROUPE_EVENT(warn) << "node " << node().id << " refuses an append: " << refusal.why
-                       << way_forward(m, refusal);
+                       << way_forward(node(), m, refusal);
   promise.deliver(std::move(refusal.reply));
 }
 

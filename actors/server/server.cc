@@ -2,6 +2,7 @@
 
 #include "actors/messages/addressing.h"
 #include "actors/messages/membership_codec.h"
+#include "actors/server/advice.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -179,7 +180,7 @@ void server::adopt_membership() {
   const bool took_part = std::exchange(takes_part_, members.empty() || members.contains(node().id));
   // A log that comes in may contain a removal from long ago, which is committed.
   if (took_part && !takes_part_ && voter_.committed() < members_at_.index)
-    warn_of_removal(node().id, "");
+    warn_of_removal(node(), "");
   voter_.on_named(roster_.names(node().id, voter_.incarnation()));
   prefer();
   arm();  // this node may have become a voter, or may be none any more

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/server/advice.h"
 #include "actors/server/snapshot_fetcher.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
@@ -130,11 +131,12 @@ void state_repairer::end_node() {
   const auto unknown = voter_.cluster() == 0
                            ? ". Nothing on this disk tells any more which cluster it is of"
                            : ". No other node is known that could have the state";
+  const auto plain = absl::StrCat("Where other nodes have the state, `ctl remove ", node_.id.value,
+                                  "` there, empty the directory, and start it with --join");
   const auto why = absl::StrCat(
       state_.why, unknown,
-      ": restore the directory from a copy, or a new one from a backup with `ctl restore`. Where "
-      "other nodes have the state, `ctl remove ",
-      node_.id.value, "` there, empty the directory, and start it with --join");
+      ": restore the directory from a copy, or a new one from a backup with `ctl restore`. ",
+      replacement_advice(node_, plain));
   TROUPE_EVENT(error) << "node " << node_.id << " exits: " << why;
   node_.board->fail(raft_errc::storage_failed, why);
   self_->quit(make_error(raft_errc::storage_failed));

@@ -3,6 +3,8 @@
 import json
 import os
 import pathlib
+import re
+import shutil
 import unittest
 
 from testing.process import certificates, ctl, nodes, programs
@@ -132,6 +134,67 @@ class ShardsTest(unittest.TestCase):
         ctl.do(first, 'remove-replica', 'shard-1', '3')
         ctl.do(first, 'add-replica', 'shard-1', '3')
         self.assertEqual(self.groups(third)['shard-1']['failure'], '')
+
+    def await_registration(self, after=None):
+        """Returns the log id of a membership of shard-1 that knows the directory of each voter."""
+        def registered():
+            code, said, _ = ctl.run(self.port, '--group=shard-1', '--json', 'members')
+            members = code == 0 and json.loads(said)
+            return (members and members['committed'] and members['registered'] == [1, 2, 3]
+                    and members['log_id'] != after and members['log_id'])
+        return nodes.await_until('the registration', registered, 60)
+
+    def follow_advice(self, host, problem):
+        """Runs the commands that the host's log line about the problem names."""
+        log = pathlib.Path(host.directory, 'log')
+
+        def lines():
+            self.hosts[0].ask('add a 1')
+            return re.findall(f'{problem}.*\n', log.read_text(encoding='utf-8'))
+        line = nodes.await_until(problem, lines, 60)[0]
+        self.assertNotIn('empty', line)  # the host's directory has the other groups
+        for command in re.findall('`ctl (.*?)`', line):
+            ctl.do(self.hosts[0], *command.split())
+
+    def assert_can_serve_alone(self, host):
+        count = self.hosts[0].ask('get a')
+        ctl.do(self.hosts[0], 'remove-replica', 'shard-1', '1')
+        ctl.do(self.hosts[0], 'remove-replica', 'shard-1', '2')
+        self.assertEqual(host.ask('get a'), count)
+
+    def test_the_advice_in_the_log_repairs_a_replica_that_lost_its_directory(self):
+        self.start()
+        third = self.hosts[2]
+        self.assertEqual(third.ask('add a 5'), '5')  # in shard-1
+        self.await_registration()
+        self.assertEqual(third.end(), 0)
+        shutil.rmtree(f'{third.directory}/data/groups/shard-1')
+        self.follow_advice(third.start(), 'refuses an append')
+        self.assert_can_serve_alone(third)
+
+    def test_the_advice_in_the_log_repairs_a_replica_that_was_rolled_back(self):
+        self.start()
+        third = self.hosts[2]
+        directory, copy = f'{third.directory}/data/groups/shard-1', f'{nodes.make_dir()}/copy'
+        self.assertEqual(third.ask('add a 5'), '5')  # in shard-1
+        before = self.await_registration()
+        self.assertEqual(third.end(), 0)
+        shutil.copytree(directory, copy)
+        self.assertEqual(third.start().ask('add a 1'), '6')
+        self.await_registration(after=before)
+        self.assertEqual(third.end(), 0)
+        shutil.rmtree(directory)
+        shutil.move(copy, directory)
+        self.follow_advice(third.start(), 'refused for good')
+        self.assert_can_serve_alone(third)
+
+    def test_the_advice_in_the_log_deletes_a_replica_that_is_no_member_any_more(self):
+        self.start()
+        first, _, third = self.hosts
+        self.await_registration()
+        ctl.do(first, '--group=shard-1', 'remove', '3')
+        self.follow_advice(third, 'was removed from the cluster')
+        self.assertNotIn('shard-1', self.groups(third))
 
     def test_no_replica_is_added_at_the_address_of_another_host(self):
         self.start()

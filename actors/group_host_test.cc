@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "actors/groups/group_admin.h"
 #include "actors/groups/routing.h"
 #include "actors/prometheus/host_metrics.h"
 #include "actors/raft_fixture.h"
@@ -205,6 +206,29 @@ TEST_F(group_host_test, all_hosts_may_create_the_same_group_at_once_and_again_wh
   EXPECT_EQ(host(1).group_names().size(), 1);
   start(4);
   EXPECT_EQ(add(spawn_replicated<tally>(host(4), "a").value()), 5);
+}
+
+TEST_F(group_host_test, creating_a_group_again_succeeds_while_a_founder_loses_its_replica) {
+  start_cluster(3);
+  create("a");
+  EXPECT_EQ(add(3, "a"), 1);
+  const auto call = [&](node_id to, const std::string& /*address*/, const admin_request& m) {
+    proto::HostRequest request;
+    EXPECT_TRUE(request.ParseFromString(std::get<host_command>(m.command).bytes));
+    if (request.has_start() && to == node_id(3)) {
+      EXPECT_EQ(host(1).remove_replica("a", to), absl::OkStatus());
+    }
+    admin_reply reply{raft_errc::outcome_unknown, {}, {}, ""};
+    const caf::scoped_actor self(system_);
+    self->request(host(to.value).server(), patience, m)
+        .receive([&](const admin_reply& got) { reply = got; }, [](const caf::error&) {});
+    return reply;
+  };
+  const auto all = host(1).hosts();
+  EXPECT_EQ(group_admin(call, all, patience).create("a", log_name_of<tally>(), all),
+            absl::OkStatus());
+  EXPECT_TRUE(host(3).group_names().empty());
+  EXPECT_EQ(add(3, "a"), 2);
 }
 
 TEST_F(group_host_test, a_name_is_not_used_while_a_host_is_down_that_may_have_it) {

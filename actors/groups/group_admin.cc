@@ -157,9 +157,12 @@ absl::Status group_admin::create(const std::string& name, const std::string& kin
     if (has == found.end() || (has->second && has->second->group().state() != proto::Group::LIVE))
       continue;
     // A replica that cannot start again fails alone: the group exists without it.
-    const auto started = order(has->first, request);
+    auto started = order(has->first, request);
     const bool had_failed = has->second && !has->second->failure().empty();
-    if (!had_failed || !is_bootstrapped(found)) TROUPE_TRY(started);
+    if (started.ok() || (had_failed && is_bootstrapped(found))) continue;
+    // An operator may have moved the replica away since the survey.
+    look_at(has->first, name, found);
+    if (!has->second || has->second->group().state() != proto::Group::MOVED) return started;
   }
   return absl::OkStatus();
 }

@@ -19,6 +19,12 @@ std::string replacement_advice(const node_context& node, std::string_view plain)
                       replica_command("add-replica", node));
 }
 
+// An older copy of a host's directory would roll back its other groups, too.
+std::string restore_advice(const node_context& node) {
+  if (node.replica.host) return "remove the group, and restore its backup with `ctl restore`";
+  return "restore the directory from a copy, or a new one from a backup with `ctl restore`";
+}
+
 void warn_of_removal(const node_context& node, std::string_view source) {
   const auto advice = node.replica.host
                           ? absl::StrCat("if the replica stays, ",

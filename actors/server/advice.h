@@ -12,6 +12,9 @@ namespace troupe {
 // How to replace this member. For a plain node that is `plain`.
 std::string replacement_advice(const node_context& node, std::string_view plain);
 
+// What is left when no member has the state.
+std::string restore_advice(const node_context& node);
+
 // Logs that the node was removed. `source` says who reported that.
 void warn_of_removal(const node_context& node, std::string_view source);
 

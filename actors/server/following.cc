@@ -22,7 +22,9 @@ std::string way_forward(const node_context& node, const core::append_request& m,
         replacement_advice(node, plain));
   }
   if (refusal.why == core::another_cluster && node.replica.host)
-    return ". Two groups have this name. Back up the one to keep, remove the group, and restore it";
+    return absl::StrCat(". Two groups have this name. To keep that of node ",
+                        m.session.leader.leader.node.value, ", shut this host down, delete groups/",
+                        node.replica.name, " and start it again. ", replacement_advice(node, ""));
   if (refusal.why == core::another_cluster)
     return absl::StrCat(
         ". These are two clusters. Was one made by `ctl recover` (its data directory holds "

@@ -98,8 +98,8 @@ void state_repairer::on_fetched(const fetched_snapshot& f) {
     });
   warn_once(
       "asked all members for a snapshot, and none that answers has one that goes as far as its log "
-      "begins; it asks again. Where no node has one any more, restore a directory from a copy, or "
-      "a new cluster from a backup with `ctl restore`");
+      "begins; it asks again. Where no node has one any more, " +
+      restore_advice(node_));
   fetch_later();
 }
 
@@ -133,10 +133,8 @@ void state_repairer::end_node() {
                            : ". No other node is known that could have the state";
   const auto plain = absl::StrCat("Where other nodes have the state, `ctl remove ", node_.id.value,
                                   "` there, empty the directory, and start it with --join");
-  const auto why = absl::StrCat(
-      state_.why, unknown,
-      ": restore the directory from a copy, or a new one from a backup with `ctl restore`. ",
-      replacement_advice(node_, plain));
+  const auto why = absl::StrCat(state_.why, unknown, ". ", replacement_advice(node_, plain),
+                                ". Otherwise ", restore_advice(node_));
   TROUPE_EVENT(error) << "node " << node_.id << " exits: " << why;
   node_.board->fail(raft_errc::storage_failed, why);
   self_->quit(make_error(raft_errc::storage_failed));

@@ -144,16 +144,20 @@ class ShardsTest(unittest.TestCase):
                     and members['log_id'] != after and members['log_id'])
         return nodes.await_until('the registration', registered, 60)
 
-    def follow_advice(self, host, problem):
-        """Runs the commands that the host's log line about the problem names."""
+    def await_advice(self, host, problem):
+        """Returns the log line of the host's replica of shard-1 about the problem."""
         log = pathlib.Path(host.directory, 'log')
 
         def lines():
             self.hosts[0].ask('add a 1')
-            return re.findall(f'{problem}.*\n', log.read_text(encoding='utf-8'))
-        line = nodes.await_until(problem, lines, 60)[0]
-        self.assertNotIn('empty', line)  # the host's directory has the other groups
-        for command in re.findall('`ctl (.*?)`', line):
+            return re.findall(rf'\[shard-1\].*{problem}.*\n', log.read_text(encoding='utf-8'))
+        return nodes.await_until(problem, lines, 60)[0]
+
+    def follow(self, advice):
+        self.assertNotIn('empty', advice)  # the host's directory has the other groups
+        commands = re.findall('`ctl (.*?)`', advice)
+        self.assertTrue(commands, advice)
+        for command in commands:
             ctl.do(self.hosts[0], *command.split())
 
     def assert_can_serve_alone(self, host):
@@ -169,7 +173,7 @@ class ShardsTest(unittest.TestCase):
         self.await_registration()
         self.assertEqual(third.end(), 0)
         shutil.rmtree(f'{third.directory}/data/groups/shard-1')
-        self.follow_advice(third.start(), 'refuses an append')
+        self.follow(self.await_advice(third.start(), 'refuses an append'))
         self.assert_can_serve_alone(third)
 
     def test_the_advice_in_the_log_repairs_a_replica_that_was_rolled_back(self):
@@ -185,7 +189,24 @@ class ShardsTest(unittest.TestCase):
         self.assertEqual(third.end(), 0)
         shutil.rmtree(directory)
         shutil.move(copy, directory)
-        self.follow_advice(third.start(), 'refused for good')
+        self.follow(self.await_advice(third.start(), 'refused for good'))
+        self.assert_can_serve_alone(third)
+
+    def test_the_advice_in_the_log_repairs_a_replica_that_a_backup_was_restored_over(self):
+        self.start()
+        first, _, third = self.hosts
+        backup, directory = f'{nodes.make_dir()}/backup', f'{third.directory}/data/groups/shard-1'
+        self.await_registration()
+        ctl.do(first, '--group=shard-1', 'backup', backup)
+        self.assertEqual(third.end(), 0)
+        shutil.rmtree(directory)
+        ctl.do(first, 'restore', backup, directory, f'3=127.0.0.1:{third.raft_port}')
+        advice = self.await_advice(third.start(), 'Two groups have this name')
+        self.assertIn('delete groups/shard-1 ', advice)
+        self.assertEqual(third.end(), 0)
+        shutil.rmtree(directory)
+        third.start()
+        self.follow(advice)
         self.assert_can_serve_alone(third)
 
     def test_the_advice_in_the_log_deletes_a_replica_that_is_no_member_any_more(self):
@@ -193,7 +214,7 @@ class ShardsTest(unittest.TestCase):
         first, _, third = self.hosts
         self.await_registration()
         ctl.do(first, '--group=shard-1', 'remove', '3')
-        self.follow_advice(third, 'was removed from the cluster')
+        self.follow(self.await_advice(third, 'was removed from the cluster'))
         self.assertNotIn('shard-1', self.groups(third))
 
     def test_no_replica_is_added_at_the_address_of_another_host(self):

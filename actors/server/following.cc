@@ -8,6 +8,11 @@
 namespace troupe {
 namespace {
 
+// Compares the text: only an optimised build gives equal literals of two files one address.
+bool has_reason(const core::append_refusal& refusal, std::string_view reason) {
+  return refusal.why != nullptr && refusal.why == reason;
+}
+
 // Advice about a refusal, in the words of tools/node and tools/ctl.
 std::string way_forward(const node_context& node, const core::append_request& m,
                         const core::append_refusal& refusal) {
@@ -21,11 +26,11 @@ std::string way_forward(const node_context& node, const core::append_request& m,
         "as if nothing had happened. ",
         replacement_advice(node, plain));
   }
-  if (refusal.why == core::another_cluster && node.replica.host)
+  if (has_reason(refusal, core::another_cluster) && node.replica.host)
     return absl::StrCat(". Two groups have this name. To keep that of node ",
                         m.session.leader.leader.node.value, ", shut this host down, delete groups/",
                         node.replica.name, " and start it again. ", replacement_advice(node, ""));
-  if (refusal.why == core::another_cluster)
+  if (has_reason(refusal, core::another_cluster))
     return absl::StrCat(
         ". These are two clusters. Was one made by `ctl recover` (its data directory holds "
         "RECOVERED)? Then stop the members of the old one, and never empty the new one's "
@@ -110,11 +115,11 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
   const auto verdict = refusal.reply.verdict;
   // The leader sent this request, which renewed its lease. The lease binds this node's own vote
   // too.
-  if (verdict == core::verdict::conflict || refusal.why == core::no_room) {
+  if (verdict == core::verdict::conflict || has_reason(refusal, core::no_room)) {
     candidate_.on_leader_alive(false);
     watch_clock(m);
   }
-  if (refusal.why == core::no_room) {
+  if (has_reason(refusal, core::no_room)) {
     hand_committed_over();
     purge(node().board->read(&metrics::snapshot), [](const caf::error&) {});
     self_->send(options_.machine, configure{});  // a snapshot is due now, which makes room

@@ -131,8 +131,12 @@ TEST_F(raft_end_test, a_question_under_way_is_answered_when_the_server_ends_not_
   start(1);
   auto question = node().initialize(members_of({1, 2}), 1h);  // node 2 never answers
   got(node().status());  // by now the server has the first question
-  auto ended =
-      node().wait([](const metrics& m) { return m.life == node_life::stopping; }, patience);
+  // The node may have stopped before the condition is first judged.
+  auto ended = node().wait(
+      [](const metrics& m) {
+        return m.life == node_life::stopping || m.life == node_life::stopped;
+      },
+      patience);
   node().stop();
   EXPECT_EQ(got(std::move(ended)), waited::ok);
   EXPECT_EQ(got(std::move(question)), raft_errc::outcome_unknown);

@@ -49,8 +49,11 @@ class Commands:
         """Returns a transaction of a client that watches a key, which may change before."""
         c = self._chance
         every_key = [f'key{i}' for i in range(12)] + [f'list{i}' for i in range(4)]
-        return [('WATCH', *c.one_of(every_key, [c.key(), c.key()])), ('TYPE', c.key()),
-                c.one_of(self.one(), self.one(), self.one(), ('UNWATCH',)),
+        watched = c.one_of(every_key, [c.key(), c.key()])
+        change = c.one_of(self.one(), self.one(), self.one(), ('UNWATCH',))
+        # In Redis these fail a transaction only if a watched key exists (tools/docs/commands.md).
+        create = [('SET', watched[0], 1)] if change[0] in ('FLUSHDB', 'SWAPDB') else []
+        return [*create, ('WATCH', *watched), ('TYPE', c.key()), change,
                 ('MULTI',), self.one(), self.one(), c.one_of(('EXEC',), ('DISCARD',))]
 
     def blocking(self):

@@ -99,7 +99,7 @@ std::string render(const caf::error& error) { return caf::actor_system_config::r
 
 void add_category(caf::actor_system_config& config, const char* category,
                   std::string (*to_text)(const caf::error&)) {
-  config.add_error_category(caf::atom_from_string(category),
+  config.add_error_category(caf::atom_from_string(std::string_view(category)),
                             [to_text](uint8_t code, caf::atom_value of, const caf::message& text) {
                               return to_text({code, of, text});
                             });

@@ -80,7 +80,7 @@ class leader_test : public virtual_raft_test {
     system_.spawn([&](caf::event_based_actor* self) {
       self->request(leader_, caf::infinite, admin_request{{}, c})
           .then([&](const admin_reply& r) { heard = r.code; },
-                [self](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+                [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
     });
     run();
     return heard;

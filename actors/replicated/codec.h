@@ -102,9 +102,9 @@ class writer : public object_style<writer, false> {
       if (x) put(*x);
     } else if constexpr (is_a<T, std::variant>) {
       put_number(x.index());
-      std::visit([this](const auto& held) { put(held); }, x);
+      std::visit([&](const auto& held) { put(held); }, x);
     } else if constexpr (tuple_like<T>) {
-      std::apply([this](const auto&... parts) { (put(parts), ...); }, x);
+      std::apply([&](const auto&... parts) { (put(parts), ...); }, x);
     } else if constexpr (std::ranges::sized_range<T>) {
       static_assert(!std::is_empty_v<std::ranges::range_value_t<T>>, "an element needs a field");
       put_number(std::ranges::size(x));
@@ -220,7 +220,7 @@ class reader : public object_style<reader, true> {
     } else if constexpr (is_a<T, std::variant>) {
       get_alternative(x, get_number());
     } else if constexpr (tuple_like<T>) {
-      std::apply([this](auto&... parts) { (get(parts), ...); }, x);
+      std::apply([&](auto&... parts) { (get(parts), ...); }, x);
     } else if constexpr (std::ranges::sized_range<T>) {
       x.clear();
       for (auto left = get_size(); left > 0 && ok_; --left) {

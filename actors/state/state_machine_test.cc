@@ -60,7 +60,7 @@ class state_machine_test : public virtual_raft_test {
       });
       self->request(caf::actor_cast<caf::actor>(self), caf::infinite, std::move(q))
           .then([heard, self](const outcome& o) { *heard = o, self->quit(); },
-                [self](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+                [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
     });
     run();
     return heard;

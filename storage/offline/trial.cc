@@ -117,7 +117,7 @@ absl::Status run(trial& t, const std::string& dir, node_id node) {
 
 absl::StatusOr<std::shared_ptr<snapshot_store>> try_on_disk(const std::string& dir, node_id node) {
   auto t = std::make_shared<trial>();
-  const auto done = run(*t, dir, node);
+  auto done = run(*t, dir, node);
   if (absl::IsCancelled(done)) return nullptr;
   if (!done.ok()) return done;
   return std::shared_ptr<snapshot_store>(t, t->snapshots.get());

@@ -177,7 +177,7 @@ absl::StatusOr<joined_snapshot> join_links(std::unique_ptr<file> own, snapshot_l
   TROUPE_TRY_LET(const uint64_t size, own->size());
   table_end end;
   const uint64_t end_at = size - std::min<uint64_t>(size, sizeof end);
-  const auto corrupt = absl::DataLossError(
+  auto corrupt = absl::DataLossError(
       absl::StrCat(own->path(), " at offset ", end_at, ": the table of its links is corrupt"));
   TROUPE_TRY_LET(const auto last, own->read(end_at, sizeof end));
   std::memcpy(&end, last.data(), last.size());

@@ -57,6 +57,7 @@ std::string said(const core::vote_reply& m) {
 
 std::string said(const core::append_request& m, const entry_at& known) {
   std::vector<std::string> entries;
+  entries.reserve(m.batches.size());
   for (const auto& b : m.batches) entries.push_back(text_of(*b));
   return absl::StrCat("after ", text_of(m.previous), ": ",
                       entries.empty() ? "nothing new" : absl::StrJoin(entries, ", "),

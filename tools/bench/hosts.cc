@@ -21,11 +21,13 @@ class host_cluster final : public cluster {
 
   std::vector<raft> leaders() override {
     std::vector<raft> all;
+    all.reserve(led_by_.size());
     for (const auto& [name, host] : led_by_) all.push_back(hosts_[host].find(name).value());
     return all;
   }
   std::vector<replicated<put_counter>> actors() override {
     std::vector<replicated<put_counter>> all;
+    all.reserve(led_by_.size());
     for (const auto& [name, host] : led_by_)
       all.push_back(connect<put_counter>(hosts_[host], name).value());
     return all;

@@ -33,7 +33,7 @@ absl::StatusOr<std::set<uint64_t>> ids_of(uint64_t request, words logs) {
       return absl::InvalidArgumentError(log +
                                         ": --request reads each log twice, so not from a pipe");
     bool gathered = false;
-    const auto read = visit_steps(log, [&](const request_step& step) {
+    auto read = visit_steps(log, [&](const request_step& step) {
       if (step.what == "leader.seal" && std::exchange(gathered, false)) ids.insert(step.request);
       if (step.what == "leader.propose" && step.request == request) gathered = true;
     });
@@ -48,7 +48,7 @@ absl::StatusOr<std::vector<node_steps>> steps_of(uint64_t request, words logs) {
   std::vector<node_steps> all;
   for (const auto& log : logs) {
     auto& steps = all.emplace_back(node_steps{log, {}}).steps;
-    const auto read = visit_steps(log, [&](request_step step) {
+    auto read = visit_steps(log, [&](request_step step) {
       const bool of_another = step.what == "leader.propose" && step.request != request;
       if (!ids->contains(step.request) || of_another) return;
       step.request = request;
@@ -66,7 +66,7 @@ absl::StatusOr<std::vector<node_steps>> last_second(words logs) {
   for (const auto& log : logs) {
     auto& steps = all.emplace_back(node_steps{log, {}}).steps;
     size_t kept = 1;
-    const auto read = visit_steps(log, [&](request_step step) {
+    auto read = visit_steps(log, [&](request_step step) {
       end = std::max(end, step.at);
       steps.push_back(std::move(step));
       if (steps.size() < 2 * kept) return;

@@ -73,6 +73,7 @@ void caf_main(caf::actor_system& system, const troupe::host_config& config) {
   const auto options = or_exit(troupe::options_of(config));
   auto host = or_exit(troupe::start_group_host(system, options, {troupe::kind_of<shard>()}));
   std::vector<troupe::replicated<shard>> shards;
+  shards.reserve(shard_count);
   for (uint64_t number = 0; number < shard_count; ++number)
     shards.push_back(or_exit(options.id <= replica_count
                                  ? troupe::spawn_replicated<shard>(host, name_of(number))

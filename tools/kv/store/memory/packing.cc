@@ -84,7 +84,7 @@ struct members_by_name {  // NOLINT(*-member-init): `sizes` says how much of the
     if (value.size() < mark_bytes + sizeof(root_head)) return false;
     const auto head = plain_at<root_head>(&value[mark_bytes]);
     if (head.level != 0 || head.count > most_members) return false;
-    for (; sizes.count < head.count; ++sizes.count) {
+    for (; sizes.count < static_cast<uint8_t>(head.count); ++sizes.count) {
       const auto slot = value.substr(sizes.second_root());
       if (slot.size() < first_slot_bytes) return false;
       const size_t name_size = length_at(slot.data()) - hash_bytes;

@@ -31,6 +31,8 @@ bool types_are_registered();
 
 template <class... Ts>
 struct type_list {
+  static constexpr uint16_t size = sizeof...(Ts);
+
   template <class T>
   static constexpr bool has = (std::is_same_v<T, Ts> || ...);
 

@@ -1,5 +1,6 @@
 // Every type that the library's actors send, for CAF 1.x. The ids are not on Troupe's wire, but a
-// program may publish a node's actors with CAF's own broker: so only append.
+// program may publish a node's actors with CAF's own broker: so only append. A type that is defined
+// outside this folder also goes into the list of operations.h.
 #pragma once
 
 #include <memory>

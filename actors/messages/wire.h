@@ -11,6 +11,7 @@
 
 #include "actors/compat/inspect.h"
 #include "actors/messages/exchanges.h"
+#include "actors/messages/operations.h"
 #include "caf/allowed_unsafe_message_type.hpp"
 #include "caf/error.hpp"
 #include "caf/sec.hpp"

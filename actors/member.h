@@ -7,47 +7,15 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "actors/member_options.h"
 #include "actors/remote.h"
-#include "caf/actor_system_config.hpp"
 
 namespace troupe {
-
-struct member_options {
-  uint64_t id = 1;
-  // The first members, the same text on each: "1=host:port,2=host:port,3=host:port".
-  std::string cluster = {};
-  std::string data_dir = {};
-  // In place of `cluster`, for a new node: "host:port,…" of members of a running cluster. The node
-  // becomes a learner, and a voter when it has caught up.
-  std::string join = {};
-  // Where other nodes and `ctl` reach this one. Empty: its entry in `cluster`. With neither
-  // `cluster` nor `join`, the node is a cluster of one.
-  std::string address = {};
-  std::string listen = {};  // empty: at `address`
-  tls_files tls = {};       // all empty: no TLS
-  node_config node = {};
-  duration request_timeout = default_request_timeout;  // of a replicated actor
-  host_budgets budgets = {};                           // of a host of groups (group_host.h)
-};
 
 // Opens the data directory, starts the node, listens, and joins if asked to. kInvalidArgument names
 // the option that is wrong. The system's config must have been passed to prepare_remote.
 absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,
                                   std::shared_ptr<machine> machine);
-
-// Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor
-// of its config. They can then be set as `--troupe.id=2`, or in CAF's configuration file.
-void add_options(caf::config_option_set& custom_options);
-// kInvalidArgument for an unknown name in the file.
-absl::StatusOr<member_options> options_of(const caf::actor_system_config& config);
-
-// A config with prepare_remote and add_options, for `caf_main` or as a base class.
-struct host_config : caf::actor_system_config {
-  host_config() {
-    prepare_remote(*this);
-    add_options(custom_options_);
-  }
-};
 
 // -- checks that clients and hosts of groups share with members --
 

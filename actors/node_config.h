@@ -12,6 +12,9 @@
 
 namespace troupe {
 
+// How long a session (exactly_once.h) or a replicated actor retries a request.
+inline constexpr duration default_request_timeout = std::chrono::seconds(30);
+
 // Bounds of one leadership.
 struct leader_limits {
   byte_count batch = MiB(1);  // a batch is sealed when it reaches this size

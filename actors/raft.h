@@ -76,8 +76,6 @@ struct result {
 // How long a call waits for its answer unless the caller says otherwise. Any duration is valid,
 // also max().
 inline constexpr duration default_deadline = std::chrono::seconds(10);
-// How long a session (exactly_once.h) or a replicated actor retries a request.
-inline constexpr duration default_request_timeout = std::chrono::seconds(30);
 
 struct write_options {
   // If set, any other leadership answers not_leader: what a program decided under one leadership

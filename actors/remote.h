@@ -9,19 +9,10 @@
 #include "actors/network/dialer.h"
 #include "actors/network/encryption.h"
 #include "actors/node.h"
+#include "actors/system_config.h"
 #include "caf/fwd.hpp"
 
 namespace troupe {
-
-// Does what `prepare` does, and loads CAF's middleman unless the program loads one, before or after
-// this call. It changes no setting. `timing` is unused: each node has its own.
-void prepare_remote(caf::actor_system_config& config, const core::timing& timing = {});
-
-// For a program whose main work is its nodes. Runs their quick actors in the thread of the
-// sockets (compat/io.h), and sets CAF's threads, throughput and polling for low latency. Later
-// settings override these. On CAF 0.17, a delayed message and a timeout that are due at nearly the
-// same time may then arrive in either order.
-void tune(caf::actor_system_config& config);
 
 // Spawns a peer_link for each peer. `system` must outlive the resolver, and its config must have
 // been passed to `prepare_remote`.

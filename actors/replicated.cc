@@ -84,6 +84,14 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
                                .node = node});
 }
 
+absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
+                                 const member_options& options, const caf::actor& receiver) {
+  auto start = [&](std::shared_ptr<machine> m) {
+    return start_member(system, options, std::move(m));
+  };
+  return spawn(system, what, start, options.request_timeout, receiver);
+}
+
 absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
                                    const std::vector<std::string>& addresses,
                                    const client_options& options) {

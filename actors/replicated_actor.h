@@ -1,0 +1,110 @@
+// Replicated actors: a plain struct with handlers becomes a typed CAF actor that survives the loss
+// of a minority of its nodes. tools/docs/replicated-actors.md is the manual.
+//
+//   struct counter {
+//     using messages = troupe::types<add, get>;
+//     int64_t total = 0;
+//     int64_t on(const add& m) { return total += m.amount; }
+//     int64_t on(const get&) const { return total; }  // const: a linearizable read
+//   };
+//   auto inspect(auto& f, counter& c) { return troupe::fields(f, c.total); }  // snapshots
+//
+// Handlers must be deterministic. One that is not const may take `effects<counter>&` as a second
+// parameter (replicated/effects.h). A handler may return nothing, a value, or a caf::expected.
+//
+// This header has what most programs need, and compiles quickly. replicated.h adds the node behind
+// a handle, nodes with other storages and networks, and groups.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "actors/compat/type_ids.h"
+#include "actors/member_options.h"
+#include "actors/replicated/typed_state.h"
+#include "caf/actor_cast.hpp"
+#include "caf/actor_system.hpp"
+#include "caf/exec_main.hpp"
+#include "caf/scoped_actor.hpp"
+
+namespace troupe {
+
+// The typed handle of a replicated `T`.
+template <class T>
+using replicated = typename typed_state<T>::handle;
+
+struct client_options {
+  tls_files tls = {};                                   // all empty: no TLS
+  duration connect_timeout = std::chrono::seconds(10);  // for the first answer of a leader
+  duration request_timeout = default_request_timeout;
+  std::string group = {};  // its name, if the addresses are those of hosts of groups
+};
+
+namespace untyped {
+
+absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
+                                 const member_options& options, const caf::actor& receiver);
+absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
+                                   const std::vector<std::string>& addresses,
+                                   const client_options& options);
+
+template <class T>
+absl::StatusOr<replicated<T>> as(const absl::StatusOr<caf::actor>& spawned) {
+  if (!spawned.ok()) return spawned.status();
+  return caf::actor_cast<replicated<T>>(*spawned);
+}
+
+}  // namespace untyped
+
+// Starts this process's replica of `T` as a member of a cluster (member.h), and returns its handle.
+// Requests to it take effect exactly once, in each sender's order, and wait through elections; the
+// errors are those of spawn_session. `receiver` gets the outputs while this node leads, and is
+// required if `T` has any.
+//
+// The actor exits when its node does. The node stops when the actor gets an exit message, when its
+// last handle is gone, or with the actor system, which does not wait for it.
+template <class T>
+absl::StatusOr<replicated<T>> spawn_replicated(caf::actor_system& system,
+                                               const member_options& options,
+                                               const caf::actor& receiver = nullptr) {
+  return untyped::as<T>(untyped::spawn(system, typed_state<T>::describe(), options, receiver));
+}
+
+// The same with the options of the system's configuration and command line.
+template <class T>
+absl::StatusOr<replicated<T>> spawn_replicated(caf::actor_system& system,
+                                               const caf::actor& receiver = nullptr) {
+  const auto options = options_of(system.config());
+  if (!options.ok()) return options.status();
+  return spawn_replicated<T>(system, *options, receiver);
+}
+
+// The same handle in a process without a node. `addresses` are raft ports of members; when one
+// fails, the next is used. Blocks until a leader has answered: kUnavailable if none does in time,
+// and kFailedPrecondition if it lacks one of the messages of `T`.
+template <class T>
+absl::StatusOr<replicated<T>> connect(caf::actor_system& system,
+                                      const std::vector<std::string>& addresses,
+                                      const client_options& options = {}) {
+  return untyped::as<T>(untyped::connect(system, typed_state<T>::describe(), addresses, options));
+}
+
+// The state machine of `T` without sessions, for //testing/kit. Its commands are
+// `entry_of(message)`.
+template <class T>
+std::shared_ptr<machine> machine_of() {
+  return std::make_shared<actor_machine>(std::make_unique<typed_state<T>>());
+}
+
+// The message in a command of a subscription; nothing if it is of another type.
+template <class M>
+std::optional<M> message_in(std::string_view command) {
+  const auto entry = parse_entry(command);
+  return entry && entry->id == id_of<M>() ? codec::decode<M>(entry->body) : std::nullopt;
+}
+
+}  // namespace troupe

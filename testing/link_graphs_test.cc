@@ -11,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/core/link_graph.h"
+#include "testing/seeds.h"
 #include "testing/stage.h"
 
 namespace troupe::sim {
@@ -95,7 +96,7 @@ TEST(link_graphs_test,
 }
 
 TEST(link_graphs_test, five_nodes_under_any_graph_are_safe_and_commit_where_three_are_connected) {
-  const uint64_t only = number_from("SEED", 0), seeds = number_from("SEEDS", 10'000);
+  const uint64_t only = number_from("SEED", 0), seeds = number_from("SEEDS", seeds_to_run(10'000));
   for (uint64_t seed = only == 0 ? 1 : only; seed <= (only == 0 ? seeds : only); ++seed) {
     std::mt19937_64 chance(seed);
     const auto any_graph = [&] {

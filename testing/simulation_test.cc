@@ -4,6 +4,7 @@
 
 #include "proto/trace.h"
 #include "testing/runner.h"
+#include "testing/seeds.h"
 
 namespace troupe::sim {
 namespace {
@@ -28,16 +29,16 @@ summary expect_no_failure(uint64_t nodes, uint64_t seeds, double most_seconds,
 }
 
 TEST(simulation_test, three_nodes_keep_every_invariant_under_faults) {
-  expect_no_failure(3, 200, 25);
+  expect_no_failure(3, seeds_to_run(200), 25);
 }
 
 TEST(simulation_test, five_nodes_keep_every_invariant_under_faults) {
-  expect_no_failure(5, 100, 25);
+  expect_no_failure(5, seeds_to_run(100), 25);
 }
 
 // All faults at once: operators change the membership, disks are lost, and clocks run wrong.
 TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
-  constexpr uint64_t seeds = 700;
+  const uint64_t seeds = seeds_to_run(700);
   const auto s = expect_no_failure(0, seeds, 75);
   EXPECT_GT(s.sum.changes, s.seeds);
   EXPECT_LE(s.sum.given_up, seeds / 100);
@@ -53,7 +54,7 @@ TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
 
 // After a crash a machine has the state of some earlier moment.
 TEST(simulation_test, machines_that_keep_their_state_over_restarts_keep_every_invariant) {
-  expect_no_failure(0, 200, 25, /*machines_on_disk=*/true);
+  expect_no_failure(0, seeds_to_run(200), 25, /*machines_on_disk=*/true);
 }
 
 TEST(simulation_test, the_same_seed_gives_the_same_trace) {

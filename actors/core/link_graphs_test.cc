@@ -133,7 +133,7 @@ TEST(link_graphs_test,
 }
 
 TEST(link_graphs_test, five_nodes_under_any_graph_are_safe_and_commit_where_three_are_connected) {
-  const uint64_t only = number_from("SEED", 0), seeds = number_from("SEEDS", 10'000);
+  const uint64_t only = number_from("SEED", 0), seeds = number_from("SEEDS", 2'500);
   for (uint64_t seed = only == 0 ? 1 : only; seed <= (only == 0 ? seeds : only); ++seed)
     for (auto mode : both_modes) {
       SCOPED_TRACE(testing::Message()

@@ -11,6 +11,7 @@
 
 #include "storage/conformance/replay.h"
 #include "storage/durable/scripted.h"
+#include "testing/seeds.h"
 
 namespace troupe::storage {
 namespace {
@@ -87,8 +88,8 @@ TEST(crash_test, no_power_cut_loses_or_damages_what_was_durable) {
 }
 
 TEST(crash_test, five_hundred_writes_survive_a_power_cut_at_every_call) {
-  auto calls =
-      cut_everywhere({500, 32, [](scripted& machine) { return machine.run_until_written(500); }});
+  auto calls = cut_everywhere(
+      {500, seeds_to_run(32), [](scripted& machine) { return machine.run_until_written(500); }});
   if (calls.empty()) return;  // another script is replayed
   RecordProperty("cuts", static_cast<int>(calls["all"]));
   EXPECT_GT(calls["append rename"], 20u) << "segments are begun";

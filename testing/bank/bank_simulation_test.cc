@@ -4,13 +4,14 @@
 
 #include "testing/bank/customers.h"
 #include "testing/runner.h"
+#include "testing/seeds.h"
 
 namespace troupe::sim {
 namespace {
 
 TEST(bank_simulation_test, a_replicated_actor_keeps_its_promises_under_faults) {
   runner_options o;
-  o.seeds = 150;
+  o.seeds = seeds_to_run(150);
   o.seconds = 30;  // of real time, which matters with a sanitizer
   o.each.guests = bank_customers;
   o.guests_flag = "--bank";

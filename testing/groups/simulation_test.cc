@@ -4,13 +4,14 @@
 #include <gtest/gtest.h>
 
 #include "proto/trace.h"
+#include "testing/seeds.h"
 
 namespace troupe::sim {
 namespace {
 
 TEST(simulation_test, groups_keep_every_invariant_under_faults_and_come_to_rest) {
   auto o = group_runner_options();
-  o.seeds = 150;
+  o.seeds = seeds_to_run(150);
   o.seconds = 20;
   const auto s = run_seeds(o);
   std::printf("%s\n", to_string(s).c_str());

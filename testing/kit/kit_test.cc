@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "testing/seeds.h"
+
 namespace troupe {
 namespace {
 
@@ -155,7 +157,8 @@ TEST(kit_test, a_digest_that_sees_later_commands_is_caught) {
 TEST(kit_test, replicas_stay_equal_while_nodes_are_upgraded_and_rolled_back) {
   auto trial = trial_of<next_release>();
   trial.older = trial_of<adder>().machine;
-  trial.seeds = std::getenv("SEEDS") != nullptr ? std::stoull(std::getenv("SEEDS")) : 100;
+  trial.seeds =
+      std::getenv("SEEDS") != nullptr ? std::stoull(std::getenv("SEEDS")) : seeds_to_run(100);
   EXPECT_EQ(simulate_machine(trial), absl::OkStatus());
 }
 

@@ -6,6 +6,7 @@
 
 #include "testing/redis/visitors.h"
 #include "testing/runner.h"
+#include "testing/seeds.h"
 
 namespace troupe::sim {
 namespace {
@@ -14,7 +15,7 @@ namespace {
 // wrong by an hour.
 TEST(redis_simulation_test, redis_clients_get_true_answers_under_faults) {
   runner_options o;
-  o.seeds = 150;
+  o.seeds = seeds_to_run(150);
   o.seconds = 30;  // of real time, which matters with a sanitizer
   o.each.guests = redis_clients;
   const auto s = run_seeds(o);

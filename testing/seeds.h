@@ -1,0 +1,14 @@
+// How many random seeds a long test tries.
+#pragma once
+
+#include <cstdint>
+#include <cstdlib>
+
+namespace troupe {
+
+// The first quarter of them. //testing:all_seeds_test sets the variable, and so runs all.
+inline uint64_t seeds_to_run(uint64_t all) {
+  return std::getenv("TROUPE_ALL_SEEDS") != nullptr ? all : all / 4;
+}
+
+}  // namespace troupe

@@ -1,7 +1,7 @@
 """mutant, scene_mutant: a bug put back on purpose, which a test must find."""
 
 # As for tests (.bazelrc): a mutant does not run for long.
-_COPTS = ["-O1"]
+_COPTS = ["-O0"]
 
 def _mutate(name, file, line, instead, also):
     args = " ".join(["'%s' '%s'" % pair for pair in [(line, instead)] + also])

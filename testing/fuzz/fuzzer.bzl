@@ -1,9 +1,10 @@
 """fuzzer: a program of libFuzzer, with the sanitizers for addresses and undefined behaviour.
 
-Bazel's compiler is g++, and libFuzzer is clang's. So clang compiles the files that the fuzzer is to
-see into, and everything else comes from the libraries that g++ has made.
+Only the files that the fuzzer is to see into are compiled again, with its instrumentation.
+Everything else comes from the ordinary libraries.
 """
 
+_CLANG = "/usr/bin/clang++-19"
 _OPTIONS = ["-O1", "-gline-tables-only", "-fno-omit-frame-pointer", "-fno-sanitize-recover=all"]
 _SANITIZERS = "address,undefined"
 
@@ -26,11 +27,12 @@ def _compile(ctx, file, context):
     arguments.add_all(_search_paths(context))
     arguments.add_all(["-c", file, "-o", compiled])
     ctx.actions.run(
-        executable = "/usr/bin/clang++-14",
+        executable = _CLANG,
         arguments = [arguments],
         inputs = depset([file] + ctx.files.srcs, transitive = [context.headers]),
         outputs = [compiled],
         mnemonic = "CompileFuzzed",
+        use_default_shell_env = True,
     )
     return compiled
 
@@ -44,7 +46,7 @@ def _link(ctx, objects, linking):
         if library.static_library or library.pic_static_library
     ]
     arguments = ctx.actions.args()
-    arguments.add("-fsanitize=fuzzer," + _SANITIZERS)
+    arguments.add_all(["-fsanitize=fuzzer," + _SANITIZERS, "--ld-path=/usr/bin/ld.lld-19"])
     arguments.add_all(objects)
 
     # Where the fuzzer has its own copy of a file, that one comes first.
@@ -61,7 +63,7 @@ def _link(ctx, objects, linking):
     arguments.add_all([flag for one in inputs for flag in one.user_link_flags])
     arguments.add_all(["-o", program])
     ctx.actions.run(
-        executable = "/usr/bin/clang++-14",
+        executable = _CLANG,
         arguments = [arguments],
         inputs = objects + libraries,
         outputs = [program],

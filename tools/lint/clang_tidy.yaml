@@ -2,6 +2,9 @@
 # neighbouring parameters of one type, CAF actors that take their arguments by value, `a + b + c` of
 # strings. Two more are left out because they are slow and find little. The clang-analyzer takes over
 # a minute for a test with actors.
+#
+# The exceptions at the end came after clang-tidy 14. They refuse idioms of this tree, such as fixed
+# seeds and flags that are static objects, or are slow.
 Checks: >
   -*,
   clang-diagnostic-*,
@@ -23,4 +26,23 @@ Checks: >
   modernize-use-override,
   readability-container-size-empty,
   readability-inconsistent-declaration-parameter-name,
-  readability-redundant-*
+  readability-redundant-*,
+  -bugprone-assignment-in-if-condition,
+  -bugprone-command-processor,
+  -bugprone-float-loop-counter,
+  -bugprone-inc-dec-in-conditions,
+  -bugprone-invalid-enum-default-initialization,
+  -bugprone-multi-level-implicit-pointer-conversion,
+  -bugprone-random-generator-seed,
+  -bugprone-suspicious-stringview-data-usage,
+  -bugprone-throwing-static-initialization,
+  -bugprone-unchecked-optional-access,
+  -bugprone-unchecked-string-to-number-conversion,
+  -bugprone-unused-local-non-trivial-variable,
+  -performance-avoid-endl,
+  -performance-enum-size,
+  -readability-redundant-typename
+CheckOptions:
+  # An exception that ends a program is printed, and no `swap` here is one for std::swap.
+  bugprone-exception-escape.CheckMain: false
+  bugprone-exception-escape.CheckedSwapFunctions: ''

@@ -19,11 +19,12 @@ _DIAGNOSTIC = re.compile(r'^(?=\S+:\d+:\d+: (?:warning|error): )', re.MULTILINE)
 _PLACE = re.compile(r'(\S+?):(\d+)(?=:\d+: )')
 _PART = re.compile(r'#line 1 "(.*)"')
 _INCLUDED = re.compile(r'^\.+ (\S+)$', re.MULTILINE)
-_LACKS_HEADER = re.compile(r"file not found|no \w+ named '\w+' in namespace '(std|absl|caf)'")
+# `member = {};` keeps compilers from warning where a designated initializer leaves it out.
+_DEFAULT_OF_MEMBER = re.compile(r'\[readability-redundant-member-init\]\n[^\n]*;')
 
 
 def _run(*command: str) -> tuple[int, str, str]:
-    done = subprocess.run(command, check=False, text=True, capture_output=True)
+    done = subprocess.run(('nice', *command), check=False, text=True, capture_output=True)
     return done.returncode, done.stdout.replace(f'{os.getcwd()}/', ''), done.stderr
 
 
@@ -43,7 +44,7 @@ def clang_tidy(path: str, new: list[str], config: str,
     """What clang-tidy finds in the files `new` when it reads `path`, or nothing; and the files that
     it has read."""
     headers = '|'.join(re.escape(each) for each in new)
-    code, said, log = _run('clang-tidy', '--quiet', f'--config-file={config}',
+    code, said, log = _run('clang-tidy-22', '--quiet', f'--config-file={config}',
                            f'--header-filter=(^|/)({headers})$', path, '--', '-H', *options)
     read = {path} | {os.path.normpath(header) for header in _INCLUDED.findall(log)}
     places = _places(path)
@@ -55,13 +56,12 @@ def clang_tidy(path: str, new: list[str], config: str,
 
 
 def _counts(finding: str, new: list[str]) -> bool:
-    """g++ judges whether code compiles: clang 14 takes some valid headers and newer C++ for errors,
-    and goes on behind them. Only a missing header counts, which g++ does not notice if it has that
-    header precompiled."""
+    """An error counts wherever it is: the file lacks a header, which the compiler does not notice
+    if it has that header precompiled."""
+    if _DEFAULT_OF_MEMBER.search(finding):
+        return False
     first = finding.partition('\n')[0]
-    if first.endswith('[clang-diagnostic-error]'):
-        return _LACKS_HEADER.search(first) is not None
-    return first.partition(':')[0] in new
+    return first.endswith('[clang-diagnostic-error]') or first.partition(':')[0] in new
 
 
 def python(path: str) -> str:

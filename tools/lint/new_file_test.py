@@ -53,8 +53,14 @@ class NewFileTest(unittest.TestCase):
         self.assertIn('new.cc:2:', found)
         self.assertNotIn('older.cc', found)
 
-    def test_only_the_compiler_judges_whether_cpp_compiles(self):
-        self.assertEqual(self.found('a.cc', 'int f() { return "1"; }\n'), '')
+    def test_a_file_may_not_rely_on_precompiled_headers_of_this_tree(self):
+        self.assertIn("'node_id'", self.found('a.cc', 'node_id f();\n'))
+
+    def test_a_redundant_initializer_is_refused_only_in_a_constructor(self):
+        member = 'struct m { m(); };\n'
+        self.assertEqual(self.found('a.cc', member + 'struct s { m x = {}; };\n'), '')
+        self.assertIn('redundant-member-init',
+                      self.found('a.cc', member + 'struct s {\n  s() : x() {}\n  m x;\n};\n'))
 
     def test_clang_tidy_must_see_every_header(self):
         self.assertIn('file not found', self.found('a.cc', '#include "gone.h"\n'))

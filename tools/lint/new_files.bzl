@@ -5,35 +5,13 @@ action, so Bazel looks again only at what has changed.
 """
 
 load("//tools:as_one.bzl", "PartsInfo")
+load(":cpp_options.bzl", "cpp_headers_and_options")
 load(":older_files.bzl", "OLDER_FILES")
 
 _OLDER = {path: True for path in OLDER_FILES}
 
 _CPP_RULES = ["cc_binary", "cc_library", "cc_test"]
 _PYTHON_RULES = ["py_binary", "py_library", "py_test"]
-
-_WARNINGS = [
-    "-Wall",
-    "-Wextra",
-    # As for g++ (.bazelrc).
-    "-Wno-missing-field-initializers",
-    # clang-tidy goes on behind errors; new_file.py says which of them count.
-    "-ferror-limit=0",
-]
-
-def _cpp_headers_and_options(ctx, own):
-    context = cc_common.merge_cc_infos(
-        cc_infos = [dep[CcInfo] for dep in ctx.rule.attr.deps if CcInfo in dep],
-    ).compilation_context
-    options = ["-xc++"] + _WARNINGS
-    options += [option for option in ctx.fragments.cpp.cxxopts if option.startswith("-std=")]
-    options += [option for option in ctx.rule.attr.copts if option[:2] in ("-D", "-U")]
-    options += ["-D" + define for define in context.defines.to_list()]
-    options += ["-iquote" + path for path in context.quote_includes.to_list() or ["."]]
-    options += ["-I" + path for path in context.includes.to_list()]
-    options += ["-isystem" + path for path in context.system_includes.to_list()]
-    headers = depset([file for file in own if file.extension == "h"], transitive = [context.headers])
-    return headers, options
 
 def _is_new(file):
     return file.is_source and file.short_path not in _OLDER and file.extension in ["cc", "h", "py"]
@@ -70,7 +48,7 @@ def _new_files_impl(target, ctx):
     files = ctx.rule.attr.srcs + getattr(ctx.rule.attr, "hdrs", [])
     own = [file for target in files for file in target.files.to_list()]
     if ctx.rule.kind in _CPP_RULES:
-        headers, options = _cpp_headers_and_options(ctx, own)
+        headers, options = cpp_headers_and_options(ctx, own)
         modules = depset()
     else:
         headers, options = depset(), []

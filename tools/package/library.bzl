@@ -8,7 +8,7 @@ def _impl(ctx):
     for input in info.linking_context.linker_inputs.to_list():
         archives += [lib.static_library or lib.pic_static_library for lib in input.libraries]
         flags += input.user_link_flags
-    headers = [file for file in info.compilation_context.headers.to_list() if file.extension != "gch"]
+    headers = [file for file in info.compilation_context.headers.to_list() if ".precompiled." not in file.dirname]
 
     args = ctx.actions.args()
     args.add(tree.path)

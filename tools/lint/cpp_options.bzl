@@ -1,0 +1,21 @@
+"""The options with which the aspects of this folder parse C++."""
+
+def cpp_headers_and_options(ctx, own):
+    """Returns what a tool needs to parse a C++ rule's files, without precompiled headers.
+
+    Args:
+      ctx: of an aspect.
+      own: the files that the rule lists.
+    """
+    context = cc_common.merge_cc_infos(
+        cc_infos = [dep[CcInfo] for dep in ctx.rule.attr.deps if CcInfo in dep],
+    ).compilation_context
+    options = ["-xc++", "-Wall", "-Wextra", "-Wno-missing-field-initializers"]
+    options += [option for option in ctx.fragments.cpp.cxxopts if option.startswith("-std=")]
+    options += [option for option in ctx.rule.attr.copts if option[:2] in ("-D", "-U")]
+    options += ["-D" + define for define in context.defines.to_list()]
+    options += ["-iquote" + path for path in context.quote_includes.to_list() or ["."]]
+    options += ["-I" + path for path in context.includes.to_list()]
+    options += ["-isystem" + path for path in context.system_includes.to_list()]
+    headers = depset([file for file in own if file.extension == "h"], transitive = [context.headers])
+    return headers, options

@@ -1,0 +1,80 @@
+"""Which packages tools/bazel installs. A copy of it runs on a pretended machine that has none."""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+_NODE = pathlib.Path('tools/node_dependencies').read_text(encoding='utf-8')
+_LIST = pathlib.Path('third_party/packages.txt').read_text(encoding='utf-8')
+_ALL = {line.partition('=')[0] for line in _LIST.splitlines() if line[:1] not in ('', '#')}
+
+
+class PackagesTest(unittest.TestCase):
+
+    def setUp(self):
+        self.clone = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for file in 'tools/bazel', 'third_party/packages.txt':
+            (self.clone / file).parent.mkdir()
+            shutil.copy(file, self.clone / file)
+        self.program('dpkg-query', 'exit 1')
+        self.program('sudo', 'exec "$@"')
+        self.program('systemctl', '')
+        self.program('apt-get', 'printf "%s\\n" "$@" >>installed')
+        self.program('bazel', 'case "$*" in *query*) echo "$*" >asked; cat answer; exit 3;; esac')
+
+    def program(self, name, text):
+        (self.clone / name).write_text(f'#!/bin/sh\n{text}\n')
+        (self.clone / name).chmod(0o755)
+
+    def installed_by(self, command, dependencies=''):
+        (self.clone / 'answer').write_text(dependencies)
+        (self.clone / 'installed').write_text('')
+        subprocess.run(['tools/bazel', *command.split()], cwd=self.clone, timeout=60, check=True,
+                       env={'PATH': f'{self.clone}:{os.environ["PATH"]}', 'TROUPE_BAZEL': 'bazel'},
+                       stderr=subprocess.DEVNULL)
+        return set((self.clone / 'installed').read_text().split()) & _ALL
+
+    def test_a_node_gets_its_libraries_and_a_client_but_nothing_of_the_tests(self):
+        installed = self.installed_by('run //tools:node -- --local_cluster=3', _NODE)
+        self.assertLess({'bazel-bootstrap', 'clang-19', 'libcaf-dev', 'librocksdb-dev',
+                         'protobuf-compiler', 'nlohmann-json3-dev', 'redis-tools'}, installed)
+        self.assertFalse(installed & {'prometheus', 'systemd', 'libgtest-dev', 'libzmq3-dev',
+                                      'clang-tidy', 'libclang-rt-19-dev', 'python3-redis'})
+
+    def test_a_build_installs_nothing_that_only_a_run_needs(self):
+        self.assertEqual(self.installed_by('run //tools:node', _NODE) -
+                         self.installed_by('build //tools:node', _NODE), {'redis-tools'})
+        self.assertNotIn('prometheus', self.installed_by('build //a', 'py_test rule //a:a\n'))
+
+    def test_tests_get_all_packages(self):
+        self.assertEqual(self.installed_by('--batch test //...'), _ALL)
+        self.assertEqual(self.installed_by('run //a', 'py_test rule //a:a\n'), _ALL)
+
+    def test_other_commands_need_only_bazel_and_the_compilers(self):
+        for command in 'clean', 'help test', '--batch help test', '--output_base test clean', '':
+            installed = self.installed_by(command)
+            self.assertIn('bazel-bootstrap', installed)
+            self.assertFalse(installed & {'libcaf-dev', 'prometheus'})
+
+    def test_a_config_may_need_a_package(self):
+        for config in '--config=asan', '--config asan':
+            self.assertIn('libclang-rt-19-dev', self.installed_by(f'build {config} //a'))
+        self.assertNotIn('libclang-rt-19-dev', self.installed_by('build //a'))
+        (self.clone / '.bazelrc.user').write_text('build --config=asan\n')
+        self.assertIn('libclang-rt-19-dev', self.installed_by('build //a'))
+
+    def test_the_query_has_the_startup_options_and_targets_but_no_argument_of_the_program(self):
+        for command, targets in (('build -k --test_filter * //a //b -- //c -//d', "'//a' '//b' '//c'"),
+                                 ('run //a -- --flag //...', "'//a'"),
+                                 ('run -- //a //...', "'//a'")):
+            self.installed_by(f'--output_base=x {command}')
+            asked = (self.clone / 'asked').read_text()
+            self.assertTrue(asked.startswith('--output_base=x query'), asked)
+            self.assertTrue(asked.endswith(f'deps(set({targets}))\n'), asked)
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -15,9 +15,12 @@
 #include "caf/send.hpp"
 #else
 #include <mutex>
+#include <string>
+#include <vector>
 
 #include "caf/group.hpp"
 #include "caf/group_module.hpp"
+#include "caf/make_config_option.hpp"
 #include "caf/scheduler/abstract_coordinator.hpp"
 #include "caf/thread_hook.hpp"
 #endif
@@ -123,3 +126,35 @@ bool at_exit(caf::actor_system& system, std::function<void()> stop) {
 #endif
 
 }  // namespace troupe::compat
+
+#if !TROUPE_CAF_1
+
+// Lets code that clang has compiled add options to a CAF 0.17 that g++ has compiled.
+//
+// CAF describes each type of option in a static variable of a template. g++ fills most of it at
+// compile time, and clang all of it at run time. So if CAF's library initializes the copy that a
+// clang program exports, its function pointers stay null. Hidden copies are not exported. The
+// linker hides a symbol if any file does, so this also covers the program's own options. These are
+// the types of CAF's own options. They stand in this file because every program links it.
+namespace caf::detail {
+
+template __attribute__((visibility("hidden"))) auto option_meta_state_instance<bool>()
+    -> config_option::meta_state*;
+template __attribute__((visibility("hidden"))) auto option_meta_state_instance<size_t>()
+    -> config_option::meta_state*;
+template __attribute__((visibility("hidden"))) auto option_meta_state_instance<timespan>()
+    -> config_option::meta_state*;
+template __attribute__((visibility("hidden"))) auto option_meta_state_instance<atom_value>()
+    -> config_option::meta_state*;
+template __attribute__((visibility("hidden"))) auto option_meta_state_instance<std::string>()
+    -> config_option::meta_state*;
+template __attribute__((visibility("hidden"))) auto
+option_meta_state_instance<std::vector<size_t>>() -> config_option::meta_state*;
+template __attribute__((visibility("hidden"))) auto
+option_meta_state_instance<std::vector<atom_value>>() -> config_option::meta_state*;
+template __attribute__((visibility("hidden"))) auto
+option_meta_state_instance<std::vector<std::string>>() -> config_option::meta_state*;
+
+}  // namespace caf::detail
+
+#endif

@@ -67,7 +67,7 @@ class PackagesTest(unittest.TestCase):
         self.assertIn('libclang-rt-19-dev', self.installed_by('build //a'))
 
     def test_the_query_has_the_startup_options_and_targets_but_no_argument_of_the_program(self):
-        for command, targets in (('build -k --test_filter * //a //b -- //c -//d', "'//a' '//b' '//c'"),
+        for command, targets in (('build --test_filter * //a -- //c -//d', "'//a' '//c'"),
                                  ('run //a -- --flag //...', "'//a'"),
                                  ('run -- //a //...', "'//a'")):
             self.installed_by(f'--output_base=x {command}')

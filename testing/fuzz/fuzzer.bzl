@@ -4,6 +4,8 @@ Only the files that the fuzzer is to see into are compiled again, with its instr
 Everything else comes from the ordinary libraries.
 """
 
+load("//tools/lint:cpp_options.bzl", "search_paths")
+
 _CLANG = "/usr/bin/clang++-19"
 _OPTIONS = ["-O1", "-gline-tables-only", "-fno-omit-frame-pointer", "-fno-sanitize-recover=all"]
 _SANITIZERS = "address,undefined"
@@ -15,16 +17,11 @@ def _sources_impl(_target, ctx):
 
 _sources = aspect(implementation = _sources_impl)
 
-def _search_paths(context):
-    paths = ["-iquote" + path for path in context.quote_includes.to_list() or ["."]]
-    paths += ["-I" + path for path in context.includes.to_list()]
-    return paths + ["-isystem" + path for path in context.system_includes.to_list()]
-
 def _compile(ctx, file, context):
     compiled = ctx.actions.declare_file("%s.objects/%s.o" % (ctx.label.name, file.short_path))
     arguments = ctx.actions.args()
     arguments.add_all(["-std=c++20", "-fsanitize=fuzzer-no-link," + _SANITIZERS] + _OPTIONS)
-    arguments.add_all(_search_paths(context))
+    arguments.add_all(search_paths(context))
     arguments.add_all(["-c", file, "-o", compiled])
     ctx.actions.run(
         executable = _CLANG,

@@ -61,6 +61,7 @@ caf::behavior client(caf::event_based_actor* self, std::promise<void>* done) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-exception-escape): the runtime prints it and ends the program
 int main() {
   caf::actor_system_config config;
   troupe::prepare(config);

@@ -52,6 +52,7 @@ T or_exit(absl::StatusOr<T> made) {
   return *std::move(made);
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): the runtime prints it and ends the program
 int main(int argc, char** argv) {
   const std::vector<std::string> args(argv, argv + argc);
   uint64_t id = 0, from = 0;

@@ -43,6 +43,5 @@ Checks: >
   -performance-enum-size,
   -readability-redundant-typename
 CheckOptions:
-  # An exception that ends a program is printed, and no `swap` here is one for std::swap.
-  bugprone-exception-escape.CheckMain: false
+  # No `swap` here is one for std::swap.
   bugprone-exception-escape.CheckedSwapFunctions: ''

@@ -1,4 +1,10 @@
-"""The options with which the aspects of this folder parse C++."""
+"""The options with which tools other than the toolchain parse C++."""
+
+def search_paths(context):
+    """Returns the options with which a compiler finds the headers of a compilation context."""
+    paths = ["-iquote" + path for path in context.quote_includes.to_list() or ["."]]
+    paths += ["-I" + path for path in context.includes.to_list()]
+    return paths + ["-isystem" + path for path in context.system_includes.to_list()]
 
 def cpp_headers_and_options(ctx, own):
     """Returns what a tool needs to parse a C++ rule's files, without precompiled headers.
@@ -14,8 +20,6 @@ def cpp_headers_and_options(ctx, own):
     options += [option for option in ctx.fragments.cpp.cxxopts if option.startswith("-std=")]
     options += [option for option in ctx.rule.attr.copts if option[:2] in ("-D", "-U")]
     options += ["-D" + define for define in context.defines.to_list()]
-    options += ["-iquote" + path for path in context.quote_includes.to_list() or ["."]]
-    options += ["-I" + path for path in context.includes.to_list()]
-    options += ["-isystem" + path for path in context.system_includes.to_list()]
+    options += search_paths(context)
     headers = depset([file for file in own if file.extension == "h"], transitive = [context.headers])
     return headers, options

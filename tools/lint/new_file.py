@@ -21,6 +21,8 @@ _PART = re.compile(r'#line 1 "(.*)"')
 _INCLUDED = re.compile(r'^\.+ (\S+)$', re.MULTILINE)
 # `member = {};` keeps compilers from warning where a designated initializer leaves it out.
 _DEFAULT_OF_MEMBER = re.compile(r'\[readability-redundant-member-init\]\n[^\n]*;')
+# Only a local variable that hides another is refused, as by g++'s -Wshadow=local.
+_HIDES_NO_LOCAL = re.compile(r'declaration shadows a (?!local variable).*\[clang-diagnostic-shadow')
 
 
 def _run(*command: str) -> tuple[int, str, str]:
@@ -45,7 +47,8 @@ def clang_tidy(path: str, new: list[str], config: str,
     it has read."""
     headers = '|'.join(re.escape(each) for each in new)
     code, said, log = _run('clang-tidy-22', '--quiet', f'--config-file={config}',
-                           f'--header-filter=(^|/)({headers})$', path, '--', '-H', *options)
+                           f'--header-filter=(^|/)({headers})$', path, '--', '-H', '-Wshadow',
+                           *options)
     read = {path} | {os.path.normpath(header) for header in _INCLUDED.findall(log)}
     places = _places(path)
     found = _DIAGNOSTIC.split(_PLACE.sub(
@@ -58,7 +61,7 @@ def clang_tidy(path: str, new: list[str], config: str,
 def _counts(finding: str, new: list[str]) -> bool:
     """An error counts wherever it is: the file lacks a header, which the compiler does not notice
     if it has that header precompiled."""
-    if _DEFAULT_OF_MEMBER.search(finding):
+    if _DEFAULT_OF_MEMBER.search(finding) or _HIDES_NO_LOCAL.search(finding):
         return False
     first = finding.partition('\n')[0]
     return first.endswith('[clang-diagnostic-error]') or first.partition(':')[0] in new

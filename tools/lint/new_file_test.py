@@ -62,6 +62,11 @@ class NewFileTest(unittest.TestCase):
         self.assertIn('redundant-member-init',
                       self.found('a.cc', member + 'struct s {\n  s() : x() {}\n  m x;\n};\n'))
 
+    def test_a_local_variable_may_hide_a_member_but_no_other_local_one(self):
+        self.assertIn('shadows a local', self.found('a.cc', 'int f(int x) { { int x = 1; } }\n'))
+        member = 'struct s { int x = 0; int f(int x) { return x; } };\n'
+        self.assertEqual(self.found('a.cc', member), '')
+
     def test_clang_tidy_must_see_every_header(self):
         self.assertIn('file not found', self.found('a.cc', '#include "gone.h"\n'))
 

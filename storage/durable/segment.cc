@@ -67,6 +67,10 @@ absl::StatusOr<std::unique_ptr<segment>> segment::recover(
   found->tail_ = scanned.tail;
   found->end_ = scanned.end;
   found->zeroed_ = std::max<uint64_t>(memory.size(), scanned.end);
+  // What was read may only be in the kernel's cache, even as pages whose sync has failed.
+  if (newest)
+    TROUPE_TRY(found->file_->write(
+        scanned.proven, std::string_view(memory).substr(0, scanned.end).substr(scanned.proven)));
   for (const mark& m : scanned.corrupt_marks)
     TROUPE_TRY(found->mend(m.offset, encode_mark(header, m)));
   if (!newest) return found;
@@ -77,7 +81,6 @@ absl::StatusOr<std::unique_ptr<segment>> segment::recover(
     found->zeroed_ = scanned.end;
   }
   TROUPE_TRY(found->take_back());
-  // What was read may only be in the kernel's cache.
   TROUPE_TRY(found->file_->sync());
   if (!scanned.marked && !found->places_.empty()) TROUPE_TRY(found->leave_mark());
   return found;

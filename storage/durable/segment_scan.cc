@@ -67,6 +67,7 @@ absl::StatusOr<scan_result> scan_segment(
         at.damage = damage_at(path, at.end, "a mark that was written after other batches");
         return at;
       }
+      at.proven = at.end;
       at.end += mark::size;
       at.marked = true;
       continue;

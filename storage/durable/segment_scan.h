@@ -25,6 +25,8 @@ struct scan_result {
   bool torn = false;
   // The last thing before `end` is a mark.
   bool marked = false;
+  // The offset of the last mark, or 0. Nothing proves that the bytes from there on are durable.
+  uint64_t proven = 0;
   // Marks that are corrupt between intact batches.
   std::vector<mark> corrupt_marks;
   // Not ok: bytes after `end` that were once durable are corrupt; kDataLoss, with path and offset.

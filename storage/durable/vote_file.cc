@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "proto/trace.h"
+#include "storage/env/files.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -121,8 +122,10 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
   found->joined_ = slots[second]->joined;
   found->sequence_ = slots[second]->sequence;
   found->durable_slot_ = second;
-  // The vote that was found may only be in the kernel's cache. Make it durable before overwriting
-  // the other slot, which may hold the only durable vote.
+  // What was found may only be in the kernel's cache, even as pages whose sync has failed. Make it
+  // durable before overwriting the other slot, which may hold the only durable vote.
+  TROUPE_TRY(found->write_slot(found->durable_slot_));
+  TROUPE_TRY(rewrite(*found->file_, end_offset, sizeof(end_bytes)));
   TROUPE_TRY(found->file_->sync());
   TROUPE_TRY(found->write_slot(1 - found->durable_slot_));
   TROUPE_TRY(found->file_->sync());

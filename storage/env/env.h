@@ -47,8 +47,17 @@ class file {
   // Changes neither the size nor the content. Does nothing on a file system that cannot allocate.
   virtual absl::Status allocate(uint64_t size) = 0;
   // Makes everything durable that was written and truncated before. After an error nothing counts
-  // as durable, whatever a later sync returns: the kernel reports a lost page only once.
+  // as durable, whatever a later sync returns: the kernel reports a lost page only once. It keeps
+  // the page in its cache, where even the next process reads it. So recovery must write again what
+  // it cannot prove to be durable (`rewrite` in files.h).
   virtual absl::Status sync() = 0;
+  // Keeps the file from being cut as a removed one (retired_files.h) until this handle is closed,
+  // also by another process. kNotFound when that has begun.
+  virtual absl::Status hold() { return absl::OkStatus(); }
+  // False while another handle holds the file. After true, none can hold it any more.
+  virtual bool claim() { return true; }
+  // Whether a file that was removed still has a name, as another hard link.
+  virtual bool has_name() { return false; }
   // Opens another file of the same directory for reading, for a holder that does not keep the env.
   virtual absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) {
     return absl::UnimplementedError("open " + path_beside(name));

@@ -1,16 +1,22 @@
 // What every env must do, on the real file system and in memory.
 #include "storage/env/env.h"
 
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdlib>
 #include <functional>
+#include <future>
+#include <thread>
 
 #include <gtest/gtest.h>
 
+#include "storage/env/errors.h"
+#include "storage/env/files.h"
 #include "storage/env/memory_env.h"
 #include "storage/env/posix_env.h"
+#include "storage/env/retired_files.h"
 
 namespace troupe::storage {
 namespace {
@@ -52,6 +58,60 @@ TEST_P(env_test, no_file_is_where_a_program_prints) {
     EXPECT_EQ(*f->size(), 0u);
     EXPECT_TRUE(f->write(0, "hello").ok());
   }
+}
+
+TEST_P(env_test, a_shortage_of_descriptors_delays_calls_and_fails_none) {
+  rlimit usual{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit none{0, usual.rlim_max};
+  const std::function<absl::Status()> calls[] = {
+      [&] { return files_->open(path("f"), open_mode::create).status(); },
+      [&] { return files_->list(dir_).status(); }, [&] { return files_->sync_dir(dir_); }};
+  for (const auto& call : calls) {
+    std::promise<void> begun;
+    const std::jthread relief([&] {
+      begun.get_future().wait();
+      std::this_thread::sleep_for(std::chrono::milliseconds(30));
+      ::setrlimit(RLIMIT_NOFILE, &usual);
+    });
+    ::setrlimit(RLIMIT_NOFILE, &none);
+    const bool lacks = lacks_descriptors();
+    begun.set_value();
+    const auto status = call();
+    EXPECT_TRUE(lacks && status.ok()) << status;
+  }
+  EXPECT_FALSE(lacks_descriptors());
+}
+
+TEST_P(env_test, a_removed_file_is_not_cut_while_it_is_held_and_not_held_once_it_is_cut) {
+  const auto bytes = make("f");
+  ASSERT_TRUE(bytes->truncate(2 * retired_files::piece).ok());
+  auto reader = *files_->open(path("f"), open_mode::reading);
+  const auto late = *files_->open(path("f"), open_mode::reading);
+  ASSERT_TRUE(reader->hold().ok());
+  ASSERT_TRUE(files_->link(make("part")->path(), path("link")).ok());
+  retired_files removed;
+  ASSERT_TRUE(removed.add(*files_, path("f")).ok());
+  removed.add_link(*files_, path("link"));
+  EXPECT_FALSE(removed.free_some());
+  removed.free_all();
+  EXPECT_EQ(*bytes->size(), 2 * retired_files::piece);
+  EXPECT_TRUE(*has_file(*files_, dir_, "link"));
+  reader.reset();
+  EXPECT_TRUE(removed.free_some());
+  EXPECT_EQ(*bytes->size(), retired_files::piece);
+  EXPECT_TRUE(absl::IsNotFound(late->hold()));
+}
+
+TEST_P(env_test, a_removed_file_that_has_another_name_is_not_cut) {
+  const auto bytes = make("f");
+  ASSERT_TRUE(bytes->write(0, "state").ok());
+  ASSERT_TRUE(files_->link(path("f"), path("backup")).ok());
+  retired_files removed;
+  ASSERT_TRUE(removed.add(*files_, path("f")).ok());
+  while (removed.free_some()) continue;
+  EXPECT_TRUE(removed.empty());
+  EXPECT_EQ(*read_file(*files_, path("backup")), "state");
 }
 
 TEST_P(env_test, the_disk_tells_how_much_it_can_take) {

@@ -61,17 +61,20 @@ void apply_all(const change& c, std::string& content) {
     put(content, c.offset, c.bytes);
 }
 
-void apply_survivors(const change& c, std::string& content, const std::function<bool()>& keeps) {
-  if (c.cuts) {
-    if (keeps()) content.resize(c.offset);
-    return;
-  }
+void for_each_sector(const change& c, const auto& visit) {
   constexpr uint64_t sector = memory_env::sector_size;
   for (uint64_t at = c.offset, end = c.offset + c.bytes.size(); at < end;) {
     const uint64_t next = std::min(end, (at / sector + 1) * sector);
-    if (keeps()) put(content, at, std::string_view(c.bytes).substr(at - c.offset, next - at));
+    visit(at, std::string_view(c.bytes).substr(at - c.offset, next - at));
     at = next;
   }
+}
+
+void apply_survivors(const change& c, std::string& content, const std::function<bool()>& keeps) {
+  if (c.cuts && keeps()) content.resize(c.offset);
+  for_each_sector(c, [&](uint64_t at, std::string_view bytes) {
+    if (keeps()) put(content, at, bytes);
+  });
 }
 
 }  // namespace
@@ -84,7 +87,20 @@ struct memory_env::inode {
   bool is_dir = false;
   bool locked = false;
   bool linked = false;  // it may have several names
+  uint64_t holders = 0;
+  bool claimed = false;
 
+  // Some sectors reach the disk, and the others never will. Changes of the size stay pending.
+  void fail_sync(uint64_t seed) {
+    survival fate(seed);
+    for (const auto& c : std::exchange(unsynced, {})) {
+      if (c.cuts) unsynced.push_back(c);
+      for_each_sector(c, [&](uint64_t at, std::string_view bytes) {
+        if (fate.keeps()) unsynced.push_back({false, at, std::string(bytes)});
+      });
+    }
+    unsynced.push_back({true, live.size(), {}});
+  }
   uint64_t cost() const { return std::max<uint64_t>(live.size(), allocated); }
 };
 
@@ -92,6 +108,10 @@ class memory_file final : public file {
  public:
   memory_file(std::string path, memory_env& owner, std::shared_ptr<memory_env::inode> node)
       : file(std::move(path)), env_(owner), node_(std::move(node)), generation_(env_.generation_) {}
+  ~memory_file() override {
+    node_->holders -= holds_ ? 1 : 0;
+    if (claims_) node_->claimed = false;
+  }
 
   absl::Status write(uint64_t offset, std::string_view bytes) override {
     bool last = false;
@@ -135,11 +155,25 @@ class memory_file final : public file {
 
   absl::Status sync() override {
     bool last = false;
-    if (auto s = enter("sync", &last); !s.ok()) return s;
+    if (auto s = enter("sync", &last); !s.ok()) {
+      if (alive().ok()) node_->fail_sync(env_.calls_);
+      return s;
+    }
     if (last) return env_.power_error();
     for (const auto& c : node_->unsynced) apply_all(c, node_->durable);
     node_->unsynced.clear();
     return absl::OkStatus();
+  }
+
+  absl::Status hold() override {
+    if (node_->claimed) return absl::NotFoundError(absl::StrCat("open ", path(), ": not found"));
+    node_->holders += std::exchange(holds_, true) ? 0 : 1;
+    return absl::OkStatus();
+  }
+  bool claim() override { return node_->holders == 0 && (node_->claimed = claims_ = true); }
+  bool has_name() override {
+    return node_->linked &&
+           std::ranges::any_of(env_.live_, [&](const auto& name) { return name.second == node_; });
   }
 
   absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
@@ -176,6 +210,7 @@ class memory_file final : public file {
   memory_env& env_;
   const std::shared_ptr<memory_env::inode> node_;
   const uint64_t generation_;
+  bool holds_ = false, claims_ = false;
 };
 
 class memory_lock final : public dir_lock {
@@ -203,7 +238,8 @@ memory_env::memory_env(const memory_env& from) : env() {
     auto& copy = copies[node.get()];
     if (node && !copy) {
       copy = std::make_shared<inode>(*node);
-      copy->locked = false;
+      copy->locked = copy->claimed = false;
+      copy->holders = 0;
     }
     return copy;
   };
@@ -229,7 +265,7 @@ void memory_env::crash(uint64_t seed) {
     node->unsynced.clear();
     node->live = node->durable;
     node->allocated = 0;
-    node->locked = false;
+    node->locked = node->claimed = false;
   }
   live_ = durable_;
   fault_ = nullptr;

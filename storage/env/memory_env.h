@@ -48,7 +48,8 @@ class memory_env final : public env {
   // -- faults ------------------------------------------------------------------------------------
 
   // Called before each writing call, with the name of the function in env.h and the path. If it
-  // returns an error, the call fails with that and does nothing.
+  // returns an error, the call fails with that and does nothing. But a failed `sync` loses unsynced
+  // writes, as Linux does: they can be read until the next crash, and no later sync covers them.
   using fault = std::function<absl::Status(std::string_view call, const std::string& path)>;
   void set_fault(fault f) { fault_ = std::move(f); }
   // The same for calls that only read: read, size, list, and opening an existing file.

@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include "storage/env/files.h"
+
 namespace troupe::storage {
 namespace {
 
@@ -225,6 +227,29 @@ TEST_F(memory_env_test, where_files_are_kept_in_order_a_beginning_of_the_writes_
     part |= !left.empty() && left.size() < 20 * memory_env::sector_size;
   }
   EXPECT_TRUE(none && part && all);
+}
+
+TEST(failed_sync_test, its_writes_can_be_read_but_only_a_rewrite_makes_them_durable) {
+  const std::string bytes(64 * memory_env::sector_size, 'x');
+  const auto survivors = [&](bool rewrites) {
+    memory_env files;
+    EXPECT_TRUE(files.create_dirs("d").ok());
+    int whole = 0;
+    for (const auto* path : {"d/1", "d/2", "d/3", "d/4", "d/5", "d/6", "d/7", "d/8"}) {
+      const auto f = *files.open(path, open_mode::create);
+      EXPECT_TRUE(files.sync_dir("d").ok() && f->write(0, bytes).ok());
+      files.set_fault([](auto, auto) { return absl::UnavailableError("input/output error"); });
+      EXPECT_FALSE(f->sync().ok());
+      files.set_fault(nullptr);
+      EXPECT_EQ(*read_file(files, path), bytes);
+      EXPECT_TRUE(rewrite(*f, 0, rewrites ? UINT64_MAX : 0).ok() && f->sync().ok());
+      files.crash(1);
+      whole += *read_file(files, path) == bytes ? 1 : 0;
+    }
+    return whole;
+  };
+  EXPECT_LT(survivors(false), 8);
+  EXPECT_EQ(survivors(true), 8);
 }
 
 }  // namespace

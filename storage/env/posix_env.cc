@@ -11,9 +11,12 @@
 #include <cerrno>
 #include <cstdio>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "proto/trace.h"
+#include "storage/env/errors.h"
 
 namespace troupe::storage {
 namespace {
@@ -28,6 +31,18 @@ auto uninterrupted(Call call) {
   auto result = call();
   while (result < 0 && errno == EINTR) result = call();
   return result;
+}
+
+// Waits for the end of a shortage. An error in the middle of a change would end all writing.
+int open_descriptor(const std::string& path, int flags) {
+  const auto deadline = std::chrono::steady_clock::now() + shortage_timeout;
+  for (bool is_first = true;; is_first = false) {
+    const int fd = uninterrupted([&] { return ::open(path.c_str(), flags | O_CLOEXEC, 0600); });
+    if (fd >= 0 || !is_shortage(errno) || std::chrono::steady_clock::now() >= deadline) return fd;
+    if (const int why = errno; is_first)
+      TROUPE_EVENT(warn) << error("waiting to open", path, why).message();
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
 }
 
 // Avoids descriptors 0, 1 and 2: a program that was started without them would print into the file.
@@ -49,6 +64,7 @@ class descriptor {
     if (fd_ >= 0) ::close(fd_);
   }
   int get() const { return fd_; }
+  void release() { fd_ = -1; }
 
  private:
   int fd_;
@@ -133,11 +149,27 @@ class posix_file final : public file {
     return absl::OkStatus();
   }
 
+  absl::Status hold() override {
+    return lock(F_RDLCK) ? absl::OkStatus() : error("open", path(), ENOENT);
+  }
+  bool claim() override { return lock(F_WRLCK); }
+
+  bool has_name() override {
+    struct stat facts;
+    return ::fstat(fd_.get(), &facts) < 0 || facts.st_nlink != 0;
+  }
+
   absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
     return make_posix_env(mode_)->open(path_beside(name), open_mode::reading);
   }
 
  private:
+  // False only when another handle's lock is in the way: a file system may have no locks.
+  bool lock(short type) {
+    struct flock whole = {.l_type = type, .l_whence = SEEK_SET};
+    return ::fcntl(fd_.get(), F_OFD_SETLK, &whole) == 0 || (errno != EAGAIN && errno != EACCES);
+  }
+
   const descriptor fd_;
   const sync_mode mode_;
   bool size_changed_ = false;
@@ -161,8 +193,10 @@ bool is_directory(DIR* in, const dirent& entry) {
 }
 
 absl::StatusOr<std::vector<std::string>> entries(const std::string& dir, bool dirs) {
-  DIR* stream = ::opendir(dir.c_str());
+  descriptor fd(open_descriptor(dir, O_RDONLY | O_DIRECTORY));
+  DIR* stream = fd.get() < 0 ? nullptr : ::fdopendir(fd.get());
   if (stream == nullptr) return error("list directory", dir, errno);
+  fd.release();
   std::vector<std::string> names;
   errno = 0;
   while (const dirent* entry = ::readdir(stream)) {
@@ -189,7 +223,7 @@ class posix_env final : public env {
     const int flags = mode == open_mode::reading  ? O_RDONLY
                       : mode == open_mode::create ? O_RDWR | O_CREAT | O_EXCL
                                                   : O_RDWR;
-    descriptor fd(uninterrupted([&] { return ::open(path.c_str(), flags | O_CLOEXEC, 0600); }));
+    descriptor fd(open_descriptor(path, flags));
     if (fd.get() < 0) return error(mode == open_mode::create ? "create" : "open", path, errno);
     if (mode == open_mode::create && owner_)
       if (auto given = set_owner(fd, path); !given.ok()) return given;
@@ -291,8 +325,7 @@ class posix_env final : public env {
   }
 
   static int open_dir(const std::string& dir, int flags = 0) {
-    return uninterrupted(
-        [&] { return ::open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | flags); });
+    return open_descriptor(dir, O_RDONLY | O_DIRECTORY | flags);
   }
 
   const sync_mode mode_;

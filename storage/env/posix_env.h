@@ -1,7 +1,8 @@
 // The real file system.
 //
 // Stateless apart from its mode, so one object may serve many threads and many data directories.
-// Resumes interrupted calls and completes short writes.
+// Resumes interrupted calls, completes short writes, and waits while descriptors are short
+// (errors.h).
 #pragma once
 
 #include <sys/types.h>

@@ -10,8 +10,9 @@
 namespace troupe::storage {
 namespace {
 
-// Cuts one piece off the end. True when the file is empty then.
+// Cuts one piece off the end. True when there is nothing more to free.
 absl::StatusOr<bool> cut(file& from) {
+  if (from.has_name()) return true;
   TROUPE_TRY_LET(const auto size, from.size());
   const auto left = size - std::min(size, retired_files::piece);
   TROUPE_TRY(from.truncate(left));
@@ -34,6 +35,7 @@ void retired_files::add_link(env& files, const std::string& path,
 }
 
 bool retired_files::remove_a_link() {
+  if (!std::ranges::all_of(files_, [](const retired& f) { return f.bytes->claim(); })) return false;
   const auto found =
       std::ranges::find_if(links_, [](const auto& l) { return l.second.readers.expired(); });
   if (found == links_.end()) return false;

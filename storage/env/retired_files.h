@@ -2,7 +2,8 @@
 //
 // Unlinking a large file keeps the journal of its file system busy, and every sync meanwhile waits:
 // a tenth of a second for 1 GiB on ext4. If the process ends or the power fails, the file system
-// frees the rest. Another hard link to such a file sees it being cut, unless add_link() was used.
+// frees the rest. A file is not cut while somebody holds it (file::hold), nor if it has another
+// name.
 //
 // One thread at a time.
 #pragma once
@@ -25,12 +26,13 @@ class retired_files {
   static constexpr uint64_t piece = 8 << 20;
 
   // Removes the name at once. Until the directory is synced, a power cut may bring it back, with
-  // whatever is left of the file. The bytes stay until `readers` has expired. kNotFound when there
-  // is no such file; otherwise errors of the disk.
+  // whatever is left of the file. The bytes also stay until `readers` has expired, which works
+  // on a file system without locks. kNotFound when there is no such file; otherwise errors of the
+  // disk.
   absl::Status add(env& files, const std::string& path, std::weak_ptr<const void> readers = {});
-  // For a file that may have other names, and so is never cut. Its name stays until `readers` has
-  // expired, and its removal counts as one piece. Adding a path again changes nothing. `files` must
-  // outlive this object.
+  // For a file that the readers of others open by its name. That stays until `readers` has expired
+  // and no removed file is held, and its removal counts as one piece. Adding a path again changes
+  // nothing. `files` must outlive this object.
   void add_link(env& files, const std::string& path, std::weak_ptr<const void> readers = {});
   // True when nothing is left to free.
   bool empty() const { return files_.empty() && links_.empty(); }
@@ -43,7 +45,7 @@ class retired_files {
   struct retired {
     std::unique_ptr<file> bytes;
     std::weak_ptr<const void> readers;
-    bool unread() const { return readers.expired(); }
+    bool unread() const { return readers.expired() && bytes->claim(); }
   };
 
   struct link {

@@ -21,7 +21,11 @@ struct found_block {
 };
 using found_blocks = std::map<uint64_t, found_block>;
 
-// Looks at every page, so that a corrupt block hides no later one.
+// Stands in place of the header of a torn block.
+constexpr std::string_view wiped_magic = "TROUPEJX";
+
+// Looks at every page, so that a corrupt block hides no later one. Writes wiped headers again: if
+// the sync after the wiping failed, the disk still has them.
 absl::StatusOr<found_blocks> find_blocks(ring_file& ring) {
   const auto& journal = ring.header();
   const uint64_t capacity = journal.capacity(), piece = 64 * journal.page;
@@ -29,7 +33,9 @@ absl::StatusOr<found_blocks> find_blocks(ring_file& ring) {
   for (uint64_t begin = 0; begin < capacity; begin += piece) {
     TROUPE_TRY_LET(const auto bytes, ring.read(begin, std::min(piece, capacity - begin)));
     for (uint64_t at = 0; at < bytes.size(); at += journal.page) {
-      const auto copy = decode_block_header(journal.salt, std::string_view(bytes).substr(at));
+      const auto page = std::string_view(bytes).substr(at, journal.page);
+      if (page.starts_with(wiped_magic)) TROUPE_TRY(ring.write(begin + at, page));
+      const auto copy = decode_block_header(journal.salt, page);
       if (!copy) continue;
       const uint64_t before = copy->number == 0 ? 0 : journal.copy_size(copy->header.length);
       auto& block = found[copy->header.sequence];
@@ -85,10 +91,18 @@ absl::StatusOr<std::string> restore_block(ring_file& ring, const found_block& bl
 
 // The sequence of a torn block is used again, so no header of it may remain.
 absl::Status wipe_block(ring_file& ring, const found_block& block) {
+  std::string wiped(wiped_magic);
+  wiped.resize(block_header::size);
   for (const uint64_t copy : {0, 1})
-    if (block.has_header[copy])
-      TROUPE_TRY(ring.write(position_of(ring, block, copy), std::string(block_header::size, '\0')));
+    if (block.has_header[copy]) TROUPE_TRY(ring.write(position_of(ring, block, copy), wiped));
   return absl::OkStatus();
+}
+
+// It may only be in the kernel's cache, even as pages whose sync has failed.
+absl::Status rewrite_block(ring_file& ring, const found_block& block) {
+  const uint64_t size = ring.header().block_size(block.header.length);
+  TROUPE_TRY_LET(const auto bytes, ring.read(block.position, size));
+  return ring.write(block.position, bytes);
 }
 
 }  // namespace
@@ -117,7 +131,7 @@ absl::StatusOr<block_ring> block_ring::recover(ring_file from, visitor visit) {
     ring.used_ += ring.sizes_.back();
     ring.head_ = block->second.position + ring.sizes_.back();
   }
-  if (torn) TROUPE_TRY(wipe_block(ring.file_, last));
+  TROUPE_TRY(torn ? wipe_block(ring.file_, last) : rewrite_block(ring.file_, last));
   TROUPE_TRY(ring.file_.sync());
   return ring;
 }

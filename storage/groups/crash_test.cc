@@ -143,6 +143,38 @@ TEST(crash_test, a_power_cut_at_every_call_and_in_recovery_loses_nothing_committ
   end_at_every_call(false);
 }
 
+// False when there were fewer syncs.
+bool survives_failed_sync(uint64_t seed, uint64_t number) {
+  scripted_host host(seed);
+  uint64_t syncs = 0;
+  host.disk().set_fault([&](std::string_view call, const std::string& path) {
+    const bool fails = call == "sync" && ++syncs == number;
+    return fails ? absl::UnavailableError(path + ": input/output error") : absl::OkStatus();
+  });
+  auto status = host.start();
+  if (status.ok()) status = host.run(200);
+  EXPECT_TRUE(status.ok() || absl::IsUnavailable(status)) << status;
+  host.end(std::nullopt);
+  for (uint64_t again = 0; again < 2; ++again) {
+    run_until(host, 1'000'000, static_cast<int>(number % 8));
+    host.end(number + again);
+  }
+  return syncs >= number;
+}
+
+TEST(crash_test, a_restart_after_any_failed_sync_and_a_power_cut_lose_nothing_committed) {
+  const auto only = replayed("TROUPE_GROUPS");
+  for (const uint64_t seed : {5, 6}) {
+    uint64_t number = 0;
+    for (bool failed = true; failed && !testing::Test::HasFailure();) {
+      const auto run = absl::StrCat(seed, ":", ++number);
+      SCOPED_TRACE("replay with TROUPE_GROUPS=" + run);
+      failed = only && *only != run ? number < 10'000 : survives_failed_sync(seed, number);
+    }
+    EXPECT_TRUE(number > 50 || testing::Test::HasFailure()) << "each sync fails";
+  }
+}
+
 TEST(crash_test, a_kill_at_every_call_and_a_power_cut_after_it_lose_nothing_committed) {
   end_at_every_call(true);
 }

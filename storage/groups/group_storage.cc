@@ -11,11 +11,14 @@
 #include "storage/groups/group_claims.h"
 #include "storage/groups/group_logs.h"
 #include "storage/groups/host_directory.h"
+#include "storage/groups/twin_file.h"
 #include "storage/on_disk.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
 namespace {
+
+constexpr char host_record_file[] = "host.record";
 
 // Destroyed from the last member to the first.
 struct open_group {
@@ -28,7 +31,7 @@ struct open_group {
 class host_storage final : public group_storage, public std::enable_shared_from_this<host_storage> {
  public:
   host_storage(std::shared_ptr<env> files, const std::string& dir)
-      : files_(std::move(files)), groups_(groups_of(dir)), catalog_(*files_, catalog_of(dir)) {}
+      : files_(std::move(files)), dir_(dir), catalog_(*files_, catalog_of(dir)) {}
 
   absl::Status start(const group_storage_options& options) {
     TROUPE_TRY_LET(lock_, claim_host_directory(*files_, options));
@@ -43,6 +46,18 @@ class host_storage final : public group_storage, public std::enable_shared_from_
   absl::Status put(const std::string& name, std::string_view record) override {
     TROUPE_TRY(check_group_name(name));
     return catalog_.put(name, record);
+  }
+
+  absl::StatusOr<std::string> host_record() override {
+    auto record = read_twin_file(*files_, dir_, host_record_file);
+    if (absl::IsDataLoss(record.status()))
+      return absl::DataLossError(absl::StrCat(
+          record.status().message(), ". Delete it, and start with the address of the last start"));
+    return absl::IsNotFound(record.status()) ? std::string() : std::move(record);
+  }
+
+  absl::Status put_host_record(std::string_view record) override {
+    return write_twin_file(*files_, dir_, host_record_file, record);
   }
 
   absl::StatusOr<group_files> open(const std::string& name, uint64_t incarnation) override {
@@ -75,7 +90,7 @@ class host_storage final : public group_storage, public std::enable_shared_from_
   }
 
   const std::shared_ptr<env> files_;
-  const std::string groups_;
+  const std::string dir_, groups_ = groups_of(dir_);
   std::unique_ptr<dir_lock> lock_;
   group_catalog catalog_;
   group_claims claims_;

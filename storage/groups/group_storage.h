@@ -2,6 +2,7 @@
 // each. The logs share a journal (journal.h), so one fdatasync serves all of them.
 //
 //   <dir>/host.identity    whose directory this is
+//   <dir>/host.record      the host's record of itself and of other hosts
 //   <dir>/journal          what the groups' files may still lack
 //   <dir>/catalog/<name>   the host's record of a group
 //   <dir>/groups/<name>/   an ordinary data directory
@@ -43,6 +44,10 @@ class group_storage {
   virtual absl::StatusOr<std::map<std::string, std::string>> catalog() = 0;
   // Atomic, and durable when it returns.
   virtual absl::Status put(const std::string& name, std::string_view record) = 0;
+  // The same for the caller's one record of the host itself; empty at first. A host on a storage
+  // that does not keep it is a new one to the others at each start.
+  virtual absl::StatusOr<std::string> host_record() { return std::string(); }
+  virtual absl::Status put_host_record(std::string_view /*record*/) { return absl::OkStatus(); }
 
   // Opens the group's data or sets it up; never overwrites what is there. `incarnation` is for a
   // new directory. Cuts a corrupt log. Everything that the result reports is durable.

@@ -41,9 +41,10 @@ absl::Status check_options(const group_storage_options& o) {
 
 absl::Status check_not_a_node(env& files, const std::string& dir) {
   TROUPE_TRY_LET(const auto names, files.list(dir));
+  if (std::ranges::count(names, restoring_marker) != 0)
+    return check_content(files, dir, engine::files);
   bool found = files.list(absl::StrCat(dir, "/", rocksdb_dir_name)).ok();
-  for (const char* name :
-       {identity_file, unfinished_identity_file, "vote", restoring_marker, installing_marker})
+  for (const char* name : {identity_file, unfinished_identity_file, "vote", installing_marker})
     found = found || std::ranges::count(names, name) != 0;
   if (!found) return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -130,6 +131,11 @@ absl::StatusOr<std::unique_ptr<dir_lock>> claim_host_directory(
   TROUPE_TRY(files.create_dirs(groups_of(dir)));
   TROUPE_TRY(files.sync_dir(groups_of(dir)));
   return lock;
+}
+
+absl::StatusOr<node_id> read_host_id(env& files, const std::string& dir) {
+  TROUPE_TRY_LET(const auto found, read_twin_file(files, dir, host_identity_file));
+  return node_id(raw_from<raw_host>(found).host);
 }
 
 absl::StatusOr<bool> is_being_erased(env& files, const std::string& dir) {

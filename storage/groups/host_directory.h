@@ -20,6 +20,9 @@ inline std::string catalog_of(const std::string& host_dir) { return host_dir + "
 absl::StatusOr<std::unique_ptr<dir_lock>> claim_host_directory(
     env& files, const group_storage_options& options);
 
+// Whose directory it is, for offline tools. Errors as of read_twin_file.
+absl::StatusOr<node_id> read_host_id(env& files, const std::string& dir);
+
 // Whether erase_group() has begun in a group's directory. Nothing there counts any more.
 absl::StatusOr<bool> is_being_erased(env& files, const std::string& dir);
 // Deletes a group's directory from `parent`; durable when it returns. Calls `forget` when nothing

@@ -103,6 +103,37 @@ TEST_F(host_test, a_record_is_the_old_or_the_new_one_after_a_power_cut) {
   }
 }
 
+TEST_F(host_test, a_record_is_replaced_on_a_full_disk_as_a_whole_or_not_at_all) {
+  start();
+  const std::string before(2000, 'b'), after(3000, 'a');
+  ASSERT_TRUE(is_ok(host_->put("g", before)));
+  const memory_env prepared(*disk_);
+  bool is_put = false;
+  for (uint64_t run = 0; !is_put && run < 200; ++run) {
+    switch_to(prepared);
+    start();
+    disk_->set_capacity(disk_->used());
+    disk_->power_off_at(1 + run / 5);
+    is_put = host_->put("g", after).ok();
+    cut_power(run);
+    disk_->set_capacity(disk_->used());
+    start();
+    const auto found = host_->catalog().value().at("g");
+    EXPECT_TRUE(found == after || (found == before && !is_put)) << run;
+  }
+  EXPECT_TRUE(is_put);
+  EXPECT_TRUE(absl::IsResourceExhausted(host_->put("new", after)));
+}
+
+TEST_F(host_test, the_record_of_the_host_is_empty_at_first_and_durable) {
+  start();
+  EXPECT_EQ(host_->host_record().value(), "");
+  ASSERT_TRUE(is_ok(host_->put_host_record("record")));
+  cut_power(1);
+  start();
+  EXPECT_EQ(host_->host_record().value(), "record");
+}
+
 TEST_F(host_test, a_record_survives_one_rotten_copy_and_reports_two) {
   start();
   ASSERT_TRUE(is_ok(host_->put("a", "record")));

@@ -105,17 +105,20 @@ void journal::detach(const pending_ptr& which) {
 }
 
 absl::Status journal::write(const pending_ptr& to, uint64_t offset, std::string_view bytes) {
+  // Opening a log writes its vote and its end again, which must work even if the journal is full.
+  const auto is_there = [&](uint64_t at, std::string_view wanted) {
+    return read(to, at, wanted.size()).value_or("") == wanted;
+  };
   // One group must not take the reserve of all.
-  if (bytes.size() > shape_.capacity() / 4 && bytes.size() > measure().free)
+  if (bytes.size() > shape_.capacity() / 4 && bytes.size() > measure().free) {
+    if (is_there(offset, bytes)) return absl::OkStatus();
     return absl::ResourceExhaustedError(absl::StrCat("write ", path_of(*to), ": the disk is full"));
+  }
   const uint64_t most = std::min(shape_.capacity() / 32, MiB(1).value);
   for (uint64_t done = 0; done < bytes.size(); done += most) {
     const auto piece = bytes.substr(done, most);
     auto added = add(to, {journal_record::kind::write, to->name, offset + done, piece});
-    // Opening a log writes its vote again, which must work even if the journal is full.
-    if (absl::IsResourceExhausted(added) &&
-        read(to, offset + done, piece.size()).value_or("") == piece)
-      continue;
+    if (absl::IsResourceExhausted(added) && is_there(offset + done, piece)) continue;
     TROUPE_TRY(added);
   }
   return absl::OkStatus();

@@ -207,6 +207,32 @@ TEST_F(journal_test, a_torn_block_does_not_come_back_when_its_sequence_is_used_a
   expect_promises();
 }
 
+TEST_F(journal_test, a_torn_block_stays_wiped_although_the_sync_of_the_wiping_failed) {
+  promise_in_journal();
+  append("a", 3000);
+  commit();
+  kill();
+  for (const uint64_t at : copies_of_block(0)) rot(journal_path, at + block_header::size, 8);
+  const memory_env torn(*disk_);
+  for (uint64_t shift = 0; shift < 10; ++shift) {
+    switch_to(torn);
+    // The number of calls so far decides which sectors are lost.
+    for (uint64_t i = 0; i < shift; ++i) ASSERT_TRUE(is_ok(disk_->sync_dir("host")));
+    disk_->set_fault([wrote = false](std::string_view call, const std::string&) mutable {
+      wrote |= call == "write";
+      return wrote && call == "sync" ? absl::UnavailableError("error") : absl::OkStatus();
+    });
+    ASSERT_FALSE(try_start().ok());
+    kill();
+    start();
+    save_vote("a", 4);
+    commit();
+    cut_power(shift);
+    start();
+    expect_group("a", vote_in(4), 3);
+  }
+}
+
 TEST_F(journal_test, a_host_starts_on_a_full_disk_with_an_empty_or_a_torn_journal) {
   options_.journal = KiB(64);
   promise_in_journal();

@@ -57,18 +57,35 @@ absl::Status write_new_file(env& files, const std::string& path, std::string_vie
   return to->sync();
 }
 
+// Needs no space. The first copy counts unless it is torn, and then the second is the old one. If
+// the second is corrupt, the first must not be at risk, so that order is reversed.
+absl::Status overwrite_twin(env& files, const std::string& path, const std::string& name,
+                            std::string_view copy) {
+  TROUPE_TRY_LET(const auto to, files.open(path, open_mode::existing));
+  TROUPE_TRY_LET(const auto size, to->size());
+  if (size != 2 * copy.size()) return absl::ResourceExhaustedError(path + ": it would grow");
+  TROUPE_TRY_LET(const auto second, to->read(copy.size(), copy.size()));
+  const uint64_t begin = decode_twin(path, name, second).ok() ? 0 : copy.size();
+  for (const uint64_t at : {begin, copy.size() - begin}) {
+    TROUPE_TRY(to->write(at, copy));
+    TROUPE_TRY(to->sync());
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::Status write_twin_file(env& files, const std::string& dir, const std::string& name,
                              std::string_view content) {
-  const auto unfinished = absl::StrCat(dir, "/.", name);
+  const auto path = absl::StrCat(dir, "/", name), unfinished = absl::StrCat(dir, "/.", name);
   const auto copy = encode_twin(name, content);
   TROUPE_TRY(remove_if_there(files, unfinished));
   if (auto written = write_new_file(files, unfinished, copy + copy); !written.ok()) {
     files.remove(unfinished).IgnoreError();
-    return written;
+    if (!absl::IsResourceExhausted(written)) return written;
+    return overwrite_twin(files, path, name, copy).ok() ? files.sync_dir(dir) : written;
   }
-  TROUPE_TRY(files.rename(unfinished, absl::StrCat(dir, "/", name)));
+  TROUPE_TRY(files.rename(unfinished, path));
   return files.sync_dir(dir);
 }
 
@@ -82,6 +99,9 @@ absl::StatusOr<std::string> read_twin_file(env& files, const std::string& dir,
   if (!content.ok() || all.substr(0, all.size() / 2) == second) return content;
   const auto repaired = write_twin_file(files, dir, name, *content);
   TROUPE_EVENT(warn) << "repairing from its copy: " << path << ": " << repaired;
+  // Two intact copies: the overwriting was interrupted, and the first may not be durable.
+  if (!repaired.ok() && decode_twin(path, name, second).value_or(*content) != *content)
+    return repaired;
   return content;
 }
 

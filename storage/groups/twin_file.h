@@ -12,7 +12,8 @@
 
 namespace troupe::storage {
 
-// Atomic, and durable when it returns. An interruption may leave `.<name>` behind.
+// Atomic, and durable when it returns. An interruption may leave `.<name>` behind. A file that
+// does not grow can be replaced on a full disk.
 absl::Status write_twin_file(env& files, const std::string& dir, const std::string& name,
                              std::string_view content);
 // Repairs a corrupt copy if it can. kNotFound when there is no such file, kDataLoss when both

@@ -20,6 +20,7 @@ class read_only_file final : public file {
   absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
     return real_->open_beside(name);
   }
+  absl::Status hold() override { return real_->hold(); }
   absl::Status write(uint64_t, std::string_view) override { return {}; }
   absl::Status truncate(uint64_t) override { return {}; }
   absl::Status allocate(uint64_t) override { return {}; }

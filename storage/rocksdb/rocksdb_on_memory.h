@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <stdexcept>
 #include <utility>
 #include <vector>
 
@@ -46,6 +47,18 @@ class rocksdb_on_memory {
     const auto s = rocksdb::DB::Open(with, dir, &db);
     if (!s.ok()) return status_of(s, dir);
     return std::unique_ptr<rocksdb::DB>(db);
+  }
+  // The same with several column families, whose handles the caller destroys.
+  auto open_families(const std::vector<std::string>& names) {
+    auto with = database;
+    with.env = env_.get();
+    std::vector<rocksdb::ColumnFamilyDescriptor> wanted;
+    for (const auto& name : names) wanted.emplace_back(name, with);
+    std::vector<rocksdb::ColumnFamilyHandle*> families;
+    rocksdb::DB* db = nullptr;
+    const auto s = rocksdb::DB::Open(with, dir, wanted, &families, &db);
+    if (!s.ok()) throw std::runtime_error(s.ToString());
+    return std::pair(std::unique_ptr<rocksdb::DB>(db), families);
   }
 
   rocksdb::Options database = quiet_options();

@@ -15,6 +15,36 @@
 #include "storage/try.h"
 
 namespace troupe::storage {
+namespace {
+
+absl::Status rewrite_log(rocksdb::FileSystem& files, const std::string& path) {
+  std::unique_ptr<rocksdb::FSRandomRWFile> log;
+  TROUPE_TRY(status_of(files.NewRandomRWFile(path, {}, &log, nullptr), path));
+  std::string room(MiB(1).value, '\0');
+  rocksdb::Slice bytes;
+  for (uint64_t at = 0;; at += bytes.size()) {
+    TROUPE_TRY(status_of(log->Read(at, room.size(), {}, &bytes, room.data(), nullptr), path));
+    if (bytes.empty()) return status_of(log->Sync({}, nullptr), path);
+    TROUPE_TRY(status_of(log->Write(at, bytes, {}, nullptr), path));
+  }
+}
+
+// By default RocksDB moves what it recovers into new files. Otherwise it keeps the write-ahead logs
+// of the last process, which may have pages whose sync has failed. The next recovery would stop
+// there, and drop all later logs.
+absl::Status rewrite_old_logs(rocksdb::DB& db) {
+  rocksdb::VectorLogPtr logs;
+  std::unique_ptr<rocksdb::LogFile> current;
+  TROUPE_TRY(status_of(db.GetSortedWalFiles(logs), db.GetName()));
+  TROUPE_TRY(status_of(db.GetCurrentWalFile(&current), db.GetName()));
+  const auto dir = db.GetDBOptions().wal_dir.empty() ? db.GetName() : db.GetDBOptions().wal_dir;
+  for (const auto& log : logs)
+    if (log->Type() == rocksdb::kAliveLogFile && log->LogNumber() < current->LogNumber())
+      TROUPE_TRY(rewrite_log(*db.GetFileSystem(), dir + log->PathName()));
+  return absl::OkStatus();
+}
+
+}  // namespace
 
 std::string mark_name(const std::string& family) { return family + ".mark"; }
 
@@ -31,6 +61,7 @@ absl::StatusOr<std::unique_ptr<rocksdb_storage>> rocksdb_storage::open(
     return absl::InvalidArgumentError(
         absl::StrCat("database ", db.GetName(),
                      ": a log needs point-in-time recovery, paranoid checks and ordered writes"));
+  if (used.avoid_flush_during_recovery) TROUPE_TRY(rewrite_old_logs(db));
   auto opened = std::unique_ptr<rocksdb_storage>(new rocksdb_storage(db, family, options));
   std::string state;
   const auto found = db.Get({}, &family, state_key, &state);

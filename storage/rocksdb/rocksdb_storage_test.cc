@@ -126,6 +126,41 @@ std::unique_ptr<power_host> on_memory() { return std::make_unique<rocksdb_power_
 
 INSTANTIATE_TEST_SUITE_P(rocksdb, log_storage_power_cut, testing::Values(on_memory));
 
+TEST(rocksdb_storage_test, a_write_ahead_log_whose_sync_failed_hides_no_later_one) {
+  for (uint64_t run = 1; run <= 30; ++run) {
+    rocksdb_on_memory database;
+    auto& o = database.database;
+    o.avoid_flush_during_recovery = true;
+    o.db_write_buffer_size = 0;
+    o.create_missing_column_families = true;
+    const auto session = [&](const auto& work) {
+      auto [db, families] = database.open_families({"default", "program"});
+      work(*db, *families[1], **rocksdb_storage::open(*db, *families[0], database.storage));
+      for (auto* family : families) db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
+    };
+    // The program's own unflushed write keeps the write-ahead log alive.
+    session([&](rocksdb::DB& db, auto& program, log_storage& log) {
+      ASSERT_TRUE(db.Put({}, &program, "key", std::string(3000, 'v')).ok());
+      ASSERT_TRUE(log.append(batches_after(log.tail(), leader_of(1), run)).ok());
+      // The number of calls so far decides which sectors are lost.
+      for (uint64_t i = 0; i < run; ++i) ASSERT_TRUE(database.files().sync_dir(database.dir).ok());
+      database.files().set_fault([](std::string_view call, const std::string&) {
+        return call == "sync" ? absl::UnavailableError("input/output error") : absl::OkStatus();
+      });
+      ASSERT_FALSE(log.sync().ok());
+    });
+    database.files().set_fault(nullptr);
+    log_tail durable;
+    session([&](rocksdb::DB&, auto&, log_storage& log) {
+      ASSERT_TRUE(log.append(batches_after(log.tail(), leader_of(1), 3)).ok() && log.sync().ok());
+      durable = log.tail();
+      database.files().power_off_at(1);
+    });
+    database.files().crash(run);
+    session([&](rocksdb::DB&, auto&, log_storage& log) { EXPECT_EQ(log.tail(), durable); });
+  }
+}
+
 TEST(rocksdb_storage_test, what_it_reports_after_a_crash_of_the_process_is_durable) {
   for (uint64_t remains = 1; remains <= 10; ++remains) {
     rocksdb_on_memory database;

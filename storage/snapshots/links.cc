@@ -163,9 +163,15 @@ absl::Status link_writer::link(std::string_view bytes, const file_place& place) 
   TROUPE_TRY(files_.link(place.path, path));
   TROUPE_TRY_LET(const auto linked, files_.open(path, open_mode::reading));
   TROUPE_TRY_LET(const auto found, linked->read(place.offset, bytes.size()));
-  if (found == bytes) return linked->sync();
-  return absl::InvalidArgumentError(
-      absl::StrCat(place.path, " has other bytes at offset ", place.offset));
+  if (found != bytes)
+    return absl::InvalidArgumentError(
+        absl::StrCat(place.path, " has other bytes at offset ", place.offset));
+  auto synced = linked->sync();
+  // Otherwise the sync of the next snapshot would succeed, and write nothing.
+  if (!synced.ok())
+    if (const auto again = files_.open(path, open_mode::existing); again.ok())
+      rewrite(**again, 0, UINT64_MAX).IgnoreError();
+  return synced;
 }
 
 absl::StatusOr<std::string> link_writer::finish() {

@@ -219,5 +219,30 @@ TEST_F(links_test, a_power_cut_leaves_the_old_one_or_the_new_one_and_no_other_li
     }
 }
 
+TEST_F(links_test, a_file_whose_sync_failed_is_durable_when_a_later_snapshot_links_it) {
+  for (uint64_t index = 100; index <= 500; index += 100) {
+    const auto parts = make_parts(files_, {10, 20'000}, index);
+    files_.set_fault([](std::string_view call, const std::string& path) {
+      return call == "sync" && path.ends_with(".link") ? absl::UnavailableError("error")
+                                                       : absl::OkStatus();
+    });
+    ASSERT_TRUE(keep_parts(*store_, index, parts).ok());
+    files_.set_fault(nullptr);
+    ASSERT_TRUE(keep_parts(*store_, index + 1, parts).ok());
+    files_.crash(index);
+    open();
+    EXPECT_EQ(links_in(files_).size(), 1);
+    EXPECT_EQ(store_->read().value()->verify(), absl::OkStatus());
+  }
+}
+
+TEST_F(links_test, a_reader_that_the_store_does_not_know_reads_a_replaced_snapshot_to_its_end) {
+  ASSERT_TRUE(keep_parts(*store_, 1, make_parts(files_, {a_block, a_block, 5, 5})).ok());
+  const auto reader = snapshot_reader::open(files_, store_->newest()->path).value();
+  ASSERT_TRUE(keep_parts(*store_, 2, make_parts(files_, {5}, 100)).ok());
+  while (store_->removed().free_some()) continue;
+  EXPECT_EQ(reader->verify(), absl::OkStatus());
+}
+
 }  // namespace
 }  // namespace troupe::storage

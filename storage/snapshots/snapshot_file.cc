@@ -225,6 +225,7 @@ absl::StatusOr<std::unique_ptr<snapshot_reader>> snapshot_reader::open_as(env& f
                                                                           const std::string& path,
                                                                           uint32_t flags) {
   TROUPE_TRY_LET(auto from, files.open(path, open_mode::reading));
+  TROUPE_TRY(from->hold());
   auto opened = std::unique_ptr<snapshot_reader>(new snapshot_reader(std::move(from)));
   TROUPE_TRY_LET(opened->size_, opened->file_->size());
   TROUPE_TRY(opened->read_header(flags));

@@ -96,7 +96,8 @@ class snapshot_writer {
 class snapshot_reader {
  public:
   // kDataLoss, with path and offset, when the file is corrupt or not a snapshot; kUnimplemented
-  // when a newer Troupe wrote it. The reader releases `held` after it has closed the file.
+  // when a newer Troupe wrote it. The reader holds the file (file::hold), so it can read to the end
+  // although the snapshot is replaced. It releases `held` after it has closed the file.
   static absl::StatusOr<std::unique_ptr<snapshot_reader>> open(
       env& files, const std::string& path, std::shared_ptr<const void> held = nullptr);
   // For a pipe: reads each byte once and in order. size() and name() are known only after the last

@@ -1,0 +1,22 @@
+// Sorts errors into those that may pass and those that are final.
+#pragma once
+
+#include <chrono>
+
+#include <absl/status/status.h>
+
+namespace troupe::storage {
+
+// Whether an errno says that descriptors or kernel memory ran out. The call did nothing, so
+// posix_env repeats it, for `shortage_timeout` at most.
+bool is_shortage(int error_number);
+inline constexpr std::chrono::seconds shortage_timeout{30};
+
+// Whether opening a file would have to wait now. Work that can be put off, such as scrubbing, is.
+bool lacks_descriptors();
+
+// Whether the same attempt will fail again until an operator acts: the data is corrupt, refused,
+// another node's or a newer version's. A full or failing disk and a shortage may pass.
+bool is_final(const absl::Status& error);
+
+}  // namespace troupe::storage

@@ -27,13 +27,14 @@ struct group_host::shared {
   }
   admin_reply call(node_id host, const std::string& address, admin_request request,
                    std::vector<host_links::link_ptr>& held) const;
+  bool has_group(const std::string& name, const std::string& kind, duration timeout) const;
   absl::Status administer(duration timeout,
                           const std::function<absl::Status(group_admin&)>& change) const;
 
   caf::actor_system* system = nullptr;
   node_id id;
   node_config config;
-  host_addresses cluster;
+  duration request_timeout{};
   server_actor router;
   std::shared_ptr<host_links> links;
   std::shared_ptr<replica_set> replicas;
@@ -57,6 +58,7 @@ absl::Status check_host(const group_host_options& o) {
   if (!o.resolve) return bad("resolve: is missing");
   if (o.disk_threads == 0 || o.disk_threads > 256)
     return bad("disk_threads: must be from 1 to 256");
+  if (o.request_timeout <= duration()) return bad("request_timeout: must be above 0");
   if (!o.skip_entries.empty()) return bad("skip_entries: is for a single node");
   for (const auto& kind : o.kinds)
     if (!kind.make_machine || std::ranges::count(o.kinds, kind.name, &group_kind::name) != 1)
@@ -75,12 +77,15 @@ std::shared_ptr<host_context> context_for(caf::actor_system& system, const group
   host->disk_threads = pool_of(system, o.disk_threads);
   host->program_threads = pool_of(system, std::clamp(std::thread::hardware_concurrency(), 2u, 64u));
   host->deadline_thread = pool_of(system, 1);
+  host->addresses = o.cluster;
+  host->addresses[o.id] = o.address;
   return host;
 }
 
 node_options common_options(const group_host_options& o, std::shared_ptr<host_context> host) {
   node_options common{config_of(o)};
   common.id = o.id;
+  common.address = o.address;
   common.seed = o.seed;
   common.clock = o.clock;
   common.storage_blocks = host->disk_threads != nullptr;
@@ -88,31 +93,49 @@ node_options common_options(const group_host_options& o, std::shared_ptr<host_co
   return common;
 }
 
+// Reads what the storage knows, and starts the replicas. A program may give each of its starts the
+// same seed.
+absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_given, instant now,
+                                 host_context& host, replica_set& replicas) {
+  TROUPE_TRY_LET(const auto catalog, replicas.load());
+  const auto time = o.clock.value_or(wall_clock(now))(now);
+  const auto incarnation = std::mt19937_64(o.seed + time.value)() | 1;
+  TROUPE_TRY_LET(
+      auto others,
+      known_hosts::load({o.storage, o.address, o.cluster, is_cluster_given, incarnation}, catalog));
+  host.relocated = others.is_relocated();
+  replicas.start_all();
+  return others;
+}
+
 }  // namespace
 
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_host_options o) {
   TROUPE_TRY(check_host(o));
   if (std::random_device rng; o.seed == 0) o.seed = uint64_t{rng()} << 32 | rng();
+  const bool is_cluster_given = !o.cluster.empty();
+  if (!is_cluster_given) o.cluster[o.id] = o.address;
   const auto host = context_for(system, o);
   auto p = std::make_shared<group_host::shared>();
-  p->system = &system, p->id = o.id, p->config = config_of(o), p->cluster = o.cluster;
-  p->context = host, p->storage = o.storage;
+  p->system = &system, p->id = o.id, p->config = config_of(o);
+  p->context = host, p->storage = o.storage, p->request_timeout = o.request_timeout;
   p->router = router::make(system);
   p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
   const auto journal = spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)},
                                                 {o.storage, checkpoints, host});
   if (o.storage->defers_syncs()) host->journal = journal;
-  const pulses::options own{o.id, o.address, std::mt19937_64(~o.seed)() | 1, p->links};
+  const auto version = std::make_shared<std::atomic<uint64_t>>();
+  const pulses::options own{o.id, o.address, std::mt19937_64(~o.seed)() | 1, p->links, version};
   host->coordinator = spawn_at<coordinator>(
       system, {}, {own, host, o.storage, journal, p->config, o.balance_leaders});
   p->replicas = std::make_shared<replica_set>(
-      system,
-      replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router});
-  const auto loaded = p->replicas->load();
-  const auto root = caf::actor_cast<caf::actor>(
-      spawn_at<registry>(system, {.pool = host->disk_threads},
-                         {o.id, p->replicas, p->links, host->coordinator, journal}));
+      system, replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router,
+                                   version});
+  const auto loaded = load(o, is_cluster_given, system.clock().now(), *host, *p->replicas);
+  const auto root = caf::actor_cast<caf::actor>(spawn_at<registry>(
+      system, {.pool = host->disk_threads},
+      {o.id, p->replicas, p->links, host, journal, loaded.value_or(known_hosts())}));
   router::of(p->router).open(caf::actor_cast<caf::strong_actor_ptr>(host->coordinator),
                              caf::actor_cast<caf::strong_actor_ptr>(root));
   lifetime::stop_at_exit(root);
@@ -120,7 +143,11 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->exits =
       exits({root, caf::actor_cast<caf::actor>(host->coordinator),
              caf::actor_cast<caf::actor>(journal), caf::actor_cast<caf::actor>(checkpoints)});
-  TROUPE_TRY(loaded);
+  TROUPE_TRY(loaded.status());
+  // The router has dropped the news of pulses so far.
+  proto::HostRequest news;
+  news.set_news(0);
+  caf::anon_send(p->router, admin_request{{}, host_command{news.SerializeAsString()}});
   return group_host(std::move(p));
 }
 
@@ -133,9 +160,9 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   TROUPE_TRY_LET(auto place, place_of(options));
   group_host_options o{options.node};
   o.id = node_id(options.id), o.address = place.address, o.cluster = std::move(place.cluster);
-  if (o.cluster.empty()) o.cluster[o.id] = o.address;
   o.kinds = std::move(kinds);
   o.budgets = options.budgets;
+  o.request_timeout = options.request_timeout;
   TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
   TROUPE_TRY_LET(o.storage, storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
   o.resolve = remote_resolver(system, o.timing, o.id, how);
@@ -169,12 +196,14 @@ absl::StatusOr<raft> group_host::find(const std::string& group) const {
 
 std::optional<std::string> group_host::kind_of(const std::string& group) const {
   const auto own = p_->replicas->find(group);
-  if (!own || own->record.state() == proto::Group::REMOVED) return std::nullopt;
+  if (!own || own->record.state() == proto::Group::REMOVED || own->record.is_elsewhere())
+    return std::nullopt;
   return own->record.kind();
 }
 
 node_id group_host::id() const { return p_->id; }
 const node_config& group_host::config() const { return p_->config; }
+duration group_host::request_timeout() const { return p_->request_timeout; }
 caf::actor_system& group_host::system() const { return *p_->system; }
 host_addresses group_host::hosts() const { return p_->links->addresses(); }
 const server_actor& group_host::server() const { return p_->router; }
@@ -226,19 +255,27 @@ absl::Status group_host::shared::administer(
   return change(admin);
 }
 
+// Whether this host's own record is proof enough. At a restart, other hosts may be down, and those
+// that are up may know that the group was removed meanwhile.
+bool group_host::shared::has_group(const std::string& name, const std::string& kind,
+                                   duration timeout) const {
+  if (!replicas->find(name)) return false;
+  const auto deadline = std::chrono::steady_clock::now() + bounded(timeout);
+  for (auto host = context.lock(); host && !host->knows_removals;)
+    if (exits.await(std::chrono::milliseconds(5)) || std::chrono::steady_clock::now() >= deadline)
+      return false;
+  const auto own = replicas->find(name).value_or(replica_set::replica());
+  if (own.record.kind() != kind) return false;
+  if (!own.runs()) return own.record.state() == proto::Group::MOVED && !own.record.is_elsewhere();
+  own.node->wait([](const metrics& m) { return m.life != node_life::starting; }, timeout).wait();
+  return own.node->is_initialized();
+}
+
 absl::Status group_host::create(const std::string& group, const std::string& kind,
                                 host_addresses on, duration timeout) const {
-  // At a restart, other hosts may be down.
-  if (const auto own = p_->replicas->find(group); own && own->record.kind() == kind) {
-    const bool runs = own->node.ok() && !own->node->board()->ended();
-    const auto has_members = [](const metrics& m) { return m.life != node_life::starting; };
-    if (runs) own->node->wait(has_members, timeout).wait();
-    if (own->record.state() == proto::Group::MOVED || (runs && own->node->is_initialized()))
-      return absl::OkStatus();
-  }
-  return p_->administer(timeout, [&](group_admin& admin) {
-    return admin.create(group, kind, on.empty() ? p_->cluster : on);
-  });
+  if (p_->has_group(group, kind, timeout)) return absl::OkStatus();
+  if (on.empty()) on = p_->links->cluster();
+  return p_->administer(timeout, [&](group_admin& admin) { return admin.create(group, kind, on); });
 }
 
 absl::Status group_host::remove(const std::string& group, duration timeout) const {
@@ -281,8 +318,10 @@ bool group_host::shutdown(duration patience) {
   for (const auto& answer : transfers) answer.wait_for(left() / 2);
   stop();
   for (auto& r : replicas) r.node->stop();
-  const auto has_exited = [&](auto& r) { return r.node->shutdown(left()); };
-  return std::ranges::all_of(replicas, has_exited) && p_->exits.await(left());
+  // The registry may have started further nodes before it exited.
+  if (!p_->exits.await(left())) return false;
+  auto nodes = p_->replicas->nodes();
+  return std::ranges::all_of(nodes, [&](raft& node) { return node.shutdown(left()); });
 }
 
 }  // namespace troupe

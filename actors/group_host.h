@@ -23,6 +23,7 @@ struct group_host_options : node_config {
   node_id id{1};
   std::string address;  // where other hosts reach this one
   // The hosts on which groups are created by default, and looked for. It need not have this one.
+  // Empty: only this one.
   host_addresses cluster;
   std::vector<group_kind> kinds;
   std::shared_ptr<storage::group_storage> storage;
@@ -32,6 +33,7 @@ struct group_host_options : node_config {
   bool balance_leaders = true;      // it transfers leaderships to hosts that have fewer
   uint64_t seed = 0;                // 0: a random one
   std::optional<wall_clock> clock;  // none: the system's
+  duration request_timeout = default_request_timeout;  // of its replicated actors
 };
 
 // Cheap to copy, and thread safe. The host runs until shutdown() or stop() is called, its journal
@@ -54,8 +56,8 @@ class group_host {
   // These calls block, so an actor must not make them. Any host takes them for any group. They are
   // idempotent: after kUnavailable, the same call finishes what this one began.
 
-  // Starts a replica on each host of `on`, by default those of `cluster`. For a new group, all
-  // of hosts() must answer too, since any may have one of this name. A group that exists keeps its
+  // Starts a replica on each host of `on`, by default those of `cluster`. A majority of those and
+  // of `cluster` must answer, and the others must have run before. A group that exists keeps its
   // members, and those of its first replicas that have failed start again.
   absl::Status create(const std::string& group, const std::string& kind, host_addresses on = {},
                       duration timeout = default_request_timeout) const;
@@ -74,6 +76,7 @@ class group_host {
 
   node_id id() const;
   const node_config& config() const;
+  duration request_timeout() const;
   caf::actor_system& system() const;
   // This one, those of `cluster`, those that share a group with it, and those that know it.
   host_addresses hosts() const;

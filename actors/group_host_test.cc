@@ -101,6 +101,7 @@ class group_host_test : public testing::Test {
   group_host_options options_for(uint64_t id) {
     group_host_options o;
     o.id = node_id(id), o.address = address_of(id), o.kinds = kinds_;
+    o.request_timeout = request_timeout_;
     for (uint64_t other = 1; other <= size_; ++other) o.cluster[node_id(other)] = address_of(other);
     o.storage = storage::open_groups_on_disk({.dir = dir_of(id), .host = o.id, .journal = MiB(4)},
                                              storage::sync_mode::never)
@@ -143,6 +144,26 @@ class group_host_test : public testing::Test {
     ASSERT_EQ(got(replica.wait(std::move(holds), patience)), waited::ok);
   }
 
+  static bool becomes_true(const std::function<bool()>& holds) {
+    for (const auto end = std::chrono::steady_clock::now() + patience; !holds();)
+      if (std::this_thread::sleep_for(5ms); std::chrono::steady_clock::now() > end) return false;
+    return true;
+  }
+  admin_reply call(node_id to, const admin_request& m) {
+    admin_reply reply{raft_errc::outcome_unknown, {}, {}, ""};
+    const caf::scoped_actor self(system_);
+    self->request(host(to.value).server(), patience, m)
+        .receive([&](const admin_reply& got) { reply = got; }, [](const caf::error&) {});
+    return reply;
+  }
+  // Until each remembers the data directories of the others.
+  void start_and_meet(uint64_t size) {
+    start_cluster(size);
+    const auto direct = [this](node_id to, const auto&, const auto& m) { return call(to, m); };
+    group_admin admin(direct, host(1).hosts(), patience);
+    ASSERT_TRUE(becomes_true([&] { return admin.look_for("").have_met(); }));
+  }
+
   struct config : caf::actor_system_config {
     config() { prepare_remote(*this); }
   };
@@ -151,6 +172,7 @@ class group_host_test : public testing::Test {
                                                          return std::make_shared<counter>();
                                                        }}};
   uint64_t size_ = 1;
+  duration request_timeout_ = default_request_timeout;
   config config_;
   caf::actor_system system_{config_};
   std::shared_ptr<direct_transport::medium> medium_ = std::make_shared<direct_transport::medium>();
@@ -202,8 +224,6 @@ TEST_F(group_host_test, all_hosts_may_create_the_same_group_at_once_and_again_wh
   ASSERT_TRUE(host(3).shutdown(patience));
   restart(1);
   EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), 4);
-  EXPECT_TRUE(absl::IsUnavailable(host(1).create("b", "counter", {}, 200ms)));
-  EXPECT_EQ(host(1).group_names().size(), 1);
   start(4);
   EXPECT_EQ(add(spawn_replicated<tally>(host(4), "a").value()), 5);
 }
@@ -212,23 +232,130 @@ TEST_F(group_host_test, creating_a_group_again_succeeds_while_a_founder_loses_it
   start_cluster(3);
   create("a");
   EXPECT_EQ(add(3, "a"), 1);
-  const auto call = [&](node_id to, const std::string& /*address*/, const admin_request& m) {
+  const auto meddle = [&](node_id to, const std::string& /*address*/, const admin_request& m) {
     proto::HostRequest request;
     EXPECT_TRUE(request.ParseFromString(std::get<host_command>(m.command).bytes));
     if (request.has_start() && to == node_id(3)) {
       EXPECT_EQ(host(1).remove_replica("a", to), absl::OkStatus());
     }
-    admin_reply reply{raft_errc::outcome_unknown, {}, {}, ""};
-    const caf::scoped_actor self(system_);
-    self->request(host(to.value).server(), patience, m)
-        .receive([&](const admin_reply& got) { reply = got; }, [](const caf::error&) {});
-    return reply;
+    return call(to, m);
   };
   const auto all = host(1).hosts();
-  EXPECT_EQ(group_admin(call, all, patience).create("a", log_name_of<tally>(), all),
+  EXPECT_EQ(group_admin(meddle, all, patience).create("a", log_name_of<tally>(), all),
             absl::OkStatus());
   EXPECT_TRUE(host(3).group_names().empty());
   EXPECT_EQ(add(3, "a"), 2);
+}
+
+TEST_F(group_host_test, a_majority_creates_a_group_and_the_third_host_joins_when_it_is_back) {
+  start_and_meet(3);
+  ASSERT_TRUE(host(3).shutdown(patience));
+  restart(1);
+  EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), 1);
+  start(3);
+  ASSERT_TRUE(becomes_true([&] { return host(3).find("a").ok(); }));
+  await(host(3).find("a").value(), [](const metrics& m) { return m.totals.commands > 0; });
+  ASSERT_TRUE(host(1).shutdown(patience));
+  EXPECT_EQ(add(3, "a"), 2);
+  ASSERT_TRUE(host(2).shutdown(patience));
+  EXPECT_TRUE(absl::IsUnavailable(host(3).create("b", "counter", {}, 200ms)));
+}
+
+// Hosts 1 and 2 have acknowledged a write, and 2 is down.
+TEST_F(group_host_test, a_host_that_lost_its_disk_does_not_help_to_create_a_group_twice) {
+  start_and_meet(3);
+  ASSERT_TRUE(host(3).shutdown(patience));
+  EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), 1);
+  ASSERT_TRUE(host(1).shutdown(patience));
+  fs::remove_all(dir_of(1));
+  start(1);
+  ASSERT_TRUE(becomes_true([&] { return host(1).reaches(node_id(2)); }));
+  ASSERT_TRUE(host(2).shutdown(patience));
+  start(3);
+  for (const uint64_t id : {1, 3})
+    EXPECT_TRUE(absl::IsUnavailable(host(id).create("a", log_name_of<tally>(), {}, 1500ms)));
+  EXPECT_TRUE(host(3).group_names().empty());
+}
+
+TEST_F(group_host_test, an_old_copy_of_a_host_revives_no_group_that_was_removed) {
+  start_and_meet(3);
+  ASSERT_EQ(host(1).create("a", log_name_of<tally>(), {{node_id(3), address_of(3)}}),
+            absl::OkStatus());
+  create("b");
+  for (const auto* name : {"a", "b"}) EXPECT_EQ(add(3, name), 1);
+  ASSERT_TRUE(host(3).shutdown(patience));
+  fs::copy(dir_of(3), dir_of(30), fs::copy_options::recursive);
+  start(3);
+  await(host(3).find("a").value(), until::leader_known());
+  for (const auto* name : {"a", "b"}) ASSERT_EQ(host(1).remove(name), absl::OkStatus());
+  ASSERT_TRUE(host(3).shutdown(patience));
+  fs::remove_all(dir_of(3));
+  fs::rename(dir_of(30), dir_of(3));
+  start(3);
+  EXPECT_TRUE(becomes_true([&] { return entries_of(dir_of(3) + "/groups") == 0; }));
+  EXPECT_EQ(add(spawn_replicated<tally>(host(3), "b").value()), 1);
+}
+
+TEST_F(group_host_test, a_replica_that_is_removed_while_it_is_added_is_started_again) {
+  start_cluster(3);
+  start(4);
+  create("a");
+  add(4, "a");
+  bool has_meddled = false;
+  const auto meddle = [&](node_id to, const std::string& /*address*/, const admin_request& m) {
+    if (std::holds_alternative<change_members>(m.command) && !std::exchange(has_meddled, true)) {
+      EXPECT_EQ(host(4).remove_replica("a", node_id(4)), absl::OkStatus());
+    }
+    return call(to, m);
+  };
+  EXPECT_EQ(group_admin(meddle, host(4).hosts(), patience).move("a", {}, node_id(4), ""),
+            absl::OkStatus());
+  await(host(4).find("a").value(), [](const metrics& m) { return m.members.is_voter(m.id); });
+}
+
+TEST_F(group_host_test, a_replica_that_failed_starts_again_but_not_one_that_was_stopped) {
+  // The command fails the first machine, and making the second one fails.
+  class fickle_machine final : public machine {
+   public:
+    explicit fickle_machine(bool fails) : fails_(fails) {}
+    void apply(log_index /*first*/, frames_view commands, frames& results) override {
+      if (fails_) throw std::bad_alloc();
+      for (uint32_t i = 0; i < commands.size(); ++i) results.add("");
+    }
+    void query(std::string_view /*query*/, frames& results) override { results.add(""); }
+
+   private:
+    const bool fails_;
+  };
+  const auto made = std::make_shared<std::atomic<int>>();
+  kinds_.push_back({"fickle", [made](const std::string&) {
+                      if (++*made == 2) throw std::bad_alloc();
+                      return std::make_shared<fickle_machine>(*made == 1);
+                    }});
+  start_cluster(1);
+  create("stopped", "counter"), create("a", "fickle");
+  ASSERT_TRUE(host(1).find("stopped").value().shutdown(patience));
+  await(host(1).find("a").value(), until::leader_known());
+  EXPECT_FALSE(got(host(1).find("a").value().write("")).ok());
+  EXPECT_TRUE(becomes_true([&] {
+    auto replica = host(1).find("a");
+    return replica.ok() && got(replica->write("")).ok();
+  }));
+  EXPECT_EQ(*made, 3);
+  EXPECT_TRUE(host(1).find("stopped").value().board()->ended());
+}
+
+TEST_F(group_host_test, a_request_is_retried_for_as_long_as_the_options_of_the_host_say) {
+  start_cluster(2);
+  create("a");
+  add(1, "a");
+  for (auto& [id, running] : hosts_) ASSERT_TRUE(running.shutdown(patience));
+  request_timeout_ = 100ms;
+  start(1);
+  const caf::scoped_actor self(system_);
+  self->request(spawn_replicated<tally>(host(1), "a").value(), 20s, increment{})
+      .receive([](uint64_t) { FAIL() << "there is no quorum"; },
+               [](const caf::error& e) { EXPECT_NE(e, caf::sec::request_timeout); });
 }
 
 TEST_F(group_host_test, a_name_is_not_used_while_a_host_is_down_that_may_have_it) {

@@ -169,6 +169,10 @@ class raft {
     p_->board->post(
         [&](troupe::metrics& m) { m.usage.clients = clients, m.usage.memory = memory; });
   }
+  // The same for the machine's limit, if it has one. A node that is `full` is not healthy.
+  void report_data(const data_use& data) {
+    p_->board->post([&](troupe::metrics& m) { m.usage.data = data; });
+  }
   // Waits until a condition on the metrics (until.h) holds, for `patience` at most. The condition
   // is judged at once, after each change, and when the node ends. It must not throw.
   std::future<waited> wait(condition holds, duration patience) const;

@@ -53,13 +53,18 @@ group_kind kind_of(caf::actor receiver = nullptr) {
 // The handle of a group on this host or on any that it knows. It stays valid when replicas move,
 // and exits with the host. The group does not end with the handle. If this host never had a
 // replica, the call blocks until the group's leader has answered, with the errors of the other
-// `connect`.
+// `connect`. The timeout of its requests is by default that of the host's options.
 template <class T>
 absl::StatusOr<replicated<T>> connect(const group_host& host, const std::string& group,
-                                      duration request_timeout = default_request_timeout) {
+                                      duration request_timeout) {
   if (const auto kind = host.kind_of(group); kind && *kind != log_name_of<T>())
     return absl::FailedPreconditionError(group + " is of the kind '" + *kind + "'");
   return untyped::as<T>(untyped::connect(host, typed_state<T>::describe(), group, request_timeout));
+}
+
+template <class T>
+absl::StatusOr<replicated<T>> connect(const group_host& host, const std::string& group) {
+  return connect<T>(host, group, host.request_timeout());
 }
 
 // The same after group_host::create, which blocks. Each host may call it at each start.

@@ -306,6 +306,25 @@ TEST_F(copies_test, a_new_cluster_at_the_address_of_a_member_that_is_no_founder_
   EXPECT_TRUE(s.write_somewhere(5s));
 }
 
+TEST_F(copies_test, a_node_that_missed_the_removal_of_the_founder_stops_no_new_cluster) {
+  for (const auto how : {kind::add_voters, kind::add_nodes}) {
+    auto& s = play(3, 1);
+    ASSERT_EQ(order(change(kind::add_voters, {2})), raft_errc::none) << reply_.why;
+    ASSERT_EQ(order(change(how, {3})), raft_errc::none) << reply_.why;
+    s.run_for(1s);
+    s.nodes().kill(node_id(3));
+    ASSERT_EQ(order(change(kind::remove_nodes, {3})), raft_errc::none) << reply_.why;
+    ASSERT_EQ(order(change(kind::remove_nodes, {1})), raft_errc::none) << reply_.why;
+    s.run_for(1s);
+    auto& unrelated = found_again();
+    s.run_for(1s);
+    up_again(node_id(3));
+    s.run_for(20s);
+    EXPECT_EQ(write_at(unrelated), raft_errc::none) << unrelated.failure();
+    impostors_.clear();
+  }
+}
+
 TEST_F(copies_test, a_cluster_that_had_the_founders_address_before_runs_on) {
   auto an_hour_ago = present(1, 1);
   an_hour_ago.clock_errors_ms[node_id(1)] = -3'600'000;

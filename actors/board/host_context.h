@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 
 #include "actors/messages/as_actor.h"
@@ -59,11 +60,16 @@ struct host_context {
   std::atomic<size_t> replicas = 0, awake = 0;
   std::atomic<size_t> servers_awake = 0;  // includes those whose leader sleeps
   std::atomic<bool> stopping = false;     // it wants no further leaderships
+  std::atomic<bool> disk_full = false;    // a sleeping replica would not notice
+  // Since its start it has asked the other hosts which groups were removed, as far as they answer.
+  std::atomic<bool> knows_removals = false;
 
   // These are set before the first replica starts. A system without threads has no pools.
   std::shared_ptr<compat::thread_pool> disk_threads, program_threads, deadline_thread;
   journal_actor journal;  // null: each log syncs by itself
   coordinator_actor coordinator;
+  std::map<node_id, std::string> addresses;  // of the hosts of `cluster`, and its own
+  bool relocated = false;                    // all of them have changed at once (whereabouts.h)
 
  private:
   static byte_count share(byte_count of, size_t among, byte_count least) {
@@ -77,6 +83,8 @@ struct replica_context {
   std::string name = {};
   group_id group = {};
   uint64_t identity = 0;  // differs between groups that had the same name
+  // The founders that it need not wait for: they are down, and known never to have had the group.
+  std::set<node_id> absent = {};
 };
 
 // The replicas of a host share one rate of scrubbing.

@@ -47,6 +47,7 @@ struct measurements {
   std::atomic<uint64_t> spare{0};
   // This node leads, and takes only commands that free space.
   std::atomic<bool> short_of_space{false};
+  std::atomic<bool> leader_short_of_space{false};  // the same, as a follower was last told
   // The program uses the leader's lease, which only heartbeats renew: the group must not sleep.
   std::atomic<bool> lease_wanted{false};
 

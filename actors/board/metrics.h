@@ -109,7 +109,10 @@ struct metrics {
   // only while it is valid.
   std::optional<leader_lease> lease;
   machine_status machine;
-  bool asleep = false;  // an idle replica on a host, which sends and expects no heartbeats
+  bool asleep = false;   // an idle replica on a host, which sends and expects no heartbeats
+  uint64_t cluster = 0;  // the id of the node's cluster; 0 while it has no log
+  // Its leader takes only commands that free space: its disk is full, or those of a quorum are.
+  bool short_of_space = false;
 
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.

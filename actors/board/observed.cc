@@ -41,8 +41,10 @@ void observed::fail(raft_errc why, std::string text) {
 }
 
 metrics observed::get() const {
-  std::lock_guard lock(mutex_);
-  return facts_;
+  auto m = read([](const metrics& facts) { return facts; });
+  m.short_of_space =
+      m.role == node_role::leader ? measured_.short_of_space : measured_.leader_short_of_space;
+  return m;
 }
 
 bool observed::disk_full() const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/board/health.h"
 #include "actors/messages/version.h"
 
 namespace troupe {
@@ -52,9 +53,11 @@ status status_of(const metrics& m, instant now) {
   return s;
 }
 
-status status_of(const observed& board, instant now) {
+status status_of(const observed& board, instant now, const core::timing& timing) {
   const auto& counted = board.measured();
-  auto s = status_of(board.get(), now);
+  const auto m = board.get();
+  auto s = status_of(m, now);
+  s.obstacle = write_obstacle(m, now, timing);
   s.write_times = counted.writes[static_cast<size_t>(write_stage::applied)].read().counts;
   s.sync_times = counted.syncs.read().counts;
   s.disk.syncing = counted.syncing(now);

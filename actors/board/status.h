@@ -2,12 +2,13 @@
 #pragma once
 
 #include "actors/board/observed.h"
+#include "actors/core/timing.h"
 #include "actors/messages/messages.h"
 
 namespace troupe {
 
 status status_of(const metrics& m, instant now);
-// With what the actors count.
-status status_of(const observed& board, instant now);
+// With what the actors count, and the node's health.
+status status_of(const observed& board, instant now, const core::timing& timing = {});
 
 }  // namespace troupe

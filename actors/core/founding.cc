@@ -4,9 +4,9 @@
 
 namespace troupe::core {
 
-founding::founding(membership first, node_id self)
+founding::founding(membership first, node_id self, const std::set<node_id>& absent)
     : first_(std::move(first)), missing_(first_.voters()) {
-  missing_.erase(self);
+  std::erase_if(missing_, [&](node_id id) { return id == self || absent.contains(id); });
 }
 
 // A leader has a cluster even if its reply shows an empty log: it reports the log that it had when

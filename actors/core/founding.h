@@ -23,7 +23,9 @@ namespace troupe::core {
 
 class founding {
  public:
-  founding(membership first, node_id self);
+  // `absent`: voters that need not answer. The caller knows that the others are a quorum, and that
+  // none of them has lost a disk: so an existing cluster would show in their answers.
+  founding(membership first, node_id self, const std::set<node_id>& absent = {});
 
   const membership& first() const { return first_; }
   // A reply to a roll call.

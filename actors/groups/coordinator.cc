@@ -12,8 +12,13 @@
 namespace troupe {
 namespace {
 
-constexpr std::chrono::seconds probe_interval(1), sweep_interval(30);
+constexpr std::chrono::seconds probe_interval(1);
 constexpr std::chrono::seconds balance_interval(1), balanced_interval(5);
+
+duration sweep_interval(const node_config& config) {
+  constexpr duration longest = std::chrono::seconds(30);
+  return config.check_interval > duration() ? std::min(config.check_interval, longest) : longest;
+}
 
 server_actor server_of(const replica_ref& r) { return caf::actor_cast<server_actor>(r.server); }
 
@@ -34,7 +39,7 @@ coordinator::coordinator(handle::pointer self, options o)
               {[this](node_id id) { on_host_came(id); }, [this](node_id id) { on_host_lost(id); },
                std::bind_front(&coordinator::check_sleepers, this)}),
       queue_(options_.own.run),
-      next_sweep_(now() + sweep_interval),
+      next_sweep_(now() + sweep_interval(options_.config)),
       next_check_(now() + bounded(options_.config.check_interval)) {
   pulse_.set(self_, now());
   probe_.set(self_, now() + probe_interval);
@@ -142,6 +147,7 @@ void coordinator::on_tick(const tick& t) {
   const auto due = pulse_.deadline();
   if (!pulse_.on_tick(self_, t)) return;
   pulse_.set(self_, now() + host_.pulses.period());
+  host_.disk_full = options_.storage->used().full;
   pulses_.send(due.value_or(now()));
   for (const auto& pool : {host_.disk_threads, host_.program_threads})
     if (pool) pool->relieve();
@@ -165,10 +171,10 @@ void coordinator::probe_disk() {
 // No pulse tells that a replica runs again on a host that was up all the time. Leaders also have
 // their members compare their states.
 void coordinator::sweep() {
-  next_sweep_ = now() + sweep_interval;
+  next_sweep_ = now() + sweep_interval(options_.config);
   const auto interval = options_.config.check_interval;
   const bool checks = interval > duration() && now() >= next_check_;
-  if (checks) next_check_ = now() + bounded(interval) + sweep_interval;
+  if (checks) next_check_ = now() + bounded(interval) + sweep_interval(options_.config);
   const auto misses_one = [this](const metrics& m) {
     return std::ranges::any_of(m.replication, [&](const auto& follower) {
       return follower.second.state != "asleep" && host_.pulses.is_up(follower.first, now());
@@ -198,7 +204,7 @@ void coordinator::balance() {
 coordinator_actor::behavior_type coordinator::behavior() {
   return {
       [this](const admin_request& m) {
-        const bool takes = !disk_hangs_ && !host_.stopping && !options_.storage->used().full;
+        const bool takes = !disk_hangs_ && !host_.stopping && !host_.disk_full;
         return pulses_.answer(std::get<host_command>(m.command).bytes, takes);
       },
       [this](const leader_state& m) { on_leader(m); },

@@ -26,39 +26,58 @@ std::string failure_at(node_id host, const admin_reply& reply) {
   return absl::StrCat("host ", host.value, ": ", reply.why.empty() ? std::string(code) : reply.why);
 }
 
-core::membership members_in(const proto::HostReply::Replica& r) {
-  return from_proto(r.members()).value_or(core::membership());
+proto::HostRequest order_to_stop(proto::Group group, proto::Group::State why) {
+  proto::HostRequest request;
+  group.set_state(why);
+  *request.mutable_stop() = std::move(group);
+  return request;
 }
 
-// Of the records with the newest generation: that of its end, else a founder's, else any.
-template <class Survey>
-std::optional<proto::Group> newest_in(const Survey& found) {
-  const auto rank = [](const proto::Group& g) {
-    return std::tuple(g.generation(), g.state() == proto::Group::REMOVED, g.has_first());
+// The record of the group that exists, or of the next one with this name. Hosts that create the
+// same group at the same time choose the same.
+absl::StatusOr<proto::Group> group_to_create(const std::optional<proto::Group>& before,
+                                             const std::string& name, const std::string& kind,
+                                             const host_addresses& on) {
+  if (!before || before->state() == proto::Group::REMOVED) {
+    proto::Group group;
+    group.set_name(name), group.set_kind(kind);
+    group.set_generation(before ? before->generation() + 1 : 1);
+    group.set_removed_cluster(before ? before->removed_cluster() : 0);
+    *group.mutable_first() = to_proto(core::membership::of_majority(on));
+    return group;
+  }
+  if (before->kind() != kind)
+    return absl::AlreadyExistsError(absl::StrCat(name, " is of the kind '", before->kind(), "'"));
+  if (before->state() == proto::Group::LIVE) return *before;
+  return absl::UnavailableError(absl::StrCat(
+      name, " exists, but no host that answers has a replica; if all are lost, remove the group"));
+}
+
+// That has no orders `note` and `remember`, and does not tell whether an order changed anything.
+bool is_of_older_version(const proto::HostReply& reply) { return !reply.has_changed(); }
+
+// The next step from the leader's members towards a move; no changes when there is none left.
+change_members next_change(const replica_info& leader, node_id from, node_id to,
+                           const std::string& address) {
+  using kind = core::member_change::kind;
+  const auto members = members_in(leader);
+  change_members next;
+  next.only_if.membership = wire::get(leader.members_at());
+  const auto remove = [&](node_id id) {
+    next.changes.push_back({kind::remove_nodes, {{id, {}}}, {}});
   };
-  std::optional<proto::Group> newest;
-  for (const auto& [host, r] : found)
-    if (r && (!newest || rank(r->group()) > rank(*newest))) newest = r->group();
-  return newest;
-}
-
-template <class Survey>
-bool is_bootstrapped(const Survey& found) {
-  const auto newest = newest_in(found);
-  return newest && newest->state() != proto::Group::REMOVED &&
-         std::ranges::any_of(found, [&](const auto& host) {
-           const auto& r = host.second;
-           return r && r->group().generation() == newest->generation() &&
-                  !r->members().nodes().empty();
-         });
+  const bool adds = to && !members.is_voter(to);
+  // A learner whose replica was deleted meanwhile has to be added anew.
+  if (adds && members.contains(to) && is_replaced(leader, to)) return remove(to), next;
+  if (adds) next.changes.push_back({kind::add_voters, {{to, {address}}}, {}});
+  if (members.contains(from)) remove(from);
+  return next;
 }
 
 }  // namespace
 
 group_admin::group_admin(caller call, host_addresses known, duration timeout)
-    : call_(std::move(call)),
-      known_(std::move(known)),
-      deadline_(steady_clock::now() + bounded(timeout)) {}
+    : call_(std::move(call)), known_(std::move(known)), deadline_(begun_ + bounded(timeout)) {}
 
 // -- single hosts ---------------------------------------------------------------------------------
 
@@ -74,131 +93,211 @@ duration group_admin::patience() const {
 
 // A host that hangs must not take all of the time.
 admin_reply group_admin::ask(node_id host, const proto::HostRequest& request) {
+  const bool is_quick = request.has_list() && !request.list().empty();
   const auto wait =
-      request.has_list() ? std::min<duration>(patience(), std::chrono::seconds(1)) : patience() / 2;
-  auto reply = call_(host, known_.at(host), {{}, host_command{request.SerializeAsString()}, wait});
+      is_quick ? std::min<duration>(patience(), std::chrono::seconds(1)) : patience() / 2;
+  const auto address = known_.find(host);
+  auto reply =
+      address == known_.end()
+          ? admin_reply{raft_errc::not_allowed, {}, {}, "it was forgotten"}
+          : call_(host, address->second, {{}, host_command{request.SerializeAsString()}, wait});
   if (reply.code != raft_errc::none) last_failure_ = failure_at(host, reply);
   return reply;
 }
 
-absl::Status group_admin::order(node_id host, const proto::HostRequest& request) {
-  for (;;) {
-    const auto code = ask(host, request).code;
-    if (code == raft_errc::none) return absl::OkStatus();
-    if (!may_retry(code)) return absl::FailedPreconditionError(last_failure_);
-    if (!pause()) return absl::UnavailableError(last_failure_);
-  }
+// kUnavailable: it may work another time.
+absl::Status group_admin::order_once(node_id host, const proto::HostRequest& request) {
+  const auto answer = ask(host, request);
+  proto::HostReply reply;
+  const bool tells = reply.ParseFromString(answer.bytes) && !is_of_older_version(reply);
+  has_changed_ |= tells
+                      ? reply.changed()
+                      : answer.code == raft_errc::none || answer.code == raft_errc::outcome_unknown;
+  if (answer.code == raft_errc::none) return absl::OkStatus();
+  return may_retry(answer.code) ? absl::UnavailableError(last_failure_)
+                                : absl::FailedPreconditionError(last_failure_);
 }
 
-absl::Status group_admin::stop(node_id host, proto::Group group, proto::Group::State why) {
-  proto::HostRequest request;
-  group.set_state(why);
-  *request.mutable_stop() = std::move(group);
-  return order(host, request);
+absl::Status group_admin::order(node_id host, const proto::HostRequest& request) {
+  for (;;)
+    if (auto status = order_once(host, request); !absl::IsUnavailable(status) || !pause())
+      return status;
 }
 
 // The hosts of the group become known.
-void group_admin::look_at(node_id host, const std::string& name, survey& found) {
+void group_admin::look_at(node_id host, const std::string& name, host_survey& found) {
   proto::HostRequest request;
   request.set_list(name);
   const auto answer = ask(host, request);
   proto::HostReply reply;
   if (answer.code != raft_errc::none || !reply.ParseFromString(answer.bytes)) return;
   for (const auto& other : reply.hosts()) heard_of_[node_id(other.id())] = other.address();
-  auto& has = found[host];
-  if (reply.replicas().empty()) return;
-  has = reply.replicas(0);
-  know(has->members().nodes());
+  for (const auto& met : reply.met())
+    if (const node_id id(met.id()); met.incarnation() == 0 && !named_.contains(id))
+      forgotten_.insert(id);
+  for (const auto& r : reply.replicas()) know(r.members().nodes());
+  found.replies[host] = std::move(reply);
 }
 
+// A host that has moved may still be at its old address in a group.
 void group_admin::know(const node_list& hosts) {
-  for (const auto& host : hosts) known_.emplace(node_id(host.id()), host.address());
+  for (const auto& host : hosts)
+    if (const node_id id(host.id()); !forgotten_.contains(id))
+      known_.emplace(id, heard_of_.contains(id) ? heard_of_[id] : host.address());
 }
 
-// Asks each known host once.
-group_admin::survey group_admin::look_for(const std::string& name) {
-  survey found;
+void group_admin::name_host(node_id host, const std::string& address) {
+  known_[host] = address;
+  named_.insert(host);
+  forgotten_.erase(host);
+}
+
+host_survey group_admin::look_for(const std::string& name) {
+  host_survey found;
   for (std::set<node_id> asked; asked.size() < known_.size();)
     for (const auto& [host, address] : host_addresses(known_))
       if (asked.insert(host).second) look_at(host, name, found);
+  std::erase_if(known_, [&](const auto& host) {
+    return forgotten_.contains(host.first) && !found.has_answered(host.first);
+  });
   return found;
 }
 
-// -- groups ---------------------------------------------------------------------------------------
+absl::Status group_admin::remember(node_id host, uint64_t incarnation) {
+  if (incarnation == 0) forgotten_.insert(host), known_.erase(host);
+  proto::HostRequest request;
+  request.mutable_remember()->set_id(host.value);
+  request.mutable_remember()->set_incarnation(incarnation);
+  for (const auto& [other, reply] : look_for("").replies)
+    if (other != host && !is_of_older_version(reply)) TROUPE_TRY(order(other, request));
+  return absl::OkStatus();
+}
 
-// A silent host may be the only one that has the group, or the record of its last generation. Hosts
-// that create the same group at the same time choose the same generation.
+// -- creating -------------------------------------------------------------------------------------
+
 absl::Status group_admin::create(const std::string& name, const std::string& kind,
                                  const host_addresses& on) {
   TROUPE_TRY(storage::check_group_name(name));
   if (on.empty()) return absl::InvalidArgumentError("a group needs at least one host");
-  for (const auto& [host, address] : on) known_[host] = address;
+  for (const auto& [host, address] : on) name_host(host, address);
+  for (;;)
+    if (auto status = try_to_create(name, kind, on); !absl::IsUnavailable(status) || !pause())
+      return status;
+}
+
+absl::Status group_admin::try_to_create(const std::string& name, const std::string& kind,
+                                        const host_addresses& on) {
   auto found = look_for(name);
-  for (; found.size() < known_.size() && !is_bootstrapped(found); found = look_for(name))
-    if (!pause()) return absl::UnavailableError(last_failure_);
-  const auto before = newest_in(found);
-  proto::HostRequest request;
-  auto& group = *request.mutable_start();
-  if (before && before->state() != proto::Group::REMOVED) {
-    if (before->kind() != kind)
-      return absl::AlreadyExistsError(absl::StrCat(name, " is of the kind '", before->kind(), "'"));
-    group = *before;
-  } else {
-    group.set_name(name), group.set_kind(kind);
-    group.set_generation(before ? before->generation() + 1 : 1);
-    *group.mutable_first() = to_proto(core::membership::of_majority(on));
-  }
+  // Hosts that have just started meet within a pulse. From then on, one of them may fail.
+  if (!found.have_met() && steady_clock::now() < begun_ + std::chrono::seconds(1) &&
+      patience() > std::chrono::seconds(1))
+    return absl::UnavailableError("the hosts have just started");
+  auto witnesses = found.witnesses(known_);
+  if (!found.is_majority_of_cluster(witnesses)) witnesses.clear();
+  // A silent host may be the only one that has the group, or the record of its last generation.
+  if (found.replies.size() < known_.size() && witnesses.empty() && found.bootstrapped() == nullptr)
+    return absl::UnavailableError(absl::StrCat(
+        last_failure_, "; without it, a majority of `cluster` must answer that has met it"));
+  TROUPE_TRY_LET(const auto group, group_to_create(found.newest(), name, kind, on));
   // A founder would take a replica that missed the removal for a sign that its group exists.
-  for (auto& [host, has] : found)
-    if (has && has->group().generation() < group.generation())
-      TROUPE_TRY(stop(host, std::exchange(has, std::nullopt)->group(), proto::Group::REMOVED));
-  for (const auto& founder : group.first().nodes()) {
-    const auto has = found.find(node_id(founder.id()));
-    if (has == found.end() || (has->second && has->second->group().state() != proto::Group::LIVE))
+  for (auto& [host, reply] : found.replies) {
+    if (reply.replicas().empty() || reply.replicas(0).group().generation() >= group.generation())
+      continue;
+    TROUPE_TRY(order_once(host, order_to_stop(reply.replicas(0).group(), proto::Group::REMOVED)));
+    reply.clear_replicas();
+  }
+  const bool existed = found.bootstrapped() != nullptr;
+  TROUPE_TRY(start_founders(group, found, witnesses));
+  auto taken = take_name(group, found);
+  return existed ? absl::OkStatus() : taken;
+}
+
+absl::Status group_admin::start_founders(const proto::Group& group, host_survey& found,
+                                         const std::set<node_id>& witnesses) {
+  const auto first = from_proto(group.first()).value_or(core::membership());
+  const bool exists = found.bootstrapped() != nullptr;
+  const auto members = exists ? members_in(*found.bootstrapped()) : first;
+  const bool may_go_without =
+      first.satisfied(core::quorum_kind::read, [&](node_id id) { return witnesses.contains(id); });
+  proto::HostRequest request;
+  *request.mutable_start() = group;
+  for (const auto founder : first.voters()) {
+    if (found.has_answered(founder)) continue;
+    if (may_go_without)
+      request.add_absent(founder.value);
+    else if (!exists)
+      return absl::UnavailableError(
+          absl::StrCat(last_failure_, "; a majority of the group's hosts must answer"));
+  }
+  const auto was_moved_away = [&](node_id host) {
+    const auto* r = found.at(host);
+    return r != nullptr && r->group().state() != proto::Group::LIVE && !r->group().is_elsewhere();
+  };
+  for (const auto founder : first.voters()) {
+    if (!found.has_answered(founder) || !members.contains(founder) || was_moved_away(founder))
       continue;
     // A replica that cannot start again fails alone: the group exists without it.
-    auto started = order(has->first, request);
-    const bool had_failed = has->second && !has->second->failure().empty();
-    if (started.ok() || (had_failed && is_bootstrapped(found))) continue;
+    const bool had_failed = found.at(founder) != nullptr && !found.at(founder)->failure().empty();
+    auto started = order_once(founder, request);
+    if (started.ok() || (exists && (had_failed || absl::IsUnavailable(started)))) continue;
     // An operator may have moved the replica away since the survey.
-    look_at(has->first, name, found);
-    if (!has->second || has->second->group().state() != proto::Group::MOVED) return started;
+    look_at(founder, group.name(), found);
+    if (!was_moved_away(founder)) return started;
   }
   return absl::OkStatus();
 }
 
-// A host that does not answer may have a replica, so it is waited for last.
+// After the founders have accepted the group, so that a wrong kind takes no name. An older version
+// keeps no names, and is no witness either.
+absl::Status group_admin::take_name(const proto::Group& group, const host_survey& found) {
+  const auto first = from_proto(group.first()).value_or(core::membership());
+  const auto cluster = found.cluster();
+  proto::HostRequest request;
+  *request.mutable_note() = group;
+  std::set<node_id> knowing;
+  for (const auto& [host, reply] : found.replies) {
+    const bool needs_note = cluster.contains(host) && !is_of_older_version(reply) &&
+                            found.at(host) == nullptr && !first.contains(host);
+    if (!needs_note || order_once(host, request).ok()) knowing.insert(host);
+  }
+  if (cluster.empty() || found.is_majority_of_cluster(knowing)) return absl::OkStatus();
+  return absl::UnavailableError(
+      absl::StrCat("no majority of `cluster` has recorded the name; ", last_failure_));
+}
+
+// -- removing -------------------------------------------------------------------------------------
+
+// A host that does not answer may have a replica, so it is waited for last. One that refuses does
+// not keep the others from freeing their space.
 absl::Status group_admin::remove(const std::string& name) {
   TROUPE_TRY(storage::check_group_name(name));
   const auto found = look_for(name);
-  auto group = newest_in(found);
-  if (!group && found.size() < known_.size()) return absl::UnavailableError(last_failure_);
+  auto group = found.newest();
+  if (!group && found.replies.size() < known_.size()) return absl::UnavailableError(last_failure_);
   if (!group) return absl::NotFoundError(absl::StrCat("there is no group ", name));
+  if (group->state() != proto::Group::REMOVED)
+    group->set_removed_cluster(found.bootstrapped() ? found.bootstrapped()->cluster() : 0);
   know(group->hosts());
   group->clear_hosts();
   for (const auto& [host, address] : known_)
     to_proto(host, core::member{address}, group->add_hosts());
+  const auto request = order_to_stop(*group, proto::Group::REMOVED);
+  absl::Status status;
   for (const bool answered : {true, false})
     for (const auto& [host, address] : known_)
-      if (found.contains(host) == answered) TROUPE_TRY(stop(host, *group, proto::Group::REMOVED));
-  return absl::OkStatus();
+      if (found.has_answered(host) == answered) status.Update(order(host, request));
+  return status;
 }
 
-absl::StatusOr<std::pair<node_id, group_admin::replica>> group_admin::find_leader(
-    const std::string& name) {
+// -- moving ---------------------------------------------------------------------------------------
+
+absl::StatusOr<std::pair<node_id, replica_info>> group_admin::find_leader(const std::string& name) {
   do {
     const auto found = look_for(name);
-    const auto group = newest_in(found);
-    if (group ? group->state() == proto::Group::REMOVED : found.size() == known_.size())
+    const auto group = found.newest();
+    if (group ? group->state() == proto::Group::REMOVED : found.replies.size() == known_.size())
       return absl::NotFoundError(absl::StrCat("there is no group ", name));
-    std::pair<node_id, replica> leader;
-    uint64_t term = 0;
-    for (const auto& [host, r] : found) {
-      if (!r || r->group().generation() != group->generation()) continue;
-      term = std::max(term, r->term());
-      if (r->leader() == host.value && r->term() == term) leader = {host, *r};
-    }
-    if (leader.first && leader.second.term() == term) return leader;
+    if (const auto leader = found.leader()) return std::pair(leader, *found.at(leader));
   } while (pause());
   return absl::UnavailableError(absl::StrCat(name, " has no leader"));
 }
@@ -210,34 +309,48 @@ absl::Status group_admin::find_host(node_id host, const std::string& name) {
   while (!heard_of_.contains(host) && steady_clock::now() < until && pause()) look_for(name);
   if (!heard_of_.contains(host))
     return absl::InvalidArgumentError(absl::StrCat("host ", host.value, " is not known"));
-  known_[host] = heard_of_[host];
+  name_host(host, heard_of_[host]);
   return absl::OkStatus();
 }
 
-// Returns its commit index when a leader other than `from` has committed the goal.
+absl::Status group_admin::start_replica(node_id host, const replica_info& leader) {
+  const auto& name = leader.group().name();
+  host_survey found;
+  look_at(host, name, found);
+  if (const auto* r = found.at(host); r != nullptr && r->cluster() != 0 && leader.cluster() != 0 &&
+                                      r->cluster() != leader.cluster())
+    return absl::FailedPreconditionError(absl::StrCat(
+        "host ", host.value, " has a replica of another group of this name, as from before a ",
+        "restore or recovery; `ctl remove-replica ", name, " ", host.value, "` deletes it"));
+  proto::HostRequest join;
+  *join.mutable_start() = leader.group();
+  join.mutable_start()->clear_first();
+  return order(host, join);
+}
+
+// Returns its commit index when a leader other than `from` has committed the goal. The attempts are
+// short, since another operator may delete the new replica while it should catch up.
 absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id from, node_id to) {
-  using kind = core::member_change::kind;
   do {
-    TROUPE_TRY_LET(const auto leader, find_leader(name));
-    const auto members = members_in(leader.second);
+    TROUPE_TRY_LET(const auto found, find_leader(name));
+    const auto& [host, leader] = found;
+    const auto members = members_in(leader);
     // Another move has taken `to`. To remove `from` as well would leave the group a voter short.
     if (members.contains(from) && members.is_voter(to) && !members.joint())
       return absl::FailedPreconditionError(
           absl::StrCat("host ", to.value, " already has a replica of ", name));
-    change_members wanted;
-    wanted.only_if.membership = wire::get(leader.second.members_at());
-    if (to && !members.is_voter(to))
-      wanted.changes.push_back({kind::add_voters, {{to, {known_.at(to)}}}, {}});
-    if (members.contains(from)) wanted.changes.push_back({kind::remove_nodes, {{from, {}}}, {}});
-    const bool settled = !members.joint() && leader.second.members_committed();
-    if (settled && wanted.changes.empty() && leader.first != from)
-      return log_index(leader.second.committed());
-    if (!settled || wanted.changes.empty()) continue;
-    admin_request request{{}, std::move(wanted), patience()};
+    if (to) TROUPE_TRY(start_replica(to, leader));
+    auto next = next_change(leader, from, to, to ? known_[to] : "");
+    const bool settled = !members.joint() && leader.members_committed();
+    if (settled && next.changes.empty() && host != from) return log_index(leader.committed());
+    if (!settled || next.changes.empty()) continue;
+    admin_request request{
+        {}, std::move(next), std::min<duration>(patience(), std::chrono::seconds(2))};
     request.group = id_of_group(name);
-    const auto reply = call_(leader.first, known_.at(leader.first), std::move(request));
-    if (reply.code != raft_errc::none) last_failure_ = failure_at(leader.first, reply);
+    const auto reply = call_(host, known_.at(host), std::move(request));
+    if (reply.code != raft_errc::none) last_failure_ = failure_at(host, reply);
     if (!may_retry(reply.code)) return absl::FailedPreconditionError(last_failure_);
+    has_changed_ = true;
   } while (pause());
   return absl::UnavailableError(
       absl::StrCat("the members were not changed in time; ", last_failure_));
@@ -247,22 +360,21 @@ absl::Status group_admin::move(const std::string& name, node_id from, node_id to
                                std::string address) {
   TROUPE_TRY(storage::check_group_name(name));
   if (from == to) return absl::InvalidArgumentError("a replica moves to another host");
-  if (to && !address.empty()) known_[to] = std::move(address);
+  if (to && !address.empty()) name_host(to, address);
   TROUPE_TRY_LET(const auto leader, find_leader(name));
-  for (const auto host : {from, to}) TROUPE_TRY(find_host(host, name));
+  const bool is_gone = forgotten_.contains(from) && !known_.contains(from);
+  for (const auto host : {is_gone ? node_id() : from, to}) TROUPE_TRY(find_host(host, name));
   const auto members = members_in(leader.second);
   if (from && to && !members.contains(from) && !members.is_voter(to))
     return absl::FailedPreconditionError(
         absl::StrCat("host ", from.value, " has no replica of ", name));
-  proto::HostRequest join;
-  *join.mutable_start() = leader.second.group();
-  join.mutable_start()->clear_first();
-  if (to) TROUPE_TRY(order(to, join));
   TROUPE_TRY_LET(const auto changed, change(name, from, to));
-  join.mutable_start()->set_moved_at(changed.value);
+  if (!from || is_gone) return absl::OkStatus();
+  auto ended = leader.second.group();
+  ended.set_moved_at(changed.value);
   // That host may be gone for good.
   deadline_ = std::min(deadline_, steady_clock::now() + std::chrono::seconds(10));
-  auto deleted = from ? stop(from, join.start(), proto::Group::MOVED) : absl::OkStatus();
+  auto deleted = order(from, order_to_stop(std::move(ended), proto::Group::MOVED));
   if (deleted.ok()) return deleted;
   return absl::Status(deleted.code(),
                       absl::StrCat("the members are changed, but the old replica is not "

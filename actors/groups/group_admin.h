@@ -2,17 +2,20 @@
 //
 // Each is a series of idempotent steps, which are retried until the timeout. After an error, the
 // same call goes on where this one ended.
+//
+// A majority of the hosts of `cluster` has a record of each name that is taken. So a group can be
+// created while others are down, if the hosts that answer have not lost what they knew
+// (host_survey::witnesses). A founder that was down starts its replica when it is back.
 #pragma once
 
 #include <chrono>
 #include <functional>
-#include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "actors/groups/host_links.h"
-#include "proto/host.pb.h"
+#include "actors/groups/host_survey.h"
 
 namespace troupe {
 
@@ -29,29 +32,48 @@ class group_admin {
   // `from` may be 0, to add a voter; or `to`, to remove a replica. Without an address, `to` must
   // be a known host.
   absl::Status move(const std::string& name, node_id from, node_id to, std::string address);
+  // Tells the hosts that answer which data directory `host` has now. 0: it is gone for good, and
+  // nothing waits for it any more.
+  absl::Status remember(node_id host, uint64_t incarnation);
+
+  // Asks each known host once, and those that the members name. An empty name lists all groups.
+  host_survey look_for(const std::string& name);
+  const host_addresses& known() const { return known_; }
+  // Whether a step may have changed something, also of an operation that then failed.
+  bool has_changed() const { return has_changed_; }
 
  private:
-  using replica = proto::HostReply::Replica;
   using node_list = google::protobuf::RepeatedPtrField<proto::Membership::Node>;
-  using survey = std::map<node_id, std::optional<replica>>;  // of the hosts that have answered
 
   bool pause() const;
   duration patience() const;
   admin_reply ask(node_id host, const proto::HostRequest& request);
+  absl::Status order_once(node_id host, const proto::HostRequest& request);
   absl::Status order(node_id host, const proto::HostRequest& request);
-  absl::Status stop(node_id host, proto::Group group, proto::Group::State why);
-  void look_at(node_id host, const std::string& name, survey& found);
+  void look_at(node_id host, const std::string& name, host_survey& found);
   void know(const node_list& hosts);
-  survey look_for(const std::string& name);
-  absl::StatusOr<std::pair<node_id, replica>> find_leader(const std::string& name);
+  void name_host(node_id host, const std::string& address);
+
+  absl::Status try_to_create(const std::string& name, const std::string& kind,
+                             const host_addresses& on);
+  absl::Status start_founders(const proto::Group& group, host_survey& found,
+                              const std::set<node_id>& witnesses);
+  absl::Status take_name(const proto::Group& group, const host_survey& found);
+
+  absl::StatusOr<std::pair<node_id, replica_info>> find_leader(const std::string& name);
   absl::Status find_host(node_id host, const std::string& name);
+  absl::Status start_replica(node_id host, const replica_info& leader);
   absl::StatusOr<log_index> change(const std::string& name, node_id from, node_id to);
 
   const caller call_;
   host_addresses known_;
   host_addresses heard_of_;  // what those know
+  std::set<node_id> named_;  // by the caller, so they are asked even if they are forgotten
+  std::set<node_id> forgotten_;
+  const std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point deadline_;
   std::string last_failure_;
+  bool has_changed_ = false;
 };
 
 }  // namespace troupe

@@ -17,38 +17,67 @@ host_links::host_links(node_id id, std::string address, server_actor own, resolv
       resolve_(std::move(resolve)) {}
 
 host_links::link_ptr host_links::to(node_id id, const std::string& address) {
+  return open(id, id == id_ ? address_ : address);
+}
+
+host_links::link_ptr host_links::open(node_id id, std::string address) {
   const std::lock_guard lock(mutex_);
-  if (!resolve_) return nullptr;
+  if (address == unknown_address(id)) address = answering_.contains(id) ? answering_[id] : "";
+  if (!resolve_ || address.empty()) return nullptr;
   auto& known = links_[{id, address}];
   if (auto found = known.lock()) return found;
-  auto actor = id == id_ ? peer_actor(own_) : resolve_(own_, id, address);
+  auto actor = id == id_ && address == address_ ? peer_actor(own_) : resolve_(own_, id, address);
   if (!actor) return nullptr;
   auto made = std::make_shared<link>(id, address, std::move(actor));
   known = made;
-  if (cluster_.contains(id) && cluster_.at(id) == address) of_cluster_[id] = made;
+  if (cluster_.contains(id) && cluster_.at(id) == address && !forgotten_.contains(id))
+    of_cluster_[id] = made;
   return made;
 }
 
 peer_actor host_links::to(node_id id, const std::string& address, group_id group) {
-  const auto shared = to(id, address);
+  const auto shared = open(id, address);
   return shared ? addressed_to(group, shared->actor, shared) : peer_actor();
 }
 
 std::vector<host_links::link_ptr> host_links::all() {
-  for (const auto& [id, address] : cluster_) to(id, address);
-  std::vector<link_ptr> open;
+  for (const auto& [id, address] : cluster()) to(id, address);
+  std::vector<link_ptr> links;
   const std::lock_guard lock(mutex_);
   std::erase_if(links_, [](const auto& entry) { return entry.second.expired(); });
   for (const auto& [key, known] : links_)
-    if (auto found = known.lock(); found && found->id != id_) open.push_back(std::move(found));
-  return open;
+    if (auto found = known.lock(); found && found->id != id_) links.push_back(std::move(found));
+  return links;
 }
 
 host_addresses host_links::addresses() {
   auto known = cluster_;
   for (const auto& other : all()) known.emplace(other->id, other->address);
+  const std::lock_guard lock(mutex_);
+  for (auto& [id, address] : known)
+    if (answering_.contains(id)) address = answering_[id];
+  for (const auto id : forgotten_) known.erase(id);
   known[id_] = address_;
   return known;
+}
+
+host_addresses host_links::cluster() {
+  auto hosts = cluster_;
+  const std::lock_guard lock(mutex_);
+  for (const auto id : forgotten_) hosts.erase(id);
+  return hosts;
+}
+
+void host_links::on_answer(node_id id, const std::string& address) {
+  const std::lock_guard lock(mutex_);
+  answering_[id] = address;
+}
+
+void host_links::set_forgotten(std::set<node_id> ids) {
+  const std::lock_guard lock(mutex_);
+  forgotten_ = std::move(ids);
+  forgotten_.erase(id_);
+  for (const auto id : forgotten_) of_cluster_.erase(id);
 }
 
 void host_links::close() {

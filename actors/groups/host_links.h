@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,19 +35,27 @@ class host_links {
   host_links(node_id id, std::string address, server_actor own, resolver resolve,
              host_addresses cluster);
 
-  // Null if the resolver does not know the host yet.
+  // Null if the resolver does not know the host yet. unknown_address(id) stands for the address
+  // at which it has answered last.
   link_ptr to(node_id id, const std::string& address);
-  // The same for the requests of one group.
+  // The same for the requests of one group. This host's own id at another address is its original,
+  // if it is a copy (directory_guard.h).
   peer_actor to(node_id id, const std::string& address, group_id group);
   // To all other hosts that are known.
   std::vector<link_ptr> all();
-  // Their addresses, and this host's.
+  // Their addresses, and this host's. Forgotten hosts are left out of these two.
   host_addresses addresses();
+  host_addresses cluster();
+
+  void on_answer(node_id id, const std::string& address);
+  void set_forgotten(std::set<node_id> ids);
 
   // Makes no further links.
   void close();
 
  private:
+  link_ptr open(node_id id, std::string address);
+
   const node_id id_;
   const std::string address_;
   const server_actor own_;
@@ -55,6 +64,8 @@ class host_links {
   resolver resolve_;
   std::map<std::pair<node_id, std::string>, std::weak_ptr<link>> links_;
   std::map<node_id, link_ptr> of_cluster_;
+  host_addresses answering_;
+  std::set<node_id> forgotten_;
 };
 
 }  // namespace troupe

@@ -4,6 +4,7 @@
 
 #include <xxhash.h>
 
+#include "caf/send.hpp"
 #include "proto/host.pb.h"
 #include "proto/trace.h"
 
@@ -41,16 +42,25 @@ std::map<node_id, size_t> pulses::leadership_counts() const {
   return counts;
 }
 
+// Then a host with this id at `address` is a copy, or has another name for the same address.
+bool pulses::answers_elsewhere(node_id id, const std::string& address) const {
+  const auto host = others_.find(id);
+  return host != others_.end() && host->second.address != address && table_.is_up(id, now());
+}
+
 admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships) {
   proto::Pulse in;
   if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
-  if (const node_id from(in.from()); callers_.contains(from) || callers_.size() < max_callers)
+  const node_id from(in.from());
+  if (!answers_elsewhere(from, in.address()) &&
+      (callers_.contains(from) || callers_.size() < max_callers))
     callers_[from] = {options_.links->to(from, in.address()), now() + caller_timeout};
   proto::PulseReply out;
   out.set_from(options_.id.value);
   out.set_run(options_.run);
   out.set_epoch(epoch_);
   out.set_takes_leaderships(takes_leaderships);
+  out.set_catalog_version(*options_.catalog_version);
   if (in.run() != options_.run || in.epoch() != epoch_)
     out.mutable_leaderships()->Add(own_.begin(), own_.end());
   return {raft_errc::none, {}, {}, "", out.SerializeAsString()};
@@ -78,11 +88,11 @@ void pulses::send_to(const host_links::link& to) {
   const admin_request request{{}, host_command{out.SerializeAsString(), true}, table_.timeout()};
   self_->request(to.actor, table_.timeout(), request)
       .then(
-          [this, id = to.id, run = host.run, epoch = host.epoch,
+          [this, id = to.id, address = to.address, run = host.run, epoch = host.epoch,
            asked = now()](const admin_reply& r) {
             proto::PulseReply in;
             if (r.code == raft_errc::none && in.ParseFromString(r.bytes) && in.from() == id.value)
-              on_reply(id, in, in.run() != run || in.epoch() != epoch, asked);
+              on_reply(address, in, in.run() != run || in.epoch() != epoch, asked);
           },
           [](const caf::error&) { /* it is asked again */ });
 }
@@ -94,8 +104,11 @@ void pulses::note_round_trip(other_host& host, duration took) {
   late_ |= took > *host.round_trip + table_.period();
 }
 
-void pulses::on_reply(node_id from, const proto::PulseReply& reply, bool has_list, instant asked) {
+void pulses::on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
+                      instant asked) {
+  const node_id from(reply.from());
   auto& host = others_[from];
+  if (answers_elsewhere(from, address) && reply.run() != host.run) return;
   const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
   if (asked < host.asked || (!has_list && !is_known)) return;
   // A replica may have given up its election since the timeout, before the next `send` noticed.
@@ -106,11 +119,22 @@ void pulses::on_reply(node_id from, const proto::PulseReply& reply, bool has_lis
   host.takes_leaderships = reply.takes_leaderships();
   host.run = reply.run(), host.epoch = reply.epoch(), host.asked = asked;
   table_.note(from, now());
+  if (came) options_.links->on_answer(from, host.address = address);
+  if (std::exchange(host.catalog_version, reply.catalog_version()) != reply.catalog_version() ||
+      came)
+    report_catalog(from);
   if (came) {
     TROUPE_EVENT(info) << "host " << from << " answers";
     on_.came(from);
   }
   on_.answered(from, asked, !is_known);
+}
+
+void pulses::report_catalog(node_id id) {
+  proto::HostRequest request;
+  request.set_news(id.value);
+  if (const auto own = options_.links->to(options_.id, options_.address))
+    caf::anon_send(own->actor, admin_request{{}, host_command{request.SerializeAsString()}});
 }
 
 }  // namespace troupe

@@ -4,6 +4,7 @@
 // Part of the coordinator actor.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -29,6 +30,7 @@ class pulses {
     std::string address;
     uint64_t run = 0;
     std::shared_ptr<host_links> links;
+    std::shared_ptr<const std::atomic<uint64_t>> catalog_version;  // of this host
   };
   struct events {
     std::function<void(node_id)> came;  // for the first time, after a loss, or after a restart
@@ -58,7 +60,8 @@ class pulses {
   using leaderships = absl::flat_hash_set<uint64_t>;
   struct other_host {
     bool up = false, takes_leaderships = false;
-    uint64_t run = 0, epoch = 0;
+    std::string address;  // at which it answers
+    uint64_t run = 0, epoch = 0, catalog_version = 0;
     instant asked = instant::min();      // the last pulse that was answered
     std::optional<duration> round_trip;  // without load
     leaderships leads;
@@ -71,7 +74,10 @@ class pulses {
 
   void send_to(const host_links::link& to);
   void note_round_trip(other_host& host, duration took);
-  void on_reply(node_id from, const proto::PulseReply& reply, bool has_list, instant asked);
+  bool answers_elsewhere(node_id id, const std::string& address) const;
+  void on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
+                instant asked);
+  void report_catalog(node_id id);
   instant now() const { return self_->clock().now(); }
 
   coordinator_actor::pointer self_;

@@ -1,5 +1,6 @@
 #include "actors/groups/registry.h"
 
+#include "actors/board/health.h"
 #include "actors/messages/membership_proto.h"
 #include "actors/messages/wire_vocabulary.h"
 #include "caf/send.hpp"
@@ -8,7 +9,7 @@
 namespace troupe {
 namespace {
 
-void describe(const replica_set::replica& r, proto::HostReply::Replica& out) {
+void describe(const replica_set::replica& r, instant now, proto::HostReply::Replica& out) {
   *out.mutable_group() = r.record;
   if (!r.node.ok()) return out.set_failure(std::string(r.node.status().message()));
   const auto m = r.node->metrics();
@@ -23,6 +24,13 @@ void describe(const replica_set::replica& r, proto::HostReply::Replica& out) {
   *out.mutable_members() = to_proto(m.members);
   wire::put(m.members_at, out.mutable_members_at());
   out.set_members_committed(m.members_committed());
+  out.set_cluster(m.cluster);
+  out.set_obstacle(write_obstacle(m, now, r.node->config().timing));
+  for (const auto& [id, follower] : m.replication) {
+    auto& peer = *out.add_followers();
+    peer.set_id(id.value);
+    peer.set_state(std::string(follower.state));
+  }
 }
 
 raft_errc code_of_status(const absl::Status& status) {
@@ -33,55 +41,118 @@ raft_errc code_of_status(const absl::Status& status) {
 
 }  // namespace
 
-registry::registry(handle::pointer self, options o) : options_(std::move(o)) {
-  // The log stores do not hear of it: the journal answers for them.
-  self->set_down_handler([this, self](const caf::down_msg& m) {
-    for (const auto& r : options_.replicas->all())
-      if (r.node.ok())
-        std::const_pointer_cast<observed>(r.node->board())
-            ->fail(raft_errc::storage_failed, "the journal: " + to_text(m.reason));
-    self->quit(m.reason);
+registry::registry(handle::pointer self, options o)
+    : self_(self),
+      options_(std::move(o)),
+      sync_(self, {options_.id, *options_.host, *options_.links, *options_.replicas,
+                   options_.others, [this] { on_changed(); }}),
+      restarts_(self, *options_.replicas) {
+  self->set_down_handler([this](const caf::down_msg& m) {
+    m.source == options_.journal.address() ? on_journal_failed(m.reason)
+                                           : restarts_.on_down(m.source);
   });
   self->monitor(options_.journal);
+  on_changed();
 }
 
 registry::~registry() {
   options_.replicas->close();
-  caf::anon_send_exit(options_.coordinator, caf::exit_reason::user_shutdown);
+  caf::anon_send_exit(options_.host->coordinator, caf::exit_reason::user_shutdown);
 }
 
-void registry::list(const std::string& name, proto::HostReply& reply) const {
+// The log stores do not hear of it: the journal answers for them.
+void registry::on_journal_failed(const caf::error& why) {
+  for (const auto& r : options_.replicas->all())
+    if (r.node.ok())
+      std::const_pointer_cast<observed>(r.node->board())
+          ->fail(raft_errc::storage_failed, "the journal: " + to_text(why));
+  self_->quit(why);
+}
+
+void registry::on_changed() {
+  restarts_.watch();
+  options_.links->set_forgotten(options_.others.forgotten());
+}
+
+// -- questions ------------------------------------------------------------------------------------
+
+void registry::describe_host(proto::HostReply& reply) const {
   reply.set_id(options_.id.value);
   for (const auto& [id, address] : options_.links->addresses())
     to_proto(id, core::member{address}, reply.add_hosts());
-  if (name.empty())
-    for (const auto& r : options_.replicas->all()) describe(r, *reply.add_replicas());
-  else if (const auto r = options_.replicas->find(name))
-    describe(*r, *reply.add_replicas());
+  for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
+  reply.set_disk_full(options_.host->disk_full);
+  options_.others.describe(reply);
 }
+
+void registry::list(const std::string& name, proto::HostReply& reply) const {
+  describe_host(reply);
+  const auto now = self_->clock().now();
+  if (name.empty())
+    for (const auto& r : options_.replicas->all()) describe(r, now, *reply.add_replicas());
+  else if (const auto r = options_.replicas->find(name))
+    describe(*r, now, *reply.add_replicas());
+}
+
+void registry::list_catalog(proto::HostReply& reply) const {
+  describe_host(reply);
+  for (const auto& r : options_.replicas->catalog()) {
+    auto& out = *reply.add_replicas();
+    *out.mutable_group() = r.record;
+    if (r.node.ok()) *out.mutable_members() = to_proto(r.node->board()->read(&metrics::members));
+  }
+}
+
+// -- orders ---------------------------------------------------------------------------------------
 
 // The caller repeats `stop` until the files are deleted. If it does not, the next start does that.
 absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostReply& reply) {
   auto& replicas = *options_.replicas;
-  if (request.has_start()) return replicas.start(request.start());
-  if (request.has_stop()) {
-    TROUPE_TRY(replicas.stop(request.stop()));
-    return replicas.erase(request.stop().name());
+  switch (request.command_case()) {
+    case proto::HostRequest::kStart: {
+      std::set<node_id> absent;
+      for (const auto id : request.absent()) absent.emplace(id);
+      return replicas.start(request.start(), absent);
+    }
+    case proto::HostRequest::kStop:
+      TROUPE_TRY(replicas.stop(request.stop()));
+      return replicas.erase(request.stop().name());
+    case proto::HostRequest::kNote:
+      return replicas.note(request.note());
+    case proto::HostRequest::kRemember:
+      replicas.count_change();  // a host that is trusted now asks again
+      return options_.others.remember(node_id(request.remember().id()),
+                                      request.remember().incarnation());
+    case proto::HostRequest::kList:
+      return list(request.list(), reply), absl::OkStatus();
+    case proto::HostRequest::kCatalog:
+      return list_catalog(reply), absl::OkStatus();
+    case proto::HostRequest::kNews:
+      return sync_.on_news(node_id(request.news())), absl::OkStatus();
+    case proto::HostRequest::COMMAND_NOT_SET:
+      break;
   }
-  if (!request.has_list()) return absl::InvalidArgumentError("this version has no such command");
-  list(request.list(), reply);
-  return absl::OkStatus();
+  return absl::InvalidArgumentError("this version has no such command");
+}
+
+admin_reply registry::answer(const admin_request& m) {
+  proto::HostRequest request;
+  if (!request.ParseFromString(std::get<host_command>(m.command).bytes)) request.Clear();
+  proto::HostReply reply;
+  const auto before = options_.replicas->version();
+  const auto status = carry_out(request, reply);
+  // A start that finds another group's files takes its record back.
+  reply.set_changed(options_.replicas->version() != before && !absl::IsAlreadyExists(status));
+  on_changed();
+  return {code_of_status(status), {}, {}, std::string(status.message()), reply.SerializeAsString()};
 }
 
 registry::handle::behavior_type registry::behavior() {
-  return {[this](const admin_request& m) {
-    proto::HostRequest request;
-    if (!request.ParseFromString(std::get<host_command>(m.command).bytes)) request.Clear();
-    proto::HostReply reply;
-    const auto status = carry_out(request, reply);
-    return admin_reply{
-        code_of_status(status), {}, {}, std::string(status.message()), reply.SerializeAsString()};
-  }};
+  return {[this](const admin_request& m) { return answer(m); },
+          [this](const tick& t) {
+            sync_.on_tick(t);
+            if (!options_.host->stopping) restarts_.on_tick(t);
+          }};
 }
 
 }  // namespace troupe

@@ -4,22 +4,23 @@
 
 #include <memory>
 
-#include "actors/groups/replica_set.h"
+#include "actors/groups/catalog_sync.h"
+#include "actors/groups/replica_restarts.h"
 #include "actors/messages/as_actor.h"
-#include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
 
 class registry {
  public:
   static constexpr const char* actor_name = "registry";
-  using handle = caf::typed_actor<replies_to<admin_request>::with<admin_reply>>;
+  using handle = registry_actor;
   struct options {
     node_id id;
     std::shared_ptr<replica_set> replicas;
     std::shared_ptr<host_links> links;
-    coordinator_actor coordinator;
+    std::shared_ptr<host_context> host;
     journal_actor journal;
+    known_hosts others;
   };
 
   registry(handle::pointer self, options o);
@@ -27,10 +28,18 @@ class registry {
   handle::behavior_type behavior();
 
  private:
+  admin_reply answer(const admin_request& m);
   absl::Status carry_out(const proto::HostRequest& request, proto::HostReply& reply);
+  void describe_host(proto::HostReply& reply) const;
   void list(const std::string& name, proto::HostReply& reply) const;
+  void list_catalog(proto::HostReply& reply) const;
+  void on_changed();
+  void on_journal_failed(const caf::error& why);
 
-  const options options_;
+  handle::pointer self_;
+  options options_;
+  catalog_sync sync_;
+  replica_restarts restarts_;
 };
 
 }  // namespace troupe

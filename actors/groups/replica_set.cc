@@ -32,7 +32,8 @@ absl::Status check_order(const proto::Group& has, const proto::Group& wanted) {
     if (same_generation && same_founders && wanted.kind() == has.kind()) return absl::OkStatus();
     return absl::FailedPreconditionError("another group has this name");
   }
-  const bool returns = same_generation && has.state() == proto::Group::MOVED && !wanted.has_first();
+  const bool returns = same_generation && has.state() == proto::Group::MOVED &&
+                       (!wanted.has_first() || has.is_elsewhere());
   if (returns || wanted.generation() > has.generation()) return absl::OkStatus();
   return absl::FailedPreconditionError("its replica here was removed");
 }
@@ -56,12 +57,24 @@ std::optional<replica_set::replica> replica_set::find(const std::string& name) c
   return found->second;
 }
 
-std::vector<replica_set::replica> replica_set::all() const {
-  std::vector<replica> live;
-  std::unique_lock lock(mutex_);
+std::vector<replica_set::replica> replica_set::catalog() const {
+  std::vector<replica> records;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [id, r] : replicas_) records.push_back(r);
+  return records;
+}
+
+std::vector<raft> replica_set::nodes() const {
+  const std::lock_guard lock(mutex_);
+  auto found = exiting_;
   for (const auto& [id, r] : replicas_)
-    if (is_live(r.record)) live.push_back(r);
-  lock.unlock();
+    if (r.node.ok()) found.push_back(*r.node);
+  return found;
+}
+
+std::vector<replica_set::replica> replica_set::all() const {
+  auto live = catalog();
+  std::erase_if(live, [](const replica& r) { return !is_live(r.record); });
   std::ranges::sort(
       live, {}, [](const replica& r) -> const auto& { return r.record.name(); });
   return live;
@@ -74,22 +87,33 @@ const group_kind* replica_set::kind_named(const std::string& name) const {
 
 // -- starting -------------------------------------------------------------------------------------
 
-absl::Status replica_set::load() {
-  TROUPE_TRY_LET(const auto catalog, options_.storage->catalog());
-  for (const auto& [name, bytes] : catalog) {
-    proto::Group record;
+absl::StatusOr<std::vector<proto::Group>> replica_set::load() {
+  TROUPE_TRY_LET(const auto stored, options_.storage->catalog());
+  std::vector<proto::Group> records;
+  for (const auto& [name, bytes] : stored) {
+    auto& record = records.emplace_back();
     if (!record.ParseFromString(bytes) || record.name() != name)
       return absl::DataLossError(absl::StrCat("the catalog's record of ", name, " is corrupt"));
     const std::lock_guard lock(mutex_);
-    replicas_[id_of_group(name)].record = std::move(record);
+    replicas_[id_of_group(name)].record = record;
   }
-  for (const auto& [name, bytes] : catalog) {
-    const auto record = find(name).value_or(replica()).record;
-    const trace::subject of(name);
-    if (const auto status = is_live(record) ? run(record) : erase(name); !status.ok())
+  return records;
+}
+
+void replica_set::start_all() {
+  for (const auto& r : catalog()) {
+    const trace::subject of(r.record.name());
+    if (const auto status = restart(r.record.name()); !status.ok())
       TROUPE_EVENT(error) << status.message();
   }
-  return absl::OkStatus();
+}
+
+absl::Status replica_set::restart(const std::string& name) {
+  const auto r = find(name);
+  if (!r || !is_live(r->record)) return erase(name);
+  if (r->node.ok() && r->has_failed())
+    TROUPE_EVENT(warn) << "the replica starts again after: " << r->node->metrics().failure_text;
+  return r->has_failed() ? run(r->record) : absl::OkStatus();
 }
 
 absl::Status replica_set::check_new(const proto::Group& wanted, const proto::Group* before) const {
@@ -105,21 +129,23 @@ absl::Status replica_set::check_new(const proto::Group& wanted, const proto::Gro
     if (!first || !first->contains(options_.node.id) || !first->check(options_.node.mode).ok())
       return absl::InvalidArgumentError("its members are not valid, or lack this host");
   }
-  if (before != nullptr) return check_order(*before, wanted);
+  return before != nullptr ? check_order(*before, wanted) : check_hash(wanted.name());
+}
+
+// For a name that has no record.
+absl::Status replica_set::check_hash(const std::string& name) const {
   const std::lock_guard lock(mutex_);
-  if (!replicas_.contains(id_of_group(wanted.name()))) return absl::OkStatus();
+  if (!replicas_.contains(id_of_group(name))) return absl::OkStatus();
   return absl::FailedPreconditionError("another group's name has the same hash");
 }
 
-absl::Status replica_set::start(const proto::Group& wanted) {
+absl::Status replica_set::start(const proto::Group& wanted, const std::set<node_id>& absent) {
   const auto before = find(wanted.name());
   TROUPE_TRY(check_new(wanted, before ? &before->record : nullptr));
-  if (before && is_live(before->record)) {
-    const bool runs = before->node.ok() && !before->node->board()->ended();
-    return runs ? absl::OkStatus() : run(before->record);
-  }
+  if (before && is_live(before->record)) return start_again(*before, wanted, absent);
   if (before) TROUPE_TRY(erase(wanted.name()));
   TROUPE_TRY(save(wanted));
+  set_absent(wanted.name(), absent);
   auto status = run(wanted, /*joins=*/!wanted.has_first());
   if (!absl::IsAlreadyExists(status)) return status;
   // No replica after all. The files are not its own, so they must not be deleted.
@@ -131,8 +157,51 @@ absl::Status replica_set::start(const proto::Group& wanted) {
   return status;
 }
 
+// A founder that has no log yet may have to wait for fewer others. Or it is to join the group,
+// which a restore or recovery has given another cluster id than the founder expects.
+absl::Status replica_set::start_again(const replica& before, const proto::Group& wanted,
+                                      const std::set<node_id>& absent) {
+  const auto is_empty = [](const metrics& m) {
+    return m.life == node_life::running && m.members.empty();
+  };
+  auto record = before.record;
+  if (before.runs()) {
+    const bool is_same = wanted.has_first() && (absent.empty() || absent == before.absent);
+    if (is_same || !record.has_first() || !before.node->board()->read(is_empty))
+      return absl::OkStatus();
+    if (!wanted.has_first()) record.clear_first();
+    TROUPE_TRY(save(record));
+    set_node(record.name(), absl::AbortedError("it starts again"));
+  }
+  set_absent(record.name(), absent);
+  return run(record);
+}
+
+void replica_set::set_absent(const std::string& name, const std::set<node_id>& absent) {
+  const std::lock_guard lock(mutex_);
+  replicas_[id_of_group(name)].absent = absent;
+}
+
+absl::Status replica_set::note(const proto::Group& other) {
+  TROUPE_TRY(storage::check_group_name(other.name()));
+  const auto rank = [](const proto::Group& g) {
+    return std::pair(g.generation(), g.state() == proto::Group::REMOVED);
+  };
+  const auto before = find(other.name());
+  if (before && (is_live(before->record) || rank(before->record) >= rank(other)))
+    return erase(other.name());
+  TROUPE_TRY(before ? erase(other.name()) : check_hash(other.name()));
+  auto record = other;
+  record.clear_first();
+  record.set_is_elsewhere(other.state() != proto::Group::REMOVED);
+  if (record.is_elsewhere()) record.set_state(proto::Group::MOVED);
+  record.set_erased(true);
+  return save(record);
+}
+
 absl::Status replica_set::save(const proto::Group& record) {
   TROUPE_TRY(options_.storage->put(record.name(), record.SerializeAsString()));
+  count_change();
   const std::lock_guard lock(mutex_);
   replicas_[id_of_group(record.name())].record = record;
   return absl::OkStatus();
@@ -177,6 +246,7 @@ absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool
   o.seed = rng_() | 1;
   o.genesis = from_proto(record.first()).value_or(core::membership());
   o.replica.name = name;
+  o.replica.absent = find(name).value_or(replica()).absent;
   o.replica.group = id_of_group(name);
   o.replica.identity = XXH3_64bits_withSeed(name.data(), name.size(), record.generation());
   o.resolve = [links = options_.links, group = o.replica.group](const server_actor&, node_id id,
@@ -193,7 +263,11 @@ void replica_set::set_node(const std::string& name, absl::StatusOr<raft> node) {
   if (node.ok()) ++count;
   std::unique_lock lock(mutex_);
   std::swap(replicas_[group].node, node);
+  // One that has exited returns at once.
+  std::erase_if(exiting_, [](raft& r) { return r.board()->ended() && r.shutdown(duration()); });
+  if (node.ok()) exiting_.push_back(*node);
   lock.unlock();
+  changed_.insert(name);
   if (node.ok()) --count, node->stop();
 }
 
@@ -203,6 +277,8 @@ absl::Status replica_set::stop(const proto::Group& ended) {
   if (ended.state() != proto::Group::MOVED && ended.state() != proto::Group::REMOVED)
     return absl::InvalidArgumentError("it was not moved or removed");
   const auto before = find(ended.name());
+  // A host that never had the group may be the only one that answers when its name is used again.
+  if (!before && ended.state() == proto::Group::REMOVED) note(ended).IgnoreError();
   if (!before || before->record.generation() > ended.generation()) return absl::OkStatus();
   auto record = before->record;
   if (record.generation() == ended.generation() && record.state() >= ended.state())
@@ -213,8 +289,11 @@ absl::Status replica_set::stop(const proto::Group& ended) {
   *record.mutable_hosts() = ended.hosts();
   record.set_state(ended.state());
   record.set_generation(ended.generation());
+  record.set_removed_cluster(ended.removed_cluster());
+  record.set_is_elsewhere(false);
   record.clear_first();
   TROUPE_TRY(save(record));
+  set_absent(record.name(), {});
   set_node(record.name(), replica().node);
   return absl::OkStatus();
 }
@@ -223,6 +302,7 @@ absl::Status replica_set::stop(const proto::Group& ended) {
 absl::Status replica_set::erase(const std::string& name) {
   auto ended = find(name);
   if (!ended || is_live(ended->record) || ended->record.erased()) return absl::OkStatus();
+  changed_.insert(name);
   TROUPE_TRY(again_if_held(options_.storage->erase(name)));
   ended->record.set_erased(true);
   return save(ended->record);

@@ -7,11 +7,13 @@
 // One thread at a time may change the set, and waits for the disk. Any thread may read it.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <random>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,31 +34,54 @@ class replica_set {
     std::shared_ptr<storage::group_storage> storage;
     std::shared_ptr<host_links> links;
     server_actor router;
+    std::shared_ptr<std::atomic<uint64_t>> version;  // of the catalog; it counts the changes
   };
   struct replica {
     proto::Group record;
     absl::StatusOr<raft> node = absl::NotFoundError("this host has no replica of the group");
+    std::set<node_id> absent = {};  // as in replica_context; only the order to start knows them
+
+    bool runs() const { return node.ok() && !node->board()->ended(); }
+    // It has not been stopped on purpose.
+    bool has_failed() const { return !node.ok() || node->metrics().life == node_life::failed; }
   };
 
   replica_set(caf::actor_system& system, options o);
 
-  // Starts the replicas of the catalog. One that cannot start is no error.
-  absl::Status load();
+  // Reads the catalog, and returns it.
+  absl::StatusOr<std::vector<proto::Group>> load();
+  // Starts its replicas. One that cannot start is no error.
+  void start_all();
   // Idempotent. kAborted: try again.
-  absl::Status start(const proto::Group& wanted);
+  absl::Status start(const proto::Group& wanted, const std::set<node_id>& absent = {});
+  // Starts a replica again that has failed, or finishes deleting one.
+  absl::Status restart(const std::string& name);
+  // Keeps another host's record, if it is news and the group has no replica here.
+  absl::Status note(const proto::Group& other);
   // Records the end of the replica, and stops it. Idempotent.
   absl::Status stop(const proto::Group& ended);
   // Deletes the files after that. kAborted while the replica's actors hold them.
   absl::Status erase(const std::string& name);
   // Stops all replicas for good, and lets go of the storage.
   void close();
+  // The groups whose replica was started, stopped or could not start since the last call.
+  std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
+  void count_change() const { ++*options_.version; }
+  uint64_t version() const { return *options_.version; }
 
   std::optional<replica> find(const std::string& name) const;
   // Those that are LIVE.
   std::vector<replica> all() const;
+  std::vector<replica> catalog() const;
+  // The nodes that may still hold files, those that were stopped among them.
+  std::vector<raft> nodes() const;
 
  private:
   absl::Status check_new(const proto::Group& wanted, const proto::Group* before) const;
+  absl::Status check_hash(const std::string& name) const;
+  absl::Status start_again(const replica& before, const proto::Group& wanted,
+                           const std::set<node_id>& absent);
+  void set_absent(const std::string& name, const std::set<node_id>& absent);
   absl::Status save(const proto::Group& record);
   // One that `joins` must find no data: kAlreadyExists.
   absl::Status run(const proto::Group& record, bool joins = false);
@@ -67,8 +92,10 @@ class replica_set {
   caf::actor_system& system_;
   options options_;
   std::mt19937_64 rng_;
+  std::set<std::string> changed_;
   mutable std::mutex mutex_;
   std::map<group_id, replica> replicas_;
+  std::vector<raft> exiting_;
 };
 
 }  // namespace troupe

@@ -11,12 +11,16 @@
 
 namespace troupe {
 
-void leader::check_address() {
+bool leader::may_have_moved() const {
   const auto& address = options_.node->address;
   const auto& nodes = protocol_.members().nodes();
   const auto known = nodes.find(own_id());
-  const bool moved = !address.empty() && known != nodes.end() && known->second.address != address;
-  if (!moved || way_.found || !can_serve() || now() < way_.next) return;
+  return !address.empty() && known != nodes.end() && known->second.address != address &&
+         nodes.size() > 1 && !way_.found;
+}
+
+void leader::check_address() {
+  if (!may_have_moved() || !can_serve() || now() < way_.next) return;
   way_.next = now() + timing().rpc_timeout();
   if (std::exchange(way_.missed, false)) return tell_address();
   for (const auto& [id, replicator] : followers_.actors()) ask_for_way(id);

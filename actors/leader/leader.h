@@ -192,6 +192,7 @@ class leader {
   void check_if_due();
 
   // -- its address (address.cc) --
+  bool may_have_moved() const;
   void check_address();
   void ask_for_way(node_id id);
   void tell_address();

@@ -13,8 +13,8 @@ bool leader::is_idle() const {
                        evaluations_.applied == last.index && !protocol_.members().joint();
   const bool has_requests = !gathering_.empty() || reads_.has_unconfirmed() ||
                             !evaluations_.waiting.empty() || change_ || handover_;
-  return settled && !has_requests && can_serve() && options_.node->now->heartbeats() &&
-         !options_.node->board->measured().lease_wanted;
+  return settled && !has_requests && can_serve() && !may_have_moved() &&
+         options_.node->now->heartbeats() && !options_.node->board->measured().lease_wanted;
 }
 
 void leader::doze_if_idle() {

@@ -5,6 +5,7 @@
 #include "actors/core/pace.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
+#include "storage/env/errors.h"
 
 namespace troupe {
 namespace {
@@ -333,6 +334,7 @@ void log_store::on_tick(const tick& t) {
     if (!status.ok()) static_cast<void>(fail(status));
   }
   if (!scrub_again_.on_tick(self_, t)) return;
+  if (storage::lacks_descriptors()) return scrub_later();
   if (const auto all_seen = storage_->scrub(scrub_chunk); !all_seen.ok()) {
     static_cast<void>(fail(all_seen.status()));
     return;

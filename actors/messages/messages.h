@@ -489,6 +489,7 @@ struct status {
   machine_status machine = {};
   std::string client_address = {};  // node_config::client_address
   bool asleep = false;
+  std::string obstacle = {};  // why it would not take a write (board/health.h)
 };
 
 }  // namespace troupe

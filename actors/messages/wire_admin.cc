@@ -79,12 +79,20 @@ void put(const usage& u, proto::StatusReply::Usage* out) {
   if (u.keys) out->set_keys(*u.keys);
   if (u.clients) out->set_clients(*u.clients);
   out->set_memory_bytes(u.memory.value);
+  if (!u.data) return;
+  out->set_data_bytes(u.data->size.value);
+  out->set_data_limit(u.data->limit.value);
+  out->set_data_full(u.data->full);
 }
 
 usage get(const proto::StatusReply::Usage& in) {
-  return {in.writes(), in.reads(), in.has_keys() ? std::optional(in.keys()) : std::nullopt,
+  const data_use data{byte_count(in.data_bytes()), byte_count(in.data_limit()), in.data_full()};
+  return {in.writes(),
+          in.reads(),
+          in.has_keys() ? std::optional(in.keys()) : std::nullopt,
           in.has_clients() ? std::optional(in.clients()) : std::nullopt,
-          byte_count(in.memory_bytes())};
+          byte_count(in.memory_bytes()),
+          in.has_data_bytes() ? std::optional(data) : std::nullopt};
 }
 
 void put(const machine_status& m, proto::StatusReply::Machine* out) {
@@ -329,7 +337,7 @@ parts encode(const status& m) {
   if (m.receiving) put(m.receiving, h.mutable_receiving());
   if (m.restoring) put(m.restoring, h.mutable_restoring());
   h.set_state_lost(m.state_lost);
-  if (m.disk) put(m.disk, h.mutable_disk());
+  if (m.disk || m.disk.full) put(m.disk, h.mutable_disk());
   h.mutable_write_times()->Add(m.write_times.begin(), m.write_times.end());
   h.mutable_sync_times()->Add(m.sync_times.begin(), m.sync_times.end());
   h.set_incarnation(m.incarnation);
@@ -340,6 +348,7 @@ parts encode(const status& m) {
   put(m.machine, h.mutable_machine());
   h.set_client_address(m.client_address);
   h.set_asleep(m.asleep);
+  h.set_obstacle(m.obstacle);
   return only(h);
 }
 
@@ -384,6 +393,7 @@ bool decode(received bytes, status& m) {
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});
   m.asleep = h.asleep();
+  m.obstacle = h.obstacle();
   return true;
 }
 

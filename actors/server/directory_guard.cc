@@ -80,7 +80,8 @@ bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory
     const auto plain = absl::StrCat(
         "To return to that one: `ctl remove ", id,
         "` there, empty this directory, and start with --join. To keep the new cluster instead: "
-        "`ctl recover` this directory, and remove the node from the old cluster");
+        "`ctl recover` this directory, and remove the node from the old cluster. If that was done "
+        "already: stop the old nodes that missed it, and delete the file REFUSED");
     refuse(absl::StrCat("it was empty and bootstrapped a new cluster, but node ", id,
                         " at this address is the founder of a cluster that still exists. ",
                         replacement_advice(node_, plain)));

@@ -64,6 +64,8 @@ void server::judge_append(const core::append_request& m, append_promise promise)
   if (!m.sleep || m.session.leader.leader != shown_leader_) wake();
   const bool full = node().board->disk_full();
   auto& measured = node().board->measured();
+  if (m.session.leader == voter_.saved())
+    measured.leader_short_of_space.store(m.use_reserve, std::memory_order_relaxed);
   if (const auto took = measured.follower_write.exchange(duration::max()); took != duration::max())
     candidate_.note_save(node().id, took);
   const auto at = now();

@@ -15,7 +15,7 @@ founder::founder(self_ptr self, const node_context& node, const core::acceptor& 
     : self_(self), node_(node), voter_(voter), peers_(peers), written_(std::move(written)) {}
 
 void founder::begin(const core::membership& first, route asked_by) {
-  founding_.emplace(first, node_.id);
+  founding_.emplace(first, node_.id, node_.replica.absent);
   asked_by_ = std::move(asked_by);
   waits_for_.clear();
   founding_->decide() == state::begins ? write() : ask_others();

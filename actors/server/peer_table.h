@@ -23,6 +23,9 @@ namespace troupe {
 using resolver =
     std::function<peer_actor(const server_actor& owner, node_id, const std::string& address)>;
 
+// Stands in a membership for an address that is not known (whereabouts.h).
+inline std::string unknown_address(node_id id) { return "unknown-" + std::to_string(id.value); }
+
 class peer_table {
  public:
   using finder = std::function<peer_actor(node_id, const std::string& address)>;

@@ -1,5 +1,6 @@
 // The server's handlers for clients, operators and other nodes.
 #include "absl/strings/str_cat.h"
+#include "actors/board/health.h"
 #include "actors/board/status.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/messages/patience.h"
@@ -146,6 +147,7 @@ void server::publish() {
   node().board->post([&](metrics& m) {
     m.role = role();
     m.vote = voter_.saved();
+    m.cluster = voter_.cluster();
     m.leader = shown_leader_;
     m.purged = std::max(m.purged, voter_.log().purged().index);
     m.lost = voter_.lacks_entries() ? voter_.acknowledged() : log_id{};
@@ -172,7 +174,11 @@ caf::result<status> server::on_status_request(const status_request& m) {
     return self_->delegate(peer, status_request{});
   }
   publish();  // a leader's lease may have ended since
-  auto s = status_of(*node().board, now());
+  auto s = status_of(*node().board, now(), node().config.timing);
+  if (const auto& host = node().replica.host; host && host->disk_full) {
+    s.disk.full = true;
+    if (leader_ && s.obstacle.empty()) s.obstacle = no_space_for_writes;
+  }
   s.incarnation = voter_.incarnation();
   s.run = guard_.run();
   s.client_address = node().config.client_address;

@@ -101,7 +101,8 @@ void server::start(const log_state& s) {
   guard_.begin(finder());
   whereabouts_.begin(options_.genesis);
   adopt_membership();
-  for (const auto& [id, member] : options_.genesis.nodes()) peers_.hear(id, member.address);
+  for (const auto& [id, member] : whereabouts_.configured(options_.genesis))
+    peers_.hear(id, member.address);
   TROUPE_EVENT(info) << "node " << node().id << " starts in term " << s.saved.leader.in
                      << ", log ends at " << s.tail.last << ", members " << roster_.members();
   node().board->post([&](metrics& m) {
@@ -115,19 +116,17 @@ void server::start(const log_state& s) {
     return log_repairer_.begin(*s.missing);
   }
   if (roster_.members().empty() && !options_.genesis.empty() && !voter_.acknowledged()) {
-    peers_.update(options_.genesis);
+    peers_.update(whereabouts_.relocated(options_.genesis));
     return founder_.begin(options_.genesis, {});
   }
   resumes_leading() ? lead() : settle();
-  // The host says whose turn it is.
-  if (node().replica.host && campaigns_by_itself() && roster_.members().voters().size() > 1)
-    fall_asleep({});
+  await_turn();
 }
 
 // Other nodes have what this one lacks. When even the members are lost, the first ones may be
 // there.
 void server::know_others() {
-  if (roster_.members().empty()) peers_.update(options_.genesis);
+  if (roster_.members().empty()) peers_.update(whereabouts_.relocated(options_.genesis));
 }
 
 // A voter that is an election quorum by itself need not wait for anybody. But with a full disk it
@@ -225,7 +224,10 @@ void server::on_tick(const tick& t) {
   log_repairer_.on_tick(t);
   state_repairer_.on_tick(t);
   checker_.on_tick(t);
-  if (guard_.on_tick(t, static_cast<bool>(leader_))) settle();
+  if (guard_.on_tick(t, static_cast<bool>(leader_))) {
+    settle();
+    if (!known_leader()) await_turn();
+  }
   if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
   hand_committed_over();  // the leader may be lost

@@ -138,6 +138,7 @@ class server {
   // -- sleep, on a host of groups (sleep.cc) --
   bool may_sleep(const core::append_request& m) const;
   void fall_asleep(leader_id under);
+  void await_turn();
   bool waits_for_host();
   void wake();
   void wake_leader();

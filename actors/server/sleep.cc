@@ -22,6 +22,12 @@ void server::fall_asleep(leader_id under) {
   tell_host(under);
 }
 
+// The host says when a replica that has started may campaign.
+void server::await_turn() {
+  if (node().replica.host && campaigns_by_itself() && roster_.members().voters().size() > 1)
+    fall_asleep({});
+}
+
 // With a thousand groups, elections that cannot succeed would take all of the host's time. A
 // replica that was removed sleeps until a leader or a client comes.
 bool server::waits_for_host() {

@@ -29,6 +29,11 @@ whereabouts::whereabouts(self_ptr self, const node_context& node, const core::ac
 
 // The membership that the cluster began with says nothing new, however the nodes have moved since.
 void whereabouts::begin(const core::membership& genesis) {
+  if (const auto& host = node_.replica.host) {
+    if (host->relocated) relocation_ = configured(genesis);
+    end_relocation_if_in(members_.members().empty() ? genesis : members_.members());
+    return look_later();
+  }
   look_later();
   const auto& named = genesis.nodes();
   if (named.size() < (node_.genesis_is_complete ? 1 : 2) ||
@@ -46,9 +51,21 @@ void whereabouts::begin(const core::membership& genesis) {
          "HOST:PORT` makes a separate cluster of it";
 }
 
+std::map<node_id, core::member> whereabouts::configured(const core::membership& genesis) const {
+  if (!node_.replica.host) return genesis.nodes();
+  std::map<node_id, core::member> hosts;
+  for (const auto& [id, address] : node_.replica.host->addresses) hosts[id].address = address;
+  return hosts;
+}
+
 void whereabouts::on_membership() {
-  const auto is_known = [this](const auto& named) {
-    const auto& nodes = members_.members().nodes();
+  is_outdated_ = false;
+  end_relocation_if_in(members_.members());
+  if (!again_.armed()) look_later();
+}
+
+void whereabouts::end_relocation_if_in(const core::membership& members) {
+  const auto is_known = [&nodes = members.nodes()](const auto& named) {
     return nodes.contains(named.first) && nodes.at(named.first).address == named.second.address;
   };
   if (std::ranges::any_of(relocation_, is_known)) relocation_.clear();
@@ -59,13 +76,22 @@ core::membership whereabouts::relocated(const core::membership& members) const {
   auto nodes = members.nodes();
   // A member that is not listed may be an original. A leader writes the placeholder into the log.
   for (auto& [id, node] : nodes)
-    node.address = relocation_.contains(id) ? relocation_.at(id).address
-                                            : "unknown-" + std::to_string(id.value);
+    node.address = relocation_.contains(id) ? relocation_.at(id).address : unknown_address(id);
   return {members.configs(), std::move(nodes)};
 }
 
+// Whether the membership has another address than this node's, at which no leader has found it.
+bool whereabouts::is_elsewhere() const {
+  const auto& nodes = members_.members().nodes();
+  const auto known = nodes.find(node_.id);
+  return known != nodes.end() && !node_.address.empty() && known->second.address != node_.address &&
+         known->second.address != found_at_;
+}
+
+// A replica that has not moved sleeps without a timer.
 void whereabouts::look_later() {
-  if (!node_.address.empty()) again_.set(self_, self_->clock().now() + patience());
+  if (!node_.replica.host || !relocation_.empty() || is_elsewhere())
+    again_.set(self_, self_->clock().now() + patience());
 }
 
 bool whereabouts::on_tick(const tick& t, bool leads) {
@@ -73,6 +99,8 @@ bool whereabouts::on_tick(const tick& t, bool leads) {
   if (!leads && !is_found()) {
     if (self_->clock().now() >= alone_since_ + long_alone) warn_of_solitude();
     for (const auto& [id, peer] : peers_.all()) ask(peer, {});
+  } else {
+    stranger_since_.reset();
   }
   look_later();
   // A leader that had moved would have written the new addresses in its first entry.
@@ -82,10 +110,7 @@ bool whereabouts::on_tick(const tick& t, bool leads) {
 }
 
 void whereabouts::warn_of_solitude() {
-  const auto& nodes = members_.members().nodes();
-  const auto known = nodes.find(node_.id);
-  const bool moved = known != nodes.end() && known->second.address != node_.address;
-  if (!moved || std::exchange(warned_, true)) return;
+  if (!is_elsewhere() || std::exchange(warned_, true)) return;
   TROUPE_EVENT(warn) << "node " << node_.id
                      << " came back at another address, and finds no other member "
                      << "at the address in the membership. If they have moved too, start each node "
@@ -99,8 +124,7 @@ bool whereabouts::is_found() const {
   const bool led = !hears(node_id());
   // Without a log the node may still know the first members.
   if (known == nodes.end()) return led || !nodes.empty();
-  const auto& address = known->second.address;
-  return led && (address == node_.address || address == found_at_);
+  return led && !is_elsewhere();
 }
 
 // Asks a peer for the leader that it knows, which may have moved too, and through it that leader.
@@ -117,11 +141,15 @@ void whereabouts::ask(const peer_actor& peer, node_id leader) {
           [](const caf::error&) { /* it is asked again */ });
 }
 
-// A founder that lost its disk may lead a cluster of its own until a node of the old one addresses
-// it (directory_guard.h). Learners start no election, so nobody else may.
+// Not at the first sight of it: the other members have until the next round to answer.
 void whereabouts::call_founder(const status& s, const peer_actor& peer) {
   const auto& members = members_.members();
-  if (s.leader != s.id || members.admits(s.id, s.incarnation)) return;
+  const bool is_member = members.admits(s.id, s.incarnation);
+  is_outdated_ |= is_member && members_.at() < s.membership_at;
+  if (is_member || s.leader != s.id) return;
+  const auto now = self_->clock().now();
+  if (!stranger_since_) stranger_since_ = now;
+  if (is_outdated_ || now < *stranger_since_ + patience() / 2) return;
   for (const auto& call : core::roll(members, node_.id, voter_.log().last(), voter_.cluster()))
     if (call.to == s.id)
       self_->request(peer, node_.config.timing.rpc_timeout(), call)
@@ -137,9 +165,12 @@ void whereabouts::judge(const status& s, const peer_actor& peer) {
   const auto& address = mine->second.address;
   const auto incarnation = mine->second.incarnation;
   if (incarnation == 0 || incarnation != voter_.incarnation()) return;
-  if (hears(s.id)) found_at_ = address;
-  const bool in_vain = std::chrono::milliseconds(sought->last_ack_ms) >= patience();
-  if (in_vain && address != node_.address && address != found_at_) tell(s, peer);
+  const bool is_unknown = address == unknown_address(node_.id);
+  if (hears(s.id) && !is_unknown) found_at_ = address;
+  const bool in_vain = is_unknown || (sought->state != "asleep" &&
+                                      std::chrono::milliseconds(sought->last_ack_ms) >= patience());
+  if (in_vain && !node_.address.empty() && address != node_.address && address != found_at_)
+    tell(s, peer);
 }
 
 void whereabouts::tell(const status& leader, const peer_actor& peer) {

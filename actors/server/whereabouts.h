@@ -9,12 +9,17 @@
 // A first membership that shares no address with the log's says that the whole cluster is somewhere
 // else now: it has moved, or these directories are copies. The node then looks for the others only
 // there, and nowhere for those that it does not list, so that copies never meet the original
-// cluster.
+// cluster. For the replicas of a host, the host's `cluster` says that.
+//
+// A node without a leader also looks for a founder that has lost its disk and leads a cluster of
+// its own (directory_guard.h). It stops that one only if no other member knows a newer membership:
+// the founder may have been removed meanwhile, and its address may be another cluster's.
 //
 // Part of the server actor.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "actors/board/node_context.h"
@@ -38,6 +43,8 @@ class whereabouts {
   // `genesis`: the first membership, as this node is configured.
   void begin(const core::membership& genesis);
   void on_membership();
+  // Where the node's options say that others are.
+  std::map<node_id, core::member> configured(const core::membership& genesis) const;
   // `members` with the addresses at which this node looks for them.
   core::membership relocated(const core::membership& members) const;
   // `leads`: this node itself does, so it looks after its address in another way. True when
@@ -45,6 +52,8 @@ class whereabouts {
   bool on_tick(const tick& t, bool leads);
 
  private:
+  void end_relocation_if_in(const core::membership& members);
+  bool is_elsewhere() const;
   void look_later();
   void call_founder(const status& s, const peer_actor& peer);
   bool is_found() const;
@@ -65,6 +74,8 @@ class whereabouts {
   std::string found_at_;                        // by a leader, since the node started
   std::string told_;                            // the address that was wrong last, for people only
   instant alone_since_;                         // no other node has answered since
+  std::optional<instant> stranger_since_;       // another directory leads at a member's address
+  bool is_outdated_ = false;                    // a member knows a newer membership
   bool warned_ = false;
   alarm again_;
 };

@@ -5,6 +5,7 @@
 #include "actors/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
+#include "storage/env/errors.h"
 
 namespace troupe {
 namespace {
@@ -249,6 +250,7 @@ void snapshot_sink::on_tick(const tick& t) {
   if (free_again_.on_tick(self_, t))
     free_later(store_->removed().free_some() ? free_pause : read_pause);
   if (!scrub_again_.on_tick(self_, t)) return;
+  if (storage::lacks_descriptors()) return scrub_later();
   if (const auto how = verify_some(); !how.ok()) on_unreadable(how);
   scrub_later();
 }

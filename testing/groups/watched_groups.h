@@ -41,6 +41,10 @@ class watched_groups final : public storage::group_storage {
   absl::Status commit() override { return reported(watched_->commit()); }
   absl::Status probe() override { return reported(watched_->probe()); }
 
+  absl::StatusOr<std::string> host_record() override { return watched_->host_record(); }
+  absl::Status put_host_record(std::string_view record) override {
+    return watched_->put_host_record(record);
+  }
   absl::Status erase(const std::string& name) override { return watched_->erase(name); }
   bool defers_syncs() const override { return watched_->defers_syncs(); }
   bool wants_checkpoint() const override { return watched_->wants_checkpoint(); }

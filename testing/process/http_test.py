@@ -6,7 +6,7 @@ import json
 import re
 import unittest
 
-from testing.process import load, nodes, pages
+from testing.process import ctl, load, nodes, pages, resp
 
 
 class HttpTest(unittest.TestCase):
@@ -35,6 +35,30 @@ class HttpTest(unittest.TestCase):
         nodes.await_until('it is not', lambda: pages.get(port, '/readyz')[0] == 503)
         self.assertEqual(pages.get(port, '/healthz'), (200, 'ok\n'))
 
+    def test_nothing_says_healthy_at_the_memory_limit(self):
+        ports = pages.three_nodes(self)
+        for node in ports:
+            node.flags.append('--maxmemory=1MiB')
+            node.start()
+        node = next(iter(ports))
+        keys = (f'key{number}' for number in range(1000))
+
+        def refuses():
+            try:
+                node.call('SET', next(keys), 'x' * 100_000)
+            except resp.Error as error:
+                return error.word == 'OOM'
+            return False
+        nodes.await_leader(list(ports))
+        nodes.await_until('the limit', refuses)
+        for port in ports.values():
+            nodes.await_until('it is not ready', lambda port=port: 'its limit is 1048576' in
+                              pages.get(port, '/readyz')[1])
+        code, said, _ = ctl.run(node.raft_port, 'health')
+        self.assertEqual((code, said[:31]), (ctl.REFUSED, 'unavailable: writes are refused'))
+        node.call('FLUSHALL')
+        ctl.do(node, 'health')
+
     def test_pages_come_while_the_node_is_busy(self):
         node = nodes.one_node(self)
         port = pages.serve(node)
@@ -62,6 +86,8 @@ class HttpTest(unittest.TestCase):
         for node in others:
             nodes.await_until('one does not',
                               lambda node=node: shown(node) == {**all_answer, lost.number: False})
+            members = json.loads(pages.get(ports[node], '/cluster')[1])['nodes']
+            self.assertGreater(members[lost.number]['silent_ms'], 0)
 
     def test_a_browser_may_run_only_what_is_in_the_page(self):
         node = nodes.one_node(self)

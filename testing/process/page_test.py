@@ -60,7 +60,7 @@ class PageTest(unittest.TestCase):
         lost.kill()
         leader = nodes.await_leader(others)
         self.await_shown('#summary', f'node {leader.number} leads', '2 of 3 nodes answer')
-        self.await_shown('#nodes section', f'Node {lost.number} unreachable')
+        self.await_shown('#nodes section', f'Node {lost.number} unreachable', ' s ago')
         term = leader.status()['vote']['term']
         for node in others:
             role = 'leader' if node is leader else 'follower'

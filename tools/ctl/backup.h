@@ -21,4 +21,7 @@ absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file)
 absl::StatusOr<snapshot_name> export_snapshot(session& s, const std::string& file,
                                               std::chrono::milliseconds time_offset);
 
+// All of `ctl backup FILE`.
+exit_code save_backup(session& s, const std::string& file);
+
 }  // namespace troupe::tools

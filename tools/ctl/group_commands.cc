@@ -7,7 +7,6 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/groups/group_admin.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/membership_proto.h"
 #include "storage/groups/group_storage.h"
@@ -17,8 +16,6 @@
 
 namespace troupe::tools {
 namespace {
-
-using replica_info = proto::HostReply::Replica;
 
 // `group` empty: all of them.
 absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& group,
@@ -86,25 +83,6 @@ exit_code show_groups(session& s) {
 
 // -- changes --------------------------------------------------------------------------------------
 
-group_admin::caller caller_by(const remote_node& first) {
-  // By id as well: only a new connection checks which host is at the address.
-  const auto open = std::make_shared<std::map<std::pair<node_id, std::string>, remote_node>>();
-  return
-      [&first, open](node_id id, const std::string& address, admin_request request) -> admin_reply {
-        if (!open->contains({id, address})) {
-          auto host = first.connect_to(address, request.patience, id);
-          if (!host.ok())
-            return {raft_errc::not_leader, {}, {}, std::string(host.status().message())};
-          open->emplace(std::pair(id, address), *std::move(host));
-        }
-        const auto timeout = request.patience + std::chrono::milliseconds(500);
-        if (auto reply = open->at({id, address}).ask<admin_reply>(std::move(request), timeout))
-          return *reply;
-        open->erase({id, address});
-        return {raft_errc::outcome_unknown, {}, {}, "no answer in time"};
-      };
-}
-
 // `steps` gets the hosts that the asked one knows.
 absl::StatusOr<action> changing(const std::string& group,
                                 std::function<absl::Status(group_admin&, host_addresses)> steps) {
@@ -114,11 +92,7 @@ absl::StatusOr<action> changing(const std::string& group,
     if (!reply.ok()) return say_why(reply.status());
     group_admin admin(caller_by(s.node), hosts_in(*reply), s.chosen.patience);
     const auto status = steps(admin, hosts_in(*reply));
-    if (absl::IsUnavailable(status))
-      return say(unknown, absl::StrCat(status.message(), "; repeat the command to finish it"));
-    if (!status.ok()) return say_why(status);
-    print(s.chosen.json ? "{\"ok\":true}\n" : "OK\n");
-    return done;
+    return report_change(s, status, admin.has_changed());
   };
 }
 
@@ -161,6 +135,40 @@ absl::StatusOr<action> add_replica(words w) { return moving(w[0], {}, w.subspan(
 absl::StatusOr<action> remove_replica(words w) { return moving(w[0], w.subspan(1), {}); }
 
 }  // namespace
+
+group_admin::caller caller_by(const remote_node& first) {
+  // By id as well: only a new connection checks which host is at the address.
+  const auto open = std::make_shared<std::map<std::pair<node_id, std::string>, remote_node>>();
+  return
+      [&first, open](node_id id, const std::string& address, admin_request request) -> admin_reply {
+        if (!open->contains({id, address})) {
+          auto host = first.connect_to(address, request.patience, id);
+          if (!host.ok())
+            return {raft_errc::not_leader, {}, {}, std::string(host.status().message())};
+          open->emplace(std::pair(id, address), *std::move(host));
+        }
+        const auto timeout = request.patience + std::chrono::milliseconds(500);
+        if (auto reply = open->at({id, address}).ask<admin_reply>(std::move(request), timeout))
+          return *reply;
+        open->erase({id, address});
+        return {raft_errc::outcome_unknown, {}, {}, "no answer in time"};
+      };
+}
+
+absl::StatusOr<host_addresses> hosts_known_to(remote_node& host, duration timeout) {
+  TROUPE_TRY_LET(const auto reply, list_at(host, ".", timeout));  // no group has this name
+  return hosts_in(reply);
+}
+
+exit_code report_change(const session& s, const absl::Status& status, bool has_changed) {
+  if (absl::IsUnavailable(status))
+    return say(unknown, absl::StrCat(status.message(), "; repeat the command to finish it"));
+  if (!status.ok() && has_changed)
+    return say(unknown, absl::StrCat(status.message(), "; a part of the command is done"));
+  if (!status.ok()) return say_why(status);
+  print(s.chosen.json ? "{\"ok\":true}\n" : "OK\n");
+  return done;
+}
 
 std::span<const command> group_commands() {
   static constexpr command all[] = {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/board/health.h"
 #include "tools/status/json_text.h"
 
 namespace troupe::tools {
@@ -20,11 +21,8 @@ std::string problem_of(const survey& s, node_id id) {
   if (!own.machine.halted.empty()) return "has halted: " + own.machine.halted;
   if (own.machine.disputed) return "found that the members' states differ, without a majority";
   if (const auto peer = std::ranges::find(s.view.replication, id, &status::peer::id);
-      peer != s.view.replication.end()) {
-    if (peer->state == "replaced") return "came back with another data directory";
-    if (peer->state == "refuses") return "refuses what the leader sends";
-    if (peer->state == "unreachable") return "is not reached by the leader";
-  }
+      peer != s.view.replication.end())
+    if (const auto* why = problem_of_follower(peer->state)) return why;
   if (own.members.empty()) return "has no data";
   // A node that has applied as much as this would have the same membership, or a later one.
   const auto& at = s.view.membership_at;
@@ -53,21 +51,30 @@ std::string outage_of(const survey& s) {
                         std::ranges::count_if(voters, answers), " of ", voters.size(),
                         " voters answered");
   }
+  if (answers(s.view.leader) && !s.answers.at(s.view.leader).obstacle.empty())
+    return s.answers.at(s.view.leader).obstacle;
+  // An older version tells only of its disk.
   const auto not_full = [&](node_id id) { return !answers(id) || !s.answers.at(id).disk.full; };
   const auto stores = [&](node_id id) { return answers(id) && not_full(id); };
   // Where ctl reaches fewer members than the leader does, it assumes that the others have space.
   const bool commits = members.satisfied(core::quorum_kind::write, answers)
                            ? members.satisfied(core::quorum_kind::write, stores)
                            : members.satisfied(core::quorum_kind::write, not_full);
-  return commits && not_full(s.view.leader) ? "" : "writes are refused for lack of free space";
+  return commits && not_full(s.view.leader) ? "" : no_space_for_writes;
 }
+
+}  // namespace
 
 const char* level_name(health::level l) {
   if (l == health::level::healthy) return "healthy";
   return l == health::level::degraded ? "degraded" : "unavailable";
 }
 
-}  // namespace
+const char* problem_of_follower(const std::string& state) {
+  if (state == "replaced") return "came back with another data directory";
+  if (state == "refuses") return "refuses what the leader sends";
+  return state == "unreachable" ? "is not reached by the leader" : nullptr;
+}
 
 health assess(const survey& s) {
   health h{health::level::unavailable, outage_of(s), {}};

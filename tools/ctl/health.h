@@ -24,6 +24,10 @@ struct health {
   std::map<node_id, std::string> problems;  // such as "does not answer"
 };
 
+const char* level_name(health::level l);
+// What is wrong with a follower that its leader describes by this word; null if nothing is.
+const char* problem_of_follower(const std::string& state);
+
 health assess(const survey& s);
 // The summary, and a line for each problem.
 std::string health_text(const health& h);

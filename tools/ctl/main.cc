@@ -14,6 +14,7 @@
 #include "proto/trace.h"
 #include "tools/ctl/command.h"
 #include "tools/ctl/group_commands.h"
+#include "tools/ctl/host_commands.h"
 #include "tools/ctl/member_words.h"
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
@@ -66,7 +67,7 @@ std::vector<command> all_commands() {
   std::vector<command> all;
   for (const auto group :
        {status_commands(), member_commands(), leader_commands(), snapshot_commands(),
-        machine_commands(), group_commands(), kv_commands()})
+        machine_commands(), group_commands(), host_commands(), kv_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }
@@ -79,6 +80,9 @@ std::string usage_text() {
   absl::StrAppend(&text, "Commands on the files of a node that is not running:\n");
   for (const auto& c : offline_commands()) absl::StrAppend(&text, "  ", c.name, c.arguments, "\n");
   return text +
+         "At a host of groups, health and backup DIR without --group are for all groups, and so "
+         "are "
+         "verify, recover and restore with a host's directory or backup.\n"
          "Exit code: 0 done, 1 refused and nothing changed, 2 usage error, 3 outcome unknown; of "
          "verify and log: 0 clean, 1 repaired, 2 corrupt, 3 could not be read; of health: 0 "
          "healthy, 1 unavailable, 4 degraded; of check: 0 equal, 1 different, 4 incomplete.";
@@ -161,7 +165,7 @@ exit_code run_ctl(int argc, char** argv) {
     trace::verbosity = 0;
     return c->run(words(line).subspan(1), *chosen);
   }
-  const auto act = read_command(line);
+  auto act = read_command(line);
   if (!act.ok()) return say_why(act.status());
   trace::verbosity = 0;  // ctl prints these errors itself
   const auto tls = read_tls({absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
@@ -175,7 +179,11 @@ exit_code run_ctl(int argc, char** argv) {
   caf::actor_system system{config};
   auto node = remote_node::connect_to_any(system, *addresses, chosen->patience, *tls);
   if (!node.ok()) return say_why(node.status());
-  const bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0;
+  bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
+                     std::ranges::count(host_commands(), line[0], &command::name) > 0;
+  for (const auto& c : commands_for_all_groups())
+    if (c.name == line[0] && node->has_groups() && absl::GetFlag(FLAGS_group).empty())
+      is_for_host = true, act = c.parse(words(line).subspan(1));
   auto target = is_for_host
                     ? std::move(node)
                     : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen->patience);

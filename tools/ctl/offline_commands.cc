@@ -9,6 +9,8 @@
 #include "storage/snapshots/snapshot_store.h"
 #include "tools/ctl/backup_source.h"
 #include "tools/ctl/command.h"
+#include "tools/ctl/host_backup.h"
+#include "tools/ctl/host_files.h"
 #include "tools/ctl/progress.h"
 #include "tools/ctl/recover_command.h"
 #include "tools/ctl/restore_command.h"
@@ -113,7 +115,13 @@ exit_code verify(words args, const choices& chosen) {
   const auto& path = args[0];
   std::error_code missing;
   const bool is_dir = path != standard_stream && std::filesystem::is_directory(path, missing);
-  return is_dir ? verify_dir(path, chosen) : verify_backup(path, chosen);
+  if (!is_dir) return verify_backup(path, chosen);
+  const bool is_backup = is_host_backup(path);
+  if (!is_backup && !is_host_dir(path)) return verify_dir(path, chosen);
+  const auto worst = verify_groups(path, [&](const std::string& one) {
+    return is_backup ? verify_backup(one, chosen) : verify_dir(one, chosen);
+  });
+  return worst.ok() ? *worst : explain_status(worst.status());
 }
 
 const char* word_for(batch_kind kind) {

@@ -12,6 +12,7 @@
 #include "storage/on_disk.h"
 #include "storage/try.h"
 #include "tools/ctl/fencing.h"
+#include "tools/ctl/host_files.h"
 #include "tools/ctl/member_words.h"
 #include "tools/ctl/progress.h"
 #include "tools/ctl/recovery.h"
@@ -20,14 +21,6 @@
 
 namespace troupe::tools {
 namespace {
-
-// A closed stdin counts as a no.
-bool confirmed(node_id node) {
-  std::cerr << "type " << node.value << " to go on: " << std::flush;
-  std::string typed;
-  std::getline(std::cin, typed);
-  return absl::StripAsciiWhitespace(typed) == absl::StrCat(node.value);
-}
 
 exit_code report(storage::env& files, const remains& r, const std::string& dir,
                  const std::string& address, bool json) {
@@ -59,13 +52,14 @@ absl::string_view way_forward(const absl::Status& damage) {
 }
 
 // Completes a recovery that was confirmed and then interrupted.
-exit_code complete(storage::env& files, const std::string& dir, bool json) {
+exit_code complete(storage::env& files, const std::string& dir, const choices& chosen) {
   const auto lock = files.lock_dir(dir);
   if (!lock.ok()) return say_why(lock.status());
   if (const auto s = storage::finish_refounding(files, dir); !s.ok())
     return explain_refounding(files, dir, {}, s);
+  if (chosen.quiet) return done;
   const auto advice = hand_over_dir(dir);
-  if (json)
+  if (chosen.json)
     print(json_text({{"data_dir", dir}, {"completed", true}}) + "\n");
   else
     print(absl::StrCat("an earlier recovery of ", dir, " was interrupted, and is complete now\n",
@@ -101,7 +95,7 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
   if (!snapshots.ok()) return refuse(snapshots.status());
   const auto found = read_history(**log, snapshots->get());
   if (!found.ok()) return refuse(found.status());
-  std::cerr << explanation(*found, dir) << (*snapshots ? "" : without_snapshots);
+  if (!chosen.quiet) std::cerr << explanation(*found, dir) << (*snapshots ? "" : without_snapshots);
   if (!chosen.yes && !confirmed(found->node)) return say(refused, "nothing was changed");
   const auto seed_end =
       *snapshots ? index_for_new_cluster(found->last.index, chosen.after_index, absl::Now())
@@ -114,11 +108,25 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
   how.progress = [&](byte_count so_far) { shown.show(so_far.value, 0); };
   const auto made = storage::refound(files, **log, dir, how);
   shown.finish();
-  return made.ok() ? report(files, *found, dir, address, chosen.json)
-                   : explain_refounding(files, dir, how, made);
+  if (!made.ok()) return explain_refounding(files, dir, how, made);
+  return chosen.quiet ? done : report(files, *found, dir, address, chosen.json);
 }
 
 }  // namespace
+
+bool confirmed(node_id node) {
+  std::cerr << "type " << node.value << " to go on: " << std::flush;
+  std::string typed;
+  std::getline(std::cin, typed);
+  return absl::StripAsciiWhitespace(typed) == absl::StrCat(node.value);
+}
+
+exit_code recover_dir(storage::env& files, const std::string& dir, const std::string& address,
+                      const choices& chosen) {
+  if (storage::refounding_interrupted(files, dir).value_or(false))
+    return complete(files, dir, chosen);
+  return recover_at(files, dir, address, chosen);
+}
 
 exit_code explain_refounding(storage::env& files, const std::string& dir,
                              const storage::refounding& how, const absl::Status& why) {
@@ -137,11 +145,10 @@ exit_code recover(words args, const choices& chosen) {
   if (!address.ok()) return say_why(address.status());
   const auto dir = resolve_dir(args[0]);
   if (!dir.ok()) return say_why(dir.status());
+  if (is_host_dir(*dir)) return recover_host(*dir, *address, chosen);
   const auto files = env_for_writing(*dir, chosen.owner);
   if (!files.ok()) return say_why(files.status());
-  if (storage::refounding_interrupted(**files, *dir).value_or(false))
-    return complete(**files, *dir, chosen.json);
-  return recover_at(**files, *dir, *address, chosen);
+  return recover_dir(**files, *dir, *address, chosen);
 }
 
 }  // namespace troupe::tools

@@ -13,6 +13,8 @@
 #include "tools/ctl/backup_source.h"
 #include "tools/ctl/data_dirs.h"
 #include "tools/ctl/fencing.h"
+#include "tools/ctl/host_backup.h"
+#include "tools/ctl/host_files.h"
 #include "tools/ctl/progress.h"
 #include "tools/ctl/recover_command.h"
 #include "tools/ctl/recovery.h"
@@ -22,11 +24,6 @@
 
 namespace troupe::tools {
 namespace {
-
-struct founder {
-  node_id id;
-  std::string address;
-};
 
 absl::StatusOr<founder> parse_founder(const std::string& text) {
   const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits('=', 1));
@@ -73,6 +70,15 @@ exit_code report_restored(const founder& who, const std::string& dir, log_index 
 
 }  // namespace
 
+absl::Status restore_group(storage::env& files, const std::string& file, const std::string& dir,
+                           const founder& who, const choices& chosen) {
+  TROUPE_TRY_LET(const auto backup, open_backup(file));
+  TROUPE_TRY_LET(auto how, plan_restore(who, file, backup->meta().last.last, chosen));
+  progress shown("restores", progress::in_logs::lines);
+  how.progress = [&](byte_count) { shown.show(backup->position(), backup->size()); };
+  return storage::found_with_backup(files, *backup, dir, who.id, how);
+}
+
 exit_code restore(words args, const choices& chosen) {
   const auto who = parse_founder(args[2]);
   if (!who.ok()) return say_why(who.status());
@@ -80,6 +86,7 @@ exit_code restore(words args, const choices& chosen) {
   if (!dir.ok()) return say_why(dir.status());
   if (is_below_data_dir(*dir))
     return say(refused, *dir + ": that is in the data directory of a node; choose another place");
+  if (is_host_backup(args[0])) return restore_host(args[0], *dir, *who, chosen);
   const auto files = env_for_writing(*dir, chosen.owner);
   if (!files.ok()) return say_why(files.status());
   const auto opened = open_backup(args[0]);

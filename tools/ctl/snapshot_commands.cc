@@ -108,6 +108,7 @@ std::variant<log_index, exit_code> required_end(session& s, const status& node) 
 }
 
 void report_backup(const choices& chosen, const std::string& file, log_index last, uint64_t size) {
+  if (chosen.quiet) return;
   const bool piped = file == standard_stream;
   const auto text = chosen.json
                         ? absl::StrCat("{\"snapshot_index\":", last.value, ",\"bytes\":", size,
@@ -150,7 +151,7 @@ exit_code back_up(session& s, const std::string& file, file_format format) {
 }
 
 absl::StatusOr<action> parse_backup(words args) {
-  return [file = args[0]](session& s) { return back_up(s, file, file_format::backup); };
+  return [file = args[0]](session& s) { return save_backup(s, file); };
 }
 
 absl::StatusOr<action> parse_export(words args) {
@@ -160,6 +161,10 @@ absl::StatusOr<action> parse_export(words args) {
 }
 
 }  // namespace
+
+exit_code save_backup(session& s, const std::string& file) {
+  return back_up(s, file, file_format::backup);
+}
 
 std::span<const command> snapshot_commands() {
   static constexpr command all[] = {

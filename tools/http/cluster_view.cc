@@ -56,6 +56,19 @@ std::string cluster_view::as_json() {
   return seen_;
 }
 
+// A leader counts from its election for a follower that has not answered it yet.
+const status& cluster_view::note(const status& s) {
+  const auto now = std::chrono::steady_clock::now();
+  last_seen_[s.id] = {now, true};
+  for (const auto& follower : s.replication) {
+    const std::chrono::milliseconds silent(std::min<uint64_t>(follower.last_ack_ms, 1ULL << 40));
+    const sighting told{now - silent, bool(follower.matched)};
+    auto& known = last_seen_.try_emplace(follower.id, told).first->second;
+    if (told.exact && (!known.exact || told.at > known.at)) known = told;
+  }
+  return s;
+}
+
 std::string cluster_view::look() {
   const auto until = std::chrono::steady_clock::now() + 2 * patience;
   const auto members = node_.metrics().members;
@@ -64,10 +77,16 @@ std::string cluster_view::look() {
   for (auto& [id, answer] : others) {
     auto& node = nodes[std::to_string(id.value)] = json::object();
     if (answer.wait_until(until) != std::future_status::ready) continue;
-    if (const auto heard = answer.get(); heard.ok()) node = json_of(heard.value, "");
+    if (const auto heard = answer.get(); heard.ok()) node = json_of(note(heard.value), "");
   }
+  const auto now = std::chrono::steady_clock::now();
   nodes[std::to_string(node_.id().value)] =
-      json_of(status_of(*node_.board(), std::chrono::steady_clock::now()), machine_);
+      json_of(note(status_of(*node_.board(), now, node_.config().timing)), machine_);
+  std::erase_if(last_seen_, [&](const auto& seen) { return !members.contains(seen.first); });
+  for (const auto& [id, seen] : last_seen_)
+    if (auto& node = nodes[std::to_string(id.value)]; node.empty())
+      node = {{"silent_ms", (now - seen.at) / std::chrono::milliseconds(1)},
+              {"at_least", !seen.exact}};
   json quorums = json::array();
   for (const auto& q : members.configs()) quorums.push_back(json_of(q));
   return tools::json_text(

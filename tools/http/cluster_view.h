@@ -1,6 +1,7 @@
 // What the status page shows: every member of the cluster, as far as this node reaches it.
 #pragma once
 
+#include <map>
 #include <mutex>
 #include <string>
 
@@ -15,12 +16,19 @@ class cluster_view {
   explicit cluster_view(raft node, std::string machine)
       : node_(std::move(node)), machine_(std::move(machine)) {}
 
-  // One JSON object. Members that do not answer soon have no status in it. However many pages are
+  // One JSON object. Members that do not answer soon have no status in it, but when they were last
+  // seen, if that is known. However many pages are
   // open, the members are asked twice a second at most.
   std::string as_json();
 
  private:
+  struct sighting {
+    instant at;
+    bool exact = false;  // or it was earlier
+  };
+
   std::string look();
+  const status& note(const status& s);
 
   raft node_;
   const std::string machine_;
@@ -28,6 +36,7 @@ class cluster_view {
   std::mutex mutex_;  // held while the members are asked
   std::string seen_;
   instant seen_at_;
+  std::map<node_id, sighting> last_seen_;
 };
 
 }  // namespace troupe::http

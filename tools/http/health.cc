@@ -1,6 +1,7 @@
 #include "tools/http/health.h"
 
 #include "absl/strings/str_cat.h"
+#include "actors/board/health.h"
 
 namespace troupe::http {
 namespace {
@@ -23,14 +24,6 @@ std::string stall_beyond(const stalls& limits, const stalls& stalled) {
   return {};
 }
 
-// Whether a leader may still believe in a leadership that is over. A quorum that needs no other
-// node is never lost.
-bool cut_off(const metrics& m, instant now, const core::timing& timing) {
-  const auto only_this = [&](node_id id) { return id == m.id; };
-  return m.role == node_role::leader && !m.members.satisfied(core::quorum_kind::write, only_this) &&
-         m.quorum_acked.value_or(instant()) + 2 * timing.lease() < now;
-}
-
 }  // namespace
 
 std::string illness(const metrics& m, const stalls& stalled) {
@@ -42,13 +35,8 @@ std::string illness(const metrics& m, const stalls& stalled) {
 
 std::string hindrance(const metrics& m, const stalls& stalled, instant now,
                       const core::timing& timing) {
-  if (m.life == node_life::starting) return "the node is starting";
   if (auto why = illness(m, stalled); !why.empty()) return why;
-  if (!m.members.contains(m.id)) return "the node is no member of a cluster";
-  if (!m.leader) return "no leader is known";
-  if (cut_off(m, now, timing)) return "the node leads, but no write quorum answers it";
-  if (!m.state_lost.empty()) return "the node has no state: " + m.state_lost;
-  if (!m.machine.halted.empty()) return "the state machine has halted: " + m.machine.halted;
+  if (auto why = write_obstacle(m, now, timing); !why.empty()) return why;
   if (m.restoring || !m.recovered()) return "the state is still loading";
   return stall_beyond(unready_after, stalled);
 }

@@ -60,6 +60,19 @@ TEST(health_test, a_node_without_a_leader_or_its_state_serves_nobody) {
   EXPECT_THAT(hindrance_of(m), HasSubstr("it is corrupt"));
 }
 
+TEST(health_test, a_node_is_not_ready_while_writes_are_refused) {
+  auto m = follower();
+  m.disk_full = true;
+  EXPECT_EQ(hindrance_of(m), "") << "it forwards writes";
+  m.short_of_space = true;
+  EXPECT_THAT(hindrance_of(m), HasSubstr("lack of free space"));
+  m = follower();
+  m.usage.data = {byte_count(11), byte_count(10), /*full=*/false};
+  EXPECT_EQ(hindrance_of(m), "") << "keys are evicted";
+  m.usage.data = {byte_count(11), byte_count(10), /*full=*/true};
+  EXPECT_THAT(hindrance_of(m), HasSubstr("its limit is 10"));
+}
+
 TEST(health_test, a_stalled_node_is_first_unready_and_later_unhealthy) {
   for (const auto part : {&stalls::server, &stalls::machine, &stalls::disk}) {
     stalls stalled;

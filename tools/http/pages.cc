@@ -48,7 +48,7 @@ void add_pages(shown_node node, server_options& to) {
       {"/metrics", [node] { return metrics_of(node); }},
       {"/status",
        [node] {
-         const auto status = status_of(*node.node.board(), now());
+         const auto status = status_of(*node.node.board(), now(), node.timing);
          return answer{200, tools::status_json(status, node.machine), "application/json"};
        }},
   };

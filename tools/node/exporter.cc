@@ -14,7 +14,7 @@
 namespace troupe::tools {
 namespace {
 
-// The store belongs to its actor. A reader outlives the removal of its file.
+// The store belongs to its actor. kNotFound when it replaces the snapshot meanwhile.
 absl::StatusOr<std::unique_ptr<storage::snapshot_reader>> open_newest_snapshot(
     storage::env& files, const std::string& dir) {
   TROUPE_TRY_LET(const auto newest, storage::newest_by_name(files, dir));
@@ -23,7 +23,7 @@ absl::StatusOr<std::unique_ptr<storage::snapshot_reader>> open_newest_snapshot(
     if (name.ends_with(".snapshot") &&
         std::strtoull(name.c_str(), nullptr, 10) == newest.index.value)
       return storage::snapshot_reader::open(files, std::filesystem::path(dir) / name);
-  return absl::UnavailableError("the snapshot was replaced; try again");
+  return absl::NotFoundError("the snapshot was replaced; try again");
 }
 
 }  // namespace
@@ -65,9 +65,11 @@ absl::StatusOr<std::ifstream> exporter::write() {
   const absl::Cleanup remove = [this] { tidy_up(); };
 
   const auto files = storage::make_posix_env();
-  TROUPE_TRY_LET(const auto snapshot,
-                 open_newest_snapshot(*files, storage::snapshots_of(data_dir_)));
-  state_source state(*snapshot);
+  auto snapshot = open_newest_snapshot(*files, storage::snapshots_of(data_dir_));
+  for (int attempt = 0; attempt < 10 && absl::IsNotFound(snapshot.status()); ++attempt)
+    snapshot = open_newest_snapshot(*files, storage::snapshots_of(data_dir_));
+  TROUPE_TRY(snapshot.status());
+  state_source state(**snapshot);
   const auto path = scratch_ + "/dump.rdb";
   TROUPE_TRY(kv::export_rdb(state, scratch_, path, &stop_,
                             node_.board()->time_offset().value_or(std::chrono::seconds(0))));

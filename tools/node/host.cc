@@ -227,6 +227,8 @@ class real_host final : public host {
   void look_at_node() {
     limits_->look(*node_);
     node_->report_usage(traffic_->get().connections, byte_count(resident_bytes()));
+    const auto data = links_.gauge->get();
+    node_->report_data({byte_count(data.used), byte_count(data.limits.maxmemory), data.full});
     if (may_found_) may_found_ = !warn_of_founding(flags_, node_->metrics().members);
   }
 

@@ -73,6 +73,7 @@ json usage_json(const usage& u) {
   if (u.keys) out["keys"] = *u.keys;
   if (u.clients) out["clients"] = *u.clients;
   if (u.memory) out["memory_bytes"] = u.memory.value;
+  if (u.data) out["data_bytes"] = u.data->size.value, out["max_data_bytes"] = u.data->limit.value;
   return out;
 }
 
@@ -114,6 +115,7 @@ std::string status_json(const status& s, const std::string& machine) {
   if (is_wrong_clock(s.clock_skew)) out["clock_skew_s"] = s.clock_skew.count();
   if (s.usage) out["usage"] = usage_json(*s.usage);
   if (s.disk) out["disk"] = disk(s.disk);
+  if (!s.obstacle.empty()) out["write_obstacle"] = s.obstacle;
   if (!s.state_lost.empty()) out["state_lost"] = s.state_lost;
   out["state_machine"] = machine_json(s.machine);
   if (!machine.empty()) out["machine"] = machine;

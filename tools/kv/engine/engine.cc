@@ -65,7 +65,8 @@ void engine::on_restored() {
 
 void engine::show() {
   if (!gauge_) return;
-  gauge_->show({data_.used(), executor_.evicted(), state_.limits.effective(), context_.version});
+  gauge_->show({data_.used(), executor_.evicted(), state_.limits.effective(), context_.version,
+                executor_.is_full()});
 }
 
 void engine::set_time(log_time now) {

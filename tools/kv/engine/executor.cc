@@ -83,6 +83,13 @@ bool executor::over_quota() const {
   return maxmemory != 0 && data_.used() > maxmemory;
 }
 
+bool executor::is_full() const {
+  if (!over_quota() || has_garbage()) return false;
+  const auto policy = limits_.effective().policy;
+  return policy == eviction::none ||
+         (policy == eviction::volatile_ttl && data_.first_to_expire(1).empty());
+}
+
 // Garbage goes first. One call frees as much as one command may add, so eviction keeps up. After
 // the quota was lowered it needs several, and the commands run meanwhile, as in Redis.
 bool executor::make_room() {

@@ -34,6 +34,8 @@ class executor {
   // Grows by the work of each command (meter.h).
   uint64_t work() const { return work_; }
   uint64_t evicted() const { return evicted_; }
+  // Whether a command that adds data would be refused.
+  bool is_full() const;
 
  private:
   bool buffered(absl::FunctionRef<bool()> commands, reply_builder& reply);

@@ -65,6 +65,7 @@ class memory_gauge {
     uint64_t evicted = 0;  // keys, since the machine was opened
     node_limits limits = {};
     machine_version version = {};
+    bool full = false;  // commands that add data are refused
   };
 
   void show(const reading& now) {

@@ -1,0 +1,114 @@
+#include "actors/groups/host_survey.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "actors/groups/known_hosts.h"
+#include "actors/messages/membership_proto.h"
+
+namespace troupe {
+
+core::membership members_in(const replica_info& r) {
+  return from_proto(r.members()).value_or(core::membership());
+}
+
+bool is_replaced(const replica_info& leader, node_id id) {
+  return std::ranges::any_of(leader.followers(), [id](const auto& follower) {
+    return follower.id() == id.value && follower.state() == "replaced";
+  });
+}
+
+// -- the group ------------------------------------------------------------------------------------
+
+const replica_info* host_survey::at(node_id host) const {
+  const auto reply = replies.find(host);
+  return reply == replies.end() || reply->second.replicas().empty() ? nullptr
+                                                                    : &reply->second.replicas(0);
+}
+
+std::optional<proto::Group> host_survey::newest() const {
+  const auto rank = [](const proto::Group& g) {
+    return std::tuple(g.generation(), g.state() == proto::Group::REMOVED, g.has_first(),
+                      g.state() == proto::Group::LIVE);
+  };
+  std::optional<proto::Group> found;
+  for (const auto& [host, reply] : replies)
+    if (const auto* r = at(host); r != nullptr && (!found || rank(r->group()) > rank(*found)))
+      found = r->group();
+  return found;
+}
+
+const replica_info* host_survey::bootstrapped() const {
+  const auto group = newest();
+  if (!group || group->state() == proto::Group::REMOVED) return nullptr;
+  const replica_info* latest = nullptr;
+  for (const auto& [host, reply] : replies) {
+    const auto* r = at(host);
+    if (r != nullptr && r->group().generation() == group->generation() &&
+        !r->members().nodes().empty() &&
+        (latest == nullptr || r->members_at().index() > latest->members_at().index()))
+      latest = r;
+  }
+  return latest;
+}
+
+node_id host_survey::leader() const {
+  const auto generation = newest().value_or(proto::Group()).generation();
+  node_id found;
+  uint64_t greatest = 0;
+  for (const auto& [host, reply] : replies) {
+    const auto* r = at(host);
+    if (r == nullptr || r->group().generation() != generation || r->term() < greatest) continue;
+    if (std::exchange(greatest, r->term()) < r->term()) found = {};
+    if (r->leader() == host.value && r->failure().empty()) found = host;
+  }
+  return found;
+}
+
+// -- the hosts ------------------------------------------------------------------------------------
+
+std::set<node_id> host_survey::cluster() const {
+  std::set<node_id> ids;
+  for (const auto& [host, reply] : replies)
+    for (const auto id : reply.cluster()) ids.emplace(id);
+  return ids;
+}
+
+bool host_survey::is_majority_of_cluster(const std::set<node_id>& hosts) const {
+  const auto all = cluster();
+  const auto count = std::ranges::count_if(all, [&](node_id id) { return hosts.contains(id); });
+  return 2 * static_cast<size_t>(count) > all.size();
+}
+
+// An older version has no incarnation, and remembers nobody.
+bool host_survey::have_met() const {
+  const auto all = cluster();
+  const auto counts = [&](const auto& entry) {
+    return all.contains(entry.first) && entry.second.incarnation() != 0;
+  };
+  for (const auto& one : replies)
+    for (const auto& other : replies)
+      if (counts(one) && counts(other) && one.first != other.first &&
+          incarnation_met(one.second, other.first) == 0)
+        return false;
+  return true;
+}
+
+std::set<node_id> host_survey::witnesses(const host_addresses& known) const {
+  const auto all = cluster();
+  std::set<node_id> found;
+  for (const auto& entry : replies) {
+    const auto& own = entry.second;
+    const auto agrees = [&](const auto& host) {
+      const auto other = host.first;
+      if (!has_answered(other)) return incarnation_met(own, other) != 0;
+      const auto remembered = incarnation_met(replies.at(other), entry.first);
+      return other == entry.first || remembered == own.incarnation() ||
+             (remembered == 0 && !all.contains(other));
+    };
+    if (own.incarnation() != 0 && std::ranges::all_of(known, agrees)) found.insert(entry.first);
+  }
+  return found;
+}
+
+}  // namespace troupe

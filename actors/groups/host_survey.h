@@ -1,0 +1,44 @@
+// What the hosts that answer say of one group and of each other, and what follows from that.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include "actors/core/membership.h"
+#include "actors/groups/host_links.h"
+#include "proto/host.pb.h"
+
+namespace troupe {
+
+using replica_info = proto::HostReply::Replica;
+
+core::membership members_in(const replica_info& r);
+// Whether the leader finds that member with another data directory than it had.
+bool is_replaced(const replica_info& leader, node_id id);
+
+struct host_survey {
+  // Null unless that host has answered, and has a record of the group.
+  const replica_info* at(node_id host) const;
+  bool has_answered(node_id host) const { return replies.contains(host); }
+
+  // Of the records with the newest generation: that of its end, else a founder's, else a replica's.
+  std::optional<proto::Group> newest() const;
+  // A replica of the newest generation that has members; null if there is none.
+  const replica_info* bootstrapped() const;
+  // The host that leads the newest generation in the greatest term; 0 if there is none.
+  node_id leader() const;
+
+  // The hosts of `cluster`, as those that answered have it.
+  std::set<node_id> cluster() const;
+  bool is_majority_of_cluster(const std::set<node_id>& hosts) const;
+  // Whether those of them that answered remember each other.
+  bool have_met() const;
+  // The hosts whose answer stands in for those of the silent ones among `known`. They have the data
+  // directory that the others remember, and have learnt the names of the silent hosts' groups.
+  std::set<node_id> witnesses(const host_addresses& known) const;
+
+  std::map<node_id, proto::HostReply> replies;
+};
+
+}  // namespace troupe

@@ -23,8 +23,9 @@ namespace troupe::core {
 
 class founding {
  public:
-  // `absent`: voters that need not answer. The caller knows that the others are a quorum, and that
-  // none of them has lost a disk: so an existing cluster would show in their answers.
+  // `absent`: voters whose answers do not count; they may still run an earlier cluster of this
+  // name. The caller knows that the others are a quorum, and that none of them has lost a disk: so
+  // an existing cluster would show in their answers.
   founding(membership first, node_id self, const std::set<node_id>& absent = {});
 
   const membership& first() const { return first_; }
@@ -40,7 +41,7 @@ class founding {
 
  private:
   membership first_;
-  std::set<node_id> missing_;
+  std::set<node_id> absent_, missing_;
   node_id older_;
 };
 

@@ -26,13 +26,12 @@ TEST(founding_test, a_node_that_is_all_of_a_cluster_begins_it_at_once) {
   EXPECT_EQ(of(1).decide(), state::begins);
 }
 
-TEST(founding_test, absent_founders_are_not_waited_for_but_believed_if_they_answer) {
+TEST(founding_test, absent_founders_are_neither_waited_for_nor_believed) {
   founding f(majority_of(3), node_id(1), {node_id(3)});
+  f.on_reply(from(3, more));
   EXPECT_EQ(f.decide(), state::asks);
   f.on_reply(from(2, nothing));
   EXPECT_EQ(f.decide(), state::begins);
-  f.on_reply(from(3, more));
-  EXPECT_EQ(f.decide(), state::waits);
 }
 
 TEST(founding_test, a_cluster_begins_when_all_others_have_nothing) {

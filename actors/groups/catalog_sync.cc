@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/groups/host_survey.h"
 #include "proto/trace.h"
 #include "proto/trace_subject.h"
 #include "storage/env/errors.h"
@@ -113,7 +114,7 @@ absl::Status catalog_sync::learn(node_id from, const proto::HostReply::Replica& 
                                      : options_.replicas.note(group);
 }
 
-// Data is deleted only on the word of another member, or of a host that names the cluster id of
+// Data is deleted only on the word of another member, or of a host that names the founders of
 // this very group: an unrelated one may have had the same name.
 absl::Status catalog_sync::end_if_removed(node_id from, const proto::Group& theirs) {
   const auto own = options_.replicas.find(theirs.name());
@@ -126,12 +127,13 @@ absl::Status catalog_sync::end_if_removed(node_id from, const proto::Group& thei
   if (own->node.ok()) m = own->node->metrics();
   if (own->node.ok() && m.life == node_life::starting) return absl::AbortedError("it is starting");
   const bool is_member = m.members.contains(from) || node_in(own->record.first(), from) != nullptr;
-  if (!is_member && (m.cluster == 0 || m.cluster != theirs.removed_cluster()))
-    return absl::OkStatus();
+  const auto origin =
+      theirs.generation() == generation ? origin_of(theirs) : theirs.previous_origin();
+  if (!is_member && (origin == 0 || origin != origin_of(own->record))) return absl::OkStatus();
   const trace::subject of(theirs.name());
   TROUPE_EVENT(warn) << "the group was removed, says host " << from << "; deleting its replica";
-  auto ended = theirs;
-  ended.set_generation(generation);
+  auto ended = own->record;
+  *ended.mutable_hosts() = theirs.hosts();
   ended.set_state(proto::Group::REMOVED);
   return options_.replicas.stop(ended);
 }

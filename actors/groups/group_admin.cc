@@ -42,7 +42,7 @@ absl::StatusOr<proto::Group> group_to_create(const std::optional<proto::Group>& 
     proto::Group group;
     group.set_name(name), group.set_kind(kind);
     group.set_generation(before ? before->generation() + 1 : 1);
-    group.set_removed_cluster(before ? before->removed_cluster() : 0);
+    group.set_previous_origin(before ? origin_of(*before) : 0);
     *group.mutable_first() = to_proto(core::membership::of_majority(on));
     return group;
   }
@@ -275,8 +275,6 @@ absl::Status group_admin::remove(const std::string& name) {
   auto group = found.newest();
   if (!group && found.replies.size() < known_.size()) return absl::UnavailableError(last_failure_);
   if (!group) return absl::NotFoundError(absl::StrCat("there is no group ", name));
-  if (group->state() != proto::Group::REMOVED)
-    group->set_removed_cluster(found.bootstrapped() ? found.bootstrapped()->cluster() : 0);
   know(group->hosts());
   group->clear_hosts();
   for (const auto& [host, address] : known_)
@@ -323,8 +321,7 @@ absl::Status group_admin::start_replica(node_id host, const replica_info& leader
         "host ", host.value, " has a replica of another group of this name, as from before a ",
         "restore or recovery; `ctl remove-replica ", name, " ", host.value, "` deletes it"));
   proto::HostRequest join;
-  *join.mutable_start() = leader.group();
-  join.mutable_start()->clear_first();
+  *join.mutable_start() = without_founders(leader.group());
   return order(host, join);
 }
 

@@ -2,11 +2,26 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
+
+#include <xxhash.h>
 
 #include "actors/groups/known_hosts.h"
 #include "actors/messages/membership_proto.h"
 
 namespace troupe {
+
+uint64_t origin_of(const proto::Group& group) {
+  if (!group.has_first()) return group.origin();
+  const auto bytes = group.first().SerializeAsString();
+  return XXH3_64bits(bytes.data(), bytes.size());
+}
+
+proto::Group without_founders(proto::Group group) {
+  group.set_origin(origin_of(group));
+  group.clear_first();
+  return group;
+}
 
 core::membership members_in(const replica_info& r) {
   return from_proto(r.members()).value_or(core::membership());

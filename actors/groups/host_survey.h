@@ -13,6 +13,11 @@ namespace troupe {
 
 using replica_info = proto::HostReply::Replica;
 
+// As in proto::Group.
+uint64_t origin_of(const proto::Group& group);
+// Without `first`, which makes the replica a founder.
+proto::Group without_founders(proto::Group group);
+
 core::membership members_in(const replica_info& r);
 // Whether the leader finds that member with another data directory than it had.
 bool is_replaced(const replica_info& leader, node_id id);

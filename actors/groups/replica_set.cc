@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/groups/host_survey.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/membership_proto.h"
 #include "proto/trace_subject.h"
@@ -169,7 +170,7 @@ absl::Status replica_set::start_again(const replica& before, const proto::Group&
     const bool is_same = wanted.has_first() && (absent.empty() || absent == before.absent);
     if (is_same || !record.has_first() || !before.node->board()->read(is_empty))
       return absl::OkStatus();
-    if (!wanted.has_first()) record.clear_first();
+    if (!wanted.has_first()) record = without_founders(record);
     TROUPE_TRY(save(record));
     set_node(record.name(), absl::AbortedError("it starts again"));
   }
@@ -191,8 +192,7 @@ absl::Status replica_set::note(const proto::Group& other) {
   if (before && (is_live(before->record) || rank(before->record) >= rank(other)))
     return erase(other.name());
   TROUPE_TRY(before ? erase(other.name()) : check_hash(other.name()));
-  auto record = other;
-  record.clear_first();
+  auto record = without_founders(other);
   record.set_is_elsewhere(other.state() != proto::Group::REMOVED);
   if (record.is_elsewhere()) record.set_state(proto::Group::MOVED);
   record.set_erased(true);
@@ -280,7 +280,7 @@ absl::Status replica_set::stop(const proto::Group& ended) {
   // A host that never had the group may be the only one that answers when its name is used again.
   if (!before && ended.state() == proto::Group::REMOVED) note(ended).IgnoreError();
   if (!before || before->record.generation() > ended.generation()) return absl::OkStatus();
-  auto record = before->record;
+  auto record = without_founders(before->record);
   if (record.generation() == ended.generation() && record.state() >= ended.state())
     return absl::OkStatus();
   if (ended.moved_at() != 0 && before->node.ok() &&
@@ -289,9 +289,8 @@ absl::Status replica_set::stop(const proto::Group& ended) {
   *record.mutable_hosts() = ended.hosts();
   record.set_state(ended.state());
   record.set_generation(ended.generation());
-  record.set_removed_cluster(ended.removed_cluster());
+  if (origin_of(ended) != 0) record.set_origin(origin_of(ended));
   record.set_is_elsewhere(false);
-  record.clear_first();
   TROUPE_TRY(save(record));
   set_absent(record.name(), {});
   set_node(record.name(), replica().node);

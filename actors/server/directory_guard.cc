@@ -124,8 +124,10 @@ bool directory_guard::replaces_founder(uint64_t cluster, const core::known_direc
   const auto& own = nodes.at(node_.id);
   const auto alone = core::membership::of_majority({{node_.id, own.address}});
   const bool younger = !voter_.started() || own.founded > known.founded;
-  return younger && (known.founded || cluster == voter_.cluster()) &&
-         first_batch(alone)->checksum() == voter_.cluster();
+  // Another generation of a group is no rival.
+  const bool is_rival = cluster == voter_.cluster() || (known.founded && !node_.replica.host);
+  return younger && is_rival &&
+         first_batch(alone, node_.replica.identity)->checksum() == voter_.cluster();
 }
 
 // -- the end --------------------------------------------------------------------------------------

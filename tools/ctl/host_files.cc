@@ -152,7 +152,7 @@ absl::Status forget_others(storage::env& files, const std::string& dir,
                            std::vector<proto::Group> recovered) {
   TROUPE_TRY_LET(const auto host, open_host(files, dir));
   for (auto& record : recovered) {
-    record.clear_first();
+    record.clear_first(), record.clear_origin();
     TROUPE_TRY(host->put(record.name(), record.SerializeAsString()));
   }
   return host->put_host_record("");

@@ -76,12 +76,10 @@ class HostsTest(unittest.TestCase):
             host.start()
         staging = [self.host(i + 1, self.port + 4 + i, self.port + 4, copies[i]).start()
                    for i in range(3)]
-        staging[2].tell('add a 100')
-
-        def refused():
-            failures = [g['failure'] for g in self.groups(staging[0]).values()]
-            return all('refused for good' in failure for failure in failures)
-        nodes.await_until('the refusal', refused, 60)
+        for host in staging:
+            host.tell('add a 100')
+        log = pathlib.Path(staging[0].directory, 'log')
+        nodes.await_until('the refusal', lambda: b'refused for good' in log.read_bytes(), 60)
         self.assertEqual(self.hosts[2].start().ask('add a 1'), '4')
         for host in staging:
             host.kill()

@@ -1,28 +1,25 @@
-// The nodes of a simulated cluster: the real actors on the real storage engine, over files in
-// memory that can lose their power. The cluster starts, kills and restarts nodes, and reports their
-// decisions to the judge.
+// The sites of a simulated cluster (site.h), the links between them, and their Raft groups.
+//
+// Plain nodes are one group, the main one. Hosts have further groups beside it, or only those.
+// Functions that take a node's id and no group are about the main group.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
-#include <optional>
+#include <set>
+#include <string>
+#include <vector>
 
 #include "actors/core/acceptor.h"
 #include "actors/core/leadership.h"
-#include "actors/node.h"
 #include "storage/durable/durable_storage.h"
-#include "storage/env/memory_env.h"
-#include "testing/ledger.h"
-#include "testing/network.h"
-#include "testing/oracle.h"
 #include "testing/scheduler.h"
-#include "testing/watched_storage.h"
-
-namespace troupe {
-class server;
-}
+#include "testing/site.h"
 
 namespace troupe::sim {
+
+class host_site;
 
 struct cluster_options {
   size_t nodes = 3;
@@ -46,6 +43,11 @@ struct cluster_options {
   std::map<node_id, int64_t> clock_errors_ms;
   std::function<std::shared_ptr<machine>(node_id)> guest;  // of each machine, see ledger
   duration check_interval{0};                              // as in node_config
+
+  bool hosts = false;  // the sites run hosts of groups; the rest is only for them
+  byte_count journal = KiB(64);
+  host_budgets budgets = {};
+  bool balance_leaders = false;
 };
 
 // The time in a simulation, which a right clock shows.
@@ -59,155 +61,164 @@ core::membership first_members(const cluster_options& o);
 
 class cluster {
  public:
+  // The sites are down at first. `observer` and `truth` are those of the main group.
   cluster(scheduler& s, network& net, judge& observer, oracle& truth, dice& chance,
           cluster_options options);
+  // Hosts without a main group.
+  cluster(scheduler& s, network& net, dice& chance, cluster_options options);
   ~cluster();
+  cluster(const cluster&) = delete;
+  cluster& operator=(const cluster&) = delete;
 
   const cluster_options& options() const { return options_; }
-  // Clocks run at the right rate from the next start of each node on.
-  void set_clocks_right() { options_.slowest = options_.fastest = 1; }
+  dice& chance() { return chance_; }
+  scheduler& steps() { return scheduler_; }
+  caf::actor_system& system() { return scheduler_.system(); }
+  network& net() { return net_; }
+  instant now() { return scheduler_.now(); }
+
+  // -- running --
+
+  // One step of the scheduler. Reports what has changed to the judges.
+  void step(instant limit);
+  // The actors that were spawned since the last call belong to this site; 0: to none.
+  void assign_new_actors(node_id owner);
+  // The actor is killed at the end.
+  void keep(const caf::actor& client) { clients_.push_back(client); }
+  // The disk outlives all actors.
+  void keep_disk(std::shared_ptr<storage::memory_env> files) { disks_.push_back(std::move(files)); }
+  // The first violation in any group; empty while there is none.
+  const std::string& failure() const { return has_main() ? main().rules.failure() : failure_; }
+  void complain(const std::string& what);
+  void check(const group& g);
+
+  // -- sites --
+
+  bool has(node_id id) const { return sites_.contains(id); }
+  site& at(node_id id) const { return *sites_.at(id); }
+  host_site& host_at(node_id id) const;
   std::vector<node_id> ids() const;
   std::vector<node_id> up() const;
   std::vector<node_id> down() const;
-  bool lost_disk(node_id id) const { return nodes_.at(id).disks > 1; }
-  bool is_up(node_id id) const { return nodes_.at(id).handle.has_value(); }
+  bool is_up(node_id id) const { return at(id).is_up(); }
+  bool lost_disk(node_id id) const { return at(id).disks() > 1; }
 
-  // No effect while actors of a killed process still hold the files, or while an impostor has the
-  // node's address: try again then.
-  void start(node_id id);
-  // The process ends; its files keep everything that was written.
-  void kill(node_id id);
-  // The power fails: unsynced writes survive by chance.
-  void cut_power(node_id id);
-  // The power will fail within one of the next few calls to the file system.
-  void cut_power_soon(node_id id);
-  // The process ends and its disk is lost for good: the node starts again with an empty one.
-  void wipe(node_id id);
+  // The faults of site.h, for short.
+  void start(node_id id) { at(id).start(); }
+  void kill(node_id id) { at(id).kill(); }
+  void cut_power(node_id id) { at(id).cut_power(); }
+  void cut_power_soon(node_id id) { at(id).cut_power_soon(); }
+  void wipe(node_id id) { at(id).wipe(); }
+  void freeze(node_id id, bool frozen) { at(id).freeze(frozen); }
+  void hang_machine(node_id id, bool hangs) { at(id).hang_machine(hangs); }
+  void break_disk(node_id id, double p) { at(id).break_disk(p); }
+  void stall_disk(node_id id, bool stalled) { at(id).stall_disk(stalled); }
+  void slow_disk(node_id id, duration least, duration most) { at(id).slow_disk(least, most); }
+  void limit_disk(node_id id, byte_count size) { at(id).limit_disk(size); }
+  void fill_disk(node_id id) { at(id).fill_disk(); }
+  void give_room(node_id id) { at(id).give_room(); }
+  std::shared_ptr<storage::memory_env> copy_disk(node_id id) { return at(id).copy_disk(); }
+
+  // -- corruption --
+
   // The power fails, and a durable byte of the log becomes corrupt. False when nothing was durable
   // yet.
   bool rot(node_id id);
   // The same for a byte of the batch with this entry, or of the oldest segment's header.
-  bool rot_entry(node_id id, log_index entry);
+  bool rot_entry(node_id id, log_index entry) { return rot_entry(id, entry, main()); }
+  bool rot_entry(node_id id, log_index entry, const group& g);
   bool rot_header(node_id id);
   // The same for a byte of the newest snapshot, or for the whole snapshot. False when there is
   // none.
-  bool rot_snapshot(node_id id);
+  bool rot_snapshot(node_id id) { return rot_snapshot(id, main()); }
+  bool rot_snapshot(node_id id, const group& g);
   bool lose_snapshot(node_id id);
   // The same for a byte of the newest snapshot, while the node runs on.
   bool rot_snapshot_of_running(node_id id);
-  // From now on each writing call fails with probability `p`.
-  void break_disk(node_id id, double p);
-  // The disk stops answering, or answers again, at the latest when the process has ended.
-  void stall_disk(node_id id, bool stalled);
-  // Whenever the log must become durable, the disk takes a time between these. Other calls cost
-  // nothing.
-  void slow_disk(node_id id, duration least, duration most);
-  // The user's code does not return from now on, or does again.
-  void hang_machine(node_id id, bool hangs);
-  // The process is stopped, or continues.
-  void freeze(node_id id, bool frozen);
-  // From now on the disk has this size, also when it is replaced.
-  void limit_disk(node_id id, byte_count size);
-  // Other files leave only a little free space, or are gone again.
-  void fill_disk(node_id id);
-  void give_room(node_id id);
+
+  // -- clocks --
+
+  // Clocks run at the right rate from the next start of each node on.
+  void set_clocks_right() { options_.slowest = options_.fastest = 1; }
   // The system's clock of a running node is set, or its machine has been suspended for so long.
-  void set_clock(node_id id, std::chrono::milliseconds by) { nodes_.at(id).jumps->set += by; }
+  void set_clock(node_id id, std::chrono::milliseconds by) { at(id).clock_jumps().set += by; }
   void resume(node_id id, std::chrono::milliseconds after) {
-    nodes_.at(id).jumps->suspended += after;
+    at(id).clock_jumps().suspended += after;
   }
   // From its next start on, the node's clock is wrong by so much.
   void set_clock_error(node_id id, int64_t ms) { options_.clock_errors_ms[id] = ms; }
+
+  // -- addresses and links --
+
+  std::string address(node_id id) const { return net_.address(id); }
   // The node, which is down, will start at another address.
   void move(node_id id) { net_.move(id); }
-
-  // -- for impostors --
-  // What a snapshot of the node's volume holds now.
-  std::shared_ptr<storage::memory_env> copy_disk(node_id id);
-  storage::durable_options storage_options(node_id id) const;
-  // All options but storage, machine and first membership, for a process at `at`.
-  node_options process_options(node_id id, const endpoint& at);
-  caf::actor_system& system() { return scheduler_.system(); }
-  network& net() { return net_; }
-
-  // Call it after every step with the actor that ran: reports what changed to the judge.
-  void observe(caf::actor_id ran);
-
-  // The nodes with a leader actor right now.
-  std::vector<node_id> leading() const;
-  const ledger& machine_of(node_id id) const { return *nodes_.at(id).machine; }
-  // These nodes must be up. The membership is empty while the node starts.
-  const core::acceptor& voter_of(node_id id) const;
-  core::membership members_at(node_id id) const;
-  // Null while the node does not lead.
-  const core::leadership* leadership_of(node_id id) const;
-  leader_actor leader_of(node_id id) const;  // the same
-  const raft& handle_of(node_id id) const { return *nodes_.at(id).handle; }
-  peer_actor link(const endpoint& from, node_id to, const std::string& address = {});
   // Whether the other members find this one at the address that the membership has.
   bool finds(const core::membership& m, node_id id) const {
     return m.contains(id) && !net_.deserted(m.nodes().at(id).address);
   }
-  std::string address(node_id id) const { return net_.address(id); }
+  // What a site's resolver gives. An invented address leads to the node that it is given for.
+  peer_actor dial(const endpoint& from, node_id to, const std::string& address);
+  // A new link to the main group's replica.
+  peer_actor link(const endpoint& from, node_id to, const std::string& address = {});
+  // The way of all clients to a group's replica on a host.
+  peer_actor door(const group& g, node_id to);
+
+  // -- groups --
+
+  bool has_main() const { return !groups_.empty() && groups_.front().is_main(); }
+  group& main() { return groups_.front(); }
+  const group& main() const { return groups_.front(); }
+  // What the node is told of the first members; may be empty.
+  core::membership genesis_of(node_id id) const;
+  storage::durable_options storage_options(node_id id) const;
+  // Only makes its judge: replicas start on an order.
+  group& add_group(const std::string& name, const std::set<node_id>& founders);
+  group& find(const std::string& name, uint64_t generation);
+  const group_list& groups() const { return groups_; }
+  // For the network; null when the site has no replica.
+  judge* judge_of(node_id id, group_id group);
+  // Whether the further groups would survive the loss of a site (losses.h).
+  std::function<bool(node_id)> others_can_lose = [](node_id) { return true; };
+
+  // Null unless it runs.
+  replica* replica_of(const group& g, node_id on) const;
+  // The newest one; 0 if there is none.
+  node_id leader_of(const group& g) const;
+  // Empty when the group has a leader, and all members have its whole log applied and sleep.
+  std::string why_restless(const group& g) const;
+
+  // The nodes with a leader actor right now, the oldest first.
+  std::vector<node_id> leading() const;
+  const ledger& machine_of(node_id id) const { return at(id).machine(); }
+  // Empty while the node is down or starts.
+  core::membership members_at(node_id id) const;
+  // Null while the node does not lead.
+  const core::leadership* leadership_of(node_id id) const;
+  leader_actor leader_of(node_id id) const;
+  // These nodes must run.
+  const core::acceptor& voter_of(node_id id) const;
+  const raft& handle_of(node_id id) const { return at(id).last_replica(main().id)->handle(); }
 
  private:
-  struct seen_leader {
-    leader_actor actor;
-    vote elected;
-    batches log;               // at its election
-    core::membership members;  // the effective ones before its last step
-    log_index committed;
-  };
-  struct node {
-    std::unique_ptr<storage::memory_env> files = std::make_unique<storage::memory_env>();
-    uint64_t incarnation = 0;
-    std::shared_ptr<wall_clock::jumps> jumps = std::make_shared<wall_clock::jumps>();
-    uint64_t disks = 1;  // how many it has had
-    byte_count disk_size = no_bound;
-    std::optional<std::pair<duration, duration>> slow;  // the disk, see slow_disk
-    caf::actor_id slow_store = 0;                       // the log store that knows it
-    caf::actor_id stalled_store = 0;
-    bool machine_hangs = false;
-    std::shared_ptr<watched_storage> storage;
-    std::weak_ptr<watched_storage> storage_in_use;
-    std::shared_ptr<storage::snapshot_store> snapshots;
-    std::weak_ptr<storage::snapshot_store> snapshots_in_use;
-    std::shared_ptr<ledger> machine;
-    ledger::state left;          // the state of a machine that keeps it
-    std::optional<raft> handle;  // while it is up
-    server_actor server;
-    log_index committed;  // as a follower
-    log_index known;      // the greater one of that and the commits of its leaderships
-    std::map<caf::actor_id, seen_leader> leaders;
-    caf::actor_id newest_leader = 0;
-    std::optional<seen_leader> ended;  // the last one that ended by itself
-  };
-
-  peer_actor dial(const endpoint& from, node_id to, const std::string& address);
-  bool open_storage(node_id id, node& n);
-  absl::Status try_open_storage(node_id id, node& n);
-  node_options options_for(node_id id, node& n);
-  void slow_down(node& n, const log_store_actor& store);
-  void end(node_id id, node& n);
-  void end_without_power();
-  void note_rot(node_id id, log_index entry);
-  void observe_server(node_id id, node& n);
-  void observe_election(node_id id, node& n, const server& s);
-  void observe_leader(node_id id, node& n, seen_leader& l);
-  void note_last_words(node_id of, log_index upto);
-  void on_applied(node_id id, log_index index, uint64_t command, const entry& e);
+  peer_actor open_link(const endpoint& from, node_id to, const std::string& address);
+  std::string log_dir(node_id id, const group& g) const { return at(id).dir_of(g) + "/log"; }
+  std::string snapshot_dir(node_id id, const group& g) const;
+  const server* server_of(node_id id) const;
 
   scheduler& scheduler_;
   network& net_;
-  judge& observer_;
-  oracle& truth_;
   dice& chance_;
   cluster_options options_;
-  std::vector<std::unique_ptr<storage::memory_env>> lost_disks_;
-  std::map<node_id, node> nodes_;
+  std::string failure_;  // without a main group
+  group_list groups_;
+  std::map<node_id, std::unique_ptr<site>> sites_;
+  std::vector<node_id> owners_;  // by actor id
+  std::set<caf::actor_id> new_links_;
   std::vector<peer_actor> links_;
-  std::map<caf::actor_id, node_id> servers_;
-  std::map<caf::actor_id, node_id> leaders_;
+  std::map<node_id, peer_actor> doors_;
+  std::vector<caf::actor> clients_;
+  std::vector<std::shared_ptr<storage::memory_env>> disks_;
 };
 
 }  // namespace troupe::sim

@@ -3,13 +3,14 @@
 //
 // The judge does not know the impostor's disk. So if the cluster counts a vote or an
 // acknowledgement of it, the invariants break. Clients of the simulation do not reach it; other
-// nodes do.
+// nodes do. On a host, only its replica of the main group runs.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <string>
 
+#include "actors/group_host.h"
 #include "testing/cluster.h"
 
 namespace troupe::sim {
@@ -39,10 +40,15 @@ class impostor {
  private:
   impostor(network& net, node_id place) : net_(net), place_(place) {}
 
+  absl::Status start_as_node(cluster& c, const options& o, const endpoint& at);
+  absl::Status start_as_host(cluster& c, const options& o, const endpoint& at);
+
   network& net_;
   const node_id place_;
   std::shared_ptr<ledger> machine_;
-  std::optional<raft> handle_;
+  std::optional<raft> handle_;  // on a host, once the replica has started
+  std::optional<group_host> host_;
+  std::shared_ptr<impostor*> self_ = std::make_shared<impostor*>(this);  // for the host's actors
 };
 
 // The last entry that a node with these files has acknowledged; nothing when they do not open.

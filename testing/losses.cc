@@ -100,6 +100,7 @@ std::set<node_id> astray_members(const cluster& c, const world& w, const core::m
 }
 
 bool can_lose(const cluster& c, const world& w, node_id id) {
+  if (!c.others_can_lose(id)) return false;
   const auto memberships = in_force(c, w);
   const auto votes = [id](const core::membership& m) { return m.is_voter(id); };
   if (std::ranges::none_of(memberships, votes)) return true;

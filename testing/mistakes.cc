@@ -82,8 +82,9 @@ bool mistakes::may_replace(node_id id) const {
 }
 
 // A snapshot is kept before the log starts again behind it.
-log_index mistakes::end_of(const copy& c) {
-  const auto snapshot = storage::newest_by_name(*c.files, storage::snapshots_of("data"));
+log_index mistakes::end_of(node_id id, const copy& c) const {
+  const auto snapshot =
+      storage::newest_by_name(*c.files, storage::snapshots_of(cluster_.storage_options(id).dir));
   return std::max(c.last.index, snapshot.value_or(log_id()).index);
 }
 
@@ -92,7 +93,7 @@ void mistakes::start_copy(node_id id, bool in_place) {
   TROUPE_EVENT(debug) << "SIM an old copy of n" << id << " starts "
                       << (in_place ? "in its place" : "beside it");
   if (in_place) cluster_.wipe(id);
-  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, end_of(old)))
+  if (start({id, old.files, in_place ? id : elsewhere(id), {}}, end_of(id, old)))
     ++(in_place ? counts_.rollbacks : counts_.clones);
   may_pass_ = in_place && cluster_.system().clock().now() < older_requests_until_;
 }
@@ -109,7 +110,7 @@ void mistakes::wipe_founder() {
 void mistakes::restore(node_id id) {
   if (!copies_.contains(id) || !may_replace(id)) return;
   const auto old = copies_.extract(id).mapped();
-  const auto last = end_of(old);
+  const auto last = end_of(id, old);
   if (!recover(cluster_, id, *old.files, cluster_.address(id)).ok()) return;
   TROUPE_EVENT(debug) << "SIM a restored cluster takes the address of n" << id;
   cluster_.wipe(id);

@@ -6,6 +6,7 @@
 // - a restore: a cluster that was recovered from a copy runs at the address of a member.
 //
 // Only what the cluster can detect happens here. tools/docs/membership.md says what it cannot.
+// That is known of the main group alone, so an impostor of a host runs no other.
 #pragma once
 
 #include <map>
@@ -42,7 +43,7 @@ class mistakes {
     core::membership members;
   };
 
-  static log_index end_of(const copy& c);
+  log_index end_of(node_id id, const copy& c) const;
   void take_copy(node_id id);
   bool is_known_as_old(node_id id, const copy& c) const;
   bool may_replace(node_id id) const;

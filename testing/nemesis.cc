@@ -20,6 +20,7 @@ nemesis::nemesis(const scenario& s, cluster& c, const judge& seen, network& net,
   disk_at_ = after(now, s.disk_faults);
   wipe_at_ = after(now, s.wipes);
   rot_at_ = after(now, s.rots);
+  pause_at_ = after(now, s.pauses);
   mistake_at_ = after(now, s.mistakes);
   restart_at_ = after(now, s.mean_downtime);
 }
@@ -30,7 +31,7 @@ instant nemesis::after(instant now, duration mean) {
 
 instant nemesis::due() const {
   return std::min(
-      {partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, mistake_at_, restart_at_});
+      {partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, pause_at_, mistake_at_, restart_at_});
 }
 
 void nemesis::act(instant now) {
@@ -54,6 +55,10 @@ void nemesis::act(instant now) {
     rot();
     rot_at_ = after(now, scenario_.rots);
   }
+  if (now >= pause_at_) {
+    pause();
+    pause_at_ = after(now, scenario_.pauses);
+  }
   if (now >= mistake_at_) {
     mistakes_.make_one();
     mistake_at_ = after(now, scenario_.mistakes);
@@ -62,10 +67,14 @@ void nemesis::act(instant now) {
 }
 
 void nemesis::stop() {
-  partition_at_ = crash_at_ = disk_at_ = wipe_at_ = rot_at_ = mistake_at_ = restart_at_ = never;
+  partition_at_ = crash_at_ = disk_at_ = wipe_at_ = rot_at_ = pause_at_ = mistake_at_ =
+      restart_at_ = never;
   mistakes_.stop();
   net_.heal();
-  for (const auto id : cluster_.up()) cluster_.break_disk(id, 0), cluster_.give_room(id);
+  for (const auto id : cluster_.up()) {
+    auto& one = cluster_.at(id);
+    one.break_disk(0), one.give_room(), one.stall_disk(false), one.freeze(false);
+  }
   if (cluster_.options().fastest == cluster_.options().slowest) return;
   cluster_.set_clocks_right();
   for (const auto id : cluster_.up()) cluster_.kill(id);
@@ -80,11 +89,11 @@ void nemesis::partition() {
   // Leaders are hit more often than other nodes.
   const auto victim = !leaders.empty() && chance_.chance(0.5) ? chance_.one_of(leaders)
                                                               : ids[chance_.below(ids.size())];
-  cut_links(net_, ids, victim, chance_);
+  cut_links(ids, victim);
 }
 
-void cut_links(network& net, const std::vector<node_id>& ids, node_id victim, dice& chance) {
-  const auto kind = chance.below(7);
+void nemesis::cut_links(const std::vector<node_id>& ids, node_id victim) {
+  const auto kind = chance_.below(7);
   TROUPE_EVENT(debug) << "SIM partition of kind " << kind << " around n" << victim;
   switch (kind) {
     case 0:
@@ -93,23 +102,23 @@ void cut_links(network& net, const std::vector<node_id>& ids, node_id victim, di
     case 2:
     case 3:
       for (const auto id : ids) {
-        if (kind != 2) net.cut(victim, id);
-        if (kind != 3) net.cut(id, victim);
+        if (kind != 2) net_.cut(victim, id);
+        if (kind != 3) net_.cut(id, victim);
       }
       break;
     case 4:    // two sides
     case 5: {  // and a bridge that reaches both
       std::map<node_id, bool> side;
-      for (const auto id : ids) side[id] = chance.chance(0.5);
+      for (const auto id : ids) side[id] = chance_.chance(0.5);
       for (const auto a : ids)
         for (const auto b : ids)
-          if (side[a] != side[b] && (kind == 4 || (a != victim && b != victim))) net.cut(a, b);
+          if (side[a] != side[b] && (kind == 4 || (a != victim && b != victim))) net_.cut(a, b);
       break;
     }
     case 6:  // any directions
       for (const auto a : ids)
         for (const auto b : ids)
-          if (chance.chance(0.25)) net.cut(a, b);
+          if (chance_.chance(0.25)) net_.cut(a, b);
   }
 }
 
@@ -158,14 +167,18 @@ void nemesis::wipe_disk() {
 void nemesis::rot() {
   const auto all = cluster_.ids();
   const auto victim = all[chance_.below(all.size())];
-  if (seen_.seen().disks.at(victim).rotten) return;
+  const bool has_hosts = cluster_.options().hosts;
+  if (has_hosts && chance_.chance(0.2)) return void(cluster_.at(victim).rot_shared_files());
+  const auto& g =
+      has_hosts && chance_.chance(0.5) ? chance_.one_of(cluster_.groups()) : cluster_.main();
+  if (g.rules.seen().disks.at(victim).rotten) return;
   // Nobody could send the entries to a node that moved and forgot whom to tell.
-  const auto& members = seen_.seen().members;
+  const auto& members = g.rules.seen().members;
   if (members.contains(victim) && !cluster_.finds(members, victim)) return;
   const auto kind = chance_.below(3);
-  if (kind == 0) rot_somewhere(victim);
-  if (kind == 1) rot_an_entry(victim);
-  if (kind == 2) rot_the_state(victim);
+  if (kind == 0 && g.is_main()) rot_somewhere(victim);
+  if (kind == 1) rot_an_entry(victim, g);
+  if (kind == 2) rot_the_state(victim, g);
 }
 
 // This may destroy everything on that disk.
@@ -173,15 +186,26 @@ void nemesis::rot_somewhere(node_id victim) {
   if (can_lose(cluster_, seen_.seen(), victim)) cluster_.rot(victim);
 }
 
-void nemesis::rot_an_entry(node_id victim) {
-  const auto& log = seen_.seen().disks.at(victim).log;
+void nemesis::rot_an_entry(node_id victim, const group& g) {
+  const auto& log = g.rules.seen().disks.at(victim).log;
   if (log.empty()) return;
-  const auto& b = *log[chance_.below(log.size())];
-  if (can_spoil(seen_.seen(), victim, b)) cluster_.rot_entry(victim, b.first_index());
+  const auto b = log[chance_.below(log.size())];
+  if (can_spoil(g.rules.seen(), victim, *b)) cluster_.rot_entry(victim, b->first_index(), g);
 }
 
-void nemesis::rot_the_state(node_id victim) {
-  if (can_spoil_state(seen_.seen(), victim)) cluster_.rot_snapshot(victim);
+void nemesis::rot_the_state(node_id victim, const group& g) {
+  if (can_spoil_state(g.rules.seen(), victim)) cluster_.rot_snapshot(victim, g);
+}
+
+// A process is stopped, or its disk stalls; or all go on.
+void nemesis::pause() {
+  const auto all = cluster_.ids();
+  const auto victim = chance_.one_of(all);
+  const auto kind = chance_.below(4);
+  TROUPE_EVENT(debug) << "SIM pause of kind " << kind << " at n" << victim;
+  if (kind == 0) return cluster_.freeze(victim, true);
+  if (kind == 1) return cluster_.stall_disk(victim, true);
+  for (const auto id : all) cluster_.stall_disk(id, false), cluster_.freeze(id, false);
 }
 
 void nemesis::restart(instant now) {

@@ -1,13 +1,10 @@
-// Causes the faults of a simulation, at random times.
+// Causes the faults of a simulation, at random times: the same for plain nodes and for hosts.
 #pragma once
 
 #include "testing/mistakes.h"
 #include "testing/scenario.h"
 
 namespace troupe::sim {
-
-// Makes a partition of any kind, or none. Most kinds are around `victim`.
-void cut_links(network& net, const std::vector<node_id>& ids, node_id victim, dice& chance);
 
 class nemesis {
  public:
@@ -23,13 +20,15 @@ class nemesis {
  private:
   instant after(instant now, duration mean);
   void partition();
+  void cut_links(const std::vector<node_id>& ids, node_id victim);
   void crash(instant now);
   void fault_disk();
   void wipe_disk();
   void rot();
   void rot_somewhere(node_id victim);
-  void rot_an_entry(node_id victim);
-  void rot_the_state(node_id victim);
+  void rot_an_entry(node_id victim, const group& g);
+  void rot_the_state(node_id victim, const group& g);
+  void pause();
   void restart(instant now);
 
   const scenario& scenario_;
@@ -38,7 +37,8 @@ class nemesis {
   network& net_;
   mistakes& mistakes_;
   dice& chance_;
-  instant partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, mistake_at_, restart_at_;
+  instant partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, pause_at_, mistake_at_,
+      restart_at_;
 };
 
 }  // namespace troupe::sim

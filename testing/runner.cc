@@ -22,17 +22,29 @@ double seconds_since(clock::time_point start) {
 }
 
 // The numbers of a report that are summed up over all seeds.
-constexpr uint64_t report::*totals[] = {&report::steps,      &report::virtual_ms,
-                                        &report::operations, &report::ok_writes,
-                                        &report::ok_reads,   &report::refused,
-                                        &report::unknown,    &report::guests_answers,
-                                        &report::committed,  &report::elections,
-                                        &report::crashes,    &report::changes,
-                                        &report::transfers,  &report::wipes,
-                                        &report::rots,       &report::installs,
-                                        &report::regained,   &report::clones,
-                                        &report::rollbacks,  &report::wiped_founders,
-                                        &report::restores,   &report::refused_directories,
+constexpr uint64_t report::*totals[] = {&report::steps,
+                                        &report::virtual_ms,
+                                        &report::operations,
+                                        &report::ok_writes,
+                                        &report::ok_reads,
+                                        &report::refused,
+                                        &report::unknown,
+                                        &report::guests_answers,
+                                        &report::committed,
+                                        &report::elections,
+                                        &report::crashes,
+                                        &report::changes,
+                                        &report::transfers,
+                                        &report::placements,
+                                        &report::wipes,
+                                        &report::rots,
+                                        &report::installs,
+                                        &report::regained,
+                                        &report::clones,
+                                        &report::rollbacks,
+                                        &report::wiped_founders,
+                                        &report::restores,
+                                        &report::refused_directories,
                                         &report::given_up};
 
 // What the child that runs the seeds reports to its parent, readable after the child's death.
@@ -121,7 +133,7 @@ std::string replay_command(const runner_options& o, uint64_t seed) {
   if (!o.replay.empty()) return o.replay + std::to_string(seed);
   return "bazel run //testing:simulate -- --seed=" + std::to_string(seed) +
          (o.each.nodes != 0 ? " --nodes=" + std::to_string(o.each.nodes) : "") +
-         (o.each.machines_on_disk ? " --machines_on_disk" : "") +
+         (o.each.machines_on_disk ? " --machines_on_disk" : "") + (o.each.hosts ? " --hosts" : "") +
          (o.each.guests ? " " + o.guests_flag : "") + " --verbose";
 }
 
@@ -134,12 +146,12 @@ std::string to_string(const summary& s) {
       << " refused, " << s.sum.unknown << " unknown), " << s.sum.guests_answers
       << " answers to guests, " << s.sum.committed << " entries committed, " << s.sum.elections
       << " elections, " << s.sum.crashes << " crashes, " << s.sum.changes
-      << " changes of the membership, " << s.sum.transfers << " transfers, " << s.sum.wipes
-      << " disks lost, " << s.sum.rots << " damaged, " << s.sum.installs << " snapshots installed, "
-      << s.sum.regained << " states regained, " << s.sum.clones << " clones, " << s.sum.rollbacks
-      << " rollbacks, " << s.sum.wiped_founders << " wiped founders, " << s.sum.restores
-      << " restores, " << s.sum.refused_directories << " directories refused, " << s.sum.given_up
-      << " given up";
+      << " changes of the membership, " << s.sum.transfers << " transfers, " << s.sum.placements
+      << " placements, " << s.sum.wipes << " disks lost, " << s.sum.rots << " damaged, "
+      << s.sum.installs << " snapshots installed, " << s.sum.regained << " states regained, "
+      << s.sum.clones << " clones, " << s.sum.rollbacks << " rollbacks, " << s.sum.wiped_founders
+      << " wiped founders, " << s.sum.restores << " restores, " << s.sum.refused_directories
+      << " directories refused, " << s.sum.given_up << " given up";
   return out.str();
 }
 

@@ -178,6 +178,27 @@ void choose_mistakes(dice& chance, scenario& s) {
   if (s.crashes == duration(0)) s.crashes = milliseconds(1200);
 }
 
+// A paused leader may send a request that is older than any delay, which tells a copy nothing.
+void choose_pauses(dice& chance, scenario& s) {
+  if (chance.chance(0.4) && s.mistakes == duration(0)) s.pauses = milliseconds(900);
+}
+
+// Faults are rarer, so that groups fall asleep between them. A small disk has that much room for
+// each group.
+void choose_hosts(dice& chance, scenario& s) {
+  auto& c = s.cluster;
+  c.hosts = true;
+  c.journal = any_of(chance, {KiB(32), KiB(256)});
+  c.balance_leaders = chance.chance(0.7);
+  c.segment_size = std::min(c.segment_size, KiB(16));
+  c.padding = std::min<size_t>(c.padding, 10'000);
+  s.other_groups = chance.between(1, 4);
+  const auto stretch = static_cast<int>(chance.between(1, 4));
+  for (auto* mean : {&s.partitions, &s.crashes, &s.mean_downtime}) *mean *= stretch;
+  for (auto& [id, size] : s.small_disks)
+    size = byte_count(size.value * (1 + s.other_groups) + 2 * c.journal.value);
+}
+
 duration scenario::slowest() const {
   duration slowest{0};
   for (const auto& [id, takes] : slow_disks) slowest = std::max(slowest, takes.second);
@@ -187,18 +208,19 @@ duration scenario::slowest() const {
 std::string describe(const scenario& s) {
   const auto ms = [](duration d) { return std::chrono::duration_cast<milliseconds>(d).count(); };
   std::ostringstream out;
-  out << s.cluster.nodes << " nodes, " << first_members(s.cluster) << " at first, " << s.operators
-      << " operators, " << (s.cluster.mode == core::vote_mode::advanced ? "advanced" : "standard")
-      << " votes, loss " << s.weather_.loss << ", duplication " << s.weather_.duplication
-      << ", long delay " << s.weather_.long_delay << " up to " << ms(s.weather_.long_delay_max)
-      << " ms, request " << s.cluster.limits.replication.request << " B, partitions "
-      << ms(s.partitions) << ", crashes " << ms(s.crashes) << ", disk faults " << ms(s.disk_faults)
-      << ", wipes " << ms(s.wipes) << ", rots " << ms(s.rots) << ", mistakes " << ms(s.mistakes)
-      << ", snapshots after " << s.cluster.compaction.snapshot_after_entries << ", clocks "
-      << s.cluster.slowest << " to " << s.cluster.fastest << ", " << s.slow_disks.size()
-      << " slow disks up to " << ms(s.slowest()) << " ms, " << (s.disk_hangs ? "one hangs, " : "")
-      << s.small_disks.size() << " small disks, moves " << s.moves << ", for " << ms(s.trouble)
-      << " ms";
+  out << s.cluster.nodes << (s.cluster.hosts ? " hosts, " : " nodes, ") << first_members(s.cluster)
+      << " at first, " << s.operators << " operators, "
+      << (s.cluster.mode == core::vote_mode::advanced ? "advanced" : "standard") << " votes, loss "
+      << s.weather_.loss << ", duplication " << s.weather_.duplication << ", long delay "
+      << s.weather_.long_delay << " up to " << ms(s.weather_.long_delay_max) << " ms, request "
+      << s.cluster.limits.replication.request << " B, partitions " << ms(s.partitions)
+      << ", crashes " << ms(s.crashes) << ", disk faults " << ms(s.disk_faults) << ", wipes "
+      << ms(s.wipes) << ", rots " << ms(s.rots) << ", pauses " << ms(s.pauses) << ", mistakes "
+      << ms(s.mistakes) << ", snapshots after " << s.cluster.compaction.snapshot_after_entries
+      << ", clocks " << s.cluster.slowest << " to " << s.cluster.fastest << ", "
+      << s.slow_disks.size() << " slow disks up to " << ms(s.slowest()) << " ms, "
+      << (s.disk_hangs ? "one hangs, " : "") << s.small_disks.size() << " small disks, moves "
+      << s.moves << ", for " << ms(s.trouble) << " ms";
   return out.str();
 }
 

@@ -22,7 +22,8 @@ struct scenario {
   size_t padding_max = 100;
   duration trouble = std::chrono::seconds(5);  // how long faults happen
   // The mean time between two events of a kind; zero: none.
-  duration partitions{0}, crashes{0}, disk_faults{0}, wipes{0}, rots{0}, mistakes{0};
+  duration partitions{0}, crashes{0}, disk_faults{0}, wipes{0}, rots{0}, pauses{0}, mistakes{0};
+  size_t other_groups = 0;  // of hosts, beside the main one
   size_t operators = 0;
   duration order_every{0};  // the mean time between two orders of one
   std::vector<read_mode> reads{read_mode::linearizable, read_mode::linearizable,
@@ -42,12 +43,15 @@ struct scenario {
 // `nodes`: 3 or 5 for a fixed membership; 0 lets the seed choose and the operators change it.
 scenario choose_scenario(dice& chance, size_t nodes);
 // Slow disks of any degree on one, some or all nodes, or none; small ones; nodes that move;
-// mistakes with data directories. With other dice than choose_scenario, so that a seed without them
-// runs as if there were no such thing.
+// mistakes with data directories; pauses. With other dice than choose_scenario, so that a seed
+// without them runs as if there were no such thing.
 void choose_slow_disks(dice& chance, scenario& s);
 void choose_small_disks(dice& chance, scenario& s);
 void choose_moves(dice& chance, scenario& s);
 void choose_mistakes(dice& chance, scenario& s);
+void choose_pauses(dice& chance, scenario& s);
+// Makes hosts of the nodes.
+void choose_hosts(dice& chance, scenario& s);
 std::string describe(const scenario& s);
 
 }  // namespace troupe::sim

@@ -3,6 +3,7 @@
 //   simulate --seeds=1000 --first=1 --nodes=3     many; --nodes=0 (the default): the seed chooses
 //   simulate --seed=42 --verbose                  one, with everything that happens
 //   --machines_on_disk                            machines keep their state over restarts
+//   --hosts                                       hosts of several groups in place of plain nodes
 //   --redis                                       with Redis clients
 //   --bank                                        with a replicated actor and its callers
 #include <cstdio>
@@ -36,6 +37,8 @@ int main(int argc, char** argv) {
       o.seeds = 1;
     } else if (std::strcmp(argv[i], "--machines_on_disk") == 0) {
       o.each.machines_on_disk = true;
+    } else if (std::strcmp(argv[i], "--hosts") == 0) {
+      o.each.hosts = true;
     } else if (std::strcmp(argv[i], "--redis") == 0) {
       o.each.guests = troupe::sim::redis_clients;
     } else if (std::strcmp(argv[i], "--bank") == 0) {
@@ -46,7 +49,7 @@ int main(int argc, char** argv) {
     } else {
       std::fprintf(stderr,
                    "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
-                   "[--machines_on_disk | --redis | --bank] [--verbose]\n",
+                   "[--hosts | --machines_on_disk | --redis | --bank] [--verbose]\n",
                    argv[0]);
       return 2;
     }

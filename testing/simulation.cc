@@ -1,12 +1,14 @@
 #include "testing/simulation.h"
 
 #include <algorithm>
+#include <optional>
 #include <sstream>
 
 #include "caf/send.hpp"
 #include "proto/trace.h"
 #include "testing/admin.h"
 #include "testing/client.h"
+#include "testing/groups/other_groups.h"
 #include "testing/losses.h"
 #include "testing/nemesis.h"
 
@@ -34,6 +36,8 @@ scenario choose(dice& chance, uint64_t seed, const simulation_options& o, guests
   choose_small_disks(more, s);
   choose_moves(more, s);
   choose_mistakes(more, s);
+  choose_pauses(more, s);
+  if (o.hosts) choose_hosts(more, s);
   s.cluster.machines_on_disk = o.machines_on_disk;
   if (visitors == nullptr) return s;
   // A replica that is wrongly found to have diverged halts, so the nodes do not come to one state.
@@ -55,7 +59,7 @@ class simulation {
                    [this](caf::actor_system_config& config) {
                      if (guests_) guests_->prepare(config);
                    }),
-        net_(chance_, judge_),
+        net_(chance_, [this](node_id id, group_id g) { return cluster_.judge_of(id, g); }),
         cluster_(scheduler_, net_, judge_, truth_, chance_, scenario_.cluster),
         mistakes_(scenario_, cluster_, judge_, chance_),
         nemesis_(scenario_, cluster_, judge_, net_, mistakes_, chance_, scheduler_.now()) {
@@ -69,12 +73,14 @@ class simulation {
     for (const auto id : cluster_.ids()) cluster_.start(id);
     for (const auto& [id, takes] : scenario_.slow_disks)
       cluster_.slow_disk(id, takes.first, takes.second);
+    if (scenario_.cluster.hosts) others_.emplace(scenario_, cluster_);
     start_clients();
     start_operators();
     if (guests_)
       guests_->begin({scenario_, scheduler_, net_, cluster_, judge_, chance_, calm_, stopped_});
     suffer();
     if (good()) settle();
+    if (good() && others_ && !given_up_) let_others_rest();
     return conclude();
   }
 
@@ -153,7 +159,7 @@ class simulation {
   template <class Enough>
   bool run_until(instant limit, Enough enough) {
     while (good() && scheduler_.now() < limit) {
-      step(std::min(limit, nemesis_.due()));
+      step(std::min({limit, nemesis_.due(), others_ ? others_->due() : limit}));
       if (enough()) return true;
       if (scheduler_.steps() > most_steps) judge_.complain("it does not come to an end");
     }
@@ -161,7 +167,8 @@ class simulation {
   }
 
   void step(instant limit) {
-    cluster_.observe(scheduler_.step(limit));
+    cluster_.step(limit);
+    if (others_) others_->act();
     mistakes_.observe();
     if (!scenario_.cluster.genesis && scheduler_.now() >= initialize_at_) initialize_some();
     if (scheduler_.now() < nemesis_.due()) return;
@@ -177,8 +184,9 @@ class simulation {
     const auto ids = cluster_.ids();
     const auto id = ids[chance_.below(ids.size())];
     const auto server = net_.current(id).server;
-    if (server && !cluster_.lost_disk(id))
-      caf::anon_send(server, initialize{first_members(scenario_.cluster)});
+    initialize m{first_members(scenario_.cluster)};
+    m.group = cluster_.main().id;
+    if (server && !cluster_.lost_disk(id)) caf::anon_send(server, std::move(m));
   }
 
   void suffer() {
@@ -190,6 +198,7 @@ class simulation {
   void settle() {
     TROUPE_EVENT(debug) << "SIM all is well again";
     nemesis_.stop();
+    if (others_) others_->stop();
     calm_ = true;
     const auto calm_since = scheduler_.now();
     net_.set_weather({});
@@ -231,8 +240,17 @@ class simulation {
     run_until(scheduler_.now() + quiet_time, [] { return false; });
     // The leader registers the start of a node when a slow disk has written an entry.
     const bool agrees = run_until(limit + quiet_time, [&] { return agreed(); });
-    if (good() && (look().leader != leader || !agrees))
+    const bool is_deposed = look().leader != leader && !scenario_.cluster.balance_leaders;
+    if (good() && (is_deposed || !agrees))
       complain("the leader is deposed although nothing is wrong");
+  }
+
+  // Each further group of the hosts falls asleep, stays so, and serves again afterwards.
+  void let_others_rest() {
+    others_->begin_to_rest();
+    const auto limit = scheduler_.now() + other_groups::time_to_rest;
+    if (!run_until(limit, [&] { return restart_all(), others_->are_done(); }) && good())
+      judge_.complain("no rest although all is well: " + others_->obstacle());
   }
 
   // A cluster serves without the disk of a node that it could lose.
@@ -288,8 +306,9 @@ class simulation {
     if (!cluster_.down().empty() || cluster_.leading().size() != 1) return false;
     if (mistakes_.impostor_runs()) return false;
     const auto* leading = cluster_.leadership_of(cluster_.leading().front());
-    if (leading == nullptr || !leading->settled() || !leading->active(scheduler_.now()))
-      return false;
+    if (leading == nullptr || !leading->settled()) return false;
+    const auto& handle = cluster_.handle_of(cluster_.leading().front());
+    if (!leading->active(scheduler_.now()) && !handle.board()->read(&metrics::asleep)) return false;
     const auto& members = leading->members();
     return !members.joint() && members.is_voter(leading->elected().leader.node) &&
            std::ranges::all_of(members.nodes(), [&](const auto& member) {
@@ -304,6 +323,7 @@ class simulation {
     for (auto& c : clients_) caf::anon_send_exit(c, caf::exit_reason::kill);
     clients_.clear();
     const auto& count = truth_.count();
+    for (const auto& g : cluster_.groups()) cluster_.check(g);
     report r;
     r.failure = judge_.failure();
     r.scenario = describe(scenario_);
@@ -321,6 +341,7 @@ class simulation {
     r.crashes = judge_.crashes();
     r.changes = changes_;
     r.transfers = transfers_;
+    r.placements = others_ ? others_->placements() : 0;
     r.wipes = judge_.seen().lost.size();
     r.rots = judge_.rots();
     r.installs = judge_.installs();
@@ -349,7 +370,8 @@ class simulation {
   uint64_t changes_ = 0, transfers_ = 0;
   uint64_t patience_ = 0;
   instant initialize_at_, restart_at_;
-  cluster cluster_;  // destroyed before those above, because it ends the actors
+  std::optional<other_groups> others_;  // of hosts
+  cluster cluster_;                     // destroyed before those above, because it ends the actors
   mistakes mistakes_;
   nemesis nemesis_;
 };

@@ -15,7 +15,8 @@ struct simulation_options {
   // Judge only the harm: what is in logs, in machines and in answers, but not whether each promise
   // was kept on the way. This shows that the schedules are harsh enough (mutation_test).
   bool harm_only = false;
-  invitation guests;  // empty: none
+  invitation guests;   // empty: none
+  bool hosts = false;  // hosts of several groups in place of plain nodes; not with guests
 };
 
 struct report {
@@ -29,6 +30,7 @@ struct report {
   uint64_t committed = 0;  // entries
   uint64_t elections = 0, crashes = 0;
   uint64_t changes = 0, transfers = 0;  // that operators were told are done
+  uint64_t placements = 0;  // moves, additions and removals of replicas of further groups
   uint64_t wipes = 0;
   uint64_t rots = 0;
   uint64_t installs = 0;  // of snapshots

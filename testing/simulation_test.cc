@@ -11,9 +11,9 @@ namespace {
 
 // `most_seconds` limits the real time, which matters with a sanitizer.
 summary expect_no_failure(uint64_t nodes, uint64_t seeds, double most_seconds,
-                          bool machines_on_disk = false) {
+                          const simulation_options& each = {}) {
   runner_options o;
-  o.each.machines_on_disk = machines_on_disk;
+  o.each = each;
   o.seeds = seeds;
   o.each.nodes = nodes;
   o.seconds = most_seconds;
@@ -52,16 +52,30 @@ TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
   EXPECT_GT(s.sum.rollbacks + s.sum.wiped_founders + s.sum.restores, s.seeds / 50);
 }
 
+// The same faults and mistakes, while further groups sleep, move, and are removed and created.
+TEST(simulation_test, hosts_of_several_groups_keep_every_invariant_and_come_to_rest) {
+  const uint64_t seeds = seeds_to_run(300);
+  const auto s = expect_no_failure(0, seeds, 40, {.hosts = true});
+  EXPECT_LE(s.sum.given_up, 1 + seeds / 100);
+  if (s.seeds < seeds / 2) return;
+  EXPECT_GT(s.sum.changes, s.seeds / 2);
+  EXPECT_GT(s.sum.placements, s.seeds / 4);
+  EXPECT_GT(s.sum.rots, s.seeds / 4);
+  EXPECT_GT(s.sum.wipes, 0);
+  EXPECT_GT(s.sum.refused_directories, 0);
+}
+
 // After a crash a machine has the state of some earlier moment.
 TEST(simulation_test, machines_that_keep_their_state_over_restarts_keep_every_invariant) {
-  expect_no_failure(0, seeds_to_run(200), 25, /*machines_on_disk=*/true);
+  expect_no_failure(0, seeds_to_run(200), 25, {.machines_on_disk = true});
 }
 
 TEST(simulation_test, the_same_seed_gives_the_same_trace) {
   trace::verbosity = -1;
   uint64_t last = 0;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    const auto once = simulate(seed), again = simulate(seed);
+    const simulation_options o{.hosts = seed % 3 == 0};
+    const auto once = simulate(seed, o), again = simulate(seed, o);
     EXPECT_EQ(once.trace, again.trace) << "seed " << seed;
     EXPECT_EQ(once.steps, again.steps) << "seed " << seed;
     EXPECT_NE(once.trace, last) << "seed " << seed << " is like the one before";

@@ -46,7 +46,7 @@ stage::~stage() {
 
 // -- time -----------------------------------------------------------------------------------------
 
-void stage::step(instant limit) { cluster_->observe(scheduler_.step(limit)); }
+void stage::step(instant limit) { cluster_->step(limit); }
 
 void stage::run_for(duration d) {
   const auto end = now() + d;

@@ -111,7 +111,7 @@ class thin_link_test : public testing::Test {
   void run_until(duration limit, Enough enough) {
     const auto end = scheduler_.now() + limit;
     while (scheduler_.now() < end && judge_.failure().empty() && !enough()) {
-      cluster_.observe(scheduler_.step(end));
+      cluster_.step(end);
       most_backlog_ = std::max(most_backlog_, net_.backlog(leader_, follower_, scheduler_.now()));
     }
   }

@@ -7,8 +7,8 @@
 
 namespace troupe::sim {
 
-placement_plan::placement_plan(fleet& all, const std::string& name, const std::set<node_id>& on)
-    : fleet_(&all), group_(&all.add_group(name, on)), wanted_(on), founders_(on) {}
+placement_plan::placement_plan(cluster& all, const std::string& name, const std::set<node_id>& on)
+    : cluster_(&all), group_(&all.add_group(name, on)), wanted_(on), founders_(on) {}
 
 void placement_plan::move(node_id from, node_id to) {
   TROUPE_EVENT(debug) << "SIM " << group_->name << " moves from n" << from << " to n" << to;
@@ -17,17 +17,22 @@ void placement_plan::move(node_id from, node_id to) {
 }
 
 bool placement_plan::must_stop(node_id on) const {
-  const auto* record = fleet_->at(on).record_of(group_->name);
+  const auto* record = cluster_->host_at(on).record_of(group_->name);
   if (record == nullptr || record->erased()) return false;
   return !wanted_.contains(on) || record->generation() < group_->generation;
 }
 
 bool placement_plan::must_start(node_id on) const {
-  return wanted_.contains(on) && fleet_->replica_of(*group_, on) == nullptr;
+  return wanted_.contains(on) && cluster_->replica_of(*group_, on) == nullptr;
+}
+
+bool placement_plan::has_record(node_id on) const {
+  const auto* record = cluster_->host_at(on).record_of(group_->name);
+  return record != nullptr && record->state() == proto::Group::LIVE;
 }
 
 bool placement_plan::is_done() const {
-  return !from_ && !to_ && std::ranges::none_of(fleet_->ids(), [this](node_id id) {
+  return !from_ && !to_ && std::ranges::none_of(cluster_->ids(), [this](node_id id) {
     return must_stop(id) || must_start(id);
   });
 }
@@ -41,7 +46,9 @@ bool placement_plan::can_lose(node_id id) const {
     const auto& disk = seen.disks.at(other);
     log_id at;
     const auto known = members_in(disk.log, &at);
-    const auto is_registered = [&](node_id n) { return known.incarnation_of(n) != 0; };
+    const auto is_registered = [&](node_id n) {
+      return known.incarnation_of(n) != 0 && cluster_->finds(known, n);
+    };
     return disk.intact() && at.index <= disk.durable && known.voters() == wanted_ &&
            at.index >= last_move_ && std::ranges::all_of(wanted_, is_registered);
   };
@@ -49,52 +56,46 @@ bool placement_plan::can_lose(node_id id) const {
 }
 
 void placement_plan::pursue() {
-  for (const auto id : fleet_->ids()) {
+  for (const auto id : cluster_->ids()) {
     if (must_stop(id))
       stop(id);
-    else if (must_start(id))
-      fleet_->at(id).order(start_order(id));
+    else if (must_start(id) && !has_record(id))
+      cluster_->host_at(id).order(start_order(id));
   }
   if (from_ || (to_ && !must_start(to_))) change();
 }
 
 proto::HostRequest placement_plan::start_order(node_id on) const {
-  proto::HostRequest request;
-  auto& record = *request.mutable_start();
-  record.set_name(group_->name);
-  record.set_kind(host::kind);
-  record.set_generation(group_->generation);
-  if (founders_.contains(on)) *record.mutable_first() = to_proto(group_->first);
-  return request;
+  return sim::start_order(*group_, founders_.contains(on) ? group_->first : core::membership());
 }
 
 void placement_plan::stop(node_id on) {
   proto::HostRequest request;
   auto& record = *request.mutable_stop();
-  record = *fleet_->at(on).record_of(group_->name);
+  record = *cluster_->host_at(on).record_of(group_->name);
   const bool has_ended = is_removed() || record.generation() < group_->generation;
   record.set_state(has_ended ? proto::Group::REMOVED : proto::Group::MOVED);
-  fleet_->at(on).order(request);
+  cluster_->host_at(on).order(request);
 }
 
 // The precondition keeps a late order from undoing a later move.
 void placement_plan::change() {
   using kind = core::member_change::kind;
-  const auto leader = fleet_->leader_of(*group_);
+  const auto leader = cluster_->leader_of(*group_);
   if (!leader || must_start(to_)) return;
-  const auto m = fleet_->replica_of(*group_, leader)->metrics();
+  const auto m = cluster_->replica_of(*group_, leader)->metrics();
   if (m.members.joint() || !m.members_committed() || m.members_at.index < last_move_) return;
   change_members wanted;
   wanted.only_if.membership = m.members_at;
   if (to_ && !m.members.is_voter(to_))
-    wanted.changes.push_back({kind::add_voters, {{to_, {address_of(to_)}}}, {}});
+    wanted.changes.push_back({kind::add_voters, {{to_, {cluster_->address(to_)}}}, {}});
   if (m.members.contains(from_)) wanted.changes.push_back({kind::remove_nodes, {{from_, {}}}, {}});
-  if (!wanted.changes.empty()) return fleet_->at(leader).order(std::move(wanted), group_->id);
+  if (!wanted.changes.empty())
+    return cluster_->host_at(leader).order(std::move(wanted), group_->id);
   if (leader == from_) return;
   wanted_.erase(from_), founders_.erase(from_);
   from_ = to_ = {};
   last_move_ = m.members_at.index;
-  ++fleet_->counts().changes;
 }
 
 }  // namespace troupe::sim

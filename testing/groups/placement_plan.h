@@ -4,14 +4,15 @@
 
 #include <set>
 
-#include "testing/groups/fleet.h"
+#include "testing/cluster.h"
+#include "testing/host_site.h"
 
 namespace troupe::sim {
 
 class placement_plan {
  public:
   // Creates the group.
-  placement_plan(fleet& all, const std::string& name, const std::set<node_id>& on);
+  placement_plan(cluster& all, const std::string& name, const std::set<node_id>& on);
 
   group& of() const { return *group_; }
   const std::set<node_id>& hosts() const { return wanted_; }
@@ -24,7 +25,6 @@ class placement_plan {
   // Whether the other replicas can remove this one if its disk is lost now.
   bool can_lose(node_id id) const;
 
-  // Also starts replicas again that have failed.
   void pursue();
   bool is_done() const;
 
@@ -33,10 +33,11 @@ class placement_plan {
  private:
   bool must_stop(node_id on) const;
   bool must_start(node_id on) const;
+  bool has_record(node_id on) const;
   void stop(node_id on);
   void change();
 
-  fleet* fleet_;
+  cluster* cluster_;
   group* group_;
   std::set<node_id> wanted_, founders_;
   node_id from_, to_;    // of the move that is under way

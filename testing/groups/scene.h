@@ -33,15 +33,15 @@ class scene : public ::testing::Test {
 
   scene() {
     trace::verbosity = static_cast<int>(trace::level::error);
-    options_.balance_leaders = false;
+    options_.hosts = true;
   }
   void TearDown() override {
     for (const auto& g : all().groups()) all().check(g);
     EXPECT_EQ(all().failure(), "");
   }
 
-  fleet& all() { return *fleet_; }
-  host& at(node_id id) { return all().at(id); }
+  cluster& all() { return *cluster_; }
+  host_site& at(node_id id) { return all().host_at(id); }
   group& g(size_t number = 0) { return plans_.at(number).of(); }
   node_id leader(size_t number = 0) { return all().leader_of(g(number)); }
   // The two other hosts of the first three.
@@ -66,7 +66,7 @@ class scene : public ::testing::Test {
   // -- setting up --
 
   void start_hosts() {
-    fleet_ = std::make_unique<fleet>(chance_, options_);
+    cluster_ = std::make_unique<cluster>(scheduler_, net_, chance_, options_);
     for (const auto id : all().ids()) at(id).start();
   }
   // On the first three hosts. They sleep afterwards.
@@ -84,10 +84,7 @@ class scene : public ::testing::Test {
   void isolate(node_id id) {
     for (const auto other : all().ids()) cut(id, other);
   }
-  void restart(node_id id) {
-    ASSERT_TRUE(within(1s, [&] { return at(id).is_gone(); }));
-    at(id).start();
-  }
+  void restart(node_id id) { at(id).start(); }
 
   // -- time --
 
@@ -183,12 +180,14 @@ class scene : public ::testing::Test {
     return succeeds(begin_write(to, number, bytes));
   }
 
-  fleet_options options_;
+  cluster_options options_;
   std::deque<placement_plan> plans_;
 
  private:
   dice chance_{45};
-  std::unique_ptr<fleet> fleet_;
+  scheduler scheduler_{chance_};
+  network net_{chance_, [this](node_id id, group_id g) { return all().judge_of(id, g); }};
+  std::unique_ptr<cluster> cluster_;
 };
 
 }  // namespace troupe::sim

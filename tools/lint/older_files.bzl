@@ -368,7 +368,6 @@ OLDER_FILES = [
     "testing/client.h",
     "testing/cluster.cc",
     "testing/cluster.h",
-    "testing/cluster_observe.cc",
     "testing/damage_test.cc",
     "testing/dice.h",
     "testing/elections_test.cc",

@@ -1,17 +1,27 @@
-// One run of a replica. It reports the decisions of the replica's actors to its group's judge.
+// One run of a plain node, or of a replica on a host. It reports the decisions of its actors to its
+// group's judge.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <vector>
 
-#include "testing/groups/group.h"
+#include "actors/raft.h"
+#include "testing/group.h"
+#include "testing/ledger.h"
+#include "testing/watched_storage.h"
+
+namespace troupe {
+class server;
+}
 
 namespace troupe::sim {
 
 class replica {
  public:
-  // The replicas of one group that run, by host.
+  // The replicas of one group that run, by site.
   using finder = std::function<replica*(node_id)>;
 
   replica(node_id id, group& of, std::weak_ptr<watched_storage> log, finder others);
@@ -20,7 +30,7 @@ class replica {
   replica(const replica&) = delete;
   replica& operator=(const replica&) = delete;
 
-  std::shared_ptr<ledger> make_machine();
+  std::shared_ptr<ledger> make_machine(size_t state_size);
   void on_start(const raft& handle) { handle_ = handle; }
   void on_commit() {
     if (const auto log = log_.lock()) log->on_commit();
@@ -31,11 +41,16 @@ class replica {
   bool has_started() const { return handle_.has_value(); }
   bool has_exited() const;
   group& of() const { return group_; }
-  raft handle() const { return handle_.value(); }  // NOLINT(bugprone-unchecked-optional-access)
+  raft& handle() { return handle_.value(); }
+  const raft& handle() const { return handle_.value(); }
   troupe::metrics metrics() const { return handle().metrics(); }
   const ledger& machine() const { return *machine_; }
+  // Null before its first step, and after its last.
+  const server* inner() const;
   // Null while it does not lead.
   leader_actor current_leader() const;
+  // Also those that are about to exit.
+  std::vector<caf::actor_id> leaders() const;
 
  private:
   struct seen_leader {

@@ -1,4 +1,4 @@
-#include "testing/groups/replica.h"
+#include "testing/replica.h"
 
 #include <algorithm>
 
@@ -17,27 +17,40 @@ replica::~replica() {
   judge_.on_crashed(id_);
 }
 
-std::shared_ptr<ledger> replica::make_machine() {
+std::shared_ptr<ledger> replica::make_machine(size_t state_size) {
   machine_ = std::make_shared<ledger>(
       [this](log_index index, uint64_t command, const entry& e) { on_applied(index, command, e); },
       [this](log_index last, const entry& e) {
         judge_.on_restored(id_, last, e.state);
-        judge_.on_state_mended(id_);
-      });
+        // Otherwise the machine has loaded what it had kept itself.
+        if (handle_) judge_.on_state_mended(id_);
+      },
+      state_size);
   return machine_;
 }
 
 bool replica::has_exited() const { return handle_ && has_ended(handle_->server()); }
 
+const server* replica::inner() const {
+  return handle_ ? inside<server>(handle_->server()) : nullptr;
+}
+
+std::vector<caf::actor_id> replica::leaders() const {
+  std::vector<caf::actor_id> actors;
+  actors.reserve(leaders_.size());
+  for (const auto& [actor, seen] : leaders_) actors.push_back(actor);
+  return actors;
+}
+
 leader_actor replica::current_leader() const {
-  const auto* s = handle_ ? inside<server>(handle_->server()) : nullptr;
+  const auto* s = inner();
   return s == nullptr ? leader_actor() : s->current_leader();
 }
 
 void replica::observe(caf::actor_id ran) {
   if (const auto l = leaders_.find(ran); l != leaders_.end()) return observe_leader(l->second);
   if (!handle_ || ran != handle_->server().id()) return;
-  const auto* s = inside<server>(handle_->server());
+  const auto* s = inner();
   if (s != nullptr && s->protocol() != nullptr) observe_server(*s);
 }
 
@@ -67,12 +80,12 @@ void replica::observe_election(const server& s) {
 }
 
 void replica::observe_leader(seen_leader& l) {
-  const auto* inner = inside<leader>(l.actor);
-  if (inner == nullptr) {
+  const auto* leading = inside<leader>(l.actor);
+  if (leading == nullptr) {
     if (has_ended(l.actor)) ended_ = std::move(leaders_.extract(l.actor.id()).mapped());
     return;
   }
-  const auto& protocol = inner->protocol();
+  const auto& protocol = leading->protocol();
   for (auto i = l.committed.next(); i <= protocol.committed(); i = i.next()) {
     const batch* before = find_in(l.log, i);
     judge_.on_leader_committed(id_, l.elected, i, before ? before->leader() : l.elected.leader,

@@ -1,0 +1,77 @@
+// What hosts have beside the main group in a simulation: further groups, whose clients come in
+// bursts, and an operator who moves, removes and creates them.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "testing/groups/placement_plan.h"
+#include "testing/scenario.h"
+
+namespace troupe::sim {
+
+class other_groups {
+ public:
+  // A replica that has failed often waits 30 s for its restart, and 30 s more for a sweep.
+  static constexpr duration time_to_rest = std::chrono::seconds(120);
+
+  // The hosts have been started.
+  other_groups(const scenario& s, cluster& c);
+  other_groups(const other_groups&) = delete;
+  other_groups& operator=(const other_groups&) = delete;
+
+  instant due() const;
+  // Call it after every step.
+  void act();
+  // The clients stop, and the operator only finishes what is begun.
+  void stop();
+
+  // From now on each group must sleep for three seconds on end, and then serve a client.
+  void begin_to_rest();
+  bool are_done() const { return is_done_; }
+  const std::string& obstacle() const { return obstacle_; }
+  uint64_t placements() const { return placements_; }
+
+ private:
+  struct recurring {
+    instant due;
+    duration mean;  // the time between two calls
+    void (other_groups::*call)();
+  };
+
+  void every(duration mean, void (other_groups::*call)());
+  instant after(duration mean);
+  node_id any_host() { return chance_.one_of(hosts_); }
+  std::set<node_id> some_hosts();
+
+  void pursue_plans();
+  void change_a_plan();
+  void transfer_a_leadership();
+  void begin_a_burst();
+  void end_some_bursts();
+  void start_client(group& g);
+  void await_rest();
+  void await_service();
+
+  const scenario& scenario_;
+  cluster& cluster_;
+  dice& chance_ = cluster_.chance();
+  const std::vector<node_id> hosts_ = cluster_.ids();
+  std::vector<placement_plan> plans_;
+  std::vector<recurring> agenda_;
+  std::deque<bool> stopped_;           // for each client
+  std::map<node_id, uint64_t> disks_;  // how many each host has had, as the operator knows
+  uint64_t placements_ = 0;
+  std::string obstacle_;
+  instant restless_at_;
+  std::map<const group*, oracle::totals> at_rest_;  // what its clients had done by then
+  bool is_done_ = false;
+};
+
+}  // namespace troupe::sim

@@ -27,7 +27,7 @@ struct group_host::shared {
   }
   admin_reply call(node_id host, const std::string& address, admin_request request,
                    std::vector<host_links::link_ptr>& held) const;
-  bool has_group(const std::string& name, const std::string& kind, duration timeout) const;
+  bool has_group(const std::string& name, const std::string& kind, instant deadline) const;
   absl::Status administer(duration timeout,
                           const std::function<absl::Status(group_admin&)>& change) const;
 
@@ -93,16 +93,21 @@ node_options common_options(const group_host_options& o, std::shared_ptr<host_co
   return common;
 }
 
-// Reads what the storage knows, and starts the replicas. A program may give each of its starts the
-// same seed.
+duration time_until(instant deadline) {
+  return std::max<duration>(deadline - std::chrono::steady_clock::now(), duration());
+}
+
+// Reads what the storage knows, and starts the replicas.
 absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_given, instant now,
                                  host_context& host, replica_set& replicas) {
   TROUPE_TRY_LET(const auto catalog, replicas.load());
+  // The time is mixed in, since a program may give each of its starts the same seed.
   const auto time = o.clock.value_or(wall_clock(now))(now);
   const auto incarnation = std::mt19937_64(o.seed + time.value)() | 1;
   TROUPE_TRY_LET(
       auto others,
       known_hosts::load({o.storage, o.address, o.cluster, is_cluster_given, incarnation}, catalog));
+  host.last_address = others.last_address();
   host.relocated = others.is_relocated();
   replicas.start_all();
   return others;
@@ -145,9 +150,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
              caf::actor_cast<caf::actor>(journal), caf::actor_cast<caf::actor>(checkpoints)});
   TROUPE_TRY(loaded.status());
   // The router has dropped the news of pulses so far.
-  proto::HostRequest news;
-  news.set_news(0);
-  caf::anon_send(p->router, admin_request{{}, host_command{news.SerializeAsString()}});
+  caf::anon_send(p->router, catalog_news(node_id()));
   return group_host(std::move(p));
 }
 
@@ -196,7 +199,7 @@ absl::StatusOr<raft> group_host::find(const std::string& group) const {
 
 std::optional<std::string> group_host::kind_of(const std::string& group) const {
   const auto own = p_->replicas->find(group);
-  if (!own || own->record.state() == proto::Group::REMOVED || own->record.is_elsewhere())
+  if (!own || own->record.state() == proto::Group::REMOVED || own->record.is_name_only())
     return std::nullopt;
   return own->record.kind();
 }
@@ -258,24 +261,26 @@ absl::Status group_host::shared::administer(
 // Whether this host's own record is proof enough. At a restart, other hosts may be down, and those
 // that are up may know that the group was removed meanwhile.
 bool group_host::shared::has_group(const std::string& name, const std::string& kind,
-                                   duration timeout) const {
+                                   instant deadline) const {
   if (!replicas->find(name)) return false;
-  const auto deadline = std::chrono::steady_clock::now() + bounded(timeout);
   for (auto host = context.lock(); host && !host->knows_removals;)
     if (exits.await(std::chrono::milliseconds(5)) || std::chrono::steady_clock::now() >= deadline)
       return false;
   const auto own = replicas->find(name).value_or(replica_set::replica());
   if (own.record.kind() != kind) return false;
-  if (!own.runs()) return own.record.state() == proto::Group::MOVED && !own.record.is_elsewhere();
-  own.node->wait([](const metrics& m) { return m.life != node_life::starting; }, timeout).wait();
+  if (!own.runs()) return was_moved_away(own.record);
+  const auto has_started = [](const metrics& m) { return m.life != node_life::starting; };
+  own.node->wait(has_started, time_until(deadline)).wait();
   return own.node->is_initialized();
 }
 
 absl::Status group_host::create(const std::string& group, const std::string& kind,
                                 host_addresses on, duration timeout) const {
-  if (p_->has_group(group, kind, timeout)) return absl::OkStatus();
+  const auto deadline = std::chrono::steady_clock::now() + bounded(timeout);
+  if (p_->has_group(group, kind, deadline)) return absl::OkStatus();
   if (on.empty()) on = p_->links->cluster();
-  return p_->administer(timeout, [&](group_admin& admin) { return admin.create(group, kind, on); });
+  return p_->administer(time_until(deadline),
+                        [&](group_admin& admin) { return admin.create(group, kind, on); });
 }
 
 absl::Status group_host::remove(const std::string& group, duration timeout) const {

@@ -1,4 +1,4 @@
-// Hosts of groups with real threads and files. testing/groups has the faults, in virtual time.
+// Hosts of groups with real threads and files. The simulation has the faults, in virtual time.
 #include "actors/group_host.h"
 
 #include <sched.h>
@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/groups/group_admin.h"
 #include "actors/groups/routing.h"
+#include "actors/messages/membership_proto.h"
 #include "actors/prometheus/host_metrics.h"
 #include "actors/raft_fixture.h"
 #include "actors/replicated.h"
@@ -146,7 +147,7 @@ class group_host_test : public testing::Test {
 
   static bool becomes_true(const std::function<bool()>& holds) {
     for (const auto end = std::chrono::steady_clock::now() + patience; !holds();)
-      if (std::this_thread::sleep_for(5ms); std::chrono::steady_clock::now() > end) return false;
+      if (std::this_thread::yield(); std::chrono::steady_clock::now() > end) return false;
     return true;
   }
   admin_reply call(node_id to, const admin_request& m) {
@@ -226,6 +227,41 @@ TEST_F(group_host_test, all_hosts_may_create_the_same_group_at_once_and_again_wh
   EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), 4);
   start(4);
   EXPECT_EQ(add(spawn_replicated<tally>(host(4), "a").value()), 5);
+}
+
+TEST_F(group_host_test, of_two_creators_with_different_hosts_only_one_starts_a_group) {
+  start_cluster(3);
+  const auto only = [&](uint64_t id) { return host_addresses{{node_id(id), address_of(id)}}; };
+  const auto meddle = [&](node_id to, const std::string& /*address*/, const admin_request& m) {
+    proto::HostRequest request;
+    EXPECT_TRUE(request.ParseFromString(std::get<host_command>(m.command).bytes));
+    if (request.has_start()) {
+      EXPECT_TRUE(absl::IsUnavailable(host(2).create("a", log_name_of<tally>(), only(2), 100ms)));
+    }
+    return call(to, m);
+  };
+  EXPECT_EQ(
+      group_admin(meddle, host(1).hosts(), patience).create("a", log_name_of<tally>(), only(1)),
+      absl::OkStatus());
+  EXPECT_EQ(host(2).create("a", log_name_of<tally>(), only(2)), absl::OkStatus());
+  EXPECT_TRUE(host(2).group_names().empty());
+}
+
+TEST_F(group_host_test, a_name_that_two_unrelated_groups_have_is_not_removed) {
+  start_and_meet(3);
+  ASSERT_TRUE(becomes_true([&] { return host(1).reaches(node_id(2)); }));
+  for (const uint64_t id : {1, 2}) {
+    proto::HostRequest request;
+    auto& group = *request.mutable_start();
+    group.set_name("a"), group.set_kind(log_name_of<tally>()), group.set_generation(1);
+    *group.mutable_first() =
+        to_proto(core::membership::of_majority({{node_id(id), address_of(id)}}));
+    ASSERT_EQ(call(node_id(id), {{}, host_command{request.SerializeAsString()}, patience}).code,
+              raft_errc::none);
+    EXPECT_EQ(add(id, "a"), 1);
+  }
+  EXPECT_TRUE(absl::IsFailedPrecondition(host(1).remove("a")));
+  for (const uint64_t id : {1, 2}) EXPECT_EQ(add(id, "a"), 2);
 }
 
 TEST_F(group_host_test, creating_a_group_again_succeeds_while_a_founder_loses_its_replica) {

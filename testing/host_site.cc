@@ -40,7 +40,7 @@ absl::Status host_site::launch() {
   return absl::OkStatus();
 }
 
-// Each is called right after on_opened.
+// The host calls a kind's functions right after on_opened, so the last replica is theirs.
 group_kind host_site::kind_named(const char* name) {
   const auto make = [this](const std::string& group) {
     return make_machine(*last_replica(id_of_group(group)));

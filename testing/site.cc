@@ -97,8 +97,7 @@ void site::wipe() {
 
 void site::freeze(bool frozen) {
   is_frozen_ = frozen && is_up_;
-  auto& steps = cluster_.steps();
-  for (const auto actor : actors_) is_frozen_ ? steps.pause(actor) : steps.resume(actor);
+  for (const auto actor : actors_) set_paused(actor, is_frozen_);
   apply_pauses();
 }
 
@@ -107,11 +106,16 @@ void site::hang_machine(bool hangs) {
   apply_pauses();
 }
 
+void site::set_paused(caf::actor_id actor, bool is_paused) {
+  if (is_paused)
+    cluster_.steps().pause(actor);
+  else
+    cluster_.steps().resume(actor);
+}
+
 void site::apply_pauses() {
-  auto& steps = cluster_.steps();
-  for (const auto& [actor, waits] :
-       {std::pair(disk_actor_, is_stalled_), std::pair(machine_actor_, machine_hangs_)})
-    if (actor != 0) waits || is_frozen_ ? steps.pause(actor) : steps.resume(actor);
+  if (disk_actor_ != 0) set_paused(disk_actor_, is_stalled_ || is_frozen_);
+  if (machine_actor_ != 0) set_paused(machine_actor_, machine_hangs_ || is_frozen_);
 }
 
 void site::adopt(caf::actor_id actor) {

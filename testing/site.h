@@ -120,6 +120,7 @@ class site {
 
  private:
   void exit_after_disk_failure();
+  void set_paused(caf::actor_id actor, bool is_paused);
   void apply_pauses();
 
   std::unique_ptr<storage::memory_env> files_ = std::make_unique<storage::memory_env>();

@@ -1,5 +1,7 @@
 #include "actors/board/health.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 
 namespace troupe {
@@ -11,7 +13,7 @@ bool is_cut_off(const metrics& m, instant now, const core::timing& timing) {
   const auto only_this = [&](node_id id) { return id == m.id; };
   return m.role == node_role::leader && !m.asleep &&
          !m.members.satisfied(core::quorum_kind::write, only_this) &&
-         m.quorum_acked.value_or(instant()) + 2 * timing.lease() < now;
+         std::max(m.quorum_acked.value_or(instant()), m.woke_at) + 2 * timing.lease() < now;
 }
 
 }  // namespace

@@ -69,6 +69,7 @@ struct host_context {
   journal_actor journal;  // null: each log syncs by itself
   coordinator_actor coordinator;
   std::map<node_id, std::string> addresses;  // of the hosts of `cluster`, and its own
+  std::string last_address;                  // its own at the last start; empty: not known
   bool relocated = false;                    // all of them have changed at once (whereabouts.h)
 
  private:

@@ -48,7 +48,11 @@ void catalog_sync::on_tick(const tick& t) {
 void catalog_sync::advance() {
   for (auto& [id, host] : hosts_) {
     host.wanted &= options_.host.pulses.is_up(id, now());
-    if (host.wanted && !host.asking) now() < host.next ? again_.set_by(self_, host.next) : ask(id);
+    if (!host.wanted || host.asking) continue;
+    if (now() < host.next)
+      again_.set_by(self_, host.next);
+    else
+      ask(id);
   }
   if (options_.host.knows_removals) return;
   if (now() < all_up_by_) again_.set_by(self_, all_up_by_);
@@ -72,8 +76,7 @@ void catalog_sync::ask(node_id id) {
   };
   proto::HostRequest request;
   request.set_catalog(true);
-  const admin_request question{{}, host_command{request.SerializeAsString()}, sync_timeout};
-  self_->request(link->actor, sync_timeout, question)
+  self_->request(link->actor, sync_timeout, to_admin_request(request, sync_timeout))
       .then(
           [this, id, finish](const admin_reply& answer) {
             proto::HostReply reply;
@@ -87,13 +90,21 @@ void catalog_sync::ask(node_id id) {
 
 // -- learning -------------------------------------------------------------------------------------
 
-// A host counts as met only when all its names are known here.
+// A host counts as met only when all its names are known here. kAborted comes before other errors:
+// a removal may be pending.
 absl::Status catalog_sync::learn(const proto::HostReply& from) {
   const node_id id(from.id());
+  if (!options_.others.trusts(from, options_.id)) return absl::OkStatus();
   absl::Status status;
-  if (options_.others.trusts(from, options_.id))
-    for (const auto& theirs : from.replicas())
-      if (const auto learnt = learn(id, theirs); !storage::is_final(learnt)) status.Update(learnt);
+  for (const auto& theirs : from.replicas()) {
+    auto learnt = learn(id, theirs);
+    if (storage::is_final(learnt)) {
+      const trace::subject of(theirs.group().name());
+      TROUPE_EVENT(warn) << "this host cannot have the group: " << learnt.message();
+      learnt = options_.replicas.note(theirs.group());
+    }
+    if (absl::IsAborted(learnt) || (status.ok() && !storage::is_final(learnt))) status = learnt;
+  }
   return status.ok() ? options_.others.meet(id, from.incarnation()) : status;
 }
 
@@ -106,10 +117,13 @@ absl::Status catalog_sync::learn(node_id from, const proto::HostReply::Replica& 
     return own || keeps_names ? options_.replicas.note(group) : absl::OkStatus();
   }
   const bool has_had_it =
-      own && own->record.generation() >= group.generation() && !own->record.is_elsewhere();
+      own && own->record.generation() >= group.generation() && !own->record.is_name_only();
   if (has_had_it) return absl::OkStatus();
   // Until the group is bootstrapped, its creator may still order the start, or give up.
-  if (theirs.members().nodes().empty()) return hosts_[from].wanted = true, absl::OkStatus();
+  if (theirs.members().nodes().empty()) {
+    hosts_[from].wanted = true;
+    return absl::OkStatus();
+  }
   return awaits(theirs, options_.id) ? options_.replicas.start(group)
                                      : options_.replicas.note(group);
 }

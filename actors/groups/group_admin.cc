@@ -8,6 +8,7 @@
 #include "actors/messages/membership_proto.h"
 #include "actors/messages/patience.h"
 #include "actors/messages/wire_vocabulary.h"
+#include "actors/server/peer_table.h"
 #include "storage/groups/group_storage.h"
 #include "storage/try.h"
 
@@ -53,7 +54,15 @@ absl::StatusOr<proto::Group> group_to_create(const std::optional<proto::Group>& 
       name, " exists, but no host that answers has a replica; if all are lost, remove the group"));
 }
 
-// That has no orders `note` and `remember`, and does not tell whether an order changed anything.
+// As when a recovered copy runs with the `cluster` of its original. A removal would delete both.
+absl::Status check_unambiguous(const std::string& name, const host_survey& found) {
+  if (found.count_quorums() <= 1) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("the hosts run two unrelated groups named ", name,
+                   "; remove the replicas of one, or give a copy its own `cluster`"));
+}
+
+// An older version knows only `start`, `stop` and `list`, and does not tell what an order changed.
 bool is_of_older_version(const proto::HostReply& reply) { return !reply.has_changed(); }
 
 // The next step from the leader's members towards a move; no changes when there is none left.
@@ -68,7 +77,10 @@ change_members next_change(const replica_info& leader, node_id from, node_id to,
   };
   const bool adds = to && !members.is_voter(to);
   // A learner whose replica was deleted meanwhile has to be added anew.
-  if (adds && members.contains(to) && is_replaced(leader, to)) return remove(to), next;
+  if (adds && members.contains(to) && is_replaced(leader, to)) {
+    remove(to);
+    return next;
+  }
   if (adds) next.changes.push_back({kind::add_voters, {{to, {address}}}, {}});
   if (members.contains(from)) remove(from);
   return next;
@@ -97,11 +109,13 @@ admin_reply group_admin::ask(node_id host, const proto::HostRequest& request) {
   const auto wait =
       is_quick ? std::min<duration>(patience(), std::chrono::seconds(1)) : patience() / 2;
   const auto address = known_.find(host);
-  auto reply =
-      address == known_.end()
-          ? admin_reply{raft_errc::not_allowed, {}, {}, "it was forgotten"}
-          : call_(host, address->second, {{}, host_command{request.SerializeAsString()}, wait});
-  if (reply.code != raft_errc::none) last_failure_ = failure_at(host, reply);
+  auto reply = address == known_.end()
+                   ? admin_reply{raft_errc::not_allowed, {}, {}, "it was forgotten"}
+                   : call_(host, address->second, to_admin_request(request, wait));
+  if (reply.code == raft_errc::none) return reply;
+  if (address != known_.end() && address->second == unknown_address(host))
+    reply.why = "its address is not known; start it, or `ctl forget-host` it";
+  last_failure_ = failure_at(host, reply);
   return reply;
 }
 
@@ -163,8 +177,13 @@ host_survey group_admin::look_for(const std::string& name) {
   return found;
 }
 
+absl::Status group_admin::forget(node_id host) {
+  forgotten_.insert(host);
+  known_.erase(host);
+  return remember(host, 0);  // as in proto::KnownHost
+}
+
 absl::Status group_admin::remember(node_id host, uint64_t incarnation) {
-  if (incarnation == 0) forgotten_.insert(host), known_.erase(host);
   proto::HostRequest request;
   request.mutable_remember()->set_id(host.value);
   request.mutable_remember()->set_incarnation(incarnation);
@@ -197,7 +216,7 @@ absl::Status group_admin::try_to_create(const std::string& name, const std::stri
   // A silent host may be the only one that has the group, or the record of its last generation.
   if (found.replies.size() < known_.size() && witnesses.empty() && found.bootstrapped() == nullptr)
     return absl::UnavailableError(absl::StrCat(
-        last_failure_, "; without it, a majority of `cluster` must answer that has met it"));
+        last_failure_, "; it may have a group of this name: start it, or `ctl forget-host` it"));
   TROUPE_TRY_LET(const auto group, group_to_create(found.newest(), name, kind, on));
   // A founder would take a replica that missed the removal for a sign that its group exists.
   for (auto& [host, reply] : found.replies) {
@@ -207,9 +226,21 @@ absl::Status group_admin::try_to_create(const std::string& name, const std::stri
     reply.clear_replicas();
   }
   const bool existed = found.bootstrapped() != nullptr;
+  if (found.newest().value_or(proto::Group()).generation() < group.generation())
+    TROUPE_TRY(reserve_name(group, found));
   TROUPE_TRY(start_founders(group, found, witnesses));
   auto taken = take_name(group, found);
   return existed ? absl::OkStatus() : taken;
+}
+
+// All creators ask in the order of the ids, so one of them gets every reservation.
+absl::Status group_admin::reserve_name(const proto::Group& group, const host_survey& found) {
+  proto::HostRequest request;
+  *request.mutable_reserve() = group;
+  for (const auto host : found.cluster())
+    if (found.has_answered(host) && !is_of_older_version(found.replies.at(host)))
+      TROUPE_TRY(order_once(host, request));
+  return absl::OkStatus();
 }
 
 absl::Status group_admin::start_founders(const proto::Group& group, host_survey& found,
@@ -229,20 +260,19 @@ absl::Status group_admin::start_founders(const proto::Group& group, host_survey&
       return absl::UnavailableError(
           absl::StrCat(last_failure_, "; a majority of the group's hosts must answer"));
   }
-  const auto was_moved_away = [&](node_id host) {
+  const auto has_left = [&](node_id host) {
     const auto* r = found.at(host);
-    return r != nullptr && r->group().state() != proto::Group::LIVE && !r->group().is_elsewhere();
+    return r != nullptr && r->group().state() != proto::Group::LIVE && !r->group().is_name_only();
   };
   for (const auto founder : first.voters()) {
-    if (!found.has_answered(founder) || !members.contains(founder) || was_moved_away(founder))
-      continue;
+    if (!found.has_answered(founder) || !members.contains(founder) || has_left(founder)) continue;
     // A replica that cannot start again fails alone: the group exists without it.
     const bool had_failed = found.at(founder) != nullptr && !found.at(founder)->failure().empty();
     auto started = order_once(founder, request);
     if (started.ok() || (exists && (had_failed || absl::IsUnavailable(started)))) continue;
     // An operator may have moved the replica away since the survey.
     look_at(founder, group.name(), found);
-    if (!was_moved_away(founder)) return started;
+    if (!has_left(founder)) return started;
   }
   return absl::OkStatus();
 }
@@ -275,6 +305,7 @@ absl::Status group_admin::remove(const std::string& name) {
   auto group = found.newest();
   if (!group && found.replies.size() < known_.size()) return absl::UnavailableError(last_failure_);
   if (!group) return absl::NotFoundError(absl::StrCat("there is no group ", name));
+  TROUPE_TRY(check_unambiguous(name, found));
   know(group->hosts());
   group->clear_hosts();
   for (const auto& [host, address] : known_)
@@ -342,7 +373,7 @@ absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id f
     if (settled && next.changes.empty() && host != from) return log_index(leader.committed());
     if (!settled || next.changes.empty()) continue;
     admin_request request{
-        {}, std::move(next), std::min<duration>(patience(), std::chrono::seconds(2))};
+        {}, std::move(next), std::min<duration>(patience(), std::chrono::milliseconds(500))};
     request.group = id_of_group(name);
     const auto reply = call_(host, known_.at(host), std::move(request));
     if (reply.code != raft_errc::none) last_failure_ = failure_at(host, reply);

@@ -32,9 +32,10 @@ class group_admin {
   // `from` may be 0, to add a voter; or `to`, to remove a replica. Without an address, `to` must
   // be a known host.
   absl::Status move(const std::string& name, node_id from, node_id to, std::string address);
-  // Tells the hosts that answer which data directory `host` has now. 0: it is gone for good, and
-  // nothing waits for it any more.
+  // Tells the hosts that answer which data directory `host` has now.
   absl::Status remember(node_id host, uint64_t incarnation);
+  // Tells them that it is gone for good, so that nothing waits for it any more.
+  absl::Status forget(node_id host);
 
   // Asks each known host once, and those that the members name. An empty name lists all groups.
   host_survey look_for(const std::string& name);
@@ -56,6 +57,7 @@ class group_admin {
 
   absl::Status try_to_create(const std::string& name, const std::string& kind,
                              const host_addresses& on);
+  absl::Status reserve_name(const proto::Group& group, const host_survey& found);
   absl::Status start_founders(const proto::Group& group, host_survey& found,
                               const std::set<node_id>& witnesses);
   absl::Status take_name(const proto::Group& group, const host_survey& found);

@@ -6,10 +6,23 @@
 
 #include <xxhash.h>
 
+#include "absl/strings/str_cat.h"
 #include "actors/groups/known_hosts.h"
 #include "actors/messages/membership_proto.h"
+#include "storage/try.h"
 
 namespace troupe {
+
+absl::StatusOr<std::vector<proto::Group>> read_catalog(storage::group_storage& storage) {
+  TROUPE_TRY_LET(const auto stored, storage.catalog());
+  std::vector<proto::Group> records;
+  for (const auto& [name, bytes] : stored) {
+    auto& record = records.emplace_back();
+    if (!record.ParseFromString(bytes) || record.name() != name)
+      return absl::DataLossError(absl::StrCat("the catalog's record of ", name, " is corrupt"));
+  }
+  return records;
+}
 
 uint64_t origin_of(const proto::Group& group) {
   if (!group.has_first()) return group.origin();
@@ -21,6 +34,20 @@ proto::Group without_founders(proto::Group group) {
   group.set_origin(origin_of(group));
   group.clear_first();
   return group;
+}
+
+bool was_moved_away(const proto::Group& record) {
+  return record.state() == proto::Group::MOVED && !record.is_name_only();
+}
+
+admin_request to_admin_request(const proto::HostRequest& request, duration timeout) {
+  return {{}, host_command{request.SerializeAsString()}, timeout};
+}
+
+admin_request catalog_news(node_id host) {
+  proto::HostRequest request;
+  request.set_news(host.value);
+  return to_admin_request(request, std::chrono::seconds(1));
 }
 
 core::membership members_in(const replica_info& r) {
@@ -78,6 +105,20 @@ node_id host_survey::leader() const {
     if (r->leader() == host.value && r->failure().empty()) found = host;
   }
   return found;
+}
+
+size_t host_survey::count_quorums() const {
+  const auto generation = newest().value_or(proto::Group()).generation();
+  std::set<uint64_t> clusters;
+  for (const auto& [host, reply] : replies) {
+    const auto* r = at(host);
+    if (r == nullptr || r->group().generation() != generation || r->cluster() == 0) continue;
+    const auto is_peer = [&](node_id id) {
+      return at(id) != nullptr && at(id)->cluster() == r->cluster();
+    };
+    if (members_in(*r).satisfied(core::quorum_kind::read, is_peer)) clusters.insert(r->cluster());
+  }
+  return clusters.size();
 }
 
 // -- the hosts ------------------------------------------------------------------------------------

@@ -4,19 +4,29 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <vector>
 
+#include "absl/status/statusor.h"
 #include "actors/core/membership.h"
 #include "actors/groups/host_links.h"
 #include "proto/host.pb.h"
+#include "storage/groups/group_storage.h"
 
 namespace troupe {
 
 using replica_info = proto::HostReply::Replica;
 
+absl::StatusOr<std::vector<proto::Group>> read_catalog(storage::group_storage& storage);
 // As in proto::Group.
 uint64_t origin_of(const proto::Group& group);
 // Without `first`, which makes the replica a founder.
 proto::Group without_founders(proto::Group group);
+// Whether the host of this record had a replica, which has left it.
+bool was_moved_away(const proto::Group& record);
+
+admin_request to_admin_request(const proto::HostRequest& request, duration timeout);
+// Tells the own registry that the catalog of that host has changed; 0: of any.
+admin_request catalog_news(node_id host);
 
 core::membership members_in(const replica_info& r);
 // Whether the leader finds that member with another data directory than it had.
@@ -33,6 +43,8 @@ struct host_survey {
   const replica_info* bootstrapped() const;
   // The host that leads the newest generation in the greatest term; 0 if there is none.
   node_id leader() const;
+  // How many cluster ids have enough replicas of the newest generation to elect a leader.
+  size_t count_quorums() const;
 
   // The hosts of `cluster`, as those that answered have it.
   std::set<node_id> cluster() const;

@@ -43,6 +43,7 @@ absl::StatusOr<known_hosts> known_hosts::load(options o, const std::vector<proto
   if (record.relocated() && record.address() != o.address)
     TROUPE_EVENT(warn) << "`cluster` has none of the addresses that this host knew, so groups that "
                           "are not at its address yet look for their members only there";
+  known.last_address_ = record.address();
   record.set_address(o.address);
   record.clear_cluster();
   for (const auto& [id, address] : o.cluster) to_proto(id, {address}, record.add_cluster());

@@ -38,6 +38,8 @@ class known_hosts {
   // Whether the host's address and all of its `cluster` changed at once: the whole cluster has
   // moved, or this is a copy of it. That holds until the address changes again.
   bool is_relocated() const { return record_.relocated(); }
+  // That of the start before this one; empty if it is not known.
+  const std::string& last_address() const { return last_address_; }
   std::set<node_id> met() const;
   // An operator has said that they are gone for good.
   std::set<node_id> forgotten() const;
@@ -55,6 +57,7 @@ class known_hosts {
 
   std::shared_ptr<storage::group_storage> storage_;
   proto::HostRecord record_;
+  std::string last_address_;
   bool has_durable_incarnation_ = false;
 };
 

@@ -4,6 +4,7 @@
 
 #include <xxhash.h>
 
+#include "actors/groups/host_survey.h"
 #include "caf/send.hpp"
 #include "proto/host.pb.h"
 #include "proto/trace.h"
@@ -119,10 +120,12 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
   host.takes_leaderships = reply.takes_leaderships();
   host.run = reply.run(), host.epoch = reply.epoch(), host.asked = asked;
   table_.note(from, now());
-  if (came) options_.links->on_answer(from, host.address = address);
-  if (std::exchange(host.catalog_version, reply.catalog_version()) != reply.catalog_version() ||
-      came)
-    report_catalog(from);
+  if (came) {
+    host.address = address;
+    options_.links->on_answer(from, address);
+  }
+  if (came || host.catalog_version != reply.catalog_version()) report_catalog(from);
+  host.catalog_version = reply.catalog_version();
   if (came) {
     TROUPE_EVENT(info) << "host " << from << " answers";
     on_.came(from);
@@ -131,10 +134,8 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
 }
 
 void pulses::report_catalog(node_id id) {
-  proto::HostRequest request;
-  request.set_news(id.value);
   if (const auto own = options_.links->to(options_.id, options_.address))
-    caf::anon_send(own->actor, admin_request{{}, host_command{request.SerializeAsString()}});
+    caf::anon_send(own->actor, catalog_news(id));
 }
 
 }  // namespace troupe

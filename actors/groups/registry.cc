@@ -33,6 +33,7 @@ void describe(const replica_set::replica& r, instant now, proto::HostReply::Repl
   }
 }
 
+// An order that a full or failing disk stops is not repeated: its operator should hear why at once.
 raft_errc code_of_status(const absl::Status& status) {
   if (status.ok()) return raft_errc::none;
   if (absl::IsAborted(status)) return raft_errc::busy;
@@ -48,8 +49,10 @@ registry::registry(handle::pointer self, options o)
                    options_.others, [this] { on_changed(); }}),
       restarts_(self, *options_.replicas) {
   self->set_down_handler([this](const caf::down_msg& m) {
-    m.source == options_.journal.address() ? on_journal_failed(m.reason)
-                                           : restarts_.on_down(m.source);
+    if (m.source == options_.journal.address())
+      on_journal_failed(m.reason);
+    else
+      restarts_.on_down(m.source);
   });
   self->monitor(options_.journal);
   on_changed();
@@ -105,6 +108,16 @@ void registry::list_catalog(proto::HostReply& reply) const {
 
 // -- orders ---------------------------------------------------------------------------------------
 
+// A creator that is refused looks for the group again, and finds it once its rival has made it.
+absl::Status registry::reserve(const proto::Group& group) {
+  TROUPE_TRY(storage::check_group_name(group.name()));
+  const auto known = options_.replicas->find(group.name());
+  const bool is_taken = known && known->record.generation() >= group.generation() &&
+                        origin_of(known->record) != origin_of(group);
+  if (!is_taken && reservations_.reserve(group, self_->clock().now())) return absl::OkStatus();
+  return absl::AbortedError("a group of this name is being created on other hosts");
+}
+
 // The caller repeats `stop` until the files are deleted. If it does not, the next start does that.
 absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostReply& reply) {
   auto& replicas = *options_.replicas;
@@ -117,6 +130,8 @@ absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostR
     case proto::HostRequest::kStop:
       TROUPE_TRY(replicas.stop(request.stop()));
       return replicas.erase(request.stop().name());
+    case proto::HostRequest::kReserve:
+      return reserve(request.reserve());
     case proto::HostRequest::kNote:
       return replicas.note(request.note());
     case proto::HostRequest::kRemember:
@@ -124,11 +139,14 @@ absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostR
       return options_.others.remember(node_id(request.remember().id()),
                                       request.remember().incarnation());
     case proto::HostRequest::kList:
-      return list(request.list(), reply), absl::OkStatus();
+      list(request.list(), reply);
+      return absl::OkStatus();
     case proto::HostRequest::kCatalog:
-      return list_catalog(reply), absl::OkStatus();
+      list_catalog(reply);
+      return absl::OkStatus();
     case proto::HostRequest::kNews:
-      return sync_.on_news(node_id(request.news())), absl::OkStatus();
+      sync_.on_news(node_id(request.news()));
+      return absl::OkStatus();
     case proto::HostRequest::COMMAND_NOT_SET:
       break;
   }

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "actors/groups/catalog_sync.h"
+#include "actors/groups/name_reservations.h"
 #include "actors/groups/replica_restarts.h"
 #include "actors/messages/as_actor.h"
 
@@ -30,6 +31,7 @@ class registry {
  private:
   admin_reply answer(const admin_request& m);
   absl::Status carry_out(const proto::HostRequest& request, proto::HostReply& reply);
+  absl::Status reserve(const proto::Group& group);
   void describe_host(proto::HostReply& reply) const;
   void list(const std::string& name, proto::HostReply& reply) const;
   void list_catalog(proto::HostReply& reply) const;
@@ -40,6 +42,7 @@ class registry {
   options options_;
   catalog_sync sync_;
   replica_restarts restarts_;
+  name_reservations reservations_;
 };
 
 }  // namespace troupe

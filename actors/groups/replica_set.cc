@@ -34,7 +34,7 @@ absl::Status check_order(const proto::Group& has, const proto::Group& wanted) {
     return absl::FailedPreconditionError("another group has this name");
   }
   const bool returns = same_generation && has.state() == proto::Group::MOVED &&
-                       (!wanted.has_first() || has.is_elsewhere());
+                       (!wanted.has_first() || has.is_name_only());
   if (returns || wanted.generation() > has.generation()) return absl::OkStatus();
   return absl::FailedPreconditionError("its replica here was removed");
 }
@@ -61,6 +61,7 @@ std::optional<replica_set::replica> replica_set::find(const std::string& name) c
 std::vector<replica_set::replica> replica_set::catalog() const {
   std::vector<replica> records;
   const std::lock_guard lock(mutex_);
+  records.reserve(replicas_.size());
   for (const auto& [id, r] : replicas_) records.push_back(r);
   return records;
 }
@@ -89,15 +90,9 @@ const group_kind* replica_set::kind_named(const std::string& name) const {
 // -- starting -------------------------------------------------------------------------------------
 
 absl::StatusOr<std::vector<proto::Group>> replica_set::load() {
-  TROUPE_TRY_LET(const auto stored, options_.storage->catalog());
-  std::vector<proto::Group> records;
-  for (const auto& [name, bytes] : stored) {
-    auto& record = records.emplace_back();
-    if (!record.ParseFromString(bytes) || record.name() != name)
-      return absl::DataLossError(absl::StrCat("the catalog's record of ", name, " is corrupt"));
-    const std::lock_guard lock(mutex_);
-    replicas_[id_of_group(name)].record = record;
-  }
+  TROUPE_TRY_LET(auto records, read_catalog(*options_.storage));
+  const std::lock_guard lock(mutex_);
+  for (const auto& record : records) replicas_[id_of_group(record.name())].record = record;
   return records;
 }
 
@@ -158,8 +153,8 @@ absl::Status replica_set::start(const proto::Group& wanted, const std::set<node_
   return status;
 }
 
-// A founder that has no log yet may have to wait for fewer others. Or it is to join the group,
-// which a restore or recovery has given another cluster id than the founder expects.
+// A running replica starts again only if it is a founder without a log, and the order changes how
+// it begins: it need not wait for some founders, or it must join a group that was restored.
 absl::Status replica_set::start_again(const replica& before, const proto::Group& wanted,
                                       const std::set<node_id>& absent) {
   const auto is_empty = [](const metrics& m) {
@@ -167,10 +162,11 @@ absl::Status replica_set::start_again(const replica& before, const proto::Group&
   };
   auto record = before.record;
   if (before.runs()) {
-    const bool is_same = wanted.has_first() && (absent.empty() || absent == before.absent);
-    if (is_same || !record.has_first() || !before.node->board()->read(is_empty))
-      return absl::OkStatus();
-    if (!wanted.has_first()) record = without_founders(record);
+    const bool must_join = !wanted.has_first();
+    const bool absent_changed = !absent.empty() && absent != before.absent;
+    const bool is_founding = record.has_first() && before.node->board()->read(is_empty);
+    if (!is_founding || !(must_join || absent_changed)) return absl::OkStatus();
+    if (must_join) record = without_founders(record);
     TROUPE_TRY(save(record));
     set_node(record.name(), absl::AbortedError("it starts again"));
   }
@@ -193,8 +189,8 @@ absl::Status replica_set::note(const proto::Group& other) {
     return erase(other.name());
   TROUPE_TRY(before ? erase(other.name()) : check_hash(other.name()));
   auto record = without_founders(other);
-  record.set_is_elsewhere(other.state() != proto::Group::REMOVED);
-  if (record.is_elsewhere()) record.set_state(proto::Group::MOVED);
+  record.set_is_name_only(other.state() != proto::Group::REMOVED);
+  if (record.is_name_only()) record.set_state(proto::Group::MOVED);
   record.set_erased(true);
   return save(record);
 }
@@ -290,7 +286,7 @@ absl::Status replica_set::stop(const proto::Group& ended) {
   record.set_state(ended.state());
   record.set_generation(ended.generation());
   if (origin_of(ended) != 0) record.set_origin(origin_of(ended));
-  record.set_is_elsewhere(false);
+  record.set_is_name_only(false);
   TROUPE_TRY(save(record));
   set_absent(record.name(), {});
   set_node(record.name(), replica().node);

@@ -358,6 +358,7 @@ void leader::publish() {
   options_.node->board->post([&](metrics& m) {
     if (m.vote != options_.elected) return;
     m.lease = lease;
+    if (m.asleep) m.woke_at = lease_.published;
     m.asleep = sleep_.state() == core::activity::asleep;
     m.quorum_acked = acked;
     std::erase_if(m.replication, [&](const auto& p) { return !peers.contains(p.first); });

@@ -29,7 +29,9 @@ void directory_guard::begin(const peer_table::finder& find) {
   const auto own = nodes.find(node_.id);
   if (nodes.size() < 2 || own == nodes.end() || voter_.incarnation() == 0) return;
   if (node_.address.empty() || own->second.address == node_.address) return;
-  old_address_ = own->second.address;
+  // The membership may lag behind a move of the original.
+  const auto last = node_.replica.host ? node_.replica.host->last_address : "";
+  old_address_ = last.empty() || last == node_.address ? own->second.address : last;
   original_ = find(node_.id, old_address_);
   if (!original_) return;
   holds_back_ = true;
@@ -138,6 +140,7 @@ void directory_guard::refuse_copy(const std::string& proof) {
       "instead: `ctl remove ",
       node_.id.value, "`, empty this directory, and start with --join");
   refuse(absl::StrCat("it is a copy, or was rolled back: ", proof, ". ",
+                      node_.replica.host ? "If the original host runs, just stop this one. " : "",
                       replacement_advice(node_, plain)));
 }
 

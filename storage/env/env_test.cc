@@ -7,9 +7,8 @@
 
 #include <cstdlib>
 #include <functional>
-#include <future>
-#include <thread>
 
+#include <glog/logging.h>
 #include <gtest/gtest.h>
 
 #include "storage/env/errors.h"
@@ -60,23 +59,37 @@ TEST_P(env_test, no_file_is_where_a_program_prints) {
   }
 }
 
+// No descriptor can be opened until the env logs that it waits for one.
+class descriptor_shortage final : public google::LogSink {
+ public:
+  descriptor_shortage() {
+    EXPECT_EQ(::getrlimit(RLIMIT_NOFILE, &usual_), 0);
+    const rlimit none{0, usual_.rlim_max};
+    google::AddLogSink(this);
+    ::setrlimit(RLIMIT_NOFILE, &none);
+  }
+  ~descriptor_shortage() override {
+    ::setrlimit(RLIMIT_NOFILE, &usual_);
+    google::RemoveLogSink(this);
+  }
+
+ private:
+  void send(google::LogSeverity /*severity*/, const char* /*path*/, const char* /*file*/,
+            int /*line*/, const google::LogMessageTime& /*time*/, const char* /*message*/,
+            size_t /*length*/) override {
+    ::setrlimit(RLIMIT_NOFILE, &usual_);
+  }
+
+  rlimit usual_{};
+};
+
 TEST_P(env_test, a_shortage_of_descriptors_delays_calls_and_fails_none) {
-  rlimit usual{};
-  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
-  const rlimit none{0, usual.rlim_max};
   const std::function<absl::Status()> calls[] = {
       [&] { return files_->open(path("f"), open_mode::create).status(); },
       [&] { return files_->list(dir_).status(); }, [&] { return files_->sync_dir(dir_); }};
   for (const auto& call : calls) {
-    std::promise<void> begun;
-    const std::jthread relief([&] {
-      begun.get_future().wait();
-      std::this_thread::sleep_for(std::chrono::milliseconds(30));
-      ::setrlimit(RLIMIT_NOFILE, &usual);
-    });
-    ::setrlimit(RLIMIT_NOFILE, &none);
+    const descriptor_shortage shortage;
     const bool lacks = lacks_descriptors();
-    begun.set_value();
     const auto status = call();
     EXPECT_TRUE(lacks && status.ok()) << status;
   }

@@ -46,7 +46,7 @@ bool retired_files::remove_a_link() {
 }
 
 bool retired_files::free_some() {
-  const auto found = std::ranges::find_if(files_, &retired::unread);
+  const auto found = std::ranges::find_if(files_, &retired::try_claim);
   if (found == files_.end()) return remove_a_link();
   const auto done = cut(*found->bytes);
   if (!done.ok()) TROUPE_EVENT(warn) << "a removed file is freed in one go: " << done.status();
@@ -56,7 +56,7 @@ bool retired_files::free_some() {
 }
 
 void retired_files::free_all() {
-  std::erase_if(files_, std::mem_fn(&retired::unread));
+  std::erase_if(files_, std::mem_fn(&retired::try_claim));
   while (remove_a_link()) continue;
 }
 

@@ -45,7 +45,7 @@ class retired_files {
   struct retired {
     std::unique_ptr<file> bytes;
     std::weak_ptr<const void> readers;
-    bool unread() const { return readers.expired() && bytes->claim(); }
+    bool try_claim() { return readers.expired() && bytes->claim(); }
   };
 
   struct link {

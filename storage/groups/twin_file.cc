@@ -97,7 +97,7 @@ absl::StatusOr<std::string> read_twin_file(env& files, const std::string& dir,
   auto content = decode_twin(path, name, all);
   if (absl::IsDataLoss(content.status())) content = decode_twin(path, name, second);
   if (!content.ok() || all.substr(0, all.size() / 2) == second) return content;
-  const auto repaired = write_twin_file(files, dir, name, *content);
+  auto repaired = write_twin_file(files, dir, name, *content);
   TROUPE_EVENT(warn) << "repairing from its copy: " << path << ": " << repaired;
   // Two intact copies: the overwriting was interrupted, and the first may not be durable.
   if (!repaired.ok() && decode_twin(path, name, second).value_or(*content) != *content)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -37,12 +38,15 @@ absl::StatusOr<backup_list> parse_list(const std::string& text) {
     const auto all = nlohmann::json::parse(text);
     if (all.at("version") != 1) return absl::UnimplementedError("a newer Troupe wrote it");
     backup_list list{{}, all.at("missing").get<std::vector<std::string>>()};
-    for (const auto& g : all.at("groups")) {
+    std::set<std::string> names;
+    for (const auto& g : all.at("groups").get<std::vector<nlohmann::json>>()) {
       auto& group = list.groups.emplace_back(backup_list::group{
           g.at("name").get<std::string>(), {}, g.at("generation").get<uint64_t>()});
       if (!absl::CUnescape(g.at("kind").get<std::string>(), &group.kind) ||
-          !storage::check_group_name(group.name).ok())
-        return absl::DataLossError("a group has an invalid name or kind");
+          !storage::check_group_name(group.name).ok() || g.at("generation").get<int64_t>() < 1)
+        return absl::DataLossError("a group has an invalid name, kind or generation");
+      if (!names.insert(group.name).second)
+        return absl::DataLossError(absl::StrCat("it lists ", group.name, " twice"));
     }
     return list;
   } catch (const nlohmann::json::exception&) {
@@ -60,18 +64,17 @@ node_id source_of(const host_survey& group) {
   return best;
 }
 
-// Prints why not.
-bool save_group(session& s, const hosts_survey& found, const std::string& dir,
-                const std::string& name) {
+exit_code save_group(session& s, const all_groups& found, const std::string& dir,
+                     const std::string& name) {
   const auto host = source_of(found.groups.at(name));
   auto node = host && storage::check_group_name(name).ok()
                   ? s.node.connect_to(found.known.at(host), s.chosen.patience, host)
                   : absl::NotFoundError("no host that answers runs a replica");
-  if (!node.ok()) return say_why(node.status()), false;
+  if (!node.ok()) return say_why(node.status());
   node->select(id_of_group(name));
   session of_group{s.system, *std::move(node), s.chosen};
   of_group.chosen.quiet = true;
-  return save_backup(of_group, backup_file_of(dir, name)) == done;
+  return save_backup(of_group, backup_file_of(dir, name));
 }
 
 absl::Status write_list(storage::env& files, storage::file& to, const std::string& dir,
@@ -97,7 +100,7 @@ exit_code back_up_hosts(session& s, const std::string& dir) {
   for (const auto& [name, group] : found->groups) {
     show_step(++number, found->groups.size(), name, "saving");
     const auto record = group.newest().value_or(proto::Group());
-    if (save_group(s, *found, dir, name))
+    if (save_group(s, *found, dir, name) == done)
       list.groups.push_back({name, record.kind(), record.generation()});
     else
       list.missing.push_back(name);
@@ -108,10 +111,14 @@ exit_code back_up_hosts(session& s, const std::string& dir) {
             ? json_text({{"groups", list.groups.size()}, {"missing", list.missing}}) + "\n"
             : absl::StrCat(dir, " has ", list.groups.size(), " of ", number, " groups\n"));
   if (list.missing.empty()) return done;
-  return say(degraded, "the backup lacks " + absl::CHexEscape(absl::StrJoin(list.missing, ", ")));
+  return say(degraded, text_of_missing(list));
 }
 
 }  // namespace
+
+std::string text_of_missing(const backup_list& list) {
+  return "the backup lacks " + absl::CHexEscape(absl::StrJoin(list.missing, ", "));
+}
 
 bool is_host_backup(const std::string& dir) {
   std::error_code none;
@@ -127,7 +134,7 @@ absl::StatusOr<backup_list> read_backup_list(const std::string& dir) {
   const auto path = dir + list_file;
   const auto from = storage::make_posix_env()->open(path, storage::open_mode::reading);
   if (absl::IsNotFound(from.status()))
-    return absl::DataLossError(path + ": it is missing, so the backup was interrupted");
+    return absl::DataLossError(path + ": it is missing: this is no backup, or it was interrupted");
   TROUPE_TRY(from.status());
   TROUPE_TRY_LET(const auto size, (*from)->size());
   TROUPE_TRY_LET(const auto text, (*from)->read(0, std::min(size, max_list_bytes)));

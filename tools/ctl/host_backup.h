@@ -21,6 +21,8 @@ struct backup_list {
   std::vector<std::string> missing;  // they existed, but could not be saved
 };
 
+std::string text_of_missing(const backup_list& list);
+
 // Also one that was interrupted.
 bool is_host_backup(const std::string& dir);
 std::string backup_file_of(const std::string& dir, const std::string& group);

@@ -23,8 +23,8 @@ namespace {
 std::vector<std::string> names_in_catalog(session& s) {
   proto::HostRequest request;
   request.set_catalog(true);
-  const auto answer = s.node.ask<admin_reply>(
-      admin_request{{}, host_command{request.SerializeAsString()}}, s.chosen.patience);
+  const auto answer =
+      s.node.ask<admin_reply>(to_admin_request(request, s.chosen.patience), s.chosen.patience);
   proto::HostReply reply;
   std::vector<std::string> names;
   if (answer && reply.ParseFromString(answer->bytes))
@@ -78,14 +78,18 @@ std::string text_of_move(const replica_move& m) {
 // One command. Each group gets the whole timeout.
 class mover {
  public:
-  mover(session& s, hosts_survey found, host_addresses named)
+  mover(session& s, all_groups found, host_addresses named)
       : session_(s), call_(caller_by(s.node)), found_(std::move(found)), named_(std::move(named)) {}
 
-  const hosts_survey& found() const { return found_; }
+  const all_groups& found() const { return found_; }
 
   absl::Status remember(node_id host, uint64_t incarnation) {
-    if (incarnation == 0) found_.known.erase(host);
     return with_admin([&](group_admin& admin) { return admin.remember(host, incarnation); });
+  }
+
+  absl::Status forget(node_id host) {
+    found_.known.erase(host);
+    return with_admin([&](group_admin& admin) { return admin.forget(host); });
   }
 
   absl::Status move_each(const move_planner& plan) {
@@ -122,7 +126,7 @@ class mover {
 
   session& session_;
   const group_admin::caller call_;
-  hosts_survey found_;
+  all_groups found_;
   host_addresses named_;
   bool has_changed_ = false;
 };
@@ -152,7 +156,7 @@ absl::Status introduce(mover& all, node_id host) {
   return incarnation == 0 ? absl::OkStatus() : all.remember(host, incarnation);
 }
 
-absl::Status check_known(const hosts_survey& found, node_id host) {
+absl::Status check_known(const all_groups& found, node_id host) {
   const auto has_it = [host](const auto& group) {
     return members_of_group(group.second).contains(host);
   };
@@ -168,7 +172,7 @@ absl::Status check_known(const hosts_survey& found, node_id host) {
 // `to` may be 0.
 absl::Status replace(mover& all, node_id from, node_id to) {
   TROUPE_TRY(check_known(all.found(), from));
-  if (!all.found().hosts.has_answered(from)) TROUPE_TRY(all.remember(from, 0));
+  if (!all.found().hosts.has_answered(from)) TROUPE_TRY(all.forget(from));
   return all.move_each([&](const host_survey& group) {
     return plan_move(group, from, [&] { return replica_move{from, to}; });
   });
@@ -218,7 +222,10 @@ move_plan plan_drain(const host_survey& group, node_id from, std::map<node_id, s
   node_id best;
   for (const auto& [id, count] : load)
     if (!members.is_voter(id) && (!best || rank(id) < rank(best))) best = id;
-  if (!best) return absl::FailedPreconditionError("every host with space has a replica already");
+  if (!best)
+    return absl::FailedPreconditionError(
+        "every host with space has a replica; to shrink the group, stop the host and `forget-host` "
+        "it");
   ++load[best];
   return replica_move{from, best};
 }
@@ -244,7 +251,7 @@ absl::StatusOr<action> drain_host(words w) {
 
 }  // namespace
 
-absl::StatusOr<hosts_survey> survey_hosts(session& s, const host_addresses& further) {
+absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& further) {
   TROUPE_TRY_LET(auto known, hosts_known_to(s.node, s.chosen.patience));
   for (const auto& [id, address] : further) known[id] = address;
   const auto names = names_in_catalog(s);

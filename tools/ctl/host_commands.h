@@ -16,7 +16,7 @@ std::span<const command> host_commands();
 std::span<const command> commands_for_all_groups();
 
 // Asks each host that the connected one knows.
-absl::StatusOr<hosts_survey> survey_hosts(session& s, const host_addresses& further = {});
+absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& further = {});
 // Prints "[3/16] name: what" to stderr.
 void show_step(size_t number, size_t count, const std::string& group, const std::string& what);
 

@@ -6,15 +6,12 @@
 #include <memory>
 #include <vector>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
+#include "actors/groups/host_survey.h"
 #include "proto/host.pb.h"
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/groups/host_directory.h"
-#include "storage/offline/install.h"
-#include "storage/offline/refound.h"
 #include "storage/on_disk.h"
 #include "storage/try.h"
 #include "tools/ctl/host_backup.h"
@@ -40,14 +37,8 @@ absl::StatusOr<std::shared_ptr<storage::group_storage>> open_host(storage::env& 
 absl::StatusOr<std::vector<proto::Group>> read_live_groups(storage::env& files,
                                                            const std::string& dir) {
   TROUPE_TRY_LET(const auto host, open_host(files, dir));
-  TROUPE_TRY_LET(const auto catalog, host->catalog());
-  std::vector<proto::Group> live;
-  for (const auto& [name, bytes] : catalog) {
-    proto::Group record;
-    if (!record.ParseFromString(bytes) || record.name() != name)
-      return absl::DataLossError(absl::StrCat("the catalog's record of ", name, " is corrupt"));
-    if (record.state() == proto::Group::LIVE) live.push_back(std::move(record));
-  }
+  TROUPE_TRY_LET(auto live, read_catalog(*host));
+  std::erase_if(live, [](const auto& record) { return record.state() != proto::Group::LIVE; });
   return live;
 }
 
@@ -59,10 +50,6 @@ absl::StatusOr<std::vector<std::string>> names_in_host(const std::string& dir) {
   std::vector<std::string> names(groups.size());
   std::ranges::transform(groups, names.begin(), [](const auto& g) { return g.name(); });
   return names;
-}
-
-std::string text_of_missing(const backup_list& list) {
-  return "the backup lacks " + absl::CHexEscape(absl::StrJoin(list.missing, ", "));
 }
 
 exit_code report_host(const choices& chosen, node_id host, const std::string& dir, size_t groups) {
@@ -137,16 +124,6 @@ absl::Status finish_restore(storage::env& files, const std::string& dir) {
 
 // -- recover --------------------------------------------------------------------------------------
 
-// An earlier run of the command may have recovered the group.
-bool recover_group(storage::env& files, const std::string& dir, const std::string& address,
-                   choices chosen) {
-  chosen.yes = chosen.quiet = true;
-  const auto old = storage::find_old_content(files, dir).value_or("");
-  if (!old.empty() && !storage::refounding_interrupted(files, dir).value_or(true))
-    return say(done, "it is recovered already; to do it again, delete " + old), true;
-  return recover_dir(files, dir, address, chosen) == done;
-}
-
 // The other hosts and the first members are those of the old cluster.
 absl::Status forget_others(storage::env& files, const std::string& dir,
                            std::vector<proto::Group> recovered) {
@@ -165,8 +142,14 @@ bool is_host_dir(const std::string& dir) {
   return std::filesystem::exists(absl::StrCat(dir, "/", storage::host_identity_file), none);
 }
 
+bool is_group_dir(const std::string& dir) {
+  const auto groups = std::filesystem::path(dir).parent_path();
+  return groups.filename() == "groups" && is_host_dir(groups.parent_path());
+}
+
 absl::StatusOr<exit_code> verify_groups(
-    const std::string& dir, absl::FunctionRef<exit_code(const std::string&)> verify_one) {
+    const std::string& dir,
+    absl::FunctionRef<exit_code(const std::string& path, const std::string& group)> verify_one) {
   const bool is_backup = is_host_backup(dir);
   backup_list list;
   std::vector<std::string> names;
@@ -180,8 +163,8 @@ absl::StatusOr<exit_code> verify_groups(
   size_t number = 0;
   for (const auto& name : names) {
     show_step(++number, names.size(), name, "verifying");
-    worst =
-        std::max(worst, verify_one(is_backup ? backup_file_of(dir, name) : group_dir(dir, name)));
+    worst = std::max(
+        worst, verify_one(is_backup ? backup_file_of(dir, name) : group_dir(dir, name), name));
   }
   if (!list.missing.empty()) return absl::DataLossError(text_of_missing(list));
   return worst;
@@ -213,18 +196,26 @@ exit_code recover_host(const std::string& dir, const std::string& address, const
   if (!groups.ok()) return say_why(groups.status());
   std::cerr << "This makes host " << id->value << " the only member of its " << groups->size()
             << " groups.\n- Writes that it lacks are lost, acknowledged or not.\n"
-               "- No other host may ever run with its old data again.\n";
-  if (!chosen.yes && !confirmed(*id)) return say(refused, "nothing was changed");
+               "- No other host may ever run with its old data again. But if this directory is a "
+               "copy, the original cluster may go on.\n";
+  if (!chosen.yes && !confirmed(*id))
+    return say(refused, "nothing was changed; --yes does not ask");
   std::vector<proto::Group> recovered;
+  bool has_changed = false;
   {
     const auto lock = (*files)->lock_dir(dir);
     if (!lock.ok()) return say_why(lock.status());
+    auto each = chosen;
+    each.yes = each.quiet = true;
     size_t number = 0;
     for (const auto& g : *groups) {
       show_step(++number, groups->size(), g.name(), "recovering");
-      if (recover_group(**files, group_dir(dir, g.name()), address, chosen)) recovered.push_back(g);
+      const auto code = recover_dir(**files, group_dir(dir, g.name()), address, each);
+      if (code == done) recovered.push_back(g);
+      has_changed |= code != refused;
     }
   }
+  if (!has_changed) return say(refused, "no group is recovered");
   if (const auto status = forget_others(**files, dir, recovered); !status.ok())
     return say(unknown, absl::StrCat(status.message(), "; run the command again"));
   if (recovered.size() == groups->size()) return report_host(chosen, *id, dir, recovered.size());

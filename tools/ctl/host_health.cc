@@ -12,7 +12,7 @@ namespace troupe::tools {
 namespace {
 
 // Empty when the group takes writes. A sleeping leader has not noticed a full disk yet.
-std::string outage_of_group(const hosts_survey& s, const host_survey& group) {
+std::string outage_of_group(const all_groups& s, const host_survey& group) {
   if (!group.newest()) return "no host that answers has a replica";
   const auto leader = group.leader();
   if (!leader) return "no leader";
@@ -25,11 +25,17 @@ std::string outage_of_group(const hosts_survey& s, const host_survey& group) {
   return commits && has_space(leader) ? "" : no_space_for_writes;
 }
 
+constexpr char unrelated_replica[] = "has a replica of another group of this name";
+
+// An older version does not say which cluster a replica belongs to.
+bool is_unrelated(const replica_info& r, const replica_info& leader) {
+  return r.cluster() != 0 && leader.cluster() != 0 && r.cluster() != leader.cluster();
+}
+
 std::string problem_of_replica(const replica_info* own, const replica_info& leader, node_id id) {
   if (own == nullptr) return "has no replica";
   if (!own->failure().empty()) return "has failed: " + own->failure();
-  if (own->cluster() != 0 && own->cluster() != leader.cluster())
-    return "has a replica of another group of this name";
+  if (is_unrelated(*own, leader)) return unrelated_replica;
   for (const auto& follower : leader.followers())
     if (follower.id() == id.value)
       if (const auto* why = problem_of_follower(follower.state())) return why;
@@ -44,14 +50,16 @@ std::string problem_of_group(const host_survey& group) {
     if (auto why = group.has_answered(id) ? problem_of_replica(group.at(id), leader, id) : "";
         !why.empty())
       return absl::StrCat("is degraded: host ", id.value, " ", why);
+  for (const auto& [id, reply] : group.replies)
+    if (const auto* r = group.at(id); r != nullptr && is_unrelated(*r, leader))
+      return absl::StrCat("is degraded: host ", id.value, " ", unrelated_replica);
   return members.joint() ? "has an unfinished membership change" : "";
 }
 
 }  // namespace
 
-hosts_survey by_group(host_addresses known, host_survey all,
-                      const std::vector<std::string>& names) {
-  hosts_survey s{std::move(known), std::move(all), {}};
+all_groups by_group(host_addresses known, host_survey all, const std::vector<std::string>& names) {
+  all_groups s{std::move(known), std::move(all), {}};
   for (const auto& name : names) s.groups[name];
   for (auto& [host, reply] : s.hosts.replies) {
     for (auto& r : *reply.mutable_replicas()) {
@@ -65,7 +73,7 @@ hosts_survey by_group(host_addresses known, host_survey all,
   return s;
 }
 
-hosts_health assess(const hosts_survey& s) {
+hosts_health assess(const all_groups& s) {
   hosts_health h;
   for (const auto& [id, address] : s.known) {
     if (!s.hosts.has_answered(id))
@@ -75,6 +83,10 @@ hosts_health assess(const hosts_survey& s) {
   }
   size_t serving = 0;
   for (const auto& [name, group] : s.groups) {
+    if (const auto* known = group.bootstrapped())
+      for (const auto& member : known->members().nodes())
+        if (const node_id id(member.id()); !s.known.contains(id))
+          h.hosts[id] = "is forgotten, but still a member of groups";
     const auto outage = outage_of_group(s, group);
     serving += outage.empty() ? 1 : 0;
     auto problem = outage.empty() ? problem_of_group(group) : "is unavailable: " + outage;

@@ -10,14 +10,14 @@
 
 namespace troupe::tools {
 
-struct hosts_survey {
+struct all_groups {
   host_addresses known;
   host_survey hosts;  // without their replicas
   std::map<std::string, host_survey> groups;
 };
 
 // `all` has each host's list of all its replicas. `names` are further groups that exist.
-hosts_survey by_group(host_addresses known, host_survey all, const std::vector<std::string>& names);
+all_groups by_group(host_addresses known, host_survey all, const std::vector<std::string>& names);
 
 struct hosts_health {
   health::level is = health::level::healthy;
@@ -26,7 +26,7 @@ struct hosts_health {
   std::map<std::string, std::string> groups;  // likewise
 };
 
-hosts_health assess(const hosts_survey& s);
+hosts_health assess(const all_groups& s);
 std::string health_text(const hosts_health& h);
 std::string health_json(const hosts_health& h);
 

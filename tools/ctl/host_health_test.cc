@@ -26,7 +26,7 @@ class host_health_test : public testing::Test {
     return health_text(assess(by_group(known_, all_, names)));
   }
 
-  const host_addresses known_{{node_id(1), "a:1"}, {node_id(2), "b:1"}, {node_id(3), "c:1"}};
+  host_addresses known_{{node_id(1), "a:1"}, {node_id(2), "b:1"}, {node_id(3), "c:1"}};
   host_survey all_;
 };
 
@@ -42,6 +42,23 @@ TEST_F(host_health_test, a_group_is_unavailable_when_its_leader_would_take_no_wr
   EXPECT_TRUE(verdict().ends_with("group g is unavailable: the reason\n")) << verdict();
   replica(2).set_term(2);
   EXPECT_TRUE(verdict().ends_with("group g is unavailable: no leader\n")) << verdict();
+}
+
+TEST_F(host_health_test, a_forgotten_host_is_a_problem_while_it_is_a_member) {
+  all_.replies.erase(node_id(3));
+  known_.erase(node_id(3));
+  EXPECT_TRUE(verdict().ends_with("host 3 is forgotten, but still a member of groups\n"));
+}
+
+TEST_F(host_health_test, a_second_group_of_the_name_is_noticed_outside_the_members) {
+  *replica(1).mutable_members() = to_proto(core::membership::of_majority({{node_id(1), "a:1"}}));
+  replica(1).set_term(2), replica(1).set_cluster(8);
+  EXPECT_TRUE(verdict().ends_with("host 2 has a replica of another group of this name\n"));
+}
+
+TEST_F(host_health_test, a_leader_of_an_older_version_is_no_other_group) {
+  replica(1).clear_cluster();
+  EXPECT_TRUE(verdict().starts_with("healthy")) << verdict();
 }
 
 TEST_F(host_health_test, full_disks_count_although_the_group_sleeps) {

@@ -182,8 +182,10 @@ exit_code run_ctl(int argc, char** argv) {
   bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
                      std::ranges::count(host_commands(), line[0], &command::name) > 0;
   for (const auto& c : commands_for_all_groups())
-    if (c.name == line[0] && node->has_groups() && absl::GetFlag(FLAGS_group).empty())
-      is_for_host = true, act = c.parse(words(line).subspan(1));
+    if (c.name == line[0] && node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
+      is_for_host = true;
+      act = c.parse(words(line).subspan(1));
+    }
   auto target = is_for_host
                     ? std::move(node)
                     : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen->patience);

@@ -13,7 +13,7 @@ namespace {
 using kind = core::member_change::kind;
 
 // Index 0 means that the membership was right already, so nothing was written.
-exit_code report_change(session& s, const std::optional<admin_reply>& reply) {
+exit_code report_reply(session& s, const std::optional<admin_reply>& reply) {
   if (!reply || reply->code != raft_errc::none) return explain(s, reply);
   if (s.chosen.json)
     print(absl::StrCat("{\"index\":", reply->at.index.value, "}\n"));
@@ -27,7 +27,7 @@ exit_code report_change(session& s, const std::optional<admin_reply>& reply) {
 exit_code change(session& s, const core::member_change& what) {
   change_members all{{what}, s.chosen.retain, {}};
   all.only_if.membership = s.chosen.if_membership;
-  return report_change(s, ask_cluster(s, std::move(all)));
+  return report_reply(s, ask_cluster(s, std::move(all)));
 }
 
 // The commands whose arguments are nodes and nothing else.
@@ -157,7 +157,7 @@ absl::StatusOr<action> parse_init(words args) {
   return [first = core::membership::of_majority(addresses)](session& s) { return init(s, first); };
 }
 
-exit_code on_abort_change(session& s) { return report_change(s, ask_cluster(s, abort_change{})); }
+exit_code on_abort_change(session& s) { return report_reply(s, ask_cluster(s, abort_change{})); }
 
 }  // namespace
 

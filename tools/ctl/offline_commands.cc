@@ -1,6 +1,7 @@
 // Commands about the data directory of a node that is not running.
 #include <filesystem>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/log/log_join.h"
 #include "actors/messages/membership_codec.h"
@@ -49,7 +50,15 @@ absl::StatusOr<log_index> verify_snapshot(storage::env& files, const std::string
   return newest ? newest->last.last.index : log_index();
 }
 
-exit_code verify_dir(const std::string& dir, const choices& chosen) {
+// `group` is empty unless the result is one of several.
+void print_result(const std::string& group, const choices& chosen, nlohmann::json fields,
+                  const std::string& text) {
+  if (!group.empty()) fields["group"] = group;
+  const auto label = group.empty() ? "" : absl::CHexEscape(group) + ": ";
+  print((chosen.json ? json_text(fields) : label + text) + "\n");
+}
+
+exit_code verify_dir(const std::string& dir, const choices& chosen, const std::string& group = {}) {
   const auto files = env_for_reading(dir);
   const auto found = storage::open_for_verification(*files, dir);
   if (!found.ok()) return explain_status(found.status());
@@ -63,30 +72,28 @@ exit_code verify_dir(const std::string& dir, const choices& chosen) {
                      text_of(lost->last)));
   const auto snapshot = verify_snapshot(*files, dir, s);
   if (!snapshot.ok()) return explain_status(snapshot.status());
+  if (!s.refusal().ok()) say(done, s.refusal().message());
   const auto vote = s.saved_vote();
   const auto voted = absl::StrCat("T", vote.leader.in.value, ".N", vote.leader.node.value,
                                   vote.committed ? "!" : "?");
-  if (chosen.json)
-    print(json_text({{"node", s.owner().node.value},
-                     {"vote", voted},
-                     {"purged", s.purged().last.index.value},
-                     {"snapshot", snapshot->value},
-                     {"last", text_of(s.tail().last)},
-                     {"repaired", s.repaired()}}) +
-          "\n");
-  else
-    print(absl::StrCat(
-        "node ", s.owner().node.value, ", vote ", voted,
-        *snapshot ? absl::StrCat(", snapshot up to ", snapshot->value) : "", ", entries ",
-        s.purged().last.index.next().value, " to ", text_of(s.tail().last), ": ",
-        s.repaired().empty()
-            ? "clean"
-            : absl::StrCat(is_read_only(dir) ? "can be repaired: " : "repaired: ", s.repaired()),
-        "\n"));
+  const auto* repair = is_read_only(dir) ? "can be repaired: " : "repaired: ";
+  print_result(
+      group, chosen,
+      {{"node", s.owner().node.value},
+       {"vote", voted},
+       {"purged", s.purged().last.index.value},
+       {"snapshot", snapshot->value},
+       {"last", text_of(s.tail().last)},
+       {"repaired", s.repaired()}},
+      absl::StrCat("node ", s.owner().node.value, ", vote ", voted,
+                   *snapshot ? absl::StrCat(", snapshot up to ", snapshot->value) : "",
+                   ", entries ", s.purged().last.index.next().value, " to ", text_of(s.tail().last),
+                   ": ", s.repaired().empty() ? "clean" : absl::StrCat(repair, s.repaired())));
   return static_cast<exit_code>(s.repaired().empty() ? clean : mended);
 }
 
-exit_code verify_backup(const std::string& file, const choices& chosen) {
+exit_code verify_backup(const std::string& file, const choices& chosen,
+                        const std::string& group = {}) {
   const auto opened = open_backup(file);
   if (!opened.ok()) return explain_status(opened.status());
   auto& backup = **opened;
@@ -99,15 +106,13 @@ exit_code verify_backup(const std::string& file, const choices& chosen) {
   const auto& last = backup.meta().last.last;
   const auto members =
       text_of(decode_membership(backup.meta().membership).value_or(core::membership()));
-  if (chosen.json)
-    print(json_text({{"snapshot_index", last.index.value},
-                     {"last", text_of(last)},
-                     {"members", members},
-                     {"bytes", backup.size()}}) +
-          "\n");
-  else
-    print(absl::StrCat("backup of ", members, " up to ", text_of(last), ", ", backup.size(),
-                       " bytes: clean\n"));
+  print_result(group, chosen,
+               {{"snapshot_index", last.index.value},
+                {"last", text_of(last)},
+                {"members", members},
+                {"bytes", backup.size()}},
+               absl::StrCat("backup of ", members, " up to ", text_of(last), ", ", backup.size(),
+                            " bytes: clean"));
   return done;
 }
 
@@ -118,8 +123,8 @@ exit_code verify(words args, const choices& chosen) {
   if (!is_dir) return verify_backup(path, chosen);
   const bool is_backup = is_host_backup(path);
   if (!is_backup && !is_host_dir(path)) return verify_dir(path, chosen);
-  const auto worst = verify_groups(path, [&](const std::string& one) {
-    return is_backup ? verify_backup(one, chosen) : verify_dir(one, chosen);
+  const auto worst = verify_groups(path, [&](const std::string& one, const std::string& group) {
+    return is_backup ? verify_backup(one, chosen, group) : verify_dir(one, chosen, group);
   });
   return worst.ok() ? *worst : explain_status(worst.status());
 }

@@ -26,6 +26,8 @@ exit_code report(storage::env& files, const remains& r, const std::string& dir,
                  const std::string& address, bool json) {
   const auto old = storage::find_old_content(files, dir).value_or("");
   const auto advice = hand_over_dir(dir);
+  const auto next_step = is_group_dir(dir) ? "start its host, and `ctl add-replica` the others\n"
+                                           : how_to_start(r.node.value, dir, address);
   if (json)
     print(json_text({{"node", r.node.value},
                      {"address", address},
@@ -36,8 +38,7 @@ exit_code report(storage::env& files, const remains& r, const std::string& dir,
                      {"put_aside", old}}) +
           "\n");
   else
-    print(absl::StrCat("node ", r.node.value,
-                       " is a cluster of its own: ", how_to_start(r.node.value, dir, address),
+    print(absl::StrCat("node ", r.node.value, " is a cluster of its own: ", next_step,
                        "the old files are in ", old, "\n", advice));
   return done;
 }
@@ -84,6 +85,14 @@ exit_code refuse(const absl::Status& why) {
   return say(refused, absl::StrCat(why.message(), absl::IsDataLoss(why) ? way_forward(why) : ""));
 }
 
+// By an earlier run of the command for all groups, which was interrupted.
+bool is_recovered(storage::env& files, const std::string& dir, const remains& r,
+                  const std::string& address) {
+  const auto& nodes = r.members.nodes();
+  return storage::find_old_content(files, dir) && nodes.size() == 1 && nodes.contains(r.node) &&
+         (address.empty() || nodes.at(r.node).address == address);
+}
+
 // An empty `address` keeps the node's old one.
 exit_code recover_at(storage::env& files, const std::string& dir, std::string address,
                      const choices& chosen) {
@@ -95,6 +104,7 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
   if (!snapshots.ok()) return refuse(snapshots.status());
   const auto found = read_history(**log, snapshots->get());
   if (!found.ok()) return refuse(found.status());
+  if (chosen.quiet && is_recovered(files, dir, *found, address)) return done;
   if (!chosen.quiet) std::cerr << explanation(*found, dir) << (*snapshots ? "" : without_snapshots);
   if (!chosen.yes && !confirmed(found->node)) return say(refused, "nothing was changed");
   const auto seed_end =

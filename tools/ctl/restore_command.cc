@@ -49,10 +49,7 @@ absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::
 }
 
 std::string next_step(const founder& who, const std::filesystem::path& dir) {
-  std::error_code ignored;
-  const auto groups = dir.parent_path();
-  if (groups.filename() != "groups" || !exists(groups.parent_path() / "catalog", ignored))
-    return how_to_start(who.id.value, dir, who.address);
+  if (!is_group_dir(dir)) return how_to_start(who.id.value, dir, who.address);
   return absl::StrCat("remove the group if it exists; then `ctl create-group ",
                       dir.filename().string(), " KIND ", who.id.value, "`\n");
 }
@@ -86,7 +83,9 @@ exit_code restore(words args, const choices& chosen) {
   if (!dir.ok()) return say_why(dir.status());
   if (is_below_data_dir(*dir))
     return say(refused, *dir + ": that is in the data directory of a node; choose another place");
-  if (is_host_backup(args[0])) return restore_host(args[0], *dir, *who, chosen);
+  if (std::error_code none;
+      args[0] != standard_stream && std::filesystem::is_directory(args[0], none))
+    return restore_host(args[0], *dir, *who, chosen);
   const auto files = env_for_writing(*dir, chosen.owner);
   if (!files.ok()) return say_why(files.status());
   const auto opened = open_backup(args[0]);

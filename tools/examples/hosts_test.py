@@ -166,6 +166,8 @@ class HostsTest(unittest.TestCase):
             code, _, said = ctl.run(0, 'recover', self.data(first), typed='1\n')
             self.assertEqual(code, ctl.DONE, said)
         self.begin_anew(first)
+        code, _, said = ctl.run(0, 'recover', self.data(first), '--yes')
+        self.assertEqual((code, 'before-recovery' in said), (ctl.REFUSED, True), said)
 
     def test_a_replica_from_before_a_recovery_is_named_as_the_obstacle(self):
         first = self.hosts[0]

@@ -57,7 +57,7 @@ std::string cluster_view::as_json() {
 }
 
 // A leader counts from its election for a follower that has not answered it yet.
-const status& cluster_view::note(const status& s) {
+void cluster_view::note(const status& s) {
   const auto now = std::chrono::steady_clock::now();
   last_seen_[s.id] = {now, true};
   for (const auto& follower : s.replication) {
@@ -66,7 +66,6 @@ const status& cluster_view::note(const status& s) {
     auto& known = last_seen_.try_emplace(follower.id, told).first->second;
     if (told.exact && (!known.exact || told.at > known.at)) known = told;
   }
-  return s;
 }
 
 std::string cluster_view::look() {
@@ -77,11 +76,15 @@ std::string cluster_view::look() {
   for (auto& [id, answer] : others) {
     auto& node = nodes[std::to_string(id.value)] = json::object();
     if (answer.wait_until(until) != std::future_status::ready) continue;
-    if (const auto heard = answer.get(); heard.ok()) node = json_of(note(heard.value), "");
+    if (const auto heard = answer.get(); heard.ok()) {
+      note(heard.value);
+      node = json_of(heard.value, "");
+    }
   }
   const auto now = std::chrono::steady_clock::now();
-  nodes[std::to_string(node_.id().value)] =
-      json_of(note(status_of(*node_.board(), now, node_.config().timing)), machine_);
+  const auto own = status_of(*node_.board(), now, node_.config().timing);
+  note(own);
+  nodes[std::to_string(node_.id().value)] = json_of(own, machine_);
   std::erase_if(last_seen_, [&](const auto& seen) { return !members.contains(seen.first); });
   for (const auto& [id, seen] : last_seen_)
     if (auto& node = nodes[std::to_string(id.value)]; node.empty())

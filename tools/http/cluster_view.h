@@ -28,7 +28,7 @@ class cluster_view {
   };
 
   std::string look();
-  const status& note(const status& s);
+  void note(const status& s);
 
   raft node_;
   const std::string machine_;

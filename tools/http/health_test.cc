@@ -99,6 +99,9 @@ TEST(health_test, a_leader_serves_clients_while_a_quorum_answers_it) {
   EXPECT_EQ(hindrance_of(m), "");
   m.quorum_acked = now - 1s;
   EXPECT_THAT(hindrance_of(m), HasSubstr("no write quorum"));
+  m.woke_at = now - 10ms;
+  EXPECT_EQ(hindrance_of(m), "") << "nobody had to answer while it slept";
+  m.woke_at = {};
   m.members = core::membership::of_majority({{node_id(1), "a:1"}});
   EXPECT_EQ(hindrance_of(m), "");
 }

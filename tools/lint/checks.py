@@ -176,6 +176,32 @@ def joined_names(texts: dict[str, str]) -> Iterator[tuple[str, int, str]]:
                                f'{function}() may be that of {file}, which is compiled with it')
 
 
+_NAMESPACE_OR_TYPE = re.compile(
+    r'^namespace ([\w:]*) ?\{$|^(\})  // namespace|^(?:struct|class) (\w+)(?: final)? [:{]',
+    re.MULTILINE)
+
+
+def types_defined_twice(texts: dict[str, str]) -> Iterator[tuple[str, int, str]]:
+    """No two types of the namespace troupe have one name: the linker would mix their functions.
+
+    Takes {path: text}, yields (path, line, problem).
+    """
+    first: dict[str, str] = {}
+    for path, text in texts.items():
+        scopes: list[str] = []
+        for found in _NAMESPACE_OR_TYPE.finditer(text if is_cpp(path) else ''):
+            opened, closed, name = found.groups()
+            if opened is not None:
+                scopes.append(opened)
+            elif closed:
+                scopes = scopes[:-1]
+            elif scopes and all(scopes) and scopes[0].startswith('troupe'):
+                name = '::'.join([*scopes, name])
+                if first.setdefault(name, path) != path:
+                    yield (path, cpp_text.line_of(text, found.start()),
+                           f'{name} is also defined in {first[name]}')
+
+
 SCENARIOS = 'testing/scenarios.md'
 _SCENARIO = re.compile(r'\b[Ss]cenarios? (\d+(?:(?:-|, and | and |,(?:\s+(?://|#))? )\d+)*)')
 _SCENARIO_ROW = re.compile(r'^\| (\d+) \|.*\|(.*)\|$', re.MULTILINE)

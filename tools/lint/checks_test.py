@@ -141,6 +141,18 @@ class ChecksTest(unittest.TestCase):
         self.assertEqual(
             problems('int n = twice(1);', 'd/b_test.cc', 'as_one(["a.cc", "b_test.cc"])'), [])
 
+    def test_types_defined_twice(self):
+        def problems(*scopes):
+            def header(names):
+                return (''.join(f'namespace {name} {{\n'.replace('  ', ' ') for name in names)
+                        + 'struct a {\n};\n' + '}  // namespace\n' * len(names))
+            return [(path, line) for path, line, _ in checks.types_defined_twice(
+                {'x.h': header(['troupe', 'kv']), 'y.h': header(scopes)})]
+
+        self.assertEqual(problems('troupe::kv'), [('y.h', 2)])
+        self.assertEqual(problems('troupe'), [])
+        self.assertEqual(problems('troupe::kv', ''), [])
+
     def test_scenarios(self):
 
         def problems(code, tests):

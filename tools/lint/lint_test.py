@@ -61,6 +61,11 @@ class LintTest(unittest.TestCase):
         found = [f'{path}:{line}: {problem}' for path, line, problem in checks.joined_names(texts)]
         self.assertFalse(found, '\n' + '\n'.join(found))
 
+    def test_no_type_is_defined_twice(self):
+        texts = {path: read(path) for path in self.files}
+        found = [f'{path}:{line}: {why}' for path, line, why in checks.types_defined_twice(texts)]
+        self.assertFalse(found, '\n' + '\n'.join(found))
+
     def test_scenarios_are_explained_and_their_tests_exist(self):
         texts = {path: read(path) for path in self.files}
         found = [f'{path}:{line}: {problem}' for path, line, problem in checks.scenarios(texts)]

@@ -222,11 +222,8 @@ storage::group_storage::usage group_host::disk() const {
 }
 
 std::function<std::vector<peer_actor>()> group_host::servers_of(const std::string& group) const {
-  return [links = p_->links, own = p_->router, id = id_of_group(group)] {
-    std::vector servers{addressed_to(id, own)};
-    for (const auto& link : links->all()) servers.push_back(addressed_to(id, link->actor, link));
-    return servers;
-  };
+  return
+      [own = p_->router, links = p_->links, group] { return servers_of_group(own, links, group); };
 }
 
 // -- groups ---------------------------------------------------------------------------------------

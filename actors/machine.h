@@ -20,6 +20,8 @@
 
 namespace troupe {
 
+class command_format;
+
 // A machine's state as bytes, in pieces.
 class snapshot_source {
  public:
@@ -145,6 +147,11 @@ class machine {
   virtual void evaluate(moment /*now*/, frames_view commands, frames& replacements) {
     replacements.add_all(commands);
   }
+
+  // -- for a machine whose commands have types ----------------------------------------------------
+
+  // See command_format.h. The node asks once, at its start. Null: any bytes may enter the log.
+  virtual std::shared_ptr<const command_format> format() const { return nullptr; }
 
   // -- for a machine whose commands may contain several operations -------------------------------
 

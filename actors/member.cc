@@ -1,12 +1,15 @@
 #include "actors/member.h"
 
+#include <filesystem>
 #include <map>
+#include <mutex>
 #include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/join/join.h"
 #include "caf/actor_system.hpp"
@@ -74,7 +77,39 @@ void begin_to_join(caf::actor_system& system, const raft& node, const node_optio
   };
   j.on_joined = [id = o.id] { TROUPE_EVENT(info) << "node " << id << " has joined"; };
   j.on_waiting = [](const std::string& line) { TROUPE_EVENT(warn) << line; };
+  if (const auto format = o.machine->format())
+    j.objection = [format](const status& s) {
+      return s.machine.description.empty() ? "" : format->why_unreadable(s.machine.description);
+    };
   system.spawn(join_behavior, std::move(j));
+}
+
+// The lock of a directory does not say who holds it.
+absl::StatusOr<std::shared_ptr<storage::log_storage>> open_log(const node_options& o) {
+  static std::mutex mutex;
+  static std::map<std::filesystem::path, std::weak_ptr<storage::log_storage>> opened;
+  auto log = storage::open_on_disk(o.data_dir, o.id);
+  std::error_code ignored;
+  const auto dir = std::filesystem::canonical(o.data_dir, ignored);
+  const std::lock_guard lock(mutex);
+  std::erase_if(opened, [](const auto& entry) { return entry.second.expired(); });
+  if (log.ok()) opened[dir] = *log;
+  if (log.ok() || !opened.contains(dir)) return log;
+  return absl::FailedPreconditionError(absl::StrCat(
+      "directory ", o.data_dir, " is in use by another node of this process. Share that node's ",
+      "handle, give this one member_options with its own data_dir and address, or run several ",
+      "replicated actors as groups of one host (start_group_host)"));
+}
+
+absl::StatusOr<std::set<log_index>> parse_entries(const std::string& text) {
+  std::set<log_index> entries;
+  for (const auto& item : items_of(text)) {
+    uint64_t index = 0;
+    if (!absl::SimpleAtoi(item, &index) || index == 0)
+      return invalid("skip-entries", absl::StrCat("'", item, "' is no log index"));
+    entries.emplace(index);
+  }
+  return entries;
 }
 
 // CAF checks the command line, but takes any name from a configuration file.
@@ -143,7 +178,7 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_option
   TROUPE_TRY(check_prepared(system));
   TROUPE_TRY_LET(auto o, node_options_of(options));
   TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
-  TROUPE_TRY_LET(o.storage, storage::open_on_disk(o.data_dir, o.id));
+  TROUPE_TRY_LET(o.storage, open_log(o));
   TROUPE_TRY_LET(o.snapshots, storage::open_snapshots(o.data_dir));
   o.machine = std::move(machine);
   o.resolve = remote_resolver(system, o.timing, o.id, how);
@@ -172,6 +207,8 @@ void add_options(caf::config_option_set& custom_options) {
       .add<caf::timespan>("election-timeout", "the shortest; the other timeouts follow from it")
       .add<bool>("manual-upgrade", "switch to a new machine version only on `ctl upgrade`")
       .add<caf::timespan>("check-interval", "how often the members compare their states (60min)")
+      .add<bool>("log-each-entry", "log the index of each entry before it is applied")
+      .add<std::string>("skip-entries", "log entries that are not applied: INDEX,...")
       .add<caf::timespan>("request-timeout", "how long a request is retried (30s)");
 }
 
@@ -190,6 +227,8 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
   o.request_timeout = get_or(config, "troupe.request-timeout", caf::timespan(o.request_timeout));
   o.node.auto_upgrade = !get_or(config, "troupe.manual-upgrade", false);
   o.node.check_interval = get_or(config, "troupe.check-interval", o.node.check_interval);
+  o.node.log_each_entry = get_or(config, "troupe.log-each-entry", false);
+  TROUPE_TRY_LET(o.node.skip_entries, parse_entries(text("skip-entries")));
   if (const auto given = caf::get_if<caf::timespan>(&config, "troupe.election-timeout")) {
     if (*given < std::chrono::milliseconds(3))
       return invalid("election-timeout", "must be at least 3ms");

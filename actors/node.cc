@@ -6,6 +6,7 @@
 #include "actors/board/disk_watch.h"
 #include "actors/board/herald.h"
 #include "actors/board/node_context.h"
+#include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/edge/edge.h"
 #include "actors/edge/watchdog.h"
@@ -43,6 +44,11 @@ absl::Status check_machine(const node_options& o, const log_beginning& found) {
   return absl::FailedPreconditionError(
       absl::StrCat("the state machine has applied entry ", applied.value,
                    ", but the log is empty: they belong to different nodes, or the log is lost"));
+}
+
+uint64_t hash_of_format(const command_format* format) {
+  if (format == nullptr) return 0;
+  return digest_of(format->description())->next().value_or(state_digest()).value | 1;
 }
 
 }  // namespace
@@ -83,7 +89,9 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.address = options.address;
   shared.genesis_is_complete = options.genesis_is_complete;
   shared.clock = options.clock.value_or(wall_clock(system.clock().now()));
-  shared.versions = {options.machine->supported_versions(), !config.auto_upgrade};
+  shared.format = options.machine->format();
+  shared.versions = {options.machine->supported_versions(), !config.auto_upgrade,
+                     hash_of_format(shared.format.get())};
   shared.replica = options.replica;
   const auto& host = options.replica.host;
   shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);

@@ -173,6 +173,11 @@ class raft {
   void report_data(const data_use& data) {
     p_->board->post([&](troupe::metrics& m) { m.usage.data = data; });
   }
+  // What keeps the program from doing all its work, although writes are taken. `ctl health` says
+  // `degraded` until it is reported empty.
+  void report_problem(std::string_view text) {
+    p_->board->post([&](troupe::metrics& m) { m.machine.problem = text; });
+  }
   // Waits until a condition on the metrics (until.h) holds, for `patience` at most. The condition
   // is judged at once, after each change, and when the node ends. It must not throw.
   std::future<waited> wait(condition holds, duration patience) const;
@@ -215,6 +220,7 @@ class raft {
                           std::function<void(const leader_lease&)> stop);
   // The same for an actor, which is spawned with `args` and the fencing token, and killed at
   // `stop`. It must be event-based, and not use `await`, during which CAF holds back even a kill.
+  // If it exits with an error other than `user_shutdown`, it is spawned again after 0.1 to 5 s.
   // The actor system does not wait for it.
   template <class Behavior, class... Args>
   raft_errc spawn_while_leading(Behavior behavior, Args... args) {

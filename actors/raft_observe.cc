@@ -1,4 +1,5 @@
 // What the handle reads from the board: metrics, waits, leaderships.
+#include "actors/edge/supervised_worker.h"
 #include "actors/raft.h"
 #include "caf/send.hpp"
 
@@ -71,16 +72,13 @@ raft_errc raft::while_leading(std::function<void(const leader_lease&)> start,
       });
 }
 
-// The exit message overtakes whatever waits in the actor's mailbox.
 raft_errc raft::keep_while_leading(std::function<caf::actor(uint64_t)> make) {
-  const auto worker = std::make_shared<caf::actor>();
-  return while_leading([worker, make = std::move(make)](
-                           const leader_lease& lease) { *worker = make(lease.fencing_token); },
-                       [worker](const leader_lease&) {
-                         const auto old = std::exchange(*worker, {});
-                         caf::anon_send<caf::message_priority::high>(
-                             old, caf::exit_msg{old.address(), caf::exit_reason::kill});
-                       });
+  const auto worker = std::make_shared<std::shared_ptr<supervised_worker>>();
+  return while_leading(
+      [worker, system = p_->system, make = std::move(make)](const leader_lease& lease) {
+        *worker = supervised_worker::start(*system, [=] { return make(lease.fencing_token); });
+      },
+      [worker](const leader_lease&) { std::exchange(*worker, nullptr)->stop(); });
 }
 
 raft_errc raft::on_leader_change(std::function<void(leader_id)> start,

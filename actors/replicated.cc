@@ -10,8 +10,9 @@
 #include "absl/strings/str_join.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/lifetime.h"
+#include "actors/replicated/call_courier.h"
 #include "actors/replicated/courier.h"
-#include "actors/replicated/front.h"
+#include "actors/replicated/typed_front.h"
 #include "storage/try.h"
 
 namespace troupe::untyped {
@@ -35,11 +36,14 @@ caf::behavior link_owner(caf::event_based_actor* self) {
   return {[](const read& m) { return outcome{m.id, raft_errc::not_leader, {}, {}, {}}; }};
 }
 
-// Asks the members in turn, since the links take a moment to connect and a leader may be missing.
-absl::StatusOr<std::vector<type_hash>> known_messages(caf::actor_system& system,
-                                                      const front::options& o, duration timeout) {
+// The messages that the leader has, and its program_types. It asks the members in turn, since the
+// links take a moment to connect and a leader may be missing.
+absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::options& o,
+                                     duration timeout) {
   read question;
-  question.queries.add(entry_of(own_request{own_request::kind::known_messages}, own_message));
+  question.queries.add(bytes_of({{own_request::kind::known_messages}}));
+  // Release 0.3.0 takes this for a question about outputs, and has none after this id.
+  question.queries.add(bytes_of({{own_request::kind::description, UINT64_MAX}}));
   const caf::scoped_actor self(system);
   const auto deadline = system.clock().now() + bounded(timeout);
   for (size_t turn = 0; system.clock().now() < deadline; ++turn) {
@@ -47,22 +51,44 @@ absl::StatusOr<std::vector<type_hash>> known_messages(caf::actor_system& system,
     self->request(o.servers[turn % o.servers.size()],
                   std::min(o.attempt_timeout, deadline - system.clock().now()), question)
         .receive([&](outcome& got) { answer = std::move(got); }, [](const caf::error&) {});
-    if (answer.code == raft_errc::none && !answer.results.empty())
-      return codec::decode<std::vector<type_hash>>(*answer.results.begin())
-          .value_or(std::vector<type_hash>());
+    if (answer.results.size() == question.queries.size()) return std::move(answer.results);
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   return absl::UnavailableError("no leader answered in time");
 }
 
-// A message that no member can read would stop them all.
 absl::Status check_cluster(caf::actor_system& system, const actor_description& what,
                            const front::options& o, duration timeout) {
-  TROUPE_TRY_LET(const auto known, known_messages(system, o, timeout));
-  for (const auto& name : what.messages)
-    if (std::ranges::find(known, id_of_name(name)) == known.end())
+  TROUPE_TRY_LET(const auto answers, ask_for_types(system, o, timeout));
+  using ids = std::vector<type_hash>;
+  const auto known = codec::decode<ids>(*answers.begin()).value_or(ids());
+  const auto cluster = program_types::parse(*std::next(answers.begin())).value_or(program_types());
+  for (const auto& name : what.messages) {
+    const auto id = id_of_name(name);
+    if (std::ranges::find(known, id) == known.end())
       return absl::FailedPreconditionError(absl::StrCat("the cluster has no handler for ", name));
+    const auto *own = what.types.find(id), *theirs = cluster.find_handled(id);
+    if (theirs == nullptr) continue;
+    using codec::conversion;
+    TROUPE_TRY(conversion::between(own->schema, theirs->schema, "the cluster cannot read " + name)
+                   .status());
+    TROUPE_TRY(conversion::between(theirs->result, own->result,
+                                   "this program cannot read the result of " + name)
+                   .status());
+  }
   return absl::OkStatus();
+}
+
+// Null unless the handle is a front in this process.
+const front::options* settings_of(const caf::actor& handle) {
+  const auto* actor =
+      handle ? dynamic_cast<front*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
+  return actor != nullptr ? &actor->settings() : nullptr;
+}
+
+absl::Status foreign_handle() {
+  return absl::InvalidArgumentError(
+      "the handle is not from spawn_replicated or connect in this process");
 }
 
 }  // namespace
@@ -74,14 +100,14 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
     return absl::InvalidArgumentError("the actor has outputs, and needs a receiver for them");
   TROUPE_TRY_LET(auto node,
                  start(exactly_once(std::make_shared<actor_machine>(what.make_state()))));
-  if (what.decode_output != nullptr) courier::attach(system, node, receiver, what.decode_output);
-  return front::start(system, {.kinds = what.kinds,
-                               .servers = {node.server()},
-                               .timeout = timeout,
-                               .attempt_timeout = front::attempt_timeout(node.config().timing),
-                               .partner = caf::actor_cast<caf::actor>(node.server()),
-                               .owns_partner = true,
-                               .node = node});
+  attach_couriers(system, node, what, receiver);
+  return front::start(
+      system, with_program(what, {.servers = {node.server()},
+                                  .timeout = timeout,
+                                  .attempt_timeout = front::attempt_timeout(node.config().timing),
+                                  .partner = caf::actor_cast<caf::actor>(node.server()),
+                                  .owns_partner = true,
+                                  .node = node}));
 }
 
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
@@ -101,8 +127,7 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
   TROUPE_TRY_LET(const auto how, load_security(options.tls));
   if (how.tls) tls_settings::keep_fresh(how.tls);
   const core::timing timing;
-  front::options o{.kinds = what.kinds,
-                   .servers = {},
+  front::options o{.servers = {},
                    .timeout = options.request_timeout,
                    .attempt_timeout = front::attempt_timeout(timing),
                    .partner = system.spawn(link_owner),
@@ -116,7 +141,7 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
     caf::anon_send_exit(o.partner, caf::exit_reason::user_shutdown);
     return absl::Status(s.code(), absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message()));
   }
-  return front::start(system, std::move(o));
+  return front::start(system, with_program(what, std::move(o)));
 }
 
 absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
@@ -124,35 +149,54 @@ absl::StatusOr<caf::actor> connect(const group_host& host, const actor_descripti
   TROUPE_TRY(check_names(what));
   TROUPE_TRY(storage::check_group_name(group));
   const auto find_servers = host.servers_of(group);
-  front::options o{.kinds = what.kinds,
-                   .servers = find_servers(),
+  front::options o{.servers = find_servers(),
                    .timeout = timeout,
                    .attempt_timeout = front::attempt_timeout(host.config().timing),
                    .partner = caf::actor_cast<caf::actor>(host.server()),
                    .find_servers = find_servers};
   if (!host.kind_of(group)) TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
-  return front::start(host.system(), std::move(o));
+  return front::start(host.system(), with_program(what, std::move(o)));
 }
 
 group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver) {
-  const bool has_outputs = what.decode_output != nullptr;
   group_kind kind{std::move(name), {}};
-  kind.make_machine = [what, lacks_receiver = has_outputs && !receiver](const std::string&) {
+  const bool lacks_receiver = what.decode_output != nullptr && !receiver;
+  kind.make_machine = [&what, lacks_receiver](const std::string&) {
     if (lacks_receiver)
       throw std::invalid_argument("it has outputs, and needs a receiver for them");
-    return exactly_once(std::make_shared<actor_machine>(what.make_state()));
+    return exactly_once(std::make_shared<actor_machine>(what.make_state(), /*is_group=*/true));
   };
-  if (has_outputs)
-    kind.on_start = [receiver, decode = what.decode_output](const std::string&, const raft& node) {
-      courier::attach(receiver.home_system(), node, receiver, decode);
-    };
+  kind.on_start = [&what, receiver = std::move(receiver)](const std::string&, raft node) {
+    node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
+    attach_couriers(node.server().home_system(), node, what, receiver);
+  };
   return kind;
 }
 
+absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode) {
+  const auto* first = settings_of(handle);
+  if (first == nullptr) return foreign_handle();
+  auto o = *first;
+  o.partner = handle, o.owns_partner = false, o.session = 0, o.reads = mode;
+  return front::start(handle.home_system(), std::move(o));
+}
+
 std::optional<raft> node_of(const caf::actor& handle) {
-  const auto* actor =
-      handle ? dynamic_cast<front*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
-  return actor != nullptr ? actor->node() : std::nullopt;
+  const auto* o = settings_of(handle);
+  return o != nullptr ? o->node : std::nullopt;
+}
+
+// A client's links end with its handle, so that is kept. A node's handle is not: two actors that
+// call each other would never stop.
+absl::Status add_call_target(raft caller, const std::string& name, const caf::actor& target) {
+  const auto* o = settings_of(target);
+  if (o == nullptr) return foreign_handle();
+  caller.extension<call_targets>().add(
+      name, [servers = o->servers, find = o->find_servers, kept = o->node ? caf::actor() : target] {
+        static_cast<void>(kept);
+        return find ? find() : servers;
+      });
+  return absl::OkStatus();
 }
 
 }  // namespace troupe::untyped

@@ -25,6 +25,7 @@ absl::StatusOr<caf::actor> connect(const group_host& host, const actor_descripti
                                    const std::string& group, duration timeout);
 group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver);
 std::optional<raft> node_of(const caf::actor& handle);
+absl::Status add_call_target(raft caller, const std::string& name, const caf::actor& target);
 
 }  // namespace untyped
 
@@ -79,6 +80,14 @@ absl::StatusOr<replicated<T>> spawn_replicated(const group_host& host, const std
 template <class... Signatures>
 std::optional<raft> node_of(const caf::typed_actor<Signatures...>& handle) {
   return untyped::node_of(caf::actor_cast<caf::actor>(handle));
+}
+
+// Says where the calls to `name` go (effects::call) while this node leads. `target` is a handle
+// that was made in this process. The groups of a host find each other without it, by their names.
+template <class... Signatures>
+absl::Status add_call_target(const raft& caller, const std::string& name,
+                             const caf::typed_actor<Signatures...>& target) {
+  return untyped::add_call_target(caller, name, caf::actor_cast<caf::actor>(target));
 }
 
 }  // namespace troupe

@@ -7,7 +7,7 @@
 //     int64_t on(const add& m) { return total += m.amount; }
 //     int64_t on(const get&) const { return total; }  // const: a linearizable read
 //   };
-//   auto inspect(auto& f, counter& c) { return troupe::fields(f, c.total); }  // snapshots
+//   auto inspect(auto& f, counter& c) { return TROUPE_FIELDS(f, c.total); }  // snapshots
 //
 // Handlers must be deterministic. One that is not const may take `effects<counter>&` as a second
 // parameter (replicated/effects.h). A handler may return nothing, a value, or a caf::expected.
@@ -24,7 +24,9 @@
 
 #include "absl/status/statusor.h"
 #include "actors/compat/type_ids.h"
+#include "actors/cow_map.h"
 #include "actors/member_options.h"
+#include "actors/messages/read_mode.h"
 #include "actors/replicated/typed_state.h"
 #include "caf/actor_cast.hpp"
 #include "caf/actor_system.hpp"
@@ -51,6 +53,7 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
 absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
                                    const std::vector<std::string>& addresses,
                                    const client_options& options);
+absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode);
 
 template <class T>
 absl::StatusOr<replicated<T>> as(const absl::StatusOr<caf::actor>& spawned) {
@@ -85,12 +88,22 @@ absl::StatusOr<replicated<T>> spawn_replicated(caf::actor_system& system,
 
 // The same handle in a process without a node. `addresses` are raft ports of members; when one
 // fails, the next is used. Blocks until a leader has answered: kUnavailable if none does in time,
-// and kFailedPrecondition if it lacks one of the messages of `T`.
+// and kFailedPrecondition if it lacks one of the messages of `T`, or has types that do not fit.
 template <class T>
 absl::StatusOr<replicated<T>> connect(caf::actor_system& system,
                                       const std::vector<std::string>& addresses,
                                       const client_options& options = {}) {
   return untyped::as<T>(untyped::connect(system, typed_state<T>::describe(), addresses, options));
+}
+
+// A second handle of the same actor, whose reads have another mode. A sender's requests keep their
+// order only within one handle. kInvalidArgument unless `handle` was made in this process.
+template <class... Signatures>
+absl::StatusOr<caf::typed_actor<Signatures...>> with_read_mode(
+    const caf::typed_actor<Signatures...>& handle, read_mode mode) {
+  const auto second = untyped::with_read_mode(caf::actor_cast<caf::actor>(handle), mode);
+  if (!second.ok()) return second.status();
+  return caf::actor_cast<caf::typed_actor<Signatures...>>(*second);
 }
 
 // The state machine of `T` without sessions, for //testing/kit. Its commands are
@@ -104,7 +117,7 @@ std::shared_ptr<machine> machine_of() {
 template <class M>
 std::optional<M> message_in(std::string_view command) {
   const auto entry = parse_entry(command);
-  return entry && entry->id == id_of<M>() ? codec::decode<M>(entry->body) : std::nullopt;
+  return entry && entry->id == id_of<M>() ? codec::decode_stored<M>(entry->body) : std::nullopt;
 }
 
 }  // namespace troupe

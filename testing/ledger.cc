@@ -5,6 +5,8 @@
 
 #include <xxhash.h>
 
+#include "actors/command_format.h"
+
 namespace troupe::sim {
 
 std::string encode_command(uint64_t command, size_t padding) {
@@ -31,9 +33,53 @@ entry decode_entry(std::string_view bytes) {
   return e;
 }
 
-bool ledger::is_for_guest(std::string_view command) const {
+namespace {
+
+bool is_of_ledger(std::string_view command) {
   const auto number = decode_command(command);
-  return guest_ && (number == 0 || number >> 24 != 0);
+  return number != 0 && number >> 24 == 0;
+}
+
+// Hides the ledger's own commands from the guest's filter, which may take them for its messages.
+class guest_format final : public command_format {
+ public:
+  explicit guest_format(std::shared_ptr<const command_format> inner) : inner_(std::move(inner)) {}
+
+  const std::string& description() const override { return inner_->description(); }
+  bool is_other_program(std::string_view other) const override {
+    return inner_->is_other_program(other);
+  }
+  std::string why_unreadable(std::string_view other) const override {
+    return inner_->why_unreadable(other);
+  }
+  filter filter_for(const readers& members) const override {
+    return [inner = inner_->filter_for(members)](frames_view commands) -> std::optional<frames> {
+      frames hidden, merged;
+      for (const auto command : commands) hidden.add(is_of_ledger(command) ? "" : command);
+      const auto replaced = inner(hidden);
+      if (!replaced) return std::nullopt;
+      auto next = replaced->begin();
+      for (const auto command : commands) {
+        const auto replacement = *next++;
+        merged.add(is_of_ledger(command) ? command : replacement);
+      }
+      return merged;
+    };
+  }
+
+ private:
+  std::shared_ptr<const command_format> inner_;
+};
+
+}  // namespace
+
+bool ledger::is_for_guest(std::string_view command) const {
+  return guest_ && !is_of_ledger(command);
+}
+
+std::shared_ptr<const command_format> ledger::format() const {
+  auto inner = guest_ ? guest_->format() : nullptr;
+  return inner ? std::make_shared<guest_format>(std::move(inner)) : nullptr;
 }
 
 void ledger::apply(log_index first, frames_view commands, frames& results) {

@@ -69,6 +69,7 @@ class ledger final : public machine {
   version_range supported_versions() const override {
     return guest_ ? guest_->supported_versions() : versions_;
   }
+  std::shared_ptr<const command_format> format() const override;
   void set_version(machine_version now) override {
     if (guest_) guest_->set_version(now);
   }

@@ -24,6 +24,7 @@ struct scenario {
   // The mean time between two events of a kind; zero: none.
   duration partitions{0}, crashes{0}, disk_faults{0}, wipes{0}, rots{0}, pauses{0}, mistakes{0};
   size_t other_groups = 0;  // of hosts, beside the main one
+  bool removes_groups = true;
   size_t operators = 0;
   duration order_every{0};  // the mean time between two orders of one
   std::vector<read_mode> reads{read_mode::linearizable, read_mode::linearizable,

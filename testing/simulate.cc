@@ -8,10 +8,13 @@
 //   --bank                                        with a replicated actor and its callers
 #include <cstdio>
 #include <cstring>
+#include <map>
 #include <string>
 
 #include "proto/trace.h"
 #include "testing/bank/customers.h"
+#include "testing/bank/lock_users.h"
+#include "testing/bank/transfers.h"
 #include "testing/redis/visitors.h"
 #include "testing/runner.h"
 
@@ -27,6 +30,11 @@ bool number(const char* arg, const char* name, uint64_t& to) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  const std::map<std::string, troupe::sim::invitation> guests{
+      {"--redis", troupe::sim::redis_clients},
+      {"--bank", troupe::sim::bank_customers},
+      {"--transfers", troupe::sim::bank_transfers},
+      {"--locks", troupe::sim::lock_users}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {
@@ -39,17 +47,16 @@ int main(int argc, char** argv) {
       o.each.machines_on_disk = true;
     } else if (std::strcmp(argv[i], "--hosts") == 0) {
       o.each.hosts = true;
-    } else if (std::strcmp(argv[i], "--redis") == 0) {
-      o.each.guests = troupe::sim::redis_clients;
-    } else if (std::strcmp(argv[i], "--bank") == 0) {
-      o.each.guests = troupe::sim::bank_customers;
-      o.guests_flag = "--bank";
+    } else if (guests.contains(argv[i])) {
+      o.each.guests = guests.at(argv[i]);
+      o.guests_flag = argv[i];
     } else if (std::strcmp(argv[i], "--verbose") == 0) {
       o.verbose = true;
     } else {
       std::fprintf(stderr,
                    "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
-                   "[--hosts | --machines_on_disk | --redis | --bank] [--verbose]\n",
+                   "[--hosts | --machines_on_disk | --redis | --bank | --transfers | --locks] "
+                   "[--verbose]\n",
                    argv[0]);
       return 2;
     }

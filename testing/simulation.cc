@@ -216,7 +216,7 @@ class simulation {
       const bool all_up =
           std::ranges::all_of(cluster_.down(), [&](auto id) { return id == hangs; });
       if (!served_since(before) || !all_up || cluster_.leading().size() != 1) return false;
-      // Guests need the time, which begins when a leader has heard the version of every member.
+      // Guests need the time. For a plain machine it begins when a leader has heard every member.
       if (guests_ && hangs && !cluster_.machine_of(cluster_.leading().front()).time())
         cluster_.stall_disk(std::exchange(hangs, {}), false);
       return !guests_ || guests_->served();

@@ -16,7 +16,7 @@ struct simulation_options {
   // was kept on the way. This shows that the schedules are harsh enough (mutation_test).
   bool harm_only = false;
   invitation guests;   // empty: none
-  bool hosts = false;  // hosts of several groups in place of plain nodes; not with guests
+  bool hosts = false;  // hosts of several groups in place of plain nodes; guests may choose it
 };
 
 struct report {

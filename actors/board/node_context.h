@@ -14,6 +14,8 @@
 
 namespace troupe {
 
+class command_format;
+
 struct node_context {
   node_id id;
   node_config config;  // as the node was started; `now` has later changes
@@ -27,6 +29,7 @@ struct node_context {
   bool genesis_is_complete = false;
   core::version_offer versions = {};
   replica_context replica = {};
+  std::shared_ptr<const command_format> format = {};  // of the machine, if it has one
 
   // Where an actor runs that reads files, or that calls the program's code.
   placement for_disk() const {

@@ -9,6 +9,10 @@
 #include "caf/sec.hpp"
 
 #if !TROUPE_CAF_1
+#include <optional>
+#include <variant>
+
+#include "caf/fwd.hpp"
 #include "caf/meta/annotation.hpp"
 #include "caf/meta/load_callback.hpp"
 #include "caf/meta/save_callback.hpp"
@@ -26,6 +30,10 @@ bool succeeds(Call&& call) {
   else
     return !call();
 }
+
+// The standard type that has the same values, and the same bytes in the codec.
+template <class T>
+struct standard_type : std::type_identity<T> {};
 
 #if TROUPE_CAF_1
 
@@ -62,6 +70,11 @@ bool after_load(T& /*annotation*/) {
 }
 
 #else
+
+template <class T>
+struct standard_type<caf::optional<T>> : std::type_identity<std::optional<T>> {};
+template <class... Ts>
+struct standard_type<caf::variant<Ts...>> : std::type_identity<std::variant<Ts...>> {};
 
 template <class Inspector>
 using inspected = typename Inspector::result_type;

@@ -14,6 +14,7 @@ namespace troupe::core {
 struct version_offer {
   version_range supported;
   bool on_order = false;  // the cluster must not switch by itself
+  uint64_t format = 0;    // a hash of the description of its commands; 0: it has none
 
   bool operator==(const version_offer&) const = default;
 };

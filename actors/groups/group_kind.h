@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/machine.h"
 #include "actors/raft.h"
@@ -17,6 +18,12 @@ struct group_kind {
   std::function<std::shared_ptr<machine>(const std::string& group)> make_machine;
   // Called after each start of a replica, on a thread of the host. It must not wait for the host.
   std::function<void(const std::string& group, const raft& replica)> on_start = {};
+};
+
+// An extension of each replica's handle (raft::extension), which the host sets before `on_start`.
+struct other_groups_of_host {
+  // As group_host::servers_of. Null at a plain node.
+  std::function<std::vector<peer_actor>(const std::string& group)> servers_of;
 };
 
 }  // namespace troupe

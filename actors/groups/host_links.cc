@@ -87,4 +87,13 @@ void host_links::close() {
   of_cluster_.clear();
 }
 
+std::vector<peer_actor> servers_of_group(const server_actor& own,
+                                         const std::shared_ptr<host_links>& links,
+                                         const std::string& group) {
+  const auto id = id_of_group(group);
+  std::vector servers{addressed_to(id, own)};
+  for (const auto& link : links->all()) servers.push_back(addressed_to(id, link->actor, link));
+  return servers;
+}
+
 }  // namespace troupe

@@ -68,4 +68,9 @@ class host_links {
   std::set<node_id> forgotten_;
 };
 
+// The group's replica on each host, that of `own` first.
+std::vector<peer_actor> servers_of_group(const server_actor& own,
+                                         const std::shared_ptr<host_links>& links,
+                                         const std::string& group);
+
 }  // namespace troupe

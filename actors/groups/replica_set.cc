@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <functional>
 
 #include <xxhash.h>
 
@@ -210,6 +211,9 @@ absl::Status replica_set::run(const proto::Group& record, bool joins) {
   absl::StatusOr<raft> node;
   try {
     node = start_node_of(record, joins);
+    if (node.ok())
+      node->extension<other_groups_of_host>().servers_of =
+          std::bind_front(servers_of_group, options_.router, options_.links);
     set_node(name, node);
     if (node.ok() && kind_named(record.kind())->on_start)
       kind_named(record.kind())->on_start(name, *node);

@@ -73,6 +73,8 @@ void join::look_at_cluster() {
 void join::judge(const status& cluster) {
   if (cluster.members.empty())
     return again(&join::look, "that node is not a member of a cluster yet");
+  if (const auto why = options_.objection ? options_.objection(cluster) : ""; !why.empty())
+    return again(&join::look, why);
   const auto me = cluster.members.nodes().find(options_.id);
   if (me == cluster.members.nodes().end()) return ask_to_be_added();
   if (!cluster.members.admits(options_.id, options_.incarnation))

@@ -27,6 +27,8 @@ struct join_options {
   // These two are called from any thread: once, and with each new reason for a delay.
   std::function<void()> on_joined = {};
   std::function<void(const std::string& line)> on_waiting = {};
+  // Why this node must not join the cluster of a member with this status; empty: it may.
+  std::function<std::string(const status& member)> objection = {};
 };
 
 class join {

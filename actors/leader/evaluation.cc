@@ -18,7 +18,7 @@ namespace troupe {
 
 void leader::evaluate_held() {
   auto& q = evaluations_;
-  if (q.frozen || q.waiting.empty()) return;
+  if (q.frozen || q.waiting.empty() || !formats_.is_ready(protocol_.members())) return;
   if (!gathering_.empty() || q.applied < q.barrier || !time_.is_right()) return;
 
   const auto commands = std::make_shared<frames>();
@@ -80,6 +80,7 @@ void leader::end_evaluation() {
   auto& q = evaluations_;
   q.frozen.reset();
   q.in_machine = 0;
+  if (!formats_.is_ready(protocol_.members())) return;
   while (!q.waiting.empty() && !q.waiting.front().what.evaluate) release_held();
   want_seal();
   evaluate_held();

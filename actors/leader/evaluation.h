@@ -1,4 +1,5 @@
-// Proposals that wait for machine::evaluate, and the requests that came after them.
+// Proposals that wait for machine::evaluate or for the format_guard, and the requests that came
+// after them.
 #pragma once
 
 #include <deque>

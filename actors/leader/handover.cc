@@ -123,6 +123,7 @@ void leader::on_tick(const tick& t) {
   if (notice_.on_tick(self_, t)) tell_commit();
   if (time_.on_tick(self_, t)) tell_time();
   if (time_.gives_up_members(self_, t)) on_seal();
+  formats_.on_tick(t);
   const auto due = watch_.deadline();
   if (!watch_.on_tick(self_, t)) return;
   const auto time = now();
@@ -140,6 +141,11 @@ void leader::on_tick(const tick& t) {
   give_up_change_in_time();
   if (protocol_.disk_hangs(time) && !handover_) {
     TROUPE_EVENT(warn) << "node " << own_id() << ": the disk does not respond; stepping down";
+    leave();
+  }
+  // Without a successor, this node would win the next election too.
+  if (!handover_ && formats_.is_outnumbered(protocol_.members()) && protocol_.successor(time)) {
+    TROUPE_EVENT(error) << "node " << own_id() << ": other members run another program";
     leave();
   }
   if (full_) note_disk(options_.node->board->disk_full());

@@ -30,7 +30,10 @@ leader::leader(handle::pointer self, options o)
   directories_.on_start(options_.members, own_id(), options_.started);
   followers_.follow(known_members(), options_.membership_at, backlog(), options_.peers);
   write_first_entry();
-  if (!time_.runs()) time_.await_members(self_, now() + timing().election_timeout_max);
+  if (!time_.runs()) {
+    time_.await_members(self_, now() + timing().election_timeout_max);
+    formats_.await_founders(now() + timing().election_timeout_max);
+  }
   machines_.known = machines_.is_new = options_.tail.last.index == log_index(1);
   switch_if_agreed();
   way_.next = now() + timing().rpc_timeout();
@@ -103,7 +106,8 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
   work_.add(work_bound::cost(bytes));
   auto to = route::of_current(self_, refusal(m.id, raft_errc::outcome_unknown));
-  if (m.evaluate || evaluations_.frozen || !evaluations_.waiting.empty()) {
+  if (m.evaluate || evaluations_.frozen || !evaluations_.waiting.empty() ||
+      !formats_.is_ready(protocol_.members())) {
     evaluations_.waiting.push_back({m, std::move(to)});
     evaluate_held();
     return caf::delegated<outcome>{};
@@ -117,6 +121,21 @@ caf::result<outcome> leader::on_propose(const propose& m) {
 }
 
 void leader::gather(const propose& m, route to) {
+  const bool may_upgrade = options_.node->config.auto_upgrade || machines_.is_new;
+  auto replacements = formats_.filter(m.commands, protocol_.members(), may_upgrade);
+  if (!replacements) return gather_unfiltered(m, std::move(to));
+  work_.remove(m.commands.bytes().size());
+  work_.add(replacements->bytes().size());
+  auto filtered = m;
+  filtered.commands = *std::move(replacements);
+  gather_unfiltered(filtered, std::move(to));
+}
+
+void leader::on_formats_changed() {
+  if (!evaluations_.frozen) end_evaluation();
+}
+
+void leader::gather_unfiltered(const propose& m, route to) {
   if (gathering_.size() + m.commands.bytes().size() > batch::max_size) seal(batch_kind::commands);
   if (gathering_.empty()) times_.on_arrived(now());
   gathering_.add(m, std::move(to));
@@ -304,13 +323,15 @@ void leader::on_acked(const acked& m) {
   switch_if_agreed();
   const auto agreed = agreed_time(at);
   if (time_.learn(agreed)) on_seal();
+  if (has_early_time() && !time_.runs() && time_.due()) tell_time();
+  formats_.hear(m.from, m.versions.format, [&] { return followers_.link(m.from); });
   if (time_.is_behind(at, agreed)) {
     tell_time();
     reads_.begin_round(protocol_.read_index());
   }
   commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at), at);
   const bool is_older = !m.clock;
-  if (time_.awaits_members() && (is_older || heard_from_all())) {
+  if (time_.awaits_members() && (is_older || heard_from_all() || has_early_time())) {
     time_.stop_awaiting();
     on_seal();
   }

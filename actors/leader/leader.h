@@ -28,6 +28,7 @@
 #include "actors/leader/commit_notice.h"
 #include "actors/leader/evaluation.h"
 #include "actors/leader/followers.h"
+#include "actors/leader/format_guard.h"
 #include "actors/leader/machine_orders.h"
 #include "actors/leader/proposals.h"
 #include "actors/leader/read_queue.h"
@@ -116,6 +117,8 @@ class leader {
   // -- writes (leader.cc) --
   caf::result<outcome> on_propose(const propose& m);
   void gather(const propose& m, route to);
+  void gather_unfiltered(const propose& m, route to);
+  void on_formats_changed();
   void write_first_entry();
   bool may_seal() const { return protocol_.may_append() && time_.is_right(); }
   void want_seal();
@@ -123,7 +126,9 @@ class leader {
   void seal(batch_kind kind);
   // A member of an older version could not read it. Once the log has a batch with a time, such a
   // member cannot follow any more.
-  bool has_time() const { return time_.runs() || !protocol_.older_member(); }
+  bool has_time() const { return time_.runs() || !protocol_.older_member() || has_early_time(); }
+  // No version that old has a machine with a format, so the clocks of a quorum are enough.
+  bool has_early_time() const { return options_.node->format && time_.is_agreed(); }
   log_time time_of_batch(instant now);
   log_time agreed_time(instant now);
   void compare_clocks();
@@ -263,6 +268,7 @@ class leader {
 
   way_here way_;
   machine_orders machines_;
+  format_guard formats_{self_, *options_.node, [this] { on_formats_changed(); }};
 
   std::optional<handover> handover_;
   bool full_ = false;   // the disk is full, as the log store reported last

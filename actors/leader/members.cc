@@ -142,6 +142,7 @@ void leader::write_membership(const core::membership& wanted) {
   const auto at = protocol_.last().last;
   protocol_.on_membership(next, at);
   followers_.part(next);
+  formats_.on_membership();
   std::erase_if(replaced_, [&](node_id id) { return !next.contains(id); });
   if (change_) change_->written = at;
   self_->request(options_.server, caf::infinite, adopt{options_.elected, at, next})

@@ -43,6 +43,7 @@ class timekeeper {
   bool gives_up_members(Self* self, const tick& t) {
     return members_.on_tick(self, t);
   }
+  bool is_agreed() const { return agreed_; }
   // Returns whether the clocks of a quorum were unknown until now.
   bool learn(log_time agreed) { return agreed && !std::exchange(agreed_, true); }
   // The time for a batch that is sealed now; `agreed` as in core::log_clock. Until the machine has

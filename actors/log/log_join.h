@@ -18,6 +18,7 @@ struct log_beginning {
   // Why neither the newest snapshot nor the log has all of the state; empty: they have it.
   std::string lost;
   std::string diverged = {};  // see snapshot_store::diverged
+  log_index last = {};        // of the log
 };
 
 // `snapshots` may be null. Errors as of check_joint, but with a snapshot store missing entries are

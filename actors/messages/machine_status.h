@@ -27,7 +27,9 @@ struct machine_status {
   std::string halted;
   bool diverged = false;
   digest_report check;
-  bool disputed = false;  // at the last comparison digests differed, and none had a majority
+  bool disputed = false;         // at the last comparison digests differed, and none had a majority
+  std::string description = {};  // of its command_format; only in a status, and not in metrics
+  std::string problem = {};      // see raft::report_problem
 
   // Whether a node that has applied up to `applied` may still give a digest for the entry `at`.
   bool owes_digest(log_index at, log_index applied) const {

@@ -22,6 +22,7 @@
 #include "actors/messages/disk_use.h"
 #include "actors/messages/errors.h"
 #include "actors/messages/machine_status.h"
+#include "actors/messages/read_mode.h"
 #include "actors/messages/route.h"
 #include "actors/messages/snapshot_messages.h"
 #include "actors/messages/snapshot_progress.h"
@@ -29,7 +30,6 @@
 #include "actors/messages/type_ids.h"
 #include "actors/messages/usage.h"
 #include "proto/batch.h"
-#include "proto/ids.h"
 #include "storage/log_storage.h"
 #include "storage/snapshots/snapshot_file.h"
 
@@ -66,15 +66,6 @@ struct committed {
   group_id group = {};
 };
 
-enum class read_mode : uint8_t {
-  linearizable = 0,  // sees every write that was acknowledged before it was sent (ReadIndex)
-  stale = 1,         // what this node has applied; no other node is asked
-  // Like linearizable, but the leader does not ask its followers. Safe within the bound on clock
-  // drift.
-  lease = 2,
-  follower = 3,  // like linearizable: this node answers after it asked the leader how far to apply
-};
-
 // Asks for answers to these queries, all from one state.
 struct read {
   request_id id;
@@ -86,6 +77,7 @@ struct read {
   uint64_t incarnation = 0;    // as in propose
   trace_context trace = {};
   group_id group = {};
+  log_index min_applied = {};  // a stale read waits until the node has applied this entry
 };
 
 // The answer to propose and read.

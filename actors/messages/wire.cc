@@ -318,6 +318,7 @@ parts encode(const read& m) {
   h.set_incarnation(m.incarnation);
   if (m.trace.sampled) put(m.trace, h.mutable_trace());
   h.set_group(m.group.value);
+  h.set_min_applied(m.min_applied.value);
   return {h.SerializeAsString(), {&m.queries.bytes()}};
 }
 
@@ -333,6 +334,7 @@ bool decode(received bytes, read& m) {
   m.incarnation = h.incarnation();
   m.trace = get(h.trace());
   m.group = group_id(h.group());
+  m.min_applied = log_index(h.min_applied());
   return take(bytes, h.count(), m.queries);
 }
 

@@ -103,6 +103,8 @@ void put(const machine_status& m, proto::StatusReply::Machine* out) {
   out->set_digest_at(m.check.at.value);
   out->set_digest_pending(m.check.pending);
   out->set_disputed(m.disputed);
+  out->set_description(m.description);
+  out->set_problem(m.problem);
   if (!m.check.digest) return;
   out->set_digest(m.check.digest->value);
   out->set_digest_scheme(m.check.digest->scheme);
@@ -116,7 +118,9 @@ machine_status get(const proto::StatusReply::Machine& in) {
           in.halted(),
           in.diverged(),
           check,
-          in.disputed()};
+          in.disputed(),
+          in.description(),
+          in.problem()};
 }
 
 void put(const purge_now& p, proto::AdminRequest::Purge* out) {

@@ -30,6 +30,7 @@ inline void put(const core::version_offer& v, proto::VersionOffer* out) {
   out->set_oldest(v.supported.oldest.value);
   out->set_newest(v.supported.newest.value);
   out->set_on_order(v.on_order);
+  out->set_format(v.format);
 }
 
 inline void put(const trace_context& t, proto::TraceContext* out) {
@@ -44,7 +45,7 @@ inline trace_context get(const proto::TraceContext& in) {
   return t;
 }
 inline core::version_offer get(const proto::VersionOffer& in) {
-  return {{in.oldest(), in.newest()}, in.on_order()};
+  return {{in.oldest(), in.newest()}, in.on_order(), in.format()};
 }
 inline leader_id get(const proto::LeaderId& in) { return {term(in.term()), node_id(in.node())}; }
 inline log_id get(const proto::LogId& in) { return {get(in.leader()), log_index(in.index())}; }

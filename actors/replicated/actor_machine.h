@@ -1,5 +1,5 @@
-// The state machine of a replicated actor: gives each entry to its handler, fires timers, and keeps
-// the outputs until they are delivered. typed_state.h has the part that knows the program's types.
+// The state machine of a replicated actor: gives each entry to its handler, and fires timers.
+// typed_state.h has the part that knows the program's types.
 #pragma once
 
 #include <memory>
@@ -7,74 +7,64 @@
 #include <vector>
 
 #include "actors/machine.h"
+#include "actors/replicated/actor_description.h"
 #include "actors/replicated/agenda.h"
-#include "actors/replicated/entries.h"
+#include "actors/replicated/own_entries.h"
 #include "actors/replicated/snapshot_section.h"
 
 namespace troupe {
 
-// What a handler's `effects` are made of.
-struct write_context {
-  agenda* asked = nullptr;
-  machine_version version;
-};
-
-// The program's struct, behind an interface of bytes.
-class erased_state {
- public:
-  virtual ~erased_state() = default;
-
-  // These two append the result, and return false for an entry that no handler can read.
-  virtual bool write(const message_entry& entry, write_context in, std::string& result) = 0;
-  virtual bool read(const message_entry& entry, std::string& result) const = 0;
-  virtual std::vector<type_hash> known_messages() const = 0;
-  virtual std::unique_ptr<snapshot_source> begin_snapshot() = 0;
-  virtual absl::Status restore(section_reader& from) = 0;
-  virtual std::unique_ptr<digest_source> begin_digest() = 0;
-  virtual version_range versions() const = 0;
-  virtual void migrate(machine_version to) = 0;
-};
-
-// The body of an entry for the library itself.
-struct own_request {
-  enum class kind : uint8_t {
-    known_messages = 0,  // a query, for a vector of type_hash
-    outputs_after = 1,   // a query, for a vector of agenda::output
-    acknowledge = 2,     // a command: the outputs up to here were delivered
-  };
-  kind what = kind::known_messages;
-  uint64_t id = 0;
-
-  friend auto inspect(auto& f, own_request& r) { return f(r.what, r.id); }
-};
-
 class actor_machine final : public machine {
  public:
-  explicit actor_machine(std::unique_ptr<erased_state> state)
-      : state_(std::move(state)), version_(state_->versions().oldest) {}
+  // `is_group`: its outputs share their receiver with those of other groups.
+  explicit actor_machine(std::unique_ptr<erased_state> state, bool is_group = false)
+      : state_(std::move(state)), is_group_(is_group), version_(state_->versions().oldest) {}
 
   void apply(log_index first, frames_view commands, frames& results) override;
   void query(std::string_view question, frames& results) override;
   std::unique_ptr<snapshot_source> begin_snapshot() override;
   absl::Status restore(snapshot_source& from) override;
   std::unique_ptr<digest_source> begin_digest() override;
+  std::shared_ptr<const command_format> format() const override;
   version_range supported_versions() const override { return state_->versions(); }
   void set_version(machine_version now) override { version_ = now; }
   void migrate(machine_version to) override { state_->migrate(to); }
   void begin_new_cluster(log_index last) override { agenda_.raise_ids(last.value); }
   void set_time(log_time now) override;
+  // It comes before the queries of each read.
+  void set_clock(log_time /*now*/) override { queries_.count = 0; }
   log_time time_of_state() const override { return agenda_.now(); }
   log_time due() const override { return agenda_.due(); }
 
  private:
-  void apply_one(std::string_view command);
-  void write(const message_entry& entry);
-  bool answer(const message_entry& entry);
+  // The last envelope, for the messages that follow it. Most have the types of the one before.
+  struct open_envelope {
+    types_envelope what;
+    uint64_t count = 0;  // of its messages
+    log_index at;        // of an envelope of commands
+    translator to_own;
+    std::string answer;  // the result of the envelope
+  };
+
+  const program_types& own_types() const { return state_->description().types; }
+  bool open(const own_entry& entry, open_envelope& into) const;
+  void apply_one(log_index at, std::string_view command);
+  void apply_own(log_index at, const own_entry& entry);
+  void apply_calls(const open_envelope& calls);
+  void apply_responses(const open_envelope& responses);
+  void apply_report(std::string_view payload);
+  void write(message_entry entry, const translator& to_own = {}, client sender = {});
+  void tell_gone(const std::vector<client>& gone);
+  bool answer(message_entry entry);
+  bool answer_own(const own_entry& entry);
+  std::string news_for(const client_report& report) const;
   std::string too_early(const message_entry& entry) const;
 
   std::unique_ptr<erased_state> state_;
+  const bool is_group_;
   machine_version version_;
   agenda agenda_;
+  open_envelope commands_, queries_;
   std::string result_;  // of the last command or query
 };
 

@@ -4,13 +4,9 @@
 
 #include "actors/replicated/codec.h"
 #include "actors/replicated/entries.h"
+#include "storage/try.h"
 
 namespace troupe {
-namespace {
-
-size_t cost_of(const std::string& entry) { return entry.size() + 128; }
-
-}  // namespace
 
 uint64_t agenda::add_output(std::string entry) {
   output_bytes_ += cost_of(entry);
@@ -34,7 +30,22 @@ void agenda::acknowledge(uint64_t up_to) {
     output_bytes_ -= cost_of(outputs_.extract(outputs_.begin()).mapped());
 }
 
-// With a delay of at least a millisecond, a timer that sets itself again cannot loop.
+uint64_t agenda::add_call(const std::string& target, std::string entry) {
+  calls_.add(target, ++last_id_, std::move(entry));
+  return last_id_;
+}
+
+void agenda::raise_ids(uint64_t last) {
+  last_id_ = last_id_ < least_spread_id ? std::max(last_id_, last) : last_id_ + last;
+  clients_.raise_version(last);
+}
+
+// Below 2^63, since programs may keep ids in signed numbers.
+void agenda::spread_ids(uint64_t random) {
+  if (last_id_ < least_spread_id) last_id_ = least_spread_id + (random >> 2);
+}
+
+// At least a millisecond from now, so that a timer that sets itself again cannot loop.
 uint64_t agenda::add_timer(duration delay, std::string entry) {
   const auto ms = std::chrono::ceil<std::chrono::milliseconds>(delay).count();
   const auto due = now_ + static_cast<uint64_t>(std::max<int64_t>(ms, 1));
@@ -52,7 +63,7 @@ bool agenda::cancel_timer(uint64_t id) {
   return true;
 }
 
-// The log has no time until a leader has heard from every member. Earlier timers count from then.
+// Under release 0.3.0, a log may begin without a time. Earlier timers count from the first.
 void agenda::set_time(log_time now) {
   if (now_ == 0) {
     for (auto& [id, t] : timers_) t.first += now.value;
@@ -61,13 +72,17 @@ void agenda::set_time(log_time now) {
   now_ = std::max(now_, now.value);
 }
 
+log_time agenda::timer_due() const {
+  return log_time(by_time_.empty() || holds_timers_back() ? 0 : by_time_.begin()->first);
+}
+
 log_time agenda::due() const {
-  return log_time(by_time_.empty() || output_bytes_ >= max_output_bytes ? 0
-                                                                        : by_time_.begin()->first);
+  const auto of_timer = timer_due(), of_session = clients_.due();
+  return of_timer && of_session ? std::min(of_timer, of_session) : std::max(of_timer, of_session);
 }
 
 std::optional<std::string> agenda::take_due() {
-  if (!due() || due() > now()) return std::nullopt;
+  if (!timer_due() || timer_due() > now()) return std::nullopt;
   const auto id = by_time_.begin()->second;
   auto entry = timers_.at(id).second;
   cancel_timer(id);
@@ -92,6 +107,7 @@ std::string agenda::outline() const {
   for (const auto& [id, entry] : outputs_) codec::append(bytes, std::pair(id, type_of(entry)));
   for (const auto& [id, t] : timers_)
     codec::append(bytes, std::tuple(id, t.first, type_of(t.second)));
+  if (!calls_.empty() || !clients_.empty()) bytes += calls_.outline() + clients_.outline();
   return bytes;
 }
 
@@ -105,6 +121,28 @@ std::optional<agenda> agenda::load(std::string_view bytes) {
   if (!codec::reader(bytes).get_all(parts)) return std::nullopt;
   a.index();
   return a;
+}
+
+std::string agenda::save_more() const {
+  return codec::encode(std::tie(is_upgraded_, calls_, clients_));
+}
+
+absl::Status agenda::adopt(std::string_view more, const program_types& written,
+                           const program_types& own) {
+  auto parts = std::tie(is_upgraded_, calls_, clients_);
+  if (!codec::reader(more).get_all(parts))
+    return absl::FailedPreconditionError("its calls and clients cannot be read");
+  using part = translator::part;
+  const translator messages(all_types_of(written, part::message), own);
+  for (auto& [id, entry] : outputs_) {
+    TROUPE_TRY_LET(entry, messages.convert_entry(entry));
+  }
+  for (auto& [id, t] : timers_) {
+    TROUPE_TRY_LET(t.second, messages.convert_entry(t.second));
+  }
+  index();
+  TROUPE_TRY(clients_.adopt(messages));
+  return calls_.adopt(messages, {all_types_of(written, part::result), own, part::result});
 }
 
 }  // namespace troupe

@@ -4,7 +4,7 @@
 #include <limits>
 #include <map>
 #include <set>
-#include <unordered_set>
+#include <stdexcept>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -65,15 +65,58 @@ bool inspect(Inspector& f, account& a) {
               [&a] { a.limit.reset(); }, [&a](int limit) { a.limit = limit; }));
 }
 
+struct positive {
+  int n = 1;
+};
+auto inspect(auto& f, positive& p) {
+  auto result = f(p.n);
+  if (p.n <= 0) throw std::invalid_argument("not positive");
+  return result;
+}
+
+// Structs that have no `inspect` of their own.
+struct tag {};
+template <class Derived>
+struct mixin {  // NOLINT(bugprone-crtp-constructor-accessibility): its user is an aggregate
+  friend auto inspect(auto& f, mixin& m) { return f(static_cast<Derived&>(m).n); }
+};
+struct with_mixin : mixin<with_mixin> {
+  int n = 0;
+};
+struct with_tag : positive, tag {};
+struct with_field : positive, tag {
+  int more = 0;
+};
+struct with_constructor : positive {
+  explicit with_constructor(int value = 0) : more(value) {}
+  int more;
+};
+struct generic : tag {
+  static constexpr bool is_generic = true;
+  int n = 0;
+};
+template <class T>
+requires std::decay_t<T>::is_generic auto inspect(auto& f, T&& x) { return f(x.n); }
+
+TEST(codec_test, only_an_inherited_inspect_that_leaves_out_fields_is_refused) {
+  EXPECT_TRUE((sliced<with_field, reader>));
+  EXPECT_TRUE((sliced<with_constructor, reader>));
+  EXPECT_EQ(encode(with_mixin{{}, 5}), encode(5));
+  EXPECT_EQ(encode(with_tag{{5}, {}}), encode(5));
+  EXPECT_EQ(encode(generic{{}, 5}), encode(5));
+}
+
+TEST(codec_test, an_inspect_function_may_refuse_a_value_with_an_exception) {
+  EXPECT_TRUE(decode<positive>(encode(1)));
+  EXPECT_FALSE(decode<positive>(encode(0)));
+}
+
 TEST(codec_test, an_inspect_function_for_caf_1_gives_the_bytes_of_its_fields) {
   const auto bytes = encode(std::tuple(std::string("ann"), 5, std::optional(7)));
   EXPECT_EQ(encode(account{"ann", 5, 7}), bytes);
   const auto back = decode<account>(bytes).value_or(account());
   EXPECT_EQ(std::tuple(back.name, back.cents, back.limit, back.loaded),
             std::tuple("ann", 5, 7, true));
-  account without_limit{"ann", 5, {}};
-  EXPECT_EQ(encode_without_defaults(without_limit), encode(std::pair(std::string("ann"), 5)));
-  EXPECT_TRUE(decode<account>(encode_without_defaults(without_limit)));
 }
 
 TEST(codec_test, an_invariant_or_a_setter_may_refuse_a_value) {
@@ -105,24 +148,6 @@ TEST(codec_test, the_limits_of_numbers_come_back) {
 TEST(codec_test, fields_that_were_appended_later_keep_their_defaults) {
   const auto older = decode<sample>(encode(std::pair<int32_t, std::string>(7, "x")));
   EXPECT_EQ(older, (sample{.number = 7, .text = "x"}));
-}
-
-TEST(codec_test, an_older_type_reads_a_state_until_a_new_field_is_used) {
-  using older = std::pair<int32_t, std::string>;
-  sample state{.number = 7, .text = "x"};
-  EXPECT_EQ(decode<older>(encode_without_defaults(state)), older(7, "x"));
-  state.time = std::chrono::milliseconds(1);
-  EXPECT_FALSE(decode<older>(encode_without_defaults(state)));
-  EXPECT_EQ(decode<sample>(encode_without_defaults(state)), state);
-}
-
-TEST(codec_test, equal_unordered_containers_have_equal_canonical_bytes) {
-  std::unordered_set<int> rising, falling;
-  for (int n = 0; n < 100; ++n) rising.insert(n), falling.insert(99 - n);
-  ASSERT_NE(encode(rising), encode(falling));
-  EXPECT_EQ(encode_canonically(rising), encode_canonically(falling));
-  falling.erase(5), falling.insert(100);
-  EXPECT_NE(encode_canonically(rising), encode_canonically(falling));
 }
 
 TEST(codec_test, bytes_of_a_newer_type_or_of_none_are_refused) {

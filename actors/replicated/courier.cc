@@ -1,11 +1,12 @@
 #include "actors/replicated/courier.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/messages/lifetime.h"
+#include "actors/replicated/call_courier.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
-#include "proto/trace.h"
 
 namespace troupe {
 namespace {
@@ -13,28 +14,29 @@ namespace {
 constexpr std::chrono::seconds response_timeout(10);
 constexpr std::chrono::milliseconds retry_pause(200);
 
-frames own_entry(own_request::kind what, uint64_t id) {
-  frames one;
-  one.add(entry_of(own_request{what, id}, own_message));
-  return one;
-}
-
 }  // namespace
 
-void courier::attach(caf::actor_system& system, raft node, const caf::actor& receiver,
-                     output_decoder decode) {
+void attach_couriers(caf::actor_system& system, raft node, const actor_description& program,
+                     const caf::actor& receiver) {
+  if (program.decode_output == nullptr && program.calls.empty()) return;
   node.on_cluster_leader_change(
-      [&system, node, receiver, decode, running = caf::actor()](leader_id, leader_id now) mutable {
-        caf::anon_send_exit(std::exchange(running, {}), caf::exit_reason::kill);
-        if (now.node == node.id()) running = system.spawn<courier>(node, receiver, decode);
+      [&system, node, &program, receiver, running = std::vector<caf::actor>()](
+          leader_id, leader_id now) mutable {
+        for (const auto& old : std::exchange(running, {}))
+          caf::anon_send_exit(old, caf::exit_reason::kill);
+        if (now.node != node.id()) return;
+        if (program.decode_output != nullptr)
+          running.push_back(system.spawn<courier>(node, &program, receiver));
+        if (!program.calls.empty()) running.push_back(system.spawn<call_courier>(node, &program));
       });
 }
 
-courier::courier(caf::actor_config& config, raft node, caf::actor receiver, output_decoder decode)
+courier::courier(caf::actor_config& config, raft node, const actor_description* program,
+                 caf::actor receiver)
     : event_based_actor(config),
       node_(std::move(node)),
-      receiver_(std::move(receiver)),
-      decode_(decode) {}
+      program_(*program),
+      receiver_(std::move(receiver)) {}
 
 caf::behavior courier::make_behavior() {
   lifetime::manage(this);
@@ -45,52 +47,58 @@ caf::behavior courier::make_behavior() {
 // What this node has applied is committed, so a stale read is enough.
 void courier::fetch() {
   if (acknowledged_ < delivered_) return acknowledge();
-  const read m{{}, own_entry(own_request::kind::outputs_after, delivered_), read_mode::stale};
-  request(node_.server(), response_timeout, m)
+  read m{{}, only({{own_request::kind::outputs_after, delivered_}}), read_mode::stale};
+  m.min_applied = fetched_at_.next();
+  request(node_.server(), 2 * m.patience, m)
       .then(
           [this](const outcome& o) {
+            // That is the answer when nothing was applied in time.
+            if (o.code == raft_errc::not_leader) return fetch();
             if (o.results.empty()) return retry_later();
-            fetched_ = codec::decode<decltype(fetched_)>(*o.results.begin())
-                           .value_or(decltype(fetched_)());
-            if (!fetched_.empty()) return deliver_next();
-            node_.when(until::applied_at_least(o.index.next()), response_timeout,
-                       [me = caf::actor(this)](waited how) {
-                         if (how == waited::busy)
-                           caf::delayed_anon_send(me, retry_pause, wake{});
-                         else if (how != waited::shutting_down)
-                           caf::anon_send(me, wake{});
-                       });
+            fetched_ =
+                codec::decode<numbered_entries>(*o.results.begin()).value_or(numbered_entries());
+            fetched_at_ = fetched_.empty() ? o.index : log_index();
+            sent_ = oldest_ = 0;
+            answered_.clear();
+            deliver_more();
           },
           [this](const caf::error&) { retry_later(); });
 }
 
-// One at a time: a receiver that has seen an id has seen all earlier ones.
-void courier::deliver_next() {
-  if (fetched_.empty()) return fetch();
-  const auto& [id, bytes] = fetched_.front();
-  const auto entry = parse_entry(bytes);
-  auto output = entry ? decode_(id, *entry) : caf::message();
-  if (output.empty()) return on_failure(make_error(raft_errc::invalid));
-  request(receiver_, response_timeout, std::move(output))
-      .then(
-          [this] {
-            delivered_ = fetched_.front().first;
-            fetched_.pop_front();
-            warned_ = false;
-            deliver_next();
-          },
-          [this](const caf::error& e) { on_failure(e); });
+// After a failure it waits for those in flight, and goes back to the oldest without a response.
+void courier::deliver_more() {
+  const auto window = is_probing_ ? 1 : std::max<size_t>(program_.outputs_in_flight, 1);
+  while (!has_failed_ && sent_ < fetched_.size() && sent_ < oldest_ + window) {
+    const auto position = sent_++;
+    const auto entry = parse_entry(fetched_[position].second);
+    auto output = entry ? program_.decode_output(fetched_[position].first, *entry) : caf::message();
+    ++in_flight_;
+    if (output.empty()) return on_response(position, make_error(raft_errc::invalid));
+    request(receiver_, response_timeout, std::move(output))
+        .then([this, position] { on_response(position, {}); },
+              [this, position](const caf::error& e) { on_response(position, e); });
+  }
+  if (in_flight_ == 0) std::exchange(has_failed_, false) ? retry_later() : fetch();
 }
 
-void courier::on_failure(const caf::error& why) {
-  if (!std::exchange(warned_, true))
-    TROUPE_EVENT(warn) << "node " << node_.id() << ": output " << fetched_.front().first
-                       << " is not delivered, and is sent again: " << to_text(why);
-  retry_later();
+void courier::on_response(size_t position, const caf::error& error) {
+  --in_flight_;
+  if (error) {
+    has_failed_ = is_probing_ = true;
+    stalls_.on_failure("outputs", to_text(error), clock().now());
+  } else {
+    answered_.insert(position);
+  }
+  while (answered_.erase(oldest_) != 0) {
+    delivered_ = fetched_[oldest_++].first;
+    is_probing_ = has_failed_;
+    stalls_.on_progress("outputs");
+  }
+  deliver_more();
 }
 
 void courier::acknowledge() {
-  const propose m{{}, own_entry(own_request::kind::acknowledge, delivered_)};
+  const propose m{{}, only({{own_request::kind::acknowledge, delivered_}})};
   request(node_.server(), response_timeout, m)
       .then(
           [this](const outcome& o) {

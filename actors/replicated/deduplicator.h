@@ -35,6 +35,7 @@ class deduplicator final : public machine {
     inner_->set_version(now);
   }
   void migrate(machine_version to) override { inner_->migrate(to); }
+  std::shared_ptr<const command_format> format() const override { return inner_->format(); }
   void begin_new_cluster(log_index last) override;
   void set_time(log_time now) override {
     if (reached_ >= held_) inner_->set_time(now);

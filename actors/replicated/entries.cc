@@ -1,9 +1,5 @@
 #include "actors/replicated/entries.h"
 
-#include <cxxabi.h>
-
-#include <cstdlib>
-#include <memory>
 #include <tuple>
 
 #include "actors/compat/errors.h"
@@ -25,13 +21,6 @@ type_hash id_of_name(std::string_view name) {
   type_hash hash = 2166136261U;
   for (const char c : name) hash = (hash ^ static_cast<uint8_t>(c)) * 16777619U;
   return hash == own_message ? 1 : hash;
-}
-
-std::string name_of_type(const std::type_info& type) {
-  int status = 0;
-  const std::unique_ptr<char, decltype(&std::free)> name(
-      abi::__cxa_demangle(type.name(), nullptr, nullptr, &status), &std::free);
-  return name ? name.get() : type.name();
 }
 
 void begin_entry(type_hash id, machine_version since, std::string& out) {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <typeinfo>
 
-#include "actors/replicated/codec.h"
+#include "actors/replicated/describe.h"
 #include "caf/error.hpp"
 #include "proto/machine_entries.h"
 
@@ -15,15 +15,17 @@ namespace troupe {
 // Identifies a type of message in the log: a hash of its name.
 using type_hash = uint32_t;
 // Of the commands and queries that are for the library.
-inline constexpr type_hash own_message = 0;
+inline constexpr type_hash own_message = 0, approved_own_message = 2;
+constexpr bool is_own(type_hash id) { return id == own_message || id == approved_own_message; }
 
 type_hash id_of_name(std::string_view name);
-std::string name_of_type(const std::type_info& type);
 
 template <class M>
 std::string log_name_of() {
   if constexpr (requires { M::log_name; })
     return std::string(M::log_name);
+  else if constexpr (requires { typename M::response_to; })
+    return "troupe::response<" + log_name_of<typename M::response_to>() + ">";
   else if constexpr (codec::protobuf<M>)
     return std::string(M().GetTypeName());
   else
@@ -75,6 +77,9 @@ bool is_readable(std::string_view entry) {
   const auto parsed = parse_entry(entry);
   return parsed && codec::decode<M>(parsed->body);
 }
+
+// What an entry that waits in the state counts against its bound.
+inline size_t cost_of(const std::string& entry) { return entry.size() + 128; }
 
 // A result is this byte and the value, or an error.
 inline constexpr char value_follows = 0;

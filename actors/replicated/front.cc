@@ -33,7 +33,10 @@ front::front(caf::actor_config& config, options o)
 caf::behavior front::make_behavior() {
   lifetime::manage(this);
   if (options_.partner) monitor(options_.partner);
-  set_down_handler([this](const caf::down_msg& m) { quit(m.reason); });
+  set_down_handler([this](const caf::down_msg& m) {
+    if (m.source == options_.partner.address()) return quit(m.reason);
+    if (wrapper_) wrapper_->on_down(m.source);
+  });
   compat::set_default_handler(this, [this](const compat::content& m) { return on_request(m); });
   // The response to an attempt that was given up has no handler any more.
   set_error_handler([](const caf::error&) {});
@@ -60,12 +63,19 @@ bool front::on_request(const compat::content& message) {
     woken_ = clock().now();
     send(this, wake{});
   }
-  queue_.add(*kind, message, make_response_promise(), *woken_);
+  const auto sender = wrapper_ && !kind->is_read ? wrapper_->number_of(current_sender()) : 0;
+  queue_.add(*kind, message, make_response_promise(), *woken_, sender);
   return true;
 }
 
 void front::on_tick(const tick& t) {
   attempts_.on_tick(this, t);
+  if (wrapper_) wrapper_->on_tick(t);
+  if (auto& reads = queue_.rounds(lane::reads); read_again_.on_tick(this, t) && !reads.empty()) {
+    reads.front().in_flight = false;
+    servers_.on_failure(servers_.position());
+    advance();
+  }
   if (pause_.on_tick(this, t) || late_.on_tick(this, t)) advance();
 }
 
@@ -79,41 +89,42 @@ void front::advance() {
          queue_.rounds(l) | std::views::take(l == lane::writes ? max_writes : max_reads)) {
       if (!queue_.may_send(l, r)) break;
       if (r.in_flight || r.answered) continue;
-      l == lane::writes ? send_round(l, r, proposal_of(r)) : send_round(l, r, read_of(r));
+      l == lane::writes ? send_writes(r) : send_reads(r);
     }
   }
 }
 
-propose front::proposal_of(round& r) {
+template <class Message>
+auto front::send_attempt(round& r, Message m, instant deadline) {
+  r.closed = r.in_flight = true;
+  ++r.attempt;
+  m.id = request_id(options_.session + r.number);
+  m.patience = deadline - clock().now();
+  m.trace = r.trace;
+  auto sent = request(servers_.current(), caf::infinite, std::move(m));
+  attempts_.add(this, sent.id(), deadline);
+  return sent;
+}
+
+void front::pause() {
+  if (!pause_.armed()) pause_.set(this, clock().now() + backoff_.next());
+}
+
+// -- writes ---------------------------------------------------------------------------------------
+
+void front::send_writes(round& r) {
   if (!r.since) r.since = seen_;
   const auto oldest = queue_.rounds(lane::writes).front().number;
+  const uint32_t count = r.items.size() + (has_envelope(r) ? 1 : 0);
   propose m;
-  m.commands.add(
-      header_entry({options_.session, r.number, oldest, r.since->value, r.items.size()}));
+  m.commands.add(header_entry({options_.session, r.number, oldest, r.since->value, count}));
+  if (has_envelope(r)) m.commands.add(wrapper_->envelope_for(r.calls));
   m.commands.add_all(r.items);
-  return m;
-}
-
-read front::read_of(const round& r) {
-  frames_view unanswered = r.items;
-  take_front(unanswered, r.results.size());
-  read m{{}, frames(unanswered)};
-  m.most = byte_count(request_queue::max_bytes);
-  return m;
-}
-
-template <class Message>
-void front::send_round(lane l, round& r, Message m) {
-  r.closed = r.in_flight = true;
-  m.id = request_id(options_.session + r.number);
-  m.patience = options_.attempt_timeout;
-  m.trace = r.trace;
-  auto sent = request(servers_[server_], caf::infinite, std::move(m));
-  attempts_.add(this, sent.id(), clock().now() + options_.attempt_timeout);
-  const auto land = [this, l, number = r.number, server = server_,
+  auto sent = send_attempt(r, std::move(m), clock().now() + options_.attempt_timeout);
+  const auto land = [this, number = r.number, server = servers_.position(),
                      id = sent.id()](const outcome& o) {
     attempts_.remove(id);
-    on_outcome(l, number, server, o);
+    on_write_outcome(number, server, o);
   };
   sent.then([land](const outcome& o) { land(o); },
             [land](const caf::error&) {
@@ -121,41 +132,90 @@ void front::send_round(lane l, round& r, Message m) {
             });
 }
 
-void front::on_outcome(lane l, uint64_t number, size_t server, const outcome& o) {
+void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
   seen_ = std::max(seen_, o.index);
-  if (o.code != raft_errc::none && server == server_) {
-    server_ = (server + 1) % servers_.size();
-    if (server_ == 0 && options_.find_servers) servers_ = options_.find_servers();
-  }
-  auto* r = queue_.find(l, number);
+  if (o.code != raft_errc::none)
+    servers_.on_failure(server);
+  else if (wrapper_)
+    wrapper_->on_written(o.index);
+  auto* r = queue_.find(lane::writes, number);
   if (r == nullptr) return;
   r->in_flight = false;
-  if (l == lane::writes ? take_write(*r, o) : take_read(*r, o))
+  if (take_write(*r, o))
     backoff_.reset();
-  else if (!pause_.armed())
-    pause_.set(this, clock().now() + backoff_.next());
+  else
+    pause();
   advance();
 }
 
-// These two return false when the attempt has failed.
-bool front::take_read(round& r, const outcome& o) {
-  if (o.code != raft_errc::none) return false;
-  r.results.add_all(o.results);
-  if (r.results.size() == r.items.size())
-    r.answered = {raft_errc::none, o.index, std::move(r.results)};
-  else if (o.results.empty())
-    r.answered = {raft_errc::too_large, {}, {}};
-  return true;
-}
-
+// Returns false when the attempt has failed.
 bool front::take_write(round& r, const outcome& o) {
   r.may_be_applied |= o.code == raft_errc::outcome_unknown;
   if (o.code != raft_errc::none) return false;
   frames_view results = o.results;
-  const auto step = r.on_applied(o.index, results, r.items.size());
-  if (step == round::step::applied) r.answered = {raft_errc::none, r.header_at, frames(results)};
+  const auto step = r.on_applied(o.index, results, r.items.size() + (has_envelope(r) ? 1 : 0));
+  if (step == round::step::applied)
+    r.answered = {raft_errc::none, r.header_at,
+                  has_envelope(r) ? wrapper_->results_of(r.calls, results) : frames(results)};
   if (step == round::step::unknown) r.answered = {raft_errc::outcome_unknown, {}, {}};
   return step != round::step::again;
+}
+
+// -- reads ----------------------------------------------------------------------------------------
+
+// A read may take long. So an attempt whose answer is late is repeated, but not given up.
+void front::send_reads(round& r) {
+  frames_view unanswered = r.items;
+  take_front(unanswered, r.results.size());
+  read m{{}, {}, options_.reads};
+  if (wrapper_) m.queries.add(wrapper_->envelope_for(std::span(r.calls).subspan(r.results.size())));
+  m.queries.add_all(unanswered);
+  m.most = byte_count(request_queue::max_bytes);
+  const auto again = clock().now() + options_.attempt_timeout;
+  auto sent = send_attempt(r, std::move(m), std::max(r.deadline, again));
+  read_again_.set(this, again);
+  open_reads_.push_back(sent.id());
+  const auto land = [this, id = sent.id(),
+                     attempt = read_attempt{r.number, r.attempt, servers_.position(),
+                                            r.results.size()}](const outcome& o) {
+    attempts_.remove(id);
+    std::erase(open_reads_, id);
+    on_read_outcome(attempt, o);
+  };
+  sent.then([land](const outcome& o) { land(o); },
+            [land](const caf::error&) {
+              land({{}, raft_errc::outcome_unknown, {}, {}, {}});
+            });
+}
+
+void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {
+  seen_ = std::max(seen_, o.index);
+  auto* r = queue_.find(lane::reads, attempt.round);
+  if (r == nullptr || r->answered || r->results.size() != attempt.answered) return;
+  if (o.code != raft_errc::none && attempt.attempt != r->attempt) return;
+  r->in_flight = false;
+  read_again_.cancel();
+  if (o.code == raft_errc::none) {
+    take_read(*r, o);
+    backoff_.reset();
+    for (const auto id : std::exchange(open_reads_, {})) give_up(this, id);
+  } else {
+    servers_.on_failure(attempt.server);
+    pause();
+  }
+  advance();
+}
+
+void front::take_read(round& r, const outcome& o) {
+  const auto before = r.results.size();
+  if (wrapper_)
+    r.results.add_all(wrapper_->results_of(std::span(r.calls).subspan(before), o.results));
+  else
+    r.results.add_all(o.results);
+  if (r.results.size() == r.items.size())
+    r.answered = {raft_errc::none, o.index, std::move(r.results)};
+  else if (r.results.size() == before)
+    r.answered = {raft_errc::too_large, {}, {}};
 }
 
 }  // namespace troupe

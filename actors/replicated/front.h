@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -18,6 +19,8 @@
 #include "actors/messages/deadlines.h"
 #include "actors/raft.h"
 #include "actors/replicated/request_queue.h"
+#include "actors/replicated/round_wrapper.h"
+#include "actors/replicated/server_rotation.h"
 #include "caf/event_based_actor.hpp"
 
 namespace troupe {
@@ -25,7 +28,7 @@ namespace troupe {
 class front final : public answering<caf::event_based_actor, raft_errc::shutting_down> {
  public:
   struct options {
-    std::vector<request_kind> kinds;
+    std::vector<request_kind> kinds = {};
     std::vector<peer_actor> servers;  // after a failure, the next one is asked
     duration timeout;                 // of a request
     duration attempt_timeout;
@@ -33,8 +36,11 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     bool owns_partner = false;     // and it with the front
     std::optional<raft> node = {};
     uint64_t session = 0;  // 0: a random one
-    // Replaces `servers` when each has failed once, since the replicas of a group may move.
-    std::function<std::vector<peer_actor>()> find_servers = {};
+    server_rotation::finder find_servers = {};
+    // Null: rounds have only the items of their requests.
+    std::function<std::unique_ptr<round_wrapper>(caf::event_based_actor*, const options&)>
+        make_wrapper = {};
+    read_mode reads = read_mode::linearizable;
   };
 
   // A server reports most failures earlier than this.
@@ -46,7 +52,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   front(caf::actor_config& config, options o);
 
   // Thread safe.
-  const std::optional<raft>& node() const { return options_.node; }
+  const options& settings() const { return options_; }
 
   const char* name() const override { return "front"; }
   caf::behavior make_behavior() override;
@@ -56,26 +62,37 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   using base = troupe::answering<caf::event_based_actor, raft_errc::shutting_down>;
   using lane = request_queue::lane;
   using round = request_queue::round;
+  struct read_attempt {
+    uint64_t round = 0, attempt = 0;
+    size_t server = 0;
+    uint32_t answered = 0;  // of the round's queries, before it
+  };
 
   bool on_request(const compat::content& message);
   void on_tick(const tick& t);
   void advance();
-  propose proposal_of(round& r);
-  static read read_of(const round& r);
+  bool has_envelope(const round& r) const { return wrapper_ && !r.calls.empty(); }
   template <class Message>
-  void send_round(lane l, round& r, Message m);
-  void on_outcome(lane l, uint64_t number, size_t server, const outcome& o);
-  static bool take_read(round& r, const outcome& o);
-  static bool take_write(round& r, const outcome& o);
+  auto send_attempt(round& r, Message m, instant deadline);
+  void send_writes(round& r);
+  void send_reads(round& r);
+  void on_write_outcome(uint64_t number, size_t server, const outcome& o);
+  void on_read_outcome(const read_attempt& attempt, const outcome& o);
+  void pause();
+  bool take_write(round& r, const outcome& o);
+  void take_read(round& r, const outcome& o);
 
   const options options_;
   request_queue queue_;
-  std::vector<peer_actor> servers_ = options_.servers;
-  size_t server_ = 0;
+  server_rotation servers_{options_.servers, options_.find_servers};
+  const std::unique_ptr<round_wrapper> wrapper_ =
+      options_.make_wrapper ? options_.make_wrapper(this, options_) : nullptr;
   log_index seen_;                // the greatest of any outcome
   std::optional<instant> woken_;  // when the `wake` was sent that is in the mailbox
   core::backoff backoff_{std::chrono::milliseconds(2), std::chrono::milliseconds(100)};
   alarm pause_, late_;
+  alarm read_again_;
+  std::vector<caf::message_id> open_reads_;  // the attempts of the oldest round of reads
   deadlines attempts_;
 };
 

@@ -23,11 +23,12 @@ struct field_of {
 
   auto invariant(auto holds) && {
     auto both = [holds, loaded = loaded](Value& v) mutable { return holds(v) && loaded(v); };
-    return field_of<Value, decltype(both)>{std::forward<Value>(value), std::move(both)};
+    return field_of<Value, decltype(both)>{std::forward<Value>(value), std::move(both), name};
   }
 
   Value value;
   Loaded loaded;
+  std::string_view name;
 };
 
 template <class Inspector, class Done>
@@ -71,15 +72,15 @@ struct object_style {
   bool apply(auto get, auto set) { return !self()(field({}, get, set)); }
 
   template <class T>
-  static auto field(std::string_view /*name*/, T& x) {
-    return field_of<T&, bool (*)(T&)>{x, [](T&) { return true; }};
+  static auto field(std::string_view name, T& x) {
+    return field_of<T&, bool (*)(T&)>{x, [](T&) { return true; }, name};
   }
-  static auto field(std::string_view /*name*/, auto get, auto set) {
+  static auto field(std::string_view name, auto get, auto set) {
     using T = std::decay_t<decltype(get())>;
     auto loaded = [set](T& v) mutable {
       return compat::succeeds([&] { return set(std::move(v)); });
     };
-    return field_of<T, decltype(loaded)>{get(), std::move(loaded)};
+    return field_of<T, decltype(loaded)>{get(), std::move(loaded), name};
   }
   static auto field(std::string_view name, auto is_present, auto get, auto reset, auto set) {
     using T = std::optional<std::decay_t<decltype(get())>>;

@@ -29,6 +29,7 @@ struct request_kind {
                                     frames& out) = nullptr;
   caf::message (*respond)(const request_result& result) = nullptr;
   trace_context (*trace_of)(const compat::content& message) = nullptr;  // null: it has none
+  uint32_t type = 0;  // of a replicated actor's message, as type_hash
 };
 
 }  // namespace troupe

@@ -20,9 +20,13 @@ request_queue::lane other(request_queue::lane l) {
 }  // namespace
 
 void request_queue::add(const request_kind& kind, const compat::content& message,
-                        caf::response_promise promise, instant now) {
+                        caf::response_promise promise, instant now, uint64_t sender_number) {
   encoded_.clear();
-  const auto tag = kind.encode(message, scratch_, encoded_);
+  std::optional<uint64_t> tag;
+  try {
+    tag = kind.encode(message, scratch_, encoded_);
+  } catch (...) {  // NOLINT(bugprone-empty-catch): a program's `inspect` has thrown; see below
+  }
   const auto cost = encoded_.bytes().size() + call_cost;
   if (!tag || bytes_ + cost > max_bytes) {
     const auto why = !tag               ? raft_errc::invalid
@@ -49,7 +53,7 @@ void request_queue::add(const request_kind& kind, const compat::content& message
     r.after = std::max(r.after, earlier->number);
   }
   r.items.add_all(encoded_);
-  r.calls.push_back({std::move(promise), &kind, *tag, encoded_.size()});
+  r.calls.push_back({std::move(promise), &kind, *tag, encoded_.size(), sender_number});
 }
 
 request_queue::round& request_queue::open_round(lane l, instant now) {

@@ -27,7 +27,8 @@ class request_queue {
     caf::response_promise promise;
     const request_kind* kind;
     uint64_t tag;
-    uint32_t count;  // of its items
+    uint32_t count;   // of its items
+    uint64_t sender;  // as client::number
   };
   struct answer {
     raft_errc code = raft_errc::none;
@@ -47,7 +48,8 @@ class request_queue {
     bool given_up = false;
     // -- for the front --
     bool in_flight = false;
-    frames results;  // of reads, so far
+    uint64_t attempt = 0;  // counts them
+    frames results;        // of reads, so far
     std::optional<answer> answered;
   };
   enum lane { writes, reads };
@@ -56,7 +58,7 @@ class request_queue {
 
   // Answers at once if the request does not fit.
   void add(const request_kind& kind, const compat::content& message, caf::response_promise promise,
-           instant now);
+           instant now, uint64_t sender_number = 0);
 
   std::deque<round>& rounds(lane l) { return lanes_[l]; }
   // Null when it has been answered.

@@ -2,6 +2,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/board/health.h"
 #include "actors/board/status.h"
+#include "actors/command_format.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/messages/patience.h"
 #include "actors/server/forward_span.h"
@@ -72,7 +73,7 @@ template caf::result<outcome> server::forward(const propose& m);
 query server::query_of(const read& m) {
   auto to = route::of_current(self_, outcome{m.id, raft_errc::not_leader, {}, {}, {}});
   const auto* t = node().board->tracing();
-  return {{},
+  return {m.min_applied,
           std::move(to),
           m.id,
           m.queries,
@@ -179,6 +180,7 @@ caf::result<status> server::on_status_request(const status_request& m) {
     s.disk.full = true;
     if (leader_ && s.obstacle.empty()) s.obstacle = no_space_for_writes;
   }
+  if (node().format) s.machine.description = node().format->description();
   s.incarnation = voter_.incarnation();
   s.run = guard_.run();
   s.client_address = node().config.client_address;

@@ -26,6 +26,13 @@ query query_queue::take() {
   return first;
 }
 
+void query_queue::on_answered(const query& q, instant began, instant now) {
+  constexpr std::chrono::seconds slow(1);
+  if (now - began < slow || !q.id) return;
+  slow_id_ = q.id;
+  slow_until_ = now + slow;
+}
+
 std::vector<query> query_queue::take_expired(instant now) {
   std::vector<query> expired;
   next_expiry_ = instant::max();

@@ -25,10 +25,19 @@ class query_queue {
   // When to call take_expired, at the latest; max() while nothing expires.
   instant next_expiry() const { return next_expiry_; }
 
+  // A client sends a read again when the answer is late. If the machine was working on that answer
+  // meanwhile, it would work as long again for each repeat.
+  void on_answered(const query& q, instant began, instant now);
+  bool repeats_slow_one(const query& q, instant now) const {
+    return now < slow_until_ && q.id == slow_id_;
+  }
+
  private:
   std::multimap<log_index, query> waiting_;
   size_t bytes_ = 0;
   instant next_expiry_ = instant::max();
+  request_id slow_id_;
+  instant slow_until_ = instant::min();
 };
 
 }  // namespace troupe

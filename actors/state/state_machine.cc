@@ -37,7 +37,7 @@ state_machine::state_machine(handle::pointer self, options o)
       snapshots_(self, options_.node, *options_.hosted, [this] {
         return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy();
       }) {
-  const auto& [newest, damaged, lost, diverged] = options_.beginning;
+  const auto& [newest, damaged, lost, diverged, last] = options_.beginning;
   // A machine that begins empty, with the whole log, has nothing of the wrong state.
   if (!diverged.empty() && (stored_ || !lost.empty())) {
     halt(machine_state::cause::diverged, diverged);
@@ -131,11 +131,11 @@ void state_machine::apply_one(apply_queue::item next) {
 }
 
 // A digest that is in progress is finished, or a large state would never get one. Of many entries
-// that ask for one, as in a replay, only the last counts.
+// that ask for one only the last counts, and none that is replayed after a start.
 void state_machine::begin_digest() {
   options_.node->board->measured().checked = self_->clock().now();
   if (digests_.busy() || waiting_.asks_for_digest()) return;
-  const bool can = applied_ >= stored_ && !snapshots_.busy();
+  const bool can = applied_ >= stored_ && applied_ > options_.beginning.last && !snapshots_.busy();
   digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
 }
 
@@ -299,7 +299,12 @@ void state_machine::on_answer_more() {
   for (const auto end = now + query_slice; now < end; now = self_->clock().now()) {
     if (state_ == state::loading || failed_ || !queries_.ready(applied_)) break;
     const auto q = queries_.take();
-    now < q.until&& usable() ? answer(q) : refuse(q, raft_errc::busy);
+    if (now >= q.until || !usable() || queries_.repeats_slow_one(q, now)) {
+      refuse(q, raft_errc::busy);
+      continue;
+    }
+    answer(q);
+    queries_.on_answered(q, now, self_->clock().now());
   }
   publish();
   if (state_ != state::loading && !failed_) want_answers();

@@ -2,13 +2,10 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
-#include "actors/replicated.h"
 #include "actors/replicated/courier.h"
-#include "actors/replicated/front.h"
-#include "testing/cluster.h"
-#include "testing/redis/later.h"
+#include "actors/replicated_actor.h"
+#include "testing/bank/actor_guests.h"
 #include "testing/scenario.h"
 
 namespace troupe::sim {
@@ -31,6 +28,7 @@ struct bank {
   using messages = types<deposit, balance_of>;
   using timers = types<receipt>;
   using outputs = types<receipt>;
+  static constexpr size_t outputs_in_flight = 4;
   std::map<uint64_t, uint64_t> balances;
 
   uint64_t on(const deposit& d, effects<bank>& fx) {
@@ -60,70 +58,44 @@ namespace {
 using std::chrono::milliseconds;
 using namespace banking;
 
-class customers final : public guests {
+class customers final : public actor_guests {
  public:
-  void adapt(scenario& plan, dice /*chance*/) override {
-    plan.cluster.guest = [this](node_id) {
-      return exactly_once(std::make_shared<actor_machine>(description_.make_state()));
-    };
-    // With so little in flight at slow disks, a round would never fit.
-    plan.cluster.limits.under_way = leader_limits().under_way;
-  }
+  customers() : actor_guests(typed_state<bank>::describe()) {}
 
-  void begin(const surroundings& where) override {
-    where_.emplace(where);
-    auto& system = where.time.system();
-    later_.emplace(system);
-    actors_.push_back(system.spawn([this]() -> caf::behavior {
-      return {[this](uint64_t id, const receipt& r) { on_receipt(id, r); }};
-    }));
-    for (uint64_t session = 1; session <= 2; ++session) {
-      front::options o{description_.kinds,
-                       {},
-                       std::chrono::hours(1),
-                       milliseconds(500) + 5 * where.plan.slowest()};
-      o.session = session;
-      for (const auto id : where.nodes.ids())
-        o.servers.push_back(where.nodes.link({node_id(300 + session), 0}, id));
-      const auto teller = actors_.emplace_back(front::start(system, std::move(o)));
-      for (const uint64_t account : {2 * session, 2 * session + 1})
-        actors_.push_back(system.spawn([this, teller, account](caf::event_based_actor* self) {
-          return customer(self, teller, account);
-        }));
-    }
-    attend_new_nodes();
-  }
-
-  bool served() const override { return answered_at_ > calm_since_; }
   bool at_rest() const override { return pending_ == 0 && received_.size() == deposits_; }
   void inspect() override {
     // With a greater drift, a lease may be shorter than the time between heartbeats.
-    const bool has_leases = checks_leases() && where_->plan.cluster.limits.clock_drift < 2;
+    const bool has_leases = checks_leases() && where().plan.cluster.limits.clock_drift < 2;
     if (fencing_token_ == 0 && has_leases) complain("no leader ever started its work");
   }
-  void leave() override {
-    later_.reset();
-    *present_ = false;
-    for (const auto& actor : std::exchange(actors_, {}))
-      caf::anon_send_exit(actor, caf::exit_reason::kill);
-  }
-  uint64_t answers() const override { return answers_; }
 
  private:
-  void complain(const std::string& why) { where_->observer.complain("bank: " + why); }
+  void start_clients() override {
+    receiver_ = keep(system().spawn([this]() -> caf::behavior {
+      return {[this](uint64_t id, const receipt& r) { on_receipt(id, r); }};
+    }));
+    for (uint64_t session = 1; session <= 2; ++session) {
+      const auto teller = open_handle(where().nodes.main());
+      for (const uint64_t account : {2 * session, 2 * session + 1})
+        keep(system().spawn([this, teller, account](caf::event_based_actor* self) {
+          return customer(self, teller, account);
+        }));
+    }
+  }
+
   bool checks_leases() const {
-    return std::ranges::count(where_->plan.reads, read_mode::lease) > 0;
+    return std::ranges::count(where().plan.reads, read_mode::lease) > 0;
   }
 
   // It does not wait for its answers, and still knows each of them.
   caf::behavior customer(caf::event_based_actor* self, const caf::actor& teller, uint64_t account) {
     self->send(self, caf::tick_atom_v);
     return {[this, self, teller, account, balance = uint64_t{0}](caf::tick_atom) mutable {
-      if (where_->stopped) return;
-      self->delayed_send(self, where_->chance.between(milliseconds(0), milliseconds(80)),
+      if (where().stopped) return;
+      self->delayed_send(self, where().chance.between(milliseconds(0), milliseconds(80)),
                          caf::tick_atom_v);
       if (pending_ >= 16) return;
-      if (where_->chance.chance(0.4)) return ask(self, teller, balance_of{account}, balance);
+      if (where().chance.chance(0.4)) return ask(self, teller, balance_of{account}, balance);
       ++deposits_;
       ask(self, teller, deposit{account}, ++balance);
     }};
@@ -135,15 +107,13 @@ class customers final : public guests {
     self->request(teller, caf::infinite, m)
         .then(
             [this, expected](uint64_t balance) {
-              --pending_, ++answers_;
-              answered_at_ = where_->time.now();
+              --pending_;
+              count_answer();
               if (balance != expected)
                 complain("a balance of " + std::to_string(balance) + " for " +
                          std::to_string(expected));
             },
-            [this](const caf::error& e) {
-              if (*present_) complain("a caller got " + to_string(e));
-            });
+            [this](const caf::error& e) { complain("a caller got " + to_string(e)); });
   }
 
   void on_receipt(uint64_t id, const receipt& r) {
@@ -152,20 +122,14 @@ class customers final : public guests {
     if (is_new && id <= std::exchange(newest_output_, id)) complain("an output came out of order");
   }
 
-  void attend_new_nodes() {
-    if (!where_->calm) calm_since_ = where_->time.now();
-    for (const auto id : where_->nodes.up()) {
-      auto node = where_->nodes.handle_of(id);
-      if (!attended_.insert(node.server().id()).second) continue;
-      courier::attach(where_->time.system(), node, actors_.front(), description_.decode_output);
-      if (!checks_leases()) continue;
-      node.while_leading(
-          [this, present = present_](const leader_lease& l) { *present ? on_start(l) : void(); },
-          [this, present = present_](const leader_lease&) {
-            *present ? void(--working_) : void();
-          });
-    }
-    (*later_)(milliseconds(10), [this] { attend_new_nodes(); });
+  void attend(raft node) override {
+    attach_couriers(system(), node, program(), receiver_);
+    if (!checks_leases()) return;
+    node.while_leading(
+        [this, present = presence()](const leader_lease& l) { *present ? on_start(l) : void(); },
+        [this, present = presence()](const leader_lease&) {
+          *present ? void(--working_) : void();
+        });
   }
 
   void on_start(const leader_lease& lease) {
@@ -174,17 +138,11 @@ class customers final : public guests {
       complain("a fencing token is smaller than the one before");
   }
 
-  const actor_description description_ = typed_state<bank>::describe();
-  std::optional<surroundings> where_;
-  std::optional<later> later_;
-  std::shared_ptr<bool> present_ = std::make_shared<bool>(true);  // nodes outlive their guests
-  std::vector<caf::actor> actors_;                                // the receiver first
-  std::set<caf::actor_id> attended_;
+  caf::actor receiver_;
   std::map<receipt, uint64_t> received_;
   uint64_t newest_output_ = 0, fencing_token_ = 0;
-  uint64_t pending_ = 0, deposits_ = 0, answers_ = 0;
+  uint64_t pending_ = 0, deposits_ = 0;
   int working_ = 0;
-  instant calm_since_, answered_at_;
 };
 
 }  // namespace

@@ -25,6 +25,9 @@ VALUES = [
     b'\1\1\1\1\1\0\0\1\1\1g\1\1\1\1' + _ID + bytes(8) + b'\1\1\1c' + bytes(8) + b'\1' + _ID,
 ]
 
+# A sample_tree of codec.cc, with one child.
+TREE = b'\7\1\1k\1\0\1\2\2\4\1' + b'\1\0\2ab\0'
+
 # What a run begins with, so that it gets somewhere soon.
 SAMPLES = {
     'command': [b'\x01\x00\x01k\x01v'],
@@ -36,12 +39,14 @@ SAMPLES = {
     'rdb': [b'REDIS0010\xfa\1a\1b\xfe\0\xfc' + bytes(8) + value[:1] + b'\1k' + value[1:] + b'\xff'
             + bytes(8) for value in VALUES],
     'restore': VALUES,
+    'schema': [b'\0' + TREE],
     'session': [b'*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\nGET k\r\nSTATUS\r\n',
                 b'HELLO 3\r\nMULTI\r\nSET a 1\r\nGET a\r\nEXEC\r\nSET a 1\r\nGET a\r\nINCR a\r\n',
                 b'WATCH a\r\nMULTI\r\nINCR a\r\nPING\r\nSESSION s 1 EXEC\r\n',
                 b'MSET a 1 b 2\r\nMGET a b\r\nSESSION s 1 INCR n\r\nREAD stale GET n\r\nQUIT\r\n'],
     'tls': [b'\x16\x03\x01\x00\x05\x01\x00\x00\x01\x00'],
     'users': [b'user alice on >secret ~app:* %R~x +@read +set -@dangerous +client|id\n'],
+    'value': [TREE],
 }
 
 

@@ -90,7 +90,7 @@ void other_groups::change_a_plan() {
     return;
   }
   ++placements_;
-  if (chance_.chance(0.2)) {
+  if (scenario_.removes_groups && chance_.chance(0.2)) {
     TROUPE_EVENT(debug) << "SIM " << plan.of().name << " is removed";
     return plan.remove();
   }

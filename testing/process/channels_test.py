@@ -113,6 +113,8 @@ class ChannelsTest(unittest.TestCase):
         cluster = nodes.three_nodes(self, '--retry_timeout=60s')
         leader = nodes.await_leader(cluster)
         here, there = (node for node in cluster if node is not leader)
+        for node in here, there:
+            node.call('EXPIREAT', 'none', 1)  # it waits until the node knows the cluster time
         writer, *readers = (self.connect(node.client_port) for node in (here, here, there, there))
         for client in writer, *readers:
             client.call('SELECT', 2)

@@ -41,6 +41,7 @@ class UpgradeTest(unittest.TestCase):
         self.assertTrue(os.access(f'{OLDER}/node', os.X_OK), 'TROUPE_OLDER has no node')
         self.cluster = nodes.several_nodes(self, 3, *FLAGS, program=f'{OLDER}/node')
         self.older_has_expiry = self.expire_with(nodes.await_leader(self.cluster)) == 'OK'
+        self.older_has_versions = 'supports versions' in ctl.do(self.cluster[0], 'versions')
 
     def lead(self, node: nodes.Node) -> None:
         """Makes this node the leader, by either version of ctl."""
@@ -94,7 +95,8 @@ class UpgradeTest(unittest.TestCase):
             return False  # it has not heard from the new leader yet
 
     def check_states(self, upgraded: int) -> None:
-        """Older members give no digest, and count as version 0."""
+        """Members from before 0.3.0 give no digest, and count as version 0."""
+        upgraded = 3 if self.older_has_versions else upgraded
         port = self.cluster[0].raft_port
         self.lead(self.cluster[0])
         code, said, *_ = ctl.run(port, 'check')
@@ -104,6 +106,11 @@ class UpgradeTest(unittest.TestCase):
     def check_switch(self) -> None:
         """Until the switch a node can go back to the older program; after it, that refuses."""
         first, last = self.cluster[0], self.cluster[-1]
+        if self.older_has_versions:  # the cluster has switched already
+            self.replace(last, f'{OLDER}/node')
+            self.check_states(2)
+            self.replace(last)
+            return
         if self.older_has_expiry:  # 6c8345e does not read batches with a time
             self.replace(last, f'{OLDER}/node')
             self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)

@@ -32,7 +32,7 @@ std::string problem_of(const survey& s, node_id id) {
   if (s.confirmed && own.applied < *s.confirmed)
     return absl::StrCat("is behind: it has applied up to entry ", own.applied.value, " of ",
                         s.confirmed->value);
-  return "";
+  return own.machine.problem.empty() ? "" : "reports: " + own.machine.problem;
 }
 
 // Empty when the cluster serves reads and writes.

@@ -39,7 +39,8 @@ std::string problem_of_replica(const replica_info* own, const replica_info& lead
   for (const auto& follower : leader.followers())
     if (follower.id() == id.value)
       if (const auto* why = problem_of_follower(follower.state())) return why;
-  return own->obstacle().empty() ? "" : "takes no writes: " + own->obstacle();
+  if (!own->obstacle().empty()) return "takes no writes: " + own->obstacle();
+  return own->problem().empty() ? "" : "reports: " + own->problem();
 }
 
 // Of a group that takes writes. A host that does not answer is reported once, by itself.

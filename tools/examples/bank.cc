@@ -18,9 +18,9 @@ struct bank {
   int64_t on(const deposit& d) { return cents[d.name] += d.cents; }
   int64_t on(const balance_of& b) const { return cents.count(b.name) ? cents.at(b.name) : 0; }
 };
-auto inspect(auto& f, deposit& d) { return troupe::fields(f, d.name, d.cents); }
-auto inspect(auto& f, balance_of& b) { return troupe::fields(f, b.name); }
-auto inspect(auto& f, bank& b) { return troupe::fields(f, b.cents); }
+auto inspect(auto& f, deposit& d) { return TROUPE_FIELDS(f, d.name, d.cents); }
+auto inspect(auto& f, balance_of& b) { return TROUPE_FIELDS(f, b.name); }
+auto inspect(auto& f, bank& b) { return TROUPE_FIELDS(f, b.cents); }
 TROUPE_MESSAGE_TYPES(200, deposit, balance_of);  // their type ids on CAF 1.x
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {

@@ -28,10 +28,10 @@ struct bank {
   int64_t on(const close_account& c) { return static_cast<int64_t>(cents.erase(c.name)); }
   int64_t on(const balance_of& b) const { return cents.count(b.name) ? cents.at(b.name) : 0; }
 };
-auto inspect(auto& f, deposit& d) { return troupe::fields(f, d.name, d.cents); }
-auto inspect(auto& f, balance_of& b) { return troupe::fields(f, b.name); }
-auto inspect(auto& f, close_account& c) { return troupe::fields(f, c.name); }
-auto inspect(auto& f, bank& b) { return troupe::fields(f, b.cents); }
+auto inspect(auto& f, deposit& d) { return TROUPE_FIELDS(f, d.name, d.cents); }
+auto inspect(auto& f, balance_of& b) { return TROUPE_FIELDS(f, b.name); }
+auto inspect(auto& f, close_account& c) { return TROUPE_FIELDS(f, c.name); }
+auto inspect(auto& f, bank& b) { return TROUPE_FIELDS(f, b.cents); }
 TROUPE_MESSAGE_TYPES(200, deposit, balance_of, close_account);
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {

@@ -98,8 +98,6 @@ class FailoverTest(unittest.TestCase):
             return lambda: nodes.await_until('they are finished', lambda: mine <= {
                 words[1] for _, _, words in self.events() if words[0] == 'finished'}, 90)
 
-        # Timers begin when the leader has heard from every founder, so none may be killed before.
-        submit(self.members[0])()
         self.faults(submit)
         events = self.events()
         self.assertEqual([e for e in events if e[2][0] == 'error'], [])

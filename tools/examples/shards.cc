@@ -22,9 +22,9 @@ struct shard {
   int64_t on(const add& m) { return values[m.key] += m.amount; }
   int64_t on(const value_of& m) const { return values.contains(m.key) ? values.at(m.key) : 0; }
 };
-auto inspect(auto& f, add& m) { return troupe::fields(f, m.key, m.amount); }
-auto inspect(auto& f, value_of& m) { return troupe::fields(f, m.key); }
-auto inspect(auto& f, shard& s) { return troupe::fields(f, s.values); }
+auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.key, m.amount); }
+auto inspect(auto& f, value_of& m) { return TROUPE_FIELDS(f, m.key); }
+auto inspect(auto& f, shard& s) { return TROUPE_FIELDS(f, s.values); }
 TROUPE_MESSAGE_TYPES(200, add, value_of);  // their type ids on CAF 1.x
 
 constexpr uint64_t shard_count = 16, replica_count = 3;

@@ -10,7 +10,39 @@ import unittest
 
 from testing.process import nodes
 
-_FILES = 'tools/examples/sum.cc', 'tools/examples/bank.cc', 'tools/package/consumer/CMakeLists.txt'
+_FILES = ('tools/examples/sum.cc', 'tools/examples/bank.cc', 'tools/examples/counter_test.cc',
+          'tools/package/consumer/CMakeLists.txt')
+
+# Each struct has one mistake.
+_WRONG_PROGRAM = '''
+#include "actors/replicated_actor.h"
+struct ping { int n = 0; };
+auto inspect(auto& f, ping& m) { return troupe::fields(f, m.n); }
+TROUPE_MESSAGE_TYPES(200, ping);
+struct no_inspect { int n = 0; };
+struct inherits_inspect : ping { int more = 0; };
+class hides_a_field : public ping { long more = 0; };
+template <class Field> struct with {
+  using messages = troupe::types<ping>;
+  Field field;
+  void on(const ping&) {}
+  friend auto inspect(auto& f, with& s) { return troupe::fields(f, s.field); }
+};
+struct two_handlers {
+  using messages = troupe::types<ping>;
+  void on(const ping&) {}
+  void on(const ping&) const {}
+};
+struct two_by_value {
+  using messages = troupe::types<ping>;
+  void on(ping) {}
+  void on(ping) const {}
+};
+auto all = {troupe::machine_of<with<no_inspect>>, troupe::machine_of<with<inherits_inspect>>,
+            troupe::machine_of<with<int*>>, troupe::machine_of<with<long double>>,
+            troupe::machine_of<with<hides_a_field>>, troupe::machine_of<two_handlers>,
+            troupe::machine_of<two_by_value>};
+'''
 
 
 class LibraryTest(unittest.TestCase):
@@ -55,6 +87,20 @@ class LibraryTest(unittest.TestCase):
         for name in 'troupe', 'troupe-core':
             self.run_here('g++', 'sum.o', *self.pkg_config(name), '-o', 'sum')
             self.assert_sum_runs_without_rocksdb()
+
+    def test_the_test_kit_is_installed(self):
+        self.run_here('g++', 'counter_test.cc', *self.pkg_config('troupe'),
+                      '-lgtest_main', '-lgtest')
+        self.assertIn('[  PASSED  ] 1 test', self.run_here(
+            './a.out', env={'TROUPE_SEED': '1'}, timeout=120))
+
+    def test_a_type_that_cannot_be_stored_and_ambiguous_handlers_are_one_error_each(self):
+        run = subprocess.run(['g++', '-fsyntax-only', '-xc++', '-', *self.pkg_config('troupe')],
+                             input=_WRONG_PROGRAM, capture_output=True, text=True, check=False)
+        errors = [line for line in run.stderr.splitlines() if 'error:' in line]
+        self.assertEqual(['static assertion failed' in line for line in errors], [True] * 7, errors)
+        for name in 'no_inspect', 'inherits_inspect', 'hides_a_field', 'int*', 'long double':
+            self.assertIn(f'cannot_store() [with T = {name}]', run.stderr)
 
     def test_cmake_refuses_another_caf_whichever_is_found_first(self):
         other = self.folder / 'other'

@@ -86,6 +86,7 @@ json machine_json(const machine_status& m) {
               {"auto_upgrade", !m.offer.on_order},
               {"checked_index", m.check.at.value}};
   if (!m.halted.empty()) out["halted"] = m.halted;
+  if (!m.problem.empty()) out["problem"] = m.problem;
   if (m.diverged) out["diverged"] = true;
   if (m.disputed) out["disputed"] = true;
   return out;

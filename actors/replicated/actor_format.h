@@ -1,0 +1,21 @@
+// The command_format of a replicated actor: at the leader, it replaces each message that a member
+// could not read by a refusal that says why.
+#pragma once
+
+#include <memory>
+
+#include "actors/command_format.h"
+#include "actors/replicated/actor_description.h"
+
+namespace troupe {
+
+struct format_options {
+  bool is_group = false;  // as in actor_machine
+  bool streams = false;   // as in erased_state
+};
+
+// `program` must outlive the result.
+std::shared_ptr<const command_format> make_format(const actor_description& program,
+                                                  format_options options);
+
+}  // namespace troupe

@@ -1,0 +1,128 @@
+// Members and clients whose programs differ.
+#include "actors/replicated/actor_format.h"
+
+#include "actors/replicated/cluster_fixture.h"
+#include "actors/replicated/typed_front.h"
+
+namespace versions {
+
+struct add {
+  static constexpr std::string_view log_name = "add";
+  uint32_t n = 0;
+
+  friend auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.n); }
+};
+struct newer_add {
+  static constexpr std::string_view log_name = "add";
+  uint32_t n = 0;
+  uint32_t times = 1;
+
+  friend auto inspect(auto& f, newer_add& m) { return TROUPE_FIELDS(f, m.n, m.times); }
+};
+struct wider_add {
+  static constexpr std::string_view log_name = "add";
+  int64_t n = 0;
+
+  friend auto inspect(auto& f, wider_add& m) { return TROUPE_FIELDS(f, m.n); }
+};
+struct put {
+  int64_t n = 0;
+
+  friend auto inspect(auto& f, put& m) { return TROUPE_FIELDS(f, m.n); }
+};
+
+template <class Message>
+struct sum {
+  using messages = troupe::types<Message>;
+  int64_t total = 0;
+
+  int64_t on(const Message& m) {
+    if constexpr (requires { m.times; }) return total += m.n * m.times;
+    return total += m.n;
+  }
+  friend auto inspect(auto& f, sum& s) { return TROUPE_FIELDS(f, s.total); }
+};
+
+}  // namespace versions
+
+TROUPE_MESSAGE_TYPES(260, versions::add, versions::newer_add, versions::wider_add, versions::put);
+
+namespace troupe {
+namespace {
+
+using versions::add, versions::newer_add, versions::sum, versions::wider_add;
+
+class actor_format_test : public actor_cluster_test {
+ protected:
+  // As from `connect`, after whose check the cluster may have been rolled back.
+  template <class Message>
+  caf::actor client_with() {
+    return keep(front::start(system_, with_program(typed_state<sum<Message>>::describe(),
+                                                   {.servers = {c_.nodes[0].server()},
+                                                    .timeout = std::chrono::seconds(30),
+                                                    .attempt_timeout = std::chrono::seconds(2)})));
+  }
+  void lead_from(size_t position) {
+    auto& node = c_.nodes.at(position);
+    while (!node.is_leader()) {
+      ASSERT_TRUE(run_until([&] { return c_.has_leader(); }));
+      got(c_.leader().order(transfer{node.id()}));
+      pass(std::chrono::seconds(1));
+    }
+  }
+  bool all_run() {
+    pass(std::chrono::seconds(1));
+    return std::ranges::all_of(
+        c_.nodes, [](const raft& n) { return n.metrics().life == node_life::running; });
+  }
+
+  cluster c_;
+};
+
+TEST_F(actor_format_test, a_newer_client_is_served_until_it_uses_its_new_field) {
+  add_nodes<sum<add>>(c_);
+  const auto client = client_with<newer_add>();
+  EXPECT_EQ(ask(client, newer_add{5}), "5");
+  const auto refusal = ask(client, newer_add{5, 2});
+  EXPECT_NE(refusal.find("add: field 2 (times) is used"), std::string::npos) << refusal;
+  EXPECT_EQ(ask(client, newer_add{1}), "6");
+  EXPECT_TRUE(all_run());
+}
+
+TEST_F(actor_format_test, an_older_client_is_understood_after_a_number_was_widened) {
+  add_nodes<sum<wider_add>>(c_);
+  EXPECT_EQ(ask(client_with<add>(), add{1001}), "1001");
+}
+
+TEST_F(actor_format_test, a_message_that_one_follower_could_not_read_is_refused) {
+  const auto newer = add_node<sum<newer_add>>(c_);
+  add_node<sum<newer_add>>(c_);
+  const auto older = add_node<sum<add>>(c_);
+  lead_from(0);
+  const auto refusal = ask(newer, newer_add{5, 2});
+  EXPECT_NE(refusal.find("node 3 cannot read add: field 2 (times)"), std::string::npos) << refusal;
+  EXPECT_EQ(ask(newer, newer_add{5}), "5");
+  lead_from(2);
+  EXPECT_EQ(ask(older, add{1}), "6");
+  EXPECT_TRUE(all_run());
+}
+
+TEST_F(actor_format_test, a_founder_with_another_program_does_not_stop_the_others) {
+  const auto stranger = add_node<sum<versions::put>>(c_);
+  const auto ours = add_nodes<sum<add>>(c_);
+  EXPECT_TRUE(ask(stranger, versions::put{1}).starts_with("raft: "));
+  EXPECT_EQ(ask(ours[0], add{2}), "2");
+  EXPECT_EQ(ask(ours[1], add{2}), "4");
+}
+
+TEST(format_test, a_node_that_could_not_read_a_cluster_says_why_before_it_joins) {
+  const auto narrow = machine_of<sum<add>>()->format(),
+             wide = machine_of<sum<wider_add>>()->format();
+  EXPECT_EQ(wide->why_unreadable(narrow->description()), "");
+  EXPECT_EQ(narrow->why_unreadable(wide->description()),
+            "this program cannot read the cluster's data: add: field 1 (n): written as int64, "
+            "read as uint32");
+}
+
+}  // namespace
+}  // namespace troupe

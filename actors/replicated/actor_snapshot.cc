@@ -1,0 +1,173 @@
+#include "actors/replicated/actor_snapshot.h"
+
+#include <stdexcept>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/image_sources.h"
+#include "actors/replicated/snapshot_section.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV1",
+                           types_section = "TROUPET1", large_state_section = "TROUPEV2";
+
+// The content of the types_section.
+struct snapshot_types {
+  program_types program;
+  uint64_t omitted_fields = 0;  // at the end of the state_section
+  std::string more_of_agenda;
+
+  friend auto inspect(auto& f, snapshot_types& t) {
+    return f(t.program, t.omitted_fields, t.more_of_agenda);
+  }
+};
+
+codec::schema schema_in(const std::string& bytes) {
+  return codec::schema::parse(bytes).value_or(codec::schema{{{}}});
+}
+
+// Leaves out the last fields while they have their initial values, as a reader then assumes. So a
+// program on release 0.3.0 from before a field was appended reads the state until that is used.
+uint64_t omit_initial_fields(codec::image& state, const codec::schema& of) {
+  const auto& fields = of.root().parts;
+  auto& offsets = state.field_offsets;
+  if (offsets.size() != fields.size()) return 0;
+  for (; offsets.size() > 1; offsets.pop_back()) {
+    if (std::string_view(state.bytes).substr(offsets.back()) != fields[offsets.size() - 1].initial)
+      break;
+    state.bytes.resize(offsets.back());
+  }
+  return fields.size() - offsets.size();
+}
+
+absl::Status load(erased_state& state, std::string_view bytes, bool keeps) {
+  const auto& own = state.description().types;
+  const auto reader = state.load(bytes, keeps);
+  if (!reader) return absl::FailedPreconditionError(own.state_name + " has no inspect any more");
+  if (reader->failure() == nullptr) return absl::OkStatus();
+  const auto root = schema_in(own.state).root();
+  const auto field = reader->failed_field();
+  return absl::FailedPreconditionError(absl::StrCat(
+      own.state_name, ": ", field < root.parts.size() ? codec::label_of(root, field) + ": " : "",
+      reader->failure()));
+}
+
+absl::StatusOr<std::string> convert_state(std::string bytes, const snapshot_types& written,
+                                          const program_types& own) {
+  if (written.program.state == own.state) return bytes;
+  TROUPE_TRY_LET(const auto how,
+                 codec::conversion::between(written.program.state, own.state, own.state_name));
+  const auto before = schema_in(written.program.state).root().parts;
+  const auto now = schema_in(own.state).root().parts;
+  std::string omitted;
+  bool are_initial_now = true;
+  for (auto i = before.size() - std::min<size_t>(written.omitted_fields, before.size());
+       i < before.size(); ++i) {
+    omitted += before[i].initial;
+    are_initial_now &= i < now.size() && now[i].initial == before[i].initial;
+  }
+  if (how.keeps_bytes() && are_initial_now) return bytes;
+  return how(bytes += omitted);
+}
+
+absl::StatusOr<std::string> take_rest(snapshot_source& from) {
+  std::string all;
+  for (;;) {
+    TROUPE_TRY_LET(const auto piece, from.next());
+    if (piece.empty()) return all;
+    all += piece;
+  }
+}
+
+// The sections after the agenda. Without a state, the struct's own snapshot follows.
+struct sections {
+  std::optional<std::string> state;
+  std::optional<snapshot_types> types;  // nothing: it is of release 0.3.0
+};
+
+absl::StatusOr<sections> take_sections(section_reader& from) {
+  sections found;
+  TROUPE_TRY_LET(found.state, from.take(state_section));
+  TROUPE_TRY_LET(const auto types, from.take(types_section));
+  if (types && !(found.types = codec::decode<snapshot_types>(*types)))
+    return absl::FailedPreconditionError("its description of the types cannot be read");
+  TROUPE_TRY_LET(const auto large, from.take(large_state_section));
+  if (found.state || large) {
+    TROUPE_TRY_LET(auto rest, take_rest(from));
+    if (large) found.state = std::move(rest);
+  }
+  return found;
+}
+
+absl::Status restore_sections(erased_state& state, agenda& asked, sections found,
+                              section_reader& rest) {
+  const auto& own = state.description().types;
+  if (found.types) {
+    if (own.is_other_than(found.types->program)) return own.can_read(found.types->program);
+    TROUPE_TRY(asked.adopt(found.types->more_of_agenda, found.types->program, own));
+  }
+  if (!found.state) return state.restore(rest);
+  if (found.types && !own.state.empty()) {
+    TROUPE_TRY_LET(found.state, convert_state(*std::move(found.state), *found.types, own));
+  }
+  return load(state, *found.state, /*keeps=*/true);
+}
+
+}  // namespace
+
+// Release 0.3.0 ignores what follows the state_section, but nothing before a struct's own snapshot.
+std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& asked) {
+  snapshot_types types{state.description().types, 0, asked.save_more()};
+  const auto with_types = [&](std::unique_ptr<snapshot_source> rest) {
+    return with_section(types_section, codec::encode(types), std::move(rest));
+  };
+  std::unique_ptr<snapshot_source> source;
+  if (state.streams()) {
+    source = state.begin_snapshot();
+    if (!source) return nullptr;
+    if (asked.is_upgraded()) source = with_types(std::move(source));
+  } else {
+    codec::image image;
+    state.save(image);
+    const bool is_large = !image.large_maps.empty();
+    if (!is_large)
+      types.omitted_fields = omit_initial_fields(image, schema_in(types.program.state));
+    if (const auto loads = load(state, image.bytes, /*keeps=*/false); !loads.ok())
+      throw std::runtime_error(absl::StrCat("it would not load: ", loads.message()));
+    source =
+        is_large
+            ? with_types(with_section(large_state_section, "", snapshot_of_image(std::move(image))))
+            : with_section(state_section, std::move(image.bytes), with_types(nullptr));
+  }
+  return with_section(agenda_section, asked.save(), std::move(source));
+}
+
+absl::StatusOr<agenda> restore_into(erased_state& state, snapshot_source& from) {
+  section_reader rest(from);
+  TROUPE_TRY_LET(const auto saved, rest.take(agenda_section));
+  auto asked = saved ? agenda::load(*saved) : std::nullopt;
+  if (!asked) return absl::FailedPreconditionError("the snapshot is not of a replicated actor");
+  TROUPE_TRY_LET(auto found, take_sections(rest));
+  auto status = restore_sections(state, *asked, std::move(found), rest);
+  if (status.ok()) return *std::move(asked);
+  if (!absl::IsFailedPrecondition(status)) return status;
+  return absl::FailedPreconditionError(
+      absl::StrCat("this program cannot read the snapshot: ", status.message()));
+}
+
+std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& asked) {
+  auto digest = state.begin_digest();
+  if (!digest) {
+    const auto schema = schema_in(state.description().types.state);
+    if (state.streams() || schema.has_protobuf()) return nullptr;
+    codec::image image{codec::image::purpose::digest};
+    state.save(image);
+    digest = digest_of_image(std::move(image), schema.shape());
+  }
+  return *digest ? digest_plus(*std::move(digest), codec::hash_of(asked.outline())) : nullptr;
+}
+
+}  // namespace troupe

@@ -1,0 +1,18 @@
+// The snapshots and digests of a replicated actor (README.md has the format).
+#pragma once
+
+#include <memory>
+
+#include "absl/status/statusor.h"
+#include "actors/replicated/actor_description.h"
+#include "actors/replicated/agenda.h"
+
+namespace troupe {
+
+// The snapshot is read back while it is made, so that the log is never purged for one that would
+// not load: then this throws, or the source fails.
+std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& asked);
+absl::StatusOr<agenda> restore_into(erased_state& state, snapshot_source& from);
+std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& asked);
+
+}  // namespace troupe

@@ -1,0 +1,161 @@
+#include "actors/replicated/client_agent.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/replicated/own_entries.h"
+#include "caf/send.hpp"
+
+namespace troupe {
+namespace {
+
+// Under load, each applied batch would answer a poll.
+constexpr std::chrono::milliseconds pause_after_news(2), pause_without_news(20);
+
+}  // namespace
+
+client_agent::client_agent(caf::event_based_actor* self, const actor_description& program,
+                           uint64_t session, server_rotation servers, duration attempt_timeout)
+    : self_(self),
+      program_(program),
+      servers_(std::move(servers)),
+      attempt_timeout_(std::min(attempt_timeout, program.client_timeout / 5)),
+      next_{session} {}
+
+uint64_t client_agent::number_of(const caf::strong_actor_ptr& sender) {
+  if (!sender) return 0;
+  const auto address = caf::actor_cast<caf::actor_addr>(sender);
+  const auto [known, is_new] = numbers_.emplace(address, last_number_ + 1);
+  if (!is_new) return known->second;
+  alive_[++last_number_] = address;
+  self_->monitor(caf::actor_cast<caf::actor>(sender));
+  advance();
+  return last_number_;
+}
+
+void client_agent::on_down(const caf::actor_addr& sender) {
+  if (const auto known = numbers_.find(sender); known != numbers_.end()) forget(known->second);
+  advance();
+}
+
+void client_agent::on_written(log_index at) {
+  written_ = std::max(written_, at);
+  advance();
+}
+
+void client_agent::on_tick(const tick& t) {
+  if (alarm_.on_tick(self_, t)) advance();
+}
+
+void client_agent::forget(uint64_t number) {
+  if (const auto client = alive_.extract(number)) numbers_.erase(client.mapped());
+  if (monitored_.contains(number)) next_.gone.insert(number);
+}
+
+// If it sends again, it is a new client.
+void client_agent::give_up(uint64_t number) {
+  if (const auto client = alive_.find(number); client != alive_.end())
+    caf::anon_send(caf::actor_cast<caf::actor>(client->second),
+                   make_error(raft_errc::unreachable, "the cluster counts this client as gone"));
+  forget(number);
+}
+
+void client_agent::advance() {
+  const bool has_clients = monitored_.size() > next_.gone.size();
+  if (has_clients && now() >= lease_until_)
+    for (const auto number : monitored_) give_up(number);
+  else if (has_clients)
+    alarm_.set_by(self_, lease_until_);
+
+  const bool is_urgent = has_to_report_ || !next_.gone.empty();
+  if (const auto due = std::max(next_report_, is_urgent ? now() : renew_at_);
+      !is_reporting_ && (is_urgent || !monitored_.empty()))
+    due <= now() ? report() : alarm_.set_by(self_, due);
+  if (!is_polling_ && (!alive_.empty() || polled_ < written_))
+    next_poll_ <= now() ? poll() : alarm_.set_by(self_, next_poll_);
+}
+
+template <class Request, class Then>
+void client_agent::ask(Request m, Then then) {
+  m.patience = attempt_timeout_;
+  const auto on_outcome = [this, then, server = servers_.position()](const outcome& o) {
+    const auto news =
+        o.results.empty() ? std::nullopt : value_in_result<client_news>(*o.results.begin());
+    if (!news) servers_.on_failure(server);
+    then(news, o.index);
+    advance();
+  };
+  self_->request(servers_.current(), attempt_timeout_, std::move(m))
+      .then(on_outcome, [on_outcome](const caf::error&) { on_outcome({}); });
+}
+
+// What any member has applied is committed, and the versions keep the news in order.
+void client_agent::poll() {
+  is_polling_ = true;
+  const client_report asking{next_.session, next_.seen, next_.delivered};
+  read m{{}, only({{own_request::kind::client_news}, codec::encode(asking)}), read_mode::stale};
+  m.min_applied = std::max(polled_.next(), written_);
+  ask(std::move(m), [this](const std::optional<client_news>& news, log_index at) {
+    is_polling_ = false;
+    const bool concerns_us = news && (!news->monitored.empty() || !news->notices.empty());
+    next_poll_ = now() + (concerns_us ? pause_after_news : pause_without_news);
+    if (!news) return;
+    polled_ = std::max(polled_, at);
+    if (now() < lease_until_) return take(*news);
+    has_to_report_ |= concerns_us;
+    // A loss needs no lease, and no report may ever succeed.
+    for (const auto& [id, n] : news->notices)
+      if (n.entry.empty()) give_up(n.to);
+  });
+}
+
+// The session lasts for the timeout from a later moment, by a clock that may be a little faster.
+void client_agent::report() {
+  is_reporting_ = true;
+  has_to_report_ = false;
+  const propose m{{}, only({{own_request::kind::client_report}, codec::encode(next_)})};
+  ask(m, [this, sent = now()](const std::optional<client_news>& news, log_index /*at*/) {
+    // A lease that has ended meanwhile is not continued.
+    advance();
+    is_reporting_ = false;
+    if (!news) {
+      has_to_report_ = true;
+      next_report_ = now() + pause_without_news;
+      return;
+    }
+    lease_until_ = sent + program_.client_timeout * 3 / 4;
+    renew_at_ = sent + program_.client_timeout / 5;
+    take(*news);
+  });
+}
+
+void client_agent::take(const client_news& news) {
+  if (news.version < next_.seen || !news.has_changed) return;
+  next_.seen = news.version;
+  monitored_ = news.monitored;
+  next_.gone.clear();
+  for (const auto number : monitored_)
+    if (!alive_.contains(number)) next_.gone.insert(number);
+  const translator to_own(news.types, program_.types);
+  for (const auto& [id, n] : news.notices) {
+    if (id <= next_.delivered) continue;
+    next_.delivered = id;
+    has_to_report_ = true;
+    deliver(n, to_own);
+  }
+}
+
+void client_agent::deliver(const notice& n, const translator& to_own) {
+  if (n.entry.empty()) return give_up(n.to);
+  if (!alive_.contains(n.to)) return;
+  const auto bytes = to_own.convert_entry(n.entry);
+  const auto entry = bytes.ok() ? parse_entry(*bytes) : std::nullopt;
+  auto message = entry ? program_.decode_notice(*entry) : caf::message();
+  if (message.empty())
+    message = caf::make_message(
+        make_error(raft_errc::invalid, bytes.ok() ? "a notice of an unknown type"
+                                                  : std::string(bytes.status().message())));
+  caf::anon_send(caf::actor_cast<caf::actor>(alive_.at(n.to)), std::move(message));
+}
+
+}  // namespace troupe

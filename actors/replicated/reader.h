@@ -1,0 +1,186 @@
+// The codec's inspector that turns bytes into values. The bytes must be those of its own type:
+// conversion.h makes them of those of another.
+#pragma once
+
+#include <bit>
+#include <chrono>
+#include <cstdint>
+#include <new>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "actors/replicated/object_style.h"
+#include "actors/replicated/storable.h"
+
+namespace troupe::codec {
+
+// For the stack. Each struct, container, pair and variant is one level.
+inline constexpr int max_message_depth = 200, max_state_depth = 2000;
+
+// Removes it from the front of `bytes`.
+inline std::optional<uint64_t> take_number(std::string_view& bytes) {
+  uint64_t n = 0;
+  for (int shift = 0; shift < 64 && !bytes.empty(); shift += 7) {
+    const auto byte = static_cast<uint8_t>(bytes.front());
+    bytes.remove_prefix(1);
+    n |= uint64_t{byte & 0x7fU} << shift;
+    if (byte < 0x80) return shift < 63 || byte <= 1 ? std::optional(n) : std::nullopt;
+  }
+  return std::nullopt;
+}
+
+class reader : public object_style<reader, true> {
+ public:
+  // The bytes may end before the outermost struct does. `initial_fields` then has the bytes of the
+  // other fields: an `inspect` that loads into local variables does not know their values.
+  explicit reader(std::string_view bytes, int max_depth = max_message_depth,
+                  std::span<const std::string> initial_fields = {})
+      : rest_(bytes), max_depth_(max_depth), initial_fields_(initial_fields) {}
+
+  template <class... Ts>
+  caf::error operator()(Ts&&... fields) {
+    (get_field(fields), ...);
+    return ok() ? caf::error() : caf::error(caf::sec::invalid_argument);
+  }
+
+  // Whether the bytes were exactly one such value.
+  template <class T>
+  bool get_all(T& x) {
+    try {
+      get(x);
+    } catch (const std::bad_alloc&) {
+      throw;  // the bytes are not at fault, and other nodes may read them
+    } catch (...) {
+      fail("inspect throws an exception");
+    }
+    if (!rest_.empty()) fail("there are more bytes than fields");
+    return ok();
+  }
+  // These two say why they were not, and in which field of the outermost struct.
+  const char* failure() const { return failure_; }
+  size_t failed_field() const { return field_; }
+
+ private:
+  bool ok() const { return failure_ == nullptr; }
+  uint64_t fail(const char* why) {
+    if (ok()) failure_ = why;
+    rest_ = {};
+    return 0;
+  }
+  uint64_t get_number(uint64_t max = UINT64_MAX) {
+    const auto n = take_number(rest_);
+    if (!n) return fail("the bytes end in a value");
+    return *n <= max ? *n : fail("a number is too large for its type");
+  }
+  // Each element takes a byte at least, so wrong bytes cannot ask for much memory.
+  size_t get_size() {
+    const auto size = get_number();
+    return size <= rest_.size() ? size : fail("the bytes end in a string or container");
+  }
+  std::string_view get_bytes() {
+    const auto size = get_size();
+    const auto bytes = rest_.substr(0, size);
+    rest_.remove_prefix(size);
+    return bytes;
+  }
+
+  template <class T>
+  void get_field(T& x) {
+    if (depth_ != 1 || compat::is_annotation<T>) return get(x);
+    if (!ok()) return;
+    if (rest_.empty() && !is_a<T, field_of> && field_ < initial_fields_.size())
+      rest_ = initial_fields_[field_];
+    if (!rest_.empty()) get(x);
+    if (ok()) ++field_;
+  }
+
+  template <class T>
+  void get(T& x) {
+    if constexpr (compat::is_annotation<T>) {
+      if (ok() && !compat::after_load(x)) fail("a load callback refuses the value");
+    } else if constexpr (is_a<T, field_of>) {
+      get(x.value);
+      if (ok() && !x.loaded(x.value)) fail("a setter or an invariant refuses the value");
+    } else if constexpr (std::is_enum_v<T>) {
+      x = static_cast<T>(make<std::underlying_type_t<T>>());
+    } else if constexpr (number<T>) {
+      x = get_as<T>();
+    } else if constexpr (std::same_as<T, std::string>) {
+      x = get_bytes();
+    } else if constexpr (protobuf<T>) {
+      const auto bytes = get_bytes();
+      if (!x.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+        fail("Protobuf does not parse the message");
+    } else {
+      if (++depth_ > max_depth_) fail("the value is nested too deeply");
+      if (ok()) get_compound(x);
+      --depth_;
+    }
+  }
+
+  template <class T>
+  T get_as() {
+    const auto n = get_number(std::same_as<T, bool> ? 1 : UINT64_MAX >> (64 - 8 * sizeof(T)));
+    if constexpr (std::floating_point<T>)
+      return std::bit_cast<T>(static_cast<bits_of<T>>(n));
+    else if constexpr (std::signed_integral<T> && !std::same_as<T, char>)
+      return static_cast<T>(n >> 1 ^ (~(n & 1) + 1));
+    else
+      return static_cast<T>(n);
+  }
+
+  template <class T>
+  void get_compound(T& x) {
+    if constexpr (inspectable<T, reader>) {
+      if (!compat::succeeds([&] { return inspect(*this, x); })) fail("inspect refuses the value");
+    } else if constexpr (is_a<T, std::chrono::duration>) {
+      x = T(make<typename T::rep>());
+    } else if constexpr (is_a<T, std::chrono::time_point>) {
+      x = T(make<typename T::duration>());
+    } else if constexpr (is_a<T, std::optional>) {
+      make<bool>() ? get(x.emplace(typename T::value_type{})) : x.reset();
+    } else if constexpr (is_a<T, std::variant>) {
+      get_alternative(x, get_number());
+    } else if constexpr (tuple_like<T>) {
+      std::apply([&](auto&... parts) { (get(parts), ...); }, x);
+    } else if constexpr (container<T>) {
+      x.clear();
+      const auto size = get_size();
+      if constexpr (requires { x.bucket_count(); })
+        if (depth_ <= 2) x.reserve(size);  // deeper ones would multiply what wrong bytes ask for
+      for (auto left = size; left > 0 && ok(); --left) x.insert(x.end(), make<element_of<T>>());
+      if (static_cast<size_t>(std::ranges::size(x)) != size) fail("a key is there twice");
+    } else if constexpr (!std::is_empty_v<T>) {
+      cannot_store<T>();
+    }
+  }
+
+  template <size_t Index = 0, class Variant>
+  void get_alternative(Variant& x, uint64_t index) {
+    if constexpr (Index == std::variant_size_v<Variant>)
+      fail("the variant has no such alternative");
+    else if (index == Index)
+      get(x.template emplace<Index>());
+    else
+      get_alternative<Index + 1>(x, index);
+  }
+
+  template <class T>
+  T make() {
+    T x{};
+    get(x);
+    return x;
+  }
+
+  std::string_view rest_;
+  int max_depth_;
+  std::span<const std::string> initial_fields_;
+  int depth_ = 0;
+  size_t field_ = 0;
+  const char* failure_ = nullptr;
+};
+
+}  // namespace troupe::codec

@@ -1,0 +1,61 @@
+// The description of a type, as data: what the bytes of its values mean.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe::codec {
+
+struct schema {
+  // The numbers are part of the format.
+  enum class kind : uint8_t {
+    boolean = 0,
+    character = 1,
+    unsigned_number = 2,
+    signed_number = 3,
+    real = 4,
+    text = 5,
+    structure = 6,  // also pairs, tuples and times
+    variant = 7,    // an optional is a variant of nothing and the value
+    array = 8,
+    container = 9,
+  };
+  struct part {
+    uint32_t type = 0;         // an index of `types`
+    uint32_t rank = 0;         // of a field, from 1, by its address in the struct; 0: not known
+    std::string name = {};     // of a field, if `inspect` gives one; of an alternative's type
+    std::string initial = {};  // the bytes of a field in a new value
+
+    friend auto inspect(auto& f, part& p) { return f(p.type, p.rank, p.name, p.initial); }
+  };
+  struct type {
+    kind what = kind::structure;
+    uint64_t size = 0;  // bits of a number, elements of an array
+    // What else must be equal: the unit of a time, the name of a Protobuf message, "map" or "set".
+    std::string detail = {};
+    std::vector<part> parts = {};
+
+    friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }
+  };
+
+  // Nothing for bytes that are no schema.
+  static std::optional<schema> parse(std::string_view bytes);
+  std::string bytes() const;
+
+  const type& root() const { return types.front(); }
+  // Equal for types whose equal values have equal digests.
+  uint64_t shape() const;
+  bool has_protobuf() const;
+
+  std::vector<type> types;  // the first is the described one
+};
+
+// "field 2 (cents)", or "alternative 2".
+std::string label_of(const schema::type& of, size_t part);
+// "int32", "a struct", …
+std::string text_of(const schema::type& t);
+
+}  // namespace troupe::codec

@@ -1,0 +1,135 @@
+// Which types the codec can store, and as what.
+#pragma once
+
+#include <concepts>
+#include <cstdint>
+#include <ranges>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+namespace troupe::codec {
+
+template <class T, template <class...> class Template>
+inline constexpr bool is_a = false;
+template <template <class...> class Template, class... Ts>
+inline constexpr bool is_a<Template<Ts...>, Template> = true;
+
+template <class T>
+concept number = std::is_arithmetic_v<T> && sizeof(T) <= sizeof(uint64_t);
+template <class T>
+using bits_of = std::conditional_t<sizeof(T) == sizeof(uint32_t), uint32_t, uint64_t>;
+
+template <class T>
+concept protobuf = requires(T& m, const void* bytes) {
+  m.SerializeAsString();
+  m.ParseFromArray(bytes, 0);
+  m.GetTypeName();
+};
+template <class T>
+concept tuple_like = requires {
+  std::tuple_size<T>::value;
+};
+template <class T, class Inspector>
+concept inspectable = !protobuf<T> && requires(Inspector & f, T& x) {
+  inspect(f, x);
+};
+
+template <class T>
+struct element_in : std::type_identity<typename T::value_type> {};
+template <class T>
+requires requires { typename T::mapped_type; }
+struct element_in<T>
+    : std::type_identity<std::pair<typename T::key_type, typename T::mapped_type>> {};
+template <class T>
+using element_of = typename element_in<T>::type;
+
+// Elements without bytes would let a few bytes ask for any amount of work.
+template <class T>
+concept container = std::ranges::sized_range<T> && requires(T& all, element_of<T> one) {
+  all.clear();
+  all.insert(all.end(), std::move(one));
+} && !std::is_empty_v<element_of<T>>;
+template <class T>
+concept associative = container<T> && requires {
+  typename T::key_type;
+};
+
+namespace probe {
+
+// It loses against any `inspect` for exactly this type, and wins against that of a base class.
+struct chosen {};
+template <class Inspector, class T>
+chosen inspect(Inspector&& f, T&& x);
+
+template <class T, class Inspector>
+concept lacks_own_inspect = requires(Inspector& f, T& x) {
+  { inspect(f, x) } -> std::same_as<chosen>;
+};
+
+}  // namespace probe
+
+// Never called: overload resolution shows what they would be converted to.
+namespace stand_in {
+
+// A base class that names the derived class can reach its fields.
+template <class Base, class T>
+inline constexpr bool is_mixin_of = false;
+template <template <class...> class Base, class... Ts, class T>
+inline constexpr bool is_mixin_of<Base<Ts...>, T> = (std::same_as<Ts, T> || ...);
+
+template <class T>
+inline constexpr size_t size_of = std::is_empty_v<T> ? 0 : sizeof(T);
+
+// NOLINTBEGIN(google-explicit-constructor)
+struct anything {
+  template <class To>
+  operator To() const;
+};
+struct field {
+  template <class To>
+  requires(!std::is_empty_v<To>) operator To() const;
+};
+template <class T>
+struct plain_base_of {
+  template <class Base>
+  requires(std::is_base_of_v<Base, T> && !is_mixin_of<Base, T>) operator Base() const;
+};
+template <class T>
+struct smaller_base_of {
+  template <class Base>
+  requires(std::is_base_of_v<Base, T> && !is_mixin_of<Base, T> && size_of<Base> < size_of<T>)
+  operator Base&() const;
+};
+// NOLINTEND(google-explicit-constructor)
+
+}  // namespace stand_in
+
+template <class T>
+concept aggregate_with_more_than_a_base = std::is_aggregate_v<T> &&(
+    requires {
+      T{stand_in::plain_base_of<T>(), stand_in::field()};
+    } ||
+    requires {
+      T{stand_in::plain_base_of<T>(), stand_in::anything(), stand_in::field()};
+    });
+template <class T, class Inspector>
+concept inspected_as_smaller_base = requires(Inspector& f, stand_in::smaller_base_of<T> x) {
+  inspect(f, x);
+};
+
+// A struct with fields besides a base class, which alone would be stored.
+template <class T, class Inspector>
+concept sliced = (inspectable<T, Inspector> ||
+                  container<T>)&&probe::lacks_own_inspect<T, Inspector> &&
+                 (aggregate_with_more_than_a_base<T> || inspected_as_smaller_base<T, Inspector>);
+
+// All inspectors end here for such a type, so the compiler reports it once, and names it.
+template <class T>
+void cannot_store() {
+  static_assert(sizeof(T) == 0,
+                "Troupe cannot store this type exactly: give it its own inspect "
+                "function, or use a type of actors/replicated/README.md");
+}
+
+}  // namespace troupe::codec

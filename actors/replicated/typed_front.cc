@@ -1,0 +1,98 @@
+#include "actors/replicated/typed_front.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/client_agent.h"
+#include "actors/replicated/own_entries.h"
+
+namespace troupe {
+namespace {
+
+class typed_rounds final : public round_wrapper {
+ public:
+  typed_rounds(caf::event_based_actor* self, const actor_description& program,
+               const front::options& o)
+      : own_(program.types),
+        session_(o.session),
+        client_timeout_ms_(program.client_timeout / std::chrono::milliseconds(1)) {
+    if (program.decode_notice != nullptr)
+      agent_.emplace(self, program, o.session, server_rotation(o.servers, o.find_servers),
+                     o.attempt_timeout);
+  }
+
+  std::string envelope_for(calls messages) override {
+    types_envelope made{session_};
+    std::vector<type_hash> ids;
+    for (const auto& call : messages) {
+      if (std::ranges::find(ids, call.kind->type) == ids.end()) ids.push_back(call.kind->type);
+      if (agent_) made.senders.push_back(call.sender);
+    }
+    if (ids != ids_) {
+      used_types used;
+      for (const auto id : ids)
+        used[id] = {own_.messages.at(id).schema, codec::hash_of(own_.messages.at(id).result)};
+      types_ = codec::encode(used);
+      ids_ = std::move(ids);
+    }
+    made.types = types_;
+    made.client_timeout_ms = client_timeout_ms_;
+    return bytes_of({{own_request::kind::types, messages.size()}, codec::encode(made)});
+  }
+
+  frames results_of(calls messages, frames_view results) const override {
+    if (results.empty()) return {};
+    const auto answer = value_in_result<types_envelope>(*take_front(results, 1).begin());
+    if (!answer || answer->types.empty()) return frames(results);
+    const translator to_own(answer->types, own_, translator::part::result);
+    frames converted;
+    for (const auto result : results) {
+      if (converted.size() == messages.size()) break;
+      const auto own = to_own.convert_result(messages[converted.size()].kind->type, result);
+      converted.add(own.ok() ? *own : unreadable(own.status()));
+    }
+    return converted;
+  }
+
+  uint64_t number_of(const caf::strong_actor_ptr& sender) override {
+    return agent_ ? agent_->number_of(sender) : 0;
+  }
+  void on_down(const caf::actor_addr& sender) override {
+    if (agent_) agent_->on_down(sender);
+  }
+  void on_written(log_index at) override {
+    if (agent_) agent_->on_written(at);
+  }
+  void on_tick(const tick& t) override {
+    if (agent_) agent_->on_tick(t);
+  }
+
+ private:
+  static std::string unreadable(const absl::Status& why) {
+    return error_result(
+        make_error(raft_errc::outcome_unknown,
+                   absl::StrCat("it was handled, but this program cannot read ", why.message())));
+  }
+
+  const program_types& own_;
+  uint64_t session_;
+  uint32_t client_timeout_ms_;
+  std::optional<client_agent> agent_;
+  // Of the last envelope.
+  std::vector<type_hash> ids_;
+  std::string types_;
+};
+
+}  // namespace
+
+front::options with_program(const actor_description& program, front::options o) {
+  o.kinds = program.kinds;
+  o.make_wrapper = [&program](caf::event_based_actor* self, const front::options& final) {
+    return std::make_unique<typed_rounds>(self, program, final);
+  };
+  return o;
+}
+
+}  // namespace troupe

@@ -1,0 +1,13 @@
+// The front of a replicated actor. It says in each round which types it has, converts the results
+// of a leader with other types, and has a client_agent if the handlers deal with clients.
+#pragma once
+
+#include "actors/replicated/actor_description.h"
+#include "actors/replicated/front.h"
+
+namespace troupe {
+
+// Sets `kinds` and `make_wrapper`. `program` must outlive the front.
+front::options with_program(const actor_description& program, front::options o);
+
+}  // namespace troupe

@@ -1,0 +1,174 @@
+// The codec's inspector that turns values into bytes.
+#pragma once
+
+#include <bit>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "actors/replicated/object_style.h"
+#include "actors/replicated/reader.h"
+#include "actors/replicated/storable.h"
+
+namespace troupe::codec {
+
+uint64_t hash_of(std::string_view bytes);
+
+inline void append_number(std::string& out, uint64_t n) {
+  for (; n >= 0x80; n >>= 7) out.push_back(static_cast<char>(n | 0x80));
+  out.push_back(static_cast<char>(n));
+}
+
+// A whole state as it was at one moment. Its cow_maps are not encoded yet.
+struct image {
+  // For a digest, equal values get equal bytes: a set or map is its size and the sum of the hashes
+  // of its elements, whatever their order is.
+  enum class purpose { snapshot, digest };
+  using element_sink = std::function<void(std::string_view element)>;
+  struct large_map {
+    size_t offset;  // `bytes` has a size of 0 there; in a digest, a sum of 0
+    size_t size;
+    std::function<bool(const element_sink&)> encode_more;  // false: there are no more
+    std::function<bool(std::string_view element)> is_readable;
+  };
+
+  purpose made_for = purpose::snapshot;
+  std::string bytes = {};
+  std::vector<size_t> field_offsets = {};  // of the outermost struct
+  std::vector<large_map> large_maps = {};
+};
+
+class writer : public object_style<writer, false> {
+ public:
+  explicit writer(std::string& out) : out_(out) {}
+  explicit writer(image& out)
+      : out_(out.bytes), image_(&out), digests_(out.made_for == image::purpose::digest) {}
+
+  template <class... Ts>
+  caf::error operator()(const Ts&... values) {
+    (put_field(values), ...);
+    return {};
+  }
+
+ private:
+  template <class T>
+  void put_field(const T& x) {
+    if (image_ != nullptr && depth_ == 1 && !compat::is_annotation<T>)
+      image_->field_offsets.push_back(out_.size());
+    put(x);
+  }
+
+  template <class T>
+  void put(const T& x) {
+    if constexpr (compat::is_annotation<T>) {
+      compat::after_save(x);
+    } else if constexpr (is_a<T, field_of>) {
+      put(x.value);
+    } else if constexpr (std::is_enum_v<T>) {
+      put(static_cast<std::underlying_type_t<T>>(x));
+    } else if constexpr (number<T>) {
+      append_number(out_, bits(x));
+    } else if constexpr (std::same_as<T, std::string>) {
+      append_number(out_, x.size());
+      out_.append(x);
+    } else if constexpr (protobuf<T>) {
+      if (digests_) throw std::runtime_error("equal Protobuf messages may have different bytes");
+      put(x.SerializeAsString());
+    } else {
+      // What is deeper could overflow the stack, and no reader takes it.
+      if (++depth_ <= max_state_depth) put_compound(x);
+      --depth_;
+    }
+  }
+
+  template <class T>
+  static uint64_t bits(T x) {
+    if constexpr (std::same_as<T, char>)
+      return static_cast<unsigned char>(x);  // its sign differs between machines
+    else if constexpr (std::unsigned_integral<T>)
+      return x;
+    else if constexpr (std::signed_integral<T>)
+      return static_cast<uint64_t>(x) << 1 ^ (x < 0 ? ~uint64_t{0} : 0);
+    else
+      return std::bit_cast<bits_of<T>>(x);
+  }
+
+  template <class T>
+  void put_compound(const T& x) {
+    if constexpr (sliced<T, reader>) cannot_store<T>();
+    if constexpr (inspectable<T, writer>) {
+      static_cast<void>(inspect(*this, const_cast<T&>(x)));  // NOLINT: as CAF's inspectors do
+    } else if constexpr (is_a<T, std::chrono::duration>) {
+      put(x.count());
+    } else if constexpr (is_a<T, std::chrono::time_point>) {
+      put(x.time_since_epoch());
+    } else if constexpr (is_a<T, std::optional>) {
+      put(x.has_value());
+      if (x) put(*x);
+    } else if constexpr (is_a<T, std::variant>) {
+      append_number(out_, x.index());
+      std::visit([&](const auto& held) { put(held); }, x);
+    } else if constexpr (tuple_like<T>) {
+      std::apply([&](const auto&... parts) { (put(parts), ...); }, x);
+    } else if constexpr (container<T>) {
+      if constexpr (requires { typename T::reader; })
+        if (image_ != nullptr) return put_later(x);
+      put_elements(x);
+    } else if constexpr (!std::is_empty_v<T>) {
+      cannot_store<T>();
+    }
+  }
+
+  template <class T>
+  void put_elements(const T& all) {
+    auto* const outer = std::exchange(image_, nullptr);
+    append_number(out_, std::ranges::size(all));
+    const auto start = out_.size();
+    const bool sums = associative<T> && digests_;
+    uint64_t sum = 0;
+    for (const auto& element : all) {
+      put<std::ranges::range_value_t<T>>(element);
+      if (!sums) continue;
+      sum += hash_of(std::string_view(out_).substr(start));
+      out_.resize(start);
+    }
+    for (int shift = 0; sums && shift < 64; shift += 8)
+      out_.push_back(static_cast<char>(sum >> shift));
+    image_ = outer;
+  }
+
+  template <class T>
+  void put_later(const T& map) {
+    if (digests_) append_number(out_, map.size());
+    auto encode_more = [from = typename T::reader(map), depth = depth_,
+                        digests = digests_](const image::element_sink& sink) mutable {
+      std::string bytes;
+      writer inner(bytes);
+      inner.depth_ = depth, inner.digests_ = digests;
+      return from.next([&](const auto& element) {
+        bytes.clear();
+        inner.put(element);
+        sink(bytes);
+      });
+    };
+    const auto is_readable = [depth = depth_](std::string_view bytes) {
+      element_of<T> element{};
+      return reader(bytes, max_state_depth - depth).get_all(element);
+    };
+    image_->large_maps.push_back({out_.size(), map.size(), std::move(encode_more), is_readable});
+    out_.append(digests_ ? sizeof(uint64_t) : 1, '\0');
+  }
+
+  std::string& out_;
+  image* image_ = nullptr;  // null inside of containers
+  bool digests_ = false;
+  int depth_ = 0;
+};
+
+}  // namespace troupe::codec

@@ -1,0 +1,74 @@
+#include "testing/bank/actor_guests.h"
+
+#include "actors/exactly_once.h"
+#include "actors/replicated/actor_machine.h"
+#include "actors/replicated/typed_front.h"
+#include "testing/scenario.h"
+
+namespace troupe::sim {
+
+void actor_guests::adapt(scenario& plan, dice /*chance*/) {
+  plan.cluster.guest = [&program = program_](node_id) {
+    return exactly_once(std::make_shared<actor_machine>(program.make_state()));
+  };
+  // With so little in flight at slow disks, a round would never fit.
+  plan.cluster.limits.under_way = leader_limits().under_way;
+}
+
+void actor_guests::begin(const surroundings& where) {
+  where_.emplace(where);
+  later_.emplace(system());
+  start_clients();
+  attend_new_replicas();
+}
+
+void actor_guests::leave() {
+  later_.reset();
+  *present_ = false;
+  for (const auto& actor : std::exchange(actors_, {}))
+    caf::anon_send_exit(actor, caf::exit_reason::kill);
+}
+
+void actor_guests::complain(const std::string& why) const {
+  if (*present_) where().observer.complain(program_.types.state_name + ": " + why);
+}
+
+void actor_guests::count_answer() {
+  ++answers_;
+  answered_at_ = where().time.now();
+}
+
+void actor_guests::call_after(duration delay, std::function<void()> what) const {
+  if (later_) (*later_)(delay, std::move(what));
+}
+
+std::vector<peer_actor> actor_guests::links_to(const group& g) const {
+  auto& nodes = where().nodes;
+  std::vector<peer_actor> links;
+  for (const auto id : nodes.ids())
+    links.push_back(nodes.options().hosts ? nodes.door(g, id)
+                                          : nodes.link({node_id(300 + last_session_), 0}, id));
+  return links;
+}
+
+caf::actor actor_guests::open_handle(const group& g) {
+  ++last_session_;
+  const auto attempt_timeout = std::chrono::milliseconds(500) + 5 * where().plan.slowest();
+  return keep(front::start(system(), with_program(program_, {.servers = links_to(g),
+                                                             .timeout = std::chrono::hours(1),
+                                                             .attempt_timeout = attempt_timeout,
+                                                             .session = last_session_})));
+}
+
+void actor_guests::attend_new_replicas() {
+  if (!where().calm) calm_since_ = where().time.now();
+  for (const auto& g : where().nodes.groups()) {
+    for (const auto id : where().nodes.up()) {
+      const auto* r = where().nodes.replica_of(g, id);
+      if (r != nullptr && attended_.insert(r->handle().server().id()).second) attend(r->handle());
+    }
+  }
+  call_after(std::chrono::milliseconds(10), [this] { attend_new_replicas(); });
+}
+
+}  // namespace troupe::sim

@@ -1,0 +1,108 @@
+#include "testing/bank/transfers.h"
+
+#include <array>
+
+#include "actors/replicated/call_courier.h"
+#include "actors/replicated/courier.h"
+#include "testing/bank/actor_guests.h"
+#include "testing/scenario.h"
+#include "tools/examples/branches.h"
+
+namespace troupe::sim {
+namespace {
+
+class transfers final : public actor_guests {
+ public:
+  transfers() : actor_guests(typed_state<branches::branch>::describe()) {}
+
+  void adapt(scenario& plan, dice chance) override {
+    if (!plan.cluster.hosts) choose_hosts(chance, plan);
+    plan.other_groups = 1;
+    plan.removes_groups = false;
+    // The second group must be able to sleep between two checks.
+    plan.cluster.check_interval += std::chrono::seconds(5);
+    actor_guests::adapt(plan, chance);
+  }
+  bool at_rest() const override {
+    return pending_ == 0 && std::ranges::all_of(accounts_, &account::is_settled);
+  }
+
+ private:
+  static constexpr int64_t first_balance = 1'000'000;
+  // Each branch has one.
+  struct account {
+    std::string branch;
+    caf::actor handle;
+    int64_t expected = first_balance;  // when all accepted transfers are done
+    bool is_open = false, is_settled = false;
+  };
+
+  void start_clients() override {
+    for (size_t i = 0; i < accounts_.size(); ++i) {
+      const auto& g = where().nodes.groups().at(i);
+      auto& a = accounts_.at(i) = {g.name, open_handle(g)};
+      ask<bool>(a, branches::open_account{"ann", first_balance},
+                [&a](bool is_new) { a.is_open = is_new; });
+    }
+    go_on();
+  }
+
+  void attend(raft replica) override {
+    for (const auto& g : where().nodes.groups())
+      replica.extension<call_targets>().add(g.name, [links = links_to(g)] { return links; });
+    attach_couriers(system(), replica, program(), nullptr);
+  }
+
+  void go_on() {
+    if (where().stopped && pending_ == 0) return audit(accounts_[0]), audit(accounts_[1]);
+    call_after(where().chance.between(duration(0), std::chrono::milliseconds(40)),
+               [this] { go_on(); });
+    if (!where().stopped && pending_ < 16 && std::ranges::all_of(accounts_, &account::is_open))
+      send_money();
+  }
+
+  // Some transfers are to the sender's own branch, and some to an account that does not exist.
+  void send_money() {
+    auto& chance = where().chance;
+    auto &from = accounts_.at(chance.below(2)), &to = accounts_.at(chance.below(2));
+    const auto cents = static_cast<int64_t>(1 + chance.below(100));
+    const bool arrives = chance.chance(0.8);
+    if (arrives) from.expected -= cents, to.expected += cents;
+    ask<int64_t>(from, branches::transfer{"ann", to.branch, arrives ? "ann" : "nobody", cents},
+                 [](int64_t /*balance*/) {});
+  }
+
+  // No money leaves an account any more, so a balance only grows. Money that is lost never arrives,
+  // and the simulation does not come to rest.
+  void audit(account& a) {
+    ask<int64_t>(a, branches::balance_of{"ann"}, [this, &a](int64_t balance) {
+      if (balance > a.expected) complain(std::to_string(balance - a.expected) + " cents were made");
+      a.is_settled = balance == a.expected;
+      if (!a.is_settled) call_after(std::chrono::milliseconds(100), [this, &a] { audit(a); });
+    });
+  }
+
+  template <class Result, class Message>
+  void ask(const account& at, Message m, std::function<void(Result)> then) {
+    ++pending_;
+    const auto on_result = [this, then](Result result) {
+      --pending_;
+      count_answer();
+      then(result);
+    };
+    keep(system().spawn([this, to = at.handle, m, on_result](caf::event_based_actor* self) {
+      self->request(to, caf::infinite, m).then(on_result, [this](const caf::error& e) {
+        complain("a caller got " + to_text(e));
+      });
+    }));
+  }
+
+  std::array<account, 2> accounts_;
+  uint64_t pending_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<guests> bank_transfers() { return std::make_unique<transfers>(); }
+
+}  // namespace troupe::sim

@@ -121,6 +121,8 @@ class RefusalTest(unittest.TestCase):
     def test_data_directory_in_use(self):
         node = nodes.one_node(self)
         node.start()
+        # It writes these by itself, a second after its start.
+        node.await_said('disk of', 'limits of node 1')
         node.call('SET', 'k', 'v')
         self.home = node.directory
         self.refused(because='in use')

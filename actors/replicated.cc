@@ -20,11 +20,10 @@ namespace {
 
 absl::Status check_names(const actor_description& what) {
   std::map<type_hash, std::string> seen;
-  for (const auto* names : {&what.messages, &what.others})
-    for (const auto& name : *names)
-      if (const auto& first = seen.emplace(id_of_name(name), name).first->second; first != name)
-        return absl::InvalidArgumentError(absl::StrCat("the messages ", first, " and ", name,
-                                                       " have one id; give the newer a log_name"));
+  for (const auto& name : what.all_names)
+    if (const auto& first = seen.emplace(id_of_name(name), name).first->second; first != name)
+      return absl::InvalidArgumentError(absl::StrCat("the messages ", first, " and ", name,
+                                                     " have one id; give the newer a log_name"));
   const std::set<std::string> distinct(what.messages.begin(), what.messages.end());
   if (distinct.size() == what.messages.size()) return absl::OkStatus();
   return absl::InvalidArgumentError("two messages have the same log_name");

@@ -23,8 +23,8 @@ using output_decoder = caf::message (*)(uint64_t id, const message_entry& entry)
 
 struct actor_description {
   std::vector<request_kind> kinds;
-  std::vector<std::string> messages, others;  // log names; others: of timers, outputs and so on
-  output_decoder decode_output = nullptr;     // null: it has no outputs
+  std::vector<std::string> messages, all_names;  // log names; all: also of timers, outputs etc.
+  output_decoder decode_output = nullptr;        // null: it has no outputs
   std::unique_ptr<erased_state> (*make_state)() = nullptr;
 
   program_types types = {};

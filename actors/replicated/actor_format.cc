@@ -70,8 +70,7 @@ class command_filter {
     if (entry.is_approved)
       return refused_entry(absl::InvalidArgumentError("only a leader approves"));
     const auto what = entry.request.what;
-    if (what != own_kind::types && what != own_kind::calls && what != own_kind::responses)
-      return std::nullopt;
+    if (!entry.request.has_envelope()) return std::nullopt;
     auto opened = codec::decode<types_envelope>(entry.payload);
     described_ = opened && what == own_kind::types ? entry.request.id : 0;
     if (!opened) return std::nullopt;

@@ -42,7 +42,7 @@ std::string result_of_exception() {
 void add_type(actor_description& to, std::string name, const std::string& schema,
               const std::string& result) {
   const auto id = id_of_name(name);
-  to.others.push_back(name);
+  to.all_names.push_back(name);
   to.types.messages.emplace(id, message_type{std::move(name), schema, result});
 }
 
@@ -97,8 +97,7 @@ void actor_machine::apply_own(log_index at, const own_entry& entry) {
   if (what == own_kind::acknowledge && entry.payload.empty()) agenda_.acknowledge(entry.request.id);
   if (what == own_kind::refused) result_ = refusal(std::string(entry.payload));
   if (what == own_kind::client_report) apply_report(entry.payload);
-  if (what != own_kind::types && what != own_kind::calls && what != own_kind::responses) return;
-  if (!open(entry, commands_)) return;
+  if (!entry.request.has_envelope() || !open(entry, commands_)) return;
   commands_.at = at;
   if (entry.is_approved) agenda_.set_upgraded();
   if (entry.is_approved && commands_.what.spreads_ids)

@@ -73,15 +73,6 @@ absl::StatusOr<std::string> convert_state(std::string bytes, const snapshot_type
   return how(bytes += omitted);
 }
 
-absl::StatusOr<std::string> take_rest(snapshot_source& from) {
-  std::string all;
-  for (;;) {
-    TROUPE_TRY_LET(const auto piece, from.next());
-    if (piece.empty()) return all;
-    all += piece;
-  }
-}
-
 // The sections after the agenda. Without a state, the struct's own snapshot follows.
 struct sections {
   std::optional<std::string> state;
@@ -96,7 +87,7 @@ absl::StatusOr<sections> take_sections(section_reader& from) {
     return absl::FailedPreconditionError("its description of the types cannot be read");
   TROUPE_TRY_LET(const auto large, from.take(large_state_section));
   if (found.state || large) {
-    TROUPE_TRY_LET(auto rest, take_rest(from));
+    TROUPE_TRY_LET(auto rest, from.take_rest());
     if (large) found.state = std::move(rest);
   }
   return found;

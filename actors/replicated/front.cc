@@ -94,16 +94,24 @@ void front::advance() {
   }
 }
 
-template <class Message>
-auto front::send_attempt(round& r, Message m, instant deadline) {
+// `then` gets the id that is returned, and the outcome; an error counts as an unknown outcome.
+template <class Message, class Then>
+caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then then) {
   r.closed = r.in_flight = true;
-  ++r.attempt;
   m.id = request_id(options_.session + r.number);
   m.patience = deadline - clock().now();
   m.trace = r.trace;
   auto sent = request(servers_.current(), caf::infinite, std::move(m));
   attempts_.add(this, sent.id(), deadline);
-  return sent;
+  const auto land = [this, id = sent.id(), then](const outcome& o) {
+    attempts_.remove(id);
+    then(id, o);
+  };
+  sent.then([land](const outcome& o) { land(o); },
+            [land](const caf::error&) {
+              land({{}, raft_errc::outcome_unknown, {}, {}, {}});
+            });
+  return sent.id();
 }
 
 void front::pause() {
@@ -120,16 +128,9 @@ void front::send_writes(round& r) {
   m.commands.add(header_entry({options_.session, r.number, oldest, r.since->value, count}));
   if (has_envelope(r)) m.commands.add(wrapper_->envelope_for(r.calls));
   m.commands.add_all(r.items);
-  auto sent = send_attempt(r, std::move(m), clock().now() + options_.attempt_timeout);
-  const auto land = [this, number = r.number, server = servers_.position(),
-                     id = sent.id()](const outcome& o) {
-    attempts_.remove(id);
-    on_write_outcome(number, server, o);
-  };
-  sent.then([land](const outcome& o) { land(o); },
-            [land](const caf::error&) {
-              land({{}, raft_errc::outcome_unknown, {}, {}, {}});
-            });
+  const auto then = [this, number = r.number, server = servers_.position()](
+                        caf::message_id, const outcome& o) { on_write_outcome(number, server, o); };
+  send_attempt(r, std::move(m), clock().now() + options_.attempt_timeout, then);
 }
 
 void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
@@ -172,20 +173,13 @@ void front::send_reads(round& r) {
   m.queries.add_all(unanswered);
   m.most = byte_count(request_queue::max_bytes);
   const auto again = clock().now() + options_.attempt_timeout;
-  auto sent = send_attempt(r, std::move(m), std::max(r.deadline, again));
-  read_again_.set(this, again);
-  open_reads_.push_back(sent.id());
-  const auto land = [this, id = sent.id(),
-                     attempt = read_attempt{r.number, r.attempt, servers_.position(),
-                                            r.results.size()}](const outcome& o) {
-    attempts_.remove(id);
+  const read_attempt attempt{r.number, ++r.attempt, servers_.position(), r.results.size()};
+  const auto then = [this, attempt](caf::message_id id, const outcome& o) {
     std::erase(open_reads_, id);
     on_read_outcome(attempt, o);
   };
-  sent.then([land](const outcome& o) { land(o); },
-            [land](const caf::error&) {
-              land({{}, raft_errc::outcome_unknown, {}, {}, {}});
-            });
+  open_reads_.push_back(send_attempt(r, std::move(m), std::max(r.deadline, again), then));
+  read_again_.set(this, again);
 }
 
 void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {

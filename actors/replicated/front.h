@@ -72,8 +72,8 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   void on_tick(const tick& t);
   void advance();
   bool has_envelope(const round& r) const { return wrapper_ && !r.calls.empty(); }
-  template <class Message>
-  auto send_attempt(round& r, Message m, instant deadline);
+  template <class Message, class Then>
+  caf::message_id send_attempt(round& r, Message m, instant deadline, Then then);
   void send_writes(round& r);
   void send_reads(round& r);
   void on_write_outcome(uint64_t number, size_t server, const outcome& o);

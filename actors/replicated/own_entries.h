@@ -33,6 +33,9 @@ struct own_request {
   kind what = kind::known_messages;
   uint64_t id = 0;
 
+  bool has_envelope() const {
+    return what == kind::types || what == kind::calls || what == kind::responses;
+  }
   friend auto inspect(auto& f, own_request& r) { return f(r.what, r.id); }
 };
 

@@ -48,7 +48,7 @@ class request_queue {
     bool given_up = false;
     // -- for the front --
     bool in_flight = false;
-    uint64_t attempt = 0;  // counts them
+    uint64_t attempt = 0;  // counts those of reads
     frames results;        // of reads, so far
     std::optional<answer> answered;
   };

@@ -69,6 +69,11 @@ absl::StatusOr<std::optional<std::string>> section_reader::take(std::string_view
   return section;
 }
 
+absl::StatusOr<std::string> section_reader::take_rest() {
+  TROUPE_TRY(fill(UINT64_MAX));
+  return std::exchange(buffer_, {});
+}
+
 absl::StatusOr<std::string> section_reader::next() {
   if (!buffer_.empty() || ended_) return std::exchange(buffer_, {});
   return from_.next();

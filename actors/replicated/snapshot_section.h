@@ -22,6 +22,7 @@ class section_reader final : public snapshot_source {
 
   // Nothing: the snapshot does not go on with this section.
   absl::StatusOr<std::optional<std::string>> take(std::string_view name);
+  absl::StatusOr<std::string> take_rest();
 
   absl::StatusOr<std::string> next() override;
   log_index last() const override { return from_.last(); }

@@ -70,19 +70,19 @@ constexpr auto responses_of() {
   else
     return types<>();
 }
-template <class T>
-constexpr auto notices_of() {
-  if constexpr (requires { requires is_type_list<typename T::notices>; })
-    return typename T::notices();
-  else
-    return types<>();
-}
 
-// Only then do its handles tell it who has sent a request.
+// Only a struct that declares `notices` is told who has sent a request.
 template <class T>
 concept has_clients = requires {
   requires is_type_list<typename T::notices>;
 };
+template <class T>
+constexpr auto notices_of() {
+  if constexpr (has_clients<T>)
+    return typename T::notices();
+  else
+    return types<>();
+}
 
 template <class T>
 constexpr duration client_timeout_of() {

@@ -157,7 +157,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             const member_options& options,
                                             std::vector<group_kind> kinds) {
-  TROUPE_TRY(check_prepared(system));
+  TROUPE_TRY(check_prepared(system, options.network, options.tls));
   if (!options.join.empty())
     return absl::InvalidArgumentError("join: a new host gets cluster and address instead");
   TROUPE_TRY_LET(auto place, place_of(options));
@@ -168,21 +168,21 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.request_timeout = options.request_timeout;
   TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
   TROUPE_TRY_LET(o.storage, storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
-  o.resolve = remote_resolver(system, o.timing, o.id, how);
+  o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
-  const auto port = publish(host, place.listen, how);
+  const auto port = publish(host, place.listen, how, options.network);
   if (port.ok()) return host;
   host.shutdown(std::chrono::seconds(10));
   return port.status();
 }
 
-absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at, const security& how) {
+absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at, const security& how,
+                                 const network_options& network) {
   network_identity here{host.id(), host.server(), how};
   here.address_of = [links = host.p_->links](node_id id) { return links->addresses()[id]; };
   here.timeout = connection_timeout(host.config().timing);
   here.has_groups = true;
-  if (how.tls) tls_settings::keep_fresh(how.tls);
-  return listen(host.system(), at, std::make_shared<network_identity>(std::move(here)));
+  return accept_connections(host.system(), at, std::move(here), network);
 }
 
 // -- what is known --------------------------------------------------------------------------------

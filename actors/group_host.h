@@ -98,7 +98,7 @@ class group_host {
 
  private:
   friend absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at,
-                                          const security& how);
+                                          const security& how, const network_options& network);
 
   std::shared_ptr<shared> p_;
 };
@@ -114,6 +114,6 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
 
 // Lets other hosts reach this one over TCP. Returns the port that was bound.
 absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at,
-                                 const security& how = {});
+                                 const security& how = {}, const network_options& network = {});
 
 }  // namespace troupe

@@ -212,6 +212,16 @@ TEST_F(group_host_test, groups_have_their_own_states_and_come_back_after_a_resta
   EXPECT_EQ(add(1, "b"), 2);
 }
 
+TEST_F(group_host_test, a_host_that_restarts_alone_applies_what_its_groups_had_applied) {
+  start_cluster(3);
+  EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), 1);
+  const auto applied = host(1).find("a").value().ensure_linearizable().get().value;
+  for (auto& [id, running] : hosts_) ASSERT_TRUE(running.shutdown(patience));
+  restart(1);
+  ASSERT_TRUE(applied);
+  await(host(1).find("a").value(), [&](const metrics& m) { return m.applied >= applied; });
+}
+
 TEST_F(group_host_test, all_hosts_may_create_the_same_group_at_once_and_again_while_one_is_down) {
   start_cluster(3);
   std::vector<std::future<uint64_t>> counts;

@@ -21,6 +21,9 @@
 namespace troupe {
 
 class command_format;
+namespace core {
+class membership;  // actors/core/membership.h
+}
 
 // A machine's state as bytes, in pieces.
 class snapshot_source {
@@ -100,6 +103,15 @@ class machine {
   // however they store their state. Null, the default: this replica takes no part in the
   // comparison.
   virtual std::unique_ptr<digest_source> begin_digest() { return nullptr; }
+
+  // -- for a machine that wants to know the members -----------------------------------------------
+
+  // The members from the log entry `at` on. Called for each committed membership, in log order
+  // between the commands; a joint one is followed by its successor. After `restore`, and after a
+  // start with a state on the machine's own disk, it is called with the membership that is in
+  // effect there. So one replica may hear of a membership twice, and miss some that another hears
+  // of: keep it, and do not count calls. Equal voters may come again with other details.
+  virtual void set_membership(const log_id& /*at*/, const core::membership& /*members*/) {}
 
   // -- for a machine whose rules change after a release -------------------------------------------
 

@@ -1,5 +1,6 @@
 #include "actors/member.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <mutex>
@@ -12,6 +13,7 @@
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/join/join.h"
+#include "actors/network/greeter.h"
 #include "caf/actor_system.hpp"
 #include "caf/config_option_adder.hpp"
 #include "proto/trace.h"
@@ -31,7 +33,8 @@ std::vector<std::string> items_of(const std::string& list) {
   return items;
 }
 
-absl::StatusOr<std::map<node_id, std::string>> parse_cluster(const std::string& text) {
+absl::StatusOr<std::map<node_id, std::string>> parse_cluster(const std::string& text,
+                                                             const network_options& network) {
   std::map<node_id, std::string> members;
   std::set<std::string> addresses;
   for (const auto& item : items_of(text)) {
@@ -39,7 +42,7 @@ absl::StatusOr<std::map<node_id, std::string>> parse_cluster(const std::string& 
     uint64_t id = 0;
     if (!absl::SimpleAtoi(parts.first, &id) || id == 0)
       return invalid("cluster", absl::StrCat("'", item, "' is not ID=HOST:PORT"));
-    TROUPE_TRY(check_addresses("cluster", {parts.second}));
+    TROUPE_TRY(check_addresses("cluster", {parts.second}, network));
     if (!addresses.insert(parts.second).second)
       return invalid("cluster", absl::StrCat("has ", parts.second, " twice"));
     if (!members.emplace(node_id(id), parts.second).second)
@@ -59,7 +62,7 @@ absl::StatusOr<node_options> node_options_of(const member_options& m) {
   if (!members.empty() && !members.contains(o.id))
     return invalid("cluster", absl::StrCat("does not have node ", m.id));
   o.address = place.address;
-  if (!m.join.empty()) TROUPE_TRY(check_addresses("join", items_of(m.join)));
+  if (!m.join.empty()) TROUPE_TRY(check_addresses("join", items_of(m.join), m.network));
   o.genesis_is_complete = !members.empty();
   if (members.empty() && m.join.empty()) members[o.id] = o.address;
   if (!members.empty()) o.genesis = core::membership::of_majority(members);
@@ -132,8 +135,17 @@ absl::Status check_prepared(caf::actor_system& system) {
       "the actor system's config needs troupe::prepare_remote, or troupe::host_config as its base");
 }
 
-absl::Status check_addresses(std::string_view option, const std::vector<std::string>& addresses) {
-  if (addresses.empty()) return invalid(option, "has no address");
+absl::Status check_prepared(caf::actor_system& system, const network_options& network,
+                            const tls_files& tls) {
+  TROUPE_TRY(check_prepared(system));
+  return check_network(system, network, !(tls.certificate + tls.key + tls.authorities).empty());
+}
+
+absl::Status check_addresses(std::string_view option, const std::vector<std::string>& addresses,
+                             const network_options& network) {
+  if (addresses.empty() || (network.find_peer && std::ranges::count(addresses, "") != 0))
+    return invalid(option, "has no address");
+  if (network.find_peer) return absl::OkStatus();
   for (const auto& address : addresses)
     if (const auto at = parse_endpoint(address);
         !at || at->port == 0 || at->host.find('/') != std::string::npos)
@@ -162,12 +174,14 @@ absl::StatusOr<member_place> place_of(const member_options& m) {
   if (m.data_dir.empty()) return invalid("data-dir", "is missing");
   if (m.request_timeout <= duration()) return invalid("request-timeout", "must be above 0");
   TROUPE_TRY(check(m.node));
-  TROUPE_TRY_LET(auto members, parse_cluster(m.cluster));
+  TROUPE_TRY_LET(auto members, parse_cluster(m.cluster, m.network));
   if (m.address.empty() && !members.contains(id))
     return members.empty() ? invalid("address", "is missing, and so is cluster")
                            : invalid("cluster", absl::StrCat("does not have node ", m.id));
   const auto address = m.address.empty() ? members[id] : m.address;
-  TROUPE_TRY(check_addresses("address", {address}));
+  TROUPE_TRY(check_addresses("address", {address}, m.network));
+  if (!m.listen.empty() && !m.network.opens_port())
+    return invalid("listen", "has no use, since the node opens no port");
   if (!m.listen.empty()) TROUPE_TRY(check_addresses("listen", {m.listen}));
   const auto listen = parse_endpoint(m.listen.empty() ? address : m.listen);
   return member_place{std::move(members), address, listen.value_or(endpoint())};
@@ -175,17 +189,18 @@ absl::StatusOr<member_place> place_of(const member_options& m) {
 
 absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,
                                   std::shared_ptr<machine> machine) {
-  TROUPE_TRY(check_prepared(system));
+  TROUPE_TRY(check_prepared(system, options.network, options.tls));
   TROUPE_TRY_LET(auto o, node_options_of(options));
   TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
   TROUPE_TRY_LET(o.storage, open_log(o));
   TROUPE_TRY_LET(o.snapshots, storage::open_snapshots(o.data_dir));
   o.machine = std::move(machine);
-  o.resolve = remote_resolver(system, o.timing, o.id, how);
+  o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   const bool joins = !options.join.empty() && !o.storage->tail().last;
   TROUPE_TRY_LET(auto node, start_node(system, o));
   const auto at = parse_endpoint(options.listen.empty() ? o.address : options.listen);
-  if (const auto port = publish(node, system, at.value_or(endpoint()), how); !port.ok()) {
+  if (const auto port = publish(node, system, at.value_or(endpoint()), how, options.network);
+      !port.ok()) {
     node.shutdown(std::chrono::seconds(10));
     return port.status();
   }
@@ -201,6 +216,8 @@ void add_options(caf::config_option_set& custom_options) {
       .add<std::string>("join", "members of a running cluster to join: HOST:PORT,...")
       .add<std::string>("address", "where others reach this node (its entry in cluster)")
       .add<std::string>("listen", "where this node listens (its address)")
+      .add<std::string>("network", "troupe, or CAF's own: middleman, middleman-tls (troupe)")
+      .add<bool>("shared-port", "on CAF's middleman: the address is a port of the program")
       .add<std::string>("tls-cert", "PEM file with this node's certificate")
       .add<std::string>("tls-key", "PEM file with the key of that certificate")
       .add<std::string>("tls-ca", "PEM file with the CAs of all nodes, clients and operators")
@@ -224,6 +241,9 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
                    text("address"),
                    text("listen"),
                    {text("tls-cert"), text("tls-key"), text("tls-ca")}};
+  const auto network = parse_network(get_or(config, "troupe.network", "troupe"));
+  if (!network) return invalid("network", "must be troupe, middleman or middleman-tls");
+  o.network = {*network, get_or(config, "troupe.shared-port", false)};
   o.request_timeout = get_or(config, "troupe.request-timeout", caf::timespan(o.request_timeout));
   o.node.auto_upgrade = !get_or(config, "troupe.manual-upgrade", false);
   o.node.check_interval = get_or(config, "troupe.check-interval", o.node.check_interval);

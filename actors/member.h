@@ -30,8 +30,12 @@ absl::StatusOr<member_place> place_of(const member_options& options);
 absl::StatusOr<security> own_security(const tls_files& files, const std::string& address);
 
 absl::Status check_prepared(caf::actor_system& system);
-// Each must be host:port. `option` begins the error.
-absl::Status check_addresses(std::string_view option, const std::vector<std::string>& addresses);
+// The same, and whether the system and `tls` fit this network.
+absl::Status check_prepared(caf::actor_system& system, const network_options& network,
+                            const tls_files& tls);
+// Each must be host:port, unless the program finds its peers. `option` begins the error.
+absl::Status check_addresses(std::string_view option, const std::vector<std::string>& addresses,
+                             const network_options& network = {});
 absl::StatusOr<security> load_security(const tls_files& files);
 
 }  // namespace troupe

@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/network/tls/tls.h"
+#include "actors/network_options.h"
 #include "actors/node_config.h"
 #include "actors/system_config.h"
 #include "caf/actor_system_config.hpp"
@@ -28,6 +29,7 @@ struct member_options {
   node_config node = {};
   duration request_timeout = default_request_timeout;  // of a replicated actor
   host_budgets budgets = {};                           // of a host of groups (group_host.h)
+  network_options network = {};
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor

@@ -95,7 +95,8 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.replica = options.replica;
   const auto& host = options.replica.host;
   shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
-  shared.board->post([&](metrics& m) { m.machine.offer = shared.versions; });
+  shared.board->post(
+      [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning->committed; });
   shared.board->measured().checked = system.clock().now();
   shared.store = spawn_at<log_store>(
       system, shared.for_disk(), {options.storage, *beginning, shared.board, config.scrub, host});
@@ -106,9 +107,10 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
                                                {node, options.machine, *beginning});
   const auto seed = options.seed != 0 ? options.seed : std::random_device{}();
-  const auto server = system.spawn(
-      as_actor<troupe::server>, troupe::server::options{node, machine, std::move(options.resolve),
-                                                        seed, std::move(options.genesis)});
+  const auto server =
+      system.spawn(as_actor<troupe::server>,
+                   troupe::server::options{node, machine, std::move(options.resolve), seed,
+                                           std::move(options.genesis), beginning->committed});
   std::vector<caf::actor> company{caf::actor_cast<caf::actor>(server),
                                   caf::actor_cast<caf::actor>(machine),
                                   caf::actor_cast<caf::actor>(node->store)};

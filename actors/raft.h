@@ -48,6 +48,7 @@
 #include "actors/edge/slots.h"
 #include "actors/messages/interfaces.h"
 #include "actors/node_config.h"
+#include "actors/snapshot_stream.h"
 #include "caf/actor_system.hpp"
 
 namespace troupe {
@@ -286,6 +287,17 @@ class raft {
   T& extension() {
     return p_->program.template get<T>();
   }
+
+  // -- snapshots: these block, and `deadline` is for each piece ---------------------------------
+
+  // The newest snapshot of this node; order snapshot_now first for one with all writes so far.
+  // kNotFound if there is none. The stream keeps the node running. It can be read to its end though
+  // a newer snapshot is made, unless it pauses for a minute or another copy begins.
+  absl::StatusOr<snapshot_stream> get_snapshot(duration deadline = default_deadline);
+  // Gives a snapshot of its cluster to a follower or learner, or to a node that has no cluster yet,
+  // as a leader would. OK when the node's disk has all entries up to its end; the machine loads it
+  // after that. kFailedPrecondition for a leader, and for a snapshot of another cluster.
+  absl::Status install_snapshot(snapshot_stream from, duration deadline = default_deadline);
 
   // -- for actors -------------------------------------------------------------------------------
 

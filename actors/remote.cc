@@ -5,20 +5,24 @@
 #include <thread>
 
 #include "actors/compat/io.h"
+#include "actors/compat/middleman.h"
 #include "actors/compat/system.h"
 #include "actors/network/listener.h"
+#include "actors/network/middleman_connection.h"
 #include "actors/network/peer_link.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
+#include "proto/trace.h"
 
 namespace troupe {
 
 void prepare_remote(caf::actor_system_config& config, const core::timing&) {
   prepare(config);
   compat::load_middleman(config);
+  compat::add_node_lookup(config);
 }
 
 void tune(caf::actor_system_config& config) {
@@ -43,9 +47,19 @@ resolver remote_resolver(caf::actor_system& system, const core::timing& timing) 
 
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
                          const security& how) {
+  return remote_resolver(system, timing, self, how, network_options{});
+}
+
+resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
+                         const security& how, const network_options& network) {
   TROUPE_CHECK(system.has_middleman(), "nodes that talk over TCP need prepare_remote");
-  return [&system, timing, self, how](const server_actor& owner, node_id id,
-                                      const std::string& address) -> peer_actor {
+  if (network.is_middleman() && !compat::closes_silent_connections(system.config()))
+    TROUPE_EVENT(warn) << "CAF's middleman keeps dead connections, so a peer may stay unreachable "
+                       << "for minutes after a partition. Set these in all processes: "
+                       << compat::setting("middleman.heartbeat-interval") << "=1s, "
+                       << compat::setting("middleman.connection-timeout") << "=5s";
+  return [&system, timing, self, how, network](const server_actor& owner, node_id id,
+                                               const std::string& address) -> peer_actor {
     peer_link::options o;
     o.owner = owner;
     o.peer = id;
@@ -54,6 +68,15 @@ resolver remote_resolver(caf::actor_system& system, const core::timing& timing, 
     o.seed = std::random_device{}();
     o.self = self;
     o.security = how;
+    if (network.is_middleman()) {
+      const middleman_peer to{address, id, network, timing.rpc_timeout(),
+                              connection_timeout(timing)};
+      // CAF has one connection between two processes.
+      o.connect = [&system, to](bool urgent) {
+        return urgent ? connect_over_middleman(system, to) : caf::actor();
+      };
+      o.greeting_timeout = std::chrono::minutes(1);  // it includes the lookup of the host's name
+    }
     return system.spawn(as_actor<peer_link>, std::move(o));
   };
 }
@@ -64,6 +87,11 @@ absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, co
 
 absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,
                                  const security& how) {
+  return publish(node, system, at, how, network_options{});
+}
+
+absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,
+                                 const security& how, const network_options& network) {
   network_identity here{node.id(), node.server(), how};
   // CAF may never destroy a broker at the end of its system, and the board holds the span sink.
   here.address_of = [weak = std::weak_ptr(node.board())](node_id id) {
@@ -73,8 +101,7 @@ absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, co
     return it == members.nodes().end() ? "" : it->second.address;
   };
   here.timeout = connection_timeout(node.config().timing);
-  if (how.tls) tls_settings::keep_fresh(how.tls);
-  return listen(system, at, std::make_shared<network_identity>(std::move(here)));
+  return accept_connections(system, at, std::move(here), network);
 }
 
 }  // namespace troupe

@@ -1,13 +1,16 @@
-// Nodes that talk over TCP, with CAF's remote actors.
+// Nodes that talk over TCP: by default over Troupe's own connections, or over CAF's middleman
+// (network_options.h).
 //
-// The port withstands any bytes, but without `security` it serves everybody who speaks the
+// Troupe's own port withstands any bytes, but without `security` it serves everybody who speaks the
 // protocol: keep it on a network that only your nodes can reach, or give all nodes certificates.
+// A stranger at CAF's port can also crash the process.
 #pragma once
 
 #include "absl/status/statusor.h"
 #include "actors/core/timing.h"
 #include "actors/network/dialer.h"
 #include "actors/network/encryption.h"
+#include "actors/network_options.h"
 #include "actors/node.h"
 #include "actors/system_config.h"
 #include "caf/fwd.hpp"
@@ -20,10 +23,15 @@ resolver remote_resolver(caf::actor_system& system, const core::timing& timing);
 // The same for a node that uses TLS. `self`: its id.
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
                          const security& how);
+// The same on any network. `how` is for Troupe's own.
+resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
+                         const security& how, const network_options& network);
 
 // Lets other nodes reach this one. Returns the port that was bound (`at.port` may be 0).
 absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at);
 absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,
                                  const security& how);
+absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,
+                                 const security& how, const network_options& network);
 
 }  // namespace troupe

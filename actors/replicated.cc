@@ -53,7 +53,8 @@ absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::opt
     if (answer.results.size() == question.queries.size()) return std::move(answer.results);
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
-  return absl::UnavailableError("no leader answered in time");
+  return absl::UnavailableError(
+      "no leader answered in time; the log says why a connection has failed");
 }
 
 absl::Status check_cluster(caf::actor_system& system, const actor_description& what,
@@ -121,8 +122,8 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
                                    const std::vector<std::string>& addresses,
                                    const client_options& options) {
   TROUPE_TRY(check_names(what));
-  TROUPE_TRY(check_prepared(system));
-  TROUPE_TRY(check_addresses("addresses", addresses));
+  TROUPE_TRY(check_prepared(system, options.network, options.tls));
+  TROUPE_TRY(check_addresses("addresses", addresses, options.network));
   TROUPE_TRY_LET(const auto how, load_security(options.tls));
   if (how.tls) tls_settings::keep_fresh(how.tls);
   const core::timing timing;
@@ -131,7 +132,7 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
                    .attempt_timeout = front::attempt_timeout(timing),
                    .partner = system.spawn(link_owner),
                    .owns_partner = true};
-  const auto link_to = remote_resolver(system, timing, node_id(), how);
+  const auto link_to = remote_resolver(system, timing, node_id(), how, options.network);
   for (const auto& address : addresses)
     o.servers.push_back(link_to(caf::actor_cast<server_actor>(o.partner), node_id(), address));
   if (!options.group.empty())

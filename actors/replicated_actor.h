@@ -44,6 +44,7 @@ struct client_options {
   duration connect_timeout = std::chrono::seconds(10);  // for the first answer of a leader
   duration request_timeout = default_request_timeout;
   std::string group = {};  // its name, if the addresses are those of hosts of groups
+  network_options network = {};
 };
 
 namespace untyped {

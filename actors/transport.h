@@ -1,4 +1,4 @@
-// Carries bytes between nodes, for a program that does not want CAF's remote actors to. Implement
+// Carries bytes between nodes, for a program that wants neither network of remote.h. Implement
 // it, hold it to transport/conformance.h, and hand it to a transport_network.
 //
 // A transport only tries. It may lose, repeat, delay and reorder messages, and reports none of

@@ -127,6 +127,14 @@ class log_storage {
   // Durable when it returns; a crash before that leaves either the old log or the empty new one.
   virtual absl::Status reset(const log_tail& to) = 0;
 
+  // -- the commit index -------------------------------------------------------------------------
+
+  // The entries up to `last` are committed, and durable here. A node that restarts applies them
+  // without waiting for a leader. Needs no sync: after a crash, committed() may be an earlier note.
+  virtual absl::Status note_committed(log_index /*last*/) { return absl::OkStatus(); }
+  // The last note; 0 in a storage that keeps none. After corruption it may be beyond the tail.
+  virtual log_index committed() const { return {}; }
+
   // -- data that must not be used again ---------------------------------------------------------
 
   // The node has learnt that this data is a copy, is out of date, or belongs to a cluster that was

@@ -65,6 +65,16 @@ class log_storage_conformance
   std::vector<batch_ptr> model_;
 };
 
+TEST_P(log_storage_conformance, a_storage_that_takes_a_commit_index_has_it_after_a_restart) {
+  grow(5, {term(1), node_id(1)});
+  ASSERT_TRUE(log().sync().ok());
+  EXPECT_EQ(log().committed(), log_index());
+  ASSERT_TRUE(log().note_committed(log_index(3)).ok());
+  if (!log().committed()) GTEST_SKIP() << "it keeps none";
+  reopen();
+  EXPECT_EQ(log().committed(), log_index(3));
+}
+
 TEST_P(log_storage_conformance, a_new_storage_holds_nothing) {
   EXPECT_EQ(log().saved_vote(), vote());
   EXPECT_EQ(log().tail(), log_tail());

@@ -29,6 +29,12 @@ class memory_storage final : public log_storage {
   absl::Status purge(log_index last) override;
   absl::Status reset(const log_tail& to) override;
 
+  absl::Status note_committed(log_index last) override {
+    committed_ = last;
+    return absl::OkStatus();
+  }
+  log_index committed() const override { return committed_; }
+
   bool has_room() const override { return true; }
   absl::Status make_room() override { return absl::OkStatus(); }
   absl::StatusOr<std::vector<batch_ptr>> read(log_index from, byte_count most) override;
@@ -41,6 +47,7 @@ class memory_storage final : public log_storage {
   leader_runs runs_;
   log_tail tail_;
   log_tail purged_;
+  log_index committed_;
 };
 
 }  // namespace troupe::storage

@@ -176,7 +176,7 @@ TEST_F(copies_test, copies_for_staging_never_meet_a_member_that_they_do_not_list
   s.run_for(5s);
   EXPECT_EQ(write_at(*impostors_.front()), raft_errc::none);
   s.run_for(5s);
-  for (const auto id : ids({4, 5})) EXPECT_EQ(s.applied_at(id), 0u) << "they have no leader";
+  for (const auto id : ids({4, 5})) EXPECT_EQ(s.applied_at(id), 1u) << "only the write from before";
   for (const auto id : ids({1, 2, 3})) up_again(id);
   expect_original_addresses();
 }

@@ -215,6 +215,8 @@ TEST_F(small_disk_test, a_snapshot_takes_the_space_that_the_log_has_allocated) {
 TEST_F(full_disk_test, a_member_is_removed_without_room) {
   auto& s = play(3, 3);
   fill(s.nodes().ids());
+  s.run_for(1s);  // a transfer of the leadership may be under way
+  leader_ = s.await_leader();
   EXPECT_EQ(order(change(kind::remove_nodes, {a_follower().value})), raft_errc::none) << reply_.why;
 }
 

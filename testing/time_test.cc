@@ -282,7 +282,7 @@ TEST(time_test, the_offset_is_known_before_a_restarted_cluster_serves_and_then_s
   for (const auto id : s.nodes().ids()) s.nodes().kill(id), s.nodes().set_clock_error(id, 0);
   s.run_for(10ms);
   for (const auto id : s.nodes().ids()) s.nodes().start(id);
-  const auto serves = [&] { return bool(s.nodes().handle_of(node_id(1)).metrics().committed); };
+  const auto serves = [&] { return s.nodes().handle_of(node_id(1)).metrics().recovered(); };
   ASSERT_TRUE(s.run_until(serves, 10s));
   const auto offset = s.nodes().handle_of(node_id(1)).metrics().time_offset;
   ASSERT_TRUE(offset);

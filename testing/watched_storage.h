@@ -43,6 +43,10 @@ class watched_storage final : public storage::log_storage {
     return watched_->purge_within(most, last);
   }
   absl::Status reset(const log_tail& to) override;
+  absl::Status note_committed(log_index last) override {
+    return detached_ ? present() : watched_->note_committed(last);
+  }
+  log_index committed() const override { return watched_->committed(); }
   absl::Status refuse(std::string_view why) override;
   bool has_room() const override { return watched_->has_room(); }
   absl::Status make_room() override { return watched_->make_room(); }

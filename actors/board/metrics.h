@@ -114,6 +114,7 @@ struct metrics {
   uint64_t cluster = 0;  // the id of the node's cluster; 0 while it has no log
   // Its leader takes only commands that free space: its disk is full, or those of a quorum are.
   bool short_of_space = false;
+  log_id last_applied = {};  // `applied` with its leader
 
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.
@@ -124,8 +125,10 @@ struct metrics {
     return members_committed() ? members_at : members_before_at;
   }
   // Everything that the log held at the start is committed and applied again, or was overwritten.
+  // A leader has said so: the saved commit index alone is not enough.
   bool recovered() const {
-    return life == node_life::running && committed >= found && applied >= found;
+    return life == node_life::running && std::min(committed, cluster_committed) >= found &&
+           applied >= found;
   }
 };
 

@@ -52,6 +52,11 @@ struct node_context {
     const auto& timing = config.timing;
     return is_on_busy_host() ? 2 * timing.heartbeat_interval : 2 * timing.commit_notice();
   }
+  // How far the saved commit index may be behind while writes follow each other.
+  duration commit_note_interval() const {
+    if (!replica.host) return std::chrono::milliseconds(10);
+    return std::chrono::milliseconds(is_on_busy_host() ? 1000 : 100);
+  }
   // The groups of a host set their timers to the same moments, so that they share wake-ups and
   // packets.
   instant shared_moment(instant about) const {

@@ -22,7 +22,7 @@ std::string_view to_string(waited how) {
 void observed::post_committed(log_index index) {
   post([&](metrics& m) {
     m.committed = std::max(m.committed, index);
-    m.cluster_committed = std::max(m.cluster_committed, m.committed);
+    m.cluster_committed = std::max(m.cluster_committed, index);
   });
 }
 

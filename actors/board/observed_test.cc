@@ -213,6 +213,9 @@ TEST(until_test, positions_are_reached_exactly_or_at_least) {
 
 TEST(until_test, a_node_has_recovered_when_all_that_it_found_is_applied_again) {
   auto m = some_metrics();
+  m.cluster_committed = {};
+  EXPECT_FALSE(until::recovered()(m));
+  m.cluster_committed = m.committed;
   EXPECT_TRUE(until::recovered()(m));
   m.applied = log_index(6);
   EXPECT_FALSE(until::recovered()(m));

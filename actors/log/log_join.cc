@@ -31,6 +31,7 @@ absl::StatusOr<log_beginning> find_beginning(storage::log_storage& log,
                                              const storage::snapshot_store* snapshots) {
   log_beginning found;
   found.last = log.tail().last.index;
+  found.committed = std::min(log.committed(), found.last);
   if (snapshots) found.newest = snapshots->newest_meta();
   if (snapshots) found.diverged = snapshots->diverged();
   const auto joint = check_joint(log, found.newest);

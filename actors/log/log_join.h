@@ -19,6 +19,7 @@ struct log_beginning {
   std::string lost;
   std::string diverged = {};  // see snapshot_store::diverged
   log_index last = {};        // of the log
+  log_index committed = {};   // as far as the log has it
 };
 
 // `snapshots` may be null. Errors as of check_joint, but with a snapshot store missing entries are

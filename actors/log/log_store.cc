@@ -54,7 +54,12 @@ log_store::log_store(handle::pointer self, options o)
   scrub_later();
 }
 
-log_store::~log_store() { answer_all(purging_.waiting, make_error(raft_errc::storage_failed)); }
+// The state machine exits together with this actor, and may not have sent its last note.
+log_store::~log_store() {
+  answer_all(purging_.waiting, make_error(raft_errc::storage_failed));
+  committed_ = std::max(committed_, board_->read(&metrics::last_applied));
+  if (unsynced_.waiting.empty()) save_commit_index().IgnoreError();
+}
 
 absl::Status log_store::begin(const log_beginning& b) {
   const bool complete = b.lost.empty();
@@ -161,6 +166,7 @@ void log_store::on_sync() {
   unsynced_.begun = self_->clock().now();
   board_->measured().begin_sync(unsynced_.begun);
   auto status = storage_->sync();
+  if (status.ok()) status = save_commit_index();
   if (status.ok()) status = look_for_space();
   if (!status.ok()) {
     static_cast<void>(fail(status));
@@ -170,6 +176,21 @@ void log_store::on_sync() {
   when_durable(
       [board = board_, round = std::exchange(unsynced_, {})](
           compat::context* where, instant now) mutable { round.finish(*board, where, now); });
+}
+
+void log_store::on_note(const note_committed& m) {
+  committed_ = std::max(committed_, m.last);
+  if (!unsynced_.waiting.empty()) return;
+  if (auto status = save_commit_index(); !status.ok()) static_cast<void>(fail(status));
+}
+
+// The log is synced. The machine may be ahead of it, even of a truncation that is on its way, so
+// an index alone would not show that these are the committed entries.
+absl::Status log_store::save_commit_index() {
+  const auto tail = storage_->tail().last;
+  const auto last = tail.leader == committed_.leader ? std::min(tail, committed_) : committed_;
+  if (last.index <= storage_->committed() || !holds(*storage_, last)) return absl::OkStatus();
+  return storage_->note_committed(last.index);
 }
 
 void log_store::sync_round::finish(observed& board, compat::context* where, instant now) {
@@ -354,6 +375,7 @@ log_store_actor::behavior_type log_store::behavior() {
       [this](const purge_log& m) { return on_purge(m); },
       [this](const reset_log& m) { return on_reset(m); },
       [this](const refuse_directory& m) { return on_refuse(m); },
+      [this](const note_committed& m) { on_note(m); },
       [this](const sync_now&) { on_sync(); },
       [this](const tick& t) { on_tick(t); },
   };

@@ -85,6 +85,7 @@ class log_store {
   caf::result<log_state> on_purge(const purge_log& m);
   caf::result<log_state> on_reset(const reset_log& m);
   caf::result<done> on_refuse(const refuse_directory& m);
+  void on_note(const note_committed& m);
   void on_sync();
   void on_tick(const tick& t);
 
@@ -100,6 +101,7 @@ class log_store {
   log_state describe() const;
   caf::error fail(const absl::Status& why);
   absl::Status write(const append& m);
+  absl::Status save_commit_index();
   absl::Status look_for_space();
   absl::StatusOr<bool> purge_some();
   void purge_more();
@@ -111,6 +113,7 @@ class log_store {
   membership_log memberships_;
   log_index compacted_;  // a snapshot of this node covers everything up to here
   log_time time_;        // of the last batch
+  log_id committed_;     // which the storage may not have been told yet
   sync_round unsynced_;
   purge_in_parts purging_;
   bool full_ = false;  // the disk is full

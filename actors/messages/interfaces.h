@@ -25,7 +25,7 @@ using server_actor =
                        replies_to<configure>::with<done>, reacts_to<handing_over>,
                        reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
                        replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
-                       reacts_to<tick>>;
+                       replies_to<stage>::with<staged>, reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =
@@ -54,7 +54,7 @@ using log_store_actor = caf::typed_actor<
     replies_to<read_log>::with<log_slice>, replies_to<repair_log>::with<repaired>,
     replies_to<find_batches>::with<log_slice>, replies_to<purge_log>::with<log_state>,
     replies_to<reset_log>::with<log_state>, replies_to<refuse_directory>::with<done>,
-    reacts_to<sync_now>, reacts_to<tick>>;
+    reacts_to<note_committed>, reacts_to<sync_now>, reacts_to<tick>>;
 
 // The only writer of snapshots on its node: those of its own machine, and those that another node
 // sends.

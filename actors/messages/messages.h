@@ -145,6 +145,10 @@ struct append_and_reply {
   append what;
   prepared_reply reply;
 };
+// The machine has applied the entries up to `last` (log_storage::note_committed).
+struct note_committed {
+  log_id last;
+};
 // Internal to log_store: it has written everything from its mailbox, and can sync.
 struct sync_now {};
 // Removes all entries up to `upto`, which a snapshot covers. log_state answers.

@@ -31,7 +31,8 @@ struct add_to_snapshot {
 struct added_to_snapshot {
   bool linked = false;  // so the piece was not written
 };
-// A piece of another node's snapshot, from the server or a fetcher.
+// A piece of another node's snapshot, from the server or a fetcher. The server takes it from the
+// handle, and installs the whole snapshot before it answers.
 struct stage {
   uint64_t cluster = 0;  // that the snapshot must be of
   snapshot_name snapshot;

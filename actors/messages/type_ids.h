@@ -1,6 +1,6 @@
-// Every type that the library's actors send, for CAF 1.x. The ids are not on Troupe's wire, but a
-// program may publish a node's actors with CAF's own broker: so only append. A type that is defined
-// outside this folder also goes into the list of operations.h.
+// Every type that the library's actors send, for CAF 1.x. The ids are not on Troupe's wire, but
+// they are on that of CAF's middleman: so only append. A type that is defined outside this folder
+// also goes into the list of operations.h.
 #pragma once
 
 #include <memory>
@@ -49,7 +49,7 @@ using message_types = compat::type_list<
     // links of snapshots
     struct added_to_snapshot,
     // log
-    struct append_and_reply>;
+    struct append_and_reply, struct note_committed>;
 // clang-format on
 
 }  // namespace troupe

@@ -39,7 +39,7 @@ parts encode(const Message& m);
 template <class Message>
 bool decode(received bytes, Message& m);
 
-// For a program that publishes a node's actors with CAF's own broker. On CAF 0.17 these are the
+// For CAF's middleman. On CAF 0.17 these are the
 // bytes of actors/network/basp.h.
 template <class Inspector>
 bool save(Inspector& f, parts p) {

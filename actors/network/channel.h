@@ -1,4 +1,5 @@
-// The channel actor: one TCP connection between two nodes, over which CAF's remote actors talk.
+// The channel actor: one TCP connection between two nodes. It speaks BASP 3, the protocol of CAF
+// 0.17, with Troupe's own code: no message passes CAF's middleman.
 //
 //   peer_link ──request──► channel ══ TCP ══ channel ──► server
 //   peer_link ◄───reply─── channel ══ TCP ══ channel ◄── server

@@ -13,6 +13,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/messages/lifetime.h"
+#include "actors/network/tls/caf_module.h"
 #include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
@@ -47,6 +48,33 @@ std::unique_ptr<socket_holder> connect_to(const addrinfo& to, duration patience,
     return nullptr;
   }
   return socket;
+}
+
+// A process that runs speaks first, closes a connection on which nothing will come, or answers TLS.
+dialed probe_process(int fd, probe_kind kind, duration timeout) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  auto* const peer = reinterpret_cast<sockaddr*>(&address);
+  char host[NI_MAXHOST];
+  if (::getpeername(fd, peer, &size) != 0 ||
+      ::getnameinfo(peer, size, host, sizeof host, nullptr, 0, NI_NUMERICHOST) != 0)
+    return {nullptr, "the connection was lost"};
+  if (kind == probe_kind::tls) {
+    // It ends with a reset, since OpenSSL takes an orderly end for an error (tls/caf_module.h).
+    const struct linger reset { 1, 0 };
+    ::setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+    const auto hello = tls_client_hello();
+    ::send(fd, hello.data(), hello.size(), MSG_NOSIGNAL);
+  } else {
+    ::shutdown(fd, SHUT_WR);
+  }
+  pollfd p{fd, POLLIN, 0};
+  if (::poll(&p, 1, static_cast<int>(timeout / std::chrono::milliseconds(1))) <= 0)
+    return {nullptr, "no answer in time"};
+  char first = 0;
+  if (kind == probe_kind::tls && (::recv(fd, &first, 1, 0) != 1 || !begins_tls_record({&first, 1})))
+    return {nullptr, "it does not speak TLS"};
+  return {nullptr, {}, host};
 }
 
 }  // namespace
@@ -97,6 +125,7 @@ dialer_actor::behavior_type dialer(dialer_actor::pointer self) {
     self->quit();
     auto socket = dial(m.to, m.patience);
     if (!socket.ok()) return {nullptr, std::string(socket.status().message())};
+    if (m.probe != probe_kind::none) return probe_process((*socket)->get(), m.probe, m.patience);
     return {std::move(*socket), {}};
   }};
 }

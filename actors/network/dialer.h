@@ -45,13 +45,19 @@ class socket_holder {
 // name is being resolved.
 absl::StatusOr<std::unique_ptr<socket_holder>> dial(const endpoint& to, duration patience);
 
+// A probe only finds out whether a process runs at a port, and keeps no socket. That a connection
+// is accepted does not show it: the kernel also does that for a process that is stopped.
+enum class probe_kind : uint8_t { none, plain, tls };
+
 struct dial_request {
   endpoint to;
   duration patience;
+  probe_kind probe = probe_kind::none;
 };
 struct dialed {
   std::shared_ptr<socket_holder> socket;  // null: could not connect
   std::string why;
+  std::string numeric_host = {};  // that has answered a probe
 };
 
 // Answers one request and ends. Spawn it detached.

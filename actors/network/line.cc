@@ -24,7 +24,10 @@ line::line(peer_link_actor::pointer self, options o)
 line::~line() { caf::anon_send_exit(channel_, caf::exit_reason::user_shutdown); }
 
 void line::connect() {
-  if (options_.connect) return greet(options_.connect());
+  if (options_.connect) {
+    if (auto connection = options_.connect()) greet(std::move(connection));
+    return;
+  }
   const auto to = parse_endpoint(options_.address);
   if (!to) return retry("not a host:port: " + options_.address);
   self_
@@ -44,7 +47,7 @@ void line::connect() {
 
 void line::greet(caf::actor channel) {
   channel_ = std::move(channel);
-  self_->request(channel_, options_.timing.rpc_timeout(), caf::connect_atom_v)
+  self_->request(channel_, options_.greeting_timeout, caf::connect_atom_v)
       .then([this](const greeting& g) { on_greeting(g); },
             [this](const caf::error&) { retry("no handshake in time"); });
 }
@@ -54,6 +57,7 @@ void line::on_greeting(const greeting& g) {
     try_plain_ = plain_ != nullptr && !try_plain_;
     return retry(g.why);
   }
+  if (g.interface.contains(greeter_signature)) return retry("that node uses CAF's middleman");
   unknown_ = options_.connect ? g.unknown : requests_missing_in(g.interface);
   has_groups_ = options_.connect || g.interface.contains(groups_signature);
   if (unknown_.contains(typeid(core::vote_request)))
@@ -61,13 +65,19 @@ void line::on_greeting(const greeting& g) {
   if (!options_.name.empty()) TROUPE_EVENT(info) << "connected to " << options_.name;
   remote_ = caf::actor_cast<peer_actor>(g.server);
   // When the proxy is dead already, this fires at once.
-  self_->monitor(remote_);
+  self_->monitor(watched());
   backoff_.reset();
   last_failure_.clear();
 }
 
+// The actor whose exit ends the connection. A channel exits some time after its proxy. On CAF's
+// middleman it is the other way round: the proxy stays when the peer is silent.
+caf::actor line::watched() const {
+  return options_.connect ? channel_ : caf::actor_cast<caf::actor>(remote_);
+}
+
 bool line::on_down(const caf::down_msg& m) {
-  if (!remote_ || m.source != remote_.address()) return false;
+  if (!remote_ || m.source != watched().address()) return false;
   remote_ = nullptr;
   retry("the connection was lost");
   return true;

@@ -37,7 +37,8 @@ class line {
     duration backoff_min;
     duration backoff_max;
     uint64_t seed;
-    std::function<caf::actor()> connect;  // in place of TCP; see transport/connections.h
+    duration greeting_timeout;
+    std::function<caf::actor()> connect;  // in place of TCP, as in peer_link::options
   };
 
   line(peer_link_actor::pointer self, options o);
@@ -61,6 +62,7 @@ class line {
   void connect();
   void greet(caf::actor channel);
   void on_greeting(const greeting& g);
+  caf::actor watched() const;
   void retry(const std::string& why);
 
   peer_link_actor::pointer self_;

@@ -2,10 +2,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/messages/lifetime.h"
+#include "actors/network/greeter.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/send.hpp"
 #include "proto/trace.h"
+#include "storage/try.h"
 
 namespace troupe {
 
@@ -65,6 +67,14 @@ absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
   system.spawn_class<listener, caf::no_spawn_options>(
       config, listener::options{std::move(*door), std::move(here)});
   return port;
+}
+
+absl::StatusOr<uint16_t> accept_connections(caf::actor_system& system, const endpoint& at,
+                                            network_identity here, const network_options& network) {
+  TROUPE_TRY(check_network(system, network, here.security.tls != nullptr));
+  if (network.is_middleman()) return publish_on_middleman(system, at, here, network);
+  if (here.security.tls) tls_settings::keep_fresh(here.security.tls);
+  return listen(system, at, std::make_shared<network_identity>(std::move(here)));
 }
 
 }  // namespace troupe

@@ -11,6 +11,7 @@
 #include "actors/network/channel.h"
 #include "actors/network/dialer.h"
 #include "actors/network/refusals.h"
+#include "actors/network_options.h"
 #include "caf/io/broker.hpp"
 
 namespace troupe {
@@ -44,5 +45,8 @@ class listener final : public caf::io::broker {
 // Returns the port that was bound (`at.port` may be 0).
 absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
                                 std::shared_ptr<const network_identity> here);
+// The same on any network.
+absl::StatusOr<uint16_t> accept_connections(caf::actor_system& system, const endpoint& at,
+                                            network_identity here, const network_options& network);
 
 }  // namespace troupe

@@ -74,6 +74,7 @@ inline server_actor::behavior_type echo(server_actor::pointer self, node_id lead
       [](const snapshot_kept&) {},
       [](const digested&) {},
       [](const wake_up&) {},
+      [](const stage&) { return staged{}; },
       [](const read_entries&) { return entry_slice{}; },
       [](const tick&) {},
   };

@@ -137,6 +137,7 @@ line::options peer_link::way(bool urgent) const {
           .backoff_min = options_.backoff_min,
           .backoff_max = options_.backoff_max,
           .seed = options_.seed + urgent,
+          .greeting_timeout = options_.greeting_timeout.value_or(options_.timing.rpc_timeout()),
           .connect = options_.connect ? std::bind_front(options_.connect, urgent)
                                       : std::function<caf::actor()>()};
 }

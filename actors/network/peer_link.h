@@ -14,6 +14,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "actors/core/timing.h"
@@ -42,8 +43,10 @@ class peer_link {
     uint64_t seed = 0;
     node_id self = {};  // the owner's
     troupe::security security = {};
-    // Opens a connection over a transport of the program; empty: over TCP.
+    // Opens a connection over a transport of the program, or over CAF's middleman; empty: over TCP.
+    // It returns null for a second connection that the network cannot have.
     std::function<caf::actor(bool urgent)> connect = {};
+    std::optional<duration> greeting_timeout = {};  // of that connection; by default an RPC's
   };
 
   peer_link(handle::pointer self, options o);

@@ -13,6 +13,9 @@ std::set<std::string> own_interface();
 // A host of groups publishes this one, too.
 inline constexpr char groups_signature[] = "troupe::groups";
 
+// All that a node on CAF's middleman publishes (greeter.h).
+inline constexpr char greeter_signature[] = "troupe::greeter";
+
 // The requests of exchanges.h that an actor with this interface does not take. An actor that is no
 // Troupe node takes none.
 std::set<std::type_index> requests_missing_in(const std::set<std::string>& interface);

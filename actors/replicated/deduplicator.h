@@ -37,6 +37,9 @@ class deduplicator final : public machine {
   void migrate(machine_version to) override { inner_->migrate(to); }
   std::shared_ptr<const command_format> format() const override { return inner_->format(); }
   void begin_new_cluster(log_index last) override;
+  void set_membership(const log_id& at, const core::membership& members) override {
+    inner_->set_membership(at, members);
+  }
   void set_time(log_time now) override {
     if (reached_ >= held_) inner_->set_time(now);
   }

@@ -83,7 +83,10 @@ void server::judge_append(const core::append_request& m, append_promise promise)
       for (const auto& b : accepted->batches) measured.take_spare(b->size().value, 0);
   }
   if (auto* refused = std::get_if<core::append_refusal>(&decision)) describe(refused->reply);
-  if (const auto heard = voter_.cluster_committed(); heard > voter_.committed())
+  const bool confirms = std::holds_alternative<core::accepted_append>(decision) &&
+                        m.committed >= options_.committed &&
+                        !std::exchange(commit_confirmed_, true);
+  if (const auto heard = voter_.cluster_committed(); heard > voter_.committed() || confirms)
     node().board->post([&](metrics& all) { all.cluster_committed = heard; });
   const bool sleeps = std::holds_alternative<core::accepted_append>(decision) && may_sleep(m);
   if (!sleeps) wake();

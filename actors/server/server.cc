@@ -110,6 +110,10 @@ void server::start(const log_state& s) {
     m.found = s.tail.last.index;
     m.last = s.tail.last;
   });
+  if (const auto saved = options_.committed; saved > voter_.committed()) {
+    voter_.on_committed(saved);
+    self_->send(options_.machine, apply{saved, feed_.take_until(saved, now()), {}, false});
+  }
   if (s.missing) {
     know_others();
     settle();
@@ -269,6 +273,7 @@ server_actor::behavior_type server::behavior() {
       [this](const read_entries& m) -> caf::result<entry_slice> {
         return self_->delegate(options_.machine, m);
       },
+      [this](const stage& m) { return on_stage(m); },
       [this](const wake_up& m) { wake_group(m); },
       [this](const configure& m) { return on_configure(m); },
       [this](const adopt& m) { return on_adopt(m); },

@@ -50,6 +50,7 @@ class server {
     resolver resolve;
     uint64_t seed = 0;         // of the random part of timeouts and of candidacy numbers
     core::membership genesis;  // the first membership, for a node that has none; may be empty
+    log_index committed = {};  // as the log has saved it
   };
 
   server(handle::pointer self, options o);
@@ -123,6 +124,8 @@ class server {
                    snapshot_promise promise);
   void install(const storage::snapshot_meta& meta, core::snapshot_reply reply,
                snapshot_promise promise);
+  caf::result<staged> on_stage(const stage& m);
+  void stage_for_program(const stage& m, caf::typed_response_promise<staged> promise);
   void install_fetched(const storage::snapshot_meta& meta, std::function<void(bool)> next);
   void begin_behind(const storage::snapshot_meta& meta, std::function<void(bool)> next);
   void on_machine_state(const machine_state& m);
@@ -179,9 +182,10 @@ class server {
   options options_;
   jitter chance_;
   core::acceptor voter_;
-  bool started_ = false;  // the log's state is known
-  bool counted_ = false;  // in host_context::servers_awake
-  log_tail tail_;         // the end of the log, as the log store reported last
+  bool started_ = false;           // the log's state is known
+  bool commit_confirmed_ = false;  // a leader has committed as much as this node had at its start
+  bool counted_ = false;           // in host_context::servers_awake
+  log_tail tail_;                  // the end of the log, as the log store reported last
   core::log_clock clock_;
   clock_watch clock_watch_;
 

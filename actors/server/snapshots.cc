@@ -129,6 +129,43 @@ void server::install_fetched(const storage::snapshot_meta& meta, std::function<v
           [this](const caf::error& e) { self_->quit(e); });
 }
 
+// -- from raft::install_snapshot ------------------------------------------------------------------
+
+// As with a leader's snapshot, a vote comes before the log. It makes an empty node a newcomer
+// (acceptor.h), and keeps the node's term from being below that of its last entry.
+caf::result<staged> server::on_stage(const stage& m) {
+  if (!node().sink) return make_error(raft_errc::not_allowed);
+  if (leader_ || founder_.at_work()) return make_error(raft_errc::not_ready);
+  if (voter_.cluster() != 0 && voter_.cluster() != m.cluster) return make_error(raft_errc::invalid);
+  wake();
+  auto promise = self_->make_response_promise<staged>();
+  const auto& writer = m.snapshot.last.leader;
+  if (m.bytes.empty() && voter_.saved().leader.in < writer.in) {
+    candidate_.cancel();
+    save_vote_then({writer, false}, [this, m, promise] { stage_for_program(m, promise); });
+  } else {
+    stage_for_program(m, promise);
+  }
+  return promise;
+}
+
+void server::stage_for_program(const stage& m, caf::typed_response_promise<staged> promise) {
+  const auto on_staged = [this, promise](const staged& s) mutable {
+    if (!s.whole) return static_cast<void>(promise.deliver(s));
+    if (voter_.cluster() != 0 && voter_.cluster() != s.whole->cluster)
+      return static_cast<void>(promise.deliver(make_error(raft_errc::invalid)));
+    install_fetched(*s.whole, [this, promise, s](bool is_installed) mutable {
+      if (is_installed || !voter_.lacks(s.whole->last.last))
+        promise.deliver(s);
+      else
+        promise.deliver(make_error(raft_errc::busy));
+    });
+  };
+  self_->request(node().sink, caf::infinite, m).then(on_staged, [promise](caf::error& e) mutable {
+    promise.deliver(std::move(e));
+  });
+}
+
 // -- purging --------------------------------------------------------------------------------------
 
 // The ends of the logs of followers that answered recently, as this node's leadership knows them.

@@ -125,7 +125,9 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
   applied_ = snapshot.last.last.index;
   committed_ = std::max(committed_, applied_);
   snapshots_.begin_behind(snapshot, size);
-  guarded(0, {}, [&] { rules_.restore(snapshot.version); });
+  membership_told_.reset();
+  if (guarded(0, {}, [&] { rules_.restore(snapshot.version); }) && applied_ >= stored_)
+    tell_membership();
   TROUPE_EVENT(info) << "the state machine is restored from the snapshot up to "
                      << snapshot.last.last << (applied_ >= held_ ? "" : ", and has later entries");
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/messages/membership_codec.h"
 #include "storage/snapshots/seed.h"
 #include "storage/try.h"
 
@@ -16,6 +17,9 @@ absl::Status replay_batch(const batch& b, log_index applied, machine& to, machin
   rules.follow(b, b.last_index() <= to.applied_inside());
   if (b.kind() != batch_kind::commands) {
     to.skip(b.last_index());
+    if (b.kind() == batch_kind::membership)
+      if (const auto members = decode_membership(*b.entries().begin()))
+        to.set_membership(b.last(), *members);
     return absl::OkStatus();
   }
   auto index = b.first_index();

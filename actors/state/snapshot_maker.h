@@ -31,6 +31,8 @@ class snapshot_maker {
   // The machine now has the state of this snapshot, which has `size` bytes.
   void begin_behind(const storage::snapshot_meta& snapshot, byte_count size);
 
+  // Of the last batch or snapshot.
+  const storage::snapshot_meta& position() const { return now_; }
   bool busy() const { return build_ != nullptr; }
   void make_if_due();
   // Continues the snapshot that is being made, or checks whether one is due.

@@ -2,6 +2,7 @@
 
 #include <xxhash.h>
 
+#include "actors/messages/membership_codec.h"
 #include "actors/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -37,7 +38,7 @@ state_machine::state_machine(handle::pointer self, options o)
       snapshots_(self, options_.node, *options_.hosted, [this] {
         return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy();
       }) {
-  const auto& [newest, damaged, lost, diverged, last] = options_.beginning;
+  const auto& [newest, damaged, lost, diverged, last, committed] = options_.beginning;
   // A machine that begins empty, with the whole log, has nothing of the wrong state.
   if (!diverged.empty() && (stored_ || !lost.empty())) {
     halt(machine_state::cause::diverged, diverged);
@@ -88,6 +89,7 @@ void state_machine::advance() {
   }
   publish();
   if (!usable()) return;
+  commits_.on_applied(snapshots_.position().last.last);
   want_answers();
   subscribers_.serve(applied_);
   snapshots_.make_if_due();
@@ -98,6 +100,7 @@ void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
   options_.node->board->post([&](metrics& m) {
     m.applied = applied_;
+    m.last_applied = snapshots_.position().last.last;
     m.machine.version = rules_.version();
     m.totals.batches = done_.batches, m.totals.commands = done_.commands;
     m.usage.writes = done_.writes, m.usage.reads = done_.reads;
@@ -115,6 +118,7 @@ void state_machine::apply_one(apply_queue::item next) {
   std::vector<span_ptr> spans;
   if (const auto* t = options_.node->board->tracing())
     t->begin_each("raft.apply", {&next.what, 1}, spans);
+  if (b.last_index() > stored_ && !tell_membership()) return;
   const bool done = b.last_index() > held_ ? apply_new(b, next.claims)
                                            : guarded(0, {}, [&] { rules_.follow(b, true); });
   if (!done) return;
@@ -123,11 +127,23 @@ void state_machine::apply_one(apply_queue::item next) {
   applied_ = b.last_index();
   options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
+  if (applied_ >= stored_ && !tell_membership()) return;
   if (const auto& skipped = options_.node->config.skip_entries;
       skipped.lower_bound(b.first_index()) != skipped.upper_bound(b.last_index()))
     snapshots_.want_another();
   ++done_.batches;
   if (asks_for_digest(b)) begin_digest();
+}
+
+// A state on the machine's own disk is not told the memberships that it is past.
+bool state_machine::tell_membership() {
+  const auto& now = snapshots_.position();
+  if (now.membership.empty() ||
+      std::exchange(membership_told_, now.membership_at) == now.membership_at)
+    return true;
+  const auto members = decode_membership(now.membership);
+  return !members ||
+         guarded(0, {}, [&] { options_.hosted->set_membership(now.membership_at, *members); });
 }
 
 // A digest that is in progress is finished, or a large state would never get one. Of many entries
@@ -269,7 +285,8 @@ caf::result<done> state_machine::on_visit(const visit& m) {
 
 void state_machine::on_query(query& m) {
   if (state_ == state::missing || !queries_.has_space_for(m)) return refuse(m, raft_errc::busy);
-  m.index = std::max(m.index, version_known_from());
+  // After a restart, a stale read does not see less than before it.
+  m.index = std::max({m.index, version_known_from(), options_.beginning.committed});
   queries_.add(std::move(m));
   watch_expiry();
   want_answers();
@@ -281,6 +298,7 @@ void state_machine::watch_expiry() {
 
 void state_machine::on_tick(const tick& t) {
   subscribers_.on_tick(t);
+  commits_.on_tick(t);
   if (!expiry_.on_tick(self_, t)) return;
   for (const query& q : queries_.take_expired(self_->clock().now()))
     refuse(q, q.index <= applied_ ? raft_errc::busy : raft_errc::not_leader);

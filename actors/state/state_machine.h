@@ -34,6 +34,7 @@
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/state/apply_queue.h"
+#include "actors/state/commit_notifier.h"
 #include "actors/state/digest_maker.h"
 #include "actors/state/machine_rules.h"
 #include "actors/state/query_queue.h"
@@ -79,6 +80,7 @@ class state_machine {
   bool apply_commands(const batch& b, std::vector<claim>& claims);
   bool apply_run(log_index first, frames_view commands, frames& results);
   bool apply_unclaimed(log_index first, frames_view commands);
+  bool tell_membership();
   void begin_digest();
   void read_gap();
   // A state on the machine's own disk may have a later version than the log has shown so far.
@@ -122,6 +124,7 @@ class state_machine {
   log_index committed_;
   const log_index held_;    // in the machine's state at the start
   const log_index stored_;  // at the start, by the machine or one inside it
+  std::optional<log_id> membership_told_;
   apply_queue waiting_;
   counts done_;
   machine_rules rules_;
@@ -135,6 +138,7 @@ class state_machine {
   digest_maker digests_;
   snapshot_maker snapshots_;
   subscribers subscribers_{self_, *options_.node, *options_.hosted, [this] { return usable(); }};
+  commit_notifier commits_{self_, *options_.node};
 
   state state_ = state::usable;
   bool load_again_ = false;

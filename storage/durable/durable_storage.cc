@@ -234,6 +234,11 @@ absl::Status durable_storage::reset(const log_tail& to) {
   return outcome_of(forget_promise());
 }
 
+absl::Status durable_storage::note_committed(log_index last) {
+  TROUPE_TRY(failure_);
+  return outcome_of(vote_->note_committed(last));
+}
+
 absl::Status durable_storage::refuse(std::string_view why) {
   auto to = files_.open(dir_ + "/" + refusal_file, open_mode::create);
   if (absl::IsAlreadyExists(to.status())) return files_.sync_dir(dir_);

@@ -75,6 +75,9 @@ class durable_storage final : public log_storage {
   }
   absl::Status reset(const log_tail& to) override;
 
+  absl::Status note_committed(log_index last) override;
+  log_index committed() const override { return vote_->committed(); }
+
   absl::Status refuse(std::string_view why) override;
   absl::Status refusal() const override { return refusal_; }
 

@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "proto/trace.h"
+#include "storage/commit_note.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
 
@@ -47,6 +48,8 @@ struct end_bytes {
   uint64_t checksum;  // XXH3-64 of all bytes before it
 };
 static_assert(sizeof(end_bytes) == 72);
+
+constexpr uint64_t commit_offset = end_offset + sizeof(end_bytes);
 
 uint64_t vote_checksum(const end_bytes& b) {
   return XXH3_64bits(&b, offsetof(end_bytes, checksum));
@@ -94,7 +97,8 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::create(env& files, const s
   TROUPE_TRY(made->write_slot(0));
   TROUPE_TRY(made->write_slot(1));
   // Later the file does not grow any more: votes are saved on a full disk, too.
-  TROUPE_TRY(made->file_->write(end_offset, std::string(sizeof(end_bytes), '\0')));
+  TROUPE_TRY(
+      made->file_->write(end_offset, std::string(sizeof(end_bytes) + commit_note_size, '\0')));
   TROUPE_TRY(made->file_->sync());
   return made;
 }
@@ -130,6 +134,8 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
   TROUPE_TRY(found->write_slot(1 - found->durable_slot_));
   TROUPE_TRY(found->file_->sync());
   TROUPE_TRY_LET(found->note_, read_log_note(files, dir, owner));
+  TROUPE_TRY_LET(const auto committed, found->file_->read(commit_offset, commit_note_size));
+  found->committed_ = decode_commit_note(owner.incarnation, committed);
   return found;
 }
 
@@ -168,6 +174,11 @@ absl::Status vote_file::forget_note() {
   if (note_ == log_note{}) return absl::OkStatus();
   TROUPE_TRY(note({}));
   return file_->sync();
+}
+
+absl::Status vote_file::note_committed(log_index last) {
+  committed_ = last;
+  return file_->write(commit_offset, encode_commit_note(owner_.incarnation, last));
 }
 
 absl::Status vote_file::save(const vote& v, bool joined) {

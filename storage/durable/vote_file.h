@@ -63,6 +63,10 @@ class vote_file {
   // Clears the note before the log gets shorter. Durable when it returns.
   absl::Status forget_note();
 
+  // As in log_storage.
+  absl::Status note_committed(log_index last);
+  log_index committed() const { return committed_; }
+
  private:
   vote_file(std::unique_ptr<file> file, const identity& owner);
 
@@ -76,6 +80,7 @@ class vote_file {
   uint64_t sequence_ = 0;  // of saved_; each save increments it
   int durable_slot_ = 0;   // the slot that certainly holds saved_
   log_note note_;
+  log_index committed_;
 };
 
 }  // namespace troupe::storage

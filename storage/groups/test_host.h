@@ -49,6 +49,8 @@ class committing_log final : public log_storage {
   absl::Status append(std::span<const batch_ptr> batches) override { return log_->append(batches); }
   absl::Status truncate_after(log_index last) override { return log_->truncate_after(last); }
   absl::Status purge(log_index last) override { return log_->purge(last); }
+  absl::Status note_committed(log_index last) override { return log_->note_committed(last); }
+  log_index committed() const override { return log_->committed(); }
   absl::StatusOr<bool> scrub(byte_count most) override { return log_->scrub(most); }
   bool has_room() const override { return log_->has_room(); }
   absl::Status make_room() override { return log_->make_room(); }

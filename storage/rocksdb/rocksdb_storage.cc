@@ -292,6 +292,11 @@ absl::Status rocksdb_storage::sync() {
   return durably ? outcome_of(mark_->move_to(number_, tail_.last.index)) : absl::OkStatus();
 }
 
+absl::Status rocksdb_storage::note_committed(log_index last) {
+  TROUPE_TRY(failure_);
+  return outcome_of(mark_->note_committed(last));
+}
+
 absl::Status rocksdb_storage::truncate_after(log_index last) {
   TROUPE_TRY(failure_);
   TROUPE_TRY_LET(const auto end, end_before(last));

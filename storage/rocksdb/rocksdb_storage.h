@@ -72,6 +72,8 @@ class rocksdb_storage final : public log_storage {
   absl::Status purge(log_index last) override;
   absl::Status reset(const log_tail& to) override;
 
+  absl::Status note_committed(log_index last) override;
+  log_index committed() const override { return mark_->committed(); }
   absl::Status refuse(std::string_view why) override;
   absl::Status refusal() const override { return refusal_; }
 

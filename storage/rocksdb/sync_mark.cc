@@ -5,6 +5,7 @@
 #include <absl/strings/str_cat.h>
 #include <xxhash.h>
 
+#include "storage/commit_note.h"
 #include "storage/rocksdb/rocksdb_records.h"
 #include "storage/try.h"
 
@@ -68,6 +69,9 @@ absl::StatusOr<std::unique_ptr<sync_mark>> sync_mark::open(rocksdb::FileSystem& 
   mark->incarnation_ = b.incarnation;
   mark->number_ = b.number;
   mark->tail_ = log_index(b.tail);
+  TROUPE_TRY(
+      status_of(mark->file_->Read(sizeof b, commit_note_size, {}, &bytes, room, nullptr), path));
+  mark->committed_ = decode_commit_note(b.incarnation, {bytes.data(), bytes.size()});
   return mark;
 }
 
@@ -75,6 +79,12 @@ absl::Status sync_mark::move_to(uint64_t number, log_index tail) {
   number_ = number;
   tail_ = tail;
   return status_of(file_->Write(0, encode_mark(incarnation_, number, tail), {}, nullptr), path_);
+}
+
+absl::Status sync_mark::note_committed(log_index last) {
+  committed_ = last;
+  const auto note = encode_commit_note(incarnation_, last);
+  return status_of(file_->Write(sizeof(mark_bytes), note, {}, nullptr), path_);
 }
 
 }  // namespace troupe::storage

@@ -39,6 +39,10 @@ class sync_mark {
 
   absl::Status move_to(uint64_t number, log_index tail);
 
+  // As in log_storage. The note follows the mark in its file.
+  absl::Status note_committed(log_index last);
+  log_index committed() const { return committed_; }
+
  private:
   sync_mark(std::string path, std::unique_ptr<rocksdb::FSRandomRWFile> file);
 
@@ -46,7 +50,7 @@ class sync_mark {
   const std::unique_ptr<rocksdb::FSRandomRWFile> file_;
   uint64_t incarnation_ = 0;
   uint64_t number_ = 0;
-  log_index tail_;
+  log_index tail_, committed_;
 };
 
 }  // namespace troupe::storage

@@ -56,6 +56,9 @@ class compared_machine final : public machine {
   version_range supported_versions() const override { return inner_->supported_versions(); }
   void set_version(machine_version now) override { inner_->set_version(now); }
   void migrate(machine_version to) override { inner_->migrate(to); }
+  void set_membership(const log_id& at, const core::membership& members) override {
+    inner_->set_membership(at, members);
+  }
   void set_time(log_time now) override { inner_->set_time(now); }
   log_time due() const override { return inner_->due(); }
 

@@ -10,15 +10,16 @@ DONE, REFUSED, USAGE, UNKNOWN, DEGRADED = 0, 1, 2, 3, 4
 
 def run(port, *words, timeout='5s', typed=''):
     """Returns the exit code, stdout and stderr."""
-    done = subprocess.run([nodes.CTL, f'--node=127.0.0.1:{port}', f'--timeout={timeout}', *words],
+    done = subprocess.run([nodes.CTL, *nodes.NETWORK, f'--node=127.0.0.1:{port}',
+                           f'--timeout={timeout}', *words],
                           input=typed.encode(), timeout=60, capture_output=True, check=False)
     return done.returncode, done.stdout.decode(), done.stderr.decode()
 
 
 def pipe(*words, stdin=b'', **options):
     """For binary input and output. Returns the completed process."""
-    return subprocess.run([nodes.CTL, *words], input=stdin, timeout=60, capture_output=True,
-                          check=False, **options)
+    return subprocess.run([nodes.CTL, *nodes.NETWORK, *words], input=stdin, timeout=60,
+                          capture_output=True, check=False, **options)
 
 
 def do(node, *words):

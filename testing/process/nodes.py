@@ -18,6 +18,8 @@ from testing.process import resp
 # Bazel starts a test in the folder of its data.
 NODE = os.path.abspath('tools/node/node')
 CTL = os.path.abspath('tools/ctl/ctl')
+# For all nodes and ctl. A test that chooses one itself overrides it.
+NETWORK = [f'--network={name}' for name in os.environ.get('TROUPE_NETWORK', '').split()]
 
 # Twice the defaults, because machines that run tests are slow.
 ELECTION_TIMEOUT_MAX = 0.6
@@ -145,7 +147,7 @@ class Node:
         no_pages = ['--http_address='] if self.program == NODE else []
         with open(self._log, 'wb') as log:
             self.process = subprocess.Popen(
-                [*self.wrapper, self.program, *no_pages, *self.flags],
+                [*self.wrapper, self.program, *no_pages, *NETWORK, *self.flags],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                 env={'HOME': self.directory, **_SANITIZERS}, preexec_fn=_die_with_parent)
         return self

@@ -125,6 +125,8 @@ class RefusalTest(unittest.TestCase):
         node.await_said('disk of', 'limits of node 1')
         node.call('SET', 'k', 'v')
         self.home = node.directory
+        nodes.await_until('it has noted its commit index',
+                          lambda: snapshot(self.home) == snapshot(self.home))
         self.refused(because='in use')
         self.assertEqual(node.call('GET', 'k'), 'v')
         self.assertEqual(node.call('SET', 'k', 'w'), 'OK')

@@ -9,7 +9,7 @@
 // For --clients_over=calls.
 ABSL_FLAG(uint64_t, threads, 0, "threads of each scheduler; 0: one for each core");
 ABSL_FLAG(std::string, transport, "in-process",
-          "in-process, or tcp: CAF's remote actors over loopback");
+          "in-process; or over loopback: tcp (Troupe's own connections), middleman (CAF's)");
 ABSL_FLAG(std::string, store, "memory", "memory, or disk: the durable engine with fdatasync");
 ABSL_FLAG(std::string, handle, "raw",
           "raw: calls of troupe::raft; typed: actors that ask a replicated actor; or both");
@@ -49,8 +49,8 @@ bool has_groups() { return absl::GetFlag(FLAGS_groups) != 0; }
 absl::Status measure_calls(size_t members) {
   const auto transport = absl::GetFlag(FLAGS_transport);
   const auto store = absl::GetFlag(FLAGS_store);
-  if (transport != "in-process" && transport != "tcp")
-    return absl::InvalidArgumentError("--transport must be in-process or tcp");
+  if (transport != "in-process" && transport != "tcp" && transport != "middleman")
+    return absl::InvalidArgumentError("--transport must be in-process, tcp or middleman");
   if (store != "memory" && store != "disk")
     return absl::InvalidArgumentError("--store must be memory or disk");
   const auto handle = absl::GetFlag(FLAGS_handle);
@@ -60,7 +60,8 @@ absl::Status measure_calls(size_t members) {
   if (scheduler != "tuned" && scheduler != "default")
     return absl::InvalidArgumentError("--scheduler must be tuned or default");
   cluster_options options{
-      members, transport == "tcp", {}, absl::GetFlag(FLAGS_threads), scheduler == "tuned"};
+      members, transport != "in-process", {}, absl::GetFlag(FLAGS_threads), scheduler == "tuned"};
+  if (transport == "middleman") options.network.kind = network_kind::middleman;
   options.group_count = absl::GetFlag(FLAGS_groups);
   if (options.group_count > 100'000)
     return absl::InvalidArgumentError("--groups must be at most 100000");

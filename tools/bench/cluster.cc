@@ -11,6 +11,7 @@
 #include "storage/memory_storage.h"
 #include "storage/on_disk.h"
 #include "tools/bench/hosts.h"
+#include "tools/flags/network_flag.h"
 
 namespace troupe::bench {
 namespace {
@@ -71,7 +72,7 @@ class real_cluster final : public cluster {
     o.storage = *storage;
     o.storage_blocks = !options_.disk_dir.empty();
     o.machine = make_counter();
-    o.resolve = options_.tcp ? remote_resolver(system, o.timing)
+    o.resolve = options_.tcp ? remote_resolver(system, o.timing, {}, {}, options_.network)
                              : in_process_network::resolver_of(network_);
     auto node = start(system, std::move(o));
     if (!node.ok()) return node.status();
@@ -79,7 +80,7 @@ class real_cluster final : public cluster {
     network_->add(nodes_.back());
     addresses_[id] = "in-process";
     if (!options_.tcp) return absl::OkStatus();
-    auto port = publish(nodes_.back(), system, {"127.0.0.1", 0});
+    auto port = publish(nodes_.back(), system, {"127.0.0.1", 0}, {}, options_.network);
     if (port.ok()) addresses_[id] = absl::StrCat("127.0.0.1:", *port);
     return port.status();
   }
@@ -111,6 +112,7 @@ std::shared_ptr<machine> make_counter() { return std::make_shared<counter>(); }
 world::config_of::config_of(const cluster_options& o) {
   o.tcp ? prepare_remote(*this, {}) : prepare(*this);
   if (o.tuned) tune(*this);
+  if (o.tuned) tools::chosen_network{o.network}.configure(*this);
   if (o.threads != 0) set(compat::setting("scheduler.max-threads"), o.threads);
 }
 

@@ -67,12 +67,13 @@ class host_cluster final : public cluster {
     // A plain node of this benchmark makes no snapshots either.
     o.compaction.snapshot_after_entries = 0, o.compaction.snapshot_after_bytes = {};
     TROUPE_TRY_LET(o.storage, storage_of(id));
-    o.resolve = options_.tcp ? remote_resolver(system, o.timing)
+    o.resolve = options_.tcp ? remote_resolver(system, o.timing, {}, {}, options_.network)
                              : in_process_network::resolver_of(network_);
     TROUPE_TRY_LET(const auto host, start_group_host(system, std::move(o)));
     hosts_.push_back(host);
     network_->add(id, host.server());
-    return options_.tcp ? publish(host, {"127.0.0.1", port}).status() : absl::OkStatus();
+    return options_.tcp ? publish(host, {"127.0.0.1", port}, {}, options_.network).status()
+                        : absl::OkStatus();
   }
 
   bool is_settled() {

@@ -18,6 +18,7 @@
 #include "tools/ctl/member_words.h"
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
+#include "tools/flags/network_flag.h"
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
 
@@ -31,6 +32,7 @@ ABSL_FLAG(std::string, group, "", "the group that a command is for, if --node is
 ABSL_FLAG(absl::Duration, timeout, absl::Seconds(5),
           "timeout for the connection, and again for the reply; a membership change waits as long "
           "for new voters to catch up");
+ABSL_FLAG(std::string, network, "troupe", "that of the nodes: troupe, middleman or middleman-tls");
 ABSL_FLAG(troupe::tools::path, tls_cert, {},
           "PEM file with the operator's certificate, for nodes with TLS");
 ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
@@ -168,16 +170,20 @@ exit_code run_ctl(int argc, char** argv) {
   auto act = read_command(line);
   if (!act.ok()) return say_why(act.status());
   trace::verbosity = 0;  // ctl prints these errors itself
-  const auto tls = read_tls({absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
-                             absl::GetFlag(FLAGS_tls_ca).text},
-                            absl::GetFlag(FLAGS_tls_name), /*plain_too=*/false);
+  const tls_files files{absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
+                        absl::GetFlag(FLAGS_tls_ca).text};
+  const auto tls = read_tls(files, absl::GetFlag(FLAGS_tls_name), /*plain_too=*/false);
   if (!tls.ok()) return say_why(tls.status());
+  const auto network = read_network(absl::GetFlag(FLAGS_network), files, *tls);
+  if (!network.ok()) return say_why(network.status());
   const auto addresses = complete_addresses(absl::GetFlag(FLAGS_node));
   if (!addresses.ok())
     return say(usage, as_given(absl::StrCat("--node: ", addresses.status().message())));
   system_config config;
+  network->configure(config);
   caf::actor_system system{config};
-  auto node = remote_node::connect_to_any(system, *addresses, chosen->patience, *tls);
+  auto node =
+      remote_node::connect_to_any(system, *addresses, chosen->patience, {*tls, network->options});
   if (!node.ok()) return say_why(node.status());
   bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
                      std::ranges::count(host_commands(), line[0], &command::name) > 0;

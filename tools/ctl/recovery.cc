@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/join/new_cluster.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/replicated/run.h"
 #include "proto/text_of.h"
-#include "tools/ctl/fencing.h"
 
 namespace troupe::tools {
 namespace {
@@ -98,15 +98,8 @@ absl::StatusOr<remains> read_remains(storage::log_storage& log, node_id node,
 
 storage::refounding new_cluster(const remains& r, const std::string& address, log_index seed_end,
                                 uint64_t incarnation) {
-  const auto alone = core::membership::of_majority({{r.node, address}});
-  storage::refounding made;
-  made.incarnation = incarnation;
-  made.first = first_batch({alone.configs(), {{r.node, core::member{address, incarnation}}}});
-  made.leader = {
-      std::max({r.voted.leader.in, r.last.leader.in, term_for_new_cluster(seed_end)}).next(),
-      r.node};
-  made.seed_end = seed_end;
-  return made;
+  const auto last_term = std::max(r.voted.leader.in, r.last.leader.in);
+  return plan_new_cluster(r.node, address, last_term, seed_end, incarnation);
 }
 
 std::string explanation(const remains& r, const std::string& dir) {

@@ -31,9 +31,7 @@ struct remains {
 absl::StatusOr<remains> read_remains(storage::log_storage& log, node_id node,
                                      const std::optional<storage::snapshot_meta>& snapshot = {});
 
-// The new cluster has this node as its only member, at `address`. `incarnation` is that of its new
-// data directory; it makes the first batch, and so the cluster's id, unique. Its log begins after
-// `seed_end` (fencing.h), in a term above all earlier ones.
+// As plan_new_cluster, for this node.
 storage::refounding new_cluster(const remains& r, const std::string& address, log_index seed_end,
                                 uint64_t incarnation);
 

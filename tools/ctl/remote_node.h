@@ -1,4 +1,4 @@
-// Access to a node of a running cluster, for a program that blocks: a CAF remote actor at the
+// Access to a node of a running cluster, for a program that blocks, at the
 // node's raft address. Every call has a deadline. Unlike a peer_link it never reconnects: an
 // operator wants to see the reason at once.
 #pragma once
@@ -10,28 +10,34 @@
 #include "actors/messages/interfaces.h"
 #include "actors/network/dialer.h"
 #include "actors/network/encryption.h"
+#include "actors/network_options.h"
 #include "caf/scoped_actor.hpp"
 
 namespace troupe::tools {
 
 class remote_node {
  public:
+  struct settings {
+    security tls;  // of Troupe's own connections
+    network_options network;
+  };
+
   remote_node(remote_node&&) = default;
   remote_node& operator=(remote_node&&) = delete;
   ~remote_node();
 
   // An error says in one line why there is no connection. With an `id`, no other node accepts it.
   static absl::StatusOr<remote_node> connect(caf::actor_system& system, const std::string& address,
-                                             duration patience, const security& tls,
+                                             duration patience, const settings& how,
                                              node_id id = {});
   // Asks one after the other; the first that answers is it.
   static absl::StatusOr<remote_node> connect_to_any(caf::actor_system& system,
                                                     const std::vector<std::string>& addresses,
-                                                    duration patience, const security& tls);
+                                                    duration patience, const settings& how);
   // Connects to another node in the same way.
   absl::StatusOr<remote_node> connect_to(const std::string& address, duration patience,
                                          node_id id = {}) const {
-    auto other = connect(*system_, address, patience, tls_, id);
+    auto other = connect(*system_, address, patience, how_, id);
     if (other.ok()) other->select(group_);
     return other;
   }
@@ -59,11 +65,11 @@ class remote_node {
   }
 
  private:
-  remote_node(caf::actor_system& system, security tls, caf::actor channel)
-      : system_(&system), tls_(std::move(tls)), channel_(std::move(channel)) {}
+  remote_node(caf::actor_system& system, settings how, caf::actor channel)
+      : system_(&system), how_(std::move(how)), channel_(std::move(channel)) {}
 
   caf::actor_system* system_;
-  security tls_;
+  settings how_;
   caf::actor channel_;
   peer_actor node_;
   bool has_groups_ = false;

@@ -5,14 +5,12 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "absl/time/clock.h"
-#include "proto/text_of.h"
+#include "actors/join/new_cluster.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
 #include "storage/try.h"
 #include "tools/ctl/backup_source.h"
 #include "tools/ctl/data_dirs.h"
-#include "tools/ctl/fencing.h"
 #include "tools/ctl/host_backup.h"
 #include "tools/ctl/host_files.h"
 #include "tools/ctl/progress.h"
@@ -36,16 +34,8 @@ absl::StatusOr<founder> parse_founder(const std::string& text) {
 
 absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::string& file,
                                                  const log_id& end, const choices& chosen) {
-  TROUPE_TRY_LET(const auto seed_end,
-                 index_for_new_cluster(end.index, chosen.after_index, absl::Now()));
-  remains r;
-  r.node = who.id;
-  r.last = end;
-  auto how = new_cluster(r, who.address, seed_end, storage::draw_incarnation());
-  how.record = absl::StrCat("`ctl restore` began a new cluster here.\nwhen: ",
-                            absl::FormatTime(absl::RFC3339_sec, absl::Now(), absl::UTCTimeZone()),
-                            "\nwith the backup: ", file, ", up to ", text_of(end), "\n");
-  return how;
+  return troupe::plan_restore(who.id, who.address, end, file, chosen.after_index,
+                              storage::draw_incarnation());
 }
 
 std::string next_step(const founder& who, const std::filesystem::path& dir) {

@@ -21,7 +21,7 @@ metrics follower() {
   m.leader = {term(1), node_id(2)};
   m.members = core::membership::of_majority(
       {{node_id(1), "a:1"}, {node_id(2), "b:1"}, {node_id(3), "c:1"}});
-  m.found = m.committed = m.applied = log_index(9);
+  m.found = m.committed = m.cluster_committed = m.applied = log_index(9);
   return m;
 }
 

@@ -11,6 +11,8 @@
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
 
+ABSL_FLAG(std::string, network, "troupe",
+          "between nodes, and to ctl: troupe, or CAF's remote actors: middleman, middleman-tls");
 ABSL_FLAG(troupe::tools::path, tls_cert, {},
           "PEM file with this node's certificate: nodes and ctl then use mutual TLS");
 ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
@@ -35,10 +37,14 @@ ABSL_FLAG(troupe::tools::path, users, {},
 namespace troupe::tools {
 namespace {
 
+tls_files raft_tls_files() {
+  return {absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
+          absl::GetFlag(FLAGS_tls_ca).text};
+}
+
 absl::StatusOr<security> read_raft_security() {
-  auto how = read_tls({absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
-                       absl::GetFlag(FLAGS_tls_ca).text},
-                      absl::GetFlag(FLAGS_tls_name), absl::GetFlag(FLAGS_tls_allow_plaintext));
+  auto how = read_tls(raft_tls_files(), absl::GetFlag(FLAGS_tls_name),
+                      absl::GetFlag(FLAGS_tls_allow_plaintext));
   const auto names = absl::GetFlag(FLAGS_tls_allowed_names);
   if (!how.ok() || names.empty()) return how;
   if (!how->tls) return absl::InvalidArgumentError("--tls_allowed_names: needs --tls_cert");
@@ -64,6 +70,9 @@ absl::StatusOr<access> read_access() {
   auto nodes = read_raft_security();
   if (!nodes.ok()) return nodes.status();
   a.nodes = *std::move(nodes);
+  auto network = read_network(absl::GetFlag(FLAGS_network), raft_tls_files(), a.nodes);
+  if (!network.ok()) return network.status();
+  a.network = *std::move(network);
   auto clients =
       load_tls("client_tls",
                {absl::GetFlag(FLAGS_client_tls_cert).text, absl::GetFlag(FLAGS_client_tls_key).text,

@@ -1,4 +1,4 @@
-// The flags that say who may talk to the node: --tls_… for other nodes and operators,
+// The flags that say who may talk to the node: --network and --tls_… for other nodes and operators,
 // --client_tls_… and --users for Redis clients.
 #pragma once
 
@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/network/encryption.h"
+#include "tools/flags/network_flag.h"
 #include "tools/gateway/users_file.h"
 
 namespace troupe::tools {
@@ -17,6 +18,7 @@ struct access {
   security nodes;                     // of connections to other nodes and operators
   security clients;                   // of those to Redis clients
   std::shared_ptr<users_file> users;  // null: every Redis client may do everything
+  chosen_network network = {};
 };
 
 absl::StatusOr<access> read_access();

@@ -11,7 +11,6 @@
 #include "absl/strings/str_join.h"
 #include "actors/exactly_once.h"
 #include "actors/join/join.h"
-#include "actors/node.h"
 #include "actors/remote.h"
 #include "actors/server/server.h"
 #include "caf/actor_system.hpp"
@@ -25,6 +24,7 @@
 #include "tools/node/limits.h"
 #include "tools/node/machines.h"
 #include "tools/node/periodic.h"
+#include "tools/node/signals.h"
 #include "tools/node/status_page.h"
 #include "tools/status/resident_memory.h"
 
@@ -96,17 +96,26 @@ std::string why_it_ended(const metrics& m, raft_errc code) {
   return m.failure_text.empty() ? std::string(to_string(code)) : m.failure_text;
 }
 
+// CAF's middleman does not stop while a peer leaves bytes unread. The node's files are closed.
+void exit_soon() {
+  std::thread([] {
+    std::this_thread::sleep_for(std::chrono::seconds(3));
+    std::_Exit(has_failed() ? EXIT_FAILURE : EXIT_SUCCESS);
+  }).detach();
+}
+
 struct system_config : caf::actor_system_config {
-  system_config() {
+  explicit system_config(const chosen_network& network) {
     prepare_remote(*this);
     tune(*this);
+    network.configure(*this);
   }
 };
 
 class real_host final : public host {
  public:
   real_host(const node_flags& flags, machine_links links)
-      : flags_(flags), links_(std::move(links)), system_(config_) {}
+      : flags_(flags), links_(std::move(links)), config_(flags.access.network), system_(config_) {}
 
   ~real_host() override {
     stopping_ = true;
@@ -115,11 +124,12 @@ class real_host final : public host {
     if (!node_) return;
     node_->stop();  // retire() has handed over, where that is of use
     node_->shutdown();
+    if (flags_.access.network.options.is_middleman()) exit_soon();
   }
 
   bool leader_known() override {
     const auto m = node_->metrics();
-    return m.leader && m.committed;
+    return m.leader && m.committed && m.cluster_committed;
   }
 
   bool answers(duration patience) override {
@@ -152,7 +162,7 @@ class real_host final : public host {
     o.storage = std::move(disk);
     o.snapshots = std::move(snapshots);
     o.machine = exactly_once(std::move(machine), kv::version_1);
-    o.resolve = remote_resolver(system_, flags_.config.timing, flags_.id, flags_.access.nodes);
+    o.resolve = make_resolver();
     o.genesis = flags_.cluster;
     o.genesis_is_complete = flags_.cluster_given;
     o.data_dir = flags_.data_dir;
@@ -174,7 +184,8 @@ class real_host final : public host {
     warn_of_address(*node_, flags_);
     each_second_.emplace(std::chrono::seconds(1), [this] { look_at_node(); });
     announce_limits_soon();
-    auto raft_port = publish(*node_, system_, flags_.listen_address, flags_.access.nodes);
+    auto raft_port = publish(*node_, system_, flags_.listen_address, raft_security(),
+                             flags_.access.network.options);
     if (!raft_port.ok()) return raft_port.status();
     auto gateway = serve_redis(system_, *node_, options_for_gateway());
     if (!gateway.ok()) return gateway.status();
@@ -190,6 +201,13 @@ class real_host final : public host {
   }
 
  private:
+  security raft_security() const { return flags_.access.network.own_security(flags_.access.nodes); }
+
+  resolver make_resolver() {
+    return remote_resolver(system_, flags_.config.timing, flags_.id, raft_security(),
+                           flags_.access.network.options);
+  }
+
   gateway_options options_for_gateway() {
     gateway_options g;
     g.at = flags_.client_address;
@@ -233,8 +251,7 @@ class real_host final : public host {
   }
 
   void begin_to_join(uint64_t incarnation, std::function<void()> joined) {
-    const auto link_to =
-        remote_resolver(system_, flags_.config.timing, flags_.id, flags_.access.nodes);
+    const auto link_to = make_resolver();
     const auto connect = [link_to, server = node_->server()](const std::string& address) {
       return link_to(server, node_id{}, address);
     };

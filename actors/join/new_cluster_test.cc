@@ -1,13 +1,13 @@
-#include "tools/ctl/fencing.h"
+#include "actors/join/new_cluster.h"
 
 #include <gtest/gtest.h>
 
-namespace troupe::tools {
+namespace troupe {
 namespace {
 
 constexpr absl::Time today = absl::FromUnixSeconds(1'800'000'000);
 
-TEST(fencing_test, a_later_restore_begins_above_all_that_an_earlier_one_can_have_written) {
+TEST(new_cluster_test, a_later_restore_begins_above_all_that_an_earlier_one_can_have_written) {
   const auto first = index_for_new_cluster(log_index(70), {}, today).value();
   for (const auto backup : {log_index(70), first + 5}) {
     const auto second = index_for_new_cluster(backup, {}, today + absl::Seconds(1)).value();
@@ -17,7 +17,7 @@ TEST(fencing_test, a_later_restore_begins_above_all_that_an_earlier_one_can_have
   }
 }
 
-TEST(fencing_test, a_wrong_clock_is_refused_unless_the_operator_names_an_index) {
+TEST(new_cluster_test, a_wrong_clock_is_refused_unless_the_operator_names_an_index) {
   const auto last = index_for_new_cluster(log_index(70), {}, today).value();
   for (const auto wrong :
        {absl::FromUnixSeconds(-1), today - absl::Hours(1), today + absl::Hours(300 * 365 * 24)}) {
@@ -28,7 +28,7 @@ TEST(fencing_test, a_wrong_clock_is_refused_unless_the_operator_names_an_index) 
   EXPECT_FALSE(index_for_new_cluster(log_index(70), {}, absl::FromUnixSeconds(600)).ok());
 }
 
-TEST(fencing_test, the_operators_index_only_raises_the_start_and_must_fit_a_double) {
+TEST(new_cluster_test, the_operators_index_only_raises_the_start_and_must_fit_a_double) {
   const auto usual = index_for_new_cluster({}, {}, today).value();
   EXPECT_EQ(index_for_new_cluster({}, log_index(9), today).value(), usual);
   EXPECT_GT(index_for_new_cluster({}, usual + 9, today).value(), usual + 9);
@@ -36,4 +36,4 @@ TEST(fencing_test, the_operators_index_only_raises_the_start_and_must_fit_a_doub
 }
 
 }  // namespace
-}  // namespace troupe::tools
+}  // namespace troupe

@@ -6,11 +6,14 @@
 // it averages a million entries or a thousand elections a second over its whole life.
 #pragma once
 
+#include <string>
+
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "proto/ids.h"
+#include "storage/offline/refound.h"
 
-namespace troupe::tools {
+namespace troupe {
 
 // Above `last`, the end of the old data, and `after`, which the operator gave or is 0. Well below
 // 2^53, so that tokens fit a double. kFailedPrecondition when the clock is evidently wrong and
@@ -19,4 +22,14 @@ absl::StatusOr<log_index> index_for_new_cluster(log_index last, log_index after,
 // The least term of a cluster that begins at that index.
 constexpr term term_for_new_cluster(log_index begin) { return term(begin.value / 1000); }
 
-}  // namespace troupe::tools
+// The new cluster has this node as its only member. `incarnation` is that of its new data
+// directory; it makes the first batch, and so the cluster's id, unique. Its log begins after
+// `seed_end`, in a term above `last_term` and all others of the old cluster.
+storage::refounding plan_new_cluster(node_id id, const std::string& address, term last_term,
+                                     log_index seed_end, uint64_t incarnation);
+// The same for the backup in `file`, which ends at `end`. Errors as of index_for_new_cluster.
+absl::StatusOr<storage::refounding> plan_restore(node_id id, const std::string& address,
+                                                 const log_id& end, const std::string& file,
+                                                 log_index after, uint64_t incarnation);
+
+}  // namespace troupe

@@ -1,0 +1,24 @@
+// CAF's own middleman, for nodes that talk over it (network/middleman_connection.h).
+#pragma once
+
+#include "caf/actor.hpp"
+#include "caf/fwd.hpp"
+
+namespace troupe::compat {
+
+// The actor that connects and publishes. With `tls` that of CAF's OpenSSL module, or null if the
+// program has not loaded it.
+caf::actor middleman_actor_of(caf::actor_system& system, bool tls);
+
+// Whether the middleman closes a connection on which nothing arrives.
+bool closes_silent_connections(const caf::actor_system_config& config);
+
+// The actor by which other processes find the node of this system. Null: there is none.
+caf::actor registered_greeter(caf::actor_system& system);
+void register_greeter(caf::actor_system& system, const caf::actor& greeter);
+
+// A remote spawn of this type gives the registered actor. CAF's remote_lookup would block.
+inline constexpr char node_lookup[] = "troupe::node";
+void add_node_lookup(caf::actor_system_config& config);
+
+}  // namespace troupe::compat

@@ -1,0 +1,154 @@
+#include "actors/network/middleman_connection.h"
+
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/compat/middleman.h"
+#include "actors/messages/alarm.h"
+#include "actors/messages/lifetime.h"
+#include "actors/network/channel.h"
+#include "actors/network/dialer.h"
+#include "actors/network/tls/caf_module.h"
+#include "actors/network/versions.h"
+#include "caf/actor_system.hpp"
+#include "caf/event_based_actor.hpp"
+#include "caf/io/middleman.hpp"
+#include "caf/typed_event_based_actor.hpp"
+
+namespace troupe {
+namespace {
+
+class middleman_connection final : public caf::event_based_actor {
+ public:
+  middleman_connection(caf::actor_config& config, middleman_peer to)
+      : event_based_actor(config), to_(std::move(to)) {}
+
+  const char* name() const override { return "middleman_connection"; }
+  void on_exit() override {
+    if (opener_.pending()) opener_.deliver(greeting{nullptr, {}, why_});
+    greeter_ = nullptr;
+    to_.network.find_peer = nullptr;
+  }
+
+  caf::behavior make_behavior() override {
+    lifetime::manage(this);
+    set_down_handler([this](const caf::down_msg&) { quit(); });
+    return {[this](caf::connect_atom) {
+              opener_ = make_response_promise();
+              if (!middleman()) return fail("the program has not loaded CAF's OpenSSL module");
+              to_.network.find_peer ? ask_program() : probe();
+            },
+            [this](caf::ok_atom) { silent_intervals_ = 0; },
+            [this](const tick& t) {
+              if (handshake_.on_tick(this, t)) fail("no handshake in time");
+              if (next_ping_.on_tick(this, t)) ping();
+            }};
+  }
+
+ private:
+  using signature_set = std::set<std::string>;
+  static constexpr int pings_per_timeout = 8;
+
+  bool has_tls() const { return to_.network.kind == network_kind::middleman_tls; }
+  caf::actor middleman() { return compat::middleman_actor_of(system(), has_tls()); }
+
+  void fail(std::string why) {
+    why_ = std::move(why);
+    quit();
+  }
+  auto fail_with(const char* why) {
+    return [this, why](const caf::error& e) { fail(absl::StrCat(why, ": ", to_text(e))); };
+  }
+
+  void ask_program() {
+    handshake_.set(this, clock().now() + to_.silence_timeout);
+    const auto peer = to_.network.find_peer(to_.address);
+    peer ? look_up(peer.node()) : fail("the program has no handle for it");
+  }
+
+  void probe() {
+    const auto at = parse_endpoint(to_.address);
+    if (!at) return fail("not a host:port: " + to_.address);
+    const dial_request m{*at, to_.probe_timeout, has_tls() ? probe_kind::tls : probe_kind::plain};
+    request(spawn<caf::detached>(dialer), caf::infinite, m)
+        .then(
+            [this, port = at->port](const dialed& d) {
+              if (!d.why.empty()) return fail(d.why);
+              handshake_.set(this, clock().now() + to_.silence_timeout);
+              connect(d.numeric_host, port);
+            },
+            fail_with("the dialer exited"));
+  }
+
+  void connect(const std::string& host, uint16_t port) {
+    request(middleman(), caf::infinite, caf::connect_atom_v, host, port)
+        .then(
+            [this](const caf::node_id& process, const caf::strong_actor_ptr& published,
+                   const signature_set& interface) {
+              if (published && interface.contains(greeter_signature)) return greet(published);
+              if (requests_missing_in(interface).contains(typeid(core::vote_request)))
+                return look_up(process);
+              fail("that node does not use CAF's middleman");
+            },
+            [this, host, port](const caf::error& e) {
+              // CAF closes a new connection if its heartbeat comes before the handshake has ended.
+              if (e == caf::sec::connection_timeout) return connect(host, port);
+              fail_with(
+                  "CAF cannot connect; has that node another network, or other certificates?")(e);
+            });
+  }
+
+  void look_up(const caf::node_id& process) {
+    const auto found = [this](const caf::strong_actor_ptr& greeter) {
+      greeter ? greet(greeter) : fail("that process has no node on CAF's middleman");
+    };
+    if (process == node())
+      return found(caf::actor_cast<caf::strong_actor_ptr>(compat::registered_greeter(system())));
+    request(middleman(), caf::infinite, caf::spawn_atom_v, process,
+            std::string(compat::node_lookup), caf::message(), signature_set())
+        .then(found, [found](const caf::error&) { found(nullptr); });
+  }
+
+  // The middleman may have given a proxy that is dead. Its monitor then fires at once.
+  void greet(const caf::strong_actor_ptr& greeter) {
+    greeter_ = caf::actor_cast<caf::actor>(greeter);
+    monitor(greeter_);
+    request(greeter_, caf::infinite, caf::connect_atom_v)
+        .then(
+            [this](uint64_t id, const caf::strong_actor_ptr& server,
+                   const signature_set& interface) {
+              if (to_.id && id != to_.id.value)
+                return fail(absl::StrCat("this is node ", id, ", not node ", to_.id.value));
+              std::exchange(opener_, {})
+                  .deliver(greeting{server, interface, {}, requests_missing_in(interface)});
+              handshake_.cancel();
+              ping();
+            },
+            fail_with("it does not greet"));
+  }
+
+  // It counts intervals, so that a pause of this process is not taken for silence of the other.
+  void ping() {
+    if (++silent_intervals_ > pings_per_timeout) return quit();
+    send(greeter_, caf::tick_atom_v);
+    next_ping_.set(this, clock().now() + to_.silence_timeout / pings_per_timeout);
+  }
+
+  middleman_peer to_;
+  caf::response_promise opener_;
+  std::string why_ = "the connection was lost";
+  caf::actor greeter_;
+  int silent_intervals_ = 0;
+  alarm handshake_, next_ping_;
+};
+
+}  // namespace
+
+caf::actor connect_over_middleman(caf::actor_system& system, middleman_peer to) {
+  if (to.network.kind == network_kind::middleman_tls)
+    system.middleman().run_later(clear_tls_errors_with_each_session);
+  return system.spawn<middleman_connection>(std::move(to));
+}
+
+}  // namespace troupe

@@ -1,0 +1,79 @@
+// Snapshots out of a node and into it, through its handle.
+#include "actors/edge/ask.h"
+#include "actors/raft.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+// `explain` gives the error for a code that says more than "try again".
+template <class Reply, class Request>
+absl::StatusOr<Reply> await_server(const raft::parts& p, Request request, duration deadline,
+                                   absl::Status (*explain)(raft_errc)) {
+  const auto promise = std::make_shared<std::promise<absl::StatusOr<Reply>>>();
+  auto future = promise->get_future();
+  ask<Reply>(
+      p, p.server, std::move(request), deadline, [=](const Reply& r) { promise->set_value(r); },
+      [=](raft_errc why) {
+        const auto known = explain(why);
+        promise->set_value(known.ok() ? absl::UnavailableError(std::string(to_string(why)))
+                                      : known);
+      });
+  return future.get();
+}
+
+absl::Status why_not_given(raft_errc code) {
+  if (code != raft_errc::not_allowed) return absl::OkStatus();
+  return absl::NotFoundError("the node has no snapshot, or has replaced this one");
+}
+
+absl::Status why_not_installed(raft_errc code) {
+  switch (code) {
+    case raft_errc::not_allowed:
+      return absl::FailedPreconditionError("the node keeps no snapshots");
+    case raft_errc::not_ready:
+      return absl::FailedPreconditionError(
+          "the node leads, or is bootstrapping a cluster; install it at a follower or a new node");
+    case raft_errc::invalid:
+      return absl::FailedPreconditionError("the snapshot is of another cluster");
+    case raft_errc::storage_failed:
+      return absl::DataLossError("the snapshot is corrupt or cannot be stored; see the node's log");
+    default:
+      return absl::OkStatus();
+  }
+}
+
+}  // namespace
+
+absl::StatusOr<snapshot_stream> raft::get_snapshot(duration deadline) {
+  const auto fetch = [p = p_, deadline](const snapshot_name& of, uint64_t offset) {
+    return await_server<backup_reply>(*p, backup_request{of, offset}, deadline, why_not_given);
+  };
+  TROUPE_TRY_LET(const auto first, fetch({}, 0));
+  return snapshot_stream(metrics().cluster, first.of,
+                         [fetch, name = first.of](uint64_t offset) -> absl::StatusOr<std::string> {
+                           TROUPE_TRY_LET(auto piece, fetch(name, offset));
+                           return std::move(piece.bytes);
+                         });
+}
+
+// The empty piece at the end asks for the installation.
+absl::Status raft::install_snapshot(snapshot_stream from, duration deadline) {
+  from.rewind();
+  const auto time_to_verify = core::time_to_install(config().timing, from.name().size);
+  for (uint64_t offset = 0;;) {
+    TROUPE_TRY_LET(auto bytes, from.next());
+    const auto end = offset + bytes.size();
+    const bool is_last = bytes.empty();
+    TROUPE_TRY_LET(const auto reply,
+                   await_server<staged>(
+                       *p_, stage{from.cluster(), from.name(), offset, std::move(bytes)},
+                       is_last ? std::max(deadline, time_to_verify) : deadline, why_not_installed));
+    if (reply.whole) return absl::OkStatus();
+    if (is_last || reply.wanted < end)
+      return absl::AbortedError("another snapshot has taken its place");
+    offset = end;
+  }
+}
+
+}  // namespace troupe

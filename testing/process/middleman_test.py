@@ -1,0 +1,80 @@
+"""Nodes and ctl over CAF's middleman: TLS, peers that are stopped or silent, and mistakes."""
+
+import signal
+import socket
+import unittest
+
+from testing.process import certificates, ctl, nodes
+
+PLAIN, TLS = '--network=middleman', '--network=middleman-tls'
+
+
+class MiddlemanTest(unittest.TestCase):
+
+    def test_with_tls_only_certificates_of_the_ca_get_in(self):
+        files = certificates.make('node=127.0.0.1', 'operator')
+        cluster = nodes.three_nodes(self, TLS, *certificates.flags(files))
+        nodes.await_leader(cluster).kill()
+        survivor = next(node for node in cluster if node.process.poll() is None)
+        nodes.await_leader([node for node in cluster if node.process.poll() is None])
+        self.assertEqual(survivor.call('SET', 'k', 'v'), 'OK')
+        self.assertEqual(ctl.do(survivor, TLS, *certificates.flags(files, 'operator'), 'get', 'k'),
+                         'v\n')
+        stranger = certificates.flags(certificates.make('operator'), 'operator')
+        for flags in [PLAIN], [TLS, *stranger]:
+            self.assertEqual(ctl.run(survivor.raft_port, *flags, 'members', timeout='2s')[0],
+                             ctl.REFUSED)
+
+    def test_with_tls_a_connection_that_ends_does_not_end_the_others(self):
+        files = certificates.make('node=127.0.0.1', 'operator')
+        cluster = nodes.three_nodes(self, TLS, *nodes.PATIENT, *certificates.flags(files))
+        leader = nodes.await_leader(cluster)
+        lost = sum(node.log().count('connection was lost') for node in cluster)
+        for node in cluster * 10:
+            ctl.do(node, TLS, *certificates.flags(files, 'operator'), 'leader')
+            leader.call('SET', 'k', b'x' * 300_000)
+        # One may be lost if its bytes come in the same round of the event loop.
+        self.assertLess(sum(node.log().count('connection was lost') for node in cluster), lost + 10)
+
+    def test_a_leader_exits_though_a_follower_leaves_bytes_unread(self):
+        cluster = nodes.three_nodes(self, PLAIN, *nodes.PATIENT)
+        leader = nodes.await_leader(cluster)
+        next(node for node in cluster if node is not leader).signal(signal.SIGSTOP)
+        for _ in range(12):
+            leader.call('SET', 'k', b'x' * (8 << 20))
+        self.assertEqual(leader.stop()[0], 0)
+
+    def test_memory_stays_bounded_while_a_follower_reads_nothing_and_it_catches_up_later(self):
+        cluster = nodes.three_nodes(self, PLAIN, *nodes.PATIENT, '--snapshot_after_bytes=32MiB')
+        leader = nodes.await_leader(cluster)
+        stopped = next(node for node in cluster if node is not leader)
+        stopped.signal(signal.SIGSTOP)
+        value = b'x' * (1 << 20)
+        for _ in range(800):
+            leader.call('SET', 'k', value)
+        self.assertLess(leader.resident_bytes(), nodes.ALLOWANCE * (400 << 20))
+        stopped.signal(signal.SIGCONT)
+        last = leader.status()['applied_index']
+        nodes.await_until('it catches up', lambda: stopped.status()['applied_index'] >= last, 90)
+
+    def test_a_peer_that_accepts_and_says_nothing_does_not_delay_the_others(self):
+        cluster = nodes.three_nodes(self, PLAIN)
+        for node in cluster:
+            node.kill()
+        with socket.create_server(('127.0.0.1', cluster[0].raft_port), backlog=0):
+            for node in cluster[1:]:
+                node.start()
+            self.assertEqual(cluster[1].call('SET', 'k', 'v'), 'OK')
+            self.assertEqual(cluster[1].stop()[0], 0)
+
+    def test_ctl_says_when_it_has_the_wrong_network(self):
+        over_caf, own = nodes.one_node(self), nodes.one_node(self)
+        over_caf.flags.append(PLAIN)
+        for node, flags in (over_caf, ['--network=troupe']), (own, [PLAIN]):
+            code, _, said = ctl.run(node.start().raft_port, *flags, 'members')
+            self.assertEqual(code, ctl.REFUSED)
+            self.assertRegex(said, 'middleman|network')
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -284,6 +284,19 @@ TEST_F(copies_test, a_founder_that_was_rolled_back_to_when_it_was_alone_stops) {
 }
 
 // The follower still takes node 1 for the leader.
+// On a host, a replica that believes it sleeps, and never campaigns again.
+TEST_F(copies_test, no_member_believes_a_wiped_founder_that_it_was_removed) {
+  auto& s = grow(kind::add_voters, {2, 3});
+  for (const auto id : ids({2, 3})) s.nodes().kill(id);
+  found_again();
+  s.run_for(1s);
+  up_again(node_id(2));
+  const auto believes = [&] {
+    return s.nodes().handle_of(node_id(2)).metrics().role == node_role::outsider;
+  };
+  EXPECT_FALSE(s.run_until(believes, 5s));
+}
+
 TEST_F(copies_test, a_write_is_not_forwarded_to_a_wiped_founder) {
   auto& s = grow(kind::add_voters, {2, 3});
   auto& founder = found_again();

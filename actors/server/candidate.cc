@@ -123,12 +123,13 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
 }
 
 void candidate::on_reply(const core::vote_reply& reply) {
-  if (reply.removed && !std::exchange(removed_by_, reply.from))
+  // A founder that lost its disk and bootstrapped again says of every member that it was removed.
+  const bool is_admitted = members_.members().admits(reply.from, reply.incarnation, reply.last);
+  if (reply.removed && is_admitted && !std::exchange(removed_by_, reply.from))
     warn_of_removal(node_, ", says node " + std::to_string(reply.from.value));
   // Neither a node that lost its disk nor one that has no log yet counts here: it grants no vote.
   const bool votes = reply.granted || reply.last;
-  if (votes && members_.members().admits(reply.from, reply.incarnation, reply.last))
-    roll_.on_reply(reply, now());
+  if (votes && is_admitted) roll_.on_reply(reply, now());
   on_.told_time(reply.time);
   if (!candidacy_) return on_.changed();
   conclude(candidacy_->on_vote_reply(reply));

@@ -30,6 +30,7 @@ struct actor_description {
   program_types types = {};
   // Whether this program can decode the body of a message, for all that have a handler.
   std::map<type_hash, bool (*)(std::string_view body)> is_readable = {};
+  bool has_outputs = false;
   size_t outputs_in_flight = 1;
 
   struct call {

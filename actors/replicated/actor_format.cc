@@ -18,7 +18,7 @@ class command_filter {
   command_filter(const actor_description& own, format_options options,
                  const command_format::readers& members)
       : own_(&own),
-        spreads_ids_(members.may_upgrade && options.is_group && own.decode_output != nullptr),
+        spreads_ids_(members.may_upgrade && options.is_group && own.has_outputs),
         approves_types_(spreads_ids_ || (members.may_upgrade && options.streams)) {
     const auto own_description = own.types.bytes();
     for (const auto& [id, description] : members.descriptions) {

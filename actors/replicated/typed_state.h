@@ -30,11 +30,15 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   using handle = caf::typed_actor<typename handler<T, Ms>::signature...>;
 
   static const actor_description& describe() {
-    static const auto made = make_description();
+    static const auto made = with_caf_messages(make_description());
     return made;
   }
 
-  const actor_description& description() const override { return describe(); }
+  // Without the parts that handle CAF messages, so that a machine alone needs no CAF type ids.
+  const actor_description& description() const override {
+    static const auto made = make_description();
+    return made;
+  }
   bool write(const message_entry& entry, write_context in, std::string& result) override {
     return (handler<T, Ms>::run(state_, entry, in, result) || ...) ||
            (handler<T, Own>::run(state_, entry, in, result) || ...);
@@ -84,12 +88,12 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   static constexpr bool is_loadable = !has_own_snapshots || codec::inspectable<T, codec::reader>;
 
   static actor_description make_description() {
-    actor_description d{
-        {handler<T, Ms>::kind()...},
-        {log_name_of<Ms>()...},
-        {},
-        sizeof...(Outputs) == 0 ? nullptr : decode_output,
-        []() -> std::unique_ptr<erased_state> { return std::make_unique<typed_state>(); }};
+    actor_description d;
+    d.messages = {log_name_of<Ms>()...};
+    d.has_outputs = sizeof...(Outputs) != 0;
+    d.make_state = []() -> std::unique_ptr<erased_state> {
+      return std::make_unique<typed_state>();
+    };
     d.types.state_name = log_name_of<T>();
     if constexpr (is_loadable) d.types.state = codec::description_of<T>().schema;
     (add_handled<Ms>(d), ...);
@@ -98,6 +102,12 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     if constexpr (requires { T::outputs_in_flight; }) d.outputs_in_flight = T::outputs_in_flight;
     add_calls(d, responses_of<T>());
     if constexpr (has_clients<T>) add_notices(d, notices_of<T>());
+    return d;
+  }
+  static actor_description with_caf_messages(actor_description d) {
+    d.kinds = {handler<T, Ms>::kind()...};
+    if (d.has_outputs) d.decode_output = decode_output;
+    if constexpr (has_clients<T>) add_notice_decoder(d, notices_of<T>());
     return d;
   }
 
@@ -145,6 +155,9 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   static void add_notices(actor_description& d, types<Notices...> /*all*/) {
     (add_sent<Notices>(d), ...);
     d.client_timeout = client_timeout_of<T>();
+  }
+  template <class... Notices>
+  static void add_notice_decoder(actor_description& d, types<Notices...> /*all*/) {
     d.decode_notice = [](const message_entry& entry) { return decode_any<Notices...>(entry); };
   }
   static caf::message decode_output(uint64_t id, const message_entry& entry) {

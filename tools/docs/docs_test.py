@@ -132,6 +132,17 @@ class DocsTest(unittest.TestCase):
         self.assertIn('troupe_info', exported)
         self.assertEqual(exported, listed)
 
+    def test_the_differences_name_tests_and_mutants_that_exist(self):
+        page = self.tree['tools/docs/differences.md']
+        code = re.sub(r'\s', '', ''.join(text for path, text in self.tree.items()
+                                         if path.endswith('_test.cc')))
+        tests = [f'({suite},{name})' for suite, name in re.findall(r'`(\w+_test)\.(\w+)`', page)]
+        mutants = [f'name = "{name}"' for names in re.findall(r'mutants? (`.*)', page)
+                   for name in re.findall(r'`(\w+)`', names)]
+        self.assertTrue(tests and mutants)
+        self.assertEqual([test for test in tests if test not in code], [])
+        self.assertEqual([m for m in mutants if m not in self.tree['testing/BUILD.bazel']], [])
+
     def test_a_missing_file_or_anchor_is_noticed(self):
         tree = {'a/x.md': '[`a`](../y.md#exit-code-1) [b](y.md) [c](../y.md#comment) [d](#none) '
                           '[e](https://example.org) [f](../a) `[](code)`',

@@ -343,9 +343,11 @@ class simulation {
     r.transfers = transfers_;
     r.placements = others_ ? others_->placements() : 0;
     r.wipes = judge_.seen().lost.size();
-    r.rots = judge_.rots();
-    r.installs = judge_.installs();
-    r.regained = judge_.regained();
+    for (const auto& g : cluster_.groups()) {
+      r.rots += g.rules.rots();
+      r.installs += g.rules.installs();
+      r.regained += g.rules.regained();
+    }
     const auto& made = mistakes_.count();
     r.clones = made.clones;
     r.rollbacks = made.rollbacks;

@@ -1,9 +1,6 @@
 #include "actors/member.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <map>
-#include <mutex>
 #include <set>
 
 #include "absl/strings/ascii.h"
@@ -17,6 +14,7 @@
 #include "caf/actor_system.hpp"
 #include "caf/config_option_adder.hpp"
 #include "proto/trace.h"
+#include "storage/env/posix_env.h"
 #include "storage/on_disk.h"
 #include "storage/try.h"
 
@@ -87,21 +85,16 @@ void begin_to_join(caf::actor_system& system, const raft& node, const node_optio
   system.spawn(join_behavior, std::move(j));
 }
 
-// The lock of a directory does not say who holds it.
+// A program that starts two members with the same options finds the directory locked by itself.
 absl::StatusOr<std::shared_ptr<storage::log_storage>> open_log(const node_options& o) {
-  static std::mutex mutex;
-  static std::map<std::filesystem::path, std::weak_ptr<storage::log_storage>> opened;
   auto log = storage::open_on_disk(o.data_dir, o.id);
-  std::error_code ignored;
-  const auto dir = std::filesystem::canonical(o.data_dir, ignored);
-  const std::lock_guard lock(mutex);
-  std::erase_if(opened, [](const auto& entry) { return entry.second.expired(); });
-  if (log.ok()) opened[dir] = *log;
-  if (log.ok() || !opened.contains(dir)) return log;
+  if (log.ok() ||
+      !absl::IsFailedPrecondition(storage::make_posix_env()->lock_dir(o.data_dir).status()))
+    return log;
   return absl::FailedPreconditionError(absl::StrCat(
-      "directory ", o.data_dir, " is in use by another node of this process. Share that node's ",
-      "handle, give this one member_options with its own data_dir and address, or run several ",
-      "replicated actors as groups of one host (start_group_host)"));
+      "directory ", o.data_dir, " is in use by another node. If that node runs in this process, ",
+      "share its handle, give this one member_options with its own data_dir and address, or run ",
+      "several replicated actors as groups of one host (start_group_host)"));
 }
 
 absl::StatusOr<std::set<log_index>> parse_entries(const std::string& text) {

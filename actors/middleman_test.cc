@@ -161,6 +161,8 @@ TEST_F(middleman_test, options_that_do_not_fit_are_refused_at_the_start) {
   const auto running = spawn_replicated<sum>(p.system, member(1, cluster, {middleman, true}));
   ASSERT_TRUE(running.ok()) << running.status();
   EXPECT_TRUE(refusal(member(2, cluster, {middleman, true})).starts_with("network: another node"));
+  EXPECT_NE(refusal(member(1, cluster, {middleman, true})).find("start_group_host"),
+            std::string::npos);
 }
 
 }  // namespace

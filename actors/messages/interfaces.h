@@ -1,4 +1,4 @@
-// Every actor's typed interface on one page: read this first, then messages.h.
+// The typed interfaces of the actors that run the protocol: read this first, then messages.h.
 //
 //   clients ──propose, read──► server ──delegates──► leader ──replicate──► replicator ──► peer
 //                                │                     │ append               append_request │

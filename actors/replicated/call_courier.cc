@@ -26,12 +26,10 @@ void call_targets::set_fallback(lookup find) {
   fallback_ = std::move(find);
 }
 
-std::optional<server_rotation> call_targets::find(const std::string& name) const {
+std::vector<peer_actor> call_targets::servers_of(const std::string& name) const {
   const std::lock_guard lock(mutex_);
-  server_rotation::finder how;
-  if (fallback_) how = std::bind_front(fallback_, name);
-  if (named_.contains(name)) how = named_.at(name);
-  return how ? std::optional(server_rotation(how(), nullptr)) : std::nullopt;
+  if (named_.contains(name)) return named_.at(name)();
+  return fallback_ ? fallback_(name) : std::vector<peer_actor>();
 }
 
 call_courier::call_courier(caf::actor_config& config, raft node, const actor_description* program)
@@ -87,9 +85,10 @@ void call_courier::on_fetched(call_table::batches found) {
 void call_courier::send_calls(uint64_t identity, const std::string& target,
                               numbered_entries calls) {
   if (!servers_.contains(target)) {
-    auto found = node_.extension<call_targets>().find(target);
-    if (!found) return on_failure(target, "this node has no such target (add_call_target)");
-    servers_.emplace(target, *std::move(found));
+    const auto find = [this, target] { return node_.extension<call_targets>().servers_of(target); };
+    auto found = find();
+    if (found.empty()) return on_failure(target, "this node has no such target (add_call_target)");
+    servers_.try_emplace(target, std::move(found), find);
   }
   // Two names may stand for one target, which must not take their calls for one sequence.
   const types_envelope content{.source = codec::hash_of(codec::encode(std::pair(identity, target))),
@@ -170,13 +169,10 @@ void call_courier::write(const Server& at, const std::string& target, own_reques
           [fail](const caf::error& e) { fail(to_text(e)); });
 }
 
-// When each server has failed once, the target is looked up again: its replicas may have moved.
 void call_courier::on_failure(const std::string& target, const std::string& why) {
   stalls_.on_failure(calls_to(target), why, clock().now());
-  if (const auto found = servers_.find(target); found != servers_.end()) {
+  if (const auto found = servers_.find(target); found != servers_.end())
     found->second.on_failure(found->second.position());
-    if (found->second.position() == 0) servers_.erase(found);
-  }
   delayed_send(this, pause_after_failure, target);
 }
 

@@ -10,7 +10,6 @@
 
 #include <map>
 #include <mutex>
-#include <optional>
 #include <set>
 #include <string>
 
@@ -31,7 +30,8 @@ class call_targets {
   void add(const std::string& name, server_rotation::finder find);
   // For all other names.
   void set_fallback(lookup find);
-  std::optional<server_rotation> find(const std::string& name) const;
+  // None for an unknown name.
+  std::vector<peer_actor> servers_of(const std::string& name) const;
 
  private:
   mutable std::mutex mutex_;

@@ -23,7 +23,8 @@ class server_rotation {
   void on_failure(size_t at) {
     if (at != position_) return;
     position_ = (at + 1) % servers_.size();
-    if (position_ == 0 && find_) servers_ = find_();
+    if (position_ != 0 || !find_) return;
+    if (auto found = find_(); !found.empty()) servers_ = std::move(found);
   }
 
  private:

@@ -25,8 +25,9 @@ class query_queue {
   // When to call take_expired, at the latest; max() while nothing expires.
   instant next_expiry() const { return next_expiry_; }
 
-  // A client sends a read again when the answer is late. If the machine was working on that answer
-  // meanwhile, it would work as long again for each repeat.
+  // A client cannot tell a slow read from a dead server, so it repeats the read at other servers,
+  // which forward it here. The machine would work as long again for each repeat. So a read with the
+  // id of one that took a second or more is refused during the next second.
   void on_answered(const query& q, instant began, instant now);
   bool repeats_slow_one(const query& q, instant now) const {
     return now < slow_until_ && q.id == slow_id_;

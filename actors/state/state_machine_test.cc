@@ -114,6 +114,15 @@ TEST_F(state_machine_test, a_query_whose_time_is_over_is_not_asked) {
   EXPECT_EQ(answer_to(query_of("c", now() + 500ms)).code, raft_errc::none);
 }
 
+TEST_F(state_machine_test, repeats_that_arrive_during_a_slow_query_do_not_run) {
+  auto slow_one = query_of("a"), another = query_of("b");
+  slow_one.id = request_id(7);
+  another.id = request_id(8);
+  for (const auto& q : {slow_one, slow_one, slow_one, another}) caf::anon_send(machine_, q);
+  run();
+  EXPECT_EQ(asked_, "ab");
+}
+
 TEST_F(state_machine_test, queries_that_wait_are_bounded_in_bytes_and_make_room_however_they_end) {
   const auto given_up = fill(log_index(1), now() + 1s);
   ASSERT_TRUE(run_until([&] { return given_up->has_value(); }));

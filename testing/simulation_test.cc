@@ -9,18 +9,16 @@
 namespace troupe::sim {
 namespace {
 
-// `most_seconds` limits the real time, which matters with a sanitizer.
-summary expect_no_failure(uint64_t nodes, uint64_t seeds, double most_seconds,
-                          const simulation_options& each = {}) {
+summary expect_no_failure(uint64_t nodes, uint64_t seeds, const simulation_options& each = {}) {
   runner_options o;
   o.each = each;
   o.seeds = seeds;
   o.each.nodes = nodes;
-  o.seconds = most_seconds;
   const auto s = run_seeds(o);
   std::printf("%s\n", to_string(s).c_str());
   for (const auto& f : s.failed)
     ADD_FAILURE() << f.why << "\nreplay: " << replay_command(o, f.seed);
+  EXPECT_EQ(s.seeds, seeds);
   // A cluster that never does anything would violate no rule.
   EXPECT_GT(s.sum.ok_writes, 20 * s.seeds);
   EXPECT_GT(s.sum.ok_reads, 20 * s.seeds);
@@ -29,21 +27,19 @@ summary expect_no_failure(uint64_t nodes, uint64_t seeds, double most_seconds,
 }
 
 TEST(simulation_test, three_nodes_keep_every_invariant_under_faults) {
-  expect_no_failure(3, seeds_to_run(200), 25);
+  expect_no_failure(3, seeds_to_run(200));
 }
 
 TEST(simulation_test, five_nodes_keep_every_invariant_under_faults) {
-  expect_no_failure(5, seeds_to_run(100), 25);
+  expect_no_failure(5, seeds_to_run(100));
 }
 
 // All faults at once: operators change the membership, disks are lost, and clocks run wrong.
 TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
   const uint64_t seeds = seeds_to_run(700);
-  const auto s = expect_no_failure(0, seeds, 75);
+  const auto s = expect_no_failure(0, seeds);
   EXPECT_GT(s.sum.changes, s.seeds);
   EXPECT_LE(s.sum.given_up, seeds / 100);
-  // A slow machine runs too few seeds to tell how often the rarer things happen.
-  if (s.seeds < seeds / 4) return;
   EXPECT_GT(s.sum.transfers, s.seeds / 4);
   EXPECT_GT(s.sum.wipes, s.seeds / 2);
   EXPECT_GT(s.sum.rots, s.seeds / 2);
@@ -55,9 +51,8 @@ TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
 // The same faults and mistakes, while further groups sleep, move, and are removed and created.
 TEST(simulation_test, hosts_of_several_groups_keep_every_invariant_and_come_to_rest) {
   const uint64_t seeds = seeds_to_run(300);
-  const auto s = expect_no_failure(0, seeds, 40, {.hosts = true});
+  const auto s = expect_no_failure(0, seeds, {.hosts = true});
   EXPECT_LE(s.sum.given_up, 1 + seeds / 100);
-  if (s.seeds < seeds / 2) return;
   EXPECT_GT(s.sum.changes, s.seeds / 2);
   EXPECT_GT(s.sum.placements, s.seeds / 4);
   EXPECT_GT(s.sum.rots, s.seeds / 4);
@@ -67,7 +62,7 @@ TEST(simulation_test, hosts_of_several_groups_keep_every_invariant_and_come_to_r
 
 // After a crash a machine has the state of some earlier moment.
 TEST(simulation_test, machines_that_keep_their_state_over_restarts_keep_every_invariant) {
-  expect_no_failure(0, seeds_to_run(200), 25, {.machines_on_disk = true});
+  expect_no_failure(0, seeds_to_run(200), {.machines_on_disk = true});
 }
 
 TEST(simulation_test, the_same_seed_gives_the_same_trace) {

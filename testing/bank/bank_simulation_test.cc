@@ -15,7 +15,6 @@ void expect_no_failure(const invitation& guests, const char* flag, uint64_t seed
                        uint64_t answers_per_seed) {
   runner_options o;
   o.seeds = seeds_to_run(seeds);
-  o.seconds = 30;  // of real time, which matters with a sanitizer
   o.each.guests = guests;
   o.guests_flag = flag;
   const auto s = run_seeds(o);

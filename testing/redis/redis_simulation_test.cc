@@ -16,7 +16,6 @@ namespace {
 TEST(redis_simulation_test, redis_clients_get_true_answers_under_faults) {
   runner_options o;
   o.seeds = seeds_to_run(150);
-  o.seconds = 30;  // of real time, which matters with a sanitizer
   o.each.guests = redis_clients;
   const auto s = run_seeds(o);
   std::printf("%s\n", to_string(s).c_str());

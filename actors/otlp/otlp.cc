@@ -3,18 +3,21 @@
 #include <httplib.h>
 #include <pthread.h>
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <csignal>
 #include <map>
 #include <mutex>
-#include <regex>
+#include <random>
 #include <span>
 #include <thread>
 
 #include <nlohmann/json.hpp>
 
-#include "absl/strings/str_cat.h"
+#include "absl/strings/ascii.h"
+#include "absl/time/clock.h"
+#include "actors/otlp/protocol.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -25,6 +28,9 @@ using nlohmann::json;
 constexpr size_t max_queued_spans = (4 << 20) / (sizeof(finished_span) + 64);
 constexpr size_t spans_in_request = 2048;  // about 1 MB; collectors take 4 or more
 constexpr std::chrono::seconds send_interval(1), request_timeout(2);
+constexpr int max_attempts = 4;
+constexpr std::chrono::milliseconds first_backoff(1000);
+constexpr size_t max_response_bytes = 64 << 10;
 
 // OTLP writes 64-bit numbers as text.
 json attribute(std::string_view key, const char* type, const std::string& value) {
@@ -67,13 +73,24 @@ std::string request_body(std::span<const finished_span> spans, const std::string
   return body.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
+// httplib's own parser of URLs takes only some IPv6 addresses, so it gets the host and the port.
+std::unique_ptr<httplib::ClientImpl> client_for(const otlp::endpoint& collector) {
+  auto client = collector.tls
+                    ? std::make_unique<httplib::SSLClient>(collector.host, collector.port)
+                    : std::make_unique<httplib::ClientImpl>(collector.host, collector.port);
+  client->set_connection_timeout(request_timeout);
+  client->set_read_timeout(request_timeout);
+  client->set_write_timeout(request_timeout);
+  return client;
+}
+
 class exporter final : public span_sink {
  public:
-  exporter(const std::string& server, std::string path, std::string service)
-      : client_(server), path_(std::move(path)), service_(std::move(service)) {
-    client_.set_connection_timeout(request_timeout);
-    client_.set_read_timeout(request_timeout);
-    client_.set_write_timeout(request_timeout);
+  exporter(otlp::endpoint collector, std::string service, std::string authorization)
+      : collector_(std::move(collector)),
+        client_(client_for(collector_)),
+        service_(std::move(service)),
+        authorization_(std::move(authorization)) {
     thread_ = std::thread([this] { run(); });
   }
   ~exporter() override {
@@ -84,7 +101,7 @@ class exporter final : public span_sink {
     const bool finished = changed_.wait_for(lock, request_timeout, [this] { return finished_; });
     lock.unlock();
     abandoned_ = true;
-    if (!finished) client_.stop();
+    if (!finished) client_->stop();
     thread_.join();
   }
   exporter(const exporter&) = delete;
@@ -104,42 +121,75 @@ class exporter final : public span_sink {
     sigfillset(&signals);
     pthread_sigmask(SIG_BLOCK, &signals, nullptr);
     std::unique_lock lock(mutex_);
-    for (bool last = false; !last;) {
-      changed_.wait_for(lock, send_interval, [this] {
-        return stopping_ || (queue_.size() >= spans_in_request && !failing_);
+    for (bool last = false, failing = false; !last;) {
+      changed_.wait_for(lock, send_interval, [&] {
+        return stopping_ || (queue_.size() >= spans_in_request && !failing);
       });
       last = stopping_;
       const auto spans = std::exchange(queue_, {});
       const bool overflowed = std::exchange(overflowed_, false);
       lock.unlock();
-      const auto why = send(spans);
-      report(why.empty() && overflowed ? "the collector is too slow" : why);
+      failing = !send(spans);
+      if (overflowed) report("the collector is too slow");
       lock.lock();
-      failing_ = !why.empty();
     }
     finished_ = true;
     changed_.notify_all();
   }
 
-  // Returns why spans were dropped; empty: none were.
-  std::string send(std::span<const finished_span> spans) {
+  // Returns false if the collector is unavailable. Then the remaining spans are dropped too.
+  bool send(std::span<const finished_span> spans) {
     while (!spans.empty() && !abandoned_) {
       const auto some = spans.first(std::min(spans.size(), spans_in_request));
       spans = spans.subspan(some.size());
-      httplib::Request request;
-      request.method = "POST";
-      request.path = path_;
-      request.set_header("Content-Type", "application/json");
-      request.body = request_body(some, service_);
-      // The body of the response is of no use, and may have any size.
-      request.content_receiver = [this](const char*, size_t, uint64_t, uint64_t) {
-        return !abandoned_;
-      };
-      const auto response = client_.send(request);
-      if (!response) return "HTTP error: " + httplib::to_string(response.error());
-      if (response->status / 100 != 2) return absl::StrCat("HTTP status ", response->status);
+      const auto result = post_with_retries(request_body(some, service_));
+      report(result.problem);
+      if (result.retryable) return false;
     }
-    return "";
+    return true;
+  }
+
+  // The backoff is random, so that the nodes of a cluster do not all retry at once. After the last
+  // attempt, Retry-After still delays the next spans.
+  otlp::outcome post_with_retries(const std::string& body) {
+    otlp::outcome result{.problem = "the collector asked to wait", .retryable = true};
+    for (int attempt = 0; attempt < max_attempts; ++attempt) {
+      if (!wait_until(next_request_)) break;
+      result = post(body);
+      if (!result.retryable) break;
+      const auto backoff =
+          first_backoff * (1 << attempt) * std::uniform_int_distribution(50, 100)(rng_) / 100;
+      next_request_ = std::chrono::steady_clock::now() +
+                      std::max<std::chrono::milliseconds>(backoff, result.retry_after);
+    }
+    return result;
+  }
+
+  // Returns false if the exporter stops before that time.
+  bool wait_until(std::chrono::steady_clock::time_point time) {
+    std::unique_lock lock(mutex_);
+    changed_.wait_until(lock, time, [this] { return stopping_; });
+    return !abandoned_ && std::chrono::steady_clock::now() >= time;
+  }
+
+  otlp::outcome post(const std::string& body) {
+    httplib::Request request;
+    request.method = "POST";
+    request.path = collector_.path;
+    request.set_header("Host", collector_.host_header);
+    request.set_header("Content-Type", "application/json");
+    if (!authorization_.empty()) request.set_header("Authorization", authorization_);
+    request.body = body;
+    std::string received;
+    request.content_receiver = [&](const char* data, size_t size, uint64_t, uint64_t) {
+      received.append(data, std::min(size, max_response_bytes - received.size()));
+      return !abandoned_;
+    };
+    const auto response = client_->send(request);
+    if (!response)
+      return {.problem = "HTTP error: " + httplib::to_string(response.error()), .retryable = true};
+    return otlp::outcome_of(response->status, response->get_header_value("Retry-After"), received,
+                            absl::Now());
   }
 
   void report(const std::string& why) {
@@ -149,13 +199,15 @@ class exporter final : public span_sink {
     TROUPE_EVENT(warn) << "spans were dropped: " << why;
   }
 
-  httplib::Client client_;
-  std::string path_, service_;
-  std::chrono::steady_clock::time_point next_warning_;
+  const otlp::endpoint collector_;
+  const std::unique_ptr<httplib::ClientImpl> client_;
+  const std::string service_, authorization_;
+  std::minstd_rand rng_{std::random_device()()};
+  std::chrono::steady_clock::time_point next_warning_, next_request_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<finished_span> queue_;
-  bool overflowed_ = false, failing_ = false, stopping_ = false, finished_ = false;
+  bool overflowed_ = false, stopping_ = false, finished_ = false;
   std::atomic<bool> abandoned_ = false;
   std::thread thread_;
 };
@@ -163,15 +215,15 @@ class exporter final : public span_sink {
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<span_sink>> otlp_sink(const std::string& endpoint,
-                                                     std::string service_name) {
-  const std::regex url(R"((https?://(?:[\w.-]+|\[[\da-fA-F:]+\])(?::(\d{1,5}))?)(/[!-~]*)?)");
-  std::smatch parts;
-  const bool matches = endpoint.size() <= 1024 && std::regex_match(endpoint, parts, url);
-  const int port = matches && parts[2].matched ? std::stoi(parts[2]) : 80;
-  if (!matches || port == 0 || port > UINT16_MAX)
+                                                     std::string service_name,
+                                                     std::string authorization) {
+  auto collector = otlp::parse_endpoint(endpoint);
+  if (!collector)
     return absl::InvalidArgumentError("must be http://HOST[:PORT][/PATH], or https://");
-  return std::make_shared<exporter>(parts[1], parts[3].length() > 1 ? parts[3].str() : "/v1/traces",
-                                    std::move(service_name));
+  if (!std::ranges::all_of(authorization, absl::ascii_isprint))
+    return absl::InvalidArgumentError("its authorization must be one line of printable ASCII");
+  return std::make_shared<exporter>(*std::move(collector), std::move(service_name),
+                                    std::move(authorization));
 }
 
 }  // namespace troupe

@@ -9,12 +9,15 @@
 
 namespace troupe {
 
-// `endpoint`: http://HOST[:PORT][/PATH] or https://…; without a path, /v1/traces. Otherwise
-// kInvalidArgument.
+// `endpoint`: http://HOST[:PORT][/PATH] or https://…; without a path, /v1/traces. `authorization`:
+// the value of that header, such as "Bearer TOKEN"; empty: none. kInvalidArgument if one is
+// malformed.
 //
 // A thread of its own sends once a second, and at the end. A slow or absent collector never delays
-// the node: spans beyond 4 MiB, and those of a failed request, are dropped, and the log says so.
+// the node. Spans are dropped, and the log says so, if more than 4 MiB wait, if the collector
+// rejects them, or after four failed attempts.
 absl::StatusOr<std::shared_ptr<span_sink>> otlp_sink(const std::string& endpoint,
-                                                     std::string service_name = "troupe");
+                                                     std::string service_name = "troupe",
+                                                     std::string authorization = "");
 
 }  // namespace troupe

@@ -1,6 +1,9 @@
 #include "tools/node/config_flags.h"
 
+#include <fstream>
+
 #include "absl/flags/flag.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -59,6 +62,9 @@ ABSL_FLAG(absl::Duration, check_interval, absl::Hours(1),
 ABSL_FLAG(std::string, otlp_endpoint, "",
           "URL of an OpenTelemetry collector that takes spans as OTLP over HTTP, such as "
           "http://127.0.0.1:4318; empty: no tracing");
+ABSL_FLAG(
+    std::string, otlp_authorization_file, "",
+    "file with the value of the Authorization header for --otlp_endpoint, such as `Bearer TOKEN`");
 ABSL_FLAG(double, sample_ratio, 0.001,
           "with --otlp_endpoint: the share of this node's writes and reads that are traced");
 ABSL_FLAG(bool, log_each_entry, false,
@@ -93,6 +99,21 @@ std::string in_terms_of_flags(absl::string_view error) {
       ": is out of range, since ", field, why);
 }
 
+// A file keeps the secret out of the list of processes.
+absl::StatusOr<std::string> read_otlp_authorization() {
+  const auto path = absl::GetFlag(FLAGS_otlp_authorization_file);
+  if (path.empty()) return std::string();
+  constexpr std::streamsize max_bytes = 16 << 10;
+  std::string text(max_bytes + 1, '\0');
+  std::ifstream file(path);
+  text.resize(file.read(text.data(), max_bytes + 1).gcount());
+  absl::StripAsciiWhitespace(&text);
+  if (!file.eof() || text.empty())
+    return absl::InvalidArgumentError(
+        "--otlp_authorization_file: must be a readable file of at most 16 KiB that is not empty");
+  return text;
+}
+
 }  // namespace
 
 absl::StatusOr<node_config> read_config() {
@@ -122,7 +143,9 @@ absl::StatusOr<node_config> read_config() {
   c.check_interval = absl::ToChronoNanoseconds(absl::GetFlag(FLAGS_check_interval));
   c.tracing.sample_ratio = absl::GetFlag(FLAGS_sample_ratio);
   if (const auto endpoint = absl::GetFlag(FLAGS_otlp_endpoint); !endpoint.empty()) {
-    auto sink = otlp_sink(endpoint);
+    const auto authorization = read_otlp_authorization();
+    if (!authorization.ok()) return authorization.status();
+    auto sink = otlp_sink(endpoint, "troupe", *authorization);
     if (!sink.ok())
       return absl::InvalidArgumentError(absl::StrCat("--otlp_endpoint: ", sink.status().message()));
     c.tracing.sink = *std::move(sink);

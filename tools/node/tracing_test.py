@@ -124,6 +124,34 @@ class TracingTest(unittest.TestCase):
             node.call('INCR', 'k')
             self.assertEqual(node.stop()[0], 0)
 
+    def test_a_throttled_request_is_repeated_later_with_its_authorization(self) -> None:
+        requests = []
+
+        class Throttling(http.server.BaseHTTPRequestHandler):
+            def do_POST(self) -> None:
+                body = self.rfile.read(int(self.headers['Content-Length']))
+                requests.append((time.monotonic(), self.headers['Authorization'], body))
+                self.send_response(429 if len(requests) == 1 else 200)
+                self.send_header('Retry-After', '2')
+                self.end_headers()
+
+        server = http.server.HTTPServer(('127.0.0.1', 0), Throttling)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        secret = f'{nodes.make_dir()}/authorization'
+        with open(secret, 'w', encoding='ascii') as file:
+            file.write('Bearer abc\n')
+        node = nodes.one_node(self)
+        node.flags += [f'--otlp_endpoint=http://127.0.0.1:{server.server_port}',
+                       f'--otlp_authorization_file={secret}', '--sample_ratio=1']
+        node.start()
+        node.call('INCR', 'k')
+        nodes.await_until('a retry', lambda: len(requests) >= 2)
+        first, second = requests[:2]
+        self.assertGreaterEqual(second[0] - first[0], 2)
+        self.assertEqual(second[1:], ('Bearer abc', first[2]))
+
     def test_wrong_flags_are_named(self):
         for flag in ('--otlp_endpoint=127.0.0.1:4318', '--otlp_endpoint=http://127.0.0.1:99999',
                      '--sample_ratio=2', '--sample_ratio=nan'):

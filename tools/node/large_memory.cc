@@ -6,7 +6,9 @@
 // embed a node choose for themselves.
 #include <malloc.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <new>
 
@@ -25,6 +27,20 @@ constexpr size_t page = 2 << 20, large = 2 * page;
   ::mallopt(M_TRIM_THRESHOLD, 2 * large);
 }
 
+// Aligning a block to a huge page maps up to 4 MiB that are never touched.
+bool use_huge_pages = true;
+
+// `ulimit -v` and `ulimit -d` count what is mapped, used or not, while --maxmemory counts what is
+// used. So under such a limit the node maps little that it does not use.
+[[gnu::constructor]] void save_address_space() {
+  rlimit data{}, all{};
+  if (::getrlimit(RLIMIT_DATA, &data) != 0 || ::getrlimit(RLIMIT_AS, &all) != 0) return;
+  use_huge_pages = data.rlim_cur == RLIM_INFINITY && all.rlim_cur == RLIM_INFINITY;
+  // Each arena of malloc reserves 64 MiB. One for each GiB takes a sixteenth of the limit.
+  if (all.rlim_cur != RLIM_INFINITY)
+    ::mallopt(M_ARENA_MAX, static_cast<int>(std::clamp<rlim_t>(all.rlim_cur >> 30, 1, 64)));
+}
+
 // The last part of a page stays in small ones, so that a value takes no more memory than before.
 void* allocate_large(size_t size) {
   void* const memory = std::aligned_alloc(page, (size + page - 1) / page * page);
@@ -36,7 +52,8 @@ void* allocate_large(size_t size) {
 
 void* operator new(size_t size) {
   while (true) {
-    void* const memory = size < large ? std::malloc(size == 0 ? 1 : size) : allocate_large(size);
+    void* const memory =
+        size < large || !use_huge_pages ? std::malloc(size == 0 ? 1 : size) : allocate_large(size);
     if (memory != nullptr) return memory;
     const std::new_handler handler = std::get_new_handler();
     if (handler == nullptr) throw std::bad_alloc();

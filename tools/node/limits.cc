@@ -53,7 +53,9 @@ uint64_t memory_of_process(const std::string& root) {
     const std::vector<std::string> parts = absl::StrSplit(line, absl::MaxSplits(':', 2));
     if (parts.size() != 3) continue;
     if (parts[1].empty())
-      least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup", parts[2], "memory.max"));
+      // Above memory.high the kernel throttles the process, which is as bad for a node as an exit.
+      for (const char* name : {"memory.max", "memory.high"})
+        least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup", parts[2], name));
     if (parts[1] == "memory")
       least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup/memory", parts[2],
                                               "memory.limit_in_bytes"));

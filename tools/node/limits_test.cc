@@ -30,6 +30,15 @@ TEST(limits, the_least_limit_of_a_cgroup_and_its_parents_holds) {
   EXPECT_GT(memory_with({{"/proc/self/cgroup", "junk"}}), 100u << 20);
 }
 
+TEST(limits, the_lower_of_memory_high_and_memory_max_holds) {
+  for (const uint64_t high : {6000, 8000})
+    EXPECT_EQ(memory_with({{"/proc/self/cgroup", "0::/a/b\n"},
+                           {"/sys/fs/cgroup/a/b/memory.max", "7000\n"},
+                           {"/sys/fs/cgroup/a/b/memory.high", "max\n"},
+                           {"/sys/fs/cgroup/a/memory.high", std::to_string(high)}}),
+              std::min<uint64_t>(high, 7000));
+}
+
 TEST(limits, the_defaults_leave_memory_for_a_command_and_for_the_rest_of_the_node) {
   for (const uint64_t mib : {64, 512, 1024, 8192, 1 << 20}) {
     const auto limits = default_limits(mib << 20, /*on_rocksdb=*/false);

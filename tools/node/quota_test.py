@@ -38,6 +38,18 @@ class QuotaTest(unittest.TestCase):
         nodes.await_until('its limit is gone', lambda: maxmemory_at(cluster[0]) == 1 << 30)
 
     @unittest.skipIf(nodes.ALLOWANCE > 1, 'sanitizers do not run under an rlimit')
+    def test_a_limit_of_the_address_space_refuses_writes_and_allows_a_restart(self) -> None:
+        node = nodes.one_node(self)
+        node.wrapper = ('prlimit', f'--as={2 << 30}', '--core=0')
+        node.start()
+        nodes.await_until('its limits hold', lambda: maxmemory_at(node) > 0)
+        with self.assertRaisesRegex(resp.Error, '^OOM command not allowed'):
+            for key in range(300):
+                node.call('SETRANGE', key, 8 << 20, 'x')
+        node.kill()
+        self.assertEqual(node.start().call('DEL', 0), 1)
+
+    @unittest.skipIf(nodes.ALLOWANCE > 1, 'sanitizers do not run under an rlimit')
     def test_a_command_that_kills_the_node_is_found_and_skipped(self):
         node = nodes.one_node(self)
         node.wrapper = ('prlimit', f'--data={1 << 30}', '--core=0')

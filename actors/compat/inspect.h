@@ -2,7 +2,9 @@
 // replicated actors.
 #pragma once
 
+#include <concepts>
 #include <type_traits>
+#include <utility>
 
 #include "actors/compat/version.h"
 #include "caf/error.hpp"
@@ -39,6 +41,19 @@ struct standard_type : std::type_identity<T> {};
 
 template <class Inspector>
 using inspected = bool;
+
+// The `result_type` of the codec's inspectors. An `inspect` that is declared with it may return
+// an error, as under CAF 0.17, or the bool of troupe::fields.
+struct inspect_error : caf::error {
+  using caf::error::error;
+  inspect_error() = default;
+  // NOLINTBEGIN(google-explicit-constructor): `return` converts
+  inspect_error(caf::error why) : caf::error(std::move(why)) {}
+  inspect_error(std::same_as<bool> auto ok)
+      : caf::error(ok ? caf::error() : caf::error(caf::sec::invalid_argument)) {}
+  // NOLINTEND(google-explicit-constructor)
+};
+
 template <class Inspector>
 inline constexpr bool is_loading = Inspector::is_loading;
 
@@ -78,6 +93,7 @@ struct standard_type<caf::variant<Ts...>> : std::type_identity<std::variant<Ts..
 
 template <class Inspector>
 using inspected = typename Inspector::result_type;
+using inspect_error = caf::error;
 template <class Inspector>
 inline constexpr bool is_loading = Inspector::writes_state;
 

@@ -40,7 +40,11 @@ sample filled() {
 struct tree {
   std::vector<tree> children;
 };
-auto inspect(auto& f, tree& t) { return f(t.children); }
+// As a program for CAF 0.17 declares it.
+template <class F>
+typename F::result_type inspect(F& f, tree& t) {
+  return fields(f, t.children);
+}
 
 // As a program for CAF 1.x writes it.
 struct account {

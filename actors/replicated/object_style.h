@@ -56,7 +56,7 @@ struct object_of {
 // `Inspector` has an operator() for fields.
 template <class Inspector, bool Loading>
 struct object_style {
-  using result_type = caf::error;
+  using result_type = compat::inspect_error;
   static constexpr bool is_loading = Loading, reads_state = !Loading, writes_state = Loading;
 
   static constexpr bool has_human_readable_format() { return false; }

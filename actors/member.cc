@@ -10,6 +10,7 @@
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/join/join.h"
+#include "actors/join/member_list.h"
 #include "actors/network/greeter.h"
 #include "caf/actor_system.hpp"
 #include "caf/config_option_adder.hpp"
@@ -21,7 +22,7 @@
 namespace troupe {
 namespace {
 
-absl::Status invalid(std::string_view option, const std::string& why) {
+absl::Status invalid(std::string_view option, absl::string_view why) {
   return absl::InvalidArgumentError(absl::StrCat(std::string(option), ": ", why));
 }
 
@@ -31,22 +32,20 @@ std::vector<std::string> items_of(const std::string& list) {
   return items;
 }
 
-absl::StatusOr<std::map<node_id, std::string>> parse_cluster(const std::string& text,
-                                                             const network_options& network) {
-  std::map<node_id, std::string> members;
-  std::set<std::string> addresses;
-  for (const auto& item : items_of(text)) {
-    const std::pair<std::string, std::string> parts = absl::StrSplit(item, absl::MaxSplits('=', 1));
-    uint64_t id = 0;
-    if (!absl::SimpleAtoi(parts.first, &id) || id == 0)
-      return invalid("cluster", absl::StrCat("'", item, "' is not ID=HOST:PORT"));
-    TROUPE_TRY(check_addresses("cluster", {parts.second}, network));
-    if (!addresses.insert(parts.second).second)
-      return invalid("cluster", absl::StrCat("has ", parts.second, " twice"));
-    if (!members.emplace(node_id(id), parts.second).second)
-      return invalid("cluster", absl::StrCat("has node ", id, " twice"));
-  }
-  return members;
+absl::Status check_address(const std::string& address, const network_options& network) {
+  if (network.find_peer)
+    return address.empty() ? absl::InvalidArgumentError("has no address") : absl::OkStatus();
+  const auto at = parse_endpoint(address);
+  if (at && at->port != 0 && at->host.find('/') == std::string::npos) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("'", address, "' is not HOST:PORT"));
+}
+
+absl::StatusOr<std::map<node_id, std::string>> cluster_of(const member_options& m) {
+  auto members = parse_cluster(m.cluster, [&](auto address) -> absl::StatusOr<std::string> {
+    TROUPE_TRY(check_address(std::string(address), m.network));
+    return std::string(address);
+  });
+  return members.ok() ? members : invalid("cluster", members.status().message());
 }
 
 // All but storage, machine and network.
@@ -136,13 +135,10 @@ absl::Status check_prepared(caf::actor_system& system, const network_options& ne
 
 absl::Status check_addresses(std::string_view option, const std::vector<std::string>& addresses,
                              const network_options& network) {
-  if (addresses.empty() || (network.find_peer && std::ranges::count(addresses, "") != 0))
-    return invalid(option, "has no address");
-  if (network.find_peer) return absl::OkStatus();
+  if (addresses.empty()) return invalid(option, "has no address");
   for (const auto& address : addresses)
-    if (const auto at = parse_endpoint(address);
-        !at || at->port == 0 || at->host.find('/') != std::string::npos)
-      return invalid(option, absl::StrCat("'", address, "' is not HOST:PORT"));
+    if (const auto s = check_address(address, network); !s.ok())
+      return invalid(option, s.message());
   return absl::OkStatus();
 }
 
@@ -167,7 +163,7 @@ absl::StatusOr<member_place> place_of(const member_options& m) {
   if (m.data_dir.empty()) return invalid("data-dir", "is missing");
   if (m.request_timeout <= duration()) return invalid("request-timeout", "must be above 0");
   TROUPE_TRY(check(m.node));
-  TROUPE_TRY_LET(auto members, parse_cluster(m.cluster, m.network));
+  TROUPE_TRY_LET(auto members, cluster_of(m));
   if (m.address.empty() && !members.contains(id))
     return members.empty() ? invalid("address", "is missing, and so is cluster")
                            : invalid("cluster", absl::StrCat("does not have node ", m.id));

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "actors/network/dialer.h"
+#include "storage/try.h"
 #include "tools/flags/address.h"
 
 namespace troupe::tools {
@@ -18,12 +19,6 @@ absl::Status bad(absl::string_view word, absl::string_view what) {
 
 }  // namespace
 
-absl::StatusOr<node_id> parse_id(absl::string_view word) {
-  uint64_t id = 0;
-  if (!absl::SimpleAtoi(word, &id) || id == 0) return bad(word, "a node id, a number from 1");
-  return node_id(id);
-}
-
 absl::StatusOr<std::string> parse_address(absl::string_view word) {
   auto address = complete_address(word);
   if (address.ok() && is_wildcard(*parse_endpoint(*address)))
@@ -32,20 +27,9 @@ absl::StatusOr<std::string> parse_address(absl::string_view word) {
 }
 
 absl::StatusOr<std::map<node_id, core::member>> parse_nodes(std::span<const std::string> words) {
+  TROUPE_TRY_LET(const auto members, parse_members(words, parse_address, /*allow_id_alone=*/true));
   std::map<node_id, core::member> nodes;
-  for (const auto& word : words) {
-    const auto equals = word.find('=');
-    const auto id = parse_id(absl::string_view(word).substr(0, equals));
-    if (!id.ok()) return id.status();
-    core::member node;
-    if (equals != std::string::npos) {
-      auto address = parse_address(absl::string_view(word).substr(equals + 1));
-      if (!address.ok()) return address.status();
-      node.address = std::move(*address);
-    }
-    if (!nodes.emplace(*id, std::move(node)).second)
-      return absl::InvalidArgumentError(absl::StrCat("node ", id->value, " is listed twice"));
-  }
+  for (const auto& [id, address] : members) nodes[id].address = address;
   return nodes;
 }
 

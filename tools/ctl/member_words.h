@@ -8,13 +8,12 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "actors/core/membership.h"
+#include "actors/join/member_list.h"
 
 namespace troupe::tools {
 
 // Each function returns kInvalidArgument, with one line, for a word that it cannot parse.
 
-// A node id, from 1.
-absl::StatusOr<node_id> parse_id(absl::string_view word);
 // host:port at which other hosts reach the node; a host alone gets the default port
 absl::StatusOr<std::string> parse_address(absl::string_view word);
 // Words ID or ID=host:port, with no id twice. The address is empty for a word without one.

@@ -2,9 +2,8 @@
 
 #include <filesystem>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
+#include "actors/join/member_list.h"
 #include "actors/join/new_cluster.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
@@ -24,12 +23,9 @@ namespace troupe::tools {
 namespace {
 
 absl::StatusOr<founder> parse_founder(const std::string& text) {
-  const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits('=', 1));
-  uint64_t id = 0;
-  const auto at = complete_address(parts.second);
-  if (!absl::SimpleAtoi(parts.first, &id) || id == 0 || !at.ok())
-    return absl::InvalidArgumentError(absl::StrCat("'", text, "' is not ID=HOST:PORT"));
-  return founder{node_id(id), *at};
+  const auto parse_host = [](absl::string_view address) { return complete_address(address); };
+  TROUPE_TRY_LET(const auto one, parse_members({&text, 1}, parse_host));
+  return founder{one.begin()->first, one.begin()->second};
 }
 
 absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::string& file,

@@ -2,10 +2,9 @@
 
 #include "absl/flags/flag.h"
 #include "absl/strings/ascii.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "actors/core/quorum_text.h"
+#include "actors/join/member_list.h"
 #include "storage/offline/trial.h"
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
@@ -94,15 +93,14 @@ absl::StatusOr<endpoint> read_endpoint(const std::string& flag, const std::strin
 }
 
 // An address that is given to the other nodes.
-absl::StatusOr<endpoint> read_public_endpoint(const std::string& flag, const std::string& text,
-                                              uint16_t default_port = default_raft_port) {
-  auto at = read_endpoint(flag, text, default_port);
-  if (at.ok() && is_wildcard(*at))
-    return bad(flag, absl::StrCat(text,
-                                  " is no address for other hosts: give the one at which they "
-                                  "reach this host, and to listen on all, --listen_address=",
-                                  text));
-  return at;
+absl::StatusOr<std::string> public_address(absl::string_view text, uint16_t default_port) {
+  auto address = complete_address(text, default_port);
+  if (!address.ok() || !is_wildcard(*parse_endpoint(*address))) return address;
+  return absl::InvalidArgumentError(
+      absl::StrCat(text,
+                   " is no address for other hosts: give the one at which they "
+                   "reach this host, and to listen on all, --listen_address=",
+                   text));
 }
 
 void advertise(node_flags& f, endpoint at) {
@@ -134,23 +132,9 @@ absl::Status read_sentinel(node_flags& f) {
 }
 
 absl::StatusOr<std::map<node_id, std::string>> read_cluster(const std::string& text) {
-  std::map<node_id, std::string> members;
-  for (const auto& entry : absl::StrSplit(text, ',', absl::SkipWhitespace())) {
-    const std::pair<std::string, std::string> parts =
-        absl::StrSplit(absl::StripAsciiWhitespace(entry), absl::MaxSplits('=', 1));
-    uint64_t id = 0;
-    const auto complete = complete_address(parts.second);
-    if (!absl::SimpleAtoi(parts.first, &id) || id == 0 || !complete.ok())
-      return bad("cluster", absl::StrCat("'", entry, "' is not ID=host:port"));
-    if (auto at = read_public_endpoint("cluster", *complete); !at.ok()) return at.status();
-    for (const auto& [other, address] : members)
-      if (address == *complete)
-        return bad("cluster",
-                   absl::StrCat("nodes ", other.value, " and ", id, " have the same address"));
-    if (!members.emplace(node_id(id), *complete).second)
-      return bad("cluster", absl::StrCat("node ", id, " is listed twice"));
-  }
-  if (members.empty() && !text.empty()) return bad("cluster", "lists no node");
+  auto members = parse_cluster(text, [](auto at) { return public_address(at, default_raft_port); });
+  if (!members.ok()) return bad("cluster", std::string(members.status().message()));
+  if (members->empty() && !text.empty()) return bad("cluster", "lists no node");
   return members;
 }
 
@@ -243,7 +227,9 @@ absl::StatusOr<endpoint> raft_address(node_id id, const std::map<node_id, std::s
                                            : endpoint{"127.0.0.1", default_raft_port};
   const auto text = absl::GetFlag(FLAGS_raft_address);
   if (text.empty()) return listed;
-  return read_public_endpoint("raft_address", text, listed.port);
+  const auto address = public_address(text, listed.port);
+  if (!address.ok()) return bad("raft_address", std::string(address.status().message()));
+  return *parse_endpoint(*address);
 }
 
 // Where this node listens for the others.

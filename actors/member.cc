@@ -1,6 +1,7 @@
 #include "actors/member.h"
 
-#include <algorithm>
+#include <functional>
+#include <optional>
 #include <set>
 
 #include "absl/strings/ascii.h"
@@ -48,40 +49,43 @@ absl::StatusOr<std::map<node_id, std::string>> cluster_of(const member_options& 
   return members.ok() ? members : invalid("cluster", members.status().message());
 }
 
-// All but storage, machine and network.
-absl::StatusOr<node_options> node_options_of(const member_options& m) {
-  node_options o{m.node};
+// All but storage and machine.
+absl::StatusOr<member_setup> setup_of(const member_options& m) {
+  member_setup o{{m.node}};
   o.id = node_id(m.id);
   o.data_dir = m.data_dir;
+  o.network = m.network;
+  o.join = items_of(m.join);
   TROUPE_TRY_LET(auto place, place_of(m));
   auto& members = place.cluster;
   if (!members.empty() && !m.join.empty()) return invalid("join", "does not go with cluster");
   if (!members.empty() && !members.contains(o.id))
     return invalid("cluster", absl::StrCat("does not have node ", m.id));
   o.address = place.address;
-  if (!m.join.empty()) TROUPE_TRY(check_addresses("join", items_of(m.join), m.network));
+  o.listen = place.listen;
+  if (!m.join.empty()) TROUPE_TRY(check_addresses("join", o.join, m.network));
   o.genesis_is_complete = !members.empty();
   if (members.empty() && m.join.empty()) members[o.id] = o.address;
   if (!members.empty()) o.genesis = core::membership::of_majority(members);
+  TROUPE_TRY_LET(o.security, own_security(m.tls, o.address));
   return o;
 }
 
-void begin_to_join(caf::actor_system& system, const raft& node, const node_options& o,
-                   const std::string& contacts) {
-  join_options j{o.id, o.address,     o.storage->incarnation(),
-                 true, node.server(), items_of(contacts)};
+// Without another member to ask, the node waits for `ctl init`.
+std::optional<join_options> join_options_of(const member_setup& o) {
+  if (!o.joins()) return std::nullopt;
+  join_options j{o.id, o.address, o.storage->incarnation(), o.voter, {}, o.join};
   std::erase(j.members, o.address);
-  if (j.members.empty()) return;  // it waits for `ctl init`
-  j.connect = [link_to = o.resolve, server = node.server()](const std::string& address) {
-    return link_to(server, node_id(), address);
-  };
-  j.on_joined = [id = o.id] { TROUPE_EVENT(info) << "node " << id << " has joined"; };
-  j.on_waiting = [](const std::string& line) { TROUPE_EVENT(warn) << line; };
+  if (j.members.empty()) return std::nullopt;
+  const auto log_joined = [id = o.id] { TROUPE_EVENT(info) << "node " << id << " has joined"; };
+  const auto log_waiting = [](const std::string& line) { TROUPE_EVENT(warn) << line; };
+  j.on_joined = o.on_joined ? o.on_joined : log_joined;
+  j.on_waiting = o.on_waiting ? o.on_waiting : log_waiting;
   if (const auto format = o.machine->format())
     j.objection = [format](const status& s) {
       return s.machine.description.empty() ? "" : format->why_unreadable(s.machine.description);
     };
-  system.spawn(join_behavior, std::move(j));
+  return j;
 }
 
 // A program that starts two members with the same options finds the directory locked by itself.
@@ -179,21 +183,29 @@ absl::StatusOr<member_place> place_of(const member_options& m) {
 absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,
                                   std::shared_ptr<machine> machine) {
   TROUPE_TRY(check_prepared(system, options.network, options.tls));
-  TROUPE_TRY_LET(auto o, node_options_of(options));
-  TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
-  TROUPE_TRY_LET(o.storage, open_log(o));
-  TROUPE_TRY_LET(o.snapshots, storage::open_snapshots(o.data_dir));
-  o.machine = std::move(machine);
-  o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
-  const bool joins = !options.join.empty() && !o.storage->tail().last;
+  TROUPE_TRY_LET(auto setup, setup_of(options));
+  TROUPE_TRY_LET(setup.storage, open_log(setup));
+  TROUPE_TRY_LET(setup.snapshots, storage::open_snapshots(setup.data_dir));
+  setup.machine = std::move(machine);
+  return start_member(system, setup);
+}
+
+absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup& setup) {
+  TROUPE_TRY(check_prepared(system));
+  TROUPE_TRY(check_network(system, setup.network, setup.security.tls != nullptr));
+  node_options o = static_cast<const node_options&>(setup);
+  o.resolve = remote_resolver(system, o.timing, o.id, setup.security, setup.network);
+  TROUPE_TRY(check(o));
+  auto joining = join_options_of(setup);  // storage and machine belong to the node afterwards
   TROUPE_TRY_LET(auto node, start_node(system, o));
-  const auto at = parse_endpoint(options.listen.empty() ? o.address : options.listen);
-  if (const auto port = publish(node, system, at.value_or(endpoint()), how, options.network);
-      !port.ok()) {
-    node.shutdown(std::chrono::seconds(10));
-    return port.status();
-  }
-  if (joins) begin_to_join(system, node, o, options.join);
+  auto ready = setup.on_started ? setup.on_started(node) : absl::OkStatus();
+  if (ready.ok())
+    ready = publish(node, system, setup.listen, setup.security, setup.network).status();
+  if (!ready.ok()) return node.shutdown(std::chrono::seconds(10)), ready;
+  if (!joining) return node;
+  joining->server = node.server();
+  joining->connect = std::bind_front(o.resolve, node.server(), node_id());
+  system.spawn(join_behavior, *std::move(joining));
   return node;
 }
 

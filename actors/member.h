@@ -1,6 +1,7 @@
 // The usual node in one call: durable, over TCP, with options that a person can type.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -16,6 +17,27 @@ namespace troupe {
 // the option that is wrong. The system's config must have been passed to prepare_remote.
 absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,
                                   std::shared_ptr<machine> machine);
+
+// For a program that parses its own options, or opens its own storage. `resolve` is ignored.
+struct member_setup : node_options {
+  endpoint listen = {};
+  troupe::security security = {};
+  network_options network = {};
+  std::vector<std::string> join = {};  // addresses of members of a running cluster
+  bool voter = true;                   // false: after joining, the node stays a learner
+  // Called before other nodes can reach this one. An error stops the node, and is returned.
+  std::function<absl::Status(raft&)> on_started = {};
+  // Called from any thread: once when the node has joined, and with each new reason for a delay.
+  // Null: a line in the log.
+  std::function<void()> on_joined = {};
+  std::function<void(const std::string& line)> on_waiting = {};
+
+  // Only a node without data joins. Ask before the start.
+  bool joins() const {
+    return !join.empty() && !storage->tail().last && !(snapshots && snapshots->newest());
+  }
+};
+absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup& setup);
 
 // -- checks that clients and hosts of groups share with members --
 

@@ -41,15 +41,6 @@ void tune(caf::actor_system_config& config) {
   choose("middleman.max-consecutive-reads", 1);
 }
 
-resolver remote_resolver(caf::actor_system& system, const core::timing& timing) {
-  return remote_resolver(system, timing, node_id{}, security{});
-}
-
-resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
-                         const security& how) {
-  return remote_resolver(system, timing, self, how, network_options{});
-}
-
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
                          const security& how, const network_options& network) {
   TROUPE_CHECK(system.has_middleman(), "nodes that talk over TCP need prepare_remote");
@@ -79,15 +70,6 @@ resolver remote_resolver(caf::actor_system& system, const core::timing& timing, 
     }
     return system.spawn(as_actor<peer_link>, std::move(o));
   };
-}
-
-absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at) {
-  return publish(node, system, at, security{});
-}
-
-absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,
-                                 const security& how) {
-  return publish(node, system, at, how, network_options{});
 }
 
 absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,

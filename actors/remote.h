@@ -18,20 +18,12 @@
 namespace troupe {
 
 // Spawns a peer_link for each peer. `system` must outlive the resolver, and its config must have
-// been passed to `prepare_remote`.
-resolver remote_resolver(caf::actor_system& system, const core::timing& timing);
-// The same for a node that uses TLS. `self`: its id.
-resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
-                         const security& how);
-// The same on any network. `how` is for Troupe's own.
-resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
-                         const security& how, const network_options& network);
+// been passed to `prepare_remote`. For TLS on Troupe's own network, give `how` and the node's id.
+resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self = {},
+                         const security& how = {}, const network_options& network = {});
 
 // Lets other nodes reach this one. Returns the port that was bound (`at.port` may be 0).
-absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at);
 absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,
-                                 const security& how);
-absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, const endpoint& at,
-                                 const security& how, const network_options& network);
+                                 const security& how = {}, const network_options& network = {});
 
 }  // namespace troupe

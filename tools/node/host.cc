@@ -10,9 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/exactly_once.h"
-#include "actors/join/join.h"
-#include "actors/remote.h"
-#include "actors/server/server.h"
+#include "actors/member.h"
 #include "caf/actor_system.hpp"
 #include "caf/scoped_actor.hpp"
 #include "proto/trace.h"
@@ -156,20 +154,36 @@ class real_host final : public host {
   absl::Status run(std::shared_ptr<storage::log_storage> disk,
                    std::shared_ptr<storage::snapshot_store> snapshots,
                    std::shared_ptr<machine> machine, events on) {
-    const auto incarnation = disk->incarnation();
-    node_options o{flags_.config};
+    member_setup o{{flags_.config}};
     o.id = flags_.id;
     o.storage = std::move(disk);
     o.snapshots = std::move(snapshots);
     o.machine = exactly_once(std::move(machine), kv::version_1);
-    o.resolve = make_resolver();
     o.genesis = flags_.cluster;
     o.genesis_is_complete = flags_.cluster_given;
     o.data_dir = flags_.data_dir;
     o.address = flags_.raft_text;
-    auto started = start_node(system_, std::move(o));
-    if (!started.ok()) return started.status();
-    node_ = *std::move(started);
+    o.listen = flags_.listen_address;
+    o.security = flags_.access.network.own_security(flags_.access.nodes);
+    o.network = flags_.access.network.options;
+    o.join = flags_.join;
+    o.voter = flags_.voter;
+    o.on_started = [this](raft& node) { return serve(node); };
+    o.on_joined = std::move(on.joined);
+    o.on_waiting = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
+    joining_ = o.joins();
+    if (const auto started = start_member(system_, o); !started.ok()) return started.status();
+    caf::actor_cast<caf::abstract_actor*>(node_->server())
+        ->attach_functor([this, failed = std::move(on.failed)](const caf::error&) {
+          if (!stopping_) failed();
+        });
+    return absl::OkStatus();
+  }
+
+ private:
+  // Starts the pages, the periodic checks and the gateway.
+  absl::Status serve(const raft& node) {
+    node_ = node;
     const auto stalled = std::make_shared<http::stall_detector>(*node_);
     auto pages = serve_pages(flags_, *node_, traffic_, stalled, [this] { return serving_.load(); });
     if (!pages.ok()) return pages.status();
@@ -179,33 +193,15 @@ class real_host final : public host {
     // fails, the answer is an error, at once.
     const auto known = node_->status(duration::max()).get();
     if (!known.ok()) return absl::AbortedError(why_it_ended(node_->metrics(), known.code));
-    const auto& s = known.value;
-    warn_of_differences(flags_, s.members);
+    warn_of_differences(flags_, known.value.members);
     warn_of_address(*node_, flags_);
     each_second_.emplace(std::chrono::seconds(1), [this] { look_at_node(); });
     announce_limits_soon();
-    auto raft_port = publish(*node_, system_, flags_.listen_address, raft_security(),
-                             flags_.access.network.options);
-    if (!raft_port.ok()) return raft_port.status();
     auto gateway = serve_redis(system_, *node_, options_for_gateway());
     if (!gateway.ok()) return gateway.status();
     gateway_ = std::move(*gateway);
     serving_ = true;
-    caf::actor_cast<caf::abstract_actor*>(node_->server())
-        ->attach_functor([this, failed = std::move(on.failed)](const caf::error&) {
-          if (!stopping_) failed();
-        });
-    joining_ = !flags_.join.empty() && s.members.empty();
-    if (joining_) begin_to_join(incarnation, std::move(on.joined));
     return absl::OkStatus();
-  }
-
- private:
-  security raft_security() const { return flags_.access.network.own_security(flags_.access.nodes); }
-
-  resolver make_resolver() {
-    return remote_resolver(system_, flags_.config.timing, flags_.id, raft_security(),
-                           flags_.access.network.options);
   }
 
   gateway_options options_for_gateway() {
@@ -248,17 +244,6 @@ class real_host final : public host {
     const auto data = links_.gauge->get();
     node_->report_data({byte_count(data.used), byte_count(data.limits.maxmemory), data.full});
     if (may_found_) may_found_ = !warn_of_founding(flags_, node_->metrics().members);
-  }
-
-  void begin_to_join(uint64_t incarnation, std::function<void()> joined) {
-    const auto link_to = make_resolver();
-    const auto connect = [link_to, server = node_->server()](const std::string& address) {
-      return link_to(server, node_id{}, address);
-    };
-    const auto print = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
-    system_.spawn(join_behavior,
-                  join_options{flags_.id, flags_.raft_text, incarnation, flags_.voter,
-                               node_->server(), flags_.join, connect, std::move(joined), print});
   }
 
   const node_flags flags_;

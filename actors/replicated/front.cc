@@ -16,6 +16,7 @@ namespace {
 // Rounds in flight. A second read could see an older state than the one before it.
 constexpr size_t max_writes = 4, max_reads = 1;
 constexpr std::chrono::milliseconds deadline_check_interval(40);
+constexpr retry_policy front_policy{.waits_for_space = true, .has_other_servers = true};
 
 }  // namespace
 
@@ -151,15 +152,15 @@ void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
 
 // Returns false when the attempt has failed.
 bool front::take_write(round& r, const outcome& o) {
-  r.may_be_applied |= o.code == raft_errc::outcome_unknown;
-  if (o.code != raft_errc::none) return false;
   frames_view results = o.results;
-  const auto step = r.on_applied(o.index, results, r.items.size() + (has_envelope(r) ? 1 : 0));
-  if (step == round::step::applied)
+  const auto code = r.on_outcome(front_policy, o.code, o.index, results,
+                                 r.items.size() + (has_envelope(r) ? 1 : 0));
+  if (code == raft_errc::none)
     r.answered = {raft_errc::none, r.header_at,
                   has_envelope(r) ? wrapper_->results_of(r.calls, results) : frames(results)};
-  if (step == round::step::unknown) r.answered = {raft_errc::outcome_unknown, {}, {}};
-  return step != round::step::again;
+  else if (code)
+    r.answered = {*code, {}, {}};
+  return code.has_value();
 }
 
 // -- reads ----------------------------------------------------------------------------------------

@@ -13,7 +13,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "actors/replicated/request_kind.h"
-#include "actors/replicated/run.h"
+#include "actors/replicated/retry_policy.h"
 #include "caf/response_promise.hpp"
 
 namespace troupe {

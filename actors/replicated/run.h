@@ -36,33 +36,6 @@ struct run_verdict {
 auto inspect(auto& f, run_header& h) { return f(h.session, h.number, h.oldest, h.since, h.count); }
 auto inspect(auto& f, run_verdict& v) { return f(v.status, v.index); }
 
-// What a client knows of one of its runs, over all attempts.
-struct run_attempts {
-  enum class step {
-    applied,  // `results` are those of the commands
-    again,
-    unknown,  // another attempt would not tell more
-  };
-
-  // An attempt was applied up to `index`. Takes the verdict from the front of its results.
-  step on_applied(log_index index, frames_view& results, uint32_t count) {
-    // Without a verdict, the machine is no deduplicator.
-    const auto verdict = results.empty()
-                             ? std::nullopt
-                             : codec::decode<run_verdict>(*take_front(results, 1).begin());
-    const auto status = verdict ? verdict->status : run_status::results_lost;
-    if (status == run_status::out_of_order) return step::again;
-    if (status == run_status::expired && !may_be_applied) return since = index, step::again;
-    if (status != run_status::applied || results.size() != count) return step::unknown;
-    header_at = log_index(verdict->index);
-    return step::applied;
-  }
-
-  bool may_be_applied = false;     // an attempt had an unknown outcome
-  std::optional<log_index> since;  // see run_header
-  log_index header_at;             // when it is applied
-};
-
 inline constexpr std::string_view run_magic = "\xff\xfeTROUPE-RUN1";
 
 inline std::string header_entry(const run_header& h) {

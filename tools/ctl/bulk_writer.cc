@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "actors/replicated/retry_policy.h"
 #include "storage/try.h"
 #include "tools/ctl/report.h"
 #include "tools/kv/format/entry.h"
@@ -73,8 +74,9 @@ absl::StatusOr<std::string> bulk_writer::reply_to(const std::string& entry) {
       ask_another_member();
     } else if (o->code == raft_errc::none && o->results.size() == 1) {
       return std::string(*o->results.begin());
-    } else if (o->code == raft_errc::read_only) {
-      return absl::ResourceExhaustedError("the leader's disk is full");
+    } else if (retry_policy{.has_other_servers = true}.is_final(o->code)) {
+      return absl::AbortedError(o->code == raft_errc::read_only ? "the leader's disk is full"
+                                                                : std::string(to_string(o->code)));
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }

@@ -10,12 +10,6 @@ namespace {
 
 bool is_write(const retry_queue::message& m) { return std::holds_alternative<propose>(m); }
 
-// Another attempt would meet the same.
-bool is_lasting(raft_errc code) {
-  return code == raft_errc::too_large || code == raft_errc::invalid ||
-         code == raft_errc::read_only || code == raft_errc::storage_failed;
-}
-
 }  // namespace
 
 void retry_queue::add(message m, bool in_session, instant now, on_done done) {
@@ -75,18 +69,16 @@ void retry_queue::on_outcome(uint64_t number, outcome o, instant now) {
 
 // Leaves in `o` what the client is told if there is no further attempt.
 bool retry_queue::is_final(call& c, outcome& o) {
-  const bool unknown =
-      is_write(c.what) && (o.code == raft_errc::outcome_unknown || o.code == raft_errc::dropped);
-  if (c.run == 0) return o.code == raft_errc::none || is_lasting(o.code) || unknown;
-  c.attempts.may_be_applied |= unknown;
-  if (o.code != raft_errc::none) return is_lasting(o.code) && !c.attempts.may_be_applied;
+  constexpr retry_policy policy;
+  if (c.run == 0)
+    return o.code == raft_errc::none || policy.is_final(o.code) ||
+           (is_write(c.what) && is_uncertain(o.code));
   frames_view results = o.results;
-  const auto step =
-      c.attempts.on_applied(o.index, results, std::get<propose>(c.what).commands.size());
-  if (step == run_attempts::step::again) return o.code = raft_errc::busy, false;
-  if (step == run_attempts::step::unknown) return o.code = raft_errc::outcome_unknown, true;
-  o.results = frames(results);
-  return true;
+  const auto code = c.attempts.on_outcome(policy, o.code, o.index, results,
+                                          std::get<propose>(c.what).commands.size());
+  if (o.code == raft_errc::none) o.code = code.value_or(raft_errc::busy);
+  if (code == raft_errc::none) o.results = frames(results);
+  return code.has_value();
 }
 
 // Outside the session, a write that a later one may have overtaken keeps its refusal.

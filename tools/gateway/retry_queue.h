@@ -19,7 +19,7 @@
 
 #include "actors/core/backoff.h"
 #include "actors/messages/messages.h"
-#include "actors/replicated/run.h"
+#include "actors/replicated/retry_policy.h"
 
 namespace troupe::tools {
 

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/compat/system.h"
+#include "actors/edge/exits.h"
 #include "actors/groups/coordinator.h"
 #include "actors/groups/group_admin.h"
 #include "actors/groups/journal_writer.h"

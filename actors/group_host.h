@@ -12,7 +12,6 @@
 
 #include "absl/status/statusor.h"
 #include "actors/groups/group_kind.h"
-#include "actors/groups/host_links.h"
 #include "actors/member.h"
 #include "storage/groups/group_storage.h"
 

@@ -8,7 +8,8 @@
 #include <mutex>
 
 #include "actors/raft.h"
-#include "actors/server/peer_table.h"
+#include "actors/server/resolver.h"
+#include "caf/send.hpp"
 
 namespace troupe {
 

@@ -9,6 +9,7 @@
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/edge/edge.h"
+#include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
 #include "actors/log/log_store.h"
 #include "actors/messages/lifetime.h"
@@ -134,11 +135,9 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   company.insert(company.end(),
                  {caf::actor_cast<caf::actor>(edge), caf::actor_cast<caf::actor>(herald),
                   caf::actor_cast<caf::actor>(watchdog)});
-  raft::parts parts{&system, node->id, config, server, node->store,
-                    machine, edge,     herald, inputs, node->board};
-  parts.watchdog = watchdog.address();
-  parts.exits = exits(company);
-  return raft(std::move(parts));
+  return make_handle(std::unique_ptr<node_parts>(
+      new node_parts{&system, node->id, config, server, edge, machine.address(), watchdog.address(),
+                     inputs, node->board, exits(company)}));
 }
 
 }  // namespace troupe

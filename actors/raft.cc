@@ -23,7 +23,7 @@ outcome_callback fulfil(std::shared_ptr<std::promise<outcome>> promise) {
 }
 
 // Wakes edge and watchdog if necessary. Returns why nothing was taken, or `none`.
-raft_errc settle(const raft::parts& p, intake::pushed how, duration deadline) {
+raft_errc settle(const node_parts& p, intake::pushed how, duration deadline) {
   switch (how) {
     case intake::pushed::first:
       caf::anon_send(p.edge, wake{});
@@ -42,18 +42,18 @@ raft_errc settle(const raft::parts& p, intake::pushed how, duration deadline) {
   return p.board->why_ended();
 }
 
-void push_whole(const raft::parts& p, intake& in, intake::load load) {
+void push_whole(const node_parts& p, intake& in, intake::load load) {
   const auto deadline = load.under.deadline;
   const auto why = settle(p, in.push(std::move(load)), deadline);
   if (why != raft_errc::none) answer_load(load, outcome{{}, why, {}, {}, {}}, false);
 }
 
-trace_context context_of(const raft::parts& p, std::string_view traceparent) {
+trace_context context_of(const node_parts& p, std::string_view traceparent) {
   const bool wanted = !traceparent.empty() && p.board->tracing() != nullptr;
   return wanted ? trace_context::parse(traceparent) : trace_context();
 }
 
-void push(const raft::parts& p, intake& in, std::string_view item, const intake::terms& under,
+void push(const node_parts& p, intake& in, std::string_view item, const intake::terms& under,
           callback&& done, commit_callback&& on_commit, std::string_view traceparent) {
   // A message has one trace context, so a sampled item begins a load. Where many loads wait, the
   // trace is given up and not the batching.
@@ -74,7 +74,7 @@ intake::terms terms_of(const write_options& how, bool has_future) {
           has_future,     how.frees_space,         how.evaluate};
 }
 
-void push_many(const raft::parts& p, frames commands, outcome_callback done, write_options how,
+void push_many(const node_parts& p, frames commands, outcome_callback done, write_options how,
                bool has_future) {
   intake::load load{terms_of(how, has_future), std::move(commands), {}, std::move(done), {}};
   if (how.on_commit) load.on_commit.emplace_back(0, std::move(how.on_commit));
@@ -83,6 +83,19 @@ void push_many(const raft::parts& p, frames commands, outcome_callback done, wri
 }
 
 }  // namespace
+
+raft make_handle(std::unique_ptr<node_parts> parts) {
+  parts->asked = slots(raft::most_asked);
+  return raft(std::move(parts));
+}
+
+node_id raft::id() const { return p_->id; }
+const node_config& raft::config() const { return p_->config; }
+const server_actor& raft::server() const { return p_->server; }
+
+void* raft::find_extension(std::type_index type, absl::FunctionRef<std::shared_ptr<void>()> make) {
+  return p_->program.get(type, make);
+}
 
 // -- writes ---------------------------------------------------------------------------------------
 
@@ -191,7 +204,7 @@ std::future<raft_errc> raft::with_state_machine(std::function<void(const machine
   once->look = std::move(look);
   auto future = once->promise.get_future();
   ask<done>(
-      *p_, caf::actor_cast<state_machine_actor>(p_->machine_address),
+      *p_, caf::actor_cast<state_machine_actor>(p_->machine),
       visit{[once](const machine& m) { once->run(m); }}, deadline, [](const done&) {},
       // After the deadline the call is not run any more. CAF's other errors mean that it never was.
       [once](raft_errc why) {
@@ -225,13 +238,6 @@ std::future<entry_slice> subscription::next(duration wait, byte_count most) {
 
 // The server is linked to machine and store; edge and herald end after all of them.
 void raft::stop() { caf::anon_send_exit(p_->server, caf::exit_reason::user_shutdown); }
-
-// The end of an actor system waits until no handle of a detached actor is left, so none is kept.
-raft::shared::shared(parts p) : parts(std::move(p)), machine_address(machine.address()) {
-  store = nullptr, machine = nullptr, herald = nullptr;
-}
-
-raft::shared::~shared() { caf::anon_send_exit(server, caf::exit_reason::user_shutdown); }
 
 bool raft::shutdown(duration patience) {
   const auto until = std::chrono::steady_clock::now() + bounded(patience);

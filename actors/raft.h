@@ -35,17 +35,17 @@
 #pragma once
 
 #include <concepts>
+#include <condition_variable>
 #include <future>
 #include <memory>
 #include <set>
 #include <string>
+#include <typeindex>
 
+#include "absl/functional/function_ref.h"
 #include "actors/board/progress_watch.h"
 #include "actors/board/until.h"
-#include "actors/edge/exits.h"
-#include "actors/edge/extensions.h"
 #include "actors/edge/intake.h"
-#include "actors/edge/slots.h"
 #include "actors/messages/interfaces.h"
 #include "actors/node_config.h"
 #include "actors/snapshot_stream.h"
@@ -97,30 +97,14 @@ struct write_options {
 };
 
 class subscription;
+struct node_parts;
 
 class raft {
  public:
-  struct parts {
-    caf::actor_system* system;
-    node_id id;
-    node_config config;
-    server_actor server;
-    log_store_actor store;
-    state_machine_actor machine;
-    edge_actor edge;
-    herald_actor herald;
-    std::shared_ptr<intakes> inputs;
-    std::shared_ptr<observed> board;
-    slots asked = slots(most_asked);
-    caf::actor_addr watchdog = {};
-    troupe::exits exits = troupe::exits();  // of all these actors
-  };
   // How many calls of with_state_machine and of the functions under "the node" may be under way at
   // once. Further ones are answered with `busy`. So are waits beyond observed::most_waits, and
   // writes and reads beyond intake::bound.
   static constexpr size_t most_asked = 1024;
-
-  explicit raft(parts p) : p_(std::make_shared<shared>(std::move(p))) {}
 
   // -- writes -----------------------------------------------------------------------------------
 
@@ -162,23 +146,16 @@ class raft {
 
   // -- what is known, without asking an actor -----------------------------------------------------
 
-  troupe::metrics metrics() const { return p_->board->get(); }
+  troupe::metrics metrics() const;
   // Where they are, for code that must not keep the node running as this handle does.
-  std::shared_ptr<const observed> board() const { return p_->board; }
+  std::shared_ptr<const observed> board() const;
   // What only the program knows, for `ctl watch` and other monitors of the node's status.
-  void report_usage(uint64_t clients, byte_count memory) {
-    p_->board->post(
-        [&](troupe::metrics& m) { m.usage.clients = clients, m.usage.memory = memory; });
-  }
+  void report_usage(uint64_t clients, byte_count memory);
   // The same for the machine's limit, if it has one. A node that is `full` is not healthy.
-  void report_data(const data_use& data) {
-    p_->board->post([&](troupe::metrics& m) { m.usage.data = data; });
-  }
+  void report_data(const data_use& data);
   // What keeps the program from doing all its work, although writes are taken. `ctl health` says
   // `degraded` until it is reported empty.
-  void report_problem(std::string_view text) {
-    p_->board->post([&](troupe::metrics& m) { m.machine.problem = text; });
-  }
+  void report_problem(std::string_view text);
   // Waits until a condition on the metrics (until.h) holds, for `patience` at most. The condition
   // is judged at once, after each change, and when the node ends. It must not throw.
   std::future<waited> wait(condition holds, duration patience) const;
@@ -225,14 +202,14 @@ class raft {
   // The actor system does not wait for it.
   template <class Behavior, class... Args>
   raft_errc spawn_while_leading(Behavior behavior, Args... args) {
-    return keep_while_leading([=, system = p_->system](uint64_t token) {
-      return caf::actor_cast<caf::actor>(system->spawn<caf::hidden>(behavior, args..., token));
+    return keep_while_leading([=](caf::actor_system& system, uint64_t token) {
+      return caf::actor_cast<caf::actor>(system.spawn<caf::hidden>(behavior, args..., token));
     });
   }
   template <std::derived_from<caf::local_actor> Actor, class... Args>
   raft_errc spawn_while_leading(Args... args) {
-    return keep_while_leading([=, system = p_->system](uint64_t token) {
-      return caf::actor_cast<caf::actor>(system->spawn<Actor, caf::hidden>(args..., token));
+    return keep_while_leading([=](caf::actor_system& system, uint64_t token) {
+      return caf::actor_cast<caf::actor>(system.spawn<Actor, caf::hidden>(args..., token));
     });
   }
   // The same as while_leading, with the leadership alone.
@@ -241,8 +218,8 @@ class raft {
 
   // -- the node ---------------------------------------------------------------------------------
 
-  node_id id() const { return p_->id; }
-  const node_config& config() const { return p_->config; }
+  node_id id() const;
+  const node_config& config() const;
   // The whole status, asked of the actors: what metrics() has, and the state of each follower.
   std::future<result<troupe::status>> status(duration deadline = default_deadline);
   // The same of another member, as far as this node reaches it.
@@ -285,7 +262,7 @@ class raft {
   // handle share it. The object must be thread safe by itself.
   template <class T>
   T& extension() {
-    return p_->program.template get<T>();
+    return *static_cast<T*>(find_extension(typeid(T), [] { return std::make_shared<T>(); }));
   }
 
   // -- snapshots: these block, and `deadline` is for each piece ---------------------------------
@@ -302,7 +279,7 @@ class raft {
   // -- for actors -------------------------------------------------------------------------------
 
   // Holding this handle does not keep the node running.
-  const server_actor& server() const { return p_->server; }
+  const server_actor& server() const;
 
   // -- the end ----------------------------------------------------------------------------------
 
@@ -318,16 +295,13 @@ class raft {
   void stop();
 
  private:
-  struct shared : parts {
-    explicit shared(parts p);
-    ~shared();
-    caf::actor_addr machine_address;
-    extensions program;
-  };
+  friend raft make_handle(std::unique_ptr<node_parts> parts);
+  explicit raft(std::shared_ptr<node_parts> parts) : p_(std::move(parts)) {}
 
-  raft_errc keep_while_leading(std::function<caf::actor(uint64_t fencing_token)> make);
+  raft_errc keep_while_leading(std::function<caf::actor(caf::actor_system&, uint64_t token)> make);
+  void* find_extension(std::type_index type, absl::FunctionRef<std::shared_ptr<void>()> make);
 
-  std::shared_ptr<shared> p_;
+  std::shared_ptr<node_parts> p_;
 };
 
 // A position in the log. Nothing is queued for it: a slow reader falls behind in the log, and holds
@@ -335,15 +309,16 @@ class raft {
 // raft::server() instead.
 class subscription {
  public:
-  subscription(std::shared_ptr<const raft::parts> node, log_index from)
-      : node_(std::move(node)), position_(std::make_shared<std::atomic<log_index>>(from)) {}
-
   // The commands after those of the last call, which must have been answered; none if none come
   // within `wait`. A second later at most, the answer is `busy`. After an error the position stays.
   std::future<entry_slice> next(duration wait = default_deadline, byte_count most = MiB(1));
 
  private:
-  std::shared_ptr<const raft::parts> node_;
+  friend class raft;
+  subscription(std::shared_ptr<const node_parts> node, log_index from)
+      : node_(std::move(node)), position_(std::make_shared<std::atomic<log_index>>(from)) {}
+
+  std::shared_ptr<const node_parts> node_;
   std::shared_ptr<std::atomic<log_index>> position_;
 };
 

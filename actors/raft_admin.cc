@@ -9,7 +9,7 @@ namespace troupe {
 namespace {
 
 template <class Reply, class Result, class Request>
-std::future<Result> ask_server(const raft::parts& p, Request request, duration deadline,
+std::future<Result> ask_server(const node_parts& p, Request request, duration deadline,
                                Result (*told)(const Reply&), Result (*failed)(raft_errc)) {
   auto promise = std::make_shared<std::promise<Result>>();
   auto future = promise->get_future();
@@ -21,13 +21,13 @@ std::future<Result> ask_server(const raft::parts& p, Request request, duration d
 }
 
 template <class Request>
-std::future<raft_errc> tell(const raft::parts& p, Request request, duration deadline) {
+std::future<raft_errc> tell(const node_parts& p, Request request, duration deadline) {
   return ask_server<done, raft_errc>(
       p, std::move(request), deadline, [](const done&) { return raft_errc::none; },
       [](raft_errc why) { return why; });
 }
 
-std::future<admin_reply> ask_admin(const raft::parts& p, admin_request request, duration deadline) {
+std::future<admin_reply> ask_admin(const node_parts& p, admin_request request, duration deadline) {
   request.id = request_id(p.id.value << 48);
   return ask_server<admin_reply, admin_reply>(
       p, std::move(request), deadline, [](const admin_reply& r) { return r; },

@@ -1,9 +1,25 @@
 // What the handle reads from the board: metrics, waits, leaderships.
+#include "actors/edge/node_parts.h"
 #include "actors/edge/supervised_worker.h"
 #include "actors/raft.h"
 #include "caf/send.hpp"
 
 namespace troupe {
+
+metrics raft::metrics() const { return p_->board->get(); }
+std::shared_ptr<const observed> raft::board() const { return p_->board; }
+
+void raft::report_usage(uint64_t clients, byte_count memory) {
+  p_->board->post([&](troupe::metrics& m) { m.usage.clients = clients, m.usage.memory = memory; });
+}
+
+void raft::report_data(const data_use& data) {
+  p_->board->post([&](troupe::metrics& m) { m.usage.data = data; });
+}
+
+void raft::report_problem(std::string_view text) {
+  p_->board->post([&](troupe::metrics& m) { m.machine.problem = text; });
+}
 
 // -- waits ----------------------------------------------------------------------------------------
 
@@ -72,11 +88,12 @@ raft_errc raft::while_leading(std::function<void(const leader_lease&)> start,
       });
 }
 
-raft_errc raft::keep_while_leading(std::function<caf::actor(uint64_t)> make) {
+raft_errc raft::keep_while_leading(std::function<caf::actor(caf::actor_system&, uint64_t)> make) {
   const auto worker = std::make_shared<std::shared_ptr<supervised_worker>>();
   return while_leading(
       [worker, system = p_->system, make = std::move(make)](const leader_lease& lease) {
-        *worker = supervised_worker::start(*system, [=] { return make(lease.fencing_token); });
+        *worker =
+            supervised_worker::start(*system, [=] { return make(*system, lease.fencing_token); });
       },
       [worker](const leader_lease&) { std::exchange(*worker, nullptr)->stop(); });
 }

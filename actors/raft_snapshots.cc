@@ -8,7 +8,7 @@ namespace {
 
 // `explain` gives the error for a code that says more than "try again".
 template <class Reply, class Request>
-absl::StatusOr<Reply> await_server(const raft::parts& p, Request request, duration deadline,
+absl::StatusOr<Reply> await_server(const node_parts& p, Request request, duration deadline,
                                    absl::Status (*explain)(raft_errc)) {
   const auto promise = std::make_shared<std::promise<absl::StatusOr<Reply>>>();
   auto future = promise->get_future();

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/edge/node_parts.h"
 #include "actors/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
@@ -179,7 +180,8 @@ class leaderships_test : public herald_test {
     });
   }
 
-  raft node_{{&system_, node_id(1), {}, {}, {}, {}, {}, {}, {}, board_}};
+  raft node_ = make_handle(std::unique_ptr<node_parts>(
+      new node_parts{.system = &system_, .id = node_id(1), .board = board_}));
   std::string told_, seen_;
 };
 

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "actors/board/replica_context.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
 #include "actors/node_config.h"
@@ -76,16 +77,6 @@ struct host_context {
   static byte_count share(byte_count of, size_t among, byte_count least) {
     return std::max(least, byte_count(of.value / std::max<size_t>(among, 1)));
   }
-};
-
-// What makes a node a replica on a host; all empty for a plain node.
-struct replica_context {
-  std::shared_ptr<host_context> host = nullptr;
-  std::string name = {};
-  group_id group = {};
-  uint64_t identity = 0;  // differs between groups that had the same name
-  // The founders that it need not wait for: they are down, and known never to have had the group.
-  std::set<node_id> absent = {};
 };
 
 // The replicas of a host share one rate of scrubbing.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/edge/edge.h"
+#include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
 #include "actors/messages/patience.h"
 #include "caf/send.hpp"
@@ -54,9 +55,9 @@ class question final : public errand,
   bool sent_ = false, answered_ = false;
 };
 
-// `failed` gets `busy`, at once, when too many questions are pending. `p` is raft::parts.
-template <class Reply, class Parts, class To, class Request, class Told, class Failed>
-void ask(const Parts& p, const To& to, Request request, duration deadline, Told told,
+// `failed` gets `busy`, at once, when too many questions are pending.
+template <class Reply, class To, class Request, class Told, class Failed>
+void ask(const node_parts& p, const To& to, Request request, duration deadline, Told told,
          Failed failed) {
   const auto watchdog = caf::actor_cast<watchdog_actor>(p.watchdog);
   if (!watchdog || !to) return failed(p.board->why_ended());

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/board/herald.h"
+#include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
 #include "actors/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
@@ -48,8 +49,12 @@ class edge_test : public virtual_raft_test {
     const auto to = caf::actor_cast<server_actor>(fake);
     const auto edge = system_.spawn(as_actor<troupe::edge>,
                                     edge::options{inputs_, to, node_id(1), board_, {fake}});
-    const auto herald = system_.spawn(as_actor<troupe::herald>, herald::options{board_, {fake}});
-    return raft({&system_, node_id(1), {}, to, {}, {}, edge, herald, inputs_, board_});
+    system_.spawn(as_actor<troupe::herald>, herald::options{board_, {fake}});
+    return handle_of(to, edge, {});
+  }
+  raft handle_of(const server_actor& to, const edge_actor& edge, const caf::actor_addr& watchdog) {
+    return make_handle(std::unique_ptr<node_parts>(
+        new node_parts{&system_, node_id(1), {}, to, edge, {}, watchdog, inputs_, board_}));
   }
 
   std::shared_ptr<intakes> inputs_ = std::make_shared<intakes>();
@@ -61,9 +66,7 @@ class edge_test : public virtual_raft_test {
 TEST_F(edge_test, calls_that_no_edge_takes_time_out_in_time_behind_one_with_a_far_deadline) {
   const auto fake = system_.spawn(server, 1, proposals_);
   const auto dog = system_.spawn(as_actor<watchdog>, watchdog::options{inputs_, board_, {fake}});
-  raft::parts parts{&system_, node_id(1), {}, {}, {}, {}, {}, {}, inputs_, board_};
-  parts.watchdog = dog.address();
-  raft node(std::move(parts));
+  auto node = handle_of({}, {}, dog.address());
   const auto began = now();
   auto far = node.write("x", {.deadline = 10s});
   run();

@@ -7,6 +7,8 @@
 #include <mutex>
 #include <typeindex>
 
+#include "absl/functional/function_ref.h"
+
 namespace troupe {
 
 // Thread safe. The objects themselves need not be.
@@ -15,10 +17,13 @@ class extensions {
   // The one T, made by the first call. It lives as long as this object.
   template <class T>
   T& get() {
-    const auto s = slot_of(typeid(T));
+    return *static_cast<T*>(get(typeid(T), [] { return std::make_shared<T>(); }));
+  }
+  void* get(std::type_index type, absl::FunctionRef<std::shared_ptr<void>()> make) {
+    const auto s = slot_of(type);
     // Outside the map's lock: a T may ask for other extensions while it is made.
-    std::call_once(s->once, [&] { s->object = std::make_shared<T>(); });
-    return *static_cast<T*>(s->object.get());
+    std::call_once(s->once, [&] { s->object = make(); });
+    return s->object.get();
   }
 
  private:

@@ -13,8 +13,6 @@
 
 namespace troupe {
 
-using host_addresses = std::map<node_id, std::string>;
-
 class host_links {
  public:
   // It is closed when nobody holds it any more.

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/board/host_context.h"
 #include "actors/groups/host_survey.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/membership_proto.h"

@@ -13,15 +13,10 @@
 #include <utility>
 
 #include "actors/core/membership.h"
-#include "actors/messages/interfaces.h"
+#include "actors/server/resolver.h"
 #include "caf/send.hpp"
 
 namespace troupe {
-
-// Gives a handle to a peer: a peer_link to a remote server, or a server in this process. Actors
-// that the resolver spawns must end with `owner`, the server that asks.
-using resolver =
-    std::function<peer_actor(const server_actor& owner, node_id, const std::string& address)>;
 
 // Stands in a membership for an address that is not known (whereabouts.h).
 inline std::string unknown_address(node_id id) { return "unknown-" + std::to_string(id.value); }

@@ -1,0 +1,26 @@
+// What the node asks a machine that wraps another one, as the deduplicator does. Programs have no
+// need for it, but released ones may override these functions, so it is a base of every machine.
+#pragma once
+
+#include <string_view>
+
+#include "proto/ids.h"
+
+namespace troupe {
+
+class wrapper_hooks {
+ public:
+  virtual ~wrapper_hooks() = default;
+
+  // Whether this command, which it has applied, was passed on. Subscribers get only those that
+  // were. Neither function may throw.
+  virtual bool took_effect(log_index /*at*/, std::string_view /*command*/) const { return true; }
+  // For subscribers, earlier entries count as purged.
+  virtual log_index effects_known_from() const { return {}; }
+  // What the inner machine has applied, if the wrapper needs the log again for itself. The node
+  // refuses a log that ends before it.
+  virtual log_index applied_inside() const { return applied(); }
+  virtual log_index applied() const = 0;  // see machine_features
+};
+
+}  // namespace troupe

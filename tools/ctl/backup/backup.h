@@ -1,0 +1,27 @@
+// Copies a member's snapshot into a local file, or to stdout; or converts it for Redis.
+#pragma once
+
+#include <chrono>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "tools/ctl/common/command.h"
+
+namespace troupe::tools {
+
+// Checks the name of a new backup. kInvalidArgument when it is empty; kFailedPrecondition when the
+// file exists or would be below a node's data directory.
+absl::Status check_backup_file(const std::string& file);
+
+// Copies the newest snapshot of the connected node into `file`, which check_backup_file() has
+// accepted. The file gets its name when it is complete, verified and durable.
+absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file);
+// The same, but the file is in RDB, and cannot be stdout. `time_offset` is that of the node's
+// status.
+absl::StatusOr<snapshot_name> export_snapshot(session& s, const std::string& file,
+                                              std::chrono::milliseconds time_offset);
+
+// All of `ctl backup FILE`.
+exit_code save_backup(session& s, const std::string& file);
+
+}  // namespace troupe::tools

@@ -1,0 +1,179 @@
+// Commands that make and copy snapshots, and purge the log.
+#include <filesystem>
+#include <iostream>
+#include <thread>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "tools/ctl/backup/backup.h"
+#include "tools/ctl/backup/backup_source.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/common/command.h"
+#include "tools/ctl/common/member_words.h"
+#include "tools/ctl/common/progress.h"
+
+namespace troupe::tools {
+namespace {
+
+exit_code explain_here(session& s, const std::optional<admin_reply>& reply) {
+  if (!reply)
+    return say(
+        unknown,
+        "timeout: no answer in time; the command may or may not take effect: check with `status`");
+  if (reply->code == raft_errc::outcome_unknown)
+    return say(unknown, absl::StrCat(reply->why, "; check with `status`"));
+  return explain(s, reply);
+}
+
+exit_code report_index(session& s, node_id who, log_index index, absl::string_view key,
+                       absl::string_view text) {
+  print(s.chosen.json
+            ? absl::StrCat("{\"node_id\":", who.value, ",\"", key, "\":", index.value, "}\n")
+            : absl::StrCat("node ", who.value, text, index.value, "\n"));
+  return done;
+}
+
+// Has the node make a snapshot, however long it takes. Returns its last index, or an exit code.
+std::variant<log_index, exit_code> make(session& s, node_id who) {
+  const auto before = status_of_member(s, who);
+  const auto reply = ask_cluster(s, snapshot_now{who});
+  if (reply && reply->code == raft_errc::none) return reply->at.index;
+  if (!reply || reply->code != raft_errc::outcome_unknown) return explain_here(s, reply);
+  auto now = status_of_member(s, who);
+  for (progress shown("taking a snapshot"); now && now->making; now = status_of_member(s, who)) {
+    shown.show(now->making.bytes, now->making.size);
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  if (before && now && now->snapshot > before->snapshot) return now->snapshot;
+  return explain_here(s, reply);
+}
+
+absl::StatusOr<action> parse_snapshot(words args) {
+  const auto who = parse_id(args[0]);
+  if (!who.ok()) return who.status();
+  return [who = *who](session& s) {
+    const auto end = make(s, who);
+    if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
+    return report_index(s, who, std::get<log_index>(end), "snapshot_index",
+                        " has a snapshot up to entry ");
+  };
+}
+
+absl::StatusOr<action> parse_purge(words args) {
+  const auto who = parse_id(args[0]);
+  if (!who.ok()) return who.status();
+  uint64_t index = 0;
+  if (!absl::SimpleAtoi(args[1], &index) || index == 0)
+    return absl::InvalidArgumentError(absl::StrCat("'", args[1], "' is not the index of an entry"));
+  return [who = *who, index](session& s) {
+    const auto reply = ask_cluster(s, purge_now{who, log_index(index)});
+    if (!reply || reply->code != raft_errc::none) return explain_here(s, reply);
+    return report_index(s, who, reply->at.index, "purged_index", "'s log begins after entry ");
+  };
+}
+
+// Waits until the node has applied entry `wanted`. Returns an exit code if it does not in time.
+std::optional<exit_code> await_applied(session& s, log_index wanted) {
+  const auto has_all = [&](const auto& now) { return now && now->applied >= wanted; };
+  const auto last = ask_until(
+      s, [&] { return status_of(s); }, has_all);
+  if (has_all(last)) return std::nullopt;
+  return say(refused, absl::StrCat("the node has applied ", last ? last->applied.value : 0, " of ",
+                                   wanted.value, " entries; ask another node, or try again later"));
+}
+
+// A node learns only from a leader which entries are committed, so after a restart it applies none.
+std::string unapplied_text(const status& node, log_index applied) {
+  if (node.last <= applied) return "";
+  return absl::StrCat("; its log has ", node.last.value - applied.value,
+                      " more entries that it has not applied. To save them too, stop the node and "
+                      "copy its data directory: `ctl recover` makes a cluster of the copy");
+}
+
+// The entry up to which the backup must go, or an exit code.
+std::variant<log_index, exit_code> required_end(session& s, const status& node) {
+  if (s.chosen.stale) {
+    if (node.applied) return node.applied;
+    return say(refused, "the node has applied nothing" + unapplied_text(node, {}));
+  }
+  const auto committed = confirmed_index(s);
+  if (!committed)
+    return say(refused,
+               "no leader with a quorum answers; try again, or save what this node has with "
+               "`backup --stale`");
+  if (const auto behind = await_applied(s, *committed)) return *behind;
+  return *committed;
+}
+
+void report_backup(const choices& chosen, const std::string& file, log_index last, uint64_t size) {
+  if (chosen.quiet) return;
+  const bool piped = file == standard_stream;
+  const auto text = chosen.json
+                        ? absl::StrCat("{\"snapshot_index\":", last.value, ",\"bytes\":", size,
+                                       chosen.stale ? ",\"stale\":true}\n" : "}\n")
+                        : absl::StrCat(piped ? "the backup" : file, " has all up to entry ",
+                                       last.value, ", ", size, " bytes\n");
+  if (piped)
+    std::cerr << text;
+  else
+    print(text);
+}
+
+enum class file_format { backup, rdb };
+
+// Without --stale, the backup has every write that was acknowledged when the command started.
+exit_code back_up(session& s, const std::string& file, file_format format) {
+  if (const auto checked = check_backup_file(file); !checked.ok())
+    return say(absl::IsInvalidArgument(checked) ? usage : refused, checked.message());
+  const auto known = status_of(s);
+  if (!known) return say(refused, no_status);
+  const auto required = required_end(s, *known);
+  if (const auto* failed = std::get_if<exit_code>(&required)) return *failed;
+  auto end = make(s, known->id);
+  // A snapshot that was already under way may lack some of that. The next one does not.
+  if (const auto* upto = std::get_if<log_index>(&end);
+      upto && *upto < std::get<log_index>(required))
+    end = make(s, known->id);
+  if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
+  const bool converts = format == file_format::rdb;
+  const auto copied =
+      converts ? export_snapshot(s, file, known->time_offset) : copy_snapshot(s, file);
+  if (!copied.ok()) return say(refused, copied.status().message());
+  std::error_code ignored;
+  report_backup(s.chosen, file, copied->last.index,
+                converts ? std::filesystem::file_size(file, ignored) : copied->size);
+  if (!s.chosen.stale) return done;
+  return say(done, absl::StrCat("this stale backup of node ", known->id.value,
+                                " may lack acknowledged writes",
+                                unapplied_text(*known, copied->last.index)));
+}
+
+absl::StatusOr<action> parse_backup(words args) {
+  return [file = args[0]](session& s) { return save_backup(s, file); };
+}
+
+absl::StatusOr<action> parse_export(words args) {
+  if (args[0] == standard_stream)
+    return absl::InvalidArgumentError("FILE: an export needs a place on a disk, not stdout");
+  return [file = args[0]](session& s) { return back_up(s, file, file_format::rdb); };
+}
+
+}  // namespace
+
+exit_code save_backup(session& s, const std::string& file) {
+  return back_up(s, file, file_format::backup);
+}
+
+std::span<const command> snapshot_commands() {
+  static constexpr command all[] = {
+      {"backup", " FILE|-", 1, 1, parse_backup},
+      {"export", " FILE", 1, 1, parse_export},
+      {"snapshot", " ID", 1, 1, parse_snapshot},
+      {"purge", " ID INDEX", 2, 2, parse_purge},
+  };
+  return all;
+}
+
+}  // namespace troupe::tools

@@ -1,0 +1,145 @@
+// Commands about the members' state machines: their versions, and whether their states are equal.
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/common/command.h"
+#include "tools/ctl/common/member_words.h"
+#include "tools/ctl/report/machine_text.h"
+
+namespace troupe::tools {
+namespace {
+
+// A node of an older release answers for itself, whichever member it is asked about.
+std::optional<status> status_through_node(session& s, node_id who) {
+  auto got = s.node.ask<status>(status_request{who}, s.chosen.patience);
+  return got && got->id != who ? status_of_member(s, who) : got;
+}
+
+// Asks again while the member is not `finished`: for the timeout, or as long as it `works`.
+template <class Finished, class Works>
+std::optional<status> await_member(session& s, node_id who, Finished finished, Works works) {
+  const auto ask = [&] { return status_through_node(s, who); };
+  const auto over = [&](const auto& now) { return !now || finished(*now); };
+  for (;;)
+    if (auto last = ask_until(s, ask, over); over(last) || !works(*last)) return last;
+}
+
+member_statuses survey_members(session& s, const core::membership& members) {
+  member_statuses all;
+  for (const auto& [id, member] : members.nodes()) all[id] = status_through_node(s, id);
+  return all;
+}
+
+void show(const session& s, const printout& p) { print(s.chosen.json ? p.json + "\n" : p.text); }
+
+// A node drops the connection for an order that its release lacks.
+exit_code explain_order(session& s, const std::optional<admin_reply>& reply) {
+  if (reply && reply->code != raft_errc::outcome_unknown) return explain(s, reply);
+  return say(unknown,
+             "no answer; the command may or may not take effect. A node of an older release does "
+             "not know it: ask another one, or transfer the leadership");
+}
+
+exit_code on_versions(session& s) {
+  const auto known = status_of(s);
+  if (!known) return say(refused, no_status);
+  show(s, describe_versions(survey_members(s, known->members)));
+  return done;
+}
+
+exit_code upgrade(session& s, std::optional<machine_version> to) {
+  const auto known = status_of(s);
+  if (!known) return say(refused, no_status);
+  // Without a newer common version, the leader's refusal names the member that lacks it.
+  if (!to) {
+    const auto members = survey_members(s, known->members);
+    auto newest = known->machine.version;
+    for (const auto& [id, own] : members)
+      if (own) newest = std::max(newest, own->machine.offer.supported.newest);
+    const auto common = common_version(members);
+    to = common > known->machine.version ? common : newest;
+  }
+  const auto reply = ask_cluster(s, switch_version{*to});
+  if (reply && reply->code == raft_errc::not_ready) return say(refused, reply->why);
+  if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
+  show(s, {absl::StrCat("the cluster runs version ", to->value, "\n"),
+           absl::StrCat("{\"machine_version\":", to->value, "}")});
+  return done;
+}
+
+absl::StatusOr<action> parse_upgrade(words args) {
+  uint64_t to = 0;
+  if (args.empty()) return [](session& s) { return upgrade(s, std::nullopt); };
+  if (!absl::SimpleAtoi(args[0], &to))
+    return absl::InvalidArgumentError(absl::StrCat("'", args[0], "' is not a version"));
+  return [to](session& s) { return upgrade(s, machine_version(to)); };
+}
+
+// A member gives no digest during a snapshot or another digest, so the next round waits for its
+// end.
+exit_code on_check(session& s) {
+  constexpr int max_rounds = 3;
+  for (int round = 1;; ++round) {
+    const auto reply = ask_cluster(s, check_states{});
+    if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
+    const auto known = status_of(s);
+    if (!known) return say(refused, no_status);
+    const auto at = reply->at.index;
+    const auto finished = [at](const status& m) {
+      const auto& check = m.machine.check;
+      return !m.machine.owes_digest(at, m.applied) && !check.pending && (check.digest || !m.making);
+    };
+    member_statuses all;
+    for (const auto& [id, member] : known->members.nodes())
+      all[id] =
+          await_member(s, id, finished, [](const status& m) { return m.machine.check.pending; });
+    const auto result = assess_digests(all, known->members.voters(), at);
+    const bool missed = std::ranges::any_of(all, [at](const auto& m) {
+      return m.second && m.second->machine.check.at &&
+             (m.second->machine.check.at != at || !m.second->machine.check.digest);
+    });
+    if (result.is == check_result::level::incomplete && missed && round < max_rounds) continue;
+    show(s, result.shown);
+    if (result.is == check_result::level::different) return refused;
+    return result.is == check_result::level::equal ? done : degraded;
+  }
+}
+
+exit_code rebuild_member(session& s, node_id who) {
+  if (const auto known = status_of(s);
+      known && known->members.contains(who) && !status_through_node(s, who))
+    return say(refused, absl::StrCat("node ", who.value, " does not answer"));
+  const auto reply = ask_cluster(s, rebuild{who});
+  if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
+  const auto last = await_member(
+      s, who, [](const status& m) { return m.machine.halted.empty(); },
+      [](const status& m) { return m.receiving || m.restoring; });
+  if (!last) return say(unknown, "the node does not answer any more; check with `health`");
+  if (!last->machine.halted.empty())
+    return say(unknown, "the node has no snapshot yet that it can use: " + last->machine.halted);
+  show(s, {absl::StrCat("node ", who.value, " has the snapshot up to entry ", last->snapshot.value,
+                        "\n"),
+           absl::StrCat("{\"node_id\":", who.value, ",\"snapshot_index\":", last->snapshot.value,
+                        "}")});
+  return done;
+}
+
+absl::StatusOr<action> parse_rebuild(words args) {
+  const auto who = parse_id(args[0]);
+  if (!who.ok()) return who.status();
+  return [who = *who](session& s) { return rebuild_member(s, who); };
+}
+
+}  // namespace
+
+std::span<const command> machine_commands() {
+  static constexpr command all[] = {
+      {"versions", "", 0, 0, just<on_versions>},
+      {"upgrade", " [VERSION]", 0, 1, parse_upgrade},
+      {"check", "", 0, 0, just<on_check>},
+      {"rebuild", " ID", 1, 1, parse_rebuild},
+  };
+  return all;
+}
+
+}  // namespace troupe::tools

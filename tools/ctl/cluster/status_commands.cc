@@ -1,0 +1,39 @@
+// Commands that only read.
+#include "absl/strings/str_cat.h"
+#include "tools/ctl/cluster/health_commands.h"
+#include "tools/ctl/cluster/watch_command.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/common/command.h"
+#include "tools/ctl/report/report.h"
+#include "tools/status/status_json.h"
+
+namespace troupe::tools {
+namespace {
+
+exit_code on_status(session& s) {
+  const auto got = status_of(s);
+  if (!got) return say(refused, no_status);
+  print(s.chosen.json ? status_json(*got) + "\n" : status_text(*got));
+  return done;
+}
+
+exit_code on_leader(session& s) {
+  const auto leader = await_leader(s);
+  if (!leader) return refuse_without_leader(s);
+  print(s.chosen.json ? absl::StrCat("{\"leader_id\":", leader.value, "}\n")
+                      : absl::StrCat(leader.value, "\n"));
+  return done;
+}
+
+}  // namespace
+
+std::span<const command> status_commands() {
+  static constexpr command all[] = {
+      {"status", "", 0, 0, just<on_status>},     {"watch", "", 0, 0, just<watch>},
+      {"members", "", 0, 0, just<show_members>}, {"health", "", 0, 0, just<show_health>},
+      {"leader", "", 0, 0, just<on_leader>},
+  };
+  return all;
+}
+
+}  // namespace troupe::tools

@@ -1,0 +1,85 @@
+// What the commands of ctl have in common, and the list of each group of commands.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
+#include "caf/fwd.hpp"
+#include "tools/ctl/common/remote_node.h"
+
+namespace troupe::tools {
+
+enum exit_code { done = 0, refused = 1, usage = 2, unknown = 3, degraded = 4 };
+
+using words = std::span<const std::string>;
+
+// The flags that commands read.
+struct choices {
+  duration patience;  // for the connection, and then for the answer
+  bool json = false;
+  read_mode mode = read_mode::linearizable;  // of get
+  bool wait = false;                         // add-learner: until it is caught up
+  bool retain = false;                       // voters that are removed become learners
+  std::optional<log_id> if_membership;       // change only this effective membership
+  bool yes = false;                          // recover: without confirmation
+  uint64_t request = 0;                      // trace: only this one
+  bool stale = false;                        // backup: without a leader
+  std::string owner;                         // restore, recover: of the new files
+  log_index after_index;                     // restore, recover: the old cluster stayed below it
+  trace_context trace;                       // of get, put, del and cas
+  bool quiet = false;                        // one of many groups: only errors are printed
+};
+
+struct session {
+  caf::actor_system* system;
+  remote_node node;
+  choices chosen;
+};
+
+using action = std::function<exit_code(session&)>;
+
+struct command {
+  static constexpr size_t any = 64;
+
+  const char* name;
+  const char* arguments;  // as in the usage text
+  size_t least, most;     // arguments
+  // Checks the arguments before any node is asked, and returns what to do. After kInvalidArgument
+  // ctl exits with `usage`, after any other error with `refused`.
+  absl::StatusOr<action> (*parse)(words);
+};
+
+// A command about local files; it asks no node.
+struct offline_command {
+  const char* name;
+  const char* arguments;
+  size_t least, most;  // arguments
+  exit_code (*run)(words args, const choices& chosen);
+};
+
+// The parser of a command without arguments.
+template <exit_code (*run)(session&)>
+absl::StatusOr<action> just(words) {
+  return run;
+}
+
+std::span<const command> status_commands();
+std::span<const command> member_commands();
+std::span<const command> leader_commands();
+std::span<const command> snapshot_commands();
+std::span<const command> machine_commands();
+std::span<const command> kv_commands();
+std::span<const offline_command> offline_commands();
+
+// Prints one line to stderr and returns `code`.
+exit_code say(exit_code code, absl::string_view why);
+// The same for an error: `usage` after kInvalidArgument, otherwise `refused`.
+exit_code say_why(const absl::Status& why);
+// Prints `text` to stdout as it is.
+void print(absl::string_view text);
+
+}  // namespace troupe::tools

@@ -1,0 +1,41 @@
+#include "tools/ctl/common/progress.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <iostream>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace troupe::tools {
+namespace {
+
+std::string amount_text(uint64_t bytes, uint64_t size, bool with_bar) {
+  if (size == 0) return absl::StrCat(bytes >> 20, " MiB");
+  const auto percent = std::min<uint64_t>(100, 100 * bytes / size);
+  const auto bar = std::string(percent / 2, '#') + std::string(50 - percent / 2, '.') + ' ';
+  return absl::StrCat(with_bar ? bar : "", percent, " % of ", size >> 20, " MiB");
+}
+
+}  // namespace
+
+progress::progress(std::string what, in_logs style)
+    : what_(std::move(what)), style_(style), terminal_(::isatty(STDERR_FILENO) != 0) {}
+
+void progress::show(uint64_t bytes, uint64_t size) {
+  const auto text = what_ + ' ' + amount_text(bytes, size, terminal_);
+  const auto now = std::chrono::steady_clock::now();
+  if (terminal_) {
+    if (std::exchange(bar_, text) != text) std::cerr << '\r' + text;
+  } else if (style_ == in_logs::lines && now - last_line_ >= std::chrono::seconds(2)) {
+    last_line_ = now;
+    std::cerr << text + '\n';
+  }
+}
+
+void progress::finish() {
+  if (!std::exchange(bar_, {}).empty()) std::cerr << '\n';
+}
+
+}  // namespace troupe::tools

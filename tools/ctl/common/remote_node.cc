@@ -1,0 +1,69 @@
+#include "tools/ctl/common/remote_node.h"
+
+#include "absl/strings/str_cat.h"
+#include "actors/network/channel.h"
+#include "actors/network/middleman_connection.h"
+#include "actors/network/versions.h"
+#include "caf/actor_system.hpp"
+#include "caf/typed_event_based_actor.hpp"
+
+namespace troupe::tools {
+namespace {
+
+greeting greet(caf::actor_system& system, const caf::actor& channel, duration patience) {
+  caf::scoped_actor self{system};
+  greeting answer{nullptr, {}, "no handshake in time"};
+  self->request(channel, patience, caf::connect_atom_v)
+      .receive([&](greeting& g) { answer = std::move(g); }, [](const caf::error&) {});
+  return answer;
+}
+
+}  // namespace
+
+remote_node::~remote_node() { caf::anon_send_exit(channel_, caf::exit_reason::user_shutdown); }
+
+absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
+                                                 const std::string& address, duration patience,
+                                                 const settings& how, node_id id) {
+  const auto at = parse_endpoint(address);
+  if (!at) return absl::InvalidArgumentError(absl::StrCat("'", address, "' is not host:port"));
+  remote_node node(system, how, nullptr);
+  if (how.network.is_middleman()) {
+    node.channel_ = connect_over_middleman(system, {address, id, how.network, patience, patience});
+  } else {
+    auto socket = dial(*at, patience);
+    if (!socket.ok()) return socket.status();
+    const auto here = std::make_shared<network_identity>(network_identity{{}, {}, how.tls});
+    node.channel_ = open_channel(system, (*socket)->take(), here, id, address);
+  }
+  const auto found = greet(system, node.channel_, patience);
+  if (!found.server)
+    return absl::UnavailableError(absl::StrCat(address, ": no Troupe node answers there (",
+                                               found.why, "); is it a node's raft address?"));
+  if (found.interface.contains(greeter_signature))
+    return absl::FailedPreconditionError(absl::StrCat(address, ": it needs --network=middleman"));
+  if (requests_missing_in(found.interface).contains(typeid(admin_request)))
+    return absl::FailedPreconditionError(
+        absl::StrCat(address,
+                     ": the program there is no Troupe node of a version that this ctl knows, or "
+                     "has another --network"));
+  node.node_ = caf::actor_cast<peer_actor>(found.server);
+  node.has_groups_ = found.interface.contains(groups_signature);
+  return node;
+}
+
+absl::StatusOr<remote_node> remote_node::connect_to_any(caf::actor_system& system,
+                                                        const std::vector<std::string>& addresses,
+                                                        duration patience, const settings& how) {
+  absl::Status refused;
+  for (const auto& address : addresses) {
+    auto node = connect(system, address, patience, how);
+    if (node.ok() || absl::IsInvalidArgument(node.status())) return node;
+    refused = refused.ok() ? node.status()
+                           : absl::UnavailableError(
+                                 absl::StrCat(refused.message(), "; ", node.status().message()));
+  }
+  return refused;
+}
+
+}  // namespace troupe::tools

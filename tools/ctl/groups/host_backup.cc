@@ -1,0 +1,150 @@
+#include "tools/ctl/groups/host_backup.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "actors/groups/routing.h"
+#include "storage/env/files.h"
+#include "storage/env/posix_env.h"
+#include "storage/groups/group_storage.h"
+#include "storage/try.h"
+#include "tools/ctl/backup/backup.h"
+#include "tools/ctl/backup/backup_source.h"
+#include "tools/ctl/groups/host_commands.h"
+#include "tools/status/json_text.h"
+
+namespace troupe::tools {
+namespace {
+
+constexpr char list_file[] = "/groups.json", unfinished_list_file[] = "/groups.json.part";
+constexpr uint64_t max_list_bytes = 64 << 20;
+
+// A kind may be any bytes.
+std::string text_of_list(const backup_list& list) {
+  auto groups = nlohmann::json::array();
+  for (const auto& g : list.groups)
+    groups.push_back(
+        {{"name", g.name}, {"kind", absl::CEscape(g.kind)}, {"generation", g.generation}});
+  return json_text({{"version", 1}, {"groups", groups}, {"missing", list.missing}}) + "\n";
+}
+
+absl::StatusOr<backup_list> parse_list(const std::string& text) {
+  try {
+    const auto all = nlohmann::json::parse(text);
+    if (all.at("version") != 1) return absl::UnimplementedError("a newer Troupe wrote it");
+    backup_list list{{}, all.at("missing").get<std::vector<std::string>>()};
+    std::set<std::string> names;
+    for (const auto& g : all.at("groups").get<std::vector<nlohmann::json>>()) {
+      auto& group = list.groups.emplace_back(backup_list::group{
+          g.at("name").get<std::string>(), {}, g.at("generation").get<uint64_t>()});
+      if (!absl::CUnescape(g.at("kind").get<std::string>(), &group.kind) ||
+          !storage::check_group_name(group.name).ok() || g.at("generation").get<int64_t>() < 1)
+        return absl::DataLossError("a group has an invalid name, kind or generation");
+      if (!names.insert(group.name).second)
+        return absl::DataLossError(absl::StrCat("it lists ", group.name, " twice"));
+    }
+    return list;
+  } catch (const nlohmann::json::exception&) {
+    return absl::DataLossError("it is corrupt");
+  }
+}
+
+// The leader's replica has every write. A stale backup takes the one that has applied most.
+node_id source_of(const host_survey& group) {
+  node_id best = group.leader();
+  if (best) return best;
+  for (const auto& [host, reply] : group.replies)
+    if (const auto* r = group.at(host); r != nullptr && r->failure().empty())
+      if (!best || r->applied() > group.at(best)->applied()) best = host;
+  return best;
+}
+
+exit_code save_group(session& s, const all_groups& found, const std::string& dir,
+                     const std::string& name) {
+  const auto host = source_of(found.groups.at(name));
+  auto node = host && storage::check_group_name(name).ok()
+                  ? s.node.connect_to(found.known.at(host), s.chosen.patience, host)
+                  : absl::NotFoundError("no host that answers runs a replica");
+  if (!node.ok()) return say_why(node.status());
+  node->select(id_of_group(name));
+  session of_group{s.system, *std::move(node), s.chosen};
+  of_group.chosen.quiet = true;
+  return save_backup(of_group, backup_file_of(dir, name));
+}
+
+absl::Status write_list(storage::env& files, storage::file& to, const std::string& dir,
+                        const backup_list& list) {
+  TROUPE_TRY(to.write(0, text_of_list(list)));
+  TROUPE_TRY(to.sync());
+  TROUPE_TRY(files.rename(to.path(), dir + list_file));
+  return files.sync_dir(dir);
+}
+
+exit_code back_up_hosts(session& s, const std::string& dir) {
+  if (dir == standard_stream)
+    return say(usage, "a backup of all groups is a directory; name one group with --group");
+  if (const auto checked = check_backup_file(dir); !checked.ok()) return say_why(checked);
+  const auto found = survey_hosts(s);
+  if (!found.ok()) return say_why(found.status());
+  const auto files = storage::make_posix_env();
+  if (const auto made = files->create_dirs(dir); !made.ok()) return say_why(made);
+  const auto to = files->open(dir + unfinished_list_file, storage::open_mode::create);
+  if (!to.ok()) return say_why(to.status());
+  backup_list list;
+  size_t number = 0;
+  for (const auto& [name, group] : found->groups) {
+    show_step(++number, found->groups.size(), name, "saving");
+    const auto record = group.newest().value_or(proto::Group());
+    if (save_group(s, *found, dir, name) == done)
+      list.groups.push_back({name, record.kind(), record.generation()});
+    else
+      list.missing.push_back(name);
+  }
+  if (const auto written = write_list(*files, **to, dir, list); !written.ok())
+    return say(unknown, written.message());
+  print(s.chosen.json
+            ? json_text({{"groups", list.groups.size()}, {"missing", list.missing}}) + "\n"
+            : absl::StrCat(dir, " has ", list.groups.size(), " of ", number, " groups\n"));
+  if (list.missing.empty()) return done;
+  return say(degraded, text_of_missing(list));
+}
+
+}  // namespace
+
+std::string text_of_missing(const backup_list& list) {
+  return "the backup lacks " + absl::CHexEscape(absl::StrJoin(list.missing, ", "));
+}
+
+bool is_host_backup(const std::string& dir) {
+  std::error_code none;
+  return std::filesystem::exists(dir + list_file, none) ||
+         std::filesystem::exists(dir + unfinished_list_file, none);
+}
+
+std::string backup_file_of(const std::string& dir, const std::string& group) {
+  return absl::StrCat(dir, "/", group, ".backup");
+}
+
+absl::StatusOr<backup_list> read_backup_list(const std::string& dir) {
+  const auto path = dir + list_file;
+  const auto from = storage::make_posix_env()->open(path, storage::open_mode::reading);
+  if (absl::IsNotFound(from.status()))
+    return absl::DataLossError(path + ": it is missing: this is no backup, or it was interrupted");
+  TROUPE_TRY(from.status());
+  TROUPE_TRY_LET(const auto size, (*from)->size());
+  TROUPE_TRY_LET(const auto text, (*from)->read(0, std::min(size, max_list_bytes)));
+  auto list = parse_list(text);
+  if (list.ok()) return list;
+  return absl::Status(list.status().code(), absl::StrCat(path, ": ", list.status().message()));
+}
+
+absl::StatusOr<action> parse_host_backup(words args) {
+  return [dir = args[0]](session& s) { return back_up_hosts(s, dir); };
+}
+
+}  // namespace troupe::tools

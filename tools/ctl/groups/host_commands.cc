@@ -1,0 +1,286 @@
+#include "tools/ctl/groups/host_commands.h"
+
+#include <algorithm>
+#include <functional>
+#include <iostream>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "storage/try.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/common/member_words.h"
+#include "tools/ctl/groups/group_commands.h"
+#include "tools/ctl/groups/host_backup.h"
+
+namespace troupe::tools {
+namespace {
+
+// Also those whose hosts are all down. An older version does not tell.
+std::vector<std::string> names_in_catalog(session& s) {
+  proto::HostRequest request;
+  request.set_catalog(true);
+  const auto answer =
+      s.node.ask<admin_reply>(to_admin_request(request, s.chosen.patience), s.chosen.patience);
+  proto::HostReply reply;
+  std::vector<std::string> names;
+  if (answer && reply.ParseFromString(answer->bytes))
+    for (const auto& r : reply.replicas())
+      if (r.group().state() != proto::Group::REMOVED) names.push_back(r.group().name());
+  return names;
+}
+
+// As for one group, elections get the timeout.
+exit_code show_hosts_health(session& s) {
+  const auto has_leader = [](const auto& group) { return bool(group.second.leader()); };
+  const auto found = ask_until(
+      s, [&] { return survey_hosts(s); },
+      [&](const auto& now) { return !now.ok() || std::ranges::all_of(now->groups, has_leader); });
+  if (!found.ok()) return say_why(found.status());
+  const auto h = assess(*found);
+  print(s.chosen.json ? health_json(h) + "\n" : health_text(h));
+  if (h.is == health::level::unavailable) return refused;
+  return h.is == health::level::healthy ? done : degraded;
+}
+
+// -- moving replicas ------------------------------------------------------------------------------
+
+struct replica_move {
+  node_id from, to;  // as for group_admin::move
+};
+// Nothing: the group stays as it is.
+using move_plan = absl::StatusOr<std::optional<replica_move>>;
+using move_planner = std::function<move_plan(const host_survey& group)>;
+
+core::membership members_of_group(const host_survey& group) {
+  const auto* best = group.leader() ? group.at(group.leader()) : group.bootstrapped();
+  return best == nullptr ? core::membership() : members_in(*best);
+}
+
+// A replica that is no member any more is left of an interrupted move.
+move_plan plan_move(const host_survey& group, node_id from,
+                    const std::function<move_plan()>& plan) {
+  if (members_of_group(group).contains(from)) return plan();
+  if (group.at(from) != nullptr && group.leader()) return replica_move{from, {}};
+  if (group.bootstrapped() != nullptr) return std::nullopt;
+  return absl::UnavailableError("no replica that answers knows its members");
+}
+
+std::string text_of_move(const replica_move& m) {
+  if (!m.from) return absl::StrCat("adding a replica on host ", m.to.value);
+  if (!m.to) return absl::StrCat("removing the replica on host ", m.from.value);
+  return absl::StrCat("moving from host ", m.from.value, " to host ", m.to.value);
+}
+
+// One command. Each group gets the whole timeout.
+class mover {
+ public:
+  mover(session& s, all_groups found, host_addresses named)
+      : session_(s), call_(caller_by(s.node)), found_(std::move(found)), named_(std::move(named)) {}
+
+  const all_groups& found() const { return found_; }
+
+  absl::Status remember(node_id host, uint64_t incarnation) {
+    return with_admin([&](group_admin& admin) { return admin.remember(host, incarnation); });
+  }
+
+  absl::Status forget(node_id host) {
+    found_.known.erase(host);
+    return with_admin([&](group_admin& admin) { return admin.forget(host); });
+  }
+
+  absl::Status move_each(const move_planner& plan) {
+    size_t number = 0, failed = 0;
+    for (const auto& [name, group] : found_.groups) {
+      const auto status = carry_out(++number, name, plan(group));
+      if (status.ok()) continue;
+      ++failed;
+      show_step(number, found_.groups.size(), name, absl::StrCat("FAILED: ", status.message()));
+    }
+    if (failed == 0) return absl::OkStatus();
+    return absl::FailedPreconditionError(absl::StrCat(failed, " of ", number, " groups failed"));
+  }
+
+  exit_code finish(const absl::Status& status) {
+    return report_change(session_, status, has_changed_);
+  }
+
+ private:
+  absl::Status with_admin(const std::function<absl::Status(group_admin&)>& steps) {
+    group_admin admin(call_, found_.known, session_.chosen.patience);
+    auto status = steps(admin);
+    has_changed_ |= admin.has_changed();
+    return status;
+  }
+
+  absl::Status carry_out(size_t number, const std::string& name, const move_plan& plan) {
+    if (!plan.ok() || !*plan) return plan.status();
+    const auto m = **plan;
+    show_step(number, found_.groups.size(), name, text_of_move(m));
+    return with_admin(
+        [&](group_admin& admin) { return admin.move(name, m.from, m.to, named_[m.to]); });
+  }
+
+  session& session_;
+  const group_admin::caller call_;
+  all_groups found_;
+  host_addresses named_;
+  bool has_changed_ = false;
+};
+
+// `target` has the word for the host that gets replicas, if there is one. That host must answer.
+absl::StatusOr<action> with_mover(words target,
+                                  std::function<absl::Status(mover&, node_id to)> steps) {
+  TROUPE_TRY_LET(const auto targets, parse_nodes(target));
+  return [targets, steps = std::move(steps)](session& s) {
+    host_addresses named;
+    for (const auto& [id, node] : targets)
+      if (!node.address.empty()) named[id] = node.address;
+    auto found = survey_hosts(s, named);
+    if (!found.ok()) return say_why(found.status());
+    const auto to = targets.empty() ? node_id() : targets.begin()->first;
+    if (to && !found->hosts.has_answered(to))
+      return say(refused, absl::StrCat("host ", to.value,
+                                       " does not answer; start it, or give it as ID=host:port"));
+    mover all(s, *std::move(found), std::move(named));
+    return all.finish(steps(all, to));
+  };
+}
+
+// Lets the others trust a host that has come back with another data directory.
+absl::Status introduce(mover& all, node_id host) {
+  const auto incarnation = all.found().hosts.replies.at(host).incarnation();
+  return incarnation == 0 ? absl::OkStatus() : all.remember(host, incarnation);
+}
+
+absl::Status check_known(const all_groups& found, node_id host) {
+  const auto has_it = [host](const auto& group) {
+    return members_of_group(group.second).contains(host);
+  };
+  const auto was_met = [host](const auto& reply) {
+    return std::ranges::count(reply.second.met(), host.value, &proto::KnownHost::id) != 0;
+  };
+  if (found.known.contains(host) || std::ranges::any_of(found.groups, has_it) ||
+      std::ranges::any_of(found.hosts.replies, was_met))
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("host ", host.value, " is not known"));
+}
+
+// `to` may be 0.
+absl::Status replace(mover& all, node_id from, node_id to) {
+  TROUPE_TRY(check_known(all.found(), from));
+  if (!all.found().hosts.has_answered(from)) TROUPE_TRY(all.forget(from));
+  return all.move_each([&](const host_survey& group) {
+    return plan_move(group, from, [&] { return replica_move{from, to}; });
+  });
+}
+
+absl::StatusOr<action> replace_host(words w) {
+  TROUPE_TRY_LET(const auto from, parse_id(w[0]));
+  return with_mover(w.subspan(1), [from](mover& all, node_id to) {
+    if (from == to)
+      return absl::InvalidArgumentError(
+          "to use the id again: stop the host, `forget-host` it, start it empty, and `add-host` "
+          "it");
+    TROUPE_TRY(replace(all, from, to));
+    return introduce(all, to);
+  });
+}
+
+absl::StatusOr<action> forget_host(words w) {
+  TROUPE_TRY_LET(const auto host, parse_id(w[0]));
+  return with_mover({}, [host](mover& all, node_id) {
+    if (!all.found().hosts.has_answered(host)) return replace(all, host, {});
+    return absl::FailedPreconditionError(
+        absl::StrCat("host ", host.value, " answers; `drain` it or stop it first"));
+  });
+}
+
+absl::StatusOr<action> add_host(words w) {
+  return with_mover(w, [](mover& all, node_id to) {
+    TROUPE_TRY(all.move_each([to](const host_survey& group) -> move_plan {
+      if (!members_of_group(group).is_voter(to)) return replica_move{{}, to};
+      const auto* leader = group.at(group.leader());
+      if (group.at(to) != nullptr && (leader == nullptr || !is_replaced(*leader, to)))
+        return std::nullopt;
+      return absl::FailedPreconditionError(
+          "the host is a voter, but has lost its replica; stop it, and `forget-host` it first");
+    }));
+    return introduce(all, to);
+  });
+}
+
+// The host with the fewest replicas that may take one. A learner is left of an interrupted move.
+move_plan plan_drain(const host_survey& group, node_id from, std::map<node_id, size_t>& load) {
+  const auto members = members_of_group(group);
+  if (members.joint()) return absl::UnavailableError("a membership change is unfinished");
+  if (!members.is_voter(from)) return replica_move{from, {}};
+  const auto rank = [&](node_id id) { return std::pair(!members.contains(id), load.at(id)); };
+  node_id best;
+  for (const auto& [id, count] : load)
+    if (!members.is_voter(id) && (!best || rank(id) < rank(best))) best = id;
+  if (!best)
+    return absl::FailedPreconditionError(
+        "every host with space has a replica; to shrink the group, stop the host and `forget-host` "
+        "it");
+  ++load[best];
+  return replica_move{from, best};
+}
+
+absl::StatusOr<action> drain_host(words w) {
+  TROUPE_TRY_LET(const auto from, parse_id(w[0]));
+  return with_mover({}, [from](mover& all, node_id) {
+    const auto& found = all.found();
+    TROUPE_TRY(check_known(found, from));
+    if (!found.hosts.has_answered(from))
+      return absl::FailedPreconditionError(absl::StrCat(
+          "host ", from.value, " does not answer; if it is gone for good, use `replace-host`"));
+    std::map<node_id, size_t> load;
+    for (const auto& reply : found.hosts.replies)
+      if (!reply.second.disk_full())
+        load[reply.first] = std::ranges::count_if(
+            found.groups, [&](const auto& group) { return group.second.at(reply.first); });
+    return all.move_each([&](const host_survey& group) {
+      return plan_move(group, from, [&] { return plan_drain(group, from, load); });
+    });
+  });
+}
+
+}  // namespace
+
+absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& further) {
+  TROUPE_TRY_LET(auto known, hosts_known_to(s.node, s.chosen.patience));
+  for (const auto& [id, address] : further) known[id] = address;
+  const auto names = names_in_catalog(s);
+  group_admin admin(caller_by(s.node), std::move(known), s.chosen.patience);
+  auto all = admin.look_for("");
+  return by_group(admin.known(), std::move(all), names);
+}
+
+void show_step(size_t number, size_t count, const std::string& group, const std::string& what) {
+  std::cerr << absl::StrCat("[", number, "/", count, "] ", absl::CHexEscape(group), ": ",
+                            absl::Utf8SafeCHexEscape(what), "\n");
+}
+
+std::span<const command> host_commands() {
+  static constexpr command all[] = {
+      {"drain", " ID", 1, 1, drain_host},
+      {"replace-host", " OLD_ID NEW_ID[=host:port]", 2, 2, replace_host},
+      {"add-host", " ID[=host:port]", 1, 1, add_host},
+      {"forget-host", " ID", 1, 1, forget_host},
+  };
+  return all;
+}
+
+std::span<const command> commands_for_all_groups() {
+  static constexpr command all[] = {
+      {"health", "", 0, 0, just<show_hosts_health>},
+      {"backup", " DIR", 1, 1, parse_host_backup},
+  };
+  return all;
+}
+
+}  // namespace troupe::tools

@@ -1,0 +1,118 @@
+#include "tools/ctl/keys/import_command.h"
+
+#include <chrono>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "storage/try.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/common/progress.h"
+#include "tools/ctl/keys/bulk_writer.h"
+#include "tools/ctl/keys/mapped_file.h"
+#include "tools/kv/format/entry.h"
+#include "tools/kv/rdb/read_file.h"
+
+namespace troupe::tools {
+namespace {
+
+using command_words = std::span<const std::string_view>;
+
+// Both passes call this, so what it refuses is refused before anything is written.
+absl::StatusOr<std::string> entry_for(uint64_t database, command_words command,
+                                      std::chrono::milliseconds time_offset) {
+  if (database >= kv::database_count)
+    return absl::UnimplementedError(absl::StrCat("not supported: database ", database));
+  std::string entry;
+  kv::encode(kv::op::call, 0, command, entry);
+  if (time_offset.count() != 0) kv::put_time_offset(time_offset.count(), entry);
+  kv::put_in_database(static_cast<uint8_t>(database), entry);
+  return entry;
+}
+
+absl::Status read_with_progress(const char* what, std::string_view file, kv::rdb::file_sink sink) {
+  constexpr uint64_t step = 64 << 10;
+  progress shown(what, progress::in_logs::lines);
+  uint64_t next = step;
+  TROUPE_TRY(kv::rdb::read_file(file, [&](const kv::rdb::origin& at, command_words command) {
+    if (at.bytes_read >= next) shown.show(at.bytes_read, file.size()), next = at.bytes_read + step;
+    return sink(at, command);
+  }));
+  shown.show(file.size(), file.size());
+  return absl::OkStatus();
+}
+
+// In milliseconds. It decides which keys have expired: the clock of this machine may be wrong.
+absl::StatusOr<int64_t> date_of_cluster(session& s, const status& known) {
+  std::string query;
+  kv::encode(kv::op::time, 0, {}, query);
+  read request{.id = request_id(1), .mode = read_mode::linearizable};
+  request.queries.add(query);
+  const auto o = ask_until_led(s, [&] { return s.node.ask<outcome>(request, s.chosen.patience); });
+  std::vector<std::string> lines;
+  if (o && o->results.size() == 1) lines = absl::StrSplit(std::string(*o->results.begin()), "\r\n");
+  int64_t seconds = 0, microseconds = 0;
+  if (lines.size() < 5 || !absl::SimpleAtoi(lines[2], &seconds) ||
+      !absl::SimpleAtoi(lines[4], &microseconds))
+    return absl::UnavailableError("no leader with a quorum answers; nothing happened");
+  return 1000 * (seconds - known.time_offset.count()) + microseconds / 1000;
+}
+
+// A new cluster switches to version 1 a moment after its first election.
+absl::StatusOr<status> status_for_import(session& s) {
+  const auto fits = [](const auto& now) { return now && now->machine.version.value >= 1; };
+  const auto known = ask_until(
+      s, [&] { return status_of(s); }, fits);
+  if (fits(known)) return *known;
+  return absl::FailedPreconditionError(
+      known ? "the node has not switched to machine version 1; see `health` and `versions`"
+            : no_status);
+}
+
+exit_code import_keys(session& s, std::string_view file) {
+  const auto known = status_for_import(s);
+  const auto now = known.ok() ? date_of_cluster(s, *known) : known.status();
+  if (!now.ok()) return say(refused, now.status().message());
+  bulk_writer writer(s, *known);
+  if (const auto opened = writer.open(); !opened.ok()) return say(refused, opened.message());
+  uint64_t keys = 0, expired = 0, last = 0;
+  absl::Status written;  // apart from the file's errors: it is not about the key that was read last
+  const auto write = [&](const kv::rdb::origin& at, command_words command) -> absl::Status {
+    const bool skips = at.expires && *at.expires < *now;
+    if (std::exchange(last, at.number) != at.number) ++(skips ? expired : keys);
+    if (skips) return absl::OkStatus();
+    TROUPE_TRY_LET(auto entry, entry_for(at.database, command, known->time_offset));
+    return written = writer.add(std::move(entry));
+  };
+  const auto decoded = read_with_progress("imports", file, write);
+  if (written.ok()) written = decoded.ok() ? writer.flush() : decoded;
+  if (!written.ok())
+    return say(unknown,
+               absl::StrCat("the import is incomplete, and can be repeated: ", written.message()));
+  print(s.chosen.json ? absl::StrCat("{\"keys\":", keys, ",\"expired\":", expired, "}\n")
+                      : absl::StrCat("keys imported: ", keys,
+                                     "; left out because they have expired: ", expired, "\n"));
+  return done;
+}
+
+exit_code import_file(session& s, const std::string& path) {
+  const auto file = map_file(path);
+  if (!file.ok()) return say(refused, file.status().message());
+  const auto checked =
+      read_with_progress("checks", **file, [](const kv::rdb::origin& at, command_words command) {
+        return entry_for(at.database, command, {}).status();
+      });
+  if (checked.ok()) return import_keys(s, **file);
+  return say(refused, absl::StrCat(path, ": ", checked.message(), "; nothing was written"));
+}
+
+}  // namespace
+
+absl::StatusOr<action> parse_import(words args) {
+  if (args[0] == "-")
+    return absl::InvalidArgumentError("FILE: it is read twice, so it cannot be stdin");
+  return [path = args[0]](session& s) { return import_file(s, path); };
+}
+
+}  // namespace troupe::tools

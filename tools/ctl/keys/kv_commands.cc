@@ -1,0 +1,140 @@
+// Commands that read and write the data.
+#include <chrono>
+#include <random>
+#include <thread>
+
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/common/command.h"
+#include "tools/ctl/keys/import_command.h"
+#include "tools/ctl/report/report.h"
+#include "tools/kv/format/entry.h"
+#include "tools/resp/writer.h"
+
+namespace troupe::tools {
+namespace {
+
+// Prints why a write or read was not done, or that its outcome is unknown.
+exit_code explain_code(session& s, raft_errc code) {
+  switch (code) {
+    case raft_errc::dropped:
+      return say(refused, "the leader changed meanwhile; nothing happened, try again");
+    case raft_errc::outcome_unknown:
+      return say(unknown, "the leader was lost meanwhile; the write may or may not take effect");
+    case raft_errc::quorum_lost:
+      return say(refused, no_quorum);
+    case raft_errc::busy:
+      return say(refused, "the cluster is busy; try again");
+    case raft_errc::too_large:
+      return say(refused, "the command is too large");
+    case raft_errc::invalid:
+      return say(refused, unknown_request);
+    case raft_errc::storage_failed:
+      return say(refused, "the leader's disk failed");
+    case raft_errc::read_only:
+      return say(refused, "the leader's disk is full, so it is read-only; nothing happened");
+    default:
+      return refuse_without_leader(s);
+  }
+}
+
+exit_code print_outcome(session& s, const outcome& o) {
+  if (o.code != raft_errc::none) return explain_code(s, o.code);
+  if (o.results.size() != 1) return say(unknown, "the answer cannot be read");
+  const auto r = parse_result(*o.results.begin());
+  if (r.what == result::kind::error) return say(refused, r.text);
+  print((s.chosen.json ? result_json(r) : result_text(r)) + "\n");
+  return done;
+}
+
+// Traces tell requests apart by their ids, also those of several calls of ctl.
+request_id any_request() { return request_id(uint64_t{std::random_device()()} + 1); }
+
+frames encoded(kv::op what, words args, uint8_t flags = 0) {
+  const std::vector<std::string_view> views(args.begin(), args.end());
+  std::string command;
+  kv::encode(what, flags, views, command);
+  frames one;
+  one.add(command);
+  return one;
+}
+
+action write(kv::op what, words args) {
+  return [command = encoded(what, args)](session& s) {
+    const auto o = ask_until_led(s, [&] {
+      return s.node.ask<outcome>(
+          propose{.id = any_request(), .commands = command, .trace = s.chosen.trace},
+          s.chosen.patience);
+    });
+    return o ? print_outcome(s, *o)
+             : say(unknown, "timeout: no answer in time; the write may or may not take effect");
+  };
+}
+
+std::optional<outcome> ask_machine(session& s, const frames& queries) {
+  return ask_until_led(s, [&] {
+    return s.node.ask<outcome>(read{.id = any_request(),
+                                    .queries = queries,
+                                    .mode = s.chosen.mode,
+                                    .trace = s.chosen.trace},
+                               s.chosen.patience);
+  });
+}
+
+absl::StatusOr<action> parse_get(words args) {
+  return [query = encoded(kv::op::get, args)](session& s) {
+    const auto o = ask_machine(s, query);
+    const auto code = o ? print_outcome(s, *o) : say(refused, "timeout: no answer in time");
+    return code == unknown ? refused : code;
+  };
+}
+
+absl::StatusOr<action> parse_put(words args) { return write(kv::op::set, args); }
+absl::StatusOr<action> parse_del(words args) { return write(kv::op::del, args); }
+
+// As in the Redis gateway, NIL stands for a key that is absent.
+absl::StatusOr<action> parse_cas(words args) {
+  if (args[1] != "NIL") return write(kv::op::cas, args);
+  const std::string key_and_new[] = {args[0], args[2]};
+  return write(kv::op::cas_absent, key_and_new);
+}
+
+// The leader's machine counts for a second. With `--read=stale` it is that of the connected node.
+exit_code on_top(session& s) {
+  const std::string name[] = {kv::encode_number(static_cast<int64_t>(any_request().value))};
+  auto o = ask_machine(s, encoded(kv::op::busiest, name));
+  if (o && o->code == raft_errc::none) {
+    if (o->results.size() != 1 || *o->results.begin() != resp::ok_reply)
+      return say(refused, unknown_request);
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+    auto questions = encoded(kv::op::busiest, name, kv::of_commands);
+    questions.add_all(encoded(kv::op::busiest, name, kv::of_keys));
+    o = ask_machine(s, questions);
+  }
+  if (!o) return say(refused, "timeout: no answer in time");
+  if (o->code != raft_errc::none) return explain_code(s, o->code), refused;
+  std::vector<busiest> told;
+  for (const auto reply : o->results) {
+    const auto r = parse_result(reply);
+    if (r.what == result::kind::error) return say(refused, r.text);
+    if (auto b = parse_busiest(r.text)) told.push_back(*std::move(b));
+  }
+  if (told.size() != 2) return say(refused, unknown_request);
+  print(s.chosen.json ? busiest_json(told[0], told[1]) + "\n" : busiest_text(told[0], told[1]));
+  return done;
+}
+
+}  // namespace
+
+std::span<const command> kv_commands() {
+  static constexpr command all[] = {
+      {"top", "", 0, 0, just<on_top>},
+      {"get", " KEY", 1, 1, parse_get},
+      {"put", " KEY VALUE", 2, 2, parse_put},
+      {"del", " KEY", 1, 1, parse_del},
+      {"cas", " KEY EXPECTED|NIL NEW", 3, 3, parse_cas},
+      {"import", " FILE", 1, 1, parse_import},
+  };
+  return all;
+}
+
+}  // namespace troupe::tools

@@ -1,0 +1,92 @@
+#include "tools/ctl/offline/restore_command.h"
+
+#include <filesystem>
+
+#include "absl/strings/str_cat.h"
+#include "actors/join/member_list.h"
+#include "actors/join/new_cluster.h"
+#include "storage/on_disk.h"
+#include "storage/snapshots/snapshot_file.h"
+#include "storage/try.h"
+#include "tools/ctl/backup/backup_source.h"
+#include "tools/ctl/backup/data_dirs.h"
+#include "tools/ctl/common/progress.h"
+#include "tools/ctl/groups/host_backup.h"
+#include "tools/ctl/offline/host_files.h"
+#include "tools/ctl/offline/recover_command.h"
+#include "tools/ctl/offline/recovery.h"
+#include "tools/ctl/offline/volume.h"
+#include "tools/flags/address.h"
+#include "tools/status/json_text.h"
+
+namespace troupe::tools {
+namespace {
+
+absl::StatusOr<founder> parse_founder(const std::string& text) {
+  const auto parse_host = [](absl::string_view address) { return complete_address(address); };
+  TROUPE_TRY_LET(const auto one, parse_members({&text, 1}, parse_host));
+  return founder{one.begin()->first, one.begin()->second};
+}
+
+absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::string& file,
+                                                 const log_id& end, const choices& chosen) {
+  return troupe::plan_restore(who.id, who.address, end, file, chosen.after_index,
+                              storage::draw_incarnation());
+}
+
+std::string next_step(const founder& who, const std::filesystem::path& dir) {
+  if (!is_group_dir(dir)) return how_to_start(who.id.value, dir, who.address);
+  return absl::StrCat("remove the group if it exists; then `ctl create-group ",
+                      dir.filename().string(), " KIND ", who.id.value, "`\n");
+}
+
+exit_code report_restored(const founder& who, const std::string& dir, log_index end, bool json) {
+  const auto advice = hand_over_dir(dir);
+  if (json)
+    print(json_text({{"node", who.id.value}, {"snapshot_index", end.value}, {"data_dir", dir}}) +
+          "\n");
+  else
+    print(absl::StrCat("node ", who.id.value, " is a cluster of its own with all up to entry ",
+                       end.value, ": ", next_step(who, dir), advice));
+  return done;
+}
+
+}  // namespace
+
+absl::Status restore_group(storage::env& files, const std::string& file, const std::string& dir,
+                           const founder& who, const choices& chosen) {
+  TROUPE_TRY_LET(const auto backup, open_backup(file));
+  TROUPE_TRY_LET(auto how, plan_restore(who, file, backup->meta().last.last, chosen));
+  progress shown("restores", progress::in_logs::lines);
+  how.progress = [&](byte_count) { shown.show(backup->position(), backup->size()); };
+  return storage::found_with_backup(files, *backup, dir, who.id, how);
+}
+
+exit_code restore(words args, const choices& chosen) {
+  const auto who = parse_founder(args[2]);
+  if (!who.ok()) return say_why(who.status());
+  const auto dir = resolve_dir(args[1]);
+  if (!dir.ok()) return say_why(dir.status());
+  if (is_below_data_dir(*dir))
+    return say(refused, *dir + ": that is in the data directory of a node; choose another place");
+  if (std::error_code none;
+      args[0] != standard_stream && std::filesystem::is_directory(args[0], none))
+    return restore_host(args[0], *dir, *who, chosen);
+  const auto files = env_for_writing(*dir, chosen.owner);
+  if (!files.ok()) return say_why(files.status());
+  const auto opened = open_backup(args[0]);
+  if (!opened.ok()) return say_why(opened.status());
+  auto& backup = **opened;
+  const auto& end = backup.meta().last.last;
+  auto how = plan_restore(*who, args[0], end, chosen);
+  if (!how.ok()) return say_why(how.status());
+  progress shown("restores", progress::in_logs::lines);
+  how->progress = [&](byte_count) { shown.show(backup.position(), backup.size()); };
+  const auto made = storage::found_with_backup(**files, backup, *dir, who->id, *how);
+  if (made.ok()) shown.show(backup.size(), backup.size());
+  shown.finish();
+  return made.ok() ? report_restored(*who, *dir, end.index, chosen.json)
+                   : explain_refounding(**files, *dir, *how, made);
+}
+
+}  // namespace troupe::tools

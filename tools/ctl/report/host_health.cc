@@ -1,0 +1,122 @@
+#include "tools/ctl/report/host_health.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "actors/board/health.h"
+#include "tools/status/json_text.h"
+
+namespace troupe::tools {
+namespace {
+
+// Empty when the group takes writes. A sleeping leader has not noticed a full disk yet.
+std::string outage_of_group(const all_groups& s, const host_survey& group) {
+  if (!group.newest()) return "no host that answers has a replica";
+  const auto leader = group.leader();
+  if (!leader) return "no leader";
+  const auto& led = *group.at(leader);
+  if (!led.obstacle().empty()) return led.obstacle();
+  const auto has_space = [&](node_id id) {
+    return !s.hosts.has_answered(id) || !s.hosts.replies.at(id).disk_full();
+  };
+  const bool commits = members_in(led).satisfied(core::quorum_kind::write, has_space);
+  return commits && has_space(leader) ? "" : no_space_for_writes;
+}
+
+constexpr char unrelated_replica[] = "has a replica of another group of this name";
+
+// An older version does not say which cluster a replica belongs to.
+bool is_unrelated(const replica_info& r, const replica_info& leader) {
+  return r.cluster() != 0 && leader.cluster() != 0 && r.cluster() != leader.cluster();
+}
+
+std::string problem_of_replica(const replica_info* own, const replica_info& leader, node_id id) {
+  if (own == nullptr) return "has no replica";
+  if (!own->failure().empty()) return "has failed: " + own->failure();
+  if (is_unrelated(*own, leader)) return unrelated_replica;
+  for (const auto& follower : leader.followers())
+    if (follower.id() == id.value)
+      if (const auto* why = problem_of_follower(follower.state())) return why;
+  if (!own->obstacle().empty()) return "takes no writes: " + own->obstacle();
+  return own->problem().empty() ? "" : "reports: " + own->problem();
+}
+
+// Of a group that takes writes. A host that does not answer is reported once, by itself.
+std::string problem_of_group(const host_survey& group) {
+  const auto& leader = *group.at(group.leader());
+  const auto members = members_in(leader);
+  for (const auto& [id, member] : members.nodes())
+    if (auto why = group.has_answered(id) ? problem_of_replica(group.at(id), leader, id) : "";
+        !why.empty())
+      return absl::StrCat("is degraded: host ", id.value, " ", why);
+  for (const auto& [id, reply] : group.replies)
+    if (const auto* r = group.at(id); r != nullptr && is_unrelated(*r, leader))
+      return absl::StrCat("is degraded: host ", id.value, " ", unrelated_replica);
+  return members.joint() ? "has an unfinished membership change" : "";
+}
+
+}  // namespace
+
+all_groups by_group(host_addresses known, host_survey all, const std::vector<std::string>& names) {
+  all_groups s{std::move(known), std::move(all), {}};
+  for (const auto& name : names) s.groups[name];
+  for (auto& [host, reply] : s.hosts.replies) {
+    for (auto& r : *reply.mutable_replicas()) {
+      auto& group = s.groups[r.group().name()];
+      *group.replies[host].add_replicas() = std::move(r);
+    }
+    reply.clear_replicas();
+  }
+  for (auto& [name, group] : s.groups)
+    for (const auto& [host, reply] : s.hosts.replies) group.replies[host];
+  return s;
+}
+
+hosts_health assess(const all_groups& s) {
+  hosts_health h;
+  for (const auto& [id, address] : s.known) {
+    if (!s.hosts.has_answered(id))
+      h.hosts[id] = "does not answer";
+    else if (s.hosts.replies.at(id).disk_full())
+      h.hosts[id] = "has a full disk";
+  }
+  size_t serving = 0;
+  for (const auto& [name, group] : s.groups) {
+    if (const auto* known = group.bootstrapped())
+      for (const auto& member : known->members().nodes())
+        if (const node_id id(member.id()); !s.known.contains(id))
+          h.hosts[id] = "is forgotten, but still a member of groups";
+    const auto outage = outage_of_group(s, group);
+    serving += outage.empty() ? 1 : 0;
+    auto problem = outage.empty() ? problem_of_group(group) : "is unavailable: " + outage;
+    if (!problem.empty()) h.groups[name] = std::move(problem);
+  }
+  if (!h.hosts.empty() || !h.groups.empty()) h.is = health::level::degraded;
+  if (serving < s.groups.size()) h.is = health::level::unavailable;
+  h.summary = absl::StrCat(serving, " of ", s.groups.size(), " groups take writes, ",
+                           s.hosts.replies.size(), " of ", s.known.size(), " hosts answer");
+  return h;
+}
+
+// A failure may quote what a machine threw, which must not control a terminal.
+std::string health_text(const hosts_health& h) {
+  auto text = absl::StrCat(level_name(h.is), ": ", h.summary, "\n");
+  for (const auto& [id, problem] : h.hosts)
+    absl::StrAppend(&text, "host ", id.value, " ", problem, "\n");
+  for (const auto& [name, problem] : h.groups)
+    absl::StrAppend(&text, "group ", absl::CHexEscape(absl::StrCat(name, " ", problem)), "\n");
+  return text;
+}
+
+std::string health_json(const hosts_health& h) {
+  auto problems = nlohmann::json::object();
+  for (const auto& [id, problem] : h.hosts) problems[absl::StrCat(id.value)] = problem;
+  return json_text({{"health", level_name(h.is)},
+                    {"summary", h.summary},
+                    {"problems", problems},
+                    {"groups", nlohmann::json(h.groups)}});
+}
+
+}  // namespace troupe::tools

@@ -1,0 +1,33 @@
+// What `ctl health` concludes from the lists of all hosts of groups.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "actors/groups/host_survey.h"
+#include "tools/ctl/report/health.h"
+
+namespace troupe::tools {
+
+struct all_groups {
+  host_addresses known;
+  host_survey hosts;  // without their replicas
+  std::map<std::string, host_survey> groups;
+};
+
+// `all` has each host's list of all its replicas. `names` are further groups that exist.
+all_groups by_group(host_addresses known, host_survey all, const std::vector<std::string>& names);
+
+struct hosts_health {
+  health::level is = health::level::healthy;
+  std::string summary;
+  std::map<node_id, std::string> hosts;       // their problems
+  std::map<std::string, std::string> groups;  // likewise
+};
+
+hosts_health assess(const all_groups& s);
+std::string health_text(const hosts_health& h);
+std::string health_json(const hosts_health& h);
+
+}  // namespace troupe::tools

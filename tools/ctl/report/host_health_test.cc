@@ -1,0 +1,81 @@
+// What `ctl health` says of hosts of groups.
+#include "tools/ctl/report/host_health.h"
+
+#include <gtest/gtest.h>
+
+#include "actors/messages/membership_proto.h"
+
+namespace troupe::tools {
+namespace {
+
+// Three hosts with the group "g", which host 1 leads.
+class host_health_test : public testing::Test {
+ protected:
+  host_health_test() {
+    for (const auto& [id, address] : known_) {
+      auto& r = *all_.replies[id].add_replicas();
+      r.mutable_group()->set_name("g");
+      r.set_leader(1), r.set_term(1), r.set_cluster(7);
+      *r.mutable_members() = to_proto(core::membership::of_majority(known_));
+    }
+  }
+
+  proto::HostReply& host(uint64_t id) { return all_.replies[node_id(id)]; }
+  replica_info& replica(uint64_t id) { return *host(id).mutable_replicas(0); }
+  std::string verdict(const std::vector<std::string>& names = {}) const {
+    return health_text(assess(by_group(known_, all_, names)));
+  }
+
+  host_addresses known_{{node_id(1), "a:1"}, {node_id(2), "b:1"}, {node_id(3), "c:1"}};
+  host_survey all_;
+};
+
+TEST_F(host_health_test, a_dead_host_is_named_once_and_degrades_the_cluster) {
+  EXPECT_EQ(verdict(), "healthy: 1 of 1 groups take writes, 3 of 3 hosts answer\n");
+  all_.replies.erase(node_id(3));
+  EXPECT_EQ(verdict(),
+            "degraded: 1 of 1 groups take writes, 2 of 3 hosts answer\nhost 3 does not answer\n");
+}
+
+TEST_F(host_health_test, a_group_is_unavailable_when_its_leader_would_take_no_write) {
+  replica(1).set_obstacle("the reason");
+  EXPECT_TRUE(verdict().ends_with("group g is unavailable: the reason\n")) << verdict();
+  replica(2).set_term(2);
+  EXPECT_TRUE(verdict().ends_with("group g is unavailable: no leader\n")) << verdict();
+}
+
+TEST_F(host_health_test, a_forgotten_host_is_a_problem_while_it_is_a_member) {
+  all_.replies.erase(node_id(3));
+  known_.erase(node_id(3));
+  EXPECT_TRUE(verdict().ends_with("host 3 is forgotten, but still a member of groups\n"));
+}
+
+TEST_F(host_health_test, a_second_group_of_the_name_is_noticed_outside_the_members) {
+  *replica(1).mutable_members() = to_proto(core::membership::of_majority({{node_id(1), "a:1"}}));
+  replica(1).set_term(2), replica(1).set_cluster(8);
+  EXPECT_TRUE(verdict().ends_with("host 2 has a replica of another group of this name\n"));
+}
+
+TEST_F(host_health_test, a_leader_of_an_older_version_is_no_other_group) {
+  replica(1).clear_cluster();
+  EXPECT_TRUE(verdict().starts_with("healthy")) << verdict();
+}
+
+TEST_F(host_health_test, full_disks_count_although_the_group_sleeps) {
+  host(2).set_disk_full(true);
+  EXPECT_TRUE(verdict().starts_with("degraded")) << verdict();
+  host(3).set_disk_full(true);
+  EXPECT_TRUE(verdict().ends_with("for lack of free space\n")) << verdict();
+}
+
+TEST_F(host_health_test, a_group_whose_hosts_are_all_down_is_not_overlooked) {
+  EXPECT_TRUE(verdict({"g", "h"}).starts_with("unavailable: 1 of 2 groups")) << verdict({"h"});
+}
+
+TEST_F(host_health_test, what_a_machine_threw_stays_text) {
+  replica(2).set_failure("\x1b[2J");
+  EXPECT_TRUE(verdict().ends_with("group g is degraded: host 2 has failed: \\x1b[2J\n"));
+}
+
+}  // namespace
+}  // namespace troupe::tools

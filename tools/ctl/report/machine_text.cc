@@ -1,0 +1,88 @@
+#include "tools/ctl/report/machine_text.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "actors/core/digests.h"
+#include "tools/status/json_text.h"
+#include "tools/status/status_json.h"
+
+namespace troupe::tools {
+namespace {
+
+std::string why_no_digest(const std::optional<status>& s, log_index at) {
+  if (!s) return "does not answer";
+  if (!s->machine.halted.empty()) return "has halted: " + s->machine.halted;
+  if (s->applied < at) return "has not applied that entry";
+  if (!s->machine.check.at) return "gives no digest: its version has none, or it loaded a snapshot";
+  if (s->machine.check.at != at) return "was busy with another check";
+  return "gives no digest: its machine has none, or was making a snapshot";
+}
+
+std::string hex_of(uint64_t n) { return absl::StrCat(absl::Hex(n, absl::kZeroPad16)); }
+
+}  // namespace
+
+printout describe_versions(const member_statuses& members) {
+  printout out;
+  auto all = nlohmann::ordered_json::object();
+  for (const auto& [id, s] : members) {
+    all[absl::StrCat(id.value)] = s ? machine_json(s->machine) : nullptr;
+    absl::StrAppend(
+        &out.text, "node ", id.value, " ", s ? version_text(s->machine) : "does not answer",
+        s && !s->machine.halted.empty() ? "; has halted: " + s->machine.halted : "", "\n");
+  }
+  out.json = json_text(all);
+  return out;
+}
+
+std::string version_text(const machine_status& m) {
+  return absl::StrCat("runs version ", m.version.value, ", supports ", m.offer.supported.text(),
+                      m.offer.on_order ? ", upgrades manually" : "");
+}
+
+machine_version common_version(const member_statuses& members) {
+  auto newest = max_machine_version;
+  for (const auto& [id, s] : members)
+    newest = std::min(newest, s ? s->machine.offer.supported.newest : machine_version());
+  return newest;
+}
+
+check_result assess_digests(const member_statuses& members, const std::set<node_id>& voters,
+                            log_index at) {
+  std::map<node_id, state_digest> digests;
+  std::set<uint64_t> schemes;
+  for (const auto& [id, s] : members) {
+    if (!s || s->machine.check.at != at) continue;
+    if (const auto d = s->machine.check.digest) digests[id] = *d, schemes.insert(d->scheme);
+  }
+  auto verdict = core::compare(digests, voters);
+  std::string lines;
+  auto nodes = nlohmann::ordered_json::object();
+  for (const auto& [id, s] : members) {
+    const auto own = digests.find(id);
+    auto text = own == digests.end() ? why_no_digest(s, at) : hex_of(own->second.value);
+    if (own != digests.end() && schemes.size() > 1)
+      text += " of scheme " + hex_of(own->second.scheme);
+    if (verdict.minority.contains(id)) text += ", differs from the majority";
+    if (s && s->machine.diverged) verdict.minority.insert(id);
+    absl::StrAppend(&lines, "node ", id.value, " ", text, "\n");
+    nodes[absl::StrCat(id.value)] = text;
+  }
+  using level = check_result::level;
+  const auto is = verdict.disputed || !verdict.minority.empty()           ? level::different
+                  : digests.size() < members.size() || schemes.size() > 1 ? level::incomplete
+                                                                          : level::equal;
+  const auto* word = is == level::equal       ? "equal"
+                     : is == level::different ? "different"
+                                              : "incomplete";
+  auto diverged = nlohmann::ordered_json::array();
+  for (const auto id : verdict.minority) diverged.push_back(id.value);
+  return {is,
+          {absl::StrCat(word, " at entry ", at.value,
+                        verdict.disputed ? ", without a majority\n" : "\n", lines),
+           json_text(nlohmann::ordered_json{
+               {"result", word}, {"index", at.value}, {"diverged", diverged}, {"nodes", nodes}})}};
+}
+
+}  // namespace troupe::tools

@@ -120,7 +120,7 @@ class UpgradeTest(unittest.TestCase):
                 first.call(*command)
         nodes.await_until('the switch', lambda: ctl.run(first.raft_port, 'upgrade')[0] == ctl.DONE)
         for node in self.cluster:
-            node.await_said('machine version 1 from entry')
+            node.await_said('machine version 2 from entry')
         self.assertGreater(last.call('MEMORY', 'USAGE', 'led-by'), 0)
         self.check_states(3)
         last.stop()

@@ -10,9 +10,10 @@
 
 namespace troupe::kv {
 
-// The releases have version 0. README.md lists what each version changes.
+// 0.1.0 and 0.2.0 have version 0, and 0.3.0 has version 1. README.md lists what each one changes.
 inline constexpr machine_version version_1{1};
-inline constexpr version_range kv_versions{0, 1};
+inline constexpr machine_version version_2{2};
+inline constexpr version_range kv_versions{0, 2};
 
 // Seeded with the index of the log entry.
 class rng {

@@ -143,7 +143,8 @@ class group_read {
     const auto kept = s.readers().find(group_).value_or(consumer_groups::position());
     auto& position = positions_.try_emplace(key, kept).first->second;
     const auto start = start_of_news(s, position.last);
-    if (!start) return;
+    const uint64_t most = start ? allowance(key, s, position.last) : 0;
+    if (most == 0) return;
     deliveries_.push_back({key, true});
     begin_stream(c_, key);
     const size_t mark = c_.reply.mark();
@@ -152,9 +153,18 @@ class group_read {
       position = s.advanced(position, e.id);
       show_entry(c_, e);
       if (r_.needs_ack) note(e.id);
-      return ++count < r_.most && !c_.reply.full();
+      return ++count < most && !c_.reply.full();
     });
     c_.reply.begin_at(mark, group::array, count);
+  }
+
+  // How many entries the client may take: each that waited before it gets one.
+  uint64_t allowance(std::string_view key, const stream& s, stream_id last) const {
+    const context& ctx = c_.ctx;
+    if (!ctx.group) return r_.most;
+    const uint64_t unread = s.count_above(last);
+    const uint64_t before = ctx.waiting->before(ctx.client, stream::type, {ctx.db, key, group_});
+    return std::min(r_.most, unread - std::min(unread, before));
   }
 
   void show_again(std::string_view key, const stream& s, stream_id after) {
@@ -206,7 +216,9 @@ class group_read {
 
 void xreadgroup(call& c) {
   const auto r = read_stream_words(c);
-  if (r && is_name(c, r->group_at + 1)) group_read(c, *r).run();
+  if (!r || !is_name(c, r->group_at + 1)) return;
+  if (c.ctx.waiting != nullptr && c.ctx.version >= version_2) c.ctx.group = c[r->group_at];
+  group_read(c, *r).run();
 }
 
 void find_timeout(words args, traits& is) {

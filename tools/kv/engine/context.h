@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string_view>
 
 #include "proto/machine_entries.h"
 #include "tools/kv/engine/lines.h"
@@ -39,6 +41,8 @@ struct context {
   const lines* waiting = nullptr;
   uint64_t client = 0;
   std::string next_ask = {};  // not empty: the words, as arguments, with which it waits from now on
+  std::optional<std::string_view> group =
+      std::nullopt;                 // in whose lines it waits; one of the words
   bool changes_other_keys = false;  // the command wrote keys that it does not name in its database
 
   uint8_t db = 0;

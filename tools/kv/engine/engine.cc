@@ -7,6 +7,7 @@
 #include "tools/kv/engine/evaluator.h"
 #include "tools/kv/engine/guards.h"
 #include "tools/kv/types/sorted_set.h"
+#include "tools/kv/types/stream.h"
 #include "tools/kv/types/types.h"
 
 namespace troupe::kv {
@@ -245,15 +246,7 @@ void engine::run_command(const entry& e) {
   if (as_words && reply_.full()) reply_.too_long();
   if (waits) wait(client, i);
   if (std::exchange(context_.changes_other_keys, false)) state_.waiting.note_all();
-  // Readers of a stream would invite each other for ever.
-  const bool only_takes = c->is_in(in("stream")) && c->is_in(in("blocking"));
-  // Those of a group learn that their stream is gone.
-  const bool deletes = e.what == op::del && context_.version >= version_1;
-  if (!state_.waiting.empty() && (as_words || deletes) && c->writes() && c->is_in(may_fill) &&
-      !only_takes)
-    each_key(*c, i.args, [&](size_t at, key_use) {
-      return state_.waiting.note({e.db, i.args[at]}), true;
-    });
+  if (!state_.waiting.empty() && c->writes()) note_keys(e, i);
 }
 
 // Only for INFO.
@@ -319,6 +312,7 @@ void engine::repeat_effects(entry e) {
 void engine::wait(uint64_t client, const invocation& i) {
   lines& all = state_.waiting;
   const auto next_ask = std::exchange(context_.next_ask, {});
+  const auto group = std::exchange(context_.group, std::nullopt);
   if (!reply_.is_nil() && reply_.status() != errc::returns_too_much) return all.leave(client);
   if (reply_.is_nil()) reply_.append(next_ask);
   if (all.stay(client, data_.time())) return;
@@ -326,21 +320,47 @@ void engine::wait(uint64_t client, const invocation& i) {
                     : i.what->is_in(in("stream")) ? value_type::stream
                                                   : value_type::sorted_set;
   std::vector<std::string> names;
+  size_t bytes = 0;  // each name repeats the group
   each_key(*i.what, i.args, [&](size_t at, key_use use) {
-    if (use != key_use::write) names.push_back(lines::name_of(type, {context_.db, i.args[at]}));
-    return true;
+    if (use != key_use::write)
+      bytes += names.emplace_back(lines::name_of(type, {context_.db, i.args[at], group})).size();
+    return bytes <= lines::most_bytes;
   });
   if (!all.enter(client, context_.index, data_.time(), std::move(names)))
     reply_.error("BUSY too many clients wait for elements; nothing happened, try again");
 }
 
+// Notes the lines at the keys of a write, if it may have changed what their clients get.
+void engine::note_keys(const entry& e, const invocation& i) {
+  const command& c = *i.what;
+  const bool may_add = c.name == "xadd" || c.name == "xgroup";
+  // Readers of a stream would invite each other for ever, and XACK has nothing for them either.
+  const bool only_takes =
+      c.is_in(in("stream")) && (context_.version < version_2 ? c.is_in(in("blocking")) : !may_add);
+  if (only_takes) return;
+  // In version 1, only so do the readers of a group learn that their stream is gone.
+  const bool deletes = e.what == op::del && context_.version >= version_1;
+  const bool fills = (is_words(e.what) || deletes) && c.is_in(may_fill);
+  if (!fills && !state_.waiting.has_groups()) return;
+  each_key(c, i.args, [&](size_t at, key_use) {
+    if (fills) state_.waiting.note({e.db, i.args[at]});
+    return state_.waiting.note_groups({e.db, i.args[at]}), true;
+  });
+}
+
 void engine::invite() {
+  constexpr uint64_t all = UINT64_MAX;  // the readers of a group that is gone get an error
   state_.waiting.invite(data_.time(), [this](value_type type, auto at) -> uint64_t {
     std::optional<selected_database> selected;
     if (context_.version >= version_1) selected.emplace(data_, at.db);
     const auto found = data_.find(at.key);
-    if (!found || found->type != type) return 0;
+    if (!found || found->type != type) return at.group ? all : 0;
     auto roots = roots_of(data_.read(*found));
+    if (at.group) {
+      const stream s(data_.collections(), roots);
+      const auto position = s.readers().find(*at.group);
+      return position ? s.count_above(position->last) : all;
+    }
     return type == value_type::list ? list(data_.collections(), roots).size()
                                     : sorted_set(data_.collections(), roots).size();
   });

@@ -62,6 +62,7 @@ class engine {
   bool is_too_new(const entry& e) const;
   bool is_too_new_to_ask(const entry& query) const;
   void wait(uint64_t client, const invocation& i);
+  void note_keys(const entry& e, const invocation& i);
   void invite();
   void listen();
   void pass_on_messages();
@@ -71,7 +72,7 @@ class engine {
   const std::shared_ptr<memory_gauge> gauge_;
   const services with_;
   context context_{.subscribed = &state_.subscribed};
-  executor executor_{data_, state_.limits, context_};
+  executor executor_{data_, state_, context_};
   decoder decoder_;
   reply_builder reply_;
   bool in_log_ = false;

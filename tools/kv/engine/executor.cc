@@ -147,7 +147,8 @@ void executor::pay_for_pages(uint64_t added_before) {
 void executor::collect_garbage() {
   const size_t share = context_.version < version_1 ? 0 : data_.expiring() / 32;
   const size_t most = std::clamp(share, most_removed, most_expired);
-  if (notifies(context_, 'x') && data_.next_expiry() < data_.time())
+  if ((notifies(context_, 'x') || state_.waiting.has_groups()) &&
+      data_.next_expiry() < data_.time())
     for (const auto& key : data_.first_to_expire(most)) {
       if (data_.find(key)) break;
       notify_removal('x', "expired", key);
@@ -157,10 +158,13 @@ void executor::collect_garbage() {
   remove_dropped(most_removed);
 }
 
+// Tells subscribers, and the readers of groups that wait at the key.
 void executor::notify_removal(char letter, std::string_view event, std::string_view stored) {
-  if (!notifies(context_, letter)) return;
-  if (const auto db = databases(data_).owner_of(stored))
-    notify(context_, letter, event, *db, without_prefix(stored));
+  if (!notifies(context_, letter) && !state_.waiting.has_groups()) return;
+  const auto db = databases(data_).owner_of(stored);
+  if (!db) return;
+  notify(context_, letter, event, *db, without_prefix(stored));
+  state_.waiting.note_groups({*db, without_prefix(stored)});
 }
 
 bool executor::has_flushed_keys() const {

@@ -7,7 +7,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "tools/kv/engine/call.h"
-#include "tools/kv/engine/quotas.h"
+#include "tools/kv/engine/state.h"
 #include "tools/kv/store/buffered.h"
 
 namespace troupe::kv {
@@ -15,8 +15,8 @@ namespace troupe::kv {
 class executor {
  public:
   // All outlive this object. It sets context::data.
-  executor(store& data, const quotas& limits, context& c)
-      : data_(data), limits_(limits), context_(c), buffer_(data) {
+  executor(store& data, engine_state& state, context& c)
+      : data_(data), state_(state), limits_(state.limits), context_(c), buffer_(data) {
     context_.data = &data_;
   }
 
@@ -49,6 +49,7 @@ class executor {
   void pay_for_pages(uint64_t added_before);
 
   store& data_;
+  engine_state& state_;
   const quotas& limits_;
   context& context_;
   buffered_database buffer_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tools/kv/format/big_endian.h"
 #include "tools/kv/format/entry.h"
 
 namespace troupe::kv {
@@ -17,14 +18,38 @@ constexpr uint64_t most_at_once = 1000;
 constexpr value_type awaited_types[] = {value_type::list, value_type::sorted_set,
                                         value_type::stream};
 
-// The first byte of a line's name has its database and its type.
-constexpr int type_bits = 4;
-value_type type_in(std::string_view name) { return value_type(name[0] & ((1 << type_bits) - 1)); }
+// The first byte of a line's name has its database and its type, and the key follows. The line of a
+// group has `group_mark` for a type, then the length of the key, the key and the group.
+constexpr int type_bits = 4, group_mark = (1 << type_bits) - 1;
+constexpr size_t length_bytes = 4;
+
+bool is_of_group(std::string_view name) { return (name[0] & group_mark) == group_mark; }
+
+value_type type_in(std::string_view name) {
+  return is_of_group(name) ? value_type::stream : value_type(name[0] & group_mark);
+}
+
+lines::key_in_database key_in(std::string_view name) {
+  const auto db = static_cast<uint8_t>(static_cast<uint8_t>(name[0]) >> type_bits);
+  if (!is_of_group(name)) return {db, name.substr(1)};
+  const auto both = name.substr(1 + length_bytes);
+  const size_t length = std::min(big_endian_at(name.substr(1), length_bytes), both.size());
+  return {db, both.substr(0, length), both.substr(length)};
+}
+
+// Whether what one client gets is gone for the others.
+bool takes_turns(std::string_view name) {
+  return is_of_group(name) || type_in(name) != value_type::stream;
+}
 
 }  // namespace
 
 std::string lines::name_of(value_type type, key_in_database key) {
-  return std::string(1, static_cast<char>(key.db << type_bits | int(type))).append(key.key);
+  std::string name(1,
+                   static_cast<char>(key.db << type_bits | (key.group ? group_mark : int(type))));
+  if (key.group) append_big_endian(key.key.size(), length_bytes, name);
+  name.append(key.key).append(key.group.value_or(""));
+  return name;
 }
 
 uint64_t lines::before(uint64_t client, value_type type, key_in_database key) const {
@@ -62,6 +87,7 @@ void lines::join(uint64_t client, const place& p) {
   const standing there{p.since, client};
   for (const auto& name : p.names) {
     auto& all = lines_[name];
+    if (all.empty() && is_of_group(name)) ++group_lines_;
     const auto at = std::ranges::lower_bound(all, there);
     // A command may name a key twice.
     if (at == all.end() || *at != there) all.insert(at, there);
@@ -82,10 +108,12 @@ void lines::leave(uint64_t client) {
     auto& all = found->second;
     if (const auto at = std::ranges::lower_bound(all, there); at != all.end() && *at == there)
       all.erase(at);
-    if (all.empty())
+    if (all.empty()) {
       lines_.erase(found);
-    else if (type_in(name) != value_type::stream)
+      if (is_of_group(name)) --group_lines_;
+    } else if (takes_turns(name)) {
       noted_.insert(name);
+    }
   }
   times_.erase({p.until, client});
   bytes_ -= cost(p);
@@ -117,17 +145,23 @@ void lines::note(key_in_database key) {
     if (auto name = name_of(type, key); lines_.contains(name)) noted_.insert(std::move(name));
 }
 
+void lines::note_groups(key_in_database key) {
+  if (!has_groups()) return;
+  const auto prefix = name_of(value_type::stream, {key.db, key.key, ""});
+  for (auto at = lines_.lower_bound(prefix); at != lines_.end() && at->first.starts_with(prefix);
+       ++at)
+    noted_.insert(at->first);
+}
+
 void lines::invite(log_time now,
                    absl::FunctionRef<uint64_t(value_type type, key_in_database key)> elements) {
   for (const auto& name : std::exchange(noted_, {})) {
     const auto found = lines_.find(name);
     if (found == lines_.end()) continue;
     const auto& all = found->second;
-    const key_in_database key{static_cast<uint8_t>(static_cast<uint8_t>(name[0]) >> type_bits),
-                              std::string_view(name).substr(1)};
-    const uint64_t count = type_in(name) == value_type::stream
-                               ? all.size()
-                               : std::min(elements(type_in(name), key), most_at_once);
+    const uint64_t count = takes_turns(name)
+                               ? std::min(elements(type_in(name), key_in(name)), most_at_once)
+                               : all.size();
     for (size_t i = 0; i < std::min<uint64_t>(count, all.size()); ++i)
       if (auto& p = places_.at(all[i].client); p.invited == 0) invite(all[i].client, p, now);
   }
@@ -173,7 +207,7 @@ void lines::call_the_roll(uint64_t client, log_time now) {
 void lines::restore(places all) {
   lines_.clear();
   times_.clear();
-  bytes_ = 0;
+  bytes_ = group_lines_ = 0;
   places_ = std::move(all);
   for (const auto& [client, p] : places_) join(client, p);
   tell(invitations::everybody);
@@ -200,7 +234,8 @@ std::optional<lines::place> decode_place(std::string_view bytes) {
   const auto number = [&] { return static_cast<uint64_t>(args.take_number()); };
   lines::place p{log_index(number()), log_time(number()), number(), {}};
   for (std::string_view name; !args.done(); p.names.emplace_back(name))
-    if (!args.next(name) || name.empty()) return std::nullopt;
+    if (!args.next(name) || name.empty() || (is_of_group(name) && name.size() <= length_bytes))
+      return std::nullopt;
   return p;
 }
 

@@ -5,6 +5,9 @@
 // is gone. The machine invites as many clients from the front of a line as there are elements, and
 // each node tells its own (invitations.h). Whoever asks may take what those before it leave over.
 //
+// The readers of a consumer group have a line of their own at each stream, and its elements are the
+// entries that the group has not read.
+//
 // A client that does not come is invited again, at once with all others of its node, and then is
 // gone. So a node that has died delays the others once, and not for each of its clients. This is
 // counted in invitations, since the time of the log leaps where there was no leader. Clients that
@@ -24,7 +27,7 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
+#include "absl/container/btree_map.h"
 #include "absl/functional/function_ref.h"
 #include "proto/ids.h"
 #include "tools/kv/engine/invitations.h"
@@ -57,11 +60,13 @@ class lines {
   struct key_in_database {
     uint8_t db = 0;
     std::string_view key;
+    std::optional<std::string_view> group = std::nullopt;  // of a stream, from version 2 on
   };
-  // Each type has its own line at a key.
+  // Each type has its own line at a key, and so has each group.
   static std::string name_of(value_type type, key_in_database key);
 
   bool empty() const { return places_.empty(); }
+  bool has_groups() const { return group_lines_ != 0; }
   // How many stand before the client, or before one that is new.
   uint64_t before(uint64_t client, value_type type, key_in_database key) const;
   bool has(uint64_t client, value_type type, key_in_database key) const;
@@ -74,9 +79,11 @@ class lines {
 
   // There may be more elements at the key.
   void note(key_in_database key);
+  // The same for groups alone, whose readers must also learn that their stream is gone.
+  void note_groups(key_in_database key);
   void note_all();
-  // Invites those who may take something at the noted keys. `elements` counts them. Of a stream,
-  // all are invited, since reading takes nothing away.
+  // Invites those who may take something at the noted keys. `elements` counts them. Readers of a
+  // stream without a group are all invited, since they take nothing away.
   void invite(log_time now,
               absl::FunctionRef<uint64_t(value_type type, key_in_database key)> elements);
   // Invites those whose time is over once more, or lets them go: up to `most` of them.
@@ -109,7 +116,8 @@ class lines {
   const std::function<void(uint64_t client)> on_change_;
   std::shared_ptr<invitations> gateway_;
   places places_;
-  absl::flat_hash_map<std::string, line> lines_;
+  absl::btree_map<std::string, line> lines_;  // the groups of a key are neighbours
+  size_t group_lines_ = 0;
   std::set<std::pair<log_time, uint64_t>> times_;  // of all places
   std::set<std::string> noted_;                    // lines
   size_t bytes_ = 0;

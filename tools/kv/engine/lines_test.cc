@@ -236,6 +236,98 @@ TEST_P(lines_test, places_are_kept_over_snapshots_and_restarts) {
   EXPECT_TRUE(picture_of(other) == then);
 }
 
+class group_lines : public lines_test {
+ protected:
+  group_lines() { say({"xgroup", "create", "s", "g", "0", "mkstream"}); }
+  void add() { say({"xadd", "s", "*", "f", "v"}); }
+  static bool delivers(const std::string& reply) { return reply.starts_with('@'); }
+
+  const words read{"xreadgroup", "group", "g", "c", "block", "0", "streams", "s", ">"};
+};
+
+TEST_P(group_lines, serve_readers_in_turn_and_invite_one_for_each_entry) {
+  for (const auto client : {first, second, third}) begin(client, read);
+  for (const auto client : {first, second, third, first}) {
+    add();
+    for (const auto other : {first, second, third}) {
+      EXPECT_EQ(invited(other), other == client);
+      if (other == client) continue;
+      EXPECT_EQ(again(other, read), resp::nil_array_reply);
+    }
+    EXPECT_TRUE(delivers(again(client, read)));
+    EXPECT_EQ(begin(client, read), resp::nil_array_reply);
+  }
+}
+
+TEST_P(group_lines, leave_an_entry_for_each_reader_in_front) {
+  for (const auto client : {first, second}) begin(client, read);
+  add(), add(), add();
+  EXPECT_TRUE(delivers(again(second, read)));
+  EXPECT_TRUE(ask({"xpending", "s", "g"}).starts_with("*4\r\n:2\r\n"));
+  EXPECT_TRUE(delivers(again(first, read)));
+}
+
+TEST_P(group_lines, are_apart_from_other_groups_and_from_plain_readers) {
+  const words other{"xreadgroup", "group", "", "c", "block", "0", "streams", "s", ">"};
+  const words plain{"xread", "block", "0", "streams", "s", "0"};
+  say({"xgroup", "create", "s", "", "0"});
+  begin(first, read), begin(second, other), begin(third, plain);
+  say({"xack", "s", "g", "1"});
+  EXPECT_FALSE(invited(first) || invited(second) || invited(third));
+  m.reopen();
+  add();
+  EXPECT_TRUE(invited(first) && invited(second) && invited(third));
+  EXPECT_TRUE(delivers(again(second, other)));
+}
+
+TEST_P(group_lines, pass_an_entry_on_when_its_reader_is_gone) {
+  begin(dead, read), begin(first, read);
+  add();
+  pass(700);
+  EXPECT_TRUE(invited(first));
+  EXPECT_TRUE(delivers(again(first, read)));
+}
+
+TEST_P(group_lines, end_with_an_error_however_the_group_goes) {
+  const std::vector<std::string> changes[] = {
+      {"set", "s", "v"},    {"sunionstore", "s", "none"},    {"pexpire", "s", "50"},
+      {"rename", "s", "t"}, {"xgroup", "destroy", "s", "g"}, {"pexpire", "s", "0"},
+      {"swapdb", "0", "9"}, {"bitop", "not", "s", "none"},   {"flushall"}};
+  for (const auto& change : changes) {
+    m.command({"flushall"});
+    say({"xgroup", "create", "s", "g", "0", "mkstream"});
+    begin(first, read), begin(second, read);
+    m.command(change);
+    pass(100);
+    for (const auto client : {first, second}) {
+      EXPECT_TRUE(invited(client)) << change[0];
+      EXPECT_TRUE(again(client, read).starts_with(change[0] == "set" ? "-WRONGTYPE" : "-NOGROUP"));
+    }
+  }
+}
+
+TEST_P(group_lines, end_when_the_stream_is_evicted) {
+  begin(first, read);
+  m.set_limits({.maxmemory = 1, .policy = eviction::allkeys_random});
+  say({"set", "other", "v"});
+  EXPECT_TRUE(invited(first));
+}
+
+TEST_P(group_lines, do_not_exist_in_version_1_whose_readers_are_served_later_too) {
+  m.set_version(version_1);
+  begin(first, read), begin(second, read);
+  add();
+  EXPECT_TRUE(invited(first) && invited(second));
+  EXPECT_TRUE(delivers(again(second, read)));
+  EXPECT_EQ(again(first, read), resp::nil_array_reply);
+  m.set_version(version_2);
+  add();
+  EXPECT_TRUE(invited(first));
+  EXPECT_TRUE(delivers(again(first, read)));
+}
+
+INSTANTIATE_TEST_SUITE_P(both, group_lines, both_kinds, name_of_kind);
+
 TEST(client_number, tells_clients_of_all_nodes_apart) {
   const auto of = [](uint64_t node) { return client_number(node_id(node), 5); };
   for (int bit = 1; bit < 39; ++bit) EXPECT_NE(of(1), of(1 + (uint64_t{1} << bit))) << bit;

@@ -35,6 +35,11 @@ stream_id stream::top_id() const {
   return length() == 0 ? stream_id() : stream_id::at(entries_.at(length() - 1).key);
 }
 
+uint64_t stream::count_above(stream_id id) const {
+  const auto at = entries_.find(id.key());
+  return length() - at.rank - (at.found ? 1 : 0);
+}
+
 std::optional<stream::entry> stream::find(stream_id id) const {
   const auto at = entries_.find(id.key());
   return at.found ? std::optional(entry{id, arguments(at.value)}) : std::nullopt;

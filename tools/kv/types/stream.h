@@ -53,6 +53,7 @@ class stream {
   stream_id first_id() const;
   stream_id top_id() const;
   uint64_t count_below(stream_id id) const { return entries_.find(id.key()).rank; }
+  uint64_t count_above(stream_id id) const;
   // Valid until the next call.
   std::optional<entry> find(stream_id id) const;
   // Visits the entries from `least` to `greatest`, or back, until `visit` returns false. `visit`

@@ -13,7 +13,10 @@ _MAX = 2**64 - 1
 
 
 def without_times(reply: bytes) -> bytes:
-    """Returns the reply without what depends on a clock, or on Redis' radix tree."""
+    """Returns the reply without what depends on a clock, or on Redis' radix tree.
+
+    It also lacks how far groups have read, which Redis 7.0 miscounts after a trim."""
+    reply = re.sub(rb'(entries-read|lag)\r\n(:-?\d+|\$-1|_)', rb'\1', reply)
     reply = re.sub(rb'(radix-tree-\w+|seen-time|idle)\r\n:\d+', rb'\1', reply)
     return re.sub(rb':\d+\r\n(?=:)', b'', reply)
 

@@ -23,7 +23,7 @@ void show_position(call& c, const stream& s, consumer_groups::position p) {
   p.entries_read == consumer_groups::position::unknown ? c.reply.nil()
                                                        : c.reply.integer(p.entries_read);
   c.reply.bulk("lag");
-  const auto lag = s.lag_of(p);
+  const auto lag = s.lag_of(p, counting_of(c));
   lag ? c.reply.integer(*lag) : c.reply.nil();
 }
 

@@ -150,7 +150,7 @@ class group_read {
     const size_t mark = c_.reply.mark();
     uint64_t count = 0;
     s.walk(*start, stream_id::greatest(), stream::direction::up, [&](stream::entry e) {
-      position = s.advanced(position, e.id);
+      position = s.advanced(position, e.id, counting_of(c_));
       show_entry(c_, e);
       if (r_.needs_ack) note(e.id);
       return ++count < most && !c_.reply.full();

@@ -54,4 +54,9 @@ inline uint64_t idle_since(call& c, log_time then) {
   return std::max({c.data().time(), c.ctx.clock, then}).value - then.value;
 }
 
+inline stream::counting counting_of(const call& c) {
+  return c.ctx.version < version_2 ? stream::counting::with_removed
+                                   : stream::counting::without_removed;
+}
+
 }  // namespace troupe::kv

@@ -113,6 +113,32 @@ TEST_P(streams, deliver_nothing_if_the_reply_is_too_long) {
             "&1 %6 name g consumers :0 pending :0 last-delivered-id 0-0 entries-read $-1 lag :3");
 }
 
+TEST_P(streams, do_not_count_trimmed_entries_in_the_lag_of_a_group) {
+  add(10);
+  run("xreadgroup group g a count 1 streams s >");
+  run("xtrim s maxlen 3");
+  EXPECT_TRUE(run("xinfo groups s").ends_with("entries-read :1 lag :3"));
+  run("xreadgroup group g a count 1 streams s >");
+  EXPECT_TRUE(run("xinfo groups s").ends_with("entries-read :8 lag :2"));
+  run("xdel s 9 10");
+  EXPECT_TRUE(run("xinfo groups s").ends_with("lag :0"));
+}
+
+TEST_P(streams, correct_the_lag_that_version_1_has_left) {
+  m.set_version(version_1);
+  add(10);
+  run("xreadgroup group g a count 1 streams s >");
+  run("xtrim s maxlen 3");
+  run("xreadgroup group g a streams s >");
+  EXPECT_TRUE(run("xinfo groups s").ends_with("entries-read :4 lag :6"));
+  m.set_version(version_2);
+  EXPECT_TRUE(run("xinfo groups s").ends_with("lag :0"));
+  run("xadd s 11 f v");
+  run("xreadgroup group g a streams s >");
+  run("xadd s 12 f v");
+  EXPECT_TRUE(run("xinfo groups s").ends_with("entries-read :11 lag :1"));
+}
+
 TEST_P(streams, can_be_given_a_pending_entry_that_was_deleted) {
   add(0);
   m.set_time(100);

@@ -80,16 +80,23 @@ void stream::trim(uint64_t count) {
 // -- how far groups have read ---------------------------------------------------------------------
 
 // Counts are added without a sign, since clients may set them to any number.
-consumer_groups::position stream::advanced(consumer_groups::position from, stream_id id) const {
-  if (from.entries_read != consumer_groups::position::unknown && !has_gap_from(id))
+consumer_groups::position stream::advanced(consumer_groups::position from, stream_id id,
+                                           counting how) const {
+  // At the end the count is known, which also corrects one that version 1 has left too low.
+  const bool recounts = how == counting::without_removed &&
+                        (from.last < first_id() || has_gap_from(from.last) || id == past().last);
+  if (!recounts && from.entries_read != consumer_groups::position::unknown && !has_gap_from(id))
     return {id, static_cast<int64_t>(static_cast<uint64_t>(from.entries_read) + 1)};
   return {id, past().added == 0 ? from.entries_read : added_up_to(id)};
 }
 
-std::optional<int64_t> stream::lag_of(consumer_groups::position p) const {
+std::optional<int64_t> stream::lag_of(consumer_groups::position p, counting how) const {
   constexpr auto unknown = consumer_groups::position::unknown;
   const uint64_t added = past().added;
   if (added == 0) return 0;
+  if (how == counting::without_removed)
+    if (const uint64_t unread = count_above(p.last); unread == 0 || unread == length())
+      return static_cast<int64_t>(unread);
   const bool is_exact = p.entries_read != unknown && !has_gap_from(p.last);
   const int64_t read = is_exact ? p.entries_read : added_up_to(p.last);
   if (read == unknown) return std::nullopt;

@@ -34,6 +34,8 @@ class stream {
     uint64_t added = 0;
   };
   enum class direction : uint8_t { up, down };
+  // Whether entries that were removed before a group read them stay in its lag, as in version 1.
+  enum class counting : uint8_t { with_removed, without_removed };
 
   // As for a tree.
   stream(pages& in, std::string_view& roots)
@@ -71,9 +73,10 @@ class stream {
   consumer_groups& readers() { return groups_; }
   const consumer_groups& readers() const { return groups_; }
   // Where a group is that was at `from` and has read the next entry, which has this id.
-  consumer_groups::position advanced(consumer_groups::position from, stream_id id) const;
+  consumer_groups::position advanced(consumer_groups::position from, stream_id id,
+                                     counting how) const;
   // How many entries a group has yet to read. Nothing if deletions hide that.
-  std::optional<int64_t> lag_of(consumer_groups::position p) const;
+  std::optional<int64_t> lag_of(consumer_groups::position p, counting how) const;
 
  private:
   bool has_gap_from(stream_id id) const;

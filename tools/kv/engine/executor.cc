@@ -122,8 +122,7 @@ size_t executor::evict_some() {
       if (keys.empty()) data_.scan(from, at_once, take, [] { return true; });
   size_t count = 0;
   for (const auto& key : keys) {
-    data_.erase(key);
-    notify_removal('e', "evicted", key);
+    data_.erase(key) ? notify_removal('e', "evicted", key) : notify_removal('x', "expired", key);
     ++count;
     if (data_.used() <= eviction_goal(limits) || has_dropped_pages()) break;
   }

@@ -130,7 +130,10 @@ void notify_changes(context& c, const invocation& i, std::span<const key_change>
   const bool moves = name.starts_with("rename") || name == "move";
   const bool rotates = (name.ends_with("lmove") || name.ends_with("lpush")) &&
                        i.what->keys.last == 2 && i.args[1] == i.args[2];
+  for (const auto& [key, db, what] : changes)
+    if (what == kind::expired) notify(c, 'x', "expired", db, key);
   for (const auto& [key, db, what] : changes) {
+    if (what == kind::expired) continue;
     const auto tell = [&, &key = key, db = db](char letter, std::string_view event) {
       notify(c, letter, event, db, key);
     };

@@ -15,15 +15,30 @@ uint64_t database::hash_of(std::string_view key) {
 void database::tell(std::string_view key, change what) {
   if (on_change_) on_change_(hash_of(stored(key)));
   if (journal_ == nullptr || !selected_) return;
-  if (journal_->empty() || journal_->back().key != key || journal_->back().db != selected_->db)
+  if (journal_->empty() || journal_->back().key != key || journal_->back().db != selected_->db ||
+      journal_->back().what == change::expired)
     journal_->push_back({std::string(key), selected_->db});
   journal_->back().what = what;
+}
+
+// It is not charged, because only some replicas have a journal.
+bool database::has_expired(std::string_view key) {
+  const meter charged = std::exchange(costs(), meter());
+  const auto old = look_up(stored(key));
+  costs() = charged;
+  return old && is_over(old->expires);
+}
+
+void database::note_expired(std::string_view key) {
+  if (journal_ != nullptr && selected_)
+    journal_->push_back({std::string(key), selected_->db, change::expired});
 }
 
 bool database::discard(std::string_view key, change what) {
   charge(key.size());
   const auto gone = remove(stored(key));
-  if (!gone || is_over(gone->expires)) return false;
+  if (!gone) return false;
+  if (is_over(gone->expires)) return note_expired(key), false;
   tell(key, what);
   return true;
 }
@@ -41,6 +56,7 @@ void database::update(std::string_view key, value_type type, std::string_view by
   const bool is_new = is_over(expires);
   if (is_new) drop_pages(stored(key));
   if (bytes.empty()) return void(discard(key, change::emptied));
+  if (is_new) note_expired(key);
   write(note_change(key, bytes.size(), change::written), bytes, is_new ? log_time() : expires,
         type);
 }

@@ -26,7 +26,15 @@ enum class value_type : uint8_t { string, hash, list, set, sorted_set, stream };
 
 // What a command did last to a key, for keyspace notifications.
 struct key_change {
-  enum class kind : uint8_t { written, written_to_expire, expires, persists, emptied, removed };
+  enum class kind : uint8_t {
+    written,
+    written_to_expire,
+    expires,
+    persists,
+    emptied,
+    removed,
+    expired,  // before the command, which is the first to replace or remove it
+  };
   std::string key;
   uint8_t db = 0;
   kind what = kind::written;
@@ -66,6 +74,7 @@ class database {
   // that was there is dropped.
   void put(std::string_view key, std::string_view bytes, log_time expires = {},
            value_type type = value_type::string) {
+    if (journal_ != nullptr && has_expired(key)) note_expired(key);
     key = note_change(key, bytes.size(), expires ? change::written_to_expire : change::written);
     release(key);
     has_collections_ |= type != value_type::string;
@@ -206,6 +215,8 @@ class database {
     return stored(key);
   }
   void tell(std::string_view key, change what);
+  bool has_expired(std::string_view key);
+  void note_expired(std::string_view key);
   bool discard(std::string_view key, change what);
   void drop_pages(std::string_view key);
 

@@ -3,6 +3,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "tools/kv/engine/notifications.h"
 #include "tools/kv/machine.h"
 #include "tools/kv/rocksdb_machine.h"
 
@@ -36,8 +37,11 @@ void any_machine::open() {
     machine_ = std::move(m);
     machine_->set_version(version_);
   };
-  if (kind_ == machine_kind::memory) return keep(std::make_unique<machine>());
+  services with;
+  with.feed = feed_;
+  if (kind_ == machine_kind::memory) return keep(std::make_unique<machine>(nullptr, nullptr, with));
   rocksdb_machine_options o;
+  o.with = with;
   o.dir = dir_;
   o.incarnation = log_of_test;
   o.database = options_for_a_machine({.cache = 1 << 20, .write_buffer = 64 << 10});
@@ -123,6 +127,19 @@ uint64_t any_machine::digest() {
   const auto source = machine_->begin_digest();
   for (;;)
     if (const auto done = source->next()) return done->value;
+}
+
+void any_machine::listen() {
+  feed_->take();  // Opening the machine left a gap, behind which messages are dropped.
+  feed_->has_subscribers = true;
+  feed_->notifications = parse_notifications("EA").value_or(0);
+}
+
+std::vector<std::string> any_machine::events() {
+  std::vector<std::string> all;
+  for (const message& one : feed_->take().messages)
+    all.push_back(one.channel.substr(one.channel.find(':') + 1) + " " + one.payload);
+  return all;
 }
 
 std::map<std::string, std::string> contents(store& data) {

@@ -50,6 +50,9 @@ class any_machine {
                           std::string_view guards = {});
   void set_limits(const node_limits& limits);
   uint64_t digest();
+  // Turns on all keyspace events. events() takes those since its last call, as `event key`.
+  void listen();
+  std::vector<std::string> events();
   // Runs a write or a query, as `what` says.
   std::string run(op what, const std::vector<std::string_view>& args, uint8_t flags = 0);
 
@@ -66,6 +69,7 @@ class any_machine {
 
   const machine_kind kind_;
   std::string dir_;
+  const std::shared_ptr<message_feed> feed_ = std::make_shared<message_feed>();
   std::unique_ptr<troupe::machine> machine_;
   // Functions, because a loaded snapshot replaces what they return.
   std::function<store&()> data_;

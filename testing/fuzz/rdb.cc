@@ -56,6 +56,7 @@ void restore_value(std::string_view value) {
   if (data.run({"restore", "k", "0", payload_of(value), "replace"}) != resp::ok_reply)
     return must(data.run({"get", "k"}) == "$3\r\nold\r\n", "a refused payload changes nothing");
   const std::string dumped(data.run({"dump", "k"}));
+  if (dumped == resp::nil_reply) return;  // all fields of a hash have expired
   const size_t start = dumped.find('\n') + 1;
   const auto payload = dumped.substr(start, dumped.size() - start - 2);
   must(data.run({"restore", "k", "0", payload, "replace"}) == resp::ok_reply,

@@ -59,19 +59,19 @@ absl::StatusOr<int64_t> date_of_cluster(session& s, const status& known) {
   return 1000 * (seconds - known.time_offset.count()) + microseconds / 1000;
 }
 
-// A new cluster switches to version 1 a moment after its first election.
-absl::StatusOr<status> status_for_import(session& s) {
-  const auto fits = [](const auto& now) { return now && now->machine.version.value >= 1; };
+// A new cluster switches to its version a moment after its first election.
+absl::StatusOr<status> status_for_import(session& s, machine_version needed) {
+  const auto fits = [&](const auto& now) { return now && now->machine.version >= needed; };
   const auto known = ask_until(
       s, [&] { return status_of(s); }, fits);
   if (fits(known)) return *known;
-  return absl::FailedPreconditionError(
-      known ? "the node has not switched to machine version 1; see `health` and `versions`"
-            : no_status);
+  if (!known) return absl::FailedPreconditionError(no_status);
+  return absl::FailedPreconditionError(absl::StrCat("the node has not switched to machine version ",
+                                                    needed.value, "; see `health` and `versions`"));
 }
 
-exit_code import_keys(session& s, std::string_view file) {
-  const auto known = status_for_import(s);
+exit_code import_keys(session& s, std::string_view file, machine_version needed) {
+  const auto known = status_for_import(s, needed);
   const auto now = known.ok() ? date_of_cluster(s, *known) : known.status();
   if (!now.ok()) return say(refused, now.status().message());
   bulk_writer writer(s, *known);
@@ -99,11 +99,13 @@ exit_code import_keys(session& s, std::string_view file) {
 exit_code import_file(session& s, const std::string& path) {
   const auto file = map_file(path);
   if (!file.ok()) return say(refused, file.status().message());
+  machine_version needed(1);
   const auto checked =
-      read_with_progress("checks", **file, [](const kv::rdb::origin& at, command_words command) {
+      read_with_progress("checks", **file, [&](const kv::rdb::origin& at, command_words command) {
+        if (command[0] == "hsetex") needed = machine_version(2);
         return entry_for(at.database, command, {}).status();
       });
-  if (checked.ok()) return import_keys(s, **file);
+  if (checked.ok()) return import_keys(s, **file, needed);
   return say(refused, absl::StrCat(path, ": ", checked.message(), "; nothing was written"));
 }
 

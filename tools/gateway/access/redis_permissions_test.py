@@ -12,6 +12,9 @@ RULES = 'on nopass %R~read %W~write ~both +@all'
 # access_test.cc has the rights of those that have keys.
 NOT_IN_REDIS = {'cas', 'delifeq', 'loghash', 'logindex', 'members', 'read', 'sentinel', 'session',
                 'status'}
+# Debian's Redis is older than these.
+NOT_IN_REDIS |= {'hexpire', 'hexpireat', 'hexpiretime', 'hgetdel', 'hgetex', 'hpersist', 'hpexpire',
+                 'hpexpireat', 'hpexpiretime', 'hpttl', 'hsetex', 'httl'}
 
 # Arguments that a command's description does not suggest. K stands for a key.
 OPTIONS = {

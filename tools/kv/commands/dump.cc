@@ -24,9 +24,11 @@ void dump(call& c) {
     return payload.size() <= c.reply.most();
   };
   rdb::output out(append);
-  out.byte(rdb::type_for(found->type));
+  const rdb::type of = rdb::type_for(c.data(), *found);
+  out.byte(of);
   rdb::write_value(c.data(), *found, c.ctx.time_offset, out);
-  out.little_endian(rdb::written_version, version_bytes);
+  out.little_endian(rdb::is_expiring_hash(of) ? rdb::version_with_deadlines : rdb::written_version,
+                    version_bytes);
   out.finish();
   out.ok() ? c.reply.bulk(payload) : c.reply.too_long();
 }
@@ -59,24 +61,33 @@ std::optional<restore_options> read_restore_options(call& c) {
   return options;
 }
 
-// The type and the value. Nothing: the reply is an error.
-std::optional<std::string_view> open_payload(call& c, std::string_view payload) {
+struct dumped_value {
+  std::string_view bytes;  // the type and the value
+  uint64_t version = 0;
+};
+
+// Nothing: the reply is an error.
+std::optional<dumped_value> open_payload(call& c, std::string_view payload) {
   c.charge(checksum_cost * payload.size());
   rdb::input in(payload);
   const auto value = in.bytes(payload.size() - version_bytes - checksum_bytes);
   const uint64_t version = in.little_endian(version_bytes), sum = in.little_endian(checksum_bytes);
   if (in.ok() && rdb::is_known_version(version) &&
       sum == rdb::checksum(payload.substr(0, payload.size() - checksum_bytes)))
-    return value;
+    return dumped_value{value, version};
   return c.reply.error("ERR DUMP payload version or checksum are wrong"), std::nullopt;
 }
 
 // False: the reply is an error.
-bool decode(call& c, std::string_view value, rdb::command_sink sink) {
-  rdb::input in(value, &c.data().costs());
+bool decode(call& c, dumped_value value, rdb::command_sink sink) {
+  rdb::input in(value.bytes, &c.data().costs());
   bool is_empty = true;
-  rdb::read_value(in, static_cast<rdb::type>(in.byte()), c[1],
-                  [&](words command) { return is_empty = false, sink(command); });
+  const auto of = static_cast<rdb::type>(in.byte());
+  if (rdb::is_expiring_hash(of) && c.ctx.version < version_2)
+    in.unsupported("a hash whose fields expire");
+  else
+    rdb::read_value(in, value.version, of, c[1],
+                    [&](words command) { return is_empty = false, sink(command); });
   if (is_empty) in.corrupt("a collection is empty");
   if (!in.rest().empty()) in.corrupt("data follows the value");
   if (!in.ok()) c.reply.error("ERR Bad data format: " + std::string(in.status().message()));
@@ -84,7 +95,7 @@ bool decode(call& c, std::string_view value, rdb::command_sink sink) {
 }
 
 // False: the reply is an error, and the key is gone.
-bool rebuild(call& c, std::string_view value) {
+bool rebuild(call& c, dumped_value value) {
   reply_builder reply;
   const auto run = [&](words command) {
     reply.begin_reply({});
@@ -111,12 +122,14 @@ void restore(call& c) {
   c.data().erase(c[1]);
   if (*expires && *expires <= c.data().time()) return c.reply.ok();
   if (!rebuild(c, *value)) return;
-  if (*expires) c.data().set_expiry(c[1], *expires);
+  // All fields of a hash may have expired.
+  const bool exists = c.ctx.version < version_2 || c.data().find(c[1]);
+  if (*expires && exists) c.data().set_expiry(c[1], *expires);
   c.reply.ok();
 }
 
 constexpr uint32_t slow = in("keyspace") | in("slow");
-// Streams have dates in their payloads.
+// Streams and hashes have dates in their payloads.
 constexpr traits with_dates{.since = 1, .uses_dates = true};
 
 constexpr command table[] = {

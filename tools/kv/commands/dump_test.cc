@@ -24,6 +24,8 @@ class a_payload : public machine_test {
       const auto n = std::to_string(i);
       say({"append", "string", n}), say({"rpush", "list", n}), say({"sadd", "set", n});
       say({"hset", "hash", n, "v"}), say({"zadd", "zset", n + ".1", n});
+      say({"hsetex", "timed", "px", n + "00", "fields", "1", n, "v"}),
+          say({"hset", "timed", "f", n});
       say({"xadd", "stream", n + "-1", i % 3 == 0 ? n : "f", "v"});
     }
     say({"xgroup", "create", "stream", "g", "0"});
@@ -31,7 +33,8 @@ class a_payload : public machine_test {
     say({"xdel", "stream", "1-1"});
   }
 
-  static constexpr const char* keys[] = {"string", "list", "set", "hash", "zset", "stream"};
+  static constexpr const char* keys[] = {"string", "list",   "set",  "hash",
+                                         "zset",   "stream", "timed"};
 };
 
 TEST_P(a_payload, restores_the_value_that_was_dumped) {
@@ -56,6 +59,21 @@ TEST_P(a_payload, replaces_a_key_and_its_time_only_when_asked_to) {
   EXPECT_EQ(ask({"pttl", "k"}), ":-1\r\n");
   EXPECT_EQ(say({"restore", "k", "1", payload, "replace", "absttl"}), "+OK\r\n");
   EXPECT_EQ(m.data().size(), 0U);
+}
+
+TEST_P(a_payload, keeps_the_deadlines_of_fields_from_version_2_on) {
+  say({"hsetex", "h", "px", "100", "fields", "1", "a", "1"});
+  say({"hsetex", "h", "px", "200", "fields", "1", "b", "2"});
+  const auto payload = dump("h");
+  m.set_time(151);
+  say({"restore", "copy", "0", payload});
+  EXPECT_EQ(ask({"hpttl", "copy", "fields", "2", "a", "b"}), "*2\r\n:-2\r\n:50\r\n");
+  m.set_time(300);
+  EXPECT_EQ(say({"restore", "copy", "500", payload}), "+OK\r\n");
+  EXPECT_EQ(m.data().size(), 0U);
+  m.set_version(version_1);
+  EXPECT_EQ(say({"restore", "copy", "0", payload}),
+            "-ERR Bad data format: not supported: a hash whose fields expire\r\n");
 }
 
 // The checksum is made anew, as a hostile client would.

@@ -1,8 +1,7 @@
-// The commands on hashes.
+// The commands on hashes. Those that deal with deadlines are in hash_expiry.cc.
+#include "tools/kv/commands/hash_access.h"
 #include "tools/kv/commands/named_entries.h"
-#include "tools/kv/engine/call.h"
 #include "tools/kv/types/numbers.h"
-#include "tools/kv/types/types.h"
 
 namespace troupe::kv {
 namespace {
@@ -10,11 +9,11 @@ namespace {
 void set_fields(call& c, bool returns_ok) {
   if (c.size() % 2 != 0) return c.wrong_number();
   if (!c.are_names(2, 2)) return;
-  auto fields = c.open<hash>(c[1]);
+  auto fields = open_hash(c);
   if (!fields) return;
   int64_t added = 0;
   for (size_t i = 2; i < c.size(); i += 2) added += fields->put(c[i], c[i + 1]) ? 1 : 0;
-  c.keep(c[1], *fields);
+  keep_hash(c, *fields);
   returns_ok ? c.reply.ok() : c.reply.integer(added);
 }
 void hset(call& c) { set_fields(c, false); }
@@ -22,34 +21,34 @@ void hmset(call& c) { set_fields(c, true); }
 
 void hsetnx(call& c) {
   if (!c.are_names(2, 2)) return;
-  auto fields = c.open<hash>(c[1]);
+  auto fields = open_hash(c);
   if (!fields) return;
   if (fields->contains(c[2])) return c.reply.integer(0);
   fields->put(c[2], c[3]);
-  c.keep(c[1], *fields);
+  keep_hash(c, *fields);
   c.reply.integer(1);
 }
 
 void hdel(call& c) {
-  auto fields = c.open<hash>(c[1]);
+  auto fields = open_hash(c);
   if (!fields) return;
   int64_t removed = 0;
   for (size_t i = 2; i < c.size(); ++i) removed += fields->erase(c[i]) ? 1 : 0;
-  if (removed > 0) c.keep(c[1], *fields);
+  if (removed > 0) keep_hash(c, *fields);
   c.reply.integer(removed);
 }
 
 void hincrby(call& c) {
   int64_t by = 0, n = 0;
   if (!c.read(3, by) || !c.are_names(2, 2)) return;
-  auto fields = c.open<hash>(c[1]);
+  auto fields = open_hash(c);
   if (!fields) return;
   const auto old = fields->find(c[2]);
   if (old && !parse_integer(*old, n)) return c.reply.error("ERR hash value is not an integer");
   if (__builtin_add_overflow(n, by, &n))
     return c.reply.error("ERR increment or decrement would overflow");
-  fields->put(c[2], std::to_string(n));
-  c.keep(c[1], *fields);
+  fields->update(c[2], std::to_string(n));
+  keep_hash(c, *fields);
   c.reply.integer(n);
 }
 
@@ -60,7 +59,7 @@ void add_to_field(call& c) {
   if (!parse_number(c[3], by)) return c.reply.error(not_a_float);
   if (!is_finite(by)) return c.reply.error("ERR value is NaN or Infinity");
   if (!c.are_names(2, 2)) return;
-  auto fields = c.open<hash>(c[1]);
+  auto fields = open_hash(c);
   if (!fields) return;
   const auto old = fields->find(c[2]);
   c.charge(float_cost(old.value_or("")));
@@ -69,8 +68,8 @@ void add_to_field(call& c) {
   if (!is_finite(n)) return c.reply.error("ERR increment would produce NaN or Infinity");
   const auto text = text_of(n);
   c.charge(float_cost(text));
-  fields->put(c[2], text);
-  c.keep(c[1], *fields);
+  fields->update(c[2], text);
+  keep_hash(c, *fields);
   c.reply.bulk(text);
 }
 void hincrbyfloat(call& c) {
@@ -82,35 +81,35 @@ void show(call& c, const std::optional<std::string_view>& value) {
 }
 
 void hget(call& c) {
-  if (const auto fields = c.open<hash>(c[1])) show(c, fields->find(c[2]));
+  if (const auto fields = open_hash(c)) show(c, fields->find(c[2]));
 }
 
 void hmget(call& c) {
-  const auto fields = c.open<hash>(c[1]);
+  const auto fields = open_hash(c);
   if (!fields) return;
   c.reply.begin(group::array, c.size() - 2);
   for (size_t i = 2; i < c.size(); ++i) show(c, fields->find(c[i]));
 }
 
 void hlen(call& c) {
-  if (const auto fields = c.open<hash>(c[1])) c.reply.integer(static_cast<int64_t>(fields->size()));
+  if (const auto fields = open_hash(c)) c.reply.integer(static_cast<int64_t>(fields->length()));
 }
 
 void hexists(call& c) {
-  if (const auto fields = c.open<hash>(c[1])) c.reply.integer(fields->contains(c[2]) ? 1 : 0);
+  if (const auto fields = open_hash(c)) c.reply.integer(fields->contains(c[2]) ? 1 : 0);
 }
 
 void hstrlen(call& c) {
-  const auto fields = c.open<hash>(c[1]);
+  const auto fields = open_hash(c);
   if (!fields) return;
   const auto value = fields->find(c[2]);
   c.reply.integer(value ? static_cast<int64_t>(value->size()) : 0);
 }
 
 void show_all(call& c, group g, bool names, bool values) {
-  const auto fields = c.open<hash>(c[1]);
+  const auto fields = open_hash(c);
   if (!fields) return;
-  c.reply.begin(g, fields->size());
+  c.reply.begin(g, fields->length());
   fields->walk([&](dictionary::entry e) {
     if (names) c.reply.bulk(e.name);
     if (values) c.reply.bulk(e.value);
@@ -124,30 +123,49 @@ void hvals(call& c) { show_all(c, group::array, false, true); }
 void hscan(call& c) {
   int64_t cursor = 0;
   if (!read_cursor(c, cursor)) return;
-  const auto fields = c.open<hash>(c[1]);
+  const auto fields = open_hash(c);
   if (!fields) return;
-  scan(c, cursor, *fields, 2, [&](dictionary::entry e) {
+  const auto show_field = [&](dictionary::entry e) {
     c.reply.bulk(e.name);
     c.reply.bulk(e.value);
+  };
+  scan(c, cursor, fields->stored(), 2, show_field,
+       [&](std::string_view name) { return fields->is_overdue(name); });
+}
+
+// The ranks of the stored fields that are not overdue. Empty if none is overdue, as nearly always.
+std::vector<uint64_t> ranks_without_overdue(call& c, const hash& fields) {
+  std::vector<uint64_t> ranks;
+  if (fields.overdue() == 0) return ranks;
+  c.borrow(fields.length() * sizeof(uint64_t));
+  uint64_t rank = 0;
+  fields.stored().walk([&](dictionary::entry e) {
+    if (!fields.is_overdue(e.name)) ranks.push_back(rank);
+    return ++rank, true;
   });
+  return ranks;
 }
 
 void hrandfield(call& c) {
   int64_t count = 1;
   if (!read_count(c, count, "withvalues")) return;
   const bool with_values = c.size() == 4;
-  const auto fields = c.open<hash>(c[1]);
+  const auto fields = open_hash(c);
   if (!fields) return;
+  const auto stored_ranks = ranks_without_overdue(c, *fields);
+  const auto at = [&](uint64_t rank) {
+    return fields->stored().at(stored_ranks.empty() ? rank : stored_ranks[rank]);
+  };
   if (c.size() == 2) {
-    fields->size() == 0 ? c.reply.nil() : c.reply.bulk(fields->at(c.random(fields->size())).name);
+    fields->length() == 0 ? c.reply.nil() : c.reply.bulk(at(c.random(fields->length())).name);
     return;
   }
-  const auto ranks = draw(c, fields->size(), count);
+  const auto ranks = draw(c, fields->length(), count);
   if (!ranks) return;
   c.reply.begin(with_values ? group::pairs : group::array, ranks->size());
   for (const uint64_t rank : *ranks) {
     if (c.reply.full()) return;
-    const auto e = fields->at(rank);
+    const auto e = at(rank);
     c.reply.bulk(e.name);
     if (with_values) c.reply.bulk(e.value);
   }

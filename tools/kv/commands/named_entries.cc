@@ -37,13 +37,14 @@ std::optional<scan_options> read_options(call& c) {
 bool read_cursor(call& c, int64_t& cursor) { return c.read(2, cursor, "ERR invalid cursor", 0); }
 
 void scan(call& c, int64_t cursor, const dictionary& of, uint64_t elements,
-          absl::FunctionRef<void(dictionary::entry)> show) {
+          absl::FunctionRef<void(dictionary::entry)> show,
+          absl::FunctionRef<bool(std::string_view name)> hides) {
   // As in Redis, nobody looks at the options where there is nothing to scan.
   const auto options = of.size() == 0 ? scan_options() : read_options(c);
   if (!options) return;
   uint64_t found = 0;
   const uint64_t next = of.scan(cursor, options->count, [&](dictionary::entry e) {
-    if (options->pattern && !c.matches(*options->pattern, e.name)) return true;
+    if (hides(e.name) || (options->pattern && !c.matches(*options->pattern, e.name))) return true;
     show(e);
     found += elements;
     return c.reply.mark() < page_bytes;

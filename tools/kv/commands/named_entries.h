@@ -14,8 +14,10 @@ namespace troupe::kv {
 // HSCAN and its kin: the words are key, cursor and options. `show` adds an entry to the reply, as
 // `elements` elements.
 bool read_cursor(call& c, int64_t& cursor);
-void scan(call& c, int64_t cursor, const dictionary& of, uint64_t elements,
-          absl::FunctionRef<void(dictionary::entry)> show);
+void scan(
+    call& c, int64_t cursor, const dictionary& of, uint64_t elements,
+    absl::FunctionRef<void(dictionary::entry)> show,
+    absl::FunctionRef<bool(std::string_view name)> hides = [](std::string_view) { return false; });
 
 // HRANDFIELD and its kin: a count may follow the key, and an option the count. False: the reply is
 // an error.

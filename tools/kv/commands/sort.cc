@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tools/kv/engine/call.h"
+#include "tools/kv/types/hash.h"
 #include "tools/kv/types/sorted_set.h"
 #include "tools/kv/types/types.h"
 
@@ -63,7 +64,8 @@ std::optional<std::string> look_up(call& c, std::string_view pattern, std::strin
     return std::nullopt;
   if (!has_field) return std::string(c.data().read(*found));
   auto roots = roots_of(c.data().read(*found));
-  const hash fields(c.data().collections(), roots);
+  hash fields(c.data().collections(), roots);
+  fields.set_time(c.data().time());
   const auto value = fields.find(pattern.substr(arrow + 2));
   return value ? std::optional<std::string>(*value) : std::nullopt;
 }

@@ -36,7 +36,7 @@ void execute(context& c, const invocation& i, reply_builder& reply) {
     c.data->record_in(&journal);
     const absl::Cleanup end = [&c] { c.data->record_in(nullptr); };
     i.what->run.in_machine(now);
-    notify_changes(c, i, journal);
+    notify_changes(c, i, now.events, journal);
   } else {
     i.what->run.in_machine(now);
   }
@@ -66,9 +66,13 @@ bool call::is_timeout(size_t i) {
 
 bool call::are_names(size_t first, size_t step) {
   for (size_t i = first; i < words_.size(); i += step)
-    if (words_[i].size() > dictionary::max_name_bytes)
-      return reply.error("ERR a field or member is longer than 65536 bytes"), false;
+    if (!is_name(words_[i])) return false;
   return true;
+}
+
+bool call::is_name(std::string_view word) {
+  if (word.size() <= dictionary::max_name_bytes) return true;
+  return reply.error("ERR a field or member is longer than 65536 bytes"), false;
 }
 
 std::optional<call::string_value> call::open_string(std::string_view key, size_t first,

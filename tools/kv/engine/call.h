@@ -21,6 +21,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/cleanup/cleanup.h"
 #include "tools/kv/engine/context.h"
@@ -40,6 +41,8 @@ class call {
 
   context& ctx;
   reply_builder& reply;
+  // Keyspace events of the first key that the command names itself. They must outlive it.
+  std::vector<std::string_view> events;
 
   // -- words --------------------------------------------------------------------------------------
 
@@ -58,6 +61,7 @@ class call {
   bool is_timeout(size_t i);
   // The same for names of fields and members that are too long, in each `step`th word.
   bool are_names(size_t first, size_t step = 1);
+  bool is_name(std::string_view word);
 
   // -- data ---------------------------------------------------------------------------------------
 

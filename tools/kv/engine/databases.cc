@@ -12,16 +12,15 @@ namespace troupe::kv {
 
 databases::databases(database& data) : data_(data) {
   for (uint8_t db = 0; db < database_count; ++db) directory_.spaces[db] = key_space(db);
-  if (data.prefixed(hidden).keys == 0) return;
-  const absl::Cleanup restore = [&data, before = data.select(database::selection{hidden})] {
-    data.select(before);
-  };
+  if (data.prefixed(directory_space).keys == 0) return;
+  const absl::Cleanup restore =
+      [&data, before = data.select(database::selection{directory_space})] { data.select(before); };
   if (const auto found = data.find({}))
     directory_ = from_bytes<directory>(data.read(*found)).value_or(directory_);
 }
 
 void databases::save() {
-  const absl::Cleanup restore = [this, before = data_.select(database::selection{hidden}),
+  const absl::Cleanup restore = [this, before = data_.select(database::selection{directory_space}),
                                  journal = data_.record_in(nullptr)] {
     data_.select(before);
     data_.record_in(journal);
@@ -40,7 +39,7 @@ bool databases::flush(uint8_t db) {
   for (const auto s : directory_.spaces) others += s == space(db) ? 0 : data_.size_of(s);
   if (others == 0) return data_.clear(), true;
   if (data_.size_of(space(db)) == 0) return true;
-  if (key_space(directory_.next_space) == hidden) return false;
+  if (key_space(directory_.next_space) == schedule_space) return false;
   directory_.spaces[db] = key_space(directory_.next_space++);
   return save(), true;
 }
@@ -51,8 +50,8 @@ void databases::swap(uint8_t one, uint8_t other) {
 }
 
 uint64_t databases::flushed_keys() const {
-  if (data_.prefixed(hidden).keys == 0) return 0;
-  uint64_t flushed = data_.size() - 1;
+  if (data_.prefixed(directory_space).keys == 0) return 0;
+  uint64_t flushed = data_.size() - data_.hidden_keys();
   for (const auto s : directory_.spaces) flushed -= data_.size_of(s);
   return flushed;
 }
@@ -63,7 +62,7 @@ void databases::remove_flushed(size_t most) {
   const absl::Cleanup restore = [this, before = data_.observe(nullptr)] { data_.observe(before); };
   std::vector<std::string> keys;
   const auto visit = [&](std::string_view key) {
-    if (!owner_of(key) && !is_directory(key)) keys.emplace_back(key);
+    if (!owner_of(key) && !is_hidden(key)) keys.emplace_back(key);
   };
   directory_.cursor = data_.scan(directory_.cursor, most, visit, [] { return true; });
   for (const auto& key : keys) data_.erase(key);

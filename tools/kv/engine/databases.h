@@ -21,9 +21,8 @@ class databases {
   explicit databases(database& data);
 
   key_space space(uint8_t db) const { return directory_.spaces[db]; }
-  // Nothing for the directory, and for a key that was flushed.
+  // Nothing for a hidden key, and for a key that was flushed.
   std::optional<uint8_t> owner_of(std::string_view stored) const;
-  static bool is_directory(std::string_view stored) { return space_of(stored) == hidden; }
 
   // False: the spaces are used up until FLUSHALL.
   bool flush(uint8_t db);
@@ -34,7 +33,6 @@ class databases {
   void remove_flushed(size_t most);
 
  private:
-  static constexpr key_space hidden{UINT32_MAX};
   struct directory {
     std::array<key_space, database_count> spaces{};
     uint64_t next_space = database_count;

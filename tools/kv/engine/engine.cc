@@ -81,7 +81,8 @@ void engine::set_time(log_time now) {
 }
 
 log_time engine::due() const {
-  const auto next = data_.next_expiry(), now = data_.time();
+  const auto key = data_.next_expiry(), field = data_.first_deadline(), now = data_.time();
+  const auto next = key && field ? std::min(key, field) : std::max(key, field);
   const bool removes = (next && next < now) || executor_.has_garbage();
   auto first = removes ? now + removal_pause_ms : next ? next.next() : next;
   for (const auto other : {state_.waiting.due(), state_.subscribed.due()})

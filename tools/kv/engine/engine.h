@@ -40,7 +40,9 @@ class engine {
   void set_time(log_time now);
   log_time due() const;
   void set_clock(log_time now) { clock_ = now; }
-  troupe::machine::operations counts() const { return {writes_, reads_, data_.size()}; }
+  troupe::machine::operations counts() const {
+    return {writes_, reads_, data_.size() - data_.hidden_keys()};
+  }
 
  private:
   using bounds = reply_builder::bounds;

@@ -1,12 +1,14 @@
 #include "tools/kv/engine/executor.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
 #include "tools/kv/engine/databases.h"
 #include "tools/kv/engine/notifications.h"
 #include "tools/kv/store/memory/memory_pages.h"
+#include "tools/kv/types/hash.h"
 
 namespace troupe::kv {
 namespace {
@@ -18,6 +20,12 @@ constexpr uint64_t most_ahead = 512 << 10;
 
 // A little below the quota, so that not every write evicts.
 uint64_t eviction_goal(const node_limits& l) { return l.maxmemory - l.maxmemory / 256; }
+
+// How many fields or hashes to take at once when so many are overdue. One batch may add more than
+// most_removed.
+uint64_t share_of(uint64_t overdue) {
+  return std::clamp<uint64_t>(overdue / 8, most_removed, most_expired);
+}
 
 }  // namespace
 
@@ -114,7 +122,7 @@ size_t executor::evict_some() {
   const node_limits& limits = limits_.effective();
   std::vector<std::string> keys;
   const auto take = [&](std::string_view key) {
-    if (!databases::is_directory(key)) keys.emplace_back(key);
+    if (!is_hidden(key)) keys.emplace_back(key);
   };
   if (limits.policy == eviction::volatile_ttl) keys = data_.first_to_expire(at_once);
   if (limits.policy == eviction::allkeys_random)
@@ -154,7 +162,39 @@ void executor::collect_garbage() {
     }
   data_.remove_expired(most);
   if (has_flushed_keys()) databases(data_).remove_flushed(4 * most_removed);
+  if (data_.has_schedule()) remove_overdue_fields();
   remove_dropped(most_removed);
+}
+
+// Each hash has at most one turn.
+void executor::remove_overdue_fields() {
+  // This runs between entries, where the observer would give a watch another index on each node.
+  const absl::Cleanup restore = [this, before = data_.observe(nullptr)] { data_.observe(before); };
+  const uint64_t hashes = data_.schedule().count_before(data_.time());
+  std::set<std::string> seen;
+  for (uint64_t removed = 0; seen.size() < hashes && removed < share_of(hashes);) {
+    const auto [key, is_new] = seen.insert(data_.schedule().first_name());
+    if (!is_new) return;
+    removed += remove_overdue_fields_of(*key);
+  }
+}
+
+// Returns how many they were, and at least 1.
+uint64_t executor::remove_overdue_fields_of(const std::string& stored) {
+  const auto found = data_.find(stored);
+  if (!found) return data_.erase(stored), notify_removal('x', "expired", stored), 1;
+  const auto old = data_.read(*found);
+  std::string bytes(mark_of(old));
+  auto roots = roots_of(old);
+  hash fields(data_.collections(), roots);
+  fields.set_time(data_.time());
+  const uint64_t removed = fields.remove_overdue(share_of(fields.overdue()));
+  fields.size() > 0 ? fields.append_to(bytes) : bytes.clear();
+  data_.update(stored, hash::type, bytes);
+  state_.watched.on_change_between_entries(database::hash_of(stored));
+  notify_removal('h', "hexpired", stored);
+  if (fields.size() == 0) notify_removal('g', "del", stored);
+  return removed;
 }
 
 // Tells subscribers, and the readers of groups that wait at the key.

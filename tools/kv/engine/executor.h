@@ -45,6 +45,8 @@ class executor {
   bool has_dropped_pages() const;
   bool has_flushed_keys() const;
   void notify_removal(char letter, std::string_view event, std::string_view stored);
+  void remove_overdue_fields();
+  uint64_t remove_overdue_fields_of(const std::string& stored);
   void remove_dropped(size_t most);
   void pay_for_pages(uint64_t added_before);
 

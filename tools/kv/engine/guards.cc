@@ -6,6 +6,16 @@
 #include "tools/kv/types/collection.h"
 
 namespace troupe::kv {
+namespace {
+
+// They are gone for commands, but only their removal is a change for watches.
+bool has_overdue_fields(database& data, std::string_view key) {
+  const auto value = data.has_schedule() ? data.find(key) : std::nullopt;
+  const log_time first = value ? data.first_deadline(*value) : log_time();
+  return first && first < data.time();
+}
+
+}  // namespace
 
 std::string fingerprint_of(database& data, std::string_view key) {
   XXH128_hash_t hash{};
@@ -31,7 +41,8 @@ bool hold(database& data, const watches& watched, std::string_view guards) {
     const selected_database selected(data,
                                      names_database ? token.back() & (database_count - 1) : 0);
     const auto* record = watched.find(database::hash_of(data.stored(key)));
-    return record != nullptr && token.starts_with(stamp_of(data, key, record->changed));
+    return record != nullptr && token.starts_with(stamp_of(data, key, record->changed)) &&
+           !has_overdue_fields(data, key);
   };
   std::string_view key, token;
   for (arguments rest(guards); !rest.done();)

@@ -12,8 +12,8 @@ constexpr uint32_t all_classes = (1 << 10) - 1;  // `A`
 
 uint32_t bit_of(char letter) { return 1U << letters_in_order.find(letter); }
 
-// Other commands name their event themselves. Of two events, the second is of the key that gets
-// what the first gives.
+// Other commands have an event of their name; an empty one is none, or is in call::events. Of two
+// events, the second is of the key that gets what the first gives.
 struct renamed_event {
   std::string_view command, event, second = {};
 };
@@ -33,6 +33,14 @@ constexpr renamed_event renamed_events[] = {
     {"pfmerge", "pfadd"},
     {"hmset", "hset"},
     {"hsetnx", "hset"},
+    {"hexpire", ""},
+    {"hpexpire", ""},
+    {"hexpireat", ""},
+    {"hpexpireat", ""},
+    {"hgetex", ""},
+    {"hsetex", ""},
+    {"hgetdel", ""},
+    {"hpersist", ""},
     {"lpushx", "lpush"},
     {"rpushx", "rpush"},
     {"blpop", "lpop"},
@@ -124,7 +132,8 @@ void notify(context& c, char letter, std::string_view event, uint8_t db, std::st
   if (notifies(c, 'E')) add("__keyevent@", event, key);
 }
 
-void notify_changes(context& c, const invocation& i, std::span<const key_change> changes) {
+void notify_changes(context& c, const invocation& i, std::span<const std::string_view> own,
+                    std::span<const key_change> changes) {
   using kind = key_change::kind;
   const auto name = i.what->name;
   const bool moves = name.starts_with("rename") || name == "move";
@@ -132,6 +141,7 @@ void notify_changes(context& c, const invocation& i, std::span<const key_change>
                        i.what->keys.last == 2 && i.args[1] == i.args[2];
   for (const auto& [key, db, what] : changes)
     if (what == kind::expired) notify(c, 'x', "expired", db, key);
+  for (const auto event : own) notify(c, class_of(*i.what), event, c.db, i.args[1]);
   for (const auto& [key, db, what] : changes) {
     if (what == kind::expired) continue;
     const auto tell = [&, &key = key, db = db](char letter, std::string_view event) {

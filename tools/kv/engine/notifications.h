@@ -21,6 +21,8 @@ bool notifies(const context& c, char letter);
 
 // These add to context::published.
 void notify(context& c, char letter, std::string_view event, uint8_t db, std::string_view key);
-void notify_changes(context& c, const invocation& i, std::span<const key_change> changes);
+// `own`: call::events.
+void notify_changes(context& c, const invocation& i, std::span<const std::string_view> own,
+                    std::span<const key_change> changes);
 
 }  // namespace troupe::kv

@@ -88,6 +88,7 @@ std::string_view script_run::refusal_of(const command* c, words command) const {
   if (c->name == "select" || c->name == "ping" || c->name == "echo") return {};
   if (c->run.in_machine == nullptr || c->name == "logindex")
     return "ERR This Redis command is not allowed from script";
+  if (c->is.since > context_.version.value) return needs_version.text;
   if (c->writes() && script_.what == op::read_script)
     return "ERR Write commands are not allowed from read-only scripts.";
   return {};

@@ -25,6 +25,10 @@ void watches::on_write(uint64_t hash, log_index now) {
   if (on_change_) on_change_(hash);
 }
 
+void watches::on_change_between_entries(uint64_t hash) {
+  if (const record* r = find(hash)) on_write(hash, r->changed.next());
+}
+
 void watches::forget_older_half() {
   auto older = all();
   const auto middle = older.begin() + std::ssize(older) / 2;

@@ -37,6 +37,8 @@ class watches {
   // Returns record::changed.
   log_index watch(uint64_t hash, log_index now);
   void on_write(uint64_t hash, log_index now);
+  // At most once for a key before each batch, so that `changed` stays behind all later writes.
+  void on_change_between_entries(uint64_t hash);
 
   // In any order.
   std::vector<record> all() const;

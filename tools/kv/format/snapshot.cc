@@ -171,7 +171,7 @@ absl::Status restore_pairs(taker& in, store& data, engine_state& rest,
       if (type == 0 || type > uint8_t(value_type::stream))
         in.fail("the snapshot has an unknown type");
       const auto [key, value] = take_two(in);
-      if (in.status().ok()) data.put(key, value, expires, value_type(type)), stored();
+      if (in.status().ok()) data.restore(key, value, expires, value_type(type)), stored();
     } else if (next == tag::page) {
       const auto [number, bytes] = take_two(in);
       page_id id{};

@@ -48,7 +48,7 @@ void write_key(database& data, const std::string& key, int64_t time_offset, rdb:
     out.byte(rdb::mark::expiry_ms);
     rdb::write_date(value->expires, time_offset, out);
   }
-  out.byte(rdb::type_for(value->type));
+  out.byte(rdb::type_for(data, *value));
   out.string(without_prefix(key));
   rdb::write_value(data, *value, time_offset, out);
 }
@@ -84,7 +84,9 @@ absl::Status write_file(rocksdb_machine& copy, storage::file& to, const std::ato
     return written.ok();
   };
   rdb::output out(append);
-  out.bytes(absl::StrCat("REDIS", absl::Dec(rdb::written_version, absl::kZeroPad4)));
+  const uint64_t version =
+      copy.data().has_schedule() ? rdb::version_with_deadlines : rdb::written_version;
+  out.bytes(absl::StrCat("REDIS", absl::Dec(version, absl::kZeroPad4)));
   write_databases(copy.data(), time_offset, out);
   out.byte(rdb::mark::end);
   out.finish();

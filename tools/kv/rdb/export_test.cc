@@ -23,6 +23,7 @@ TEST_P(an_export, has_the_keys_of_one_moment_with_the_dates_of_the_calendar) {
   for (int i = 0; i < 1000; ++i) say({"set", std::to_string(i), "v"});
   say({"rpush", "list", "a", "b"});
   say({"pexpireat", "list", "9000"});
+  say({"hsetex", "hash", "pxat", "8000", "fields", "1", "f", "v"});
   const auto snapshot = m.get().begin_snapshot();
   say({"rpush", "list", "later"});
   ASSERT_EQ(export_rdb(*snapshot, dir, file, nullptr, std::chrono::seconds(2)), absl::OkStatus());
@@ -35,7 +36,8 @@ TEST_P(an_export, has_the_keys_of_one_moment_with_the_dates_of_the_calendar) {
     return other.command({command.begin(), command.end()}), absl::OkStatus();
   };
   ASSERT_TRUE(rdb::read_file(std::string(std::istreambuf_iterator<char>(written), {}), run).ok());
-  EXPECT_EQ(other.data().size(), 1001U);
+  EXPECT_EQ(other.command({"dbsize"}), ":1002\r\n");
+  EXPECT_EQ(other.command({"hpexpiretime", "hash", "fields", "1", "f"}), "*1\r\n:6000\r\n");
   EXPECT_EQ(other.command({"llen", "list"}), ":2\r\n");
   EXPECT_EQ(other.command({"pexpiretime", "list"}), ":7000\r\n");
 }

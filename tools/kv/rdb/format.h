@@ -14,8 +14,11 @@ namespace troupe::kv::rdb {
 
 // Of Redis 7.0. All later ones load it, and so does Valkey.
 inline constexpr uint64_t written_version = 10;
+// Of Redis 7.4, for a file or a payload with fields that expire.
+inline constexpr uint64_t version_with_deadlines = 12;
+inline constexpr uint64_t version_of_valkey_9 = 80;
 // Up to that of Redis 8.8, and that of Valkey 9.
-constexpr bool is_known_version(uint64_t n) { return n <= 14 || n == 80; }
+constexpr bool is_known_version(uint64_t n) { return n <= 14 || n == version_of_valkey_9; }
 
 enum class type : uint8_t {
   string = 0,
@@ -38,13 +41,19 @@ enum class type : uint8_t {
   list_listpacks = 18,
   stream_2 = 19,  // adds the counters of the stream and its groups
   set_listpack = 20,
-  stream_3 = 21,  // adds when a consumer last got an entry
-  first_expiring_hash = 22,
-  last_expiring_hash = 25,
-  stream_4 = 26,  // adds the ids by which XADD finds duplicates
-  stream_5 = 27,  // adds pending entries without a consumer
+  stream_3 = 21,                  // adds when a consumer last got an entry
+  expiring_hash_1 = 22,           // each field has its date before it; in Valkey, behind its value
+  expiring_hash_listpack_1 = 23,  // field, value, date
+  expiring_hash_2 = 24,           // adds the earliest date, from which those of the fields count
+  expiring_hash_listpack_2 = 25,  // adds the earliest date
+  stream_4 = 26,                  // adds the ids by which XADD finds duplicates
+  stream_5 = 27,                  // adds pending entries without a consumer
   array = 28,
 };
+
+constexpr bool is_expiring_hash(type of) {
+  return of >= type::expiring_hash_1 && of <= type::expiring_hash_listpack_2;
+}
 
 // In a file, these stand where a type may.
 enum class mark : uint8_t {

@@ -16,9 +16,9 @@ class file_reader {
   file_reader(std::string_view bytes, file_sink sink) : bytes_(bytes), in_(bytes), sink_(sink) {}
 
   absl::Status read() {
-    const uint64_t version = read_header();
+    version_ = read_header();
     while (in_.ok() && read_record()) add_to_checksum();
-    if (version >= 5) read_checksum();
+    if (version_ >= 5) read_checksum();
     read_end();
     if (in_.ok() || !key_) return in_.status();
     return {in_.status().code(), absl::StrCat(in_.status().message(), ", at the key \"",
@@ -85,7 +85,7 @@ class file_reader {
     };
     rebuilder around(in_, *key_, pass_on);
     if (of != type::string) around.run({"del", *key_});
-    read_value(in_, of, *key_, pass_on);
+    read_value(in_, version_, of, *key_, pass_on);
     // Not earlier: a key that expired in between would be left with its last elements, for ever.
     if (at_.expires) around.run({"pexpireat", *key_, std::to_string(*at_.expires)});
     at_.expires.reset();
@@ -116,6 +116,7 @@ class file_reader {
   const std::string_view bytes_;
   input in_;
   const file_sink sink_;
+  uint64_t version_ = 0;
   origin at_;
   std::optional<std::string> key_;  // whose value is being read
   uint64_t sum_ = 0, summed_ = 0;

@@ -46,6 +46,7 @@ struct sample {
 std::vector<sample> samples() {
   const auto ziplist = counted("\x12\0\0\0\x0d\0\0\0\2\0\0\1m\3\xc0\xd4\xfe\xff"s);
   const auto listpack = counted("\x0d\0\0\0\2\0\x81m\2\xde\xd4\2\xff"s);
+  const auto with_dates = counted("\x15\0\0\0\6\0\x81m\2\1\1\7\1\x81n\2\2\1\0\1\xff"s);
   const auto id = "\0\0\0\0\0\0\0\5\0\0\0\0\0\0\0\1"s, date = "\7\0\0\0\0\0\0\0"s;
   const auto entries =
       "\1\x10" + id +
@@ -72,6 +73,12 @@ std::vector<sample> samples() {
       {type::hash_zipmap, counted("\1\1m\1\2v..\xff"), "hset k m v;"},
       {type::hash_ziplist, ziplist, "hset k m -300;"},
       {type::hash_listpack, listpack, "hset k m -300;"},
+      {type::expiring_hash_1, "\2\0\1m\1v\7\1n\1w"s, "hset k m v;hsetex k pxat 7 fields 1 n w;"},
+      {type::expiring_hash_2, date + "\2\3\1m\1v\0\1n\1w"s,
+       "hsetex k pxat 9 fields 1 m v;hset k n w;"},
+      {type::expiring_hash_listpack_1, with_dates, "hsetex k pxat 7 fields 1 m 1;hset k n 2;"},
+      {type::expiring_hash_listpack_2, date + with_dates,
+       "hsetex k pxat 7 fields 1 m 1;hset k n 2;"},
       {type::sorted_set, "\1\1m\0\0\0\0\0\0\xf8\x3f"s, "zadd k 1.5 m;"},
       {type::sorted_set_with_texts, "\2\1m\0031.5\1n\xff", "zadd k 1.5 m -inf n;"},
       {type::sorted_set_ziplist, ziplist, "zadd k -300 m;"},
@@ -102,6 +109,12 @@ TEST(rdb_file, becomes_commands_whatever_the_encoding) {
 TEST(rdb_file, gives_a_date_only_to_the_next_key_and_after_its_value) {
   const auto key = record(type::set, "\1\1m");
   EXPECT_EQ(decoded(file_of("\xfd\2\0\0\0"s + key + key)), "sadd k m;pexpireat k 2000;sadd k m;");
+}
+
+TEST(rdb_file, of_valkey_has_the_date_of_a_field_behind_its_value) {
+  const auto fields = "\2\1m\1v\7\0\0\0\0\0\0\0\1n\1w"s + std::string(8, '\xff');
+  EXPECT_EQ(decoded(file_of(record(type::expiring_hash_1, fields), "VALKEY080")),
+            "hsetex k pxat 7 fields 1 m v;hset k n w;");
 }
 
 TEST(rdb_file, tells_the_database_of_each_key) {
@@ -161,8 +174,6 @@ TEST(rdb_file, is_refused_with_the_cause_and_the_key) {
       {file_of("\xf3"), "not supported: a record of the unknown kind 243"},
       {file_of(record(type::module, module)),
        "not supported: data of the module type ReJSON-RL" + at_key},
-      {file_of(record(type::last_expiring_hash, "")),
-       "not supported: a hash whose fields expire" + at_key},
       {file_of(record(type::set, '\1' + too_long)),
        "not supported: a field or member of more than 64 KiB" + at_key},
       {file_of(record(type::string, counted(std::string((32 << 20) + 1, 'x')))),

@@ -1,13 +1,16 @@
 #include "tools/kv/rdb/read_value.h"
 
+#include <algorithm>
 #include <bit>
 #include <charconv>
 #include <iterator>
+#include <optional>
 #include <utility>
 
 #include "tools/kv/rdb/packed.h"
 #include "tools/kv/rdb/read_stream.h"
 #include "tools/kv/store/store.h"
+#include "tools/kv/types/hash.h"
 #include "tools/kv/types/numbers.h"
 
 namespace troupe::kv::rdb {
@@ -44,6 +47,32 @@ class value_reader {
     }
   }
 
+  // 0 stands for no date, and 1 for `earliest`.
+  void fields_behind_dates(uint64_t earliest) {
+    for (uint64_t left = in_.length(); left > 0 && in_.ok(); --left) {
+      const uint64_t distance = in_.length();
+      auto field = in_.string();
+      add_field(std::move(field), in_.string(),
+                distance == 0 ? std::nullopt : std::optional(earliest + distance - 1));
+    }
+  }
+  void fields_before_dates() {
+    for (uint64_t left = in_.length(); left > 0 && in_.ok(); --left) {
+      auto field = in_.string(), value = in_.string();
+      const int64_t date = in_.signed_number(8);
+      add_field(std::move(field), std::move(value),
+                date < 0 ? std::nullopt : std::optional<uint64_t>(date));
+    }
+  }
+  void unpack_fields_with_dates() {
+    for (packed all(in_, packing::listpack); all.has_more();) {
+      auto field = all.next(), value = all.next();
+      const int64_t date = all.next_integer();
+      add_field(std::move(field), std::move(value),
+                date == 0 ? std::nullopt : std::optional<uint64_t>(date));
+    }
+  }
+
   std::string binary_score() {
     char text[32];
     const auto score = std::bit_cast<double>(in_.little_endian(8));
@@ -64,6 +93,16 @@ class value_reader {
     if (of == value_type::hash) out_.add(second());
     out_.may_end();
   }
+  // Valkey takes later dates than Redis, whose last is in the year 4199.
+  void add_field(std::string field, std::string value, std::optional<uint64_t> date) {
+    if (!date) return add(value_type::hash, std::move(field), [&] { return std::move(value); });
+    out_.end();
+    out_.begin("hsetex");
+    out_.add("pxat"), out_.add(std::to_string(std::min<uint64_t>(*date, max_field_date)));
+    out_.add("fields"), out_.add("1");
+    out_.add_name(std::move(field)), out_.add(std::move(value));
+    out_.end();
+  }
   void add_score(std::string text) {
     in_.charge(200);
     if (double score = 0; !parse_number(text, score)) in_.corrupt("a score is not a number");
@@ -74,7 +113,7 @@ class value_reader {
   rebuilder& out_;
 };
 
-void read_elements(input& in, type of, rebuilder& out) {
+void read_elements(input& in, uint64_t version, type of, rebuilder& out) {
   value_reader read(in, out);
   switch (of) {
     case type::string:
@@ -101,6 +140,15 @@ void read_elements(input& in, type of, rebuilder& out) {
       return read.unpack(value_type::hash, packing::ziplist);
     case type::hash_listpack:
       return read.unpack(value_type::hash, packing::listpack);
+    case type::expiring_hash_1:
+      return version == version_of_valkey_9 ? read.fields_before_dates()
+                                            : read.fields_behind_dates(1);
+    case type::expiring_hash_2:
+      return read.fields_behind_dates(in.little_endian(8));
+    case type::expiring_hash_listpack_1:
+      return read.unpack_fields_with_dates();
+    case type::expiring_hash_listpack_2:
+      return in.bytes(8), read.unpack_fields_with_dates();
     case type::sorted_set:
       return read.plain(value_type::sorted_set, [&] { return read.binary_score(); });
     case type::sorted_set_with_texts:
@@ -121,17 +169,15 @@ void read_elements(input& in, type of, rebuilder& out) {
     case type::array:
       return in.unsupported("an array");
     default:
-      if (of >= type::first_expiring_hash && of <= type::last_expiring_hash)
-        return in.unsupported("a hash whose fields expire");
       return in.unsupported("the unknown type " + std::to_string(static_cast<int>(of)));
   }
 }
 
 }  // namespace
 
-void read_value(input& in, type of, std::string_view key, command_sink sink) {
+void read_value(input& in, uint64_t version, type of, std::string_view key, command_sink sink) {
   rebuilder out(in, key, sink);
-  read_elements(in, of, out);
+  read_elements(in, version, of, out);
   out.end();
 }
 

@@ -1,9 +1,11 @@
 #include "tools/kv/rdb/write_value.h"
 
+#include <algorithm>
 #include <bit>
 
 #include "tools/kv/rdb/write_stream.h"
 #include "tools/kv/types/collection.h"
+#include "tools/kv/types/hash.h"
 #include "tools/kv/types/sorted_set.h"
 #include "tools/kv/types/types.h"
 
@@ -24,6 +26,22 @@ void write_dictionary(const dictionary& entries, bool with_values, output& out) 
   });
 }
 
+// With the overdue fields, which whoever loads them leaves out.
+void write_expiring_hash(const hash& fields, log_time first, int64_t time_offset, output& out) {
+  const auto date_of = [&](log_time time) {
+    return time.value - std::min<uint64_t>(time.value, time_offset);
+  };
+  write_date(first, time_offset, out);
+  out.length(fields.size());
+  fields.stored().walk([&](dictionary::entry e) {
+    const log_time deadline = fields.deadline_of(e.name);
+    out.length(deadline ? date_of(deadline) - date_of(first) + 1 : 0);
+    out.string(e.name);
+    out.string(e.value);
+    return out.ok();
+  });
+}
+
 // Redis loads them fastest from the greatest score down.
 void write_sorted_set(const sorted_set& members, output& out) {
   out.length(members.size());
@@ -36,16 +54,19 @@ void write_sorted_set(const sorted_set& members, output& out) {
 
 }  // namespace
 
-type type_for(value_type of) {
+type type_for(database& data, const database::value& value) {
+  if (data.first_deadline(value)) return type::expiring_hash_2;
   constexpr type types[] = {type::string, type::hash,       type::list,
                             type::set,    type::sorted_set, type::stream_2};
-  return types[static_cast<size_t>(of)];
+  return types[static_cast<size_t>(value.type)];
 }
 
 void write_value(database& data, const database::value& value, int64_t time_offset, output& out) {
   if (value.type == value_type::string) return out.string(data.read(value));
+  const log_time first = data.first_deadline(value);
   auto roots = roots_of(data.read(value));
   pages& in = data.collections();
+  if (first) return write_expiring_hash(hash(in, roots), first, time_offset, out);
   if (value.type == value_type::list) return write_list(list(in, roots), out);
   if (value.type == value_type::sorted_set) return write_sorted_set(sorted_set(in, roots), out);
   if (value.type == value_type::stream) return write_stream(stream(in, roots), time_offset, out);

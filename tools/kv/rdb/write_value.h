@@ -9,8 +9,8 @@
 
 namespace troupe::kv::rdb {
 
-// The encoding that write_value() uses.
-type type_for(value_type of);
+// The encoding that write_value() uses for what data.find() returned last.
+type type_for(database& data, const database::value& value);
 
 // `value` is what data.find() returned last, and `time_offset` as in `context`. Ends early when
 // `out` has failed.

@@ -26,6 +26,12 @@ inline key_space space_of(std::string_view stored) {
   return key_space(
       has_prefix(stored) ? big_endian_at(stored.substr(space_magic.size()), sizeof(key_space)) : 0);
 }
+
+// No database has these. Each has one key: the directory of the databases, and the schedule of the
+// hashes whose fields expire (store.h).
+inline constexpr key_space directory_space{UINT32_MAX}, schedule_space{UINT32_MAX - 1};
+inline bool is_hidden(std::string_view stored) { return space_of(stored) >= schedule_space; }
+
 inline std::string_view without_prefix(std::string_view stored) {
   return has_prefix(stored) ? stored.substr(prefix_bytes) : stored;
 }

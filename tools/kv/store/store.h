@@ -17,6 +17,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "proto/ids.h"
+#include "tools/kv/store/deadlines.h"
 #include "tools/kv/store/key_space.h"
 #include "tools/kv/store/pages.h"
 
@@ -80,12 +81,18 @@ class database {
     has_collections_ |= type != value_type::string;
     write(key, bytes, expires, type);
     added_ += bytes.size();
+    if (type == value_type::hash) reschedule(key, {}, first_deadline_in(bytes));
+  }
+  // As put() for a new key of a snapshot, which has the schedule too.
+  void restore(std::string_view key, std::string_view bytes, log_time expires, value_type type) {
+    has_collections_ |= type != value_type::string;
+    write(note_change(key, bytes.size(), change::written), bytes, expires, type);
   }
   // The collection at a key has changed, or is new. It expires when it did. One without bytes is
   // removed.
   void update(std::string_view key, value_type type, std::string_view bytes);
   // Removes a key, but not the pages of its collection.
-  void forget(std::string_view key) { remove(note_change(key, 0, change::removed)); }
+  void forget(std::string_view key);
   // Appends to the value of a key that find() finds. Returns the new size.
   size_t append(std::string_view key, std::string_view bytes) {
     key = note_change(key, bytes.size(), change::written);
@@ -144,11 +151,21 @@ class database {
   uint64_t size_of(key_space space) const {
     return prefixed(space).keys + (space == key_space() ? size() - prefixed().keys : 0);
   }
+  uint64_t hidden_keys() const { return size_of(directory_space) + size_of(schedule_space); }
   // The number of keys. Those that have expired count until they are removed.
   virtual uint64_t size() const = 0;
   // Grows by the bytes of new values and pages, by as many in every store.
   uint64_t added() const { return added_ + (pages_ != nullptr ? pages_->added() : 0); }
   void count_as_added(uint64_t bytes) { added_ += bytes; }
+
+  // The schedule lists the hashes that have fields with deadlines (types/hash.h), each under its
+  // earliest. The functions above keep it exact. It is the value of a hidden key, so that it is
+  // buffered, saved, compared and cleared with the others.
+  bool has_schedule() const { return prefixed(schedule_space).keys != 0; }
+  deadlines schedule();
+  // The earliest deadline of all fields, or of those in a value that find() returned last; 0: none.
+  log_time first_deadline();
+  log_time first_deadline(const value& v);
 
   // Gets the hash of each key that is written or deleted, but not by clear() or by its expiry.
   using observer = std::function<void(uint64_t hash)>;
@@ -219,6 +236,9 @@ class database {
   void note_expired(std::string_view key);
   bool discard(std::string_view key, change what);
   void drop_pages(std::string_view key);
+  static log_time first_deadline_in(std::string_view hash);
+  std::string_view roots_of_schedule();
+  void reschedule(std::string_view key, log_time from, log_time to);
 
   pages* const pages_;
   observer on_change_;

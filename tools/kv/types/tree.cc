@@ -374,6 +374,13 @@ std::string tree::copy(pages& in, std::string_view roots) {
   return copies;
 }
 
+std::string_view tree::first_key(std::string_view roots, size_t number) {
+  for (; number > 0; --number) take_root(roots);
+  slot first;
+  first.next(take_root(roots));
+  return first.e.key;
+}
+
 uint64_t tree::bytes_below(pages& in, std::string_view page, uint64_t samples) {
   if (head_of(page).level == 0) return 0;
   uint64_t bytes = 0, entries = 0, seen = 0;

@@ -64,6 +64,8 @@ class tree {
 
   // For whole trees: `roots` are those of one or more. Returns the roots of copies.
   static std::string copy(pages& in, std::string_view roots);
+  // Of the tree with this number, from its root alone; empty if it has no entries or is not there.
+  static std::string_view first_key(std::string_view roots, size_t number);
   static void drop(pages& in, std::string_view roots);
   // What their pages count for in store::used, estimated from so many children of each page.
   static uint64_t bytes_in_pages(pages& in, std::string_view roots, uint64_t samples);

@@ -1,5 +1,5 @@
-// The collections that keys hold, for call::open() and call::keep(). Sorted sets are in
-// sorted_set.h.
+// The collections that keys hold, for call::open() and call::keep(). Hashes, sorted sets and
+// streams have their own headers.
 #pragma once
 
 #include "tools/kv/store/store.h"
@@ -7,11 +7,6 @@
 #include "tools/kv/types/tree.h"
 
 namespace troupe::kv {
-
-struct hash : dictionary {
-  static constexpr auto type = value_type::hash;
-  using dictionary::dictionary;
-};
 
 // Its members have no values.
 struct set : dictionary {

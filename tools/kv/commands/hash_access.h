@@ -1,0 +1,23 @@
+// call::open() and call::keep() for hashes, whose fields may have expired.
+#pragma once
+
+#include <optional>
+
+#include "tools/kv/engine/call.h"
+#include "tools/kv/types/hash.h"
+
+namespace troupe::kv {
+
+// The key is the first word behind the command.
+inline std::optional<hash> open_hash(call& c) {
+  auto fields = c.open<hash>(c[1]);
+  if (fields) fields->set_time(c.data().time());
+  return fields;
+}
+
+inline void keep_hash(call& c, const hash& fields) {
+  if (fields.has_replaced_overdue()) c.events.insert(c.events.begin(), "hexpired");
+  c.keep(c[1], fields);
+}
+
+}  // namespace troupe::kv

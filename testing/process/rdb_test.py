@@ -163,6 +163,17 @@ class RdbTest(unittest.TestCase):
             self.assertEqual(loaded.pipeline([('SELECT', 1), ('DBSIZE',), ('SELECT', 2),
                                               ('STRLEN', 'list')]), ['OK', 0, 'OK', 3_000_000])
 
+    def test_functions_are_left_out_only_on_request(self):
+        library = "#!lua name=one\nredis.register_function('f', function() return 1 end)"
+        self.redis.pipeline([('FUNCTION', 'LOAD', library), ('SAVE',)])
+        node, client = self.start_node()
+        self.assertEqual(ctl.run(node.raft_port, 'import', self.file)[0], ctl.REFUSED)
+        out = ctl.do(node, '--json', '--skip_functions_and_modules', 'import', str(self.file))
+        self.assertEqual(json.loads(out), {
+            'keys': len(KEYS), 'expired': 0, 'skipped_function_libraries': 1,
+            'skipped_module_keys': 0, 'skipped_module_records': 0})
+        self.assert_has_all(client)
+
     def test_a_bad_file_writes_nothing(self):
         node, client = self.start_node()
         self.redis.call('SAVE')

@@ -52,6 +52,8 @@ ABSL_FLAG(bool, yes, false, "`recover` does not ask for confirmation");
 ABSL_FLAG(bool, stale, false,
           "`backup` needs no quorum and saves what the node has applied, which may lack "
           "acknowledged writes");
+ABSL_FLAG(bool, skip_functions_and_modules, false,
+          "`import` leaves out functions and the data of modules, instead of refusing the file");
 ABSL_FLAG(std::string, owner, "",
           "USER[:GROUP] who gets the files when root runs `restore` or `recover`; by default the "
           "owner of the old files, of the directory or of its parent");
@@ -119,6 +121,7 @@ absl::StatusOr<choices> read_choices() {
   c.retain = absl::GetFlag(FLAGS_retain);
   c.yes = absl::GetFlag(FLAGS_yes);
   c.stale = absl::GetFlag(FLAGS_stale);
+  c.skip_functions_and_modules = absl::GetFlag(FLAGS_skip_functions_and_modules);
   c.owner = absl::GetFlag(FLAGS_owner);
   c.after_index = log_index(absl::GetFlag(FLAGS_after_index));
   c.request = absl::GetFlag(FLAGS_request);

@@ -31,6 +31,7 @@ struct choices {
   std::string owner;                         // restore, recover: of the new files
   log_index after_index;                     // restore, recover: the old cluster stayed below it
   trace_context trace;                       // of get, put, del and cas
+  bool skip_functions_and_modules = false;   // import
   bool quiet = false;                        // one of many groups: only errors are printed
 };
 

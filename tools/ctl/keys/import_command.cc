@@ -31,16 +31,39 @@ absl::StatusOr<std::string> entry_for(uint64_t database, command_words command,
   return entry;
 }
 
-absl::Status read_with_progress(const char* what, std::string_view file, kv::rdb::file_sink sink) {
+// Returns what it has skipped.
+absl::StatusOr<kv::rdb::extensions> read_with_progress(const char* what, std::string_view file,
+                                                       const choices& chosen,
+                                                       kv::rdb::file_sink sink) {
   constexpr uint64_t step = 64 << 10;
   progress shown(what, progress::in_logs::lines);
   uint64_t next = step;
-  TROUPE_TRY(kv::rdb::read_file(file, [&](const kv::rdb::origin& at, command_words command) {
+  const auto pass_on = [&](const kv::rdb::origin& at, command_words command) {
     if (at.bytes_read >= next) shown.show(at.bytes_read, file.size()), next = at.bytes_read + step;
     return sink(at, command);
-  }));
+  };
+  kv::rdb::extensions skipped;
+  TROUPE_TRY(
+      kv::rdb::read_file(file, pass_on, chosen.skip_functions_and_modules ? &skipped : nullptr));
   shown.show(file.size(), file.size());
-  return absl::OkStatus();
+  return skipped;
+}
+
+std::string summary(const choices& chosen, uint64_t keys, uint64_t expired,
+                    const kv::rdb::extensions& skipped) {
+  std::string text = chosen.json ? absl::StrCat("{\"keys\":", keys, ",\"expired\":", expired)
+                                 : absl::StrCat("keys imported: ", keys,
+                                                "; left out because they have expired: ", expired);
+  const auto add = [&](const char* field, const char* label, uint64_t count) {
+    text += chosen.json ? absl::StrCat(",\"", field, "\":", count)
+                        : absl::StrCat("; ", label, " skipped: ", count);
+  };
+  if (chosen.skip_functions_and_modules) {
+    add("skipped_function_libraries", "function libraries", skipped.function_libraries);
+    add("skipped_module_keys", "keys of modules", skipped.module_keys);
+    add("skipped_module_records", "other records of modules", skipped.module_records);
+  }
+  return text + (chosen.json ? "}\n" : "\n");
 }
 
 // In milliseconds. It decides which keys have expired: the clock of this machine may be wrong.
@@ -85,14 +108,12 @@ exit_code import_keys(session& s, std::string_view file, machine_version needed)
     TROUPE_TRY_LET(auto entry, entry_for(at.database, command, known->time_offset));
     return written = writer.add(std::move(entry));
   };
-  const auto decoded = read_with_progress("imports", file, write);
-  if (written.ok()) written = decoded.ok() ? writer.flush() : decoded;
+  const auto decoded = read_with_progress("imports", file, s.chosen, write);
+  if (written.ok()) written = decoded.ok() ? writer.flush() : decoded.status();
   if (!written.ok())
     return say(unknown,
                absl::StrCat("the import is incomplete, and can be repeated: ", written.message()));
-  print(s.chosen.json ? absl::StrCat("{\"keys\":", keys, ",\"expired\":", expired, "}\n")
-                      : absl::StrCat("keys imported: ", keys,
-                                     "; left out because they have expired: ", expired, "\n"));
+  print(summary(s.chosen, keys, expired, *decoded));
   return done;
 }
 
@@ -100,13 +121,14 @@ exit_code import_file(session& s, const std::string& path) {
   const auto file = map_file(path);
   if (!file.ok()) return say(refused, file.status().message());
   machine_version needed(1);
-  const auto checked =
-      read_with_progress("checks", **file, [&](const kv::rdb::origin& at, command_words command) {
-        if (command[0] == "hsetex") needed = machine_version(2);
-        return entry_for(at.database, command, {}).status();
-      });
+  const auto checked = read_with_progress("checks", **file, s.chosen,
+                                          [&](const kv::rdb::origin& at, command_words command) {
+                                            if (command[0] == "hsetex") needed = machine_version(2);
+                                            return entry_for(at.database, command, {}).status();
+                                          });
   if (checked.ok()) return import_keys(s, **file, needed);
-  return say(refused, absl::StrCat(path, ": ", checked.message(), "; nothing was written"));
+  return say(refused,
+             absl::StrCat(path, ": ", checked.status().message(), "; nothing was written"));
 }
 
 }  // namespace

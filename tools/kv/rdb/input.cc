@@ -71,6 +71,31 @@ std::string input::decompress() {
   return corrupt("a string cannot be decompressed"), std::string();
 }
 
+void input::skip_string() {
+  const uint8_t first = byte();
+  if (first >= 0xc0 && first < 0xc3) return void(bytes(1U << (first - 0xc0U)));
+  if (first != 0xc3) return void(bytes(length_from(first)));
+  const uint64_t packed_size = length();
+  length();
+  bytes(packed_size);
+}
+
+// Each value has its kind before it, so no module is needed to find the end.
+void input::skip_module() {
+  constexpr uint64_t end = 0, signed_integer = 1, integer = 2, float32 = 3, float64 = 4, text = 5;
+  length();
+  for (uint64_t kind = length(); kind != end; kind = length()) {
+    if (kind == signed_integer || kind == integer)
+      length();
+    else if (kind == float32 || kind == float64)
+      bytes(kind == float32 ? 4 : 8);
+    else if (kind == text)
+      skip_string();
+    else
+      corrupt("a module has a value of an unknown kind");
+  }
+}
+
 // The id has nine letters of 6 bits, and a version of 10.
 void input::refuse_module() {
   constexpr std::string_view letters =

@@ -48,6 +48,9 @@ class input {
   std::string string();
   // Fails with the name of the module whose id comes next.
   void refuse_module();
+  // These two pass over data of any length. That of a module begins with its id.
+  void skip_string();
+  void skip_module();
 
  private:
   uint64_t length_from(uint8_t first);

@@ -13,7 +13,8 @@ namespace {
 
 class file_reader {
  public:
-  file_reader(std::string_view bytes, file_sink sink) : bytes_(bytes), in_(bytes), sink_(sink) {}
+  file_reader(std::string_view bytes, file_sink sink, extensions* skipped)
+      : bytes_(bytes), in_(bytes), sink_(sink), skipped_(skipped) {}
 
   absl::Status read() {
     version_ = read_header();
@@ -64,14 +65,25 @@ class file_reader {
       case mark::frequency:
         return in_.byte(), true;
       case mark::function:
+        if (skipped_ != nullptr) return in_.skip_string(), ++skipped_->function_libraries, true;
+        [[fallthrough]];
       case mark::early_function:
         return in_.unsupported("functions, which FUNCTION FLUSH removes"), true;
       case mark::module_data:
+        if (skipped_ != nullptr) return in_.skip_module(), ++skipped_->module_records, true;
         return in_.refuse_module(), true;
     }
     // Types count up from 0, and marks down from 255.
     if (first >= 0x80) in_.unsupported(absl::StrCat("a record of the unknown kind ", int{first}));
-    return read_key(static_cast<type>(first)), true;
+    const auto of = static_cast<type>(first);
+    return of == type::module && skipped_ != nullptr ? skip_module_key() : read_key(of), true;
+  }
+
+  void skip_module_key() {
+    in_.skip_string();
+    in_.skip_module();
+    at_.expires.reset();
+    ++skipped_->module_keys;
   }
 
   void read_key(type of) {
@@ -116,6 +128,7 @@ class file_reader {
   const std::string_view bytes_;
   input in_;
   const file_sink sink_;
+  extensions* const skipped_;
   uint64_t version_ = 0;
   origin at_;
   std::optional<std::string> key_;  // whose value is being read
@@ -124,8 +137,8 @@ class file_reader {
 
 }  // namespace
 
-absl::Status read_file(std::string_view bytes, file_sink sink) {
-  return file_reader(bytes, sink).read();
+absl::Status read_file(std::string_view bytes, file_sink sink, extensions* skipped) {
+  return file_reader(bytes, sink, skipped).read();
 }
 
 }  // namespace troupe::kv::rdb

@@ -21,8 +21,15 @@ struct origin {
 
 using file_sink = absl::FunctionRef<absl::Status(const origin&, std::span<const std::string_view>)>;
 
+// What a file has beside the types of this store.
+struct extensions {
+  uint64_t function_libraries = 0;
+  uint64_t module_keys = 0;
+  uint64_t module_records = 0;  // that belong to no key
+};
+
 // An error, also one of `sink`, is one line with the cause and the key. The checksum comes last, so
-// check the file in a pass of its own.
-absl::Status read_file(std::string_view bytes, file_sink sink);
+// check the file in a pass of its own. Extensions are an error, unless `skipped` counts them.
+absl::Status read_file(std::string_view bytes, file_sink sink, extensions* skipped = nullptr);
 
 }  // namespace troupe::kv::rdb

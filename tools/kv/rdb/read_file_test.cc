@@ -163,6 +163,25 @@ TEST(rdb_file, is_taken_as_each_version_and_tool_writes_it) {
     EXPECT_EQ(decoded(file), "set k v;");
 }
 
+TEST(rdb_file, has_its_functions_and_modules_counted_if_they_are_skipped) {
+  const auto values = "\1\7\2\x43\xe8\3....\4........\5\xc1..\5\xc3\2\x0a..\5"s +
+                      counted(std::string((33 << 20), 'x')) + '\0';
+  const auto module = "\x81\x45\xe2\x52\x38\xdf\x91\x2c\3" + values;
+  const auto file = file_of("\xf5\1f\xf5\1g\xf7" + module + "\xfd\2\0\0\0"s +
+                            record(type::module, module) + record(type::string, "\1v"));
+  std::vector<std::string> commands;
+  const auto note = [&](const origin&, std::span<const std::string_view> words) {
+    return commands.emplace_back(words[0]), absl::OkStatus();
+  };
+  extensions skipped;
+  ASSERT_EQ(read_file(file, note, &skipped), absl::OkStatus());
+  EXPECT_EQ(commands, std::vector<std::string>{"set"});
+  EXPECT_EQ(skipped.function_libraries, 2U);
+  EXPECT_EQ(skipped.module_keys, 1U);
+  EXPECT_EQ(skipped.module_records, 1U);
+  EXPECT_FALSE(read_file(file.substr(0, 100), note, &skipped).ok());
+}
+
 TEST(rdb_file, is_refused_with_the_cause_and_the_key) {
   const std::string module = "\x81\x45\xe2\x52\x38\xdf\x91\x2c\3", at_key = ", at the key \"k\"";
   const auto too_long = counted(std::string(65'537, 'x'));

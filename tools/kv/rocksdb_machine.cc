@@ -144,7 +144,7 @@ absl::Status rocksdb_machine::open_state() {
   state_->set_incarnation(options_.incarnation);
   state_->rest().waiting.set_gateway(options_.gateway);
   engine_ = std::make_unique<engine>(state_->data(), state_->rest(), options_.gauge, options_.with);
-  engine_->set_version(version_);
+  set_version(version_);
   merges_early_ = between_entries_ = false;
   failure_ = nullptr;
   return fit_to_disk();
@@ -184,6 +184,11 @@ void rocksdb_machine::evaluate(moment now, frames_view commands, frames& replace
 void rocksdb_machine::set_time(log_time now) {
   between_entries_ = false;
   change([&] { engine_->set_time(now), engine_->show(); });
+}
+
+void rocksdb_machine::set_version(machine_version now) {
+  engine_->set_version(version_ = now);
+  state_->collections().allow_early_writes(now >= version_2);
 }
 
 void rocksdb_machine::skip(log_index last) {

@@ -72,7 +72,7 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   void set_clock(log_time now) override { engine_->set_clock(now); }
   std::optional<operations> operation_counts() const override { return engine_->counts(); }
   version_range supported_versions() const override { return kv_versions; }
-  void set_version(machine_version now) override { engine_->set_version(version_ = now); }
+  void set_version(machine_version now) override;
   bool blocks() const override { return true; }
   records load_records() override { return std::exchange(state_->runs(), {}); }
   void store_record(const std::string& key, std::string value) override {

@@ -75,9 +75,9 @@ bool executor::buffered(absl::FunctionRef<bool()> commands, reply_builder& reply
     context_.data = &data_;
   };
   try {
-    if (!commands()) return false;
+    if (!commands()) return buffer_.remove_spilled(), false;
   } catch (const budget_exceeded&) {
-    return reply.error(over_budget), false;
+    return buffer_.remove_spilled(), reply.error(over_budget), false;
   }
   buffer_.commit();
   published = context_.published.size();

@@ -16,7 +16,11 @@ class executor {
  public:
   // All outlive this object. It sets context::data.
   executor(store& data, engine_state& state, context& c)
-      : data_(data), state_(state), limits_(state.limits), context_(c), buffer_(data) {
+      : data_(data),
+        state_(state),
+        limits_(state.limits),
+        context_(c),
+        buffer_(data, buffered_database::spilling::allowed) {
     context_.data = &data_;
   }
 

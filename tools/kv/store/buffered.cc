@@ -9,13 +9,18 @@ namespace {
 constexpr size_t chunk_size = 4096;
 // The memory of a change beside its bytes.
 constexpr uint64_t buffered_page_overhead = 96, key_overhead = 224;
+// New pages are spilled whenever so many bytes were added. The newest stay, since most change
+// again.
+constexpr uint64_t spill_bytes = 1 << 20, kept_pages = 4;
 
 }  // namespace
 
 // -- pages ----------------------------------------------------------------------------------------
 
 std::optional<std::string_view> buffered_pages::find(page_id id) {
-  if (const auto it = changes_.find(id); it != changes_.end()) return it->second;
+  if (const auto it = changes_.find(id); it != changes_.end())
+    return it->second.is_spilled ? base_.find(id)
+                                 : std::optional<std::string_view>(it->second.bytes);
   if (cleared_) return std::nullopt;
   costs().charge_fetch();
   return base_.find(id);
@@ -23,26 +28,49 @@ std::optional<std::string_view> buffered_pages::find(page_id id) {
 
 void buffered_pages::change(page_id id, std::optional<std::string_view> bytes) {
   const auto [it, is_new] = changes_.try_emplace(id);
+  page& p = it->second;
   const size_t size = bytes ? bytes->size() : 0;
-  if (it->second) costs().release(it->second->size());
+  costs().release(p.size);
   costs().hold(size + (is_new ? buffered_page_overhead : 0));
   costs().charge_access(size);
   // A page that was cut must not keep the memory that it had.
-  if (it->second && it->second->capacity() > 2 * size) it->second.reset();
-  it->second = bytes;
+  if (p.bytes && p.bytes->capacity() > 2 * size) p.bytes.reset();
+  p.bytes = bytes, p.size = size, p.is_spilled = false;
+  // After clear(), new pages have numbers that the store still uses.
+  if (may_spill_ && !cleared_ && is_new && added_ > added_when_spilled_ + spill_bytes) spill(id);
+}
+
+// Each page is spilled at most once: one that changes again stays, so a command that inserts at
+// random places does not run at the pace of the disk.
+void buffered_pages::spill(page_id up_to) {
+  const auto first = static_cast<uint64_t>(std::max(spilled_up_to_, base_.newest())) + 1;
+  for (uint64_t number = first; number + kept_pages <= static_cast<uint64_t>(up_to); ++number) {
+    page& p = changes_.at(spilled_up_to_ = page_id{number});
+    added_when_spilled_ = added_;
+    if (!p.bytes) continue;
+    base_.write(spilled_up_to_, *p.bytes);
+    p.bytes.reset(), p.is_spilled = true;
+  }
+}
+
+void buffered_pages::remove_spilled() {
+  if (spilled_up_to_ == page_id{}) return;
+  const auto last = static_cast<uint64_t>(std::exchange(spilled_up_to_, {}));
+  for (auto number = static_cast<uint64_t>(base_.newest()) + 1; number <= last; ++number)
+    base_.remove(page_id{number});
 }
 
 void buffered_pages::clear() {
-  for (const auto& [id, bytes] : changes_)
-    costs().release(buffered_page_overhead + (bytes ? bytes->size() : 0));
+  remove_spilled();
+  for (const auto& [id, p] : changes_) costs().release(buffered_page_overhead + p.size);
   changes_.clear();
   cleared_ = true;
 }
 
 void buffered_pages::commit() {
-  for (auto& [id, bytes] : changes_) {
-    bytes ? base_.write(id, *bytes) : base_.remove(id);
-    bytes.reset();
+  for (auto& [id, p] : changes_) {
+    if (!p.is_spilled) p.bytes ? base_.write(id, *p.bytes) : base_.remove(id);
+    p.bytes.reset();
   }
   base_.added_ += added_;
   base_.pages_added_ += pages_added_;
@@ -51,7 +79,8 @@ void buffered_pages::commit() {
 void buffered_pages::discard() {
   changes_.clear();
   cleared_ = false;
-  added_ = pages_added_ = 0;
+  spilled_up_to_ = {};
+  added_ = pages_added_ = added_when_spilled_ = 0;
 }
 
 // -- the whole buffer -----------------------------------------------------------------------------

@@ -1,7 +1,10 @@
 // A database over a store that keeps all changes to itself, until they are committed or discarded.
 // So a command, or a transaction, can be given up at any point.
 //
-// The store must not change in between. One thread at a time.
+// A buffer may spill: it then writes new pages to the store early, where nothing refers to them
+// yet, so that a large collection is not all in memory. The charges are the same.
+//
+// The store must not change otherwise in between. One thread at a time.
 #pragma once
 
 #include <map>
@@ -17,7 +20,7 @@ namespace troupe::kv {
 
 class buffered_pages final : public pages {
  public:
-  explicit buffered_pages(pages& base) : base_(base) {}
+  buffered_pages(pages& base, bool may_spill) : base_(base), may_spill_(may_spill) {}
 
   std::optional<std::string_view> find(page_id id) override;
   void write(page_id id, std::string_view bytes) override { change(id, bytes); }
@@ -27,21 +30,36 @@ class buffered_pages final : public pages {
 
   bool has_changes() const { return !changes_.empty(); }
   void commit();
+  void remove_spilled();
   void discard();
 
  private:
+  struct page {
+    std::optional<std::string> bytes;  // nothing: it is removed, or spilled
+    size_t size = 0;
+    bool is_spilled = false;
+  };
+
   void change(page_id id, std::optional<std::string_view> bytes);
+  void spill(page_id up_to);
   void on_missing(page_id id) override { base_.on_missing(id); }
 
   pages& base_;
-  absl::flat_hash_map<page_id, std::optional<std::string>> changes_;  // nothing: it is removed
+  const bool may_spill_;
+  absl::flat_hash_map<page_id, page> changes_;
   bool cleared_ = false;
+  page_id spilled_up_to_{};  // 0: nothing was spilled
+  uint64_t added_when_spilled_ = 0;
 };
 
 class buffered_database final : public database {
  public:
-  explicit buffered_database(database& base)
-      : database(&buffered_pages_), base_(base), buffered_pages_(base.collections()) {}
+  enum class spilling : uint8_t { never, allowed };
+
+  explicit buffered_database(database& base, spilling s = spilling::never)
+      : database(&buffered_pages_),
+        base_(base),
+        buffered_pages_(base.collections(), s == spilling::allowed) {}
   buffered_database(const buffered_database&) = delete;
 
   void begin(uint64_t max_work, uint64_t max_memory);
@@ -50,6 +68,8 @@ class buffered_database final : public database {
   // As they are stored, in order.
   std::vector<std::string_view> changed_keys() const;
   void commit();
+  // Must come before discard() if the buffer may spill and was not committed.
+  void remove_spilled() { buffered_pages_.remove_spilled(); }
   void discard();
 
   uint64_t size() const override { return keys_; }

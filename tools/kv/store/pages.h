@@ -59,6 +59,8 @@ class pages {
 
   // Writes a new page.
   page_id add(std::string_view bytes);
+  // The number of the page that was added last. No page refers to a higher one.
+  page_id newest() { return page_id{read_ledger().given}; }
   // Grows by the bytes of each new page.
   uint64_t added() const { return added_; }
   // Grows by their number.

@@ -1,5 +1,9 @@
 // The pages of collections in a RocksDB database (rocksdb_records.h).
 //
+// A command may add more pages than should wait in memory. No page of the last commit refers to
+// them, so they can be written before the next one, and remove_uncommitted() finds them by their
+// numbers after a crash.
+//
 // Errors of the database are thrown (rocksdb_error.h). One thread at a time.
 #pragma once
 
@@ -23,10 +27,15 @@ class rocksdb_pages final : public pages {
   void clear() override;
   uint64_t used() const override { return used_; }
 
+  // Before any other call.
+  void remove_uncommitted();
+  // Not while the node may return to a release that lacks remove_uncommitted().
+  void allow_early_writes(bool allowed) { writes_early_ = allowed; }
+
   // As for the store.
-  size_t changed_bytes() const { return writes_.bytes(); }
+  size_t changed_bytes() const { return writes_.bytes() + new_writes_.bytes(); }
   bool cleared() const { return writes_.cleared(); }
-  void move_to(rocksdb::WriteBatch& batch) { writes_.move_to(batch); }
+  void move_to(rocksdb::WriteBatch& batch);
 
  private:
   // A page is mostly written soon after it was read, and need not be read again for its size.
@@ -38,9 +47,14 @@ class rocksdb_pages final : public pages {
   void on_missing(page_id id) override;
   known_cost& slot_of(page_id id) { return known_[static_cast<uint64_t>(id) % known_.size()]; }
   void set_cost(page_id id, uint64_t cost);
+  rocksdb_writes& writes_of(page_id id) { return id > last_committed_ ? new_writes_ : writes_; }
+  void write_new_pages();
 
   rocksdb::DB& db_;
-  rocksdb_writes writes_;
+  rocksdb_writes writes_, new_writes_;  // up to last_committed_, and above
+  page_id last_committed_{UINT64_MAX};
+  bool writes_early_ = false;
+  bool has_written_early_ = false;  // since the last commit
   uint64_t used_;
   std::array<known_cost, 1024> known_;
 };

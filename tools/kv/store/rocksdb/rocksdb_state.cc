@@ -85,6 +85,7 @@ absl::StatusOr<std::unique_ptr<rocksdb_state>> rocksdb_state::open(const rocksdb
   const auto sizes = read_sizes(*db, *header);
   if (!sizes.ok()) return sizes.status();
   auto state = std::unique_ptr<rocksdb_state>(new rocksdb_state(std::move(db), *header, *sizes));
+  if (auto s = state->load_pages(); !s.ok()) return s;
   if (auto s = state->load_sessions(); !s.ok()) return s;
   if (auto s = state->load_runs(); !s.ok()) return s;
   if (auto s = state->load_places(); !s.ok()) return s;
@@ -92,6 +93,14 @@ absl::StatusOr<std::unique_ptr<rocksdb_state>> rocksdb_state::open(const rocksdb
   if (auto s = state->load_channels(); !s.ok()) return s;
   if (auto s = state->load_spaces(); !s.ok()) return s;
   return state;
+}
+
+absl::Status rocksdb_state::load_pages() try {
+  return pages_.remove_uncommitted(), absl::OkStatus();
+} catch (const rocksdb_damage& e) {
+  return absl::DataLossError(e.what());
+} catch (const std::runtime_error& e) {
+  return absl::UnavailableError(e.what());
 }
 
 absl::Status rocksdb_state::load_sessions() {

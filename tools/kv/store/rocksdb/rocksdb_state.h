@@ -34,6 +34,7 @@ class rocksdb_state {
                                                              const std::string& path);
 
   rocksdb_store& data() { return data_; }
+  rocksdb_pages& collections() { return pages_; }
   // Bytes of memory that the changes since the last commit take.
   size_t changed_bytes() const;
   engine_state& rest() { return rest_; }
@@ -65,6 +66,7 @@ class rocksdb_state {
  private:
   rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header& header,
                 const state_sizes& sizes);
+  absl::Status load_pages();
   absl::Status load_sessions();
   absl::Status load_runs();
   absl::Status load_places();

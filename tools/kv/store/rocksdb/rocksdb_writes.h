@@ -36,6 +36,9 @@ class rocksdb_writes {
   // Erases all records: one by one where there are few, else as a range, which takes no time.
   void clear();
 
+  // Forgets the changes, but for an earlier clear() as a range.
+  void drop_changes();
+
   // Calls `visit(key, record)` for each record between two keys, in order, until it returns false.
   void walk(std::string_view begin, std::string_view end,
             absl::FunctionRef<bool(std::string_view key, std::string_view record)> visit) const;
@@ -52,7 +55,6 @@ class rocksdb_writes {
 
   change& at(std::string_view key);
   std::string& record_at(std::string_view key);
-  void drop_changes();
   bool erase_few();
 
   rocksdb::DB& db_;

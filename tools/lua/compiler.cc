@@ -1,5 +1,6 @@
 #include "tools/lua/compiler.h"
 
+#include "tools/lua/dialect.h"
 #include "tools/lua/values.h"
 
 namespace troupe::lua {
@@ -8,6 +9,7 @@ namespace {
 struct shebang {
   size_t size = 0;  // without the line end, so that line numbers stay right
   bool no_writes = false;
+  bool allow_oom = false;
   std::string_view error;
   std::string_view culprit;  // follows the error's text
 };
@@ -38,15 +40,17 @@ shebang read_shebang(std::string_view source) {
       at += flag.size() + 1;
       if (flag == "no-writes")
         found.no_writes = true;
-      else if (flag != "allow-oom" && flag != "allow-stale" && flag != "no-cluster" &&
-               flag != "allow-cross-slot-keys")
+      else if (flag == "allow-oom")
+        found.allow_oom = true;
+      else if (flag != "allow-stale" && flag != "no-cluster" && flag != "allow-cross-slot-keys")
         return {.error = "ERR Unexpected flag in script shebang: ", .culprit = flag};
     }
   }
   return found;
 }
 
-// Feeds the parser in pieces, because it takes quadratic time for some sources and runs no hook.
+// Feeds the parser in pieces, because it takes quadratic time for some sources, recurses, and runs
+// no hook.
 struct source_reader {
   std::string_view rest;
   // After a space, LuaJIT looks for neither bytecode nor a shebang of its own.
@@ -55,17 +59,36 @@ struct source_reader {
   static const char* read(lua_State* lua, void* data, size_t* size) {
     auto& self = *static_cast<source_reader*>(data);
     sandbox::of(lua).check_time();
+    sandbox::of(lua).check_depth();
     const auto given = self.piece;
-    self.piece = self.rest.substr(0, 1024);
+    self.piece = self.rest.substr(0, 256);
     self.rest.remove_prefix(self.piece.size());
     *size = given.size();
     return given.data();
   }
 };
 
+// Pushes the function or an error, and says which.
+bool load(lua_State* lua, std::string_view source) {
+  source_reader reader{source};
+  const int status = lua_loadx(lua, source_reader::read, &reader, chunk_name, "t");
+  sandbox::of(lua).check_status(status);
+  return status == 0;
+}
+
+// Falls back on the source as it was written, which also gives the right text for an error.
+bool load_rewritten(lua_State* lua, std::string_view source, std::string& rewritten) {
+  rewritten = for_luajit(source);
+  if (load(lua, rewritten)) return true;
+  lua_pop(lua, 1);
+  return load(lua, source);
+}
+
 }  // namespace
 
 bool declares_no_writes(std::string_view source) { return read_shebang(source).no_writes; }
+
+bool declares_allow_oom(std::string_view source) { return read_shebang(source).allow_oom; }
 
 bool has_loaded_ffi(lua_State* lua) {
   const int top = lua_gettop(lua);
@@ -84,12 +107,12 @@ bool compile(lua_State* lua, std::string_view source, std::string& error) {
   // The FFI registers itself only if this table exists.
   luaL_findtable(lua, LUA_REGISTRYINDEX, "_LOADED", 0);
   lua_pop(lua, 1);
-  source_reader reader{source.substr(first_line.size)};
-  const int status = lua_loadx(lua, source_reader::read, &reader, chunk_name, "t");
-  sandbox::of(lua).check_status(status);
-  if (status == 0 && !has_loaded_ffi(lua)) return true;
+  // No string of our own may be on the stack (sandbox.h).
+  const bool loaded = load_rewritten(lua, source.substr(first_line.size), /*rewritten=*/error);
+  error.clear();
+  if (loaded && !has_loaded_ffi(lua)) return true;
   error = "ERR Error compiling script (new function): ";
-  error += status == 0 ? "user_script: malformed number" : text_at(lua, -1);
+  error += loaded ? "user_script: malformed number" : text_at(lua, -1);
   lua_pop(lua, 1);
   return false;
 }

@@ -51,8 +51,8 @@ void publish(lua_State* lua, const char* name) {
 }
 
 void publish_string(lua_State* lua) {
-  push_part_of(lua, luaopen_string, "string",
-               {"byte", "char", "len", "lower", "rep", "reverse", "sub", "upper"});
+  push_part_of(lua, luaopen_string, "string", {"char", "len", "lower", "rep", "reverse", "upper"});
+  add_lua51_string_functions(lua);
   guard_number_lists(lua, {"char"});
   add_format_function(lua);
   add_pattern_functions(lua);
@@ -79,12 +79,12 @@ void publish_standard_libraries(lua_State* lua, call_state& call) {
   add_table_functions(lua);
   publish(lua, "table");
   push_part_of(lua, luaopen_math, "math",
-               {"abs",   "acos", "asin",  "atan", "atan2", "ceil", "cos",   "cosh", "deg", "exp",
-                "floor", "fmod", "frexp", "huge", "ldexp", "log",  "log10", "max",  "min", "modf",
-                "pi",    "pow",  "rad",   "sin",  "sinh",  "sqrt", "tan",   "tanh"});
+               {"abs", "acos",  "asin", "atan",  "atan2", "ceil",  "cos",   "cosh", "deg",
+                "exp", "floor", "fmod", "frexp", "huge",  "ldexp", "log10", "modf", "pi",
+                "pow", "rad",   "sin",  "sinh",  "sqrt",  "tan",   "tanh"});
   lua_getfield(lua, -1, "fmod");
   lua_setfield(lua, -2, "mod");
-  guard_number_lists(lua, {"max", "min"});
+  add_lua51_math_functions(lua);
   add_random_functions(lua, call);
   publish(lua, "math");
   push_part_of(lua, luaopen_bit, "bit",
@@ -112,12 +112,13 @@ void publish_redis_libraries(lua_State* lua, call_state& call) {
 }  // namespace
 
 void push_globals(lua_State* lua, call_state& call) {
-  push_part_of(
-      lua, luaopen_base, "_G",
-      {"_VERSION", "assert", "error", "getmetatable", "ipairs", "next", "pairs", "rawequal",
-       "rawget", "rawset", "select", "setmetatable", "tonumber", "tostring", "type", "unpack"});
+  push_part_of(lua, luaopen_base, "_G",
+               {"_VERSION", "assert", "error", "getmetatable", "ipairs", "next", "rawequal",
+                "rawget", "rawset", "select", "setmetatable", "tostring", "type", "unpack"});
   const int globals = lua_gettop(lua);
   add_base_functions(lua);
+  add_lua51_base_functions(lua);
+  add_pairs_function(lua);
   publish_standard_libraries(lua, call);
   publish_redis_libraries(lua, call);
   lua_pushvalue(lua, globals);

@@ -38,7 +38,8 @@ struct outcome {
   bool aborted = false;  // a limit or the handler ended the script: the caller discards its writes
 };
 
-// For one thread at a time, which needs 2 MiB of free stack. A handler must not call `run`.
+// For one thread at a time. A script recurses less deeply in a thread with a small stack, and gets
+// an error if that is too small for any script. A handler must not call `run`.
 class interpreter {
  public:
   explicit interpreter(limits l = {});
@@ -65,6 +66,8 @@ script_info check(std::string_view source);
 
 // Whether the first line is a valid shebang with the flag `no-writes`. Reads no further.
 bool declares_no_writes(std::string_view source);
+// The same for `allow-oom`.
+bool declares_allow_oom(std::string_view source);
 
 std::string sha1_hex(std::string_view bytes);
 

@@ -2,7 +2,9 @@
 #include <strings.h>
 
 #include <cmath>
+#include <utility>
 
+#include "tools/lua/key_order.h"
 #include "tools/lua/libraries.h"
 #include "tools/lua/values.h"
 
@@ -89,10 +91,10 @@ class json_encoder {
 
   void write_object(int table, int depth) {
     out_.add('{');
-    lua_pushnil(lua_);
-    for (bool first = true; lua_next(lua_, table) != 0; first = false) {
-      if (!first) out_.add(',');
-      const int key = table + 1;
+    bool first = true;
+    for_each_sorted(lua_, table, [&] {
+      if (!std::exchange(first, false)) out_.add(',');
+      const int key = lua_gettop(lua_) - 1;
       if (lua_type(lua_, key) == LUA_TSTRING) {
         write_string(text_at(lua_, key));
       } else if (lua_type(lua_, key) == LUA_TNUMBER) {
@@ -104,7 +106,7 @@ class json_encoder {
       }
       out_.add(':');
       write(depth);
-    }
+    });
     out_.add('}');
   }
 

@@ -30,6 +30,10 @@ void seed_random(call_state& call, uint64_t seed);
 
 // Each adds its functions to the table on top.
 void add_base_functions(lua_State* lua);
+void add_pairs_function(lua_State* lua);
+void add_lua51_base_functions(lua_State* lua);
+void add_lua51_string_functions(lua_State* lua);
+void add_lua51_math_functions(lua_State* lua);
 void add_table_functions(lua_State* lua);
 void add_random_functions(lua_State* lua, call_state& call);
 void add_format_function(lua_State* lua);

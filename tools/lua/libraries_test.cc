@@ -62,6 +62,48 @@ TEST(Libraries, HaveTheStandardFunctions) {
   });
 }
 
+// The values are those of Redis 7.0.15.
+TEST(Libraries, TakeTheirArgumentsAsLua51) {
+  expect_values({
+      {"('hello'):sub(1, 2^31), #('hello'):sub(2^31), ('hello'):sub(-2^32, -2)", "hello 0 hell"},
+      {"('ab'):byte(1, 2^32)", "97 98"},
+      {"math.log(8, 2) == math.log(8), ('a'):rep(3, '-')", "true aaa"},
+      {"tonumber('0b11'), tonumber(' -0B1'), tonumber('0b', 16), tonumber(' 0x1F ')",
+       "nil nil 11 31"},
+      {"math.min(1, 0/0), math.max(1, 0/0), math.min(3, '2', 4)", "1 1 2"},
+      {"(function(t) for i = 1, 7997 do t[i] = 1 end return #redis.call('echo', unpack(t)) end){}",
+       "7997"},
+  });
+}
+
+TEST(Libraries, CountTheNilsInsideAListAsLua51) {
+  expect_values({
+      {"(function(...) return #{...}, unpack({0, ...}) end)(1, nil, 3)", "3 0 1 nil 3"},
+      {"(function(t) table.insert(t, 'y') return cjson.encode(t) end){'x', nil, 'z'}",
+       R"(["x",null,"z","y"])"},
+      {"#{1 == 1, nil, 1 ~= 2,}, #{[[a}]], --[=[ } ]=] nil, '\\'}'}", "3 3"},
+      {"#'{1, 2}', ({1, 2, n = 3}).n, #{1, function(a, b) end}", "6 3 2"},
+  });
+  expect_replies({{"local t = {1, 2} (type)(t) return #t", ":2\r\n"}});
+}
+
+TEST(Libraries, IgnoreTheBackslashOfAnUnknownEscape) {
+  expect_values({{R"('\.\d\u0041\xZ\\.\x41', [[\.]])", R"(.du0041xZ\.A \.)"}});
+}
+
+TEST(Libraries, VisitKeysInAnOrderThatDependsOnThemAlone) {
+  expect_values({
+      {"cjson.encode{id = 1, user = 2, room = 3, day = 4, kind = 5, [10] = 6, [9] = 7}",
+       R"({"9":7,"10":6,"day":4,"id":1,"kind":5,"room":3,"user":2})"},
+      {"cmsgpack.pack{f = 0, b = 0, e = 0, a = 0, d = 0, c = 0}:gsub('%A', '')", "abcdef 13"},
+      {"(function(t, s) for k in pairs(t) do s = s .. tostring(k) t.c = nil end return s end)"
+       "({7, f = 0, b = 0, e = 0, a = 0, d = 0, c = 0, [true] = 0}, '')",
+       "1abdeftrue"},
+  });
+  expect_replies({{"return {set = {d = 1, b = 1, c = 1, a = 1}}",
+                   "~4\r\n$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n$1\r\nd\r\n"}});
+}
+
 TEST(Libraries, ReadAndWriteJson) {
   expect_values({
       {"cjson.encode{1, nil, {}, {a = 0.1}, '/\\1', cjson.null, {[1.5] = true}}",

@@ -1,6 +1,7 @@
 // The library `cmsgpack`.
 #include <bit>
 
+#include "tools/lua/key_order.h"
 #include "tools/lua/libraries.h"
 #include "tools/lua/values.h"
 
@@ -85,11 +86,11 @@ class msgpack_encoder {
       }
       return;
     }
-    for (lua_pushnil(lua_); lua_next(lua_, table) != 0;) {
+    for_each_sorted(lua_, table, [&] {
       lua_pushvalue(lua_, -2);
       write(depth);
       write(depth);
-    }
+    });
   }
 
   lua_State* lua_;

@@ -1,5 +1,6 @@
 #include "tools/lua/replies.h"
 
+#include "tools/lua/key_order.h"
 #include "tools/lua/values.h"
 #include "tools/resp/writer.h"
 
@@ -20,8 +21,8 @@ Number parsed(std::string_view text) {
 }
 
 void push_group(lua_State* lua, char type, int64_t count, std::string_view& rest) {
+  // LuaJIT grows its stack with each push. luaL_checkstack would fail behind 8,000 arguments.
   sandbox::of(lua).check_depth();
-  luaL_checkstack(lua, 4, "reply is nested too deeply");
   lua_createtable(lua, type == '*' ? static_cast<int>(std::min(count, std::ssize(rest))) : 0, 0);
   for (int i = 1; i <= count && !rest.empty(); ++i) {
     push_reply(lua, rest);
@@ -55,7 +56,7 @@ class reply_writer {
       resp::append_integer(out_, lua_toboolean(lua_, value));
     else if (type != LUA_TTABLE)
       out_ += resp::nil_reply;
-    else if (depth == deepest || lua_checkstack(lua_, 8) == 0)
+    else if (depth == deepest || !box_.has_stack() || lua_checkstack(lua_, 8) == 0)
       resp::append_error(out_, "ERR reached lua stack limit");
     else if (!write_special(value, depth + 1))
       write_array(value, depth + 1);
@@ -117,11 +118,11 @@ class reply_writer {
     lua_pushnil(lua_);
     lua_setmetatable(lua_, table);
     resp::append_group(out_, kind, shape_of(lua_, table).count);
-    for (lua_pushnil(lua_); lua_next(lua_, table) != 0; lua_settop(lua_, table + 1)) {
+    for_each_sorted(lua_, table, [&] {
       lua_pushvalue(lua_, -2);
       write(depth);
       if (kind == resp::group::map) write(depth);
-    }
+    });
   }
 
   // It ends before the first nil.

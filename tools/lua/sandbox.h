@@ -21,6 +21,8 @@ namespace troupe::lua {
 inline constexpr const char* out_of_time = "ERR Script exceeded the time limit";
 inline constexpr const char* out_of_memory = "ERR Script exceeded the memory limit";
 inline constexpr const char* reply_too_long = "ERR Script exceeded the reply size limit";
+inline constexpr const char* stack_too_small =
+    "ERR Scripts need a larger stack than the threads of this node have; raise `ulimit -s`";
 inline constexpr const char* ended_by_handler = "ERR Script was aborted";
 
 class sandbox {
@@ -43,7 +45,9 @@ class sandbox {
     steps_ += steps;
     if (steps_ > steps_per_check) check_time();
   }
-  // For functions that may recurse: raises a Lua error if the native stack is used up.
+  // For functions that may recurse: whether the native stack has room for another level.
+  bool has_stack() const;
+  // Raises a Lua error if it has not.
   void check_depth();
   // Ends the script if this result of lua_pcall says that it asked for more than Lua can address.
   void check_status(int status);
@@ -66,10 +70,16 @@ class sandbox {
 
   static void* allocate(void* self, void* old, size_t old_size, size_t size);
   static void on_count(lua_State* lua, lua_Debug* event);
+  bool open();
   void account(size_t old_size, size_t size);
   void pace();
 
   limits limits_;
+  // An empty state, which only lends LuaJIT's own allocator. LuaJIT needs addresses below 2^47,
+  // and those of malloc are higher on arm64.
+  lua_State* lender_ = nullptr;
+  lua_Alloc allocator_ = nullptr;
+  void* heap_ = nullptr;
   lua_State* lua_ = nullptr;
   block blocks_{&blocks_, &blocks_};
   size_t used_ = 0;
@@ -78,8 +88,8 @@ class sandbox {
   bool collection_due_ = false;
   bool has_large_block_ = false;
   size_t steps_ = 0;
-  std::chrono::steady_clock::time_point deadline_;
-  uintptr_t stack_top_ = 0;
+  std::chrono::nanoseconds deadline_{};
+  uintptr_t stack_limit_ = 0;  // the lowest address to which a script may recurse
   const absl::FunctionRef<void(lua_State*)>* body_ = nullptr;
   const char* ended_ = nullptr;
   std::jmp_buf exit_{};

@@ -1,3 +1,5 @@
+#include <pthread.h>
+
 #include "tools/lua/test_bench.h"
 
 namespace troupe::lua {
@@ -200,6 +202,41 @@ TEST(Sandbox, LimitsDepth) {
       {"struct.unpack(('b'):rep(1e5), ('a'):rep(1e5))", "stack overflow"},
       {"return " + repeated("(", 100'000), "Error compiling"},
   });
+}
+
+// Each recursion must end in a reply, and not in a crash.
+std::string reply_after_recursions(size_t stack_bytes) {
+  const auto recurse = [](void* reply) -> void* {
+    test_bench bench;
+    for (const std::string& source : std::initializer_list<std::string>{
+             "local function f() string.gsub('a', 'a', f) end f()",
+             "local function f() redis.call('echo', ('%99.99f'):format(1e308)) pcall(f) end f()",
+             "local t = {} t[1] = t return t", "local t = {} t.map = {t} return t",
+             "local t = {} t.a = t cjson.encode(t)", "cjson.decode(('['):rep(1e6))",
+             "return " + repeated("(", 1000), repeated("function f()", 1000)})
+      bench.reply(source);
+    *static_cast<std::string*>(reply) = bench.reply("return 1");
+    return nullptr;
+  };
+  std::string reply;
+  pthread_attr_t attributes;
+  pthread_attr_init(&attributes);
+  pthread_attr_setstacksize(&attributes, stack_bytes);
+  if (pthread_t thread{}; pthread_create(&thread, &attributes, recurse, &reply) == 0)
+    pthread_join(thread, nullptr);
+  pthread_attr_destroy(&attributes);
+  return reply;
+}
+
+TEST(Sandbox, FitsIntoTheStackOfItsThread) {
+#ifdef __SANITIZE_THREAD__
+  constexpr bool gets_its_size = false;  // the sanitizer enlarges small stacks
+#else
+  constexpr bool gets_its_size = true;
+#endif
+  EXPECT_EQ(contains(reply_after_recursions(144 << 10), "ulimit -s"), gets_its_size);
+  for (const size_t kib : {192, 256, 1024})
+    EXPECT_EQ(reply_after_recursions(kib << 10), ":1\r\n") << kib;
 }
 
 // Where the Lua stack ends decides whether the script, a library or the hook meets its end.

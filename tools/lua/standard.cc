@@ -7,13 +7,6 @@
 namespace troupe::lua {
 namespace {
 
-// Replaces a function of the table on top by `guard`, whose first upvalue it becomes.
-void guard_function(lua_State* lua, const char* name, lua_CFunction guard) {
-  lua_getfield(lua, -1, name);
-  lua_pushcclosure(lua, guard, 1);
-  lua_setfield(lua, -2, name);
-}
-
 // Calls the function below the arguments on top, and says whether it succeeded.
 bool try_call(lua_State* lua, int arguments, int results) {
   sandbox& box = sandbox::of(lua);

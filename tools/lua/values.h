@@ -78,6 +78,13 @@ inline void set_functions(lua_State* lua, std::initializer_list<luaL_Reg> functi
   }
 }
 
+// Replaces a function of the table on top by `guard`, whose first upvalue it becomes.
+inline void guard_function(lua_State* lua, const char* name, lua_CFunction guard) {
+  lua_getfield(lua, -1, name);
+  lua_pushcclosure(lua, guard, 1);
+  lua_setfield(lua, -2, name);
+}
+
 template <class T>
 T& shared_as(lua_State* lua) {
   return *static_cast<T*>(lua_touserdata(lua, lua_upvalueindex(1)));

@@ -51,6 +51,8 @@ absl::Status check(const node_config& config) {
   if (auto s = check_timing(config.timing); !s.ok()) return s;
   if (config.compaction.compression > 19) return bad("compression", "must be from 0 to 19");
   if (config.scrub > MiB(1024)) return bad("scrub", "must be at most 1 GiB");
+  if (config.longest_command < duration() || config.longest_command > std::chrono::hours(24))
+    return bad("longest_command", "must be from 0 to 24h");
   if (config.check_interval != duration() &&
       config.check_interval < config.timing.heartbeat_interval)
     return bad("check_interval", "must be 0, or at least heartbeat_interval");

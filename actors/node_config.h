@@ -62,6 +62,9 @@ struct node_config {
   // Where the program serves its own clients. The node only tells it in its status, so that any
   // member can direct a client to the leader.
   std::string client_address = {};
+  // For how long the machine may work on one command or query, such as a script. The leader waits
+  // so much longer before it takes its machine for stalled, and transfers the leadership.
+  duration longest_command{0};
 };
 
 // Whether a node can run with this config. The error is kInvalidArgument with one line, "NAME:

@@ -21,7 +21,7 @@ leader::leader(handle::pointer self, options o)
       machines_{{own_id(), options_.node->versions, timing().lease()},
                 options_.node->board->read(&metrics::machine).version},
       state_missing_(options_.state_missing),
-      relief_(timing().rpc_timeout(), timing()) {
+      relief_(timing().rpc_timeout(), timing(), options_.node->config.longest_command) {
   TROUPE_EVENT(info) << "node " << own_id() << " becomes the leader in term "
                      << options_.elected.leader.in << ", log ends at " << options_.tail.last;
   for (const auto& [id, incarnation] : options_.voted)

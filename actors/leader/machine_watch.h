@@ -15,8 +15,9 @@ namespace troupe {
 class machine_watch {
  public:
   // A transfer interrupts clients, so one long command or query must not cause it.
-  explicit machine_watch(const core::timing& timing)
-      : timeout_(std::max<duration>(2 * timing.lease(), std::chrono::seconds(2))) {}
+  machine_watch(const core::timing& timing, duration longest_command)
+      : timeout_(std::max<duration>(2 * timing.lease(), std::chrono::seconds(2)) +
+                 longest_command) {}
 
   // `applied`: how far the machine is now. True: send it a probe, and report the answer.
   bool look(log_index applied, instant now) {

@@ -69,7 +69,8 @@ void leader::on_machine_state(const machine_state& m) {
 // Whether the machine is stalled. The followers then need an entry to show that theirs are not.
 bool leader::watch_machine() {
   // The next leader would take as long for it.
-  constexpr auto longest_evaluation = std::chrono::seconds(10);
+  const auto longest_evaluation =
+      std::chrono::seconds(10) + 2 * options_.node->config.longest_command;
   if (evaluations_.frozen && now() < evaluations_.began + longest_evaluation) return false;
   auto& watch = relief_.machine();
   if (watch.look(options_.node->board->measured().applied, now()))

@@ -13,8 +13,8 @@ namespace troupe {
 
 class relief {
  public:
-  relief(duration shortest_pause, const core::timing& timing)
-      : backoff_(shortest_pause, std::chrono::minutes(1)), machine_(timing) {}
+  relief(duration shortest_pause, const core::timing& timing, duration longest_command)
+      : backoff_(shortest_pause, std::chrono::minutes(1)), machine_(timing, longest_command) {}
 
   machine_watch& machine() { return machine_; }
   void on_follower_disk(node_id id, bool full) {

@@ -149,10 +149,9 @@ std::optional<database::value> buffered_database::stored_value(std::string_view 
 }
 
 std::optional<database::value> buffered_database::look_up(std::string_view key) {
-  const auto it = changes_.find(key);
-  found_ = it == changes_.end() ? nullptr : &*it;
+  found_ = changes_.find(key);
   if (found_ == nullptr) return stored_value(key);
-  const change& c = it->second;
+  const change& c = found_->second;
   if (!c.exists) return std::nullopt;
   return value{c.size, c.stored == 0 ? c.bytes.data() : nullptr, c.expires, c.type};
 }
@@ -203,7 +202,7 @@ uint64_t buffered_database::scan(uint64_t cursor, uint64_t count,
 // -- changing -------------------------------------------------------------------------------------
 
 buffered_database::change& buffered_database::edit(std::string_view key) {
-  if (const auto it = changes_.find(key); it != changes_.end()) return it->second;
+  if (auto* known = changes_.find(key)) return known->second;
   costs().hold(key.size() + key_overhead);
   change c;
   if (const auto v = stored_value(key)) {
@@ -212,7 +211,7 @@ buffered_database::change& buffered_database::edit(std::string_view key) {
     c.type = v->type;
     c.size = c.stored = v->size;
   }
-  return changes_.try_emplace(key, std::move(c)).first->second;
+  return changes_.insert(key, std::move(c));
 }
 
 void buffered_database::hold(change& c, uint64_t bytes) {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "absl/container/node_hash_map.h"
+#include "tools/kv/store/insertion_map.h"
 #include "tools/kv/store/store.h"
 
 namespace troupe::kv {
@@ -63,6 +63,9 @@ class buffered_database final : public database {
   buffered_database(const buffered_database&) = delete;
 
   void begin(uint64_t max_work, uint64_t max_memory);
+  bool has_changes() const {
+    return cleared_ || !changes_.empty() || buffered_pages_.has_changes();
+  }
   // Whether committing would write a value or a page.
   bool adds_data() const;
   // As they are stored, in order.
@@ -77,6 +80,7 @@ class buffered_database final : public database {
   space_size prefixed(std::optional<key_space> space) const override {
     return database::prefixed(space) += cleared_ ? space_size() : base_.prefixed(space);
   }
+  void fetch(std::span<const uint64_t> hashes) const override { base_.fetch(hashes); }
   // Keys that were changed come last in their page.
   uint64_t scan(uint64_t cursor, uint64_t count,
                 absl::FunctionRef<void(std::string_view key)> visit,
@@ -94,10 +98,6 @@ class buffered_database final : public database {
     std::map<size_t, std::string> chunks;  // by their offset
     std::string bytes;
     uint64_t held = 0;  // in the meter
-  };
-  struct key_hash {
-    using is_transparent = void;
-    size_t operator()(std::string_view key) const { return absl::Hash<std::string_view>()(key); }
   };
 
   std::optional<value> look_up(std::string_view key) override;
@@ -122,7 +122,7 @@ class buffered_database final : public database {
 
   database& base_;
   mutable buffered_pages buffered_pages_;  // a scan charges its meter
-  absl::node_hash_map<std::string, change, key_hash, std::equal_to<>> changes_;
+  insertion_map<change> changes_;
   std::vector<uint64_t> changed_hashes_;  // for the store's observer
   bool cleared_ = false;
   uint64_t keys_ = 0;

@@ -27,6 +27,8 @@ class meter {
   void charge(uint64_t work) {
     if ((work_ += work) > max_work_) throw budget_exceeded();
   }
+  // Goes back to an earlier work(), so that what was charged since then no longer counts.
+  void refund_to(uint64_t work) { work_ = work; }
   // For one access to a key or a page.
   void charge_access(uint64_t bytes) { charge(100 + bytes / 8); }
   // More, if it may have to be read from a disk.

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -184,6 +185,9 @@ class database {
   virtual uint64_t scan(uint64_t cursor, uint64_t count,
                         absl::FunctionRef<void(std::string_view key)> visit,
                         absl::FunctionRef<bool()> go_on) const = 0;
+
+  // A hint that the keys with these hashes are needed next. It changes nothing and is not charged.
+  virtual void fetch(std::span<const uint64_t> /*hashes*/) const {}
 
   // The top 48 bits of XXH3, whose output is fixed for ever.
   static uint64_t hash_of(std::string_view key);

@@ -40,7 +40,7 @@ class table final : public store {
   void remove_expired(size_t most) override;
   std::vector<std::string> first_to_expire(size_t most) const override;
   // Brings the memory of these keys nearer, if there is more than one.
-  void fetch(std::span<const uint64_t> hashes) const;
+  void fetch(std::span<const uint64_t> hashes) const override;
 
   uint64_t scan(uint64_t cursor, uint64_t count,
                 absl::FunctionRef<void(std::string_view key)> visit,

@@ -73,7 +73,7 @@ class DiagnosisTest(unittest.TestCase):
 class LoopingScriptTest(unittest.TestCase):
 
     def test_it_harms_only_its_own_call(self):
-        cluster = nodes.three_nodes(self, '--retry_timeout=60s')
+        cluster = nodes.three_nodes(self, '--retry_timeout=60s', '--script_timeout=1s')
         leader = nodes.await_leader(cluster)
         with contextlib.closing(leader.connect()) as looping:
             looping.send(resp.encode(('EVAL', 'redis.call("incr", "n") while 1 do end', 0)) * 2)
@@ -87,6 +87,14 @@ class LoopingScriptTest(unittest.TestCase):
         for node in cluster:
             node.start()
         self.assertEqual(cluster[0].call('GET', 'n'), '6')
+
+    def test_one_that_only_reads_does_not_cost_the_leadership(self):
+        leader = nodes.await_leader(nodes.three_nodes(self, '--script_timeout=4s'))
+        leader.await_said('machine version 2 from entry')
+        with contextlib.closing(leader.connect()) as looping:
+            looping.send(resp.encode(('EVAL_RO', 'while 1 do end', 0)))
+            self.assertIn('time limit', str(looping.read()))
+        self.assertNotIn('makes no progress', leader.log())
 
 
 if __name__ == '__main__':

@@ -27,6 +27,12 @@ using news_atom = caf::publish_atom;  // of the message feed
 // At the end, clients that have all their answers get so much time to hang up.
 constexpr auto linger = std::chrono::milliseconds(20);
 
+// A command may wait for another client's script, and then be one itself.
+duration attempt_deadline(const gateway_options& o) {
+  const auto& scripts = o.machine_services.scripts;
+  return scripts ? o.deadline + 2 * scripts->time_limit() : o.deadline;
+}
+
 }  // namespace
 
 gateway::gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
@@ -46,7 +52,7 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
       waiting_(this, node, options_.invited),
       requests_(this, {server_,
                        node,
-                       options_.deadline,
+                       attempt_deadline(options_),
                        options_.retries,
                        {options_.machine, options_.users, [this] { return count_clients(); },
                         [this](uint64_t id) { return list_clients(id); }, options_.memory,

@@ -29,6 +29,10 @@ std::string_view refusal_for(const user& who, words command) {
 
 class lua_runner final : public kv::script_runner {
  public:
+  explicit lua_runner(std::chrono::milliseconds time_limit) : time_limit_(time_limit) {}
+
+  std::chrono::milliseconds time_limit() const override { return time_limit_; }
+
   outcome run(const script& s, on_command execute) override {
     adopt(s.rules);
     const auto checked = [&](words command) -> std::optional<std::string_view> {
@@ -36,7 +40,7 @@ class lua_runner final : public kv::script_runner {
       return refusal.empty() ? execute(command) : refusal;
     };
     auto done = lua_.run({s.source, s.keys, s.args, s.seed}, checked);
-    return {std::move(done.reply), done.aborted};
+    return {std::move(done.reply), done.aborted, lua::declares_allow_oom(s.source)};
   }
 
  private:
@@ -50,13 +54,16 @@ class lua_runner final : public kv::script_runner {
         return void(user_ = user(""));
   }
 
-  lua::interpreter lua_;
+  const std::chrono::milliseconds time_limit_;
+  lua::interpreter lua_{{.time = time_limit_}};
   std::string rules_;
   user user_{""};
 };
 
 }  // namespace
 
-std::shared_ptr<kv::script_runner> make_lua_runner() { return std::make_shared<lua_runner>(); }
+std::shared_ptr<kv::script_runner> make_lua_runner(std::chrono::milliseconds time_limit) {
+  return std::make_shared<lua_runner>(time_limit);
+}
 
 }  // namespace troupe::redis

@@ -17,6 +17,7 @@
 #include "storage/offline/trial.h"
 #include "storage/on_disk.h"
 #include "tools/gateway/gateway.h"
+#include "tools/gateway/lua_runner.h"
 #include "tools/kv/rocksdb_machine.h"
 #include "tools/node/exporter.h"
 #include "tools/node/limits.h"
@@ -295,7 +296,8 @@ absl::StatusOr<std::unique_ptr<host>> host::start(const node_flags& flags, event
   auto snapshots = storage::open_snapshots(flags.data_dir, sync);
   if (!snapshots.ok()) return snapshots.status();
   if (auto s = check_machine(flags, **snapshots); !s.ok()) return s;
-  const machine_links links;
+  machine_links links;
+  links.services.scripts = redis::make_lua_runner(flags.script_timeout);
   auto machine = open_machine(flags, **disk, links);
   if (!machine.ok()) return machine.status();
   auto h = std::make_unique<real_host>(flags, links);

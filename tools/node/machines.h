@@ -8,8 +8,8 @@
 #include "actors/machine.h"
 #include "storage/log_storage.h"
 #include "storage/snapshots/snapshot_store.h"
-#include "tools/gateway/lua_runner.h"
 #include "tools/kv/engine/invitations.h"
+#include "tools/kv/engine/services.h"
 #include "tools/node/options.h"
 
 namespace troupe::tools {
@@ -18,8 +18,7 @@ namespace troupe::tools {
 struct machine_links {
   std::shared_ptr<kv::invitations> invited = std::make_shared<kv::invitations>();
   std::shared_ptr<kv::memory_gauge> gauge = std::make_shared<kv::memory_gauge>();
-  kv::services services = {std::make_shared<kv::message_feed>(), std::make_shared<kv::slow_log>(),
-                           redis::make_lua_runner()};
+  kv::services services = {std::make_shared<kv::message_feed>(), std::make_shared<kv::slow_log>()};
 };
 
 // The machine's part of a snapshot file.

@@ -61,6 +61,8 @@ ABSL_FLAG(
 ABSL_FLAG(
     absl::Duration, retry_timeout, absl::Seconds(5),
     "for how long commands are held and retried while there is no leader; 0: they fail at once");
+ABSL_FLAG(absl::Duration, script_timeout, absl::Seconds(5),
+          "for how long a script may run while this node leads; then it is undone");
 ABSL_FLAG(
     std::string, sync, "always",
     "always: acknowledge after fdatasync; never: for benchmarks only, a power failure loses data");
@@ -113,6 +115,11 @@ absl::Status read_for_clients(node_flags& f) {
   if (retry < absl::ZeroDuration() || retry > absl::Hours(1))
     return bad("retry_timeout", "must be from 0 to 1h");
   f.retry_timeout = absl::ToChronoNanoseconds(retry);
+  const auto script = absl::GetFlag(FLAGS_script_timeout);
+  if (script < absl::Milliseconds(10) || script > absl::Seconds(25))
+    return bad("script_timeout", "must be from 10ms to 25s");
+  f.script_timeout = absl::ToChronoMilliseconds(script);
+  f.config.longest_command = f.script_timeout;
   f.lease_reads = absl::GetFlag(FLAGS_lease_reads);
   const auto events = kv::parse_notifications(absl::GetFlag(FLAGS_notify_keyspace_events));
   if (!events) return bad("notify_keyspace_events", "takes letters of KEAg$lshzxetd");

@@ -34,6 +34,7 @@ struct node_flags {
   bool on_rocksdb = false;  // keep the state in a kv::rocksdb_machine
   kv::node_limits limits;
   duration retry_timeout{0};
+  std::chrono::milliseconds script_timeout{0};
   bool lease_reads = false;
   uint32_t notifications = 0;  // kv/engine/notifications.h
   std::vector<std::string> master_names;

@@ -67,7 +67,7 @@ void on_script(gateway_call& c) {
     c.who.shared->scripts.clear();
     c.out.bytes += resp::ok_reply;
   } else if (is(1, "kill")) {
-    set_error("NOTBUSY a script ends by itself after 1 s", c.out);
+    set_error("NOTBUSY a script ends by itself after --script_timeout", c.out);
   } else {
     append_unknown_subcommand("script", c.args[1], c.out.bytes);
   }

@@ -135,6 +135,53 @@ TEST_F(scripts, an_error_keeps_earlier_writes_and_a_limit_does_not) {
   EXPECT_EQ(say("EXISTS b c\n"), ":0\r\n");
 }
 
+class scripts_with_limits : public scripts {
+ protected:
+  void set_limits(const kv::node_limits& limits) {
+    const node_id members[] = {node_id(1)};
+    frames entries;
+    entries.add(kv::quotas::entry_for(members[0], limits, members));
+    apply(entries);
+  }
+  void fill_memory() {
+    say("MSET a 1 b 1 c 1\nSETRANGE backlog 100000 x\n");
+    set_limits({.maxmemory = 50'000});
+  }
+  static std::string removes(const std::string& key) {
+    return eval("redis.call('del', KEYS[1]) return redis.call('incr', 'n')", "1 " + key);
+  }
+
+  const std::string allows_oom_ = eval("#!lua flags=allow-oom\\nreturn redis.call('incr', 'n')");
+};
+
+TEST_F(scripts_with_limits, over_the_quota_one_adds_data_only_after_a_removal_or_with_allow_oom) {
+  fill_memory();
+  EXPECT_EQ(say(removes("a")), ":1\r\n");
+  EXPECT_EQ(say(allows_oom_), ":2\r\n");
+  EXPECT_TRUE(say("MULTI\n" + removes("b") + "EXEC\n").ends_with("*1\r\n:3\r\n"));
+  EXPECT_EQ(say(removes("absent")), kv::out_of_memory.reply());
+  EXPECT_EQ(say(eval("redis.call('incr', 'n') redis.call('del', 'c')")), kv::out_of_memory.reply());
+  for (const auto& commands : {"SET x 1\n" + allows_oom_, allows_oom_ + "SET x 1\n"})
+    EXPECT_TRUE(
+        say("MULTI\n" + commands + "EXEC\n").ends_with(kv::transaction_out_of_memory.reply()));
+}
+
+TEST_F(scripts_with_limits, version_1_lets_none_add_data_over_the_quota) {
+  set_version(1);
+  fill_memory();
+  EXPECT_EQ(say(removes("a")), kv::out_of_memory.reply());
+  EXPECT_EQ(say(allows_oom_), kv::out_of_memory.reply());
+}
+
+TEST_F(scripts_with_limits, from_version_2_on_each_command_has_its_own_budget_of_work) {
+  set_limits({.command_budget = kv::node_limits::min_budget});
+  const auto many = eval("for i = 1, 9000 do redis.call('del', 'k') end return 1");
+  set_version(1);
+  EXPECT_NE(say(many).find("--command_budget"), std::string::npos);
+  set_version(2);
+  EXPECT_EQ(say(many), ":1\r\n");
+}
+
 TEST_F(scripts, a_long_reply_arrives_and_its_script_takes_effect_once) {
   EXPECT_EQ(say(eval("redis.call('incr', 'n') return ('x'):rep(3e6)")).size(), 3'000'012U);
   EXPECT_EQ(say("GET n\n"), "$1\r\n1\r\n");

@@ -286,20 +286,24 @@ void engine::repeat_effects(entry e) {
   auto seed = static_cast<uint64_t>(e.args.take_number());
   if (!reply_.may_return(result.size())) return;
   const auto repeat_all = [&] {
-    while (!e.args.done()) {
+    constexpr size_t fetched_at_once = 16;
+    for (size_t done = 0; !e.args.done(); ++done) {
+      if (done % fetched_at_once == 0 && e.count > 2 * fetched_at_once)
+        fetch_keys_of_effects(data_, e.args, fetched_at_once);
       entry part;
       if (!parse(e.args.take(), part).empty() || (part.what != op::call && part.what != op::ask))
         return reply_.error(script_conflict), false;
       part.time_offset = e.time_offset;
       context_.random = rng(seed++);
       reply_.begin_reply(bounds_in_script);
-      run_command(part);
+      run_in_script(context_, [&] { run_command(part); });
       if (hash_of_reply(reply_.bytes()) != e.args.take_number())
         return reply_.error(script_conflict), false;
     }
     return true;
   };
-  if (executor_.atomically(repeat_all, reply_)) {
+  const bool beyond_quota = e.flags == allow_oom && context_.version >= version_2;
+  if (executor_.atomically(repeat_all, reply_, beyond_quota)) {
     reply_.begin_reply(bounds_in_script);
     reply_.append(result);
   } else if (reply_.status() == errc::out_of_memory) {

@@ -9,10 +9,10 @@
 namespace troupe::kv {
 namespace {
 
-// No script begins later than this in its evaluation, pipeline or transaction. Those of the first
-// two come again.
-constexpr std::chrono::milliseconds evaluation_time(3000), pipeline_time(20),
-    transaction_time(1000);
+// No script begins later than this in its evaluation or pipeline. It is sent again.
+constexpr std::chrono::milliseconds evaluation_time(3000), pipeline_time(20);
+// Nor does one begin after so many bytes of effects, so that all fit into a batch of the log.
+constexpr size_t enough_effects = 16 << 20;
 
 constexpr refusal transaction_too_large{
     errc::invalid,
@@ -45,7 +45,7 @@ void evaluator::add(std::string_view bytes, frames& replacements) {
   if (!is_script(e.what)) return writes_.push_back(e), replacements.add(bytes);
   if (!can_run()) return replacements.add(effects_with({}, postponed));
   const auto script = run(e);
-  if (!script.aborted()) one_.commit();
+  keeps_last_ = !script.aborted();
   replacements.add(script.effects());
 }
 
@@ -75,7 +75,7 @@ std::string evaluator::replace_in_pipeline(entry whole) {
     add_part(script.effects(), args);
     if (script.reply().size() > room) break;
     room -= script.reply().size();
-    if (!script.aborted()) one_.commit();
+    keeps_last_ = !script.aborted();
   }
   whole.args = arguments(args);
   return encode(whole);
@@ -104,7 +104,7 @@ std::string evaluator::replace_in_transaction(entry whole) {
       add_part(bytes, args);
     } else if (!runs) {
       add_part(effects_with({}, postponed), args);
-    } else if (clock::now() > began + transaction_time || args.size() > max_effects_bytes ||
+    } else if (clock::now() > began + time_limit() || args.size() > enough_effects ||
                is_over_budget()) {
       return refuse(transaction_too_large.reply());
     } else {
@@ -121,9 +121,10 @@ std::string evaluator::replace_in_transaction(entry whole) {
 
 // Brings the buffer up to date, unless the evaluation has used up its time or memory.
 bool evaluator::can_run() {
+  if (std::exchange(keeps_last_, false)) one_.commit();
   const auto has_room = [this] {
-    stopped_ |= clock::now() > began_ + evaluation_time || bytes_ > max_effects_bytes ||
-                all_.costs().held() > max_effects_bytes / 2;
+    stopped_ |= clock::now() > began_ + evaluation_time || bytes_ > enough_effects ||
+                all_.costs().held() > enough_effects / 2;
     return !stopped_;
   };
   for (const auto& write : std::exchange(writes_, {}))
@@ -132,8 +133,12 @@ bool evaluator::can_run() {
 }
 
 bool evaluator::is_over_budget() {
-  return all_.costs().held() > state_.limits.effective().command_budget + max_effects_bytes ||
-         clock::now() > began_ + 2 * evaluation_time;
+  return all_.costs().held() > state_.limits.effective().command_budget + enough_effects ||
+         clock::now() > began_ + 2 * evaluation_time + time_limit();
+}
+
+std::chrono::milliseconds evaluator::time_limit() const {
+  return with_.scripts ? with_.scripts->time_limit() : evaluation_time;
 }
 
 void evaluator::begin_command() {
@@ -145,7 +150,7 @@ void evaluator::begin_command() {
 script_run evaluator::run(const entry& script) {
   begin_command();
   const uint64_t seed = rng(context_.index.value ^ all_.time().value << 20).below(UINT64_MAX);
-  script_run done(with_, context_, script, seed + (scripts_++ << 32));
+  script_run done(with_, context_, one_, script, seed + (scripts_++ << 32));
   // Then replicas check the forecast itself.
   if (done.saw_all_keys()) {
     const databases directory(all_);

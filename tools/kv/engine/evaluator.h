@@ -36,6 +36,7 @@ class evaluator {
   script_run run(const entry& script);
   bool can_run();
   bool is_over_budget();
+  std::chrono::milliseconds time_limit() const;
   void forecast(const entry& e);
   void begin_command();
 
@@ -50,6 +51,7 @@ class evaluator {
   uint64_t scripts_ = 0;
   size_t bytes_ = 0;  // of all effects
   bool stopped_ = false;
+  bool keeps_last_ = false;  // `one_` has changes for `all_`, which only a later script needs
 };
 
 }  // namespace troupe::kv

@@ -48,13 +48,19 @@ void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
   if (limited) pay_for_pages(pages_before);
 }
 
-bool executor::atomically(absl::FunctionRef<bool()> commands, reply_builder& reply) {
-  if (context_.version < version_1 || context_.data == &buffer_) return commands();
+bool executor::atomically(absl::FunctionRef<bool()> commands, reply_builder& reply,
+                          bool beyond_quota) {
+  const auto run_all = [&] {
+    const bool grew = grows_, keep = commands();
+    if (beyond_quota) grows_ = grew;
+    return keep;
+  };
+  if (context_.version < version_1 || context_.data == &buffer_) return run_all();
   const bool full = over_quota() && !make_room();
   const uint64_t pages_before = data_.collections().pages_added();
   grows_ = false;
   const auto within_quota = [&] {
-    if (!commands()) return false;
+    if (!run_all()) return false;
     return !(full && grows_ && buffer_.adds_data()) ||
            (reply.error(transaction_out_of_memory), false);
   };

@@ -28,8 +28,9 @@ class executor {
   void run(const invocation& i, reply_builder& reply, bool in_log);
   // Calls `commands`, which runs some, and keeps their changes if it returns true. Returns whether
   // they were kept; if a limit prevented that, `reply` says so. Inside another such call, that one
-  // decides.
-  bool atomically(absl::FunctionRef<bool()> commands, reply_builder& reply);
+  // decides. `beyond_quota`: these commands may add data over the quota.
+  bool atomically(absl::FunctionRef<bool()> commands, reply_builder& reply,
+                  bool beyond_quota = false);
 
   // Removes some of what has expired or was dropped.
   void collect_garbage();

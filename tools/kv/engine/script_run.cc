@@ -6,26 +6,38 @@
 
 #include <xxhash.h>
 
+#include "absl/container/inlined_vector.h"
 #include "tools/kv/format/opcodes.h"
 
 namespace troupe::kv {
 namespace {
 
 constexpr std::string_view effects_too_long =
-    "ERR the commands and the reply of the script are longer than 16 MiB; nothing happened";
+    "ERR the commands and the reply of the script are longer than 31 MiB; nothing happened";
 
 // The replies of SCAN, DBSIZE and the like depend on where a key is buffered, and on garbage.
 bool is_repeatable(const invocation& i) {
   return i.what->writes() || !each_key(*i.what, i.args, [](size_t, key_use) { return false; });
 }
 
-void append_call(uint8_t db, const invocation& i, std::string_view reply, std::string& args) {
-  std::string command;
-  encode_as_words(i, command);
-  put_in_database(db, command);
-  const auto hash = encode_number(hash_of_reply(reply));
-  const std::string_view both[] = {command, hash};
-  append_arguments(both, args);
+bool may_add_data(const command& c) { return c.is_in(in("write")) && !c.is.frees; }
+
+using key_hashes = absl::InlinedVector<uint64_t, 64>;
+
+// A guess that saves looking for the keys: the first argument, and the next ones of a command that
+// takes only keys. It is wrong outside of database 0, which only costs time.
+size_t likely_keys(const command* c, size_t argument_count) {
+  constexpr size_t most = 8;
+  const bool only_keys = c != nullptr && c->keys.last == -1 && c->keys.step == 1;
+  return std::min(argument_count, only_keys ? most : 1);
+}
+
+void fetch_keys(const database& data, const invocation& i) {
+  const size_t count = likely_keys(i.what, i.args.size() - 1);
+  if (count < 2) return;
+  key_hashes hashes;
+  for (const auto key : i.args.subspan(1, count)) hashes.push_back(database::hash_of(key));
+  data.fetch(hashes);
 }
 
 }  // namespace
@@ -42,8 +54,26 @@ std::string effects_with(std::string_view reply, uint8_t flags) {
   return bytes;
 }
 
-script_run::script_run(const services& with, context c, const entry& script, uint64_t seed)
-    : context_(std::move(c)), script_(script), seed_(seed) {
+void run_in_script(const context& c, absl::FunctionRef<void()> command) {
+  const uint64_t before = c.data->costs().work();
+  command();
+  if (c.version >= version_2) c.data->costs().refund_to(before);
+}
+
+void fetch_keys_of_effects(const database& data, arguments calls, size_t count) {
+  key_hashes hashes;
+  for (entry e; count > 0 && parse(calls.take(), e).empty(); --count, calls.take()) {
+    const auto name = e.args.take();
+    for (size_t keys = likely_keys(find_command(name), e.count - 1); keys > 0; --keys)
+      hashes.push_back(database::hash_of(e.args.take()));
+  }
+  data.fetch(hashes);
+}
+
+script_run::script_run(const services& with, context c, buffered_database& buffer,
+                       const entry& script, uint64_t seed)
+    : context_(std::move(c)), buffer_(buffer), script_(script), seed_(seed) {
+  context_.data = &buffer;
   context_.db = script.db;
   arguments args = script.args;
   const auto rules = args.take(), source = args.take();
@@ -109,8 +139,10 @@ bool script_run::record(const invocation& i) {
   if (bytes > max_effects_bytes) return limit_ = effects_too_long, false;
   const bool repeatable = is_repeatable(i);
   if (repeatable) context_.random = rng(seed_ + recorded_++);
+  if (!freed_first_ && may_add_data(*i.what)) freed_first_ = buffer_.has_changes();
+  fetch_keys(buffer_, i);
   try {
-    execute(context_, i, reply_);
+    run_in_script(context_, [&] { execute(context_, i, reply_); });
   } catch (const budget_exceeded&) {
     return limit_ = over_budget.text, false;
   } catch (...) {
@@ -120,6 +152,15 @@ bool script_run::record(const invocation& i) {
   if (repeatable) append_call(context_.db, i, reply_.bytes(), calls_);
   saw_all_keys_ |= !repeatable && i.what->is_in(in("keyspace"));
   return true;
+}
+
+void script_run::append_call(uint8_t db, const invocation& i, std::string_view reply,
+                             std::string& args) {
+  encode_as_words(i, encoded_);
+  put_in_database(db, encoded_);
+  const auto hash = encode_number(hash_of_reply(reply));
+  const std::string_view both[] = {encoded_, hash};
+  append_arguments(both, args);
 }
 
 void script_run::expect(uint8_t db, std::string_view key, bool exists) {
@@ -134,7 +175,10 @@ std::string script_run::effects() const {
   std::string args;
   append_arguments(head, args);
   if (!aborted()) args.append(expected_).append(calls_);
+  const bool beyond_quota =
+      context_.version >= version_2 && (outcome_.allows_oom || freed_first_.value_or(false));
   return encode({.what = op::effects,
+                 .flags = beyond_quota ? allow_oom : uint8_t{0},
                  .args = arguments(args),
                  .session = script_.session,
                  .sequence = script_.sequence,

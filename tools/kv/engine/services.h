@@ -1,6 +1,7 @@
 // What a machine uses of the node around it. None of it changes what a log entry does.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -25,13 +26,16 @@ class script_runner {
   };
   struct outcome {
     std::string reply;
-    bool aborted = false;  // a limit has ended it
+    bool aborted = false;     // a limit has ended it
+    bool allows_oom = false;  // it declares that it may add data over --maxmemory
   };
   // Runs a command and returns its reply. Nothing: abort the script.
   using on_command = absl::FunctionRef<std::optional<std::string_view>(words command)>;
 
   virtual ~script_runner() = default;
   virtual outcome run(const script& s, on_command execute) = 0;
+  // Of one script. Thread safe.
+  virtual std::chrono::milliseconds time_limit() const = 0;
 };
 
 // Each may be null.

@@ -54,7 +54,7 @@ const shape* shape_of(op what) {
       {},                                                   // in_database are prefixes
       {1, many, keys::none, 1, complete},                   // subscribers
       {3, many, keys::none, 4, 0},                          // script
-      {2, many, keys::none, 2, postponed},                  // effects
+      {2, many, keys::none, 2, postponed | allow_oom},      // effects
   };
   static constexpr shape queries[] = {
       {1, 1, keys::first, 0, 0},    // get

@@ -52,7 +52,7 @@ enum class op : uint8_t {
   in_database = 28,  // the same, before `dated`; its flags are the number of the database
   subscribers = 29,  // node, (topic, clients)…; flags: complete (channels.h)
   script = 30,       // the user's rules, source, number of keys, keys and arguments; never logged
-  effects = 31,      // of a script: reply, seed, (command, hash of its reply)…; flags: postponed
+  effects = 31,      // of a script: reply, seed, (command, hash of its reply)…; flags: below
 
   // Queries.
   get = 128,           // key
@@ -91,6 +91,8 @@ inline constexpr uint8_t asked_before = 2;
 inline constexpr uint8_t complete = 1;
 // Of `effects`: the leader has not run the script.
 inline constexpr uint8_t postponed = 1;
+// Of `effects`, from version 2 on: its commands may add data over --maxmemory.
+inline constexpr uint8_t allow_oom = 2;
 
 inline constexpr uint8_t database_count = 16;
 

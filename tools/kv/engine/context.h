@@ -51,6 +51,7 @@ struct context {
   bool has_subscribers = false;
   uint32_t notifications = 0;
   std::vector<message> published = {};
+  std::vector<invalidation> invalidated = {};
 
   std::string scratch = {};  // for call::keep(), which then need not allocate
 };

@@ -6,6 +6,7 @@
 #include "tools/kv/engine/databases.h"
 #include "tools/kv/engine/evaluator.h"
 #include "tools/kv/engine/guards.h"
+#include "tools/kv/engine/notifications.h"
 #include "tools/kv/types/sorted_set.h"
 #include "tools/kv/types/stream.h"
 #include "tools/kv/types/types.h"
@@ -67,7 +68,7 @@ void engine::on_restored() {
 void engine::show() {
   if (!gauge_) return;
   gauge_->show({data_.used(), executor_.evicted(), state_.limits.effective(), context_.version,
-                executor_.is_full()});
+                executor_.is_full(), executor_.expired(), lookups_.hits, lookups_.misses});
 }
 
 void engine::set_time(log_time now) {
@@ -93,10 +94,12 @@ log_time engine::due() const {
 void engine::listen() {
   context_.has_subscribers = with_.feed && with_.feed->has_subscribers;
   context_.notifications = context_.has_subscribers ? with_.feed->notifications.load() : 0;
+  if (with_.feed && with_.feed->tracks_keys) context_.notifications |= invalidates_keys;
 }
 
 void engine::pass_on_messages() {
   if (!context_.published.empty()) with_.feed->add(context_.published);
+  if (!context_.invalidated.empty()) with_.feed->add(context_.invalidated);
 }
 
 // -- entries --------------------------------------------------------------------------------------
@@ -201,6 +204,7 @@ void engine::run(const entry& e, bounds b) {
       state_.limits.apply(e.args) ? reply_.ok() : reply_.error(malformed);
       return gauge_ ? gauge_->show(state_.limits) : void();
     case op::subscribers:
+      if (context_.has_subscribers) with_.feed->add_declaration(context_.index);
       return reply_.integer(
           static_cast<int64_t>(context_.index.value) *
           (state_.subscribed.declare(e.args, e.flags == complete, data_.time()) ? 1 : -1));
@@ -243,6 +247,8 @@ void engine::run_command(const entry& e) {
   context_.waiting = waits ? &state_.waiting : nullptr;
   context_.client = client;
   executor_.run(i, reply_, in_log_);
+  if (!c->writes()) lookups_.add(data_, context_, i, reply_);
+  if (c->writes() && reply_.status() == errc::none) invalidate_without_events(context_, i);
   // Commands with an op check the length by themselves.
   if (as_words && reply_.full()) reply_.too_long();
   if (waits) wait(client, i);
@@ -253,6 +259,7 @@ void engine::run_command(const entry& e) {
 // Only for INFO.
 void engine::tell_keyspace() {
   if (in_log_) return reply_.error(malformed);
+  show();
   const databases all(data_);
   for (uint8_t db = 0; db < database_count; ++db) {
     const key_space space = all.space(db);

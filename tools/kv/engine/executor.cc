@@ -73,9 +73,10 @@ bool executor::buffered(absl::FunctionRef<bool()> commands, reply_builder& reply
   const uint64_t budget = limits_.effective().command_budget;
   buffer_.begin(work_per_byte * budget, budget);
   context_.data = &buffer_;
-  size_t published = context_.published.size();
-  const absl::Cleanup end = [this, &published] {
+  size_t published = context_.published.size(), invalidated = context_.invalidated.size();
+  const absl::Cleanup end = [this, &published, &invalidated] {
     context_.published.resize(published);
+    context_.invalidated.resize(invalidated);
     work_ += buffer_.costs().work();
     buffer_.discard();
     context_.data = &data_;
@@ -87,6 +88,7 @@ bool executor::buffered(absl::FunctionRef<bool()> commands, reply_builder& reply
   }
   buffer_.commit();
   published = context_.published.size();
+  invalidated = context_.invalidated.size();
   return true;
 }
 
@@ -166,7 +168,9 @@ void executor::collect_garbage() {
       if (data_.find(key)) break;
       notify_removal('x', "expired", key);
     }
+  const uint64_t keys = data_.size();
   data_.remove_expired(most);
+  expired_ += keys - data_.size();
   if (has_flushed_keys()) databases(data_).remove_flushed(4 * most_removed);
   if (data_.has_schedule()) remove_overdue_fields();
   remove_dropped(most_removed);

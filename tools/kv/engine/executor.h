@@ -39,6 +39,7 @@ class executor {
   // Grows by the work of each command (meter.h).
   uint64_t work() const { return work_; }
   uint64_t evicted() const { return evicted_; }
+  uint64_t expired() const { return expired_; }
   // Whether a command that adds data would be refused.
   bool is_full() const;
 
@@ -61,7 +62,7 @@ class executor {
   context& context_;
   buffered_database buffer_;
   bool grows_ = false;  // a command of the transaction may add data
-  uint64_t work_ = 0, evicted_ = 0;
+  uint64_t work_ = 0, evicted_ = 0, expired_ = 0;
 };
 
 // Runs a command on an empty database, for the error that its words give.

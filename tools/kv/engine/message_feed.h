@@ -1,5 +1,6 @@
 // Brings published messages from the machine of a node to its gateway, in the order of the log.
-// Every replica applies every PUBLISH, so no message is lost with another node.
+// Every replica applies every PUBLISH, so no message is lost with another node. The changes of keys
+// that clients have cached come the same way.
 //
 // Thread safe. Nothing here is part of the state.
 #pragma once
@@ -8,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,13 +25,21 @@ struct message {
   std::string channel, payload;
 };
 
+// For CLIENT TRACKING.
+struct invalidation {
+  log_index at;                    // 0: the key has expired or was evicted
+  std::optional<std::string> key;  // empty: all keys
+};
+
 class message_feed {
  public:
   static constexpr size_t most_bytes = 64 << 20;
 
   struct news {
     std::vector<message> messages;
-    bool gap = false;  // some are lost
+    std::vector<invalidation> invalidations;
+    log_index declared;  // the last op::subscribers, if there was one
+    bool gap = false;    // some are lost
   };
 
   // -- for the gateway --
@@ -40,10 +50,12 @@ class message_feed {
   }
   news take() {
     const std::lock_guard lock(mutex_);
-    bytes_ = 0;
+    bytes_ = invalidation_bytes_ = 0;
+    is_idle_ = true;
     return std::exchange(news_, {});
   }
   std::atomic<bool> has_subscribers = false;
+  std::atomic<bool> tracks_keys = false;
   std::atomic<uint32_t> notifications = 0;  // notifications.h
 
   // -- for the machine --
@@ -59,6 +71,25 @@ class message_feed {
     }
     messages.clear();
   }
+  // Empties `invalidations`. Too many of them become one of all keys.
+  void add(std::vector<invalidation>& invalidations) {
+    const std::lock_guard lock(mutex_);
+    wake_if_idle();
+    for (auto& i : invalidations) {
+      invalidation_bytes_ += sizeof i + (i.key ? i.key->size() : 0);
+      news_.invalidations.push_back(std::move(i));
+    }
+    invalidations.clear();
+    if (invalidation_bytes_ <= most_bytes) return;
+    news_.invalidations = std::vector<invalidation>(1);
+    invalidation_bytes_ = 0;
+  }
+  // All messages before this op::subscribers were added.
+  void add_declaration(log_index at) {
+    const std::lock_guard lock(mutex_);
+    wake_if_idle();
+    news_.declared = at;
+  }
   // A snapshot has taken the place of some entries.
   void add_gap() {
     const std::lock_guard lock(mutex_);
@@ -67,14 +98,15 @@ class message_feed {
   }
 
  private:
-  void wake_if_idle() const {
-    if (wake_ && news_.messages.empty() && !news_.gap) wake_();
+  void wake_if_idle() {
+    if (std::exchange(is_idle_, false) && wake_) wake_();
   }
 
   std::mutex mutex_;
   std::function<void()> wake_;
   news news_;
-  size_t bytes_ = 0;
+  size_t bytes_ = 0, invalidation_bytes_ = 0;
+  bool is_idle_ = true;  // there are no news
 };
 
 }  // namespace troupe::kv

@@ -99,6 +99,17 @@ bool sets_expiry(const invocation& i) {
          (i.what->name == "set" && !has_option(i.args.subspan(3), "keepttl"));
 }
 
+bool is_configured(const context& c, char letter) {
+  return (c.notifications & bit_of(letter)) != 0;
+}
+
+// One command may have several events for a key.
+void invalidate(context& c, log_index at, std::string_view key) {
+  auto& all = c.invalidated;
+  if (all.empty() || all.back().at != at || all.back().key != key)
+    all.push_back({at, std::string(key)});
+}
+
 }  // namespace
 
 std::optional<uint32_t> parse_notifications(std::string_view letters) {
@@ -119,17 +130,21 @@ std::string text_of_notifications(uint32_t bits) {
   return text;
 }
 
-bool notifies(const context& c, char letter) { return (c.notifications & bit_of(letter)) != 0; }
+bool notifies(const context& c, char letter) {
+  return (c.notifications & (bit_of(letter) | invalidates_keys)) != 0;
+}
 
 void notify(context& c, char letter, std::string_view event, uint8_t db, std::string_view key) {
-  if (!notifies(c, letter) || event.empty()) return;
+  if ((c.notifications & invalidates_keys) != 0)
+    invalidate(c, event.ends_with("expired") || event == "evicted" ? log_index() : c.index, key);
+  if (!is_configured(c, letter) || event.empty()) return;
   const auto add = [&](const char* space, std::string_view name, std::string_view payload) {
     c.published.push_back({c.index, topic_kind::channel,
                            space + std::to_string(db) + "__:" + std::string(name),
                            std::string(payload)});
   };
-  if (notifies(c, 'K')) add("__keyspace@", key, event);
-  if (notifies(c, 'E')) add("__keyevent@", event, key);
+  if (is_configured(c, 'K')) add("__keyspace@", key, event);
+  if (is_configured(c, 'E')) add("__keyevent@", event, key);
 }
 
 void notify_changes(context& c, const invocation& i, std::span<const std::string_view> own,
@@ -157,6 +172,16 @@ void notify_changes(context& c, const invocation& i, std::span<const std::string
     if (what == kind::emptied || (what == kind::removed && !moves)) tell('g', "del");
     if (what == kind::written_to_expire && sets_expiry(i)) tell('g', "expire");
   }
+}
+
+// Version 0 has no events at all.
+void invalidate_without_events(context& c, const invocation& i) {
+  if ((c.notifications & invalidates_keys) == 0) return;
+  if (i.what->name.starts_with("flush") || i.what->name == "swapdb")
+    c.invalidated.push_back({c.index, std::nullopt});
+  else if (c.version < version_1)
+    each_key(*i.what, i.args,
+             [&](size_t at, key_use) { return invalidate(c, c.index, i.args[at]), true; });
 }
 
 }  // namespace troupe::kv

@@ -16,13 +16,18 @@ namespace troupe::kv {
 std::optional<uint32_t> parse_notifications(std::string_view letters);
 std::string text_of_notifications(uint32_t bits);
 
-// Whether events of the class with this letter are published.
+// A bit beside those: each event also invalidates its key.
+inline constexpr uint32_t invalidates_keys = 1U << 31;
+
+// Whether somebody needs the events of the class with this letter.
 bool notifies(const context& c, char letter);
 
-// These add to context::published.
+// These add to context::published and context::invalidated.
 void notify(context& c, char letter, std::string_view event, uint8_t db, std::string_view key);
 // `own`: call::events.
 void notify_changes(context& c, const invocation& i, std::span<const std::string_view> own,
                     std::span<const key_change> changes);
+// After a write that has succeeded: for the changes that have no events.
+void invalidate_without_events(context& c, const invocation& i);
 
 }  // namespace troupe::kv

@@ -66,6 +66,8 @@ class memory_gauge {
     node_limits limits = {};
     machine_version version = {};
     bool full = false;  // commands that add data are refused
+    // Keys, since the machine was opened. Hits and misses are those of commands that only read.
+    uint64_t expired = 0, hits = 0, misses = 0;
   };
 
   void show(const reading& now) {

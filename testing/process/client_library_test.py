@@ -119,10 +119,26 @@ class ClientLibraryTest(unittest.TestCase):
         self.assertEqual([each['name'] for each in self.client.client_list()], ['monitor'])
         self.assertEqual(self.client.client_info()['id'], self.client.client_id())
         self.assertEqual(info['connected_clients'], 1)
-        self.assertGreater(info['used_memory'], 1_000_000)
+        self.assertGreater(info['used_memory_rss'], 1_000_000)
+        self.assertEqual(info['used_memory'], sum(map(self.client.memory_usage, 'ab')))
+        self.assertRegex(str(info['run_id']), '^[0-9a-f]{40}$')
+        self.assertEqual(info['cluster_enabled'], 0)
         self.assertEqual((info['loading'], info['role']), (0, 'master'))
         self.assertEqual(list(self.client.info('keyspace')), ['db0'])
         self.assertEqual(self.client.info('nosuch'), {})
+
+    def test_hits_misses_and_expired_keys_are_counted(self) -> None:
+        before = self.client.info('stats')
+        self.client.set('a', 1)
+        self.client.set('brief', 1, px=1)
+        self.client.get('a')
+        self.client.get('b')
+        self.client.mget('a', 'b', 'c')
+        self.client.hget('b', 'field')
+        nodes.await_until('it expires', lambda: self.client.dbsize() == 1)
+        after = self.client.info('stats')
+        self.assertEqual([after[name] - before[name] for name in (
+            'keyspace_hits', 'keyspace_misses', 'expired_keys')], [2, 4, 1])
 
     def test_redis_cli_speaks_resp3(self) -> None:
         done = subprocess.run(

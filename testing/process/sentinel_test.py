@@ -19,7 +19,8 @@ def address(node):
 class SentinelTest(unittest.TestCase):
 
     def setUp(self):
-        self.cluster = nodes.three_nodes(self, '--master_names=jobs,cache')
+        self.cluster = nodes.three_nodes(self, '--master_names=jobs,cache',
+                                         '--followers_as_replicas')
         self.leader = nodes.await_leader(self.cluster)
         self.followers = [node for node in self.cluster if node is not self.leader]
 
@@ -50,6 +51,14 @@ class SentinelTest(unittest.TestCase):
         self.assertEqual(self.leader.call('ROLE')[0], 'master')
         nodes.await_until('it follows', lambda: self.followers[0].call('ROLE')[:4] == [
             'slave', host, port, 'connected'])
+
+    def test_listed_replicas_say_that_they_are(self):
+        self.assertIn('role:master', self.leader.call('INFO', 'replication'))
+        for node in self.followers:
+            nodes.await_until('INFO says it', lambda node=node: (
+                f'role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:{self.leader.client_port}'
+                in node.call('INFO')))
+            nodes.await_until('HELLO says it', lambda node=node: 'replica' in node.call('HELLO'))
 
     def test_the_advertised_address_is_the_one_that_is_told(self):
         node = self.followers[0]

@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "tools/gateway/sentinel.h"
 #include "tools/resp/writer.h"
 
 namespace troupe::tools {
@@ -18,7 +17,7 @@ constexpr size_t max_waiters = 20'000;
 
 }  // namespace
 
-void about_members::ask(const redis::action& a, told tell, failed fail) {
+void about_members::ask(const redis::action& a, port_kind asked_at, told tell, failed fail) {
   if (a.admin == redis::admin_request::wait) {
     if (waiters_.size() >= max_waiters) return tell("-BUSY too many clients wait for replicas\r\n");
     const std::chrono::milliseconds timeout(a.argument & UINT32_MAX);
@@ -29,23 +28,25 @@ void about_members::ask(const redis::action& a, told tell, failed fail) {
   const auto question = static_cast<redis::sentinel_question>(a.argument);
   auto names = a.commands.empty() ? names_ : std::vector{std::string(*a.commands.begin())};
   survey(
-      [tell = std::move(tell), question, names = std::move(names),
+      scope::all,
+      [tell = std::move(tell), question, asked_at, names = std::move(names),
        is_role = a.admin == redis::admin_request::role](const std::vector<status>& answers) {
-        const sentinel_view view(answers);
-        tell(is_role ? view.role() : view.reply(question, names));
+        const sentinel_view view(answers, asked_at);
+        tell(is_role ? view.role(names) : view.reply(question, names));
       },
       std::move(fail));
 }
 
-void about_members::survey(std::function<void(const std::vector<status>&)> then, failed fail) {
-  const auto ask_others = [this, then = std::move(then)](const status& own) {
+void about_members::survey(scope of, std::function<void(const std::vector<status>&)> then,
+                           failed fail) {
+  const auto ask_others = [this, of, then = std::move(then)](const status& own) {
     const auto answers = std::make_shared<std::vector<status>>(1, own);
     const auto open = std::make_shared<size_t>(1);
     const auto count = [then, answers, open] {
       if (--*open == 0) then(*answers);
     };
     for (const auto& [id, member] : own.members.nodes()) {
-      if (id == own.id) continue;
+      if (id == own.id || of == scope::this_node) continue;
       ++*open;
       self_->request(server_, member_timeout, status_request{id})
           .then([answers, count](const status& s) { answers->push_back(s), count(); },

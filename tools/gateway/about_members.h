@@ -8,6 +8,7 @@
 #include "actors/messages/interfaces.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/connection/action.h"
+#include "tools/gateway/sentinel.h"
 
 namespace troupe::tools {
 
@@ -23,7 +24,11 @@ class about_members {
       : self_(self), server_(std::move(server)), names_(std::move(names)) {}
 
   // Calls one of the two later.
-  void ask(const redis::action& a, told tell, failed fail);
+  void ask(const redis::action& a, port_kind asked_at, told tell, failed fail);
+  // The same. `then` gets the status of this node, and then those of members that answer soon.
+  enum class scope : uint8_t { this_node, all };
+  void survey(scope of, std::function<void(const std::vector<status>&)> then, failed fail);
+  const std::vector<std::string>& master_names() const { return names_; }
   // Asks the leader how far its followers are, for all clients that WAIT.
   void poll();
 
@@ -36,7 +41,6 @@ class about_members {
     size_t replicas = 0;                  // that are known to have it
   };
 
-  void survey(std::function<void(const std::vector<status>&)> then, failed fail);
   void on_polled(size_t asked_for, const status& leader);
 
   caf::io::broker* self_;

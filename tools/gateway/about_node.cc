@@ -43,10 +43,10 @@ about_node::about_node(caf::io::broker* self, server_actor server, duration dead
       members_(self, server_, options_.master_names),
       started_(self->clock().now()) {}
 
-void about_node::ask(const redis::action& a, told tell, failed fail) {
+void about_node::ask(const redis::action& a, port_kind asked_at, told tell, failed fail) {
   switch (a.admin) {
     case redis::admin_request::info:
-      return inform(a.argument, std::move(tell), std::move(fail));
+      return inform(a.argument, asked_at, std::move(tell), std::move(fail));
     case redis::admin_request::clients:
       return tell(bulk(options_.client_list(a.argument)));
     case redis::admin_request::load_users:
@@ -58,7 +58,7 @@ void about_node::ask(const redis::action& a, told tell, failed fail) {
     case redis::admin_request::role:
     case redis::admin_request::sentinel:
     case redis::admin_request::wait:
-      return members_.ask(a, std::move(tell), std::move(fail));
+      return members_.ask(a, asked_at, std::move(tell), std::move(fail));
     default:
       return show(/*members=*/false, std::move(tell), std::move(fail));
   }
@@ -83,25 +83,31 @@ void about_node::show(bool members, told tell, failed fail) {
 }
 
 // Asks for the status, then for the number of keys. A node without a state has none.
-void about_node::inform(uint64_t sections, told tell, failed fail) {
-  const auto finish = [this, tell, sections](status s, const outcome& o) {
-    const node_facts facts{std::move(s), options_.clients(), numbers_in(o),
-                           self_->clock().now() - started_,
-                           options_.memory ? options_.memory->get() : kv::memory_gauge::reading()};
+void about_node::inform(uint64_t sections, port_kind asked_at, told tell, failed fail) {
+  const bool has_roles = options_.followers_as_replicas || asked_at == port_kind::sentinel;
+  const auto finish = [=, this](const std::vector<status>& answers, const outcome& o) {
+    const node_facts facts{
+        answers.front(),
+        options_.clients(),
+        numbers_in(o),
+        self_->clock().now() - started_,
+        options_.memory ? options_.memory->get() : kv::memory_gauge::reading(),
+        asked_at,
+        has_roles ? std::optional(sentinel_view(answers, asked_at)) : std::nullopt,
+        options_.master_names};
     tell(bulk(info_text(facts, sections)));
   };
-  self_->request(server_, deadline_, status_request{})
-      .then(
-          [this, finish](const status& s) {
-            read question{request_id(), {}, read_mode::stale};
-            std::string query;
-            kv::encode(kv::op::keyspace, 0, {}, query);
-            question.queries.add(query);
-            self_->request(server_, deadline_, std::move(question))
-                .then([finish, s](const outcome& o) { finish(s, o); },
-                      [finish, s](const caf::error&) { finish(s, {}); });
-          },
-          fail);
+  const auto count_keys = [this, finish](const std::vector<status>& answers) {
+    read question{request_id(), {}, read_mode::stale};
+    std::string query;
+    kv::encode(kv::op::keyspace, 0, {}, query);
+    question.queries.add(query);
+    self_->request(server_, deadline_, std::move(question))
+        .then([finish, answers](const outcome& o) { finish(answers, o); },
+              [finish, answers](const caf::error&) { finish(answers, {}); });
+  };
+  members_.survey(has_roles ? about_members::scope::all : about_members::scope::this_node,
+                  count_keys, std::move(fail));
 }
 
 // The thread that reads may outlive the node if the disk hangs, so it has an address only.

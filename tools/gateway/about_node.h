@@ -27,6 +27,7 @@ class about_node {
     std::function<std::string(uint64_t id)> client_list;  // of that one; 0: of all
     std::shared_ptr<const kv::memory_gauge> memory;       // may be null
     std::vector<std::string> master_names;
+    bool followers_as_replicas = false;
   };
   // One reply of RESP.
   using told = std::function<void(const std::string&)>;
@@ -35,7 +36,7 @@ class about_node {
   about_node(caf::io::broker* self, server_actor server, duration deadline, options o);
 
   // Calls one of the two, now or later.
-  void ask(const redis::action& a, told tell, failed fail);
+  void ask(const redis::action& a, port_kind asked_at, told tell, failed fail);
   // The file of users was read again. `why`: what is wrong with it, or nothing.
   void on_loaded(uint64_t load, const std::string& why);
   // Gives up files that were not read in time.
@@ -45,7 +46,7 @@ class about_node {
  private:
   void hash_log_up_to(log_index index, told tell, failed fail);
   void show(bool members, told tell, failed fail);
-  void inform(uint64_t sections, told tell, failed fail);
+  void inform(uint64_t sections, port_kind asked_at, told tell, failed fail);
   void load_users(told tell);
 
   caf::io::broker* self_;

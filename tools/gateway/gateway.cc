@@ -26,6 +26,23 @@ using news_atom = caf::publish_atom;  // of the message feed
 
 // At the end, clients that have all their answers get so much time to hang up.
 constexpr auto linger = std::chrono::milliseconds(20);
+// A node that has not followed the log for so long cannot tell which cached keys have changed.
+constexpr auto max_time_behind = std::chrono::seconds(2);
+
+// Its feed stays empty: these clients get no message of the cluster.
+std::shared_ptr<redis::commons> sentinel_commons() {
+  auto shared = std::make_shared<redis::commons>();
+  shared->machine.feed = std::make_shared<kv::message_feed>();
+  shared->is_sentinel = true;
+  return shared;
+}
+
+absl::StatusOr<caf::io::doorman_ptr> open_door(caf::actor_system& system, const endpoint& at) {
+  auto door = system.middleman().backend().new_tcp_doorman(at.port, at.host.c_str(), true);
+  if (door) return std::move(*door);
+  return absl::UnavailableError(
+      absl::StrCat(at.host, ":", at.port, ": cannot listen: ", to_text(door.error())));
+}
 
 // A command may wait for another client's script, and then be one itself.
 duration attempt_deadline(const gateway_options& o) {
@@ -36,12 +53,13 @@ duration attempt_deadline(const gateway_options& o) {
 }  // namespace
 
 gateway::gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
-                 caf::io::doorman_ptr door)
+                 caf::io::doorman_ptr door, caf::io::doorman_ptr sentinel_door)
     : compat::actor_base<caf::io::broker>(config),
       options_(std::move(o)),
       server_(std::move(server)),
       node_(node),
       door_(std::move(door)),
+      sentinel_door_(std::move(sentinel_door)),
       answers_(std::make_shared<redis::budget>(options_.answer_bytes)),
       shared_(std::make_shared<redis::commons>(
           redis::commons{.machine = options_.machine_services,
@@ -49,6 +67,7 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                          .possible_clients = options_.max_connections,
                          .default_reads = options_.lease_reads ? redis::read_mode::lease
                                                                : redis::read_mode::linearizable})),
+      sentinel_shared_(sentinel_commons()),
       waiting_(this, node, options_.invited),
       requests_(this, {server_,
                        node,
@@ -56,18 +75,29 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                        options_.retries,
                        {options_.machine, options_.users, [this] { return count_clients(); },
                         [this](uint64_t id) { return list_clients(id); }, options_.memory,
-                        options_.master_names},
-                       [this](const auto& who, const auto& a) { on_admin(who, a); }}),
-      subscriptions_(node, shared_, [this](const std::string& entry, auto done) {
-        requests_.propose_own(entry, std::move(done));
-      }) {}
+                        options_.master_names, options_.followers_as_replicas},
+                       [this](const auto& who, const auto& a) { on_admin(who, a); },
+                       [this](const redis::action& a) {
+                         leader_.start();
+                         for (const auto name : a.commands) leader_.add_name(name);
+                       }}),
+      subscriptions_(node, shared_,
+                     [this](const std::string& entry, auto done) {
+                       requests_.propose_own(entry, std::move(done));
+                     }),
+      leader_(this, requests_.about().members(),
+              {[this](const sentinel_events::event& e) { announce(e); },
+               [this](bool is_replica) { shared_->is_replica = is_replica; }}) {}
 
 caf::behavior gateway::make_behavior() {
   // Without its node there is nothing to serve.
   monitor(server_);
   set_down_handler([this](const caf::down_msg& m) { quit(m.reason); });
   const auto door = door_->hdl();
+  const auto sentinel_door = sentinel_door_ ? std::optional(sentinel_door_->hdl()) : std::nullopt;
   add_doorman(std::exchange(door_, nullptr));
+  if (sentinel_door) add_doorman(std::exchange(sentinel_door_, nullptr));
+  if (options_.followers_as_replicas) leader_.start();
   look_later();
   if (const auto& feed = shared_->machine.feed) {
     feed->on_news([to = address()] {
@@ -76,7 +106,9 @@ caf::behavior gateway::make_behavior() {
     feed->take();
   }
   return {
-      [this](const caf::io::new_connection_msg& m) { accept(m.handle); },
+      [this, door](const caf::io::new_connection_msg& m) {
+        accept(m.handle, m.source == door ? port_kind::clients : port_kind::sentinel);
+      },
       [this](caf::io::new_data_msg& m) { on_data(m); },
       [this](const caf::io::data_transferred_msg& m) {
         with(m.handle, [&](client& c) { c.on_written(m); });
@@ -86,7 +118,8 @@ caf::behavior gateway::make_behavior() {
       [this](later_atom, int64_t socket) {
         with(connection_handle::from_int(socket), [](client& c) { c.on_later(); });
       },
-      [this](news_atom) { subscriptions_.deliver(); },
+      [this](news_atom) { on_news(); },
+      [this](leader_atom) { leader_.poll(); },
       [this](look_atom) { look(); },
       [this](poll_atom) { requests_.about().members().poll(); },
       [this](retry_atom) { requests_.look(clock().now()); },
@@ -95,8 +128,9 @@ caf::behavior gateway::make_behavior() {
       [this](loaded_atom, uint64_t load, const std::string& why) {
         requests_.about().on_loaded(load, why);
       },
-      [this, door](drain_atom) {
+      [this, door, sentinel_door](drain_atom) {
         close(door);
+        if (sentinel_door) close(*sentinel_door);
         drain();
       },
       [this](const caf::io::acceptor_closed_msg&) {
@@ -120,7 +154,7 @@ void gateway::with(connection_handle socket, Use use) {
 
 // -- clients come and go --------------------------------------------------------------------------
 
-void gateway::accept(connection_handle socket) {
+void gateway::accept(connection_handle socket, port_kind at) {
   if (draining_) {
     close(socket);
     return;
@@ -130,7 +164,7 @@ void gateway::accept(connection_handle socket) {
     if (!own.shakes_hands()) own.send("-ERR max number of clients reached\r\n");
     return own.drop();
   }
-  clients_[socket.id()] = std::make_shared<client>(
+  const auto fresh = std::make_shared<client>(
       std::move(own),
       client::options{++seen_->accepted,
                       kv::client_number(node_, static_cast<uint64_t>(socket.id())), answers_,
@@ -138,8 +172,11 @@ void gateway::accept(connection_handle socket) {
                       [this, alive = std::weak_ptr(alive_)](client& c) {
                         if (!alive.expired()) touch(c);
                       },
-                      options_.time_offset, options_.memory.get(), &requests_.disk_full(), shared_,
+                      options_.time_offset, options_.memory.get(), &requests_.disk_full(),
+                      at == port_kind::sentinel ? sentinel_shared_ : shared_,
                       absl::StrCat(remote_addr(socket), ":", remote_port(socket))});
+  clients_[socket.id()] = fresh;
+  invalidations_.add(fresh->connection());
 }
 
 void gateway::on_data(caf::io::new_data_msg& m) {
@@ -179,7 +216,10 @@ void gateway::on_invited(uint64_t who) {
 }
 
 void gateway::remove(connection_handle socket) {
-  with(socket, [this](client& c) { subscriptions_.drop(c.connection()); });
+  with(socket, [this](client& c) {
+    subscriptions_of(c).drop(c.connection());
+    invalidations_.drop(c.connection());
+  });
   clients_.erase(socket.id());
   if (draining_ && clients_.empty()) quit();
 }
@@ -189,6 +229,11 @@ void gateway::look() {
   requests_.look(now);
   requests_.about().look(now);
   subscriptions_.on_tick();
+  if (!shared_->tracked.clients().empty()) {
+    leader_.start();
+    if (now - leader_.current_at() > max_time_behind) invalidations_.invalidate_all();
+    invalidations_.send();
+  }
   transfer_.on_tick();
   for (const auto& [socket, c] : clients_) c->on_tick();
   std::vector<connection_handle> leaving;
@@ -206,8 +251,10 @@ void gateway::look() {
 client_counts gateway::count_clients() const {
   uint64_t commands = 0;
   for (const auto& [name, count] : seen_->commands) commands += count;
-  return {clients_.size(), shared_->max_clients, seen_->accepted, waiting_.size(),
-          commands,        options_.at.port};
+  return {clients_.size(),  shared_->max_clients,
+          seen_->accepted,  waiting_.size(),
+          commands,         shared_->tracked.clients().size(),
+          options_.at.port, options_.sentinel_port};
 }
 
 std::string gateway::list_clients(uint64_t id) {
@@ -217,6 +264,23 @@ std::string gateway::list_clients(uint64_t id) {
   return text;
 }
 
+// -- messages that answer no command ------------------------------------------------------------
+
+void gateway::on_news() {
+  const auto news = shared_->machine.feed->take();
+  subscriptions_.deliver(news);
+  invalidations_.deliver(news);
+}
+
+void gateway::announce(const sentinel_events::event& e) {
+  subscriptions_.announce(e.channel, e.payload);
+  sentinel_subscriptions_.announce(e.channel, e.payload);
+}
+
+redis::subscriptions& gateway::subscriptions_of(const client& c) {
+  return c.connection().who().shared->is_sentinel ? sentinel_subscriptions_ : subscriptions_;
+}
+
 // -- commands about connections -------------------------------------------------------------------
 
 void gateway::on_admin(const std::shared_ptr<client>& who, const redis::action& a) {
@@ -224,7 +288,7 @@ void gateway::on_admin(const std::shared_ptr<client>& who, const redis::action& 
       a.admin == redis::admin_request::subscribe || a.admin == redis::admin_request::sync;
   if (listens && !who->connected()) return who->reply(a.id, resp::ok_reply);
   if (a.admin == redis::admin_request::subscribe)
-    return subscriptions_.change(who->connection(), a);
+    return leader_.start(), subscriptions_of(*who).change(who->connection(), a);
   if (a.admin == redis::admin_request::sync) return transfer_.begin(who, a.id);
   std::vector<std::string_view> words;
   for (kv::arguments args(*a.commands.begin()); !args.done();) words.push_back(args.take());
@@ -293,6 +357,7 @@ void gateway::touch(client& c) {
 }
 
 void gateway::on_round() {
+  invalidations_.send();
   const auto touched = std::exchange(touched_, {});
   for (const auto& c : touched) c->ask(requests_);
   requests_.send();
@@ -306,15 +371,16 @@ absl::StatusOr<caf::actor> serve_redis(caf::actor_system& system, const raft& no
                                        gateway_options options) {
   options.time_offset = [board = node.board()] { return board->time_offset(); };
   // The door is opened here, so that a port in use is known before the node prints `ready`.
-  auto& backend = system.middleman().backend();
-  auto door = backend.new_tcp_doorman(options.at.port, options.at.host.c_str(), true);
-  if (!door)
-    return absl::UnavailableError(absl::StrCat(options.at.host, ":", options.at.port,
-                                               ": cannot listen: ", to_text(door.error())));
+  auto door = open_door(system, options.at);
+  if (!door.ok()) return door.status();
+  absl::StatusOr<caf::io::doorman_ptr> sentinel_door = caf::io::doorman_ptr();
+  if (options.sentinel_port != 0)
+    sentinel_door = open_door(system, {options.at.host, options.sentinel_port});
+  if (!sentinel_door.ok()) return sentinel_door.status();
   if (options.security.tls) tls_settings::keep_fresh(options.security.tls);
-  caf::actor_config config{&backend};
-  return system.spawn_class<gateway, caf::no_spawn_options>(config, options, node.server(),
-                                                            node.id(), std::move(*door));
+  caf::actor_config config{&system.middleman().backend()};
+  return system.spawn_class<gateway, caf::no_spawn_options>(
+      config, options, node.server(), node.id(), *std::move(door), *std::move(sentinel_door));
 }
 
 void drain(caf::actor_system& system, const caf::actor& gateway, duration patience) {

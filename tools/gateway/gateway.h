@@ -25,7 +25,9 @@
 #include "actors/raft.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/client.h"
+#include "tools/gateway/connection/invalidations.h"
 #include "tools/gateway/connection/subscriptions.h"
+#include "tools/gateway/leader_monitor.h"
 #include "tools/gateway/rdb_transfer.h"
 #include "tools/gateway/requests.h"
 #include "tools/gateway/traffic.h"
@@ -51,23 +53,29 @@ struct gateway_options {
   kv::services machine_services;
   rdb_transfer::exporter export_rdb;                // empty: SYNC is refused
   std::function<redis::time_offset()> time_offset;  // serve_redis sets it to the node's
+  // The node's config has to advertise these two (advertisement.h).
+  uint16_t sentinel_port = 0;          // at the host of `at`; 0: there is none
+  bool followers_as_replicas = false;  // INFO and HELLO say master only at the leader
 };
 
 class gateway final : public compat::actor_base<caf::io::broker> {
  public:
   gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
-          caf::io::doorman_ptr door);
+          caf::io::doorman_ptr door, caf::io::doorman_ptr sentinel_door = nullptr);
 
   const char* name() const override { return "redis_gateway"; }
   caf::behavior make_behavior() override;
   void on_exit() override;
 
  private:
-  void accept(caf::io::connection_handle socket);
+  void accept(caf::io::connection_handle socket, port_kind at);
+  void on_news();
+  void announce(const sentinel_events::event& e);
   void on_data(caf::io::new_data_msg& m);
   void on_lost(caf::io::connection_handle socket);
   void on_invited(uint64_t who);
   void on_admin(const std::shared_ptr<client>& who, const redis::action& a);
+  redis::subscriptions& subscriptions_of(const client& c);
   std::string kill(client& sender, kv::words options);
   std::string unblock(kv::words options);
   void touch(client& c);
@@ -87,12 +95,16 @@ class gateway final : public compat::actor_base<caf::io::broker> {
   const gateway_options options_;
   const server_actor server_;
   const node_id node_;
-  caf::io::doorman_ptr door_;
+  caf::io::doorman_ptr door_, sentinel_door_;
   std::shared_ptr<redis::budget> answers_;
   const std::shared_ptr<redis::commons> shared_;
+  const std::shared_ptr<redis::commons> sentinel_shared_;  // by the clients of that port
   waiting waiting_;
   requests requests_;
   redis::subscriptions subscriptions_;
+  redis::subscriptions sentinel_subscriptions_{node_, sentinel_shared_, nullptr};
+  redis::invalidations invalidations_{shared_};
+  leader_monitor leader_;
   rdb_transfer transfer_{options_.export_rdb};
   absl::flat_hash_map<int64_t, std::shared_ptr<client>> clients_;  // by their sockets
   std::vector<std::shared_ptr<client>> touched_;                   // in this round

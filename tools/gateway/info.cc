@@ -26,12 +26,14 @@ void add_bytes(std::string& to, const char* name, uint64_t bytes) {
 
 void add_server(const node_facts& f, std::string& to) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(f.uptime).count();
+  const bool is_sentinel = f.asked_at == port_kind::sentinel;
   add_line(to, "redis_version", std::string(redis::redis_version));
-  add_line(to, "redis_mode", "standalone");
+  add_line(to, "redis_mode", is_sentinel ? "sentinel" : "standalone");
   add_line(to, "server_name", "troupe");
   add_line(to, "troupe_version", f.raft.version);
   add_line(to, "process_id", ::getpid());
-  add_line(to, "tcp_port", f.clients.port);
+  add_line(to, "run_id", run_id(f.raft));
+  add_line(to, "tcp_port", is_sentinel ? f.clients.sentinel_port : f.clients.port);
   add_line(to, "uptime_in_seconds", seconds);
   add_line(to, "uptime_in_days", seconds / 86400);
 }
@@ -40,13 +42,15 @@ void add_clients(const node_facts& f, std::string& to) {
   add_line(to, "connected_clients", f.clients.connected);
   add_line(to, "maxclients", f.clients.most);
   add_line(to, "blocked_clients", f.clients.waiting);
+  add_line(to, "tracking_clients", f.clients.tracking);
 }
 
+// Monitors divide `used_memory` by `maxmemory`, so it is what that limits.
 void add_memory(const node_facts& f, std::string& to) {
   const auto bytes = resident_bytes();
   rusage used{};
   ::getrusage(RUSAGE_SELF, &used);
-  add_bytes(to, "used_memory", bytes);
+  add_bytes(to, "used_memory", f.memory.used);
   add_bytes(to, "used_memory_rss", bytes);
   add_bytes(to, "used_memory_peak", std::max(bytes, static_cast<uint64_t>(used.ru_maxrss) << 10));
   add_line(to, "used_memory_dataset", f.memory.used);
@@ -64,13 +68,19 @@ void add_persistence(const node_facts& f, std::string& to) {
 void add_stats(const node_facts& f, std::string& to) {
   add_line(to, "total_connections_received", f.clients.ever);
   add_line(to, "total_commands_processed", f.clients.commands);
+  add_line(to, "expired_keys", f.memory.expired);
   add_line(to, "evicted_keys", f.memory.evicted);
+  add_line(to, "keyspace_hits", f.memory.hits);
+  add_line(to, "keyspace_misses", f.memory.misses);
 }
 
-// Every node takes writes, so to a client each is a master.
 void add_replication(const node_facts& f, std::string& to) {
-  add_line(to, "role", "master");
-  add_line(to, "connected_slaves", f.raft.replication.size());
+  if (f.roles) {
+    to += f.roles->replication_info();
+  } else {
+    add_line(to, "role", "master");
+    add_line(to, "connected_slaves", f.raft.replication.size());
+  }
   add_line(to, "master_repl_offset", f.raft.last.value);
 }
 
@@ -81,16 +91,29 @@ void add_keyspace(const node_facts& f, std::string& to) {
                ",expires=", f.keyspace[i + 1], ",avg_ttl=0");
 }
 
+void add_cluster(const node_facts&, std::string& to) { add_line(to, "cluster_enabled", 0); }
+
+void add_sentinel(const node_facts& f, std::string& to) {
+  to += f.roles->sentinel_info(f.master_names);
+}
+
 struct section {
-  const char* title;
-  void (*add)(const node_facts& f, std::string& to);
+  const char* title = nullptr;
+  void (*add)(const node_facts& f, std::string& to) = nullptr;
+  std::optional<port_kind> only_at = port_kind::clients;
 };
 
 // In the order of redis::info_sections.
 constexpr section sections[] = {
-    {"Server", add_server},           {"Clients", add_clients}, {"Memory", add_memory},
-    {"Persistence", add_persistence}, {"Stats", add_stats},     {"Replication", add_replication},
+    {"Server", add_server, {}},
+    {"Clients", add_clients, {}},
+    {"Memory", add_memory},
+    {"Persistence", add_persistence},
+    {"Stats", add_stats},
+    {"Replication", add_replication},
     {"Keyspace", add_keyspace},
+    {"Cluster", add_cluster},
+    {"Sentinel", add_sentinel, port_kind::sentinel},
 };
 static_assert(std::size(sections) == std::size(redis::info_sections));
 
@@ -99,7 +122,7 @@ static_assert(std::size(sections) == std::size(redis::info_sections));
 std::string info_text(const node_facts& f, uint64_t wanted) {
   std::string text;
   for (size_t i = 0; i < std::size(sections); ++i) {
-    if ((wanted >> i & 1) == 0) continue;
+    if ((wanted >> i & 1) == 0 || sections[i].only_at.value_or(f.asked_at) != f.asked_at) continue;
     absl::StrAppend(&text, text.empty() ? "# " : "\r\n# ", sections[i].title, "\r\n");
     sections[i].add(f, text);
   }

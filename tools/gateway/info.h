@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/messages/messages.h"
 #include "tools/gateway/connection/connection.h"
+#include "tools/gateway/sentinel.h"
 
 namespace troupe::tools {
 
@@ -17,7 +19,8 @@ struct client_counts {
   uint64_t ever = 0;
   uint64_t waiting = 0;   // for elements
   uint64_t commands = 0;  // that they ever sent
-  uint16_t port = 0;
+  uint64_t tracking = 0;
+  uint16_t port = 0, sentinel_port = 0;
 };
 
 struct node_facts {
@@ -26,6 +29,9 @@ struct node_facts {
   std::vector<int64_t> keyspace;  // kv::op::keyspace; empty: the machine has no state
   duration uptime{0};
   kv::memory_gauge::reading memory;
+  port_kind asked_at = port_kind::clients;
+  std::optional<sentinel_view> roles;  // empty: every node is a master to its clients
+  std::vector<std::string> master_names;
 };
 
 // `wanted` has a bit for each section.

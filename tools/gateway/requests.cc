@@ -103,6 +103,19 @@ frames naming_older(const outcome& o) {
   return named;
 }
 
+// Each command is one entry of the log, and `last` is that of the last one.
+template <class Parts>
+void note_own_entries(const Parts& parts, log_index last) {
+  uint64_t before = last.value;
+  for (const auto& p : parts) before -= p.count;
+  if (before > last.value) return;  // the outcome may come from another node
+  for (const auto& p : parts) {
+    auto& mode = p.who->connection().who().tracking;
+    if (mode.noloop) mode.written.add(log_index(before + 1), log_index(before + p.count));
+    before += p.count;
+  }
+}
+
 template <class Parts>
 void fail(const Parts& parts, redis::failure why, std::string_view detail = {}) {
   for (const auto& p : parts) p.who->on_failure(p.id, why, detail);
@@ -164,8 +177,10 @@ void requests::add(const std::shared_ptr<client>& who, redis::action a) {
 
 void requests::ask_about_node(const std::shared_ptr<client>& who, const redis::action& a) {
   if (a.admin >= redis::admin_request::subscribe) return options_.about_clients(who, a);
+  if (a.admin == redis::admin_request::sentinel) options_.on_sentinel(a);
   about_.ask(
-      a, [who, id = a.id](const std::string& reply) { who->reply(id, reply); },
+      a, who->connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients,
+      [who, id = a.id](const std::string& reply) { who->reply(id, reply); },
       [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_of(outcome_of(e))); });
 }
 
@@ -236,6 +251,7 @@ void requests::ask(retry_queue& queue, retry_queue::message m, std::vector<part>
 // `late`: the leader may well be there, and be busy with this or an earlier command.
 void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool writes,
                           bool late) {
+  if (writes && o.code == raft_errc::none) note_own_entries(parts, o.index);
   if (o.code == raft_errc::outcome_unknown && late && writes)
     fail(parts, redis::failure::unknown,
          "timeout: no reply in time; it may or may not take effect");

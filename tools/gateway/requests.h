@@ -37,6 +37,8 @@ class requests {
     about_node::options about;
     // Gets the admin requests that are about connections.
     std::function<void(const std::shared_ptr<client>&, const redis::action&)> about_clients;
+    // Sees the questions to a Sentinel.
+    std::function<void(const redis::action&)> on_sentinel;
   };
 
   // `self` owns this object and sends the messages.

@@ -1,5 +1,6 @@
 #include "tools/gateway/sentinel.h"
 
+#include <algorithm>
 #include <span>
 #include <utility>
 
@@ -8,59 +9,106 @@
 
 namespace troupe::tools {
 
-sentinel_view::sentinel_view(const std::vector<status>& answers) {
+// A leader also has an obstacle when its memory or disk is full, and no other node is better then.
+node_id working_leader(const status& s) {
+  constexpr uint64_t silence_ms = 500;
+  if (s.leader != s.id || s.obstacle.empty()) return s.leader;
+  const auto answers = [&](node_id id) {
+    const auto peer = std::ranges::find(s.replication, id, &status::peer::id);
+    return id == s.id || (peer != s.replication.end() && peer->last_ack_ms < silence_ms);
+  };
+  return s.members.satisfied(core::quorum_kind::write, answers) ? s.id : node_id();
+}
+
+std::string run_id(const status& s) {
+  return absl::StrCat("00000000", absl::Hex(s.run, absl::kZeroPad16),
+                      absl::Hex(s.id.value, absl::kZeroPad16));
+}
+
+sentinel_view::sentinel_view(const std::vector<status>& answers, port_kind asked_at)
+    : asked_at_(asked_at) {
   const status& own = answers.front();
   for (const auto& s : answers) {
-    const auto at = parse_endpoint(s.client_address);  // a release does not tell it
-    if (&s != &own && (!at || !own.members.admits(s.id, s.incarnation))) continue;
-    if (s.id == own.leader && s.leader == s.id) master_ = members_.size();
-    members_.push_back({s.id, at.value_or(endpoint()), s.applied});
+    if (&s != &own && !own.members.admits(s.id, s.incarnation)) continue;
+    const auto ports = advertisement::parse(s.client_address);
+    const bool is_listed = ports || &s == &own;
+    // This node stands in for a leader of a release that tells no address.
+    if (s.id == own.leader && working_leader(s) == s.id) master_ = is_listed ? members_.size() : 0;
+    if (is_listed) members_.push_back({ports.value_or(advertisement()), run_id(s), s.applied});
   }
 }
 
+std::optional<endpoint> sentinel_view::master() const {
+  return master_ ? std::optional(members_[*master_].ports.at) : std::nullopt;
+}
+
+// Clients hang up on a replica whose INFO does not confirm that it is one.
+std::vector<sentinel_view::member> sentinel_view::replicas() const {
+  std::vector<member> found;
+  for (size_t i = 0; master_ && i < members_.size(); ++i)
+    if (i != *master_ && members_[i].ports.as_replica) found.push_back(members_[i]);
+  return found;
+}
+
+// With their ports of the kind that the client has chosen.
+std::vector<sentinel_view::member> sentinel_view::other_sentinels() const {
+  std::vector<member> found;
+  for (member m : std::span(members_).subspan(1)) {
+    if (asked_at_ == port_kind::sentinel) m.ports.at.port = m.ports.sentinel_port;
+    if (m.ports.at.port != 0) found.push_back(std::move(m));
+  }
+  return found;
+}
+
 // A replication offset is the index of the last applied entry.
-std::string sentinel_view::role() const {
+std::string sentinel_view::role(const std::vector<std::string>& names) const {
   std::string out;
   const auto offset = static_cast<int64_t>(members_.front().applied.value);
-  if (master_ != 0) {
+  if (asked_at_ == port_kind::sentinel) {
+    resp::append_array(out, 2);
+    resp::append_bulk(out, "sentinel");
+    resp::append_array(out, names.size());
+    for (const auto& name : names) resp::append_bulk(out, name);
+  } else if (master_ != 0U) {
+    const auto at = master().value_or(endpoint{"?"});
     resp::append_array(out, 5);
     resp::append_bulk(out, "slave");
-    resp::append_bulk(out, members_[master_].at.host);
-    resp::append_integer(out, members_[master_].at.port);
-    resp::append_bulk(out, "connected");
+    resp::append_bulk(out, at.host);
+    resp::append_integer(out, at.port);
+    resp::append_bulk(out, master_ ? "connected" : "connect");
     resp::append_integer(out, offset);
-    return out;
-  }
-  resp::append_array(out, 3);
-  resp::append_bulk(out, "master");
-  resp::append_integer(out, offset);
-  resp::append_array(out, members_.size() - 1);
-  for (const auto& m : std::span(members_).subspan(1)) {
+  } else {
     resp::append_array(out, 3);
-    for (const auto& word : {m.at.host, absl::StrCat(m.at.port), absl::StrCat(m.applied.value)})
-      resp::append_bulk(out, word);
+    resp::append_bulk(out, "master");
+    resp::append_integer(out, offset);
+    resp::append_array(out, members_.size() - 1);
+    for (const auto& m : std::span(members_).subspan(1)) {
+      const auto& [host, port] = m.ports.at;
+      resp::append_array(out, 3);
+      for (const auto& word : {host, absl::StrCat(port), absl::StrCat(m.applied.value)})
+        resp::append_bulk(out, word);
+    }
   }
   return out;
 }
 
 std::string sentinel_view::describe(const member& m, const std::string& name,
                                     const std::string& flags) const {
-  const auto& master = members_[master_].at;
   std::vector<std::pair<std::string_view, std::string>> fields = {
       {"name", name},
-      {"ip", m.at.host},
-      {"port", absl::StrCat(m.at.port)},
-      {"runid", absl::StrCat(std::string(24, '0'), absl::Hex(m.id.value, absl::kZeroPad16))},
+      {"ip", m.ports.at.host},
+      {"port", absl::StrCat(m.ports.at.port)},
+      {"runid", m.run_id},
       {"flags", flags}};
   if (flags == "master")
     fields.insert(fields.end(), {{"role-reported", flags},
-                                 {"num-slaves", absl::StrCat(members_.size() - 1)},
-                                 {"num-other-sentinels", absl::StrCat(members_.size() - 1)}});
+                                 {"num-slaves", absl::StrCat(replicas().size())},
+                                 {"num-other-sentinels", absl::StrCat(other_sentinels().size())}});
   if (flags == "slave")
     fields.insert(fields.end(), {{"role-reported", flags},
                                  {"master-link-status", "ok"},
-                                 {"master-host", master.host},
-                                 {"master-port", absl::StrCat(master.port)},
+                                 {"master-host", master()->host},
+                                 {"master-port", absl::StrCat(master()->port)},
                                  {"slave-repl-offset", absl::StrCat(m.applied.value)}});
   std::string out;
   resp::append_group(out, resp::group::map, fields.size());
@@ -69,28 +117,57 @@ std::string sentinel_view::describe(const member& m, const std::string& name,
   return out;
 }
 
+// Without a master, each reply is one after which clients ask their next Sentinel.
 std::string sentinel_view::reply(redis::sentinel_question question,
                                  const std::vector<std::string>& names) const {
-  using enum redis::sentinel_question;
-  const member& leader = members_[master_];
+  using asked = redis::sentinel_question;
   std::string out;
-  if (question == address) {
+  if (question == asked::address) {
+    if (!master_) return std::string(resp::nil_array_reply);
     resp::append_array(out, 2);
-    resp::append_bulk(out, leader.at.host);
-    resp::append_bulk(out, absl::StrCat(leader.at.port));
-  } else if (question == master) {
-    out = describe(leader, names.front(), "master");
-  } else if (question == masters) {
+    resp::append_bulk(out, master()->host);
+    resp::append_bulk(out, absl::StrCat(master()->port));
+  } else if (question == asked::master) {
+    if (!master_) return "-NOLEADER this node reaches no leader; ask another Sentinel\r\n";
+    out = describe(members_[*master_], names.front(), "master");
+  } else if (question == asked::masters) {
+    if (!master_) return std::string(resp::empty_array_reply);
     resp::append_group(out, resp::group::marked, names.size());
-    for (const auto& name : names) out += describe(leader, name, "master");
+    for (const auto& name : names) out += describe(members_[*master_], name, "master");
   } else {
-    const member* left_out = question == replicas ? &leader : &members_.front();
-    resp::append_group(out, resp::group::marked, members_.size() - 1);
-    for (const auto& m : members_)
-      if (&m != left_out)
-        out += describe(m, absl::StrCat(m.at.host, ":", m.at.port),
-                        question == replicas ? "slave" : "sentinel");
+    const auto listed = question == asked::replicas ? replicas() : other_sentinels();
+    resp::append_group(out, resp::group::marked, listed.size());
+    for (const auto& m : listed)
+      out += describe(m, absl::StrCat(m.ports.at.host, ":", m.ports.at.port),
+                      question == asked::replicas ? "slave" : "sentinel");
   }
+  return out;
+}
+
+std::string sentinel_view::replication_info() const {
+  if (is_replica()) {
+    const auto at = master().value_or(endpoint{"?"});
+    return absl::StrCat(
+        "role:slave\r\nmaster_host:", at.host, "\r\nmaster_port:", at.port,
+        "\r\nmaster_link_status:", master_ ? "up" : "down",
+        "\r\nmaster_sync_in_progress:0\r\nslave_repl_offset:", members_.front().applied.value,
+        "\r\nslave_read_only:0\r\nconnected_slaves:0\r\n");
+  }
+  const auto all = replicas();
+  auto out = absl::StrCat("role:master\r\nconnected_slaves:", all.size(), "\r\n");
+  for (size_t i = 0; i < all.size(); ++i)
+    absl::StrAppend(&out, "slave", i, ":ip=", all[i].ports.at.host, ",port=", all[i].ports.at.port,
+                    ",state=online,offset=", all[i].applied.value, ",lag=0\r\n");
+  return out;
+}
+
+std::string sentinel_view::sentinel_info(const std::vector<std::string>& names) const {
+  const auto at = master().value_or(endpoint{"?"});
+  auto out = absl::StrCat("sentinel_masters:", names.size(), "\r\nsentinel_tilt:0\r\n");
+  for (size_t i = 0; i < names.size(); ++i)
+    absl::StrAppend(&out, "master", i, ":name=", names[i], ",status=", master_ ? "ok" : "sdown",
+                    ",address=", at.host, ":", at.port, ",slaves=", replicas().size(),
+                    ",sentinels=", other_sentinels().size() + 1, "\r\n");
   return out;
 }
 

@@ -1,37 +1,56 @@
 // The cluster as a Redis master with replicas, each of which is a Sentinel too: the replies to ROLE
-// and SENTINEL.
+// and SENTINEL, and the same facts for INFO.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/messages/messages.h"
-#include "actors/network/dialer.h"
+#include "tools/gateway/advertisement.h"
 #include "tools/gateway/commands/translate.h"
 
 namespace troupe::tools {
 
+// Where a client has connected.
+enum class port_kind : uint8_t { clients, sentinel };
+
+// The leader that the node knows. None if that is the node itself, and no quorum answers it.
+node_id working_leader(const status& s);
+// 40 hexadecimal digits, other ones after each start.
+std::string run_id(const status& s);
+
 class sentinel_view {
  public:
   // `answers`: the status of this node, and then those of the members that have answered.
-  explicit sentinel_view(const std::vector<status>& answers);
+  sentinel_view(const std::vector<status>& answers, port_kind asked_at);
 
-  std::string role() const;
+  // Where clients should write. Nothing: they should ask another Sentinel.
+  std::optional<endpoint> master() const;
+  // Whether INFO and HELLO say so of this node.
+  bool is_replica() const { return members_.front().ports.as_replica && master_ != 0U; }
+
   // `names`: what clients call the master.
+  std::string role(const std::vector<std::string>& names) const;
   std::string reply(redis::sentinel_question question, const std::vector<std::string>& names) const;
+  // Lines of INFO.
+  std::string replication_info() const;
+  std::string sentinel_info(const std::vector<std::string>& names) const;
 
  private:
   struct member {
-    node_id id;
-    endpoint at;
+    advertisement ports;
+    std::string run_id;
     log_index applied;
   };
 
+  std::vector<member> replicas() const;
+  std::vector<member> other_sentinels() const;
   std::string describe(const member& m, const std::string& name, const std::string& flags) const;
 
-  std::vector<member> members_;  // that clients can reach; this node is the first
-  // The leader. Without one it is this node, which holds commands until there is one.
-  size_t master_ = 0;
+  port_kind asked_at_;
+  std::vector<member> members_;   // that clients can reach; this node is the first
+  std::optional<size_t> master_;  // the leader, if it has answered
 };
 
 }  // namespace troupe::tools

@@ -16,6 +16,7 @@
 #include "proto/trace.h"
 #include "storage/offline/trial.h"
 #include "storage/on_disk.h"
+#include "tools/gateway/advertisement.h"
 #include "tools/gateway/gateway.h"
 #include "tools/gateway/lua_runner.h"
 #include "tools/kv/rocksdb_machine.h"
@@ -156,6 +157,8 @@ class real_host final : public host {
                    std::shared_ptr<storage::snapshot_store> snapshots,
                    std::shared_ptr<machine> machine, events on) {
     member_setup o{{flags_.config}};
+    o.client_address = advertisement::text_of(flags_.config.client_address, flags_.sentinel_port,
+                                              flags_.followers_as_replicas);
     o.id = flags_.id;
     o.storage = std::move(disk);
     o.snapshots = std::move(snapshots);
@@ -223,6 +226,8 @@ class real_host final : public host {
     g.traffic = traffic_;
     g.lease_reads = flags_.lease_reads;
     g.master_names = flags_.master_names;
+    g.sentinel_port = flags_.sentinel_port;
+    g.followers_as_replicas = flags_.followers_as_replicas;
     g.retries = {flags_.retry_timeout, absl::Uniform<uint64_t>(absl::BitGen()),
                  [gauge = links_.gauge] { return gauge->get().version >= kv::version_1; }};
     return g;

@@ -36,6 +36,11 @@ ABSL_FLAG(std::string, advertise_client_address, "",
           "(--client_address; if that is a wildcard, with the host of --raft_address)");
 ABSL_FLAG(std::vector<std::string>, master_names, {"mymaster"},
           "the names under which SENTINEL MASTERS lists the cluster");
+ABSL_FLAG(uint16_t, sentinel_port, 0,
+          "a port at the host of --client_address that is only a Sentinel; 0: none");
+ABSL_FLAG(bool, followers_as_replicas, false,
+          "unless this node leads, it is a replica in INFO, HELLO and SENTINEL REPLICAS; it takes "
+          "writes all the same");
 ABSL_FLAG(std::string, http_address, default_http_address,
           "host[:port] of the HTTP endpoints: status page, probes and metrics; empty or off: none "
           "(if the default port is in use, one of the next nine)");
@@ -130,6 +135,8 @@ absl::Status read_for_clients(node_flags& f) {
 absl::Status read_sentinel(node_flags& f) {
   f.master_names = absl::GetFlag(FLAGS_master_names);
   if (f.master_names.empty()) return bad("master_names", "needs a name");
+  f.sentinel_port = absl::GetFlag(FLAGS_sentinel_port);
+  f.followers_as_replicas = absl::GetFlag(FLAGS_followers_as_replicas);
   const auto given = absl::GetFlag(FLAGS_advertise_client_address);
   const auto at = given.empty()
                       ? f.client_address
@@ -321,7 +328,10 @@ absl::StatusOr<node_flags> one_node() {
 absl::StatusOr<std::vector<node_flags>> local_cluster(const node_flags& first, uint64_t count) {
   if (count > 9) return bad("local_cluster", "must be at most 9");
   const uint16_t http_port = first.http_address ? first.http_address->port : 0;
-  if (std::max({first.raft_address.port, first.client_address.port, http_port}) + count > 65536)
+  if (std::max(
+          {first.raft_address.port, first.client_address.port, first.sentinel_port, http_port}) +
+          count >
+      65536)
     return bad("local_cluster", "the ports go beyond 65535");
   if (first.id + count < first.id) return bad("local_cluster", "the ids go beyond 2^64");
   const auto beside = [](endpoint e, uint64_t i) {
@@ -343,6 +353,7 @@ absl::StatusOr<std::vector<node_flags>> local_cluster(const node_flags& first, u
     f.listen_address = f.raft_address;
     f.client_address = beside(first.client_address, i);
     advertise(f, beside(*parse_endpoint(first.config.client_address), i));
+    if (f.sentinel_port != 0) f.sentinel_port = static_cast<uint16_t>(first.sentinel_port + i);
     if (f.http_address) f.http_address = beside(*first.http_address, i);
     f.data_dir = absl::StrCat(parent, "/cluster-of-", count, "/node-", f.id.value);
     f.cluster = core::membership::of_majority(members);

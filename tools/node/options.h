@@ -38,6 +38,8 @@ struct node_flags {
   bool lease_reads = false;
   uint32_t notifications = 0;  // kv/engine/notifications.h
   std::vector<std::string> master_names;
+  uint16_t sentinel_port = 0;  // at the host of client_address; 0: there is none
+  bool followers_as_replicas = false;
 };
 
 // host:port, as parse_endpoint reads it.

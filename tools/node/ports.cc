@@ -22,6 +22,8 @@ std::vector<wanted_port> ports_of(const node_flags& n) {
   std::vector<wanted_port> all = {
       {n.listen_address == n.raft_address ? "raft_address" : "listen_address", n.listen_address},
       {"client_address", n.client_address}};
+  if (n.sentinel_port != 0)
+    all.push_back({"sentinel_port", {n.client_address.host, n.sentinel_port}});
   if (n.http_address && !n.http_may_move) all.push_back({"http_address", *n.http_address});
   return all;
 }

@@ -12,9 +12,8 @@ constexpr std::string_view elsewhere =
     "asking bgrewriteaof bgsave cluster debug failover fcall fcall_ro function lastsave latency "
     "lolwut migrate module pfdebug pfselftest psync readonly readwrite replicaof restore-asking "
     "save shutdown slaveof "
-    "acl|deluser acl|dryrun acl|genpass acl|help acl|log acl|save acl|setuser client|caching "
-    "client|getredir client|help client|pause client|reply client|tracking client|trackinginfo "
-    "client|unpause command|getkeysandflags command|help config|help config|resetstat "
+    "acl|deluser acl|dryrun acl|genpass acl|help acl|log acl|save acl|setuser client|help "
+    "client|pause client|unpause command|getkeysandflags command|help config|help config|resetstat "
     "config|rewrite memory|doctor memory|help memory|malloc-stats memory|purge memory|stats "
     "object|freq object|help pubsub|help script|debug script|help slowlog|help xgroup|help "
     "xinfo|help";

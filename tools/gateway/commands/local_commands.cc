@@ -94,6 +94,8 @@ void on_reset(gateway_call& c) {
   c.who.protocol = 2;
   c.who.db = 0;
   c.who.rights.log_out();
+  c.who.replies = reply_mode::on;
+  stop_tracking(c.who);
   c.out.kind = request_kind::reset;
   c.out.bytes += "+RESET\r\n";
 }
@@ -131,11 +133,25 @@ void on_hello(gateway_call& c) {
   append_bulk(c.out.bytes, "id");
   append_integer(c.out.bytes, static_cast<int64_t>(c.who.id));
   append_bulk(c.out.bytes, "mode");
-  append_bulk(c.out.bytes, "standalone");
+  append_bulk(c.out.bytes, c.who.shared->is_sentinel ? "sentinel" : "standalone");
   append_bulk(c.out.bytes, "role");
-  append_bulk(c.out.bytes, "master");
+  append_bulk(c.out.bytes, c.who.shared->is_replica ? "replica" : "master");
   append_bulk(c.out.bytes, "modules");
   append_array(c.out.bytes, 0);
+}
+
+// The connection drops this reply like the others.
+void on_client_reply(gateway_call& c) {
+  reply_mode& mode = c.who.replies;
+  if (same_word(c.args[2], "on"))
+    mode = reply_mode::on;
+  else if (same_word(c.args[2], "off"))
+    mode = reply_mode::off;
+  else if (!same_word(c.args[2], "skip"))
+    return set_error(kv::syntax_error, c.out);
+  else if (mode != reply_mode::off)
+    mode = reply_mode::skip_next;
+  c.out.bytes += resp::ok_reply;
 }
 
 void on_client(gateway_call& c) {
@@ -153,6 +169,16 @@ void on_client(gateway_call& c) {
     c.who.name.empty() ? append_nil(c.who, c.out.bytes) : append_bulk(c.out.bytes, c.who.name);
   } else if (same_word(what, "setname")) {
     if (set_name(c.args[2], c.who, c.out.bytes)) c.out.bytes += resp::ok_reply;
+  } else if (same_word(what, "reply")) {
+    on_client_reply(c);
+  } else if (same_word(what, "tracking")) {
+    on_client_tracking(c);
+  } else if (same_word(what, "caching")) {
+    on_client_caching(c);
+  } else if (same_word(what, "getredir")) {
+    on_client_getredir(c);
+  } else if (same_word(what, "trackinginfo")) {
+    on_client_trackinginfo(c);
   } else if (same_word(what, "setinfo") || same_word(what, "no-evict") ||
              same_word(what, "no-touch")) {
     c.out.bytes += resp::ok_reply;
@@ -175,6 +201,11 @@ constexpr kv::command table[] = {
     {{"client|getname", 2, slow_connection}},
     {{"client|setname", 3, slow_connection}},
     {{"client|setinfo", 4, slow_connection}},
+    {{"client|reply", 3, slow_connection}},
+    {{"client|tracking", -3, slow_connection}},
+    {{"client|caching", 3, slow_connection}},
+    {{"client|getredir", 2, slow_connection}},
+    {{"client|trackinginfo", 2, slow_connection}},
     {{"client|no-touch", 3, slow_connection}},
     {{"client|no-evict", 3, for_admins | in("connection")}},
     {{"client|kill", -3, for_admins | in("connection")}},

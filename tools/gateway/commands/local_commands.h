@@ -22,6 +22,12 @@ inline constexpr uint32_t dangerous = in("dangerous") | slow, for_admins = in("a
 // Appends nothing when name and password are right.
 bool log_in(std::string_view name, std::string_view password, client& who, std::string& out);
 
+// Subcommands of CLIENT, in tracking_commands.cc.
+void on_client_tracking(gateway_call& c);
+void on_client_caching(gateway_call& c);
+void on_client_getredir(gateway_call& c);
+void on_client_trackinginfo(gateway_call& c);
+
 // For commands with subcommands, of which `word` is none.
 void append_unknown_subcommand(std::string_view command, std::string_view word, std::string& out);
 void append_wrong_number(std::string_view command, std::string& out);

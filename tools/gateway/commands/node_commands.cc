@@ -49,7 +49,7 @@ void on_sentinel(gateway_call& c) {
     return append_unknown_subcommand("sentinel", c.args[1], c.out.bytes);
   ask_node<admin_request::sentinel>(c);
   c.out.argument = static_cast<uint64_t>(asked->second);
-  if (asked->second == sentinel_question::master)
+  if (asked->second == sentinel_question::master || asked->second == sentinel_question::address)
     c.out.bytes = c.args[2].substr(0, kv::max_key_bytes);
 }
 

@@ -23,6 +23,13 @@ bool is_for_subscribers(const kv::command& c) {
   return c.name.ends_with("subscribe") || c.name == "ping" || c.name == "quit" || c.name == "reset";
 }
 
+bool is_for_sentinels(const kv::command& c) {
+  constexpr std::string_view names[] = {
+      "acl",   "auth", "client",   "command",   "hello",       "info",       "ping",        "quit",
+      "reset", "role", "sentinel", "subscribe", "unsubscribe", "psubscribe", "punsubscribe"};
+  return std::ranges::find(names, c.name) != std::end(names);
+}
+
 const kv::command* find_and_count(std::string_view word, client& who) {
   auto& last = who.last;
   if (last.what == nullptr || word != last.word) {
@@ -45,7 +52,7 @@ void read_timeout(words command, const kv::traits& is, request& out) {
   if (kv::extended seconds; !is.timeout_in_ms && parse_number(word, seconds))
     ms = in_milliseconds(seconds);
   out.waits = ms.has_value();
-  out.longest = patience::time(ms && *ms < for_ever ? *ms : 0);
+  out.longest = std::chrono::milliseconds(ms && *ms < for_ever ? *ms : 0);
 }
 
 // Members of version 0 cannot judge words that their op cannot have, so the gateway does.
@@ -158,7 +165,8 @@ void translate(words command, client& who, request& out) {
   out.argument = out.answer = 0;
   out.refused = out.waits = out.in_session = out.frees = out.is_script = out.may_be_too_new = false;
   const kv::command* c = find_and_count(command[0], who);
-  if (c == nullptr) return set_unknown(command, who, out);
+  if (c == nullptr || (who.shared->is_sentinel && !is_for_sentinels(*c)))
+    return set_unknown(command, who, out);
   if (!c->fits(command.size()))
     return c->name == "exec" ? set_abort(wrong_exec, out) : set_wrong_number(c->name, out);
   if (who.rights.limited()) {

@@ -17,7 +17,8 @@
 #include "absl/container/node_hash_map.h"
 #include "tools/gateway/access/access.h"
 #include "tools/gateway/commands/script_cache.h"
-#include "tools/gateway/connection/patience.h"
+#include "tools/gateway/commands/tracking_mode.h"
+#include "tools/gateway/commands/tracking_table.h"
 #include "tools/kv/engine/quotas.h"
 #include "tools/kv/engine/services.h"
 
@@ -62,8 +63,9 @@ enum class sentinel_question : uint8_t { address, master, masters, replicas, sen
 
 // Clients choose their commands by the version of Redis that the server reports.
 inline constexpr std::string_view redis_version = "7.0.0";
-inline constexpr std::string_view info_sections[] = {
-    "server", "clients", "memory", "persistence", "stats", "replication", "keyspace"};
+inline constexpr std::string_view info_sections[] = {"server",      "clients", "memory",
+                                                     "persistence", "stats",   "replication",
+                                                     "keyspace",    "cluster", "sentinel"};
 
 // How far the machine's time is ahead of the dates that clients send and get
 // (metrics::time_offset). Empty: it is not known yet.
@@ -79,9 +81,9 @@ struct request {
   bool in_session = false;
   bool frees = false;  // of a write: kv::traits::frees
   bool is_script = false;
-  bool may_be_too_new = false;  // for the cluster, unless this node is behind
-  bool waits = false;           // of a write: while the reply is nil (patience.h)
-  patience::time longest{};
+  bool may_be_too_new = false;          // for the cluster, unless this node is behind
+  bool waits = false;                   // of a write: while the reply is nil (patience.h)
+  std::chrono::milliseconds longest{};  // of the wait; zero: without end
   std::string bytes;
   required_rights needs = {};  // only with users
 };
@@ -98,7 +100,14 @@ struct commons {
   size_t max_clients = 0, possible_clients = 0;                // as CONFIG has set it, and at most
   std::function<void(const client&, kv::words)> monitor = {};  // empty while nobody monitors
   read_mode default_reads = read_mode::linearizable;           // without READ
+  tracking_table tracked = {};
+  std::function<bool(uint64_t id)> is_connected = {};  // empty: there is no tracking
+  bool is_sentinel = false;                            // these are the clients of the Sentinel port
+  bool is_replica = false;                             // what HELLO says
 };
+
+// CLIENT REPLY. SKIP has no reply, and neither has the command after it.
+enum class reply_mode : uint8_t { on, off, skip_next, skip };
 
 // What HELLO, CLIENT and AUTH set and return.
 struct client {
@@ -123,6 +132,8 @@ struct client {
     const kv::command* what = nullptr;
     uint64_t* count = nullptr;
   } last = {};
+  tracking_mode tracking = {};
+  reply_mode replies = reply_mode::on;
 };
 
 using kv::words;
@@ -136,6 +147,9 @@ void encode_for_machine(kv::invocation i, const client& who, request& out);
 void add_prefixes(const client& who, bool uses_dates, request& out);
 // Makes it an admin request that has the words.
 void set_admin(admin_request what, words command, request& out);
+
+// As CLIENT TRACKING OFF.
+void stop_tracking(client& who);
 
 // Makes it a local reply.
 void set_error(std::string_view text, request& out);

@@ -93,6 +93,7 @@ void connection::parse(std::string_view bytes) {
     }
     translate(parser_.arguments(), client_, scratch_);
     add(scratch_);
+    end_command(parser_.arguments(), scratch_);
     if (scratch_.bytes.capacity() > keep_bytes) std::string().swap(scratch_.bytes);
     if (scratch_.needs.bytes() > keep_bytes) scratch_.needs.drop_keys();
   }
@@ -118,7 +119,7 @@ void connection::close() {
 
 // A subscriber sends nothing, so a change of its rights would go unnoticed.
 bool connection::on_tick() {
-  const bool listens = !client_.topics.empty() || client_.monitors;
+  const bool listens = !client_.topics.empty() || client_.monitors || client_.tracking.bcast;
   const bool changed = runs_.on_tick();
   return (listens && !closing_ && !may_go_on()) || changed;
 }
@@ -189,6 +190,15 @@ void connection::add(request& r) {
       if (transaction_.is_open()) return runs_.add_reply(transaction_.add(r));
       r.kind == request_kind::local ? runs_.add_reply(r.bytes) : runs_.add(r);
   }
+}
+
+void connection::end_command(words command, const request& r) {
+  if (client_.replies == reply_mode::skip) client_.replies = reply_mode::on;
+  if (client_.replies == reply_mode::skip_next) client_.replies = reply_mode::skip;
+  if (!client_.tracking.on) return;
+  read_tracker_.on_command(command, r, transaction_.is_open(), client_);
+  // The replies to the others may take long, and are not cached.
+  if (!r.waits && r.kind != request_kind::admin) runs_.mark();
 }
 
 void connection::begin_watch(const request& r) {

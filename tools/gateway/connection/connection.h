@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "tools/gateway/connection/input_buffer.h"
+#include "tools/gateway/connection/read_tracker.h"
 #include "tools/gateway/connection/run_queue.h"
 
 namespace troupe::redis {
@@ -50,6 +51,9 @@ class connection {
   void try_again() { runs_.try_again(); }
   void end_wait(std::string_view reply = resp::nil_array_reply) { runs_.end_wait(reply); }
   size_t runs_outstanding() const { return runs_.outstanding(); }
+  // While the client tracks keys, each reply that an invalidation must not overtake is marked.
+  uint64_t marks() const { return runs_.marks(); }
+  uint64_t marks_passed() const { return runs_.marks_passed(); }
 
   // The actions that may be issued now, in the order in which they must reach the leader.
   std::vector<action> take_actions();
@@ -98,6 +102,7 @@ class connection {
   }
   void parse(std::string_view bytes);
   void add(request& r);
+  void end_command(words command, const request& r);
   void begin_watch(const request& r);
   std::string unwatch();
   void execute(const request& r);
@@ -113,6 +118,7 @@ class connection {
   request scratch_;
   transaction transaction_;
   watch watch_;
+  read_tracker read_tracker_;
   output_buffer output_;
   run_queue runs_{limits_, client_, users_, watch_, output_};
   // From MULTI until the outcome of a transaction that has selected another one.

@@ -121,6 +121,7 @@ run_queue::run& run_queue::begin_run(request_kind kind) {
   run& fresh = runs_.emplace_back();
   fresh.kind = kind;
   fresh.protocol = client_.protocol;
+  fresh.silent = is_silent();
   fresh.todo.what = kind_of(kind);
   fresh.todo.id = next_id_++;
   return fresh;
@@ -147,6 +148,8 @@ void run_queue::add(request& r) {
     todo.mode = r.mode;
     todo.admin = r.admin;
     todo.argument = r.argument;
+    // As in Redis, the confirmations of subscriptions are pushes and no replies.
+    if (is_subscription(todo)) runs_.back().silent = false;
   }
   run& back = runs_.back();
   if (r.kind != request_kind::admin || !r.bytes.empty()) back.todo.commands.add(r.bytes);
@@ -170,6 +173,7 @@ bool run_queue::joins(const run& back, const request& r) const {
   if (back.is != state::waiting || !of_machine || r.kind == request_kind::admin) return false;
   if (back.whole || back.looks != watching::nowhere || back.protocol != client_.protocol || r.waits)
     return false;
+  if (back.silent != is_silent()) return false;
   if (back.rights && !back.rights->is_of(client_.rights)) return false;
   const bool disk_full = client_.disk_full != nullptr && *client_.disk_full;
   if (disk_full && r.kind == request_kind::write && back.frees != r.frees) return false;
@@ -182,6 +186,7 @@ bool run_queue::joins(const run& back, const request& r) const {
 }
 
 void run_queue::add_reply(std::string_view reply) {
+  if (is_silent()) return;
   if (runs_.empty()) {
     output_.ready() += reply;
     return;
@@ -447,6 +452,7 @@ void run_queue::split(run& r) {
       part = &begin_run(kind);
     part->rights = whole.rights;
     part->protocol = whole.protocol;
+    part->silent = whole.silent;
     part->frees = whole.frees;
     part->has_scripts |= kv::is_script(parsed.what);
     part->todo.commands.add(command);
@@ -455,6 +461,7 @@ void run_queue::split(run& r) {
   }
   at(whole.todo.id).reply = std::move(whole.reply);
   runs_.back().bytes = whole.bytes;
+  runs_.back().mark = whole.mark;
   for (run& next : later) runs_.emplace_back(std::move(next)).todo.id = next_id_++;
 }
 
@@ -526,6 +533,7 @@ bool run_queue::on_passed_over(ticket id) {
 
 // The machine has no reply to an entry that it was told to skip.
 void run_queue::append(run& r, std::string_view reply) {
+  if (r.silent) return;
   const bool first = &r == &runs_.front();
   std::string& out = first ? output_.ready() : r.reply;
   const size_t before = out.size();
@@ -556,6 +564,7 @@ void run_queue::flush() {
     if (first.is != state::answered) return;
     // A local reply may have waited here. It is never issued.
     next_to_issue_ = std::max(next_to_issue_, first.todo.id + 1);
+    marks_passed_ = std::max(marks_passed_, first.mark);
     runs_.pop_front();
   }
 }

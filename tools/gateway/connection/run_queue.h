@@ -34,6 +34,7 @@
 
 #include "tools/gateway/connection/action.h"
 #include "tools/gateway/connection/output_buffer.h"
+#include "tools/gateway/connection/patience.h"
 #include "tools/gateway/connection/session_owners.h"
 #include "tools/gateway/connection/transaction.h"
 #include "tools/gateway/connection/watch.h"
@@ -55,6 +56,11 @@ class run_queue {
   // Those of the gateway, in the client's protocol.
   void add_reply(std::string_view reply);
   void add_error(std::string_view text);
+
+  // Marks the last reply that was asked for. The mark is passed when that is in the output.
+  void mark() { (runs_.empty() ? marks_passed_ : runs_.back().mark) = ++marks_; }
+  uint64_t marks() const { return marks_; }
+  uint64_t marks_passed() const { return marks_passed_; }
 
   std::vector<action> take_actions();
 
@@ -106,6 +112,8 @@ class run_queue {
     size_t least = 0;    // ask for the next read alone, with so many bytes; 0: not so
     std::string reply;
     int protocol = 2;
+    bool silent = false;  // CLIENT REPLY: its replies are dropped
+    uint64_t mark = 0;
     std::string again;  // its only command, if that may have to be asked again
     std::optional<transaction::proposal> whole;  // of a transaction
     watching looks = watching::nowhere;
@@ -122,6 +130,7 @@ class run_queue {
     size_t bytes;
   };
 
+  bool is_silent() const { return client_.replies != reply_mode::on; }
   run& begin_run(request_kind kind);
   run& begin_lone_run(request_kind kind, std::string_view command, const required_rights& needs);
   bool asks_again(run& r, std::string_view reply);
@@ -168,6 +177,7 @@ class run_queue {
   std::deque<run> runs_;  // not yet in the output, oldest first; ids without gaps
   ticket next_id_ = 1;    // of the next run
   ticket next_to_issue_ = 1;
+  uint64_t marks_ = 0, marks_passed_ = 0;
   struct {
     size_t writes = 0, admins = 0;  // runs; reads are in reads_
     bool pipeline = false;          // the last of the writes is one

@@ -18,6 +18,10 @@ constexpr uint64_t most_in_flight = 4;
 constexpr std::string_view no_leader =
     "-NOLEADER no leader can be reached; nothing happened, try again\r\n";
 constexpr size_t most_held = 32 << 20;
+// For so many ticks, the end of a subscription waits for its last messages.
+constexpr int max_ticks_behind = 10;
+// An announcement has no place in the log, and no subscription begins after it.
+constexpr log_index after_all_entries{UINT64_MAX};
 
 topic_kind topic_kind_of(std::string_view command) {
   if (command[0] == 'p') return topic_kind::pattern;
@@ -66,10 +70,11 @@ void subscriptions::change(connection& c, const action& a) {
   if (command == "monitor") return answer(c, a.id, resp::ok_reply), set_monitor(c, true);
   if (command == "reset") return drop(c), answer(c, a.id, "+RESET\r\n");
 
-  pending p{a.id, declared_ + 1, {}, {}};
-  p.reply = command.ends_with("unsubscribe") ? unsubscribe(c, command, names)
-                                             : subscribe(c, command, names, p.topics);
-  if (changed_.empty()) return answer(c, a.id, p.reply);
+  pending p{a.id, declared_ + 1, !command.ends_with("unsubscribe")};
+  p.reply =
+      p.adds ? subscribe(c, command, names, p.topics) : unsubscribe(c, command, names, p.topics);
+  if (p.topics.empty()) return answer(c, a.id, p.reply);
+  for (const auto& topic : p.topics) ++topics_.at(topic).by_client.at(c.who().id).changes;
   auto& own = waiting_[c.who().id];
   own.of = &c;
   own.changes.push_back(std::move(p));
@@ -92,7 +97,9 @@ std::string subscriptions::subscribe(connection& c, std::string_view command, wo
   std::string reply;
   for (const auto name : names) {
     if (const auto topic = kv::topic_of(kind, name); c.who().topics.insert(topic).second) {
-      topics_[topic][c.who().id] = {&c, declared_ + 1, {}};
+      audience& all = topics_[topic];
+      all.by_client[c.who().id].of = &c;
+      ++all.count;
       c.who().shard_channels += kind == topic_kind::shard ? 1 : 0;
       added.push_back(topic);
       bytes_ += name.size() + kv::channels::overhead;
@@ -103,7 +110,8 @@ std::string subscriptions::subscribe(connection& c, std::string_view command, wo
   return reply;
 }
 
-std::string subscriptions::unsubscribe(connection& c, std::string_view command, words names) {
+std::string subscriptions::unsubscribe(connection& c, std::string_view command, words names,
+                                       std::vector<std::string>& removed) {
   const auto kind = topic_kind_of(command);
   std::vector<std::string> topics;
   for (const auto name : names) topics.push_back(kv::topic_of(kind, name));
@@ -111,7 +119,7 @@ std::string subscriptions::unsubscribe(connection& c, std::string_view command, 
     if (topic_kind((*at)[0]) == kind) topics.push_back(*at);
   std::string reply;
   for (const auto& topic : topics) {
-    remove(c, topic);
+    if (uncount(c, topic)) removed.push_back(topic);
     reply += confirmation(c.who(), command, std::string_view(topic).substr(1));
   }
   if (!topics.empty()) return reply;
@@ -120,22 +128,32 @@ std::string subscriptions::unsubscribe(connection& c, std::string_view command, 
   return reply;
 }
 
-void subscriptions::remove(connection& c, const std::string& topic) {
-  if (c.who().topics.erase(topic) == 0) return;
+// Returns whether the client had the topic.
+bool subscriptions::uncount(connection& c, const std::string& topic) {
+  if (c.who().topics.erase(topic) == 0) return false;
   c.who().shard_channels -= topic_kind(topic[0]) == topic_kind::shard ? 1 : 0;
-  const auto found = topics_.find(topic);
-  found->second.erase(c.who().id);
-  if (found->second.empty()) topics_.erase(found);
+  --topics_.at(topic).count;
   bytes_ -= topic.size() - 1 + kv::channels::overhead;
   changed_.insert(topic);
+  return true;
+}
+
+void subscriptions::erase(const connection& c, const std::string& topic) {
+  const auto found = topics_.find(topic);
+  if (found == topics_.end()) return;
+  found->second.by_client.erase(c.who().id);
+  if (found->second.by_client.empty()) topics_.erase(found);
   shared_->machine.feed->has_subscribers = !topics_.empty();
 }
 
 void subscriptions::drop(connection& c) {
   set_monitor(c, false);
+  for (const auto& topic : std::set(c.who().topics)) uncount(c, topic), erase(c, topic);
   if (const auto own = waiting_.extract(c.who().id))
-    for (const auto& p : own.mapped().changes) answer(c, p.id, p.reply);
-  while (!c.who().topics.empty()) remove(c, std::string(*c.who().topics.begin()));
+    for (const auto& p : own.mapped().changes) {
+      for (const auto& topic : p.topics) erase(c, topic);
+      answer(c, p.id, p.reply);
+    }
   if (!changed_.empty()) declare();
 }
 
@@ -152,6 +170,8 @@ void subscriptions::set_monitor(connection& c, bool on) {
 // -- the cluster ----------------------------------------------------------------------------------
 
 void subscriptions::on_tick() {
+  for (auto& [id, w] : waiting_)
+    if (w.changes.front().declaration <= answered_ && ++w.ticks > max_ticks_behind) w.of->cut();
   if (!topics_.empty() && (++ticks_ % 2 == 0 || !is_known_)) declare();
 }
 
@@ -165,12 +185,13 @@ void subscriptions::declare() {
   kv::encode(kv::op::subscribers, is_known_ ? 0 : kv::complete, first, entry);
   for (const auto& topic : std::exchange(changed_, {})) {
     const auto found = topics_.find(topic);
-    const auto count = kv::encode_number(found == topics_.end() ? 0 : std::ssize(found->second));
+    const auto count = kv::encode_number(found == topics_.end() ? 0 : found->second.count);
     const std::string_view both[] = {topic, count};
     kv::append_arguments(both, entry);
   }
   ++declared_;
   is_known_ = true;
+  if (!propose_) return applied_ = log_index(1), on_declared(":1\r\n");
   propose_(std::move(entry), [this](std::string_view reply) { on_declared(reply); });
 }
 
@@ -180,55 +201,92 @@ void subscriptions::on_declared(std::string_view reply) {
   int64_t index = 0;
   if (reply.starts_with(':')) kv::parse_integer(reply.substr(1, reply.size() - 3), index);
   is_known_ &= index > 0;
-  for (auto at = waiting_.begin(); at != waiting_.end();) {
-    finish(at->second, log_index(std::abs(index)), reply.starts_with('-') ? reply : no_leader);
-    at = at->second.changes.empty() ? waiting_.erase(at) : std::next(at);
-  }
+  for (auto& [id, w] : waiting_)
+    for (pending& p : w.changes) {
+      if (p.declaration != answered_) continue;
+      p.at = log_index(std::abs(index));
+      if (p.adds && !p.at) p.reply = reply.starts_with('-') ? reply : no_leader;
+    }
+  advance_all();
   if (!changed_.empty() || (index < 0 && !is_known_)) declare();
 }
 
-subscriptions::subscription* subscriptions::find(const std::string& topic, uint64_t client) {
-  const auto clients = topics_.find(topic);
-  if (clients == topics_.end()) return nullptr;
-  const auto found = clients->second.find(client);
-  return found == clients->second.end() ? nullptr : &found->second;
+// -- replies and messages in the order of the log -------------------------------------------------
+
+void subscriptions::advance_all() {
+  for (auto at = waiting_.begin(); at != waiting_.end();) {
+    advance(at->second);
+    at = at->second.changes.empty() ? waiting_.erase(at) : std::next(at);
+  }
 }
 
-// Without `since` the declaration has failed. The machine may be replaying old messages then.
-void subscriptions::finish(waiting_client& w, log_index since, std::string_view refusal) {
-  const uint64_t id = w.of->who().id;
-  for (; !w.changes.empty() && w.changes.front().declaration <= answered_; w.changes.pop_front()) {
+void subscriptions::advance(waiting_client& w) {
+  for (; !w.changes.empty(); w.changes.pop_front(), w.ticks = 0) {
     const pending& p = w.changes.front();
-    for (const auto& topic : p.topics)
-      if (auto* s = find(topic, id); s != nullptr && s->declaration == answered_)
-        since ? void(s->since = since) : remove(*w.of, topic);
-    answer(*w.of, p.id, since || p.topics.empty() ? p.reply : refusal);
+    if (p.declaration > answered_) return;
+    const auto precedes = [&](const held_message& m) {
+      return p.at ? m.at < p.at : gets(*w.of, m);
+    };
+    while (!w.messages.empty() && precedes(w.messages.front())) push_first(w);
+    if (!p.adds && applied_ < p.at) return;
+    confirm(*w.of, p);
   }
-  for (; !w.messages.empty(); w.messages.pop_front()) {
-    const auto& m = w.messages.front();
-    const auto* s = find(m.topic, id);
-    if (s != nullptr && s->declaration > answered_) return;
-    if (s != nullptr && m.at >= s->since) w.of->push(m.bytes);
-    w.bytes -= m.bytes.size() + m.topic.size();
+  while (!w.messages.empty()) push_first(w);
+}
+
+// A subscription whose declaration has failed does not begin: the machine may be replaying old
+// messages.
+void subscriptions::confirm(connection& c, const pending& p) {
+  for (const auto& topic : p.topics) {
+    subscription& s = topics_.at(topic).by_client.at(c.who().id);
+    s.since = p.adds && p.at ? std::optional(p.at) : std::nullopt;
+    if (--s.changes == 0 && !s.since) uncount(c, topic), erase(c, topic);
   }
+  answer(c, p.id, p.reply);
+}
+
+bool subscriptions::gets(const connection& c, const held_message& m) const {
+  const auto all = topics_.find(m.topic);
+  if (all == topics_.end()) return false;
+  const auto own = all->second.by_client.find(c.who().id);
+  return own != all->second.by_client.end() && own->second.gets(m.at);
+}
+
+void subscriptions::push_first(waiting_client& w) {
+  const held_message& m = w.messages.front();
+  if (gets(*w.of, m)) w.of->push(m.bytes);
+  w.bytes -= m.bytes.size() + m.topic.size();
+  w.messages.pop_front();
 }
 
 // -- messages -------------------------------------------------------------------------------------
 
 // Whoever may have missed a message is disconnected, since nothing else tells a client that.
-void subscriptions::deliver() {
-  const auto news = shared_->machine.feed->take();
+void subscriptions::deliver(const kv::message_feed::news& news) {
+  for (const auto& m : news.messages) route(m, /*to_wildcards=*/true);
+  if (news.gap)
+    for (const auto& [topic, all] : topics_)
+      for (const auto& [id, s] : all.by_client) s.of->cut();
+  if (!news.declared) return;
+  applied_ = news.declared;
+  advance_all();
+}
+
+void subscriptions::announce(std::string channel, std::string payload) {
+  route({after_all_entries, topic_kind::channel, std::move(channel), std::move(payload)},
+        /*to_wildcards=*/shared_->is_sentinel);
+}
+
+void subscriptions::route(const kv::message& m, bool to_wildcards) {
+  deliver(m, kv::topic_of(m.kind, m.channel));
+  if (m.kind != topic_kind::channel) return;
   const auto patterns = kv::topic_of(topic_kind::pattern, {});
-  for (const auto& m : news.messages) {
-    deliver(m, kv::topic_of(m.kind, m.channel));
-    if (m.kind != topic_kind::channel) continue;
-    for (auto at = topics_.lower_bound(patterns);
-         at != topics_.end() && at->first.starts_with(patterns); ++at)
-      if (kv::glob_match(std::string_view(at->first).substr(1), m.channel)) deliver(m, at->first);
+  for (auto at = topics_.lower_bound(patterns);
+       at != topics_.end() && at->first.starts_with(patterns); ++at) {
+    const auto pattern = std::string_view(at->first).substr(1);
+    if ((to_wildcards || !pattern.starts_with('*')) && kv::glob_match(pattern, m.channel))
+      deliver(m, at->first);
   }
-  if (!news.gap) return;
-  for (const auto& [topic, clients] : topics_)
-    for (const auto& [id, s] : clients) s.of->cut();
 }
 
 void subscriptions::deliver(const kv::message& m, const std::string& topic) {
@@ -240,15 +298,17 @@ void subscriptions::deliver(const kv::message& m, const std::string& topic) {
   if (by_pattern) resp::append_bulk(bytes, std::string_view(topic).substr(1));
   resp::append_bulk(bytes, m.channel);
   resp::append_bulk(bytes, m.payload);
-  for (const auto& [id, s] : found->second) {
+  for (const auto& [id, s] : found->second.by_client) {
     bytes[0] = s.of->who().protocol == 2 ? '*' : '>';
     const auto waits = waiting_.find(id);
     if (waits == waiting_.end()) {
-      if (m.at >= s.since) s.of->push(bytes);
+      if (s.gets(m.at)) s.of->push(bytes);
     } else if ((waits->second.bytes += bytes.size() + topic.size()) > most_held) {
       s.of->cut();
     } else {
-      waits->second.messages.push_back({m.at, topic, bytes});
+      auto& held = waits->second.messages;
+      const auto is_earlier = [&](const held_message& other) { return other.at <= m.at; };
+      held.insert(std::ranges::partition_point(held, is_earlier), {m.at, topic, bytes});
     }
   }
 }

@@ -27,8 +27,12 @@ class subscribers : public testing::Test, protected served_connection {
       fails ? done({}) : done(*apply(replies(1, entry)).begin());
     }
   }
+  void deliver() { all_.deliver(services_.feed->take()); }
   std::string heard() {
-    all_.deliver();
+    deliver();
+    return output();
+  }
+  std::string output() {
     listener_.on_sent();
     return listener_.take_output();
   }
@@ -38,6 +42,7 @@ class subscribers : public testing::Test, protected served_connection {
   }
 
   const std::string subscribed_ = "*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n";
+  const std::string unsubscribed_ = "*3\r\n$11\r\nunsubscribe\r\n$1\r\nc\r\n:0\r\n";
   current_users users_{*users::parse("user default on nopass &c &d* +@all")};
   const std::shared_ptr<commons> shared_ = std::make_shared<commons>(commons{services_});
   lone_connection listener_{2, {}, &users_};
@@ -69,9 +74,62 @@ TEST_F(subscribers, wait_for_no_reply_before_their_next_subscription_begins) {
   EXPECT_TRUE(heard().ends_with(subscribed_ + message('1')));
 }
 
+TEST_F(subscribers, leave_after_each_message_that_counted_them_although_their_node_is_behind) {
+  subscribe("SUBSCRIBE c\n");
+  send("UNSUBSCRIBE c\n");
+  EXPECT_EQ(say("PUBLISH c 1\n"), ":1\r\n");
+  commit();
+  EXPECT_EQ(say("PUBLISH c 2\n"), ":0\r\n");
+  EXPECT_EQ(output(), "");
+  EXPECT_EQ(heard(), message('1') + unsubscribed_);
+  EXPECT_FALSE(services_.feed->has_subscribers);
+}
+
+TEST_F(subscribers, get_nothing_of_the_time_between_two_subscriptions) {
+  subscribe("SUBSCRIBE c\n");
+  say("PUBLISH c 1\n");
+  send("UNSUBSCRIBE c\n"), commit();
+  say("PUBLISH c 2\n");
+  send("SUBSCRIBE c\n"), commit();
+  say("PUBLISH c 3\n");
+  EXPECT_EQ(heard(), message('1') + unsubscribed_ + subscribed_ + message('3'));
+}
+
+TEST_F(subscribers, leave_also_without_a_leader) {
+  subscribe("SUBSCRIBE c\n");
+  send("UNSUBSCRIBE c\n");
+  say("PUBLISH c 1\n"), deliver();
+  commit(/*fails=*/true);
+  EXPECT_EQ(heard(), message('1') + unsubscribed_);
+}
+
+TEST_F(subscribers, are_disconnected_if_their_last_messages_do_not_come) {
+  subscribe("SUBSCRIBE c\n");
+  send("UNSUBSCRIBE c\n"), commit();
+  for (int i = 0; i < 11; ++i) all_.on_tick();
+  EXPECT_TRUE(listener_.is_cut());
+}
+
+TEST_F(subscribers, hear_an_announcement_that_came_while_they_waited_for_the_new_leader) {
+  send("SUBSCRIBE c\n");
+  all_.announce("c", "1");
+  commit();
+  EXPECT_EQ(heard(), subscribed_ + message('1'));
+}
+
+TEST_F(subscribers, of_all_channels_get_no_announcement_on_the_client_port) {
+  users_.set(*users::parse("user default on nopass &* +@all"));
+  subscribe("PSUBSCRIBE *\n");
+  all_.announce("+sdown", "1");
+  EXPECT_EQ(heard(), "");
+  subscribe("PSUBSCRIBE [-+]sdown\n");
+  all_.announce("+sdown", "1");
+  EXPECT_EQ(heard(), "*4\r\n$8\r\npmessage\r\n$9\r\n[-+]sdown\r\n$6\r\n+sdown\r\n$1\r\n1\r\n");
+}
+
 TEST_F(subscribers, are_refused_if_no_entry_says_where_they_begin) {
   send("SUBSCRIBE c\n");
-  say("PUBLISH c 1\n"), all_.deliver();
+  say("PUBLISH c 1\n"), deliver();
   commit(/*fails=*/true);
   EXPECT_TRUE(heard().starts_with("-NOLEADER"));
   EXPECT_EQ(say("PUBLISH c 2\n"), ":0\r\n");
@@ -107,7 +165,7 @@ TEST_F(subscribers, are_disconnected_if_they_read_nothing) {
   subscribe("SUBSCRIBE c\n");
   const auto publish =
       "*3\r\n$7\r\npublish\r\n$1\r\nc\r\n$1000000\r\n" + std::string(1'000'000, 'x') + "\r\n";
-  for (int i = 0; i < 40; ++i) say(publish), all_.deliver();
+  for (int i = 0; i < 40; ++i) say(publish), deliver();
   EXPECT_TRUE(listener_.is_cut());
   EXPECT_LT(listener_.bytes_held(), 35'000'000U);
 }

@@ -1,0 +1,49 @@
+// Follows who leads, for the clients that are to be told: subscribers of a Sentinel, and those that
+// cache keys. It polls the node from the first time that somebody needs it.
+//
+// Belongs to the gateway, which passes on its timer.
+#pragma once
+
+#include <functional>
+#include <string_view>
+
+#include "tools/gateway/about_members.h"
+#include "tools/gateway/sentinel_events.h"
+
+namespace troupe::tools {
+
+using leader_atom = caf::connect_atom;  // for the owner of leader_monitor: call poll()
+
+class leader_monitor {
+ public:
+  struct listeners {
+    std::function<void(const sentinel_events::event&)> on_event;
+    std::function<void(bool is_replica)> on_role;
+  };
+
+  // `members` outlives this object.
+  leader_monitor(caf::io::broker* self, about_members& members, listeners tell);
+
+  // Does nothing the second time.
+  void start();
+  void poll();
+  void add_name(std::string_view name) { events_.add_name(name); }
+  // When this node last had a leader, and a machine that applied its entries.
+  instant current_at() const { return current_at_; }
+
+ private:
+  void on_status(const status& own);
+  void on_survey(const std::vector<status>& answers);
+  void poll_later();
+
+  caf::io::broker* self_;
+  about_members& members_;
+  const listeners tell_;
+  sentinel_events events_;
+  bool started_ = false;
+  node_id announced_;  // the leader, once its address is known
+  log_index applied_;
+  instant current_at_;
+};
+
+}  // namespace troupe::tools

@@ -1,0 +1,44 @@
+#include "tools/gateway/sentinel_events.h"
+
+#include "absl/strings/str_cat.h"
+
+namespace troupe::tools {
+
+void sentinel_events::add_name(std::string_view name) {
+  constexpr size_t max_names = 64, max_name_bytes = 256;
+  if (names_.size() < max_names && name.size() <= max_name_bytes) names_.emplace(name);
+}
+
+std::vector<sentinel_events::event> sentinel_events::on_master(
+    const std::optional<endpoint>& master, instant now) {
+  const auto words = [](const endpoint& e) { return absl::StrCat(e.host, " ", e.port); };
+  std::vector<event> events;
+  if (!master) {
+    if (!lost_at_) lost_at_ = now;
+    if (!last_ || is_down_ || now - *lost_at_ < down_after) return events;
+    is_down_ = true;
+    for (const auto& name : names_)
+      events.push_back({"+sdown", absl::StrCat("master ", name, " ", words(*last_))});
+    return events;
+  }
+  // If this node has seen no master yet, its clients may know an earlier one from another node.
+  const bool switches = last_ != master && (last_ || lost_at_);
+  const endpoint old = last_.value_or(*master);
+  for (const auto& name : names_) {
+    if (switches) {
+      events.push_back(
+          {"+switch-master", absl::StrCat(name, " ", words(old), " ", words(*master))});
+      // node-redis listens for this one, and not for the one before.
+      events.push_back({"+slave", absl::StrCat("slave ", old.host, ":", old.port, " ", words(old),
+                                               " @ ", name, " ", words(*master))});
+    } else if (is_down_) {
+      events.push_back({"-sdown", absl::StrCat("master ", name, " ", words(*master))});
+    }
+  }
+  last_ = master;
+  lost_at_.reset();
+  is_down_ = false;
+  return events;
+}
+
+}  // namespace troupe::tools

@@ -5,12 +5,12 @@
 #include <gtest/gtest.h>
 
 #include "actors/compat/virtual_system.h"
-#include "actors/core/allocation_count.h"
 #include "actors/in_process.h"
 #include "actors/node.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "storage/memory_storage.h"
+#include "testing/core/allocation_count.h"
 
 namespace troupe {
 namespace {

@@ -46,7 +46,7 @@ def mutant(name, file, line, instead, deps, also = [], first = 1, seeds = 3000, 
         deps = [":mutation"] + deps,
     )
 
-def scene_mutant(name, file, line, instead, rule, deps, also = [], scenes = ":scenes"):
+def scene_mutant(name, file, line, instead, rule, deps, also = [], scenes = "//testing/scenes"):
     """The same for a written scene: the test `rule`, one of the library `scenes`, must fail."""
     _mutate(name, file, line, instead, also)
     native.cc_binary(

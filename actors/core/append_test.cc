@@ -5,7 +5,7 @@
 
 #include "actors/core/acceptor.h"
 #include "actors/core/progress.h"
-#include "actors/core/samples.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

@@ -6,8 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "actors/core/quorum_text.h"
-#include "actors/core/rehearsal.h"
-#include "actors/core/samples.h"
+#include "testing/core/rehearsal.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/core/quorum_text.h"
-#include "actors/core/samples.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

@@ -9,7 +9,7 @@
 #include "actors/core/candidacy.h"
 #include "actors/core/leadership.h"
 #include "actors/core/progress.h"
-#include "actors/core/samples.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/core/member_change.h"
-#include "actors/core/member_samples.h"
+#include "testing/core/member_samples.h"
 
 namespace troupe::core {
 namespace {

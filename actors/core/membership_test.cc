@@ -11,8 +11,8 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/string_view.h"
-#include "actors/core/allocation_count.h"
-#include "actors/core/samples.h"
+#include "testing/core/allocation_count.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

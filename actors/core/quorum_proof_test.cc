@@ -14,7 +14,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/core/disjoint.h"
-#include "actors/core/quorum_twin.h"
+#include "testing/core/quorum_twin.h"
 
 namespace troupe::core {
 namespace {

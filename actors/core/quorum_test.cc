@@ -10,9 +10,9 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/string_view.h"
-#include "actors/core/allocation_count.h"
-#include "actors/core/quorum_twin.h"
-#include "actors/core/samples.h"
+#include "testing/core/allocation_count.h"
+#include "testing/core/quorum_twin.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/core/samples.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

@@ -10,8 +10,8 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/core/samples.h"
 #include "actors/core/timing.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

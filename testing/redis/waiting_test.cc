@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "testing/redis/redis_client.h"
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 #include "tools/kv/machine.h"
 
 namespace troupe::sim {

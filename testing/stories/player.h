@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 #include "testing/stories/facts.h"
 #include "testing/stories/trace.h"
 

@@ -1,7 +1,7 @@
 // Data directories that operators copy, roll back, lose or restore. A copy and its original never
 // both act as one member, and only a node's own cluster can stop it.
 #include "testing/impostor.h"
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

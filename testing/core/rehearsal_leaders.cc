@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "actors/core/rehearsal.h"
-#include "actors/core/samples.h"
+#include "testing/core/rehearsal.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 namespace {

@@ -1,7 +1,7 @@
 // Changes of the membership with the real actors: scenarios 29, 44-57.
 #include <gtest/gtest.h>
 
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

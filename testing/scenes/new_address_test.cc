@@ -1,5 +1,5 @@
 // Nodes that come back at another address, as containers do.
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

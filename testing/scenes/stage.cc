@@ -1,4 +1,4 @@
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 
 #include <cstdlib>
 

@@ -1,7 +1,7 @@
 // Full disks of a leader, of a follower and of all nodes. No acknowledged write is lost, reads go
 // on, and writes continue as soon as there is space. Scenario 70.
 #include "actors/core/quorum_text.h"
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

@@ -18,8 +18,8 @@
 #include "actors/core/acceptor.h"
 #include "actors/core/candidacy.h"
 #include "actors/core/leadership.h"
-#include "actors/core/link_graph.h"
 #include "actors/core/roll_call.h"
+#include "testing/core/link_graph.h"
 
 namespace troupe::core {
 

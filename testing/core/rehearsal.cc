@@ -1,10 +1,10 @@
-#include "actors/core/rehearsal.h"
+#include "testing/core/rehearsal.h"
 
 #include <algorithm>
 #include <sstream>
 #include <utility>
 
-#include "actors/core/samples.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 

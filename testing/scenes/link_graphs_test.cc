@@ -10,9 +10,9 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/core/link_graph.h"
+#include "testing/core/link_graph.h"
+#include "testing/scenes/stage.h"
 #include "testing/seeds.h"
-#include "testing/stage.h"
 
 namespace troupe::sim {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/core/quorum_text.h"
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

@@ -1,5 +1,5 @@
 // What a node knows after a restart, and how a leader treats followers that are gone or behind.
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

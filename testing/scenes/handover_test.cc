@@ -2,7 +2,7 @@
 // 76-78.
 #include <gtest/gtest.h>
 
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 
 namespace troupe::sim {
 namespace {

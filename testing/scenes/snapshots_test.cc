@@ -1,6 +1,6 @@
 // Short logs with snapshots in their place: a node that comes back catches up, whatever happens
 // meanwhile.
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

@@ -1,7 +1,7 @@
 // The time of the log, which batches carry to every machine.
 #include <gtest/gtest.h>
 
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 
 namespace troupe::sim {
 namespace {

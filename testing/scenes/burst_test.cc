@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 
 namespace troupe::sim {
 namespace {

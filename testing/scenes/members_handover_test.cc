@@ -1,6 +1,6 @@
 // Changes of the membership pause during a transfer of the leadership. The successor has the whole
 // log, and finishes the changes that it finds there.
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

@@ -1,6 +1,6 @@
 // How a cluster is bootstrapped again, or is not: voters lose their disks in its first moments,
 // before any node knows which disks they had. Scenario 29.
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

@@ -1,7 +1,7 @@
 // Changes of the membership that go wrong, and the rules that save the cluster: which nodes
 // campaign, which may vote, and which acknowledgements count. The simulation found each case.
 #include "caf/send.hpp"
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

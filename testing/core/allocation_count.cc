@@ -1,4 +1,4 @@
-#include "actors/core/allocation_count.h"
+#include "testing/core/allocation_count.h"
 
 #include <cstdlib>
 #include <new>

@@ -1,7 +1,7 @@
 // A user's machine that does not return: the protocol waits for it nowhere.
 #include <gtest/gtest.h>
 
-#include "testing/members_scene.h"
+#include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
 namespace {

@@ -1,7 +1,7 @@
 // Reads in all modes, and the answers to clients: scenarios 24, 35-43.
 #include <gtest/gtest.h>
 
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 
 namespace troupe::sim {
 namespace {

@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/core/member_change.h"
-#include "actors/core/samples.h"
+#include "testing/core/samples.h"
 
 namespace troupe::core {
 

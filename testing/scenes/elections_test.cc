@@ -2,7 +2,7 @@
 // that resume leading after a restart. Scenarios 5, 9, 14, 16, 32.
 #include <gtest/gtest.h>
 
-#include "testing/stage.h"
+#include "testing/scenes/stage.h"
 
 namespace troupe::sim {
 namespace {

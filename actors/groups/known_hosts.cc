@@ -41,8 +41,8 @@ absl::StatusOr<known_hosts> known_hosts::load(options o, const std::vector<proto
   if (record.incarnation() == 0) record.set_incarnation(o.incarnation);
   record.set_relocated(has_relocated(record, o, catalog));
   if (record.relocated() && record.address() != o.address)
-    TROUPE_EVENT(warn) << "`cluster` has none of the addresses that this host knew, so groups that "
-                          "are not at its address yet look for their members only there";
+    TROUPE_EVENT(warn) << "this host's address and all addresses in `cluster` are new, so its "
+                          "groups look for their members only at the addresses in `cluster`";
   known.last_address_ = record.address();
   record.set_address(o.address);
   record.clear_cluster();

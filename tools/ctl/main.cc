@@ -32,7 +32,8 @@ ABSL_FLAG(std::string, group, "", "the group that a command is for, if --node is
 ABSL_FLAG(absl::Duration, timeout, absl::Seconds(5),
           "timeout for the connection, and again for the reply; a membership change waits as long "
           "for new voters to catch up");
-ABSL_FLAG(std::string, network, "troupe", "that of the nodes: troupe, middleman or middleman-tls");
+ABSL_FLAG(std::string, network, "troupe",
+          "the network that the nodes use: troupe, middleman or middleman-tls");
 ABSL_FLAG(troupe::tools::path, tls_cert, {},
           "PEM file with the operator's certificate, for nodes with TLS");
 ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
@@ -87,9 +88,10 @@ std::string usage_text() {
          "At a host of groups, health and backup DIR without --group are for all groups, and so "
          "are "
          "verify, recover and restore with a host's directory or backup.\n"
-         "Exit code: 0 done, 1 refused and nothing changed, 2 usage error, 3 outcome unknown; of "
-         "verify and log: 0 clean, 1 repaired, 2 corrupt, 3 could not be read; of health: 0 "
-         "healthy, 1 unavailable, 4 degraded; of check: 0 equal, 1 different, 4 incomplete.";
+         "Exit codes:\n  most commands: 0 done, 1 refused and nothing changed, 2 usage error, 3 "
+         "outcome unknown\n  verify, log:   0 clean, 1 repaired, 2 corrupt, 3 could not be read\n  "
+         "health:        0 healthy, 1 unavailable, 4 degraded\n  check:         0 equal, 1 "
+         "different, 4 incomplete";
 }
 
 struct system_config : caf::actor_system_config {

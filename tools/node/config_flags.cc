@@ -15,14 +15,14 @@
 using troupe::tools::byte_size;
 
 ABSL_FLAG(absl::Duration, election_timeout_min, absl::Milliseconds(150),
-          "lower bound of the randomized election timeout; half of the upper bound if the default "
-          "is not below that");
+          "lower bound of the randomized election timeout; if you set only --election_timeout_max, "
+          "to 150ms or less, this becomes half of it");
 ABSL_FLAG(absl::Duration, election_timeout_max, absl::Milliseconds(300),
-          "upper bound of the randomized election timeout, and the leader lease; twice the lower "
-          "bound if the default is not above that");
+          "upper bound of the randomized election timeout, and the length of the leader lease; if "
+          "you set only --election_timeout_min, to 300ms or more, this becomes twice that");
 ABSL_FLAG(absl::Duration, heartbeat_interval, absl::Milliseconds(50),
-          "time between the heartbeats of an idle leader; a third of --election_timeout_min if the "
-          "default is not below that");
+          "time between the heartbeats of an idle leader; if it is not set and "
+          "--election_timeout_min is 50ms or less, this becomes a third of that");
 ABSL_FLAG(double, clock_drift, 1.1,
           "lease reads are linearizable while no clock of the cluster runs more than this many "
           "times as fast as another");
@@ -34,10 +34,11 @@ ABSL_FLAG(byte_size, max_pending_bytes, {troupe::MiB(256)},
           "get BUSY");
 ABSL_FLAG(byte_size, window, {troupe::MiB(8)}, "limit of the bytes in flight to one follower");
 ABSL_FLAG(uint64_t, snapshot_after_entries, troupe::core::compaction().snapshot_after_entries,
-          "take a snapshot when the log has grown by this many entries; 0: no limit");
+          "take a snapshot when the log has grown by this many entries, and by at least the size "
+          "of the last snapshot; 0: never for this reason");
 ABSL_FLAG(byte_size, snapshot_after_bytes, {troupe::core::compaction().snapshot_after_bytes},
-          "take a snapshot when the log has grown by this size and by that of the last snapshot; "
-          "0: no limit");
+          "take a snapshot when the log has grown by this size, or by the size of the last "
+          "snapshot if that is more; 0: never for this reason");
 ABSL_FLAG(uint64_t, keep_entries, troupe::core::compaction().keep_entries,
           "log compaction keeps this many entries before a snapshot");
 ABSL_FLAG(byte_size, keep_bytes, {troupe::core::compaction().keep_bytes},

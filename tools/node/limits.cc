@@ -16,10 +16,10 @@
 #include "tools/flags/values.h"
 #include "tools/kv/engine/context.h"
 
-ABSL_FLAG(
-    troupe::tools::byte_size, maxmemory, {},
-    "limit of the data; beyond it, writes that add some get OOM; 0: none; by default a share of "
-    "the memory that the cgroup, rlimit or host allows, and none with --machine=rocksdb");
+ABSL_FLAG(troupe::tools::byte_size, maxmemory, {},
+          "limit on the size of the data; above it, writes that add data get OOM; 0: no limit; if "
+          "not set: max(0.6 * M - 384MiB, M / 8), where M is the memory that the host, cgroup and "
+          "rlimit allow, or no limit with --machine=rocksdb");
 ABSL_FLAG(std::string, maxmemory_policy, "noeviction",
           "keys to evict at --maxmemory: noeviction, volatile-ttl or allkeys-random");
 ABSL_FLAG(

@@ -224,8 +224,8 @@ move_plan plan_drain(const host_survey& group, node_id from, std::map<node_id, s
     if (!members.is_voter(id) && (!best || rank(id) < rank(best))) best = id;
   if (!best)
     return absl::FailedPreconditionError(
-        "every host with space has a replica; to shrink the group, stop the host and `forget-host` "
-        "it");
+        "no host can take this replica: all others have one already, or a full disk. Add a host; "
+        "or, to shrink the group, stop this host and `forget-host` it");
   ++load[best];
   return replica_move{from, best};
 }

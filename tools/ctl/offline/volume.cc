@@ -118,8 +118,8 @@ absl::StatusOr<std::unique_ptr<storage::env>> env_for_writing(const std::string&
 
 std::string how_to_start(uint64_t id, const std::string& dir, const std::string& address) {
   return absl::StrCat("start it with --id=", id, " --data_dir=", dir, " --raft_address=", address,
-                      ", the --machine that had this data, and --join for the nodes to come; then "
-                      "those with --join\n");
+                      " and the same --machine as the node that had this data. If other nodes will "
+                      "join, give it --join too, and then start them empty with --join\n");
 }
 
 std::string hand_over_dir(const std::string& dir) {

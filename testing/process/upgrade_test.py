@@ -96,36 +96,40 @@ class UpgradeTest(unittest.TestCase):
 
     def check_states(self, upgraded: int) -> None:
         """Members from before 0.3.0 give no digest, and count as version 0."""
-        upgraded = 3 if self.older_has_versions else upgraded
         port = self.cluster[0].raft_port
         self.lead(self.cluster[0])
         code, said, *_ = ctl.run(port, 'check')
-        self.assertTrue(said.startswith('equal' if upgraded == 3 else 'incomplete'), (code, said))
-        self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 1'), upgraded)
+        complete = upgraded == 3 or self.older_has_versions
+        self.assertTrue(said.startswith('equal' if complete else 'incomplete'), (code, said))
+        self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 2'), upgraded)
 
     def check_switch(self) -> None:
-        """Until the switch a node can go back to the older program; after it, that refuses."""
+        """Until the switch a node can go back to the older program; after it, no more."""
         first, last = self.cluster[0], self.cluster[-1]
-        if self.older_has_versions:  # the cluster has switched already
-            self.replace(last, f'{OLDER}/node')
-            self.check_states(2)
-            self.replace(last)
-            return
         if self.older_has_expiry:  # 6c8345e does not read batches with a time
             self.replace(last, f'{OLDER}/node')
             self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
             self.replace(last)
-        for command in ('EVAL', 'return 1', 0), ('XADD', 'stream', '*', 'f', 'v'):
+        gated: list[tuple[str | int, ...]] = [('HSETEX', 'fields', 'EX', 100, 'FIELDS', 1, 'f', 1)]
+        if not self.older_has_versions:
+            gated += [('EVAL', 'return 1', 0), ('XADD', 'stream', '*', 'f', 'v')]
+        for command in gated:
             with self.assertRaisesRegex(resp.Error, 'later machine version; see `ctl versions`'):
                 first.call(*command)
         nodes.await_until('the switch', lambda: ctl.run(first.raft_port, 'upgrade')[0] == ctl.DONE)
         for node in self.cluster:
             node.await_said('machine version 2 from entry')
+        for command in gated:
+            self.assertTrue(first.call(*command))
         self.assertGreater(last.call('MEMORY', 'USAGE', 'led-by'), 0)
         self.check_states(3)
         last.stop()
         last.program, last.flags = f'{OLDER}/node', last.flags[:-1]
-        self.assertEqual(last.launch().process.wait(30), 2, last.log())
+        if self.older_has_versions:
+            last.launch().await_said('requires machine version 2')
+            last.kill()
+        else:
+            self.assertEqual(last.launch().process.wait(30), 2, last.log())
         self.replace(last)
 
     def test_one_node_after_the_other(self) -> None:

@@ -74,6 +74,10 @@ bool encode(const kv::invocation& i, const client& who, request& out) {
   return kv::encode_as_words(i, out.bytes), true;
 }
 
+bool is_before(machine_version version, const client& who) {
+  return who.memory != nullptr && who.memory->get().version < version;
+}
+
 // A stale read is answered without a leader, by what the node knows.
 void add_time_offset(const client& who, request& out) {
   const auto offset = who.offset ? who.offset() : std::chrono::seconds(0);
@@ -81,8 +85,7 @@ void add_time_offset(const client& who, request& out) {
     return refuse("NOLEADER no leader has told the cluster time yet; nothing happened, try again",
                   out);
   if (!offset || offset->count() == 0) return;
-  out.may_be_too_new = out.kind == request_kind::write && who.memory != nullptr &&
-                       who.memory->get().version < kv::version_1;
+  out.may_be_too_new |= out.kind == request_kind::write && is_before(kv::version_1, who);
   kv::put_time_offset(std::chrono::milliseconds(*offset).count(), out.bytes);
 }
 
@@ -141,6 +144,8 @@ void encode_for_machine(kv::invocation i, const client& who, request& out) {
   if (is.timeout != 0) read_timeout(i.args, is, out);
   // A place in line is replicated state.
   if (out.waits && !writes) out.kind = request_kind::write, out.frees = true;
+  const machine_version since(is.since);
+  out.may_be_too_new = since > kv::version_1 && is_before(since, who);
   add_prefixes(who, is.uses_dates, out);
 }
 

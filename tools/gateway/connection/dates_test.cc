@@ -63,5 +63,14 @@ TEST_F(dates_test, before_version_1_a_write_with_a_date_is_refused_with_its_whol
   EXPECT_EQ(ask("EXPIRE k 10\r\nEXPIRETIME k\r\n"), ":1\r\n:1700000010\r\n");
 }
 
+TEST_F(dates_test, before_version_2_a_deadline_of_a_field_is_refused_with_its_whole_transaction) {
+  set_version(1);
+  ask("HSET h f v\r\n");
+  EXPECT_EQ(ask("MULTI\r\nDEL h\r\nHSETEX h EX 60 FIELDS 1 f w\r\n"),
+            "+OK\r\n+QUEUED\r\n" + kv::needs_version.reply());
+  EXPECT_TRUE(ask("EXEC\r\n").starts_with("-EXECABORT"));
+  EXPECT_EQ(ask("HGET h f\r\n"), "$1\r\nv\r\n");
+}
+
 }  // namespace
 }  // namespace troupe::redis

@@ -149,6 +149,7 @@ void engine::query(std::string_view question, frames& results) {
 }
 
 bool engine::is_too_new(const entry& e) const {
+  if (e.what == op::effects && (e.flags & allow_oom) != 0) return context_.version < version_2;
   return context_.version < version_1 &&
          (e.time_offset != 0 || e.db != 0 || (is_write(e.what) && e.what >= op::watch) ||
           e.what >= op::read_script);
@@ -309,7 +310,7 @@ void engine::repeat_effects(entry e) {
     }
     return true;
   };
-  const bool beyond_quota = e.flags == allow_oom && context_.version >= version_2;
+  const bool beyond_quota = e.flags == allow_oom;
   if (executor_.atomically(repeat_all, reply_, beyond_quota)) {
     reply_.begin_reply(bounds_in_script);
     reply_.append(result);

@@ -165,6 +165,7 @@ script_run evaluator::run(const entry& script) {
 void evaluator::forecast(const entry& e) {
   const invocation i = is_write(e.what) && !is_over_budget() ? decoder_.decode(e) : invocation();
   if (i.what == nullptr || i.what->run.in_machine == nullptr) return;
+  if (i.what->is.since > context_.version.value) return;
   context c = context_;
   c.db = e.db;
   c.time_offset = e.time_offset;

@@ -138,11 +138,12 @@ size_t executor::evict_some() {
       if (keys.empty()) data_.scan(from, at_once, take, [] { return true; });
   size_t count = 0;
   for (const auto& key : keys) {
-    data_.erase(key) ? notify_removal('e', "evicted", key) : notify_removal('x', "expired", key);
+    const bool was_live = data_.erase(key);
+    ++(was_live ? evicted_ : expired_);
+    was_live ? notify_removal('e', "evicted", key) : notify_removal('x', "expired", key);
     ++count;
     if (data_.used() <= eviction_goal(limits) || has_dropped_pages()) break;
   }
-  evicted_ += count;
   return count;
 }
 
@@ -168,9 +169,9 @@ void executor::collect_garbage() {
       if (data_.find(key)) break;
       notify_removal('x', "expired", key);
     }
-  const uint64_t keys = data_.size();
+  const uint64_t keys = data_.expiring();
   data_.remove_expired(most);
-  expired_ += keys - data_.size();
+  expired_ += keys - data_.expiring();
   if (has_flushed_keys()) databases(data_).remove_flushed(4 * most_removed);
   if (data_.has_schedule()) remove_overdue_fields();
   remove_dropped(most_removed);
@@ -192,7 +193,7 @@ void executor::remove_overdue_fields() {
 // Returns how many they were, and at least 1.
 uint64_t executor::remove_overdue_fields_of(const std::string& stored) {
   const auto found = data_.find(stored);
-  if (!found) return data_.erase(stored), notify_removal('x', "expired", stored), 1;
+  if (!found) return data_.erase(stored), ++expired_, notify_removal('x', "expired", stored), 1;
   const auto old = data_.read(*found);
   std::string bytes(mark_of(old));
   auto roots = roots_of(old);

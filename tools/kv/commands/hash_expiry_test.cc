@@ -108,6 +108,18 @@ TEST_P(expiring_fields, are_hidden_until_they_are_removed) {
   for (const auto& [line, reply] : cases) EXPECT_EQ(run(line), reply) << line;
 }
 
+TEST_P(expiring_fields, take_the_deadline_of_their_key_with_them) {
+  for (int i = 0; i < 1000; ++i) run("hsetex " + std::to_string(i) + " px 1 fields 1 f v");
+  run("hsetex h px 2 fields 1 old 5");
+  run("pexpire h 100");
+  m.set_time(20);
+  ASSERT_TRUE(m.data().has_schedule());
+  EXPECT_EQ(run("hset h new 6"), ":1");
+  EXPECT_EQ(run("pttl h"), ":-1");
+  m.set_time(200);
+  EXPECT_EQ(run("hget h new"), "6");
+}
+
 TEST_P(expiring_fields, have_the_events_of_redis) {
   leave_overdue();
   m.listen();

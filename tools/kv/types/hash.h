@@ -33,7 +33,13 @@ class hash {
       : values_(in, roots), ordered_(in, roots), by_field_(in, roots) {}
   void append_to(std::string& roots) const;
   // Until this is called, no field is overdue.
-  void set_time(log_time now) { now_ = now, overdue_ = ordered_.count_before(now); }
+  void set_time(log_time now) {
+    now_ = now;
+    overdue_ = ordered_.count_before(now);
+    had_expired_ = overdue_ > 0 && length() == 0;
+  }
+  // Whether all fields were overdue when the time was set.
+  bool had_expired() const { return had_expired_; }
 
   // These two include the overdue fields.
   uint64_t size() const { return values_.size(); }
@@ -72,7 +78,7 @@ class hash {
   dictionary by_field_;
   log_time now_;
   uint64_t overdue_ = 0;
-  bool has_replaced_overdue_ = false;
+  bool has_replaced_overdue_ = false, had_expired_ = false;
 };
 
 }  // namespace troupe::kv

@@ -134,6 +134,7 @@ struct client {
   } last = {};
   tracking_mode tracking = {};
   reply_mode replies = reply_mode::on;
+  bool in_transaction = false;
 };
 
 using kv::words;

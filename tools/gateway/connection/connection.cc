@@ -91,6 +91,7 @@ void connection::parse(std::string_view bytes) {
       closing_ = true;
       break;
     }
+    client_.in_transaction = transaction_.is_open();
     translate(parser_.arguments(), client_, scratch_);
     add(scratch_);
     end_command(parser_.arguments(), scratch_);

@@ -160,6 +160,11 @@ TEST_F(client_reply, off_drops_all_replies_and_the_commands_still_run) {
             ":1\r\n+OK\r\n$1\r\n4\r\n");
 }
 
+TEST_F(client_reply, is_refused_inside_a_transaction) {
+  EXPECT_EQ(say("MULTI\nCLIENT REPLY OFF\nDISCARD\nPING\n"),
+            "+OK\r\n-ERR this command is not allowed inside a transaction\r\n+OK\r\n+PONG\r\n");
+}
+
 TEST_F(client_reply, skip_drops_one_reply_and_reset_ends_it) {
   EXPECT_EQ(say("INCR n\nCLIENT REPLY SKIP\nINCR n\nINCR n\nCLIENT REPLY OFF\nRESET\nPING\n"),
             ":1\r\n:3\r\n+RESET\r\n+PONG\r\n");

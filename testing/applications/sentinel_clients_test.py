@@ -33,13 +33,14 @@ def cut_off_first(network: links.Network, cluster: list[nodes.Node]) -> None:
 
 class Faults(unittest.TestCase):
     """The tests of one client, whose program increments `n` for ever."""
+    flags: tuple[str, ...] = ()
 
     def command(self) -> list[str]:
         raise NotImplementedError
 
     def start_cluster(self, leader_first: bool) -> tuple[links.Network, list[nodes.Node]]:
         """Returns the nodes in the order in which the client gets them as its Sentinels."""
-        network, cluster = links.cluster(self, 3)
+        network, cluster = links.cluster(self, 3, *self.flags)
         for node in cluster:
             node.start()
         leader = nodes.await_leader(cluster)
@@ -150,6 +151,11 @@ class Ioredis(Faults):
 
     def command(self) -> list[str]:
         return [self.node_js, f'{self.directory}/sentinel_clients.js', self.library]
+
+
+class Glide(Ioredis):
+    library = 'glide'
+    flags = ('--followers_as_replicas',)
 
 
 class Iovalkey(Ioredis):

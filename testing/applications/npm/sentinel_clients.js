@@ -26,6 +26,28 @@ const connect = {
       nodeClientOptions: options, sentinelClientOptions: options,
     }).on('error', report).connect();
   },
+  // GLIDE knows no Sentinel. It finds the master among the addresses, but only when it is created.
+  async glide() {
+    const {GlideClient} = await import('@valkey/valkey-glide');
+    const options = {
+      addresses: sentinels,
+      requestTimeout: timeout,
+      advancedConfiguration: {connectionTimeout: timeout},
+    };
+    let client;
+    return {
+      async incr(key) {
+        const current = client ??= GlideClient.createClient(options);
+        try {
+          await (await current).incr(key);
+        } catch (error) {
+          if (client === current) client = undefined;
+          current.then(old => old.close(), () => {});
+          throw error;
+        }
+      },
+    };
+  },
 };
 
 const master = await connect[library]();

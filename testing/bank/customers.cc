@@ -133,7 +133,9 @@ class customers final : public actor_guests {
   }
 
   void on_start(const leader_lease& lease) {
-    if (++working_ > 1) complain("two leaders are at work");
+    // A frozen process cannot stop its work when its lease ends. The token protects against that.
+    const bool may_freeze = where().plan.pauses != duration(0);
+    if (++working_ > 1 && !may_freeze) complain("two leaders are at work");
     if (lease.fencing_token < std::exchange(fencing_token_, lease.fencing_token))
       complain("a fencing token is smaller than the one before");
   }

@@ -67,10 +67,10 @@ absl::Status check_host(const group_host_options& o) {
   return check(config_of(o));
 }
 
-std::shared_ptr<compat::thread_pool> pool_of(caf::actor_system& system, size_t threads) {
+std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t threads) {
   if (!compat::has_threads(system)) return nullptr;
-  return std::make_shared<compat::thread_pool>(system, threads,
-                                               [&system] { return lifetime::hold(system); });
+  return std::make_shared<runtime::thread_pool>(system, threads,
+                                                [&system] { return lifetime::hold(system); });
 }
 
 std::shared_ptr<host_context> context_for(caf::actor_system& system, const group_host_options& o) {

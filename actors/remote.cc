@@ -10,6 +10,7 @@
 #include "actors/network/listener.h"
 #include "actors/network/middleman_connection.h"
 #include "actors/network/peer_link.h"
+#include "actors/runtime/tuned_scheduler.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/io/middleman.hpp"
@@ -26,7 +27,7 @@ void prepare_remote(caf::actor_system_config& config, const core::timing&) {
 }
 
 void tune(caf::actor_system_config& config) {
-  compat::run_quick_actors_in_loop(config);
+  runtime::run_quick_actors_in_loop(config);
   const auto choose = [&](const char* name, size_t value) {
     put(config.content, compat::setting(name), value);
   };

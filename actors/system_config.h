@@ -11,9 +11,9 @@ namespace troupe {
 void prepare_remote(caf::actor_system_config& config, const core::timing& timing = {});
 
 // For a program whose main work is its nodes. Runs their quick actors in the thread of the
-// sockets (compat/io.h), and sets CAF's threads, throughput and polling for low latency. Later
-// settings override these. On CAF 0.17, a delayed message and a timeout that are due at nearly the
-// same time may then arrive in either order.
+// sockets (runtime/tuned_scheduler.h), and sets CAF's threads, throughput and polling for low
+// latency. Later settings override these. On CAF 0.17, a delayed message and a timeout that are due
+// at nearly the same time may then arrive in either order.
 void tune(caf::actor_system_config& config);
 
 }  // namespace troupe

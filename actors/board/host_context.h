@@ -66,7 +66,7 @@ struct host_context {
   std::atomic<bool> knows_removals = false;
 
   // These are set before the first replica starts. A system without threads has no pools.
-  std::shared_ptr<compat::thread_pool> disk_threads, program_threads, deadline_thread;
+  std::shared_ptr<runtime::thread_pool> disk_threads, program_threads, deadline_thread;
   journal_actor journal;  // null: each log syncs by itself
   coordinator_actor coordinator;
   std::map<node_id, std::string> addresses;  // of the hosts of `cluster`, and its own

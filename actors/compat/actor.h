@@ -138,7 +138,7 @@ class answering : public actor_base<Base> {
   bool exited_ = false;
 };
 
-// Null unless run_quick_actors_in_loop (io.h) was called.
+// Null unless runtime::run_quick_actors_in_loop was called.
 context* loop_for_quick_actors(caf::actor_system& system);
 
 // An actor that may run in the thread of the sockets. The event loop keeps those that say that they
@@ -202,21 +202,13 @@ class answering : public Base {
   }
 };
 
-// Says which actor is being scheduled in this thread, for tuned_scheduler.cc. A dynamic_cast
-// there would cost as much as the message.
-inline thread_local const caf::resumable* scheduled_quick_actor = nullptr;
+// By this base class the tuned scheduler knows an actor that may run in the thread of the sockets.
+struct quick_actor {};
 
 template <class Base>
-class quick : public Base {
+class quick : public Base, public quick_actor {
  public:
   using Base::Base;
-  using Base::enqueue;
-
-  void enqueue(caf::mailbox_element_ptr mail, context* where) override {
-    scheduled_quick_actor = this;
-    Base::enqueue(std::move(mail), where);
-    scheduled_quick_actor = nullptr;
-  }
 };
 
 #endif

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/compat/system.h"
 #include "caf/actor_system_config.hpp"
 #include "caf/io/middleman.hpp"
 
@@ -17,10 +16,6 @@ void load_middleman(caf::actor_system_config& config) {
     config.load<caf::io::middleman>();
 }
 
-void run_quick_actors_in_loop(caf::actor_system_config& config) {
-  put(config.content, quick_actors_setting, true);
-}
-
 #else
 
 // Of two modules of one kind CAF keeps the later.
@@ -28,8 +23,6 @@ void load_middleman(caf::actor_system_config& config) {
   auto& modules = config.load<caf::io::middleman>().module_factories;
   std::ranges::rotate(modules, std::prev(modules.end()));
 }
-
-// tuned_scheduler.cc has run_quick_actors_in_loop.
 
 #endif
 

@@ -28,7 +28,7 @@ inline std::string setting(std::string_view name) {
   return (is_caf_1 ? "caf." : "") + std::string(name);
 }
 
-// Set by run_quick_actors_in_loop (io.h) on CAF 1.x.
+// Set by runtime::run_quick_actors_in_loop on CAF 1.x.
 inline constexpr char quick_actors_setting[] = "caf.scheduler.troupe-quick-actors";
 
 // False for the system of a simulation (virtual_system.h).

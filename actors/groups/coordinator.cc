@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <functional>
 
-#include "actors/compat/thread_pool.h"
 #include "actors/groups/leader_balance.h"
 #include "actors/messages/patience.h"
+#include "actors/runtime/thread_pool.h"
 #include "caf/send.hpp"
 #include "proto/trace.h"
 

@@ -42,7 +42,7 @@ void journal_writer::sync() {
     TROUPE_EVENT(error) << "the journal failed; the host exits: " << status.ToString();
     return self_->quit(make_error(raft_errc::storage_failed, status.ToString()));
   }
-  const compat::wakeups::deferral deferral(deferred_);
+  const runtime::wakeups::deferral deferral(deferred_);
   const auto now = self_->clock().now();
   for (const auto& commit : waiting_) commit.then(self_->context(), now);
   waiting_.clear();

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "actors/board/host_context.h"
-#include "actors/compat/wakeups.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
+#include "actors/runtime/wakeups.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "storage/groups/group_storage.h"
 
@@ -52,7 +52,7 @@ class journal_writer {
   handle::pointer self_;
   const options options_;
   std::vector<commit_journal> waiting_;
-  compat::wakeups deferred_;
+  runtime::wakeups deferred_;
   bool probe_ = false;
   bool written_ = false;  // since the last probe
   bool checkpointing_ = false;

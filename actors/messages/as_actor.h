@@ -14,7 +14,7 @@
 //
 // A class that is always done soon says so with `static constexpr bool is_quick = true`: it waits
 // for nothing and runs nobody else's code. The thread of the sockets then runs such an actor itself
-// (actors/compat/io.h).
+// (actors/runtime/tuned_scheduler.h).
 //
 // A class that takes the writes and reads of clients has `static constexpr raft_errc after_exit`:
 // the outcome of those that it does not take any more (answering.h).
@@ -25,21 +25,21 @@
 #include <type_traits>
 #include <utility>
 
-#include "actors/compat/prefetch.h"
 #include "actors/messages/answering.h"
 #include "actors/messages/lifetime.h"
+#include "actors/runtime/prefetch.h"
 #include "proto/trace_subject.h"
 
 namespace troupe {
 
-namespace compat {
+namespace runtime {
 class thread_pool;
-}  // namespace compat
+}  // namespace runtime
 
 // Which threads run an actor (placement.h).
 struct placement {
-  bool own_thread = false;                              // or else those of the scheduler
-  std::shared_ptr<compat::thread_pool> pool = nullptr;  // in place of either
+  bool own_thread = false;                               // or else those of the scheduler
+  std::shared_ptr<runtime::thread_pool> pool = nullptr;  // in place of either
 };
 
 template <class Class>
@@ -78,7 +78,7 @@ struct basic_actor : Base {
   const char* name() const override { return Class::actor_name; }
   void on_exit() override { me.reset(); }
   caf::resumable::resume_result resume(compat::context* where, size_t most) override {
-    if (me) compat::prefetch(me.get());
+    if (me) runtime::prefetch(me.get());
     const trace::subject of(group_name);
     return Base::resume(where, most);
   }

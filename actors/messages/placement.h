@@ -4,18 +4,18 @@
 #include <memory>
 #include <utility>
 
-#include "actors/compat/thread_pool.h"
 #include "actors/messages/as_actor.h"
+#include "actors/runtime/thread_pool.h"
 #include "caf/spawn_options.hpp"
 
 namespace troupe {
 
 template <class Class>
-class pooled_actor final : public basic_actor<Class, compat::pooled<caf_base<Class>>> {
+class pooled_actor final : public basic_actor<Class, runtime::pooled<caf_base<Class>>> {
  public:
-  pooled_actor(caf::actor_config& config, std::shared_ptr<compat::thread_pool> pool,
+  pooled_actor(caf::actor_config& config, std::shared_ptr<runtime::thread_pool> pool,
                typename Class::options o)
-      : basic_actor<Class, compat::pooled<caf_base<Class>>>(config, std::move(pool)),
+      : basic_actor<Class, runtime::pooled<caf_base<Class>>>(config, std::move(pool)),
         options_(std::move(o)) {}
 
   typename caf_base<Class>::behavior_type make_behavior() override {

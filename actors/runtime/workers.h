@@ -1,6 +1,6 @@
-// The worker threads of the tuned scheduler on CAF 0.17. They are CAF's own, less what costs a
-// third of a short message: a dynamic_cast and a table of the logger for each actor that runs, and
-// a queue that allocates for each job and is walked whole for each theft.
+// The worker threads of the tuned scheduler on CAF 0.17: CAF's worker loop without its dynamic_cast
+// and logger lookup for each message. Their queue does not allocate for each job, and a thief does
+// not walk through all of it.
 #pragma once
 
 #include <atomic>
@@ -10,7 +10,7 @@
 #include "caf/policy/work_stealing.hpp"
 #include "caf/scheduler/coordinator.hpp"
 
-namespace troupe::compat {
+namespace troupe::runtime {
 
 // With a logger, CAF notes in a locked table which actor each thread runs, even if it was built to
 // log nothing. Each spawn sets the logger again.
@@ -49,7 +49,7 @@ struct worker_policy : caf::policy::work_stealing {
   static void internal_enqueue(caf::scheduler::worker<worker_policy>* self, caf::resumable* job);
 };
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime
 
 template <>
-void caf::scheduler::worker<troupe::compat::worker_policy>::run();
+void caf::scheduler::worker<troupe::runtime::worker_policy>::run();

@@ -1,21 +1,29 @@
-// The scheduler of `tune` on CAF 0.17: quick actors run in the event loop (io.h), all others on
-// workers.h, and message_clock.h has their delayed messages.
+#include "actors/runtime/tuned_scheduler.h"
+
+#include "actors/compat/system.h"
+#include "caf/actor_system_config.hpp"
+
+#if TROUPE_CAF_1
+
+void troupe::runtime::run_quick_actors_in_loop(caf::actor_system_config& config) {
+  put(config.content, compat::quick_actors_setting, true);
+}
+
+#else
+
 #include <memory>
 #include <mutex>
 #include <utility>
 #include <vector>
 
 #include "actors/compat/actor.h"
-#include "actors/compat/io.h"
-#include "actors/compat/message_clock.h"
-#include "actors/compat/prefetch.h"
-#include "actors/compat/wakeups.h"
-#include "actors/compat/workers.h"
-#include "caf/actor_system_config.hpp"
+#include "actors/runtime/prefetch.h"
+#include "actors/runtime/wakeups.h"
+#include "actors/runtime/workers.h"
 #include "caf/io/middleman.hpp"
 #include "caf/io/network/default_multiplexer.hpp"
 
-namespace troupe::compat {
+namespace troupe::runtime {
 namespace {
 
 // The quick actors that have mail. A post from another thread costs two system calls, so all that
@@ -70,6 +78,7 @@ class loop_queue final : public sleeper {
 
 using workers = caf::scheduler::coordinator<worker_policy>;
 
+// Quick actors run in the event loop, and all others on the workers.
 class scheduler final : public workers {
  public:
   using workers::workers;
@@ -89,23 +98,21 @@ class scheduler final : public workers {
         quick_ = std::make_shared<loop_queue>(*loop);
     }
     workers::start();
-    messages_.start(system());
   }
-  void stop() override { messages_.stop(), workers::stop(); }
-  message_clock& clock() noexcept override { return messages_; }
 
   void enqueue(caf::resumable* job) override {
-    if (quick_ && job == scheduled_quick_actor) return quick_->push(job);
+    if (quick_ && dynamic_cast<compat::quick_actor*>(job) != nullptr) return quick_->push(job);
     workers::enqueue(job);
   }
 
  private:
   std::shared_ptr<loop_queue> quick_;  // null: all actors run here
-  message_clock messages_{workers::clock()};
 };
 
 }  // namespace
 
 void run_quick_actors_in_loop(caf::actor_system_config& config) { config.load<scheduler>(); }
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime
+
+#endif

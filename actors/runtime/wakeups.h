@@ -8,7 +8,7 @@
 #include <mutex>
 #include <vector>
 
-namespace troupe::compat {
+namespace troupe::runtime {
 
 // Threads that sleep until there is work in their queue. Always owned by a shared_ptr.
 class sleeper : public std::enable_shared_from_this<sleeper> {
@@ -46,4 +46,4 @@ class wakeups {
   std::vector<std::shared_ptr<sleeper>> owed_;  // each at most once
 };
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime

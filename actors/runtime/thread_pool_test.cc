@@ -1,4 +1,4 @@
-#include "actors/compat/thread_pool.h"
+#include "actors/runtime/thread_pool.h"
 
 #include <atomic>
 #include <functional>
@@ -13,7 +13,7 @@
 #include "caf/actor_system_config.hpp"
 #include "caf/event_based_actor.hpp"
 
-namespace troupe::compat {
+namespace troupe::runtime {
 namespace {
 
 class counting_sleeper final : public sleeper {
@@ -116,4 +116,4 @@ TEST_F(thread_pool_test, no_job_is_left_waiting_when_threads_come_and_go) {
 }
 
 }  // namespace
-}  // namespace troupe::compat
+}  // namespace troupe::runtime

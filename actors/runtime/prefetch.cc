@@ -1,6 +1,6 @@
-#include "actors/compat/prefetch.h"
+#include "actors/runtime/prefetch.h"
 
-namespace troupe::compat {
+namespace troupe::runtime {
 
 void prefetch(const void* object, size_t size) {
   constexpr size_t cache_line = 64;
@@ -8,4 +8,4 @@ void prefetch(const void* object, size_t size) {
     __builtin_prefetch(static_cast<const char*>(object) + at);
 }
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime

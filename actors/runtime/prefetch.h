@@ -4,7 +4,7 @@
 
 #include <cstddef>
 
-namespace troupe::compat {
+namespace troupe::runtime {
 
 void prefetch(const void* object, size_t size);
 
@@ -13,4 +13,4 @@ void prefetch(const T* object) {
   prefetch(object, sizeof(T));
 }
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime

@@ -1,9 +1,9 @@
-#include "actors/compat/wakeups.h"
+#include "actors/runtime/wakeups.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace troupe::compat {
+namespace troupe::runtime {
 namespace {
 
 thread_local wakeups* deferred = nullptr;
@@ -29,4 +29,4 @@ void wakeups::flush() {
   for (const auto& whom : all) whom->wake();
 }
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime

@@ -1,6 +1,6 @@
-#include "actors/compat/workers.h"
+#include "actors/runtime/workers.h"
 
-namespace troupe::compat {
+namespace troupe::runtime {
 
 void job_queue::append(caf::resumable* job) {
   const std::lock_guard lock(mutex_);
@@ -32,13 +32,13 @@ void worker_policy::internal_enqueue(caf::scheduler::worker<worker_policy>* self
   own.size() < many ? own.prepend(job) : self->system().scheduler().enqueue(job);
 }
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime
 
 template <>
-void caf::scheduler::worker<troupe::compat::worker_policy>::run() {
+void caf::scheduler::worker<troupe::runtime::worker_policy>::run() {
   for (;;) {
     auto* job = policy_.dequeue(this);
-    troupe::compat::drop_unused_logger();
+    troupe::runtime::drop_unused_logger();
     const auto result = job->resume(this, max_throughput_);
     if (result == resumable::shutdown_execution_unit) return;
     result == resumable::resume_later ? data_.queue.append(job) : intrusive_ptr_release(job);

@@ -1,10 +1,10 @@
-#include "actors/compat/thread_pool.h"
+#include "actors/runtime/thread_pool.h"
 
 #include <algorithm>
 #include <optional>
 #include <thread>
 
-#include "actors/compat/prefetch.h"
+#include "actors/runtime/prefetch.h"
 #include "caf/actor_system.hpp"
 #include "caf/scheduled_actor.hpp"
 
@@ -12,7 +12,7 @@
 #include "caf/scoped_execution_unit.hpp"
 #endif
 
-namespace troupe::compat {
+namespace troupe::runtime {
 namespace {
 
 constexpr size_t messages_per_turn = 64;
@@ -152,4 +152,4 @@ void thread_pool::monitor() {
   has_monitor_ = false;
 }
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "actors/compat/mail.h"
-#include "actors/compat/wakeups.h"
+#include "actors/runtime/wakeups.h"
 #include "caf/resumable.hpp"
 
 #if TROUPE_CAF_1
@@ -23,7 +23,9 @@
 #include "caf/execution_unit.hpp"
 #endif
 
-namespace troupe::compat {
+namespace troupe::runtime {
+
+using compat::context;
 
 // Thread safe. Threads start when there is work, and end when the pool's last actor has exited.
 class thread_pool final : public context, public sleeper {
@@ -104,4 +106,4 @@ class pooled : public Base {
   const std::shared_ptr<thread_pool> pool_;
 };
 
-}  // namespace troupe::compat
+}  // namespace troupe::runtime

@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/board/disk_watch.h"
 #include "actors/board/herald.h"
-#include "actors/board/node_context.h"
+#include "actors/board/replica_policy.h"
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/edge/edge.h"
@@ -93,17 +93,17 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.format = options.machine->format();
   shared.versions = {options.machine->supported_versions(), !config.auto_upgrade,
                      hash_of_format(shared.format.get())};
-  shared.replica = options.replica;
-  const auto& host = options.replica.host;
   shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
   shared.board->post(
       [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning->committed; });
-  shared.board->measured().checked = system.clock().now();
+  shared.facts->machine.checked = system.clock().now();
+  const auto policy = shared.policy = policy_for(options.replica, options.id, shared.board);
   shared.store = spawn_at<log_store>(
-      system, shared.for_disk(), {options.storage, *beginning, shared.board, config.scrub, host});
+      system, shared.for_disk(),
+      {options.storage, *beginning, shared.board, config.scrub, policy, shared.facts});
   if (options.snapshots)
     shared.sink = spawn_at<snapshot_sink>(system, shared.for_disk(),
-                                          {options.snapshots, shared.board, config.scrub, host});
+                                          {options.snapshots, shared.board, config.scrub, policy});
   const auto node = share(std::move(shared));
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
                                                {node, options.machine, *beginning});
@@ -117,14 +117,14 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
                                   caf::actor_cast<caf::actor>(node->store)};
   if (node->sink) company.push_back(caf::actor_cast<caf::actor>(node->sink));
   auto inputs = std::make_shared<intakes>();
-  const auto edge = spawn_at<troupe::edge>(system, node->for_program(false),
-                                           {inputs, server, node->id, node->board, company, host});
+  const auto edge = spawn_at<troupe::edge>(
+      system, node->for_program(false), {inputs, server, node->id, node->board, company, policy});
   // These two keep deadlines, whatever the program's actors do to the scheduler.
   const bool threads = compat::has_threads(system);
   const auto herald =
       spawn_at<troupe::herald>(system, node->for_program(threads), {node->board, company});
-  const auto watchdog = spawn_at<troupe::watchdog>(
-      system, {threads, host ? host->deadline_thread : nullptr}, {inputs, node->board, company});
+  const auto watchdog = spawn_at<troupe::watchdog>(system, {threads, policy->deadline_thread},
+                                                   {inputs, node->board, company});
   node->board->watch_timeout = [address = watchdog.address()](wait_timeout t) {
     caf::anon_send(caf::actor_cast<watchdog_actor>(address), std::move(t));
   };

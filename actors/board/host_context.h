@@ -79,9 +79,4 @@ struct host_context {
   }
 };
 
-// The replicas of a host share one rate of scrubbing.
-inline duration scrub_pause(duration alone, const std::shared_ptr<host_context>& host) {
-  return host ? alone * std::max<int64_t>(static_cast<int64_t>(host->replicas), 1) : alone;
-}
-
 }  // namespace troupe

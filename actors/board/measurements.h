@@ -1,5 +1,5 @@
 // What the actors of a node measure for each batch. That is too often for a post on the board, so
-// it is counted here.
+// it is counted here. No actor decides anything by it.
 #pragma once
 
 #include <algorithm>
@@ -35,28 +35,6 @@ struct measurements {
   std::atomic<uint64_t> bytes_under_way{0};         // in batches that are not applied yet
   histogram syncs{time_bounds};                     // of the log
   std::atomic<instant> sync_began{instant::max()};  // of the one that runs now; max: none does
-  std::atomic<log_index> applied{};                 // the last batch that the machine has finished
-  // How long the last append of this follower took until it was durable; max: none since it was
-  // last taken.
-  std::atomic<duration> follower_write{duration::max()};
-  std::atomic<instant> checked{
-      instant()};  // when the states were last compared, or the node started
-  // What the disk can still take, as of the last sync of the log; 0 while writes are refused.
-  std::atomic<byte_count> room{no_bound};
-  // While writes are refused: what commands may take of the log's reserve until the next sync.
-  std::atomic<uint64_t> spare{0};
-  // This node leads, and takes only commands that free space.
-  std::atomic<bool> short_of_space{false};
-  std::atomic<bool> leader_short_of_space{false};  // the same, as a follower was last told
-  // The program uses the leader's lease, which only heartbeats renew: the group must not sleep.
-  std::atomic<bool> lease_wanted{false};
-
-  // False, and nothing is taken, unless `least` bytes are spare.
-  bool take_spare(uint64_t bytes, uint64_t least) {
-    for (auto left = spare.load(); left >= std::max(bytes, least);)
-      if (spare.compare_exchange_weak(left, left - bytes)) return true;
-    return false;
-  }
 
   // On a host, a sync may begin before the last one has ended in another thread.
   std::mutex open_syncs_mutex;

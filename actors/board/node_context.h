@@ -5,9 +5,10 @@
 #include <memory>
 #include <string>
 
-#include "actors/board/host_context.h"
+#include "actors/board/node_policy.h"
 #include "actors/board/observed.h"
 #include "actors/board/settings.h"
+#include "actors/board/shared_facts.h"
 #include "actors/board/wall_clock.h"
 #include "actors/messages/interfaces.h"
 #include "actors/node_config.h"
@@ -28,57 +29,44 @@ struct node_context {
   std::string address;  // these two as in node_options
   bool genesis_is_complete = false;
   core::version_offer versions = {};
-  replica_context replica = {};
+  policy_ptr policy = std::make_shared<node_policy>();
+  std::shared_ptr<shared_facts> facts = std::make_shared<shared_facts>();
   std::shared_ptr<const command_format> format = {};  // of the machine, if it has one
 
   // Where an actor runs that reads files, or that calls the program's code.
-  placement for_disk() const {
-    return {storage_blocks, replica.host ? replica.host->disk_threads : nullptr};
-  }
-  placement for_program(bool blocks) const {
-    return {blocks, replica.host ? replica.host->program_threads : nullptr};
-  }
-  bool is_on_busy_host() const { return replica.host && replica.host->is_busy(); }
-  // Heartbeats that no client waits for can overload a host with many groups, so a busy one sends
-  // only as many as keep the followers' leases. The leader's own, if in use, needs more margin.
+  placement for_disk() const { return {storage_blocks, policy->disk_threads}; }
+  placement for_program(bool blocks) const { return {blocks, policy->program_threads}; }
+  // Heartbeats that no client waits for can overload a busy process, so it sends only as many as
+  // keep the followers' leases. The leader's own, if in use, needs more margin.
+  bool saves_heartbeats() const { return policy->is_busy() && !now->uses_lease(); }
   duration heartbeat_interval() const {
     const auto usual = config.timing.heartbeat_interval;
-    if (!is_on_busy_host() || board->measured().lease_wanted) return usual;
-    return std::clamp(config.timing.lease() / 2, usual, 3 * usual);
+    return saves_heartbeats() ? std::clamp(config.timing.lease() / 2, usual, 3 * usual) : usual;
   }
   // While writes follow each other, a follower may get what is committed to its machine so much
   // later.
   duration apply_step() const {
     const auto& timing = config.timing;
-    return is_on_busy_host() ? 2 * timing.heartbeat_interval : 2 * timing.commit_notice();
+    return policy->is_busy() ? 2 * timing.heartbeat_interval : 2 * timing.commit_notice();
   }
-  // How far the saved commit index may be behind while writes follow each other.
-  duration commit_note_interval() const {
-    if (!replica.host) return std::chrono::milliseconds(10);
-    return std::chrono::milliseconds(is_on_busy_host() ? 1000 : 100);
-  }
-  // The groups of a host set their timers to the same moments, so that they share wake-ups and
-  // packets.
+  // Timers at the same moments share wake-ups and packets.
   instant shared_moment(instant about) const {
-    if (!replica.host) return about;
+    if (!policy->aligns_timers) return about;
     const auto latest = about + config.timing.heartbeat_interval / 2;
     return latest - latest.time_since_epoch() % config.timing.heartbeat_interval;
   }
-  // Bounds within the budgets of the host: for clients' requests, and for each queue of entries.
-  byte_count request_share() const {
-    return replica.host ? replica.host->memory_share() : no_bound;
-  }
+  // The bound of a queue of entries, within the node's share of the memory.
   byte_count queue_share(byte_count alone) const {
-    return std::min(alone, byte_count(request_share().value / 4));
+    return std::min(alone, byte_count(policy->memory_share().value / 4));
   }
   core::compaction compaction() const {
-    auto policy = now->compaction();
-    if (!replica.host || !core::is_automatic(policy)) return policy;
-    const auto share = replica.host->log_share();
-    auto& after = policy.snapshot_after_bytes;
-    after = after ? std::min(after, share) : share;
-    policy.keep_bytes = std::min(policy.keep_bytes, byte_count(share.value / 4));
-    return policy;
+    auto rules = now->compaction();
+    const auto share = policy->log_share();
+    if (!share || !core::is_automatic(rules)) return rules;
+    auto& after = rules.snapshot_after_bytes;
+    after = after ? std::min(after, *share) : *share;
+    rules.keep_bytes = std::min(rules.keep_bytes, byte_count(share->value / 4));
+    return rules;
   }
 };
 

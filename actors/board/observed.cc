@@ -41,15 +41,7 @@ void observed::fail(raft_errc why, std::string text) {
 }
 
 metrics observed::get() const {
-  auto m = read([](const metrics& facts) { return facts; });
-  m.short_of_space =
-      m.role == node_role::leader ? measured_.short_of_space : measured_.leader_short_of_space;
-  return m;
-}
-
-bool observed::disk_full() const {
-  std::lock_guard lock(mutex_);
-  return facts_.disk_full;
+  return read([](const metrics& facts) { return facts; });
 }
 
 std::optional<std::chrono::seconds> observed::time_offset() const {

@@ -19,19 +19,21 @@ class settings {
   void change(const configure& m) {
     if (m.elections) elections_ = *m.elections;
     if (m.heartbeats) heartbeats_ = *m.heartbeats;
+    if (m.uses_lease) uses_lease_ = true;
     std::lock_guard lock(mutex_);
     compaction_ = m.compaction.value_or(compaction_);
   }
 
   bool elections() const { return elections_; }
   bool heartbeats() const { return heartbeats_; }
+  bool uses_lease() const { return uses_lease_; }
   core::compaction compaction() const {
     std::lock_guard lock(mutex_);
     return compaction_;
   }
 
  private:
-  std::atomic<bool> elections_, heartbeats_;
+  std::atomic<bool> elections_, heartbeats_, uses_lease_ = false;
   mutable std::mutex mutex_;
   core::compaction compaction_;
 };

@@ -7,6 +7,8 @@
 
 namespace troupe::core {
 
+using reason = refusal_reason;
+
 acceptor::acceptor(state recovered, const timing& timing, vote_mode mode, instant now,
                    duration jitter)
     : state_(std::move(recovered)),
@@ -29,34 +31,34 @@ vote_decision acceptor::on_vote_request(const vote_request& request, std::option
   vote_reply reply{
       state_.id,          request.candidacy,         false, state_.saved, acknowledged(),
       state_.incarnation, leading || lease_live(now)};
-  const auto refuse = [&](const char* why) -> vote_decision {
+  const auto refuse = [&](reason why) -> vote_decision {
     TROUPE_EVENT(debug) << "refused: " << why << ", saved=" << state_.saved;
     return vote_refusal{reply, why};
   };
-  if (request.to != state_.id) return refuse("it is addressed to another node");
-  if (request.cluster != state_.cluster) return refuse(another_cluster);
+  if (request.to != state_.id) return refuse(reason::misaddressed);
+  if (request.cluster != state_.cluster) return refuse(reason::another_cluster);
   // `removed` is for people only: the candidate may have been removed while it was down.
   reply.removed = (leading || request.last < state_.log.last()) && !members.empty() &&
                   !members.contains(request.from);
-  if (request.wanted.committed) return refuse("a vote that is asked for is not committed");
-  if (request.wanted == vote{}) return refuse("it only calls the roll");
-  if (!plausible(request.wanted)) return refuse("no node asks for such a vote");
-  if (request.wanted.leader.node != request.from) return refuse("it is for somebody else");
-  if (request.from == state_.id) return refuse("it claims to come from ourselves");
+  if (request.wanted.committed) return refuse(reason::committed_vote);
+  if (request.wanted == vote{}) return refuse(reason::roll_call);
+  if (!plausible(request.wanted)) return refuse(reason::implausible_vote);
+  if (request.wanted.leader.node != request.from) return refuse(reason::vote_for_another);
+  if (request.from == state_.id) return refuse(reason::from_self);
   // While this node leads, the leader writes to the log, and `state_.log` is out of date.
-  if (leading) return refuse("we lead");
+  if (leading) return refuse(reason::leading);
   const bool leased = lease_live(now) && request.from != leased_to_.leader.node;
-  if (leased && request.handed_by != leased_to_) return refuse("the leader is alive");
-  if (request.last < acknowledged()) return refuse("its log is behind");
+  if (leased && request.handed_by != leased_to_) return refuse(reason::leader_alive);
+  if (request.last < acknowledged()) return refuse(reason::log_behind);
   // A candidate whose log is ahead knows a later membership, and only it can win: so only one with
   // the same log must pass these checks.
   const bool same_log = request.last == state_.log.last();
   if (same_log && !members.admits(request.from, request.incarnation))
-    return refuse("it came back with another data directory");
-  if (same_log && newcomer()) return refuse("our own data directory is not known yet");
+    return refuse(reason::candidate_replaced);
+  if (same_log && newcomer()) return refuse(reason::newcomer);
   if (same_log && floor && request.wanted.leader < floor->leader)
-    return refuse("our own is greater");
-  if (!may_follow(state_.saved, request.wanted, mode_)) return refuse("we promised a greater one");
+    return refuse(reason::own_candidacy);
+  if (!may_follow(state_.saved, request.wanted, mode_)) return refuse(reason::lower_vote);
   reply.granted = true;
   reply.saved = request.wanted;
   return grant{reply};
@@ -88,25 +90,25 @@ append_reply acceptor::reply_to(const append_request& request, verdict v) const 
 }
 
 // A peer may send anything: a malformed request is refused.
-const char* acceptor::malformed(node_id to, const vote& leader, uint64_t cluster) const {
-  if (to != state_.id) return "it is addressed to another node";
-  if (cluster != state_.cluster && state_.cluster != 0) return another_cluster;
-  if (!leader.committed || !plausible(leader)) return "its vote is not a leader's";
-  if (leader.leader.node == state_.id) return "it claims to come from ourselves";
-  return nullptr;
+std::optional<reason> acceptor::malformed(node_id to, const vote& leader, uint64_t cluster) const {
+  if (to != state_.id) return reason::misaddressed;
+  if (cluster != state_.cluster && state_.cluster != 0) return reason::another_cluster;
+  if (!leader.committed || !plausible(leader)) return reason::not_a_leader;
+  if (leader.leader.node == state_.id) return reason::from_self;
+  return std::nullopt;
 }
 
-const char* acceptor::malformed(const append_request& request) const {
+std::optional<reason> acceptor::malformed(const append_request& request) const {
   const vote& leader = request.session.leader;
-  if (const char* why = malformed(request.to, leader, request.cluster)) return why;
+  if (const auto why = malformed(request.to, leader, request.cluster)) return why;
   log_id last = request.previous;
   for (const batch_ptr& b : request.batches) {
-    if (b->first_index() != last.index.next()) return "its batches leave a gap";
+    if (b->first_index() != last.index.next()) return reason::gap;
     if (b->leader() < last.leader || leader.leader < b->leader())
-      return "its leaders are not in order";
+      return reason::leaders_out_of_order;
     last = b->last();
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 append_decision acceptor::on_append_request(const append_request& request, instant now, bool full,
@@ -115,14 +117,13 @@ append_decision acceptor::on_append_request(const append_request& request, insta
               "n" << state_.id << " previous=" << request.previous
                   << " batches=" << request.batches.size());
   const vote& leader = request.session.leader;
-  if (const char* why = malformed(request))
-    return append_refusal{reply_to(request, verdict::failed), why};
+  if (const auto why = malformed(request))
+    return append_refusal{reply_to(request, verdict::failed), *why};
   if (request.incarnation != 0 && request.incarnation != state_.incarnation)
-    return append_refusal{reply_to(request, verdict::replaced),
-                          "the cluster knows this node with another data directory"};
+    return append_refusal{reply_to(request, verdict::replaced), reason::replaced};
   if (!may_follow(state_.saved, leader, mode_)) {
     TROUPE_EVENT(debug) << "rejected: " << leader << " is below " << state_.saved;
-    return append_refusal{reply_to(request, verdict::rejected), "we promised a greater vote"};
+    return append_refusal{reply_to(request, verdict::rejected), reason::lower_vote};
   }
   if (leader != state_.saved) return save_vote_first{leader};
   hear_of_leader(now);
@@ -134,7 +135,7 @@ append_decision acceptor::on_append_request(const append_request& request, insta
     auto reply = reply_to(request, verdict::conflict);
     reply.hint = state_.log.floor(request.previous);
     TROUPE_EVENT(debug) << "conflict at " << request.previous << ", go on at " << reply.hint;
-    return append_refusal{reply, "its previous entry is not in our log"};
+    return append_refusal{reply, reason::previous_missing};
   }
   const auto commands = [](const batch_ptr& b) { return b->kind() == batch_kind::commands; };
   if (full && std::ranges::any_of(request.batches, commands) &&
@@ -148,7 +149,7 @@ append_decision acceptor::on_append_request(const append_request& request, insta
     if (missing == request.batches.end()) return accept(request);
     const log_index before = (*missing)->first_index() - 1;
     if (before < committed_ || before >= state_.log.last_index())
-      return append_refusal{reply, no_room};
+      return append_refusal{reply, reason::no_room};
     // What they replace is removed, which makes room for them when they come again.
     state_.log.truncate_after(before);
     return accepted_append{before, {}, reply, /*wait_for_flush=*/true};
@@ -177,7 +178,7 @@ append_decision acceptor::accept(const append_request& request) {
   if (!decision.batches.empty()) {
     const log_index before = decision.batches.front()->first_index() - 1;
     if (before < committed_)
-      return append_refusal{reply_to(request, verdict::failed), "it contradicts a committed entry"};
+      return append_refusal{reply_to(request, verdict::failed), reason::contradicts_commit};
     if (before < state_.log.last_index()) {
       check_truncation(before, committed_);
       state_.log.truncate_after(before);
@@ -214,29 +215,29 @@ void acceptor::on_committed(log_index committed) {
 snapshot_decision acceptor::on_snapshot_request(const snapshot_request& request, instant now) {
   snapshot_reply reply{request.session, verdict::failed, 0,
                        false,           state_.saved,    state_.incarnation};
-  const auto answer = [&](verdict v, const char* why) -> snapshot_decision {
+  const auto answer = [&](verdict v, reason why) -> snapshot_decision {
     TROUPE_EVENT(debug) << "snapshot up to " << request.snapshot.last << ": " << why;
     reply.verdict = v;
     return answered_snapshot{reply, why};
   };
   const vote& leader = request.session.leader;
   const log_id& last = request.snapshot.last;
-  if (const char* why = malformed(request.to, leader, request.cluster))
-    return answer(verdict::failed, why);
+  if (const auto why = malformed(request.to, leader, request.cluster))
+    return answer(verdict::failed, *why);
   if (!last || leader.leader < last.leader)
-    return answer(verdict::failed, "it ends with no entry that its sender can have");
+    return answer(verdict::failed, reason::impossible_snapshot);
   if (request.incarnation != 0 && request.incarnation != state_.incarnation)
-    return answer(verdict::replaced, "the cluster knows this node with another data directory");
+    return answer(verdict::replaced, reason::replaced);
   if (!may_follow(state_.saved, leader, mode_))
-    return answer(verdict::rejected, "we promised a greater vote");
+    return answer(verdict::rejected, reason::lower_vote);
   if (leader != state_.saved) return save_vote_first{leader};
   hear_of_leader(now);
   if (lacks(last)) return accepted_piece{reply};
   const bool known = last.index < state_.log.purged().index || state_.log.contains(last);
-  if (!known) return answer(verdict::failed, "it contradicts a committed entry");
+  if (!known) return answer(verdict::failed, reason::contradicts_commit);
   reply.installed = true;
   reply.wanted = request.snapshot.size;
-  return answer(verdict::matched, "nothing new is in it");
+  return answer(verdict::matched, reason::nothing_new);
 }
 
 // -- time -----------------------------------------------------------------------------------------

@@ -15,6 +15,7 @@
 #include "actors/core/log_view.h"
 #include "actors/core/membership.h"
 #include "actors/core/messages.h"
+#include "actors/core/refusal_reason.h"
 #include "actors/core/timing.h"
 #include "actors/core/vote_order.h"
 
@@ -26,7 +27,7 @@ struct grant {
 };
 struct vote_refusal {
   vote_reply reply;
-  const char* why;
+  refusal_reason why;
 };
 using vote_decision = std::variant<grant, vote_refusal>;
 
@@ -45,11 +46,8 @@ struct accepted_append {
 };
 struct append_refusal {
   append_reply reply;
-  const char* why;
+  refusal_reason why;
 };
-// The caller treats these two reasons differently from all others.
-inline constexpr const char* another_cluster = "it belongs to another cluster";
-inline constexpr const char* no_room = "the disk is full";
 
 using append_decision = std::variant<save_vote_first, accepted_append, append_refusal>;
 
@@ -61,7 +59,7 @@ struct accepted_piece {
 // Only send `reply`.
 struct answered_snapshot {
   snapshot_reply reply;
-  const char* why;
+  refusal_reason why;
 };
 using snapshot_decision = std::variant<save_vote_first, accepted_piece, answered_snapshot>;
 
@@ -184,8 +182,8 @@ class acceptor {
  private:
   append_reply reply_to(const append_request& request, verdict v) const;
   append_decision accept(const append_request& request);
-  const char* malformed(node_id to, const vote& leader, uint64_t cluster) const;
-  const char* malformed(const append_request& request) const;
+  std::optional<refusal_reason> malformed(node_id to, const vote& leader, uint64_t cluster) const;
+  std::optional<refusal_reason> malformed(const append_request& request) const;
   void hear_of_leader(instant now);
   void keep_promise();
 

@@ -31,7 +31,7 @@ std::string refusal_of(const acceptor& a, const vote_request& request, instant n
   if (refusal == nullptr) return "";
   EXPECT_FALSE(refusal->reply.granted);
   EXPECT_EQ(refusal->reply.saved, a.saved()) << "a refusal tells what was promised";
-  return refusal->why;
+  return to_string(refusal->why);
 }
 
 // -- votes ----------------------------------------------------------------------------------------

@@ -259,7 +259,7 @@ TEST(append_test, who_has_no_room_for_commands_still_learns_what_is_committed) {
   const auto request = from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)}, 4);
   const auto decision = a.on_append_request(request, time_zero, /*full=*/true);
   ASSERT_TRUE(std::holds_alternative<append_refusal>(decision));
-  EXPECT_EQ(std::get<append_refusal>(decision).why, no_room);
+  EXPECT_EQ(std::get<append_refusal>(decision).why, refusal_reason::no_room);
   EXPECT_EQ(a.committed(), log_index(3));
 }
 

@@ -23,6 +23,15 @@ class registrar {
   // The node's log ended at `last` when it started. True when that is news.
   bool on_start(const membership& members, node_id id, const log_id& last);
 
+  // Members that came back with another data directory, until the registered one answers again.
+  void set_replaced(node_id id, bool replaced) {
+    replaced ? void(replaced_.insert(id)) : void(replaced_.erase(id));
+  }
+  bool is_replaced(node_id id) const { return replaced_.contains(id); }
+  void on_membership(const membership& next) {
+    std::erase_if(replaced_, [&](node_id id) { return !next.contains(id); });
+  }
+
   // The nodes whose incarnations are not registered yet. They must not vote or lead before that.
   std::set<node_id> unregistered() const;
   bool knows_incarnations() const { return !incarnations_.empty(); }
@@ -41,6 +50,7 @@ class registrar {
  private:
   std::map<node_id, uint64_t> incarnations_;
   std::map<node_id, log_id> starts_;
+  std::set<node_id> replaced_;
 };
 
 // `next`, which is to follow `current` in the log, with member::founded up to date.

@@ -64,7 +64,7 @@ TEST(snapshot_request_test, one_that_contradicts_what_is_committed_is_refused) {
   const auto refused = a.on_snapshot_request(up_to(at(one, 5)), time_zero);
   EXPECT_FALSE(answered(refused).reply.installed);
   EXPECT_EQ(answered(refused).reply.verdict, verdict::failed);
-  EXPECT_STREQ(answered(refused).why, "it contradicts a committed entry");
+  EXPECT_EQ(answered(refused).why, refusal_reason::contradicts_commit);
 }
 
 TEST(snapshot_request_test, it_is_judged_by_the_rules_of_an_append) {
@@ -79,7 +79,7 @@ TEST(snapshot_request_test, it_is_judged_by_the_rules_of_an_append) {
   EXPECT_EQ(std::get<save_vote_first>(a.on_snapshot_request(r, time_zero)).wanted, won(4, 2));
   r = up_to(at(leader, 9));
   r.cluster = 78;
-  EXPECT_STREQ(answered(a.on_snapshot_request(r, time_zero)).why, another_cluster);
+  EXPECT_EQ(answered(a.on_snapshot_request(r, time_zero)).why, refusal_reason::another_cluster);
   r = up_to(at(leader, 9));
   r.to = node_id(2);
   EXPECT_EQ(answered(a.on_snapshot_request(r, time_zero)).reply.verdict, verdict::failed);

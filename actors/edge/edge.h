@@ -8,7 +8,7 @@
 
 #include <memory>
 
-#include "actors/board/host_context.h"
+#include "actors/board/node_policy.h"
 #include "actors/board/observed.h"
 #include "actors/edge/intake.h"
 #include "actors/messages/as_actor.h"
@@ -29,7 +29,7 @@ class edge {
     std::shared_ptr<observed> board;
     // The edge ends when the last of these has ended, so that all outcomes still reach it.
     std::vector<caf::actor> outlives;
-    std::shared_ptr<const host_context> host = nullptr;
+    policy_ptr policy = std::make_shared<node_policy>();
   };
 
   edge(handle::pointer self, options o);

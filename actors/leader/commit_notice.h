@@ -22,12 +22,12 @@ class commit_notice {
   bool batches_follow_within(duration gap) const { return last_ < before_last_ + gap; }
 
   // All batches are committed. Each tick wakes two threads, so the alarm is later while writes
-  // follow each other, and on a busy host the notice waits for another tick of the leader.
+  // follow each other, and in a busy process the notice waits for another tick of the leader.
   template <class Self>
   void on_commit(Self* self, instant now) {
     const auto delay = node_.config.timing.commit_notice();
     pending_ = true;
-    if (!node_.is_on_busy_host())
+    if (!node_.policy->is_busy())
       alarm_.set(self, now + delay * (batches_follow_within(delay) ? 4 : 1));
   }
 

@@ -29,7 +29,7 @@ void followers::begin(node_id id, const core::membership& members, const log_id&
   const core::session session{session_.leader, members_at, session_.stream};
   auto actor = self_->spawn<caf::linked>(
       as_actor<replicator>, replicator::options{node_, self_, id, link, session, cluster_,
-                                                members.directory_of(id), b.log});
+                                                members.directory_of(id), b.log, news_});
   for (const auto& batch : b.rest) self_->send(actor, troupe::replicate{batch, b.now.committed});
   self_->send(actor, b.now);
   all_.emplace(id, follower{std::move(actor), link, session, members.nodes().at(id).address});
@@ -41,9 +41,9 @@ void followers::end(const replicator_actor& actor) {
   caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
 }
 
-void followers::replicate(const batch_ptr& b, log_index committed, bool thrifty) {
+void followers::replicate(const batch_ptr& b, log_index committed, bool may_delay_send) {
   for (auto& [id, f] : all_)
-    self_->send(f.actor, troupe::replicate{b, committed, thrifty && !f.needed});
+    self_->send(f.actor, troupe::replicate{b, committed, may_delay_send && !f.needed});
 }
 
 void followers::on_commit(const core::leadership& protocol) {

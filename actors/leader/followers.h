@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <utility>
 
 #include "actors/board/node_context.h"
 #include "actors/core/leadership.h"
@@ -46,10 +47,14 @@ class followers {
     for (auto& [id, f] : all_) self_->send(f.actor, m);
   }
 
-  // Sends a new batch to all. With `thrifty`, those that the last commit did not need may wait with
-  // it, and then get several batches in one request.
-  void replicate(const batch_ptr& b, log_index committed, bool thrifty);
+  // Sends a new batch to all. With `may_delay_send`, those that the last commit did not need may
+  // wait with it, and then get several batches in one request.
+  void replicate(const batch_ptr& b, log_index committed, bool may_delay_send);
   void on_commit(const core::leadership& protocol);
+  // Tells the replicators, if this differs from what they know.
+  void announce(const leader_news& news) {
+    if (std::exchange(news_, news) != news) tell(news);
+  }
 
   size_t size() const { return all_.size(); }
   std::map<node_id, replicator_actor> actors() const;
@@ -72,6 +77,7 @@ class followers {
   core::session session_;
   uint64_t cluster_;
   std::map<node_id, follower> all_;
+  leader_news news_;
 };
 
 }  // namespace troupe

@@ -1,87 +1,92 @@
-// The entries that a leader writes for the state machines: switches of their version, and requests
-// for their digests.
 #include "actors/leader/machine_orders.h"
 
-#include "absl/strings/str_cat.h"
-#include "actors/leader/leader.h"
+#include <algorithm>
+
 #include "actors/messages/patience.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
 
-// Commands that are gathered come after it. So those of a new cluster have its newest rules.
-void leader::write_entry(batch_kind kind, std::string_view entry) {
-  auto gathered = std::exchange(gathering_, {});
-  gathering_.add_entry(entry);
-  seal(kind);
-  gathering_ = std::move(gathered);
+machine_orders::machine_orders(const node_context& node, const core::leadership& protocol,
+                               writer write, instant now)
+    : node_(node),
+      protocol_(protocol),
+      write_(std::move(write)),
+      offers_(node.id, node.versions, node.config.timing.lease()),
+      version_(node.facts->machine.version),
+      is_new_(protocol.last().last.index == log_index(1)),
+      is_known_(is_new_),
+      elected_at_(now) {}
+
+void machine_orders::on_applied(machine_version version) {
+  version_ = std::max(version_, version);
+  is_known_ = true;
 }
 
-void leader::write_switch(machine_version to) {
-  TROUPE_EVENT(info) << "node " << own_id() << " switches the cluster from machine version "
-                     << machines_.version << " to " << to;
-  machines_.is_new = false;
-  write_entry(batch_kind::version, entry_of_switch({std::exchange(machines_.version, to), to}));
-}
-
-void leader::switch_if_agreed() {
-  if (!machines_.known || machines_.version >= options_.node->versions.supported.newest) return;
-  if (why_no_time() != raft_errc::none) return;
-  // A machine gets through a log below its oldest version only if that has no command. Nothing can
-  // be written until the switch, so it does not wait for members that are down.
-  const auto oldest = options_.node->versions.supported.oldest;
-  const bool blocked = machines_.version < oldest;
+void machine_orders::switch_if_agreed(instant now) {
+  const auto& supported = node_.versions.supported;
+  if (!is_known_ || version_ >= supported.newest) return;
   const auto& members = protocol_.members();
-  auto to = machines_.offers.automatic(members, machines_.is_new || blocked, now());
-  if (!to && blocked && now() >= lease_.began + timing().lease() &&
-      machines_.offers.is_unopposed(oldest, members, now()))
-    to = oldest;
-  if (to > machines_.version) write_switch(to);
+  auto to = offers_.automatic(members, is_new_ || is_too_old(), now);
+  // Nothing can be written until this switch, so it does not wait for members that are down.
+  if (!to && is_too_old() && now >= elected_at_ + node_.config.timing.lease() &&
+      offers_.is_unopposed(supported.oldest, members, now))
+    to = supported.oldest;
+  if (to > version_) write_switch(to);
 }
 
-void leader::write_check() {
-  options_.node->board->measured().checked = now();
-  write_entry(batch_kind::blank, digest_entry);
+void machine_orders::check_if_due(instant now) {
+  const auto interval = node_.config.check_interval;
+  const auto last = std::max(checked_at_, node_.facts->machine.checked.load());
+  if (interval > duration() && now >= last + bounded(interval) &&
+      protocol_.members().nodes().size() > 1)
+    write_check(now);
 }
 
-void leader::check_if_due() {
-  const auto interval = options_.node->config.check_interval;
-  const instant last = options_.node->board->measured().checked;
-  const bool due = interval > duration() && now() >= last + bounded(interval);
-  if (due && protocol_.members().nodes().size() > 1 && !full_ && !handover_) write_check();
-}
-
-caf::result<admin_reply> leader::on_machine_order(const admin_command& command) {
-  const auto refuse = [this](raft_errc code, std::string why) {
-    return admin_reply{code, own_id(), {}, std::move(why)};
+void machine_orders::on_switch_order(machine_version to, instant now, const admin_answer& answer) {
+  const auto refuse = [&](raft_errc code, std::string why) {
+    answer({code, node_.id, {}, std::move(why)});
   };
-  if (const auto code = why_no_time(); code != raft_errc::none) return refuse(code, "");
-  if (machines_.waiting.size() >= machine_orders::max_waiting) return refuse(raft_errc::busy, "");
-  const auto* wanted = std::get_if<switch_version>(&command);
-  if (wanted == nullptr) {
-    write_check();
-  } else if (!machines_.known) {
-    return refuse(raft_errc::busy, "the leader has not applied its log yet");
-  } else if (wanted->to < machines_.version) {
-    return refuse(
-        raft_errc::not_allowed,
-        absl::StrCat("the cluster runs version ", machines_.version.value, ", and cannot go back"));
-  } else if (wanted->to > machines_.version) {
-    auto why = machines_.offers.obstacle(wanted->to, protocol_.members(), now());
+  if (waiting_.size() >= max_waiting) return refuse(raft_errc::busy, "");
+  if (!is_known_) return refuse(raft_errc::busy, "the leader has not applied its log yet");
+  if (to < version_)
+    return refuse(raft_errc::not_allowed, absl::StrCat("the cluster runs version ", version_.value,
+                                                       ", and cannot go back"));
+  if (to > version_) {
+    auto why = offers_.obstacle(to, protocol_.members(), now);
     if (!why.empty()) return refuse(raft_errc::not_ready, std::move(why));
-    write_switch(wanted->to);
+    write_switch(to);
   }
-  machines_.waiting.emplace_back(protocol_.last().last, who_asks());
-  answer_machine_orders();
-  return caf::delegated<admin_reply>{};
+  await_commit(answer);
 }
 
-void leader::answer_machine_orders() {
-  auto& waiting = machines_.waiting;
-  for (; !waiting.empty() && waiting.front().first.index <= protocol_.committed();
-       waiting.pop_front())
-    waiting.front().second.deliver(self_, admin_reply{{}, own_id(), waiting.front().first, ""});
+void machine_orders::on_check_order(instant now, const admin_answer& answer) {
+  if (waiting_.size() >= max_waiting) return answer({raft_errc::busy, node_.id, {}, ""});
+  write_check(now);
+  await_commit(answer);
+}
+
+void machine_orders::write_switch(machine_version to) {
+  TROUPE_EVENT(info) << "node " << node_.id << " switches the cluster from machine version "
+                     << version_ << " to " << to;
+  is_new_ = false;
+  write_(batch_kind::version, entry_of_switch({std::exchange(version_, to), to}));
+}
+
+void machine_orders::write_check(instant now) {
+  checked_at_ = now;
+  write_(batch_kind::blank, digest_entry);
+}
+
+void machine_orders::await_commit(const admin_answer& answer) {
+  waiting_.emplace_back(protocol_.last().last, answer);
+  on_commit();
+}
+
+void machine_orders::on_commit() {
+  for (; !waiting_.empty() && waiting_.front().first.index <= protocol_.committed();
+       waiting_.pop_front())
+    waiting_.front().second({raft_errc::none, node_.id, waiting_.front().first, ""});
 }
 
 }  // namespace troupe

@@ -7,31 +7,46 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/leadership.h"
 #include "actors/messages/messages.h"
 
 namespace troupe {
 
 class read_queue {
  public:
-  // The read waits until `round` is confirmed.
-  void add(query q, uint64_t round) { unconfirmed_.emplace_back(round, std::move(q)); }
+  explicit read_queue(core::leadership& protocol) : protocol_(protocol) {}
+
+  // The read waits for the next round. There is one at a time, which concurrent reads share. True
+  // when that round has just become due.
+  bool add(query q) {
+    unconfirmed_.emplace_back(protocol_.round() + 1, std::move(q));
+    return protocol_.confirmed_round() == protocol_.round() && !std::exchange(is_due_, true);
+  }
   // The lease has confirmed the read already.
   void add_confirmed(query q) { confirmed_.push_back(std::move(q)); }
 
   bool has_unconfirmed() const { return !unconfirmed_.empty(); }
-  // A round begins for all reads that have none yet; they see the log up to `index`.
-  void begin_round(log_index index) {
-    for (auto& [round, q] : unconfirmed_) q.index = index;
+  bool is_round_due() const { return is_due_; }
+  // Returns what the replicators must be told.
+  confirm begin_round() {
+    is_due_ = false;
+    extend_to_end_of_log();
+    return {protocol_.begin_round(), protocol_.committed()};
   }
-  void on_confirmed(uint64_t round) {
-    while (!unconfirmed_.empty() && unconfirmed_.front().first <= round) {
-      confirmed_.push_back(std::move(unconfirmed_.front().second));
-      unconfirmed_.pop_front();
-    }
+  // The reads that are not confirmed yet will see all that is in the log now.
+  void extend_to_end_of_log() {
+    for (auto& [round, q] : unconfirmed_) q.index = protocol_.read_index();
+  }
+  // Call it when followers have answered. True when the next round is due.
+  bool confirm_reads() {
+    const auto round = protocol_.confirmed_round();
+    on_confirmed(round);
+    if (!has_unconfirmed() || round != protocol_.round()) return false;
+    return is_due_ = true;
   }
   // The next read that the machine may answer.
-  std::optional<query> take(log_index committed) {
-    if (confirmed_.empty() || confirmed_.front().index > committed) return std::nullopt;
+  std::optional<query> take() {
+    if (confirmed_.empty() || confirmed_.front().index > protocol_.committed()) return std::nullopt;
     auto q = std::move(confirmed_.front());
     confirmed_.pop_front();
     return q;
@@ -43,6 +58,15 @@ class read_queue {
   }
 
  private:
+  void on_confirmed(uint64_t round) {
+    while (!unconfirmed_.empty() && unconfirmed_.front().first <= round) {
+      confirmed_.push_back(std::move(unconfirmed_.front().second));
+      unconfirmed_.pop_front();
+    }
+  }
+
+  core::leadership& protocol_;
+  bool is_due_ = false;
   std::deque<std::pair<uint64_t, query>> unconfirmed_;
   std::deque<query> confirmed_;
 };

@@ -18,18 +18,14 @@ caf::result<outcome> leader::on_read(const read& m) {
   if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
     return refusal(m.id, why);
   if (tracing()) q.span = tracing()->begin("raft.read", m.trace);
-  // The asker waits until its own node has the index. The read index is enough for that, and a busy
-  // host may hold later entries back from that node.
+  // The asker waits until its own node has the index. The read index is enough for that, and later
+  // entries may be held back from that node.
   q.asks_for_index = m.queries.empty();
   work_.add(q.cost());
   q.to = route::of_current(self_, refusal(m.id, raft_errc::not_leader));
-  // Once a transfer has asked a successor to campaign, another leader may be elected within the
-  // lease.
-  const bool leased = m.mode == read_mode::lease && !lease_.is_void && heard_since_resume() &&
-                      protocol_.leased(now(), limits().clock_drift);
-  if (!evaluations_.waiting.empty()) {
-    evaluations_.waiting.back().reads_behind.push_back(std::move(q));
-  } else if (leased) {
+  if (!evaluations_.empty()) {
+    evaluations_.hold(std::move(q));
+  } else if (m.mode == read_mode::lease && lease_.allows_read(now(), time_.resumed())) {
     if (time_.is_due(now())) tell_time();
     q.index = std::max(protocol_.leased_read_index(), time_.told_at());
     reads_.add_confirmed(std::move(q));
@@ -41,39 +37,29 @@ caf::result<outcome> leader::on_read(const read& m) {
 }
 
 void leader::await_round(query q) {
-  reads_.add(std::move(q), protocol_.round() + 1);
-  want_round();
+  if (reads_.add(std::move(q)) && !std::exchange(seal_wanted_, true))
+    self_->send(self_, seal_now{});
 }
 
-// One round at a time; reads that arrive meanwhile share the next one.
-void leader::want_round() {
-  if (round_wanted_ || protocol_.confirmed_round() != protocol_.round()) return;
-  round_wanted_ = true;
-  if (!std::exchange(seal_wanted_, true)) self_->send(self_, seal_now{});
-}
-
+// Commands that were proposed before a read must be in the log for the read to see them.
 void leader::start_round() {
-  round_wanted_ = !gathering_.empty() && !time_.is_right();
-  if (round_wanted_) return;
-  // Commands that were proposed before a read must be in the log for the read to see them.
+  if (!gathering_.empty() && !time_.is_right()) return;
   if (time_.is_due(now()))
     tell_time();
   else if (!gathering_.empty())
     seal(batch_kind::commands);
-  reads_.begin_round(protocol_.read_index());
-  followers_.tell(confirm{protocol_.begin_round(), protocol_.committed()});
+  followers_.tell(reads_.begin_round());
   confirm_reads();
 }
 
 void leader::confirm_reads() {
-  const auto confirmed = protocol_.confirmed_round();
-  reads_.on_confirmed(confirmed);
+  const bool is_due = reads_.confirm_reads();
   release_reads();
-  if (reads_.has_unconfirmed() && confirmed == protocol_.round()) start_round();
+  if (is_due) start_round();
 }
 
 void leader::release_reads() {
-  while (auto q = reads_.take(protocol_.committed())) {
+  while (auto q = reads_.take()) {
     work_.remove(q->cost());
     self_->send(options_.machine, *std::move(q));
   }

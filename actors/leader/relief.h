@@ -7,6 +7,7 @@
 #include <set>
 
 #include "actors/core/backoff.h"
+#include "actors/core/leadership.h"
 #include "actors/leader/machine_watch.h"
 
 namespace troupe {
@@ -17,18 +18,18 @@ class relief {
       : backoff_(shortest_pause, std::chrono::minutes(1)), machine_(timing, longest_command) {}
 
   machine_watch& machine() { return machine_; }
-  void on_follower_disk(node_id id, bool full) {
-    full ? void(full_.insert(id)) : void(full_.erase(id));
-  }
-  const std::set<node_id>& full_followers() const { return full_; }
 
   bool may_ask(instant now) const { return now >= next_; }
-  const std::set<node_id>& declined() const { return declined_; }
-  void on_declined(node_id id) { declined_.insert(id); }
-  void on_all_declined(instant now) {
+  // The node to ask next, of those that are better off; 0: none for now.
+  node_id choose(std::set<node_id> better_off, const core::leadership& protocol, instant now) {
+    if (better_off.empty()) return {};
+    for (const auto id : declined_) better_off.erase(id);
+    if (const auto to = protocol.successor(now, better_off)) return to;
     declined_.clear();
     next_ = now + backoff_.next();
+    return {};
   }
+  void on_declined(node_id id) { declined_.insert(id); }
   // This node's disk or machine has changed.
   void begin_anew(instant now) {
     declined_.clear();
@@ -37,7 +38,7 @@ class relief {
   }
 
  private:
-  std::set<node_id> declined_, full_;
+  std::set<node_id> declined_;
   instant next_;
   core::backoff backoff_;
   machine_watch machine_;

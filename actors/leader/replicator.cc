@@ -13,9 +13,8 @@ replicator::replicator(handle::pointer self, options o)
     : self_(self),
       options_(std::move(o)),
       progress_(options_.log, options_.node->config.limits.replication),
-      // The batches of one read must fit. The newest batch always stays: a follower that keeps up
-      // needs it.
-      recent_(std::max(MiB(16), options_.node->config.limits.replication.window), /*least=*/1),
+      // The newest batch always stays: a follower that keeps up needs it.
+      recent_(cache_size(), /*least=*/1),
       incarnation_(options_.directory.incarnation),
       last_sent_(now()),
       last_answer_(last_sent_) {
@@ -86,8 +85,14 @@ void replicator::remember(const batch_ptr& b) {
     if (progress_.next_index() <= recent_.last()) return;
     recent_.clear();
   }
-  if (options_.node->replica.host) recent_.set_most(window());
+  recent_.set_most(cache_size());
   recent_.add(b);
+}
+
+// The batches of one read must fit.
+byte_count replicator::cache_size() const {
+  const auto& node = *options_.node;
+  return node.queue_share(std::max(MiB(16), node.config.limits.replication.window));
 }
 
 byte_count replicator::window() const {
@@ -102,7 +107,7 @@ void replicator::pump() {
   while (progress_.may_send() && !reading_) {
     const bool probing = progress_.how() == core::progress::mode::probing;
     if (!probing && progress_.next_index() > progress_.last_index()) return;
-    if (!probing && options_.node->replica.host && progress_.in_flight() >= window()) return;
+    if (!probing && progress_.in_flight() >= window()) return;
     auto step = progress_.next();
     std::vector<batch_ptr> batches;
     if (step.most && step.first <= progress_.last_index() && !gather(step, batches)) {
@@ -141,7 +146,7 @@ void replicator::read_older(log_index from) {
             reading_ = false;
             TROUPE_EVENT(debug) << "reads from " << from << ", batches=" << slice.batches.size();
             recent_.clear();
-            if (options_.node->replica.host) recent_.set_most(most);
+            recent_.set_most(std::max(most, cache_size()));
             for (const auto& b : slice.batches) recent_.add(b);
             pump();
           },
@@ -208,8 +213,8 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.sleep = activity_ != core::activity::awake;
   request.batches = std::move(batches);
   request.time = clock_.at(last_sent_);
-  request.time_offset = options_.node->board->time_offset();
-  request.use_reserve = options_.node->board->measured().short_of_space;
+  request.time_offset = options_.news.time_offset;
+  request.use_reserve = options_.news.use_reserve;
   // This deadline is an upper bound. The progress gives up a payload earlier, by what it has
   // measured.
   const auto deadline = size ? timing().rpc_timeout(progress_.in_flight()) + timing().slowest_disk
@@ -260,8 +265,8 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   }
   last_answer_ = now();
   auto news = reply;
-  // On a host, heartbeats repeat what is durable. The leader would take them for quick writes.
-  if (options_.node->replica.host && reply.durable <= progress_.matched()) news.durable = {};
+  // Followers that may sleep repeat what is durable. The leader would take that for quick writes.
+  if (options_.node->policy->may_sleep && reply.durable <= progress_.matched()) news.durable = {};
   if (reply.verdict == core::verdict::matched) {
     progress_.on_matched(ticket, reply.durable, last_answer_);
     recent_.drop_until(progress_.matched().index);
@@ -377,6 +382,7 @@ replicator_actor::behavior_type replicator::behavior() {
       [this](const confirm& m) { on_confirm(m); },
       [this](const streamed& m) { on_streamed(m); },
       [this](const set_activity& m) { on_activity(m.to); },
+      [this](const leader_news& m) { options_.news = m; },
       [this](const tick& t) { on_tick(t); },
   };
 }

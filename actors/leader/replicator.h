@@ -35,6 +35,7 @@ class replicator {
     // Of the peer, as registered. Without an incarnation, the first answer tells it.
     core::known_directory directory;
     core::log_view log;  // the leader's, as far as it was committed
+    leader_news news = {};
   };
 
   replicator(handle::pointer self, options o);
@@ -72,6 +73,7 @@ class replicator {
   void on_tick(const tick& t);
   void keep_alive();
   instant next_heartbeat() const;
+  byte_count cache_size() const;
   byte_count window() const;
   std::string_view state() const;
   void publish();

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "actors/board/clock_watch.h"
+#include "actors/core/leadership.h"
 #include "actors/core/log_clock.h"
 #include "actors/core/time_offset.h"
 #include "actors/messages/alarm.h"
@@ -17,11 +19,13 @@ class timekeeper {
   // Until the machine says otherwise, something of earlier leaders may be due at any moment.
   // `behind_snapshot`: the log does not go back to its beginning, so after a restore the state may
   // have a later time than any batch.
-  timekeeper(const node_context& node, core::log_clock clock, bool behind_snapshot, instant now)
+  timekeeper(const node_context& node, const core::leadership& protocol, core::log_clock clock,
+             std::optional<std::chrono::seconds> offset, bool behind_snapshot, instant now)
       : node_(node),
+        protocol_(protocol),
         clock_(clock),
         jumps_(node.clock.read(now).since_start),
-        offset_(node.board->time_offset().value_or(std::chrono::seconds(0))),
+        offset_(offset),
         awaits_state_(behind_snapshot),
         due_(clock.runs() ? 1 : 0) {}
 
@@ -36,26 +40,42 @@ class timekeeper {
   void await_members(Self* self, instant until) {
     members_.set(self, until);
   }
-  bool awaits_members() const { return members_.armed(); }
-  void stop_awaiting() { members_.cancel(); }
+  // A member has answered. True when that ends the wait.
+  bool stops_awaiting(bool is_older) {
+    const auto was_heard = [this](const auto& member) {
+      return member.first == node_.id || protocol_.last_heard(member.first);
+    };
+    if (!members_.armed()) return false;
+    if (!is_older && !has_early_time() &&
+        !std::ranges::all_of(protocol_.members().nodes(), was_heard))
+      return false;
+    return members_.cancel(), true;
+  }
   // True when they are awaited no longer.
   template <class Self>
   bool gives_up_members(Self* self, const tick& t) {
     return members_.on_tick(self, t);
   }
-  bool is_agreed() const { return agreed_; }
+  // A member of an older version could not read a time. But no version that old has a machine with
+  // a format, so with one the clocks of a quorum are enough.
+  bool has_early_time() const { return node_.format && agreed_; }
+  // As in core::log_clock.
+  log_time agreed(instant now) { return protocol_.agreed_time(now, read_clock(now).time); }
   // Returns whether the clocks of a quorum were unknown until now.
   bool learn(log_time agreed) { return agreed && !std::exchange(agreed_, true); }
-  // The time for a batch that is sealed now; `agreed` as in core::log_clock. Until the machine has
-  // said what is due after it, something may be at any moment.
-  log_time seal(instant now, log_time agreed) {
+  // The time for a batch that is sealed now; 0 while a member may be too old for one. Until the
+  // machine has said what is due after it, something may be at any moment.
+  log_time seal(instant now) {
+    const auto time = read(now);
     untold_ = false;
-    return seal_at(read(now, agreed));
+    return seal_at(time);
   }
   // The same in two steps.
-  log_time read(instant now, log_time agreed) {
-    learn(agreed);
-    return clock_.now(now, agreed, offset_);
+  log_time read(instant now) {
+    if (!runs() && protocol_.older_member() && !has_early_time()) return {};
+    const auto time = agreed(now);
+    learn(time);
+    return clock_.now(now, time, offset());
   }
   log_time seal_at(log_time time) {
     if (due_ && due_ <= time) due_ = time.next();
@@ -92,11 +112,14 @@ class timekeeper {
     clock_.catch_up(time, now);
   }
   bool awaits_state() const { return awaits_state_; }
-  std::chrono::seconds offset() const { return offset_; }
-  // Shows the offset on the board, where the replicators find it.
-  void compare(const core::clock_bounds& clocks, instant now) {
-    offset_ = core::next_offset(offset_, clock_.at(now), clocks);
-    watch_.look(node_, now, clock_.at(now), offset_);
+  std::chrono::seconds offset() const { return offset_.value_or(std::chrono::seconds(0)); }
+  const std::optional<std::chrono::seconds>& known_offset() const { return offset_; }
+  // With the first commit a quorum has told its clocks.
+  void compare_clocks(instant now) {
+    const auto own = read_clock(now).shown();
+    if (!protocol_.committed() || awaits_state_ || protocol_.quorum_heard(now) < resumed_) return;
+    offset_ = core::next_offset(offset(), clock_.at(now), protocol_.shown_time(now, own));
+    watch_.look(node_, now, clock_.at(now), *offset_);
   }
 
   // -- what is due --
@@ -130,27 +153,22 @@ class timekeeper {
   }
 
   // The last entry that tells the machine the time.
-  void on_told(log_index at, bool full) {
-    told_at_ = at;
-    told_when_full_ = full ? told_when_full_ + 1 : 0;
-  }
+  void on_told(log_index at) { told_at_ = at; }
   log_index told_at() const { return told_at_; }
-  // Such entries go into the reserve of a full disk, and must leave most of it.
-  bool may_use_reserve() const { return told_when_full_ < 50'000; }
 
  private:
   const node_context& node_;
+  const core::leadership& protocol_;
   core::log_clock clock_;
   wall_clock::jumps jumps_;  // as last read
   instant resumed_;
   bool untold_ = false;
-  std::chrono::seconds offset_;
+  std::optional<std::chrono::seconds> offset_;
   bool awaits_state_;
   clock_watch watch_;
   bool agreed_ = false;
   log_time due_;
   log_index told_at_;
-  uint32_t told_when_full_ = 0;
   alarm alarm_, members_;
 };
 

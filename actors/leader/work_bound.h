@@ -21,6 +21,7 @@ class work_bound {
   }
   void add(size_t bytes) { under_way_ += bytes; }
   void remove(size_t bytes) { under_way_ = under_way_ - bytes; }
+  void resize(size_t from, size_t to) { remove(from), add(to); }
 
   // Writes of `bytes` bytes, up to the entry `last`, went to the machine.
   void on_committed(log_index last, size_t bytes) { committed_.emplace_back(last, bytes); }

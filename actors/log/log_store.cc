@@ -45,19 +45,21 @@ log_store::log_store(handle::pointer self, options o)
       storage_(std::move(o.storage)),
       board_(std::move(o.board)),
       scrub_(o.scrub),
-      host_(std::move(o.host)) {
+      policy_(std::move(o.policy)),
+      facts_(std::move(o.facts)) {
   auto status = begin(o.beginning);
   if (status.ok()) status = find_memberships(storage_->purged().last.index.next());
   if (status.ok()) status = find_time();
   if (status.ok()) status = look_for_space();
   if (!status.ok()) static_cast<void>(fail(status));
+  facts_->log.durable.store(storage_->tail().last);
   scrub_later();
 }
 
 // The state machine exits together with this actor, and may not have sent its last note.
 log_store::~log_store() {
   answer_all(purging_.waiting, make_error(raft_errc::storage_failed));
-  committed_ = std::max(committed_, board_->read(&metrics::last_applied));
+  committed_ = std::max(committed_, facts_->machine.last_applied.load());
   if (unsynced_.waiting.empty()) save_commit_index().IgnoreError();
 }
 
@@ -173,9 +175,10 @@ void log_store::on_sync() {
     return;
   }
   unsynced_.last = storage_->tail().last;
-  when_durable(
-      [board = board_, round = std::exchange(unsynced_, {})](
-          compat::context* where, instant now) mutable { round.finish(*board, where, now); });
+  when_durable([board = board_, facts = facts_, round = std::exchange(unsynced_, {})](
+                   compat::context* where, instant now) mutable {
+    round.finish(*board, facts->log, where, now);
+  });
 }
 
 void log_store::on_note(const note_committed& m) {
@@ -193,7 +196,8 @@ absl::Status log_store::save_commit_index() {
   return storage_->note_committed(last.index);
 }
 
-void log_store::sync_round::finish(observed& board, compat::context* where, instant now) {
+void log_store::sync_round::finish(observed& board, log_progress& progress, compat::context* where,
+                                   instant now) {
   const duration took = now - begun;
   board.measured().end_sync(now);
   board.measured().syncs.add(took);
@@ -205,9 +209,11 @@ void log_store::sync_round::finish(observed& board, compat::context* where, inst
     b.longest_sync = std::max(b.longest_sync, took);
     b.totals.appends += waiting.size();
   });
-  if (!waiting.empty())
-    if (const auto& oldest = waiting.front().reply)
-      board.measured().follower_write = now - oldest->since;
+  progress.durable.store(last);
+  if (!waiting.empty() && waiting.front().reply) {
+    progress.write_time.store(now - waiting.front().reply->since, std::memory_order_relaxed);
+    progress.writes.fetch_add(1, std::memory_order_release);
+  }
   for (const auto& asker : waiting) asker.answer(where, last);
 }
 
@@ -218,8 +224,8 @@ void log_store::writer::answer(compat::context* where, const log_id& last) const
 // `next` may run in another thread, and after this actor has exited.
 template <class Next>
 void log_store::when_durable(Next next) {
-  if (!host_ || !host_->journal) return next(self_->context(), self_->clock().now());
-  self_->send(host_->journal, commit_journal{std::move(next)});
+  if (!policy_->journal) return next(self_->context(), self_->clock().now());
+  self_->send(policy_->journal, commit_journal{std::move(next)});
 }
 
 template <class Reply>
@@ -240,13 +246,12 @@ absl::Status log_store::look_for_space() {
   const auto now = self_->clock().now();
   if (full) space_.set(self_, now + space_pause);
   // Other programs' files need not be noticed at each sync, nor by each of many groups.
-  const auto pause = host_ && host_->is_busy() ? 10 * space_pause : space_pause;
+  const auto pause = policy_->is_busy() ? 10 * space_pause : space_pause;
   if (full != full_ || now >= looked_ + pause) {
     looked_ = now;
-    board_->measured().room = full ? byte_count(0) : storage_->free_space();
+    facts_->disk.room = full ? byte_count(0) : storage_->free_space();
   }
-  // Half of it, since what was taken may not have been appended yet.
-  board_->measured().spare = full ? storage_->reserve_left().value / 2 : 0;
+  if (full || full_) facts_->disk.set(full, full ? storage_->reserve_left() : byte_count(0));
   if (full == std::exchange(full_, full)) return absl::OkStatus();
   board_->post([&](metrics& b) { b.disk_full = full; });
   if (full)
@@ -315,6 +320,7 @@ caf::result<log_state> log_store::on_reset(const reset_log& m) {
   auto status = join(*storage_, m.to);
   if (status.ok()) status = begin_behind(m.to);
   if (!status.ok()) return fail(status);
+  facts_->log.durable.store(storage_->tail().last);
   board_->post([&](metrics& b) {
     b.last = storage_->tail().last;
     b.found = std::min(b.found, b.last.index);
@@ -333,6 +339,7 @@ caf::result<repaired> log_store::on_repair(const repair_log& m) {
   if (status.ok()) status = find_time();
   if (status.ok()) status = look_for_space();
   if (!status.ok()) return fail(status);
+  facts_->log.durable.store(storage_->tail().last);
   board_->post([&](metrics& b) { b.last = storage_->tail().last; });
   return once_durable(repaired{describe(), *missing});
 }
@@ -340,7 +347,7 @@ caf::result<repaired> log_store::on_repair(const repair_log& m) {
 void log_store::scrub_later() {
   if (scrub_)
     scrub_again_.set(self_, self_->clock().now() +
-                                scrub_pause(core::time_for(scrub_chunk.value, scrub_), host_));
+                                policy_->scrub_pause(core::time_for(scrub_chunk.value, scrub_)));
 }
 
 // -- time -----------------------------------------------------------------------------------------

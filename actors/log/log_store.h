@@ -4,16 +4,16 @@
 // write any more, whichever writer sends first. Votes and log writes share one ordered queue, its
 // mailbox. Appends that wait there are written together and synced once (group commit).
 //
-// A full disk does not end the log store. The board reports it, long before a write fails, and the
-// log store checks again until there is space. Meanwhile a snapshot, which makes room, may take the
-// space that the log keeps for itself.
+// A full disk does not end the log store. It reports that (shared_facts.h) long before a write
+// fails, and the log store checks again until there is space. Meanwhile a snapshot, which makes
+// room, may take the space that the log keeps for itself.
 //
 // The log is purged in parts, with appends in between: removing gigabytes at once takes longer than
 // a lease. The log store also verifies what is on the disk, a little at a time
 // (log_storage::scrub), so corruption is found while other nodes have the entries.
 //
-// On a host of groups, a sync only puts the writes into the host's journal. Answers then wait until
-// that is committed, which the logs of all groups do together, and the journal sends them.
+// With a journal (node_policy.h), a sync only puts the writes into it. Answers then wait until that
+// is committed, which the logs of all groups do together, and the journal sends them.
 //
 // A failed write ends the log store with raft_errc::storage_failed, and its node with it. After a
 // failed fsync nothing is known about the file, so no write is retried and then acknowledged.
@@ -23,8 +23,9 @@
 #include <optional>
 
 #include "absl/container/inlined_vector.h"
-#include "actors/board/host_context.h"
+#include "actors/board/node_policy.h"
 #include "actors/board/observed.h"
+#include "actors/board/shared_facts.h"
 #include "actors/log/log_join.h"
 #include "actors/log/membership_log.h"
 #include "actors/messages/alarm.h"
@@ -43,7 +44,8 @@ class log_store {
     log_beginning beginning;
     std::shared_ptr<observed> board;
     byte_count scrub;  // bytes that are verified each second; 0: none
-    std::shared_ptr<host_context> host = nullptr;
+    policy_ptr policy = std::make_shared<node_policy>();
+    std::shared_ptr<shared_facts> facts = std::make_shared<shared_facts>();
   };
 
   log_store(handle::pointer self, options o);
@@ -68,7 +70,7 @@ class log_store {
 
   // The appends that share a sync.
   struct sync_round {
-    void finish(observed& board, compat::context* where, instant now);
+    void finish(observed& board, log_progress& progress, compat::context* where, instant now);
 
     absl::InlinedVector<writer, 1> waiting;
     std::vector<span_ptr> spans;  // of the sampled writes in them
@@ -121,7 +123,8 @@ class log_store {
   instant looked_;    // for space
   instant appended_;  // when the last batch was written, blank ones aside
   const byte_count scrub_;
-  const std::shared_ptr<host_context> host_;
+  const policy_ptr policy_;
+  const std::shared_ptr<shared_facts> facts_;
   alarm scrub_again_;
 };
 

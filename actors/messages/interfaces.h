@@ -25,7 +25,7 @@ using server_actor =
                        replies_to<configure>::with<done>, reacts_to<handing_over>,
                        reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
                        replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
-                       replies_to<stage>::with<staged>, reacts_to<tick>>;
+                       replies_to<stage>::with<staged>, reacts_to<make_room>, reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =
@@ -33,12 +33,13 @@ using leader_actor =
                      replies_to<admin_request>::with<admin_reply>, reacts_to<acked>,
                      reacts_to<forgot>, reacts_to<outvoted>, reacts_to<applied>,
                      reacts_to<seal_now>, reacts_to<handing_over>, reacts_to<machine_state>,
-                     reacts_to<wake_up>, reacts_to<tick>>;
+                     replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>,
+                     reacts_to<tick>>;
 
 // One for each follower and replication session.
 using replicator_actor =
     caf::typed_actor<reacts_to<replicate>, reacts_to<confirm>, reacts_to<streamed>,
-                     reacts_to<set_activity>, reacts_to<tick>>;
+                     reacts_to<set_activity>, reacts_to<leader_news>, reacts_to<tick>>;
 
 // One for each snapshot that is sent to a follower.
 using snapshot_streamer_actor = caf::typed_actor<reacts_to<tick>>;
@@ -62,7 +63,8 @@ using snapshot_sink_actor = caf::typed_actor<
     replies_to<begin_snapshot>::with<done>, replies_to<add_to_snapshot>::with<added_to_snapshot>,
     replies_to<stage>::with<staged>, replies_to<open_snapshot>::with<opened_snapshot>,
     replies_to<backup_request>::with<backup_reply>, replies_to<quarantine>::with<done>,
-    reacts_to<watch_snapshots>, reacts_to<diverged>, reacts_to<tick>>;
+    replies_to<find_snapshot>::with<made_snapshot>, reacts_to<watch_snapshots>, reacts_to<diverged>,
+    reacts_to<tick>>;
 
 // Hosts the user's machine.
 using state_machine_actor = caf::typed_actor<
@@ -71,7 +73,7 @@ using state_machine_actor = caf::typed_actor<
     reacts_to<load_snapshot>, reacts_to<snapshot_quarantined>,
     replies_to<watch_machine>::with<machine_state>, reacts_to<configure>, reacts_to<snapshot_more>,
     reacts_to<answer_more>, reacts_to<digest_more>, replies_to<read_entries>::with<entry_slice>,
-    reacts_to<diverged>, reacts_to<tick>>;
+    reacts_to<make_room>, reacts_to<diverged>, reacts_to<tick>>;
 
 // Brings what ordinary threads want to their node.
 using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, reacts_to<tick>>;

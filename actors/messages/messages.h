@@ -306,6 +306,13 @@ struct confirm {
   uint64_t round;
   log_index committed;
 };
+// What each further append_request says.
+struct leader_news {
+  std::optional<std::chrono::seconds> time_offset;
+  bool use_reserve = false;
+
+  bool operator==(const leader_news&) const = default;
+};
 // The follower answered a request of this session, which was sent at `sent`.
 struct acked {
   core::session session;
@@ -336,7 +343,10 @@ struct outvoted {
 // The last message of a leader: all entries up to `committed` were committed when it ended.
 struct led {
   log_index committed;
+  std::optional<std::chrono::seconds> time_offset = {};  // as in append_request
 };
+// The disk is full. The server purges the log up to the snapshot, and the machine makes a new one.
+struct make_room {};
 // The leader put `members` into the log at `at`, and they are effective. The server answers with
 // handles of all other members.
 struct adopt {
@@ -384,6 +394,7 @@ struct configure {
   std::optional<bool> elections;   // it starts elections by itself
   std::optional<bool> heartbeats;  // it sends them while it leads
   std::optional<core::compaction> compaction;
+  bool uses_lease = false;  // from now on the program relies on the lease, which heartbeats renew
 };
 
 struct change_members {

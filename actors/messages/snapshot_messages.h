@@ -50,6 +50,8 @@ struct open_snapshot {};
 struct opened_snapshot {
   std::shared_ptr<storage::snapshot_reader> from;
 };
+// Asks where the newest snapshot ends. made_snapshot answers, with 0 if there is none.
+struct find_snapshot {};
 // This snapshot is corrupt. If it is the newest, the sink quarantines it.
 struct quarantine {
   log_id snapshot;
@@ -63,7 +65,8 @@ struct watch_snapshots {
 
 // -- from snapshot_sink --------------------------------------------------------------------------
 
-// A snapshot of this node's own machine is durable. `before` is where the previous one ended.
+// A snapshot of this node's own machine is durable. `before` is where the previous one ended. The
+// server passes it on to its leader, which answers how far the followers let the log be purged.
 struct snapshot_kept {
   log_index last;
   log_index before;

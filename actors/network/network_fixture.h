@@ -66,6 +66,7 @@ inline server_actor::behavior_type echo(server_actor::pointer self, node_id lead
       [](const configure&) { return done{}; },
       [](const outvoted&) {},
       [](const machine_state&) {},
+      [](const make_room&) {},
       [](const led&) {},
       [](const adopt&) { return peer_handles{}; },
       [](const handing_over&) {},

@@ -1,21 +1,18 @@
-// What the server's errors and log lines advise an operator to do. The replica of a host needs
-// other commands than a plain node, and to empty the host's directory would delete all its groups.
+// A warning that several parts of the server give.
 #pragma once
 
-#include <string>
 #include <string_view>
 
 #include "actors/board/node_context.h"
+#include "proto/trace.h"
 
 namespace troupe {
 
-// How to replace this member. For a plain node that is `plain`.
-std::string replacement_advice(const node_context& node, std::string_view plain);
-
-// What is left when no member has the state.
-std::string restore_advice(const node_context& node);
-
-// Logs that the node was removed. `source` says who reported that.
-void warn_of_removal(const node_context& node, std::string_view source);
+// `source` says who has reported the removal.
+inline void warn_of_removal(const node_context& node, std::string_view source) {
+  TROUPE_EVENT(warn) << "node " << node.id << " was removed from the cluster" << source << "; "
+                     << node.policy->advice(node_policy::problem::removed,
+                                            "stop it, or `ctl add-learner` it again");
+}
 
 }  // namespace troupe

@@ -7,7 +7,7 @@
 namespace troupe {
 
 candidate::candidate(self_ptr self, const node_context& node, core::acceptor& voter,
-                     const roster& members, peer_table& peers, jitter& chance, events on)
+                     const core::roster& members, peer_table& peers, jitter& chance, events on)
     : self_(self),
       node_(node),
       voter_(voter),
@@ -67,7 +67,7 @@ void candidate::call_roll() {
                 [&](const auto& c) { return now() >= c.second + node_.config.timing.lease(); });
   for (const auto& request :
        core::roll(members_.members(), node_.id, voter_.log().last(), voter_.cluster()))
-    if (!node_.replica.host || called_.emplace(request.to, now()).second) ask(request);
+    if (!node_.policy->limits_roll_calls || called_.emplace(request.to, now()).second) ask(request);
 }
 
 duration candidate::slowest_voter() const {
@@ -117,7 +117,8 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
             on_reply(reply);
           },
           // No answer is no grant; the election timer tries again.
-          [unreachable = std::move(unreachable)](const caf::error& e) {
+          [this, to = request.to, unreachable = std::move(unreachable)](const caf::error& e) {
+            called_.erase(to);
             if (e == raft_errc::unreachable) unreachable();
           });
 }

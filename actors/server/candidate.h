@@ -13,10 +13,10 @@
 #include "actors/core/acceptor.h"
 #include "actors/core/candidacy.h"
 #include "actors/core/roll_call.h"
+#include "actors/core/roster.h"
 #include "actors/core/vote_times.h"
 #include "actors/server/jitter.h"
 #include "actors/server/peer_table.h"
-#include "actors/server/roster.h"
 #include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
@@ -31,8 +31,8 @@ class candidate {
   };
 
   // All references are to parts of the same server.
-  candidate(self_ptr self, const node_context& node, core::acceptor& voter, const roster& members,
-            peer_table& peers, jitter& chance, events on);
+  candidate(self_ptr self, const node_context& node, core::acceptor& voter,
+            const core::roster& members, peer_table& peers, jitter& chance, events on);
 
   bool campaigns() const { return candidacy_.has_value(); }
   // `handed_by`: the leader that transfers its leadership to this node; else empty.
@@ -65,6 +65,11 @@ class candidate {
   void exceed(const vote& promised);
   // `voter`, which may be this node, took so long to make something durable.
   void note_save(node_id voter, duration took) { times_.note(voter, took, now()); }
+  // The same for the newest append of this follower, if that is news.
+  void note_writes(const log_progress& log) {
+    const auto writes = log.writes.load(std::memory_order_acquire);
+    if (std::exchange(writes_seen_, writes) != writes) note_save(node_.id, log.write_time);
+  }
   // The voters that granted the winning candidacy, with their data directories.
   std::map<node_id, uint64_t> take_voters() { return std::exchange(voters_, {}); }
   // How long the slowest of them takes to save a vote.
@@ -83,13 +88,14 @@ class candidate {
   self_ptr self_;
   const node_context& node_;
   core::acceptor& voter_;
-  const roster& members_;
+  const core::roster& members_;
   peer_table& peers_;
   jitter& chance_;
   events on_;
   core::roll_call roll_;
-  std::map<node_id, instant> called_;  // on a host: voters that owe an answer to a roll call
+  std::map<node_id, instant> called_;  // voters that owe an answer to a roll call
   core::vote_times times_;
+  uint64_t writes_seen_ = 0;
   std::optional<core::candidacy> candidacy_;
   uint64_t number_;            // of the newest candidacy
   bool for_transfer_ = false;  // for a leader's transfer

@@ -9,9 +9,9 @@
 
 #include "actors/board/node_context.h"
 #include "actors/core/backoff.h"
+#include "actors/core/roster.h"
 #include "actors/messages/alarm.h"
 #include "actors/server/peer_table.h"
-#include "actors/server/roster.h"
 
 namespace troupe {
 
@@ -20,7 +20,7 @@ class digest_checker {
   using self_ptr = server_actor::pointer;
 
   // All references are to parts of the same server.
-  digest_checker(self_ptr self, const node_context& node, const roster& members,
+  digest_checker(self_ptr self, const node_context& node, const core::roster& members,
                  const peer_table& peers, const state_machine_actor& machine)
       : self_(self), node_(node), members_(members), peers_(peers), machine_(machine) {}
 
@@ -35,7 +35,7 @@ class digest_checker {
 
   self_ptr self_;
   const node_context& node_;
-  const roster& members_;
+  const core::roster& members_;
   const peer_table& peers_;
   const state_machine_actor& machine_;
   log_index at_;

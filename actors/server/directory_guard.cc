@@ -5,7 +5,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/messages/membership_codec.h"
-#include "actors/server/advice.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -14,7 +13,8 @@ namespace troupe {
 
 // A program may give each of its starts the same seed.
 directory_guard::directory_guard(self_ptr self, const node_context& node,
-                                 const core::acceptor& voter, const roster& members, uint64_t seed)
+                                 const core::acceptor& voter, const core::roster& members,
+                                 uint64_t seed)
     : self_(self),
       node_(node),
       voter_(voter),
@@ -30,7 +30,7 @@ void directory_guard::begin(const peer_table::finder& find) {
   if (nodes.size() < 2 || own == nodes.end() || voter_.incarnation() == 0) return;
   if (node_.address.empty() || own->second.address == node_.address) return;
   // The membership may lag behind a move of the original.
-  const auto last = node_.replica.host ? node_.replica.host->last_address : "";
+  const auto last = node_.policy->book ? node_.policy->book->last_own : "";
   old_address_ = last.empty() || last == node_.address ? own->second.address : last;
   original_ = find(node_.id, old_address_);
   if (!original_) return;
@@ -86,7 +86,7 @@ bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory
         "already: stop the old nodes that missed it, and delete the file REFUSED");
     refuse(absl::StrCat("it was empty and bootstrapped a new cluster, but node ", id,
                         " at this address is the founder of a cluster that still exists. ",
-                        replacement_advice(node_, plain)));
+                        node_.policy->advice(node_policy::problem::replaced, plain)));
   }
   return refused_;
 }
@@ -127,9 +127,10 @@ bool directory_guard::replaces_founder(uint64_t cluster, const core::known_direc
   const auto alone = core::membership::of_majority({{node_.id, own.address}});
   const bool younger = !voter_.started() || own.founded > known.founded;
   // Another generation of a group is no rival.
-  const bool is_rival = cluster == voter_.cluster() || (known.founded && !node_.replica.host);
+  const bool is_rival =
+      cluster == voter_.cluster() || (known.founded && !node_.policy->reuses_name);
   return younger && is_rival &&
-         first_batch(alone, node_.replica.identity)->checksum() == voter_.cluster();
+         first_batch(alone, node_.policy->identity)->checksum() == voter_.cluster();
 }
 
 // -- the end --------------------------------------------------------------------------------------
@@ -140,8 +141,7 @@ void directory_guard::refuse_copy(const std::string& proof) {
       "instead: `ctl remove ",
       node_.id.value, "`, empty this directory, and start with --join");
   refuse(absl::StrCat("it is a copy, or was rolled back: ", proof, ". ",
-                      node_.replica.host ? "If the original host runs, just stop this one. " : "",
-                      replacement_advice(node_, plain)));
+                      node_.policy->advice(node_policy::problem::copy, plain)));
 }
 
 // The server handles nothing else any more.

@@ -15,9 +15,9 @@
 
 #include "actors/board/node_context.h"
 #include "actors/core/acceptor.h"
+#include "actors/core/roster.h"
 #include "actors/messages/alarm.h"
 #include "actors/server/peer_table.h"
-#include "actors/server/roster.h"
 
 namespace troupe {
 
@@ -27,7 +27,7 @@ class directory_guard {
 
   // All references are to parts of the same server. `seed` is the server's.
   directory_guard(self_ptr self, const node_context& node, const core::acceptor& voter,
-                  const roster& members, uint64_t seed);
+                  const core::roster& members, uint64_t seed);
 
   // As in `status`.
   uint64_t run() const { return run_; }
@@ -56,7 +56,7 @@ class directory_guard {
   self_ptr self_;
   const node_context& node_;
   const core::acceptor& voter_;
-  const roster& members_;
+  const core::roster& members_;
   const uint64_t run_;
   std::string old_address_;
   peer_actor original_;  // at that address; null when it is not looked for

@@ -1,5 +1,6 @@
 // The server as a voter: which votes it grants, when it campaigns, and how its leaderships begin
 // and end.
+#include "actors/core/election_rules.h"
 #include "actors/leader/leader.h"
 #include "actors/server/server.h"
 #include "caf/send.hpp"
@@ -32,7 +33,7 @@ caf::result<core::vote_reply> server::on_vote_request(const core::vote_request& 
     return make_error(raft_errc::storage_failed);
   // A replica that was removed may not know it, and must not keep the group awake.
   if (!known_leader() || roster_.members().contains(m.from)) {
-    if (node().replica.host && !leader_ && known_leader()) wake_leader();
+    if (!leader_) sleep_.wake_leader(peers_);
     wake_group();
   }
   if (m.cluster == voter_.cluster() && roster_.members().admits(m.from, m.incarnation, m.last))
@@ -75,15 +76,11 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
   save_vote_then(m.wanted, [promise, reply]() mutable { promise.deliver(reply); });
 }
 
-// Only the leader that this node follows counts: a request of an earlier leader comes too late.
 caf::result<core::transfer_reply> server::on_transfer_request(const core::transfer_request& m) {
-  wake();
-  const bool from_our_leader = m.cluster == voter_.cluster() && m.leader.committed &&
-                               m.leader == voter_.saved() && m.leader.leader.node != m.to;
-  const bool able = m.to == node().id && roster_.members().is_voter(m.to) && may_campaign() &&
-                    !leader_ && !node().board->disk_full() && !state_repairer_.state_missing() &&
-                    m.last == voter_.log().last();
-  if (!from_our_leader || !able) return core::transfer_reply{false};
+  sleep_.wake();
+  const bool is_able = !leader_ && !guard_.holds_back() && !node().facts->disk.space().full &&
+                       !state_repairer_.state_missing();
+  if (!is_able || !core::accepts_transfer(m, voter_, roster_)) return core::transfer_reply{false};
   TROUPE_EVENT(info) << "node " << node().id << " starts an election: node " << m.leader.leader.node
                      << " transfers the leadership of term " << m.leader.leader.in;
   campaign(/*handed_by=*/m.leader);
@@ -93,9 +90,7 @@ caf::result<core::transfer_reply> server::on_transfer_request(const core::transf
 // -- elections ------------------------------------------------------------------------------------
 
 bool server::may_campaign() const {
-  return !voter_.newcomer() && !voter_.lacks_entries() && !guard_.holds_back() &&
-         roster_.members().admits(node().id, voter_.incarnation()) &&
-         roster_.may_stand(node().id, voter_.committed());
+  return !guard_.holds_back() && core::may_campaign(voter_, roster_);
 }
 
 bool server::campaigns_by_itself() const {
@@ -107,6 +102,7 @@ void server::campaign(const vote& handed_by) {
 }
 
 void server::campaign_in_time() {
+  if (sleep_.skips_election(candidate_.removed())) return candidate_.cancel();
   switch (candidate_.look()) {
     case core::roll_call::action::stand:
       campaign();
@@ -121,19 +117,8 @@ void server::campaign_in_time() {
 
 // -- leaderships ----------------------------------------------------------------------------------
 
-// Only a node that was the only member during all of its leadership may lead on under the same
-// vote. Entries that it wrote and did not flush are gone, but may have reached other members before
-// the crash. It would write others in their place, and one log id would name two entries. (A first
-// other member is sent nothing before the entry that adds it is durable here, see on_adopt.)
-bool server::resumes_leading() const {
-  const auto& saved = voter_.saved();
-  return node().config.leader_restore && node().now->elections() && may_campaign() &&
-         saved.committed && saved.leader.node == node().id &&
-         roster_.was_alone(node().id, saved.leader);
-}
-
 void server::lead() {
-  wake();
+  sleep_.wake();
   leader::options o;
   o.node = options_.node;
   o.server = self_;
@@ -150,6 +135,7 @@ void server::lead() {
   o.membership_at = members_at_;
   o.tail = tail_;
   o.clock = clock_;
+  o.time_offset = news_.time_offset;
   o.log = voter_.log();
   o.peers = peers_.all();
   o.state_missing = state_repairer_.state_missing();
@@ -163,12 +149,12 @@ void server::lead() {
 }
 
 // This node must know what its leader committed before it judges another leader's append: none of
-// that may be truncated. The board knows it, while the leader's own last message may come late.
+// that may be truncated. The leader's own last message may come too late for that.
 void server::depose(node_id successor) {
   if (!leader_) return;
   caf::anon_send(leader_.actor(), handing_over{successor});
   leader_.end(raft_errc::deposed);
-  leader_.note_committed(node().board->read(&metrics::committed));
+  leader_.note_committed(node().facts->leader.committed);
   voter_.timer().start(now(), chance_());
 }
 
@@ -190,11 +176,11 @@ void server::on_outvoted(const outvoted& m) {
 void server::on_led(const led& m) {
   leader_.note_committed(m.committed);
   voter_.on_committed(leader_.committed());
+  if (m.time_offset && !voter_.leader(now())) news_.time_offset = m.time_offset;
 }
 
 // Sets the alarm for what this node does next, and shows what has changed.
 void server::arm() {
-  count_as_awake(!voter_.asleep());
   if (founder_.at_work()) return publish();
   if (voter_.asleep())
     election_.cancel();

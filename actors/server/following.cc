@@ -1,17 +1,12 @@
 // The server as a follower: how it handles the appends of a leader.
 #include "absl/strings/str_cat.h"
-#include "actors/server/advice.h"
+#include "actors/core/election_rules.h"
 #include "actors/server/server.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
 namespace {
-
-// Compares the text: only an optimised build gives equal literals of two files one address.
-bool has_reason(const core::append_refusal& refusal, std::string_view reason) {
-  return refusal.why != nullptr && refusal.why == reason;
-}
 
 // Advice about a refusal, in the words of tools/node and tools/ctl.
 std::string way_forward(const node_context& node, const core::append_request& m,
@@ -24,27 +19,32 @@ std::string way_forward(const node_context& node, const core::append_request& m,
     return absl::StrCat(
         ". What it promised and acknowledged there is lost, so it may not continue under this id "
         "as if nothing had happened. ",
-        replacement_advice(node, plain));
+        node.policy->advice(node_policy::problem::replaced, plain));
   }
-  if (has_reason(refusal, core::another_cluster) && node.replica.host)
-    return absl::StrCat(". Two groups have this name. To keep that of node ",
-                        m.session.leader.leader.node.value, ", shut this host down, delete groups/",
-                        node.replica.name, " and start it again. ", replacement_advice(node, ""));
-  if (has_reason(refusal, core::another_cluster))
-    return absl::StrCat(
-        ". These are two clusters. Was one made by `ctl recover` (its data directory holds "
-        "RECOVERED)? Then stop the members of the old one, and never empty the new one's "
-        "directory. Was node ",
-        id, " started with another --cluster than node ", m.session.leader.leader.node.value,
-        " by mistake? Then stop it, empty its data directory, and start it with the same");
-  return "";
+  if (refusal.why != core::refusal_reason::another_cluster) return "";
+  const auto plain = absl::StrCat(
+      "These are two clusters. Was one made by `ctl recover` (its data directory holds "
+      "RECOVERED)? Then stop the members of the old one, and never empty the new one's "
+      "directory. Was node ",
+      id, " started with another --cluster than node ", m.session.leader.leader.node.value,
+      " by mistake? Then stop it, empty its data directory, and start it with the same");
+  return ". " + node.policy->advice(node_policy::problem::another_cluster, plain);
 }
 
 // Whether a heartbeat ends where the log on the disk does. After a snapshot or a lost answer the
-// leader may not know that, and an idle group has no further append that would tell it.
+// leader may not know that, and one that sleeps has no further append that would tell it.
 bool is_on_disk(const node_context& node, const core::append_request& m) {
-  return node.replica.host && m.batches.empty() && m.committed == m.previous.index &&
-         node.board->read(&metrics::last) == m.previous;
+  return node.policy->may_sleep && m.batches.empty() && m.committed == m.previous.index &&
+         node.facts->log.durable.load() == m.previous;
+}
+
+// What each reply tells the leader about this node.
+void describe(const node_context& node, instant now, core::append_reply& reply) {
+  const auto clock = node.clock.read(now);
+  reply.applied = node.facts->machine.applied.load(std::memory_order_relaxed);
+  reply.versions = node.versions;
+  reply.clock = clock.time;
+  reply.clock_set_by = clock.since_start.set;
 }
 
 }  // namespace
@@ -61,48 +61,49 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
     return;
   }
-  if (!m.sleep || m.session.leader.leader != shown_leader_) wake();
-  const bool full = node().board->disk_full();
-  auto& measured = node().board->measured();
-  if (m.session.leader == voter_.saved())
-    measured.leader_short_of_space.store(m.use_reserve, std::memory_order_relaxed);
-  if (const auto took = measured.follower_write.exchange(duration::max()); took != duration::max())
-    candidate_.note_save(node().id, took);
+  if (!m.sleep || m.session.leader.leader != shown_leader_) sleep_.wake();
+  space_.on_own_disk(node().facts->disk.space());
+  candidate_.note_writes(node().facts->log);
   const auto at = now();
-  auto decision = voter_.on_append_request(m, at, full, byte_count(measured.spare));
-  const auto describe = [this, clock = node().clock.read(at)](core::append_reply& reply) {
-    reply.applied = node().board->measured().applied.load(std::memory_order_relaxed);
-    reply.versions = node().versions;
-    reply.clock = clock.time;
-    reply.clock_set_by = clock.since_start.set;
-  };
-  if (auto* accepted = std::get_if<core::accepted_append>(&decision)) {
-    describe(accepted->reply);
-    accepted->reply.disk_full |= full;
-    if (full)
-      for (const auto& b : accepted->batches) measured.take_spare(b->size().value, 0);
-  }
-  if (auto* refused = std::get_if<core::append_refusal>(&decision)) describe(refused->reply);
-  const bool confirms = std::holds_alternative<core::accepted_append>(decision) &&
-                        m.committed >= options_.committed &&
-                        !std::exchange(commit_confirmed_, true);
-  if (const auto heard = voter_.cluster_committed(); heard > voter_.committed() || confirms)
-    node().board->post([&](metrics& all) { all.cluster_committed = heard; });
-  const bool sleeps = std::holds_alternative<core::accepted_append>(decision) && may_sleep(m);
-  if (!sleeps) wake();
-  if (auto* first = std::get_if<core::save_vote_first>(&decision))
-    return follow_then(first->wanted, [this, m, promise] { judge_append(m, promise); });
+  auto decision = voter_.on_append_request(m, at, space_.is_full(), space_.spare());
+  show_news(m, std::holds_alternative<core::accepted_append>(decision));
+  if (auto* accepted = std::get_if<core::accepted_append>(&decision))
+    return accept_append(m, std::move(*accepted), std::move(promise), at);
+  sleep_.wake();
   if (auto* refusal = std::get_if<core::append_refusal>(&decision))
     return refuse_append(m, std::move(*refusal), std::move(promise));
+  follow_then(std::get<core::save_vote_first>(decision).wanted,
+              [this, m, promise] { judge_append(m, promise); });
+}
+
+// Posts what a request has changed, which is seldom anything.
+void server::show_news(const core::append_request& m, bool is_accepted) {
+  const bool confirms =
+      is_accepted && m.committed >= options_.committed && !std::exchange(commit_confirmed_, true);
+  if (const auto heard = voter_.cluster_committed(); heard > voter_.committed() || confirms)
+    node().board->post([&](metrics& all) { all.cluster_committed = heard; });
+  if (m.session.leader == voter_.saved() &&
+      std::exchange(news_.use_reserve, m.use_reserve) != m.use_reserve)
+    node().board->post([&](metrics& all) { all.short_of_space = m.use_reserve; });
+}
+
+void server::accept_append(const core::append_request& m, core::accepted_append accepted,
+                           append_promise promise, instant at) {
+  describe(node(), at, accepted.reply);
+  accepted.reply.disk_full |= space_.is_full();
+  if (space_.is_full())
+    for (const auto& b : accepted.batches) space_.take(b->size());
+  const bool sleeps = m.sleep && node().policy->may_sleep && core::agrees_to_sleep(m, voter_) &&
+                      !state_repairer_.state_missing();
+  if (!sleeps) sleep_.wake();
   const bool campaigned = candidate_.campaigns();
-  auto& accepted = std::get<core::accepted_append>(decision);
   candidate_.on_leader_alive(accepted.truncate_after || !accepted.batches.empty());
   if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), at);
   clock_.catch_up(m.time, at);
   watch_clock(m);
   if (auto* t = node().board->tracing())
     for (const auto& traced : m.traces) t->note(traced);
-  if (sleeps) fall_asleep(voter_.saved().leader);
+  if (sleeps) sleep_.fall_asleep(voter_.saved().leader);
   accepted.reply.asleep = sleeps;
   if (is_on_disk(node(), m)) accepted.reply.durable = m.previous;
   // Each hand-over wakes the machine's thread. A request with new entries is followed by another
@@ -117,17 +118,17 @@ void server::judge_append(const core::append_request& m, append_promise promise)
 
 void server::refuse_append(const core::append_request& m, core::append_refusal refusal,
                            append_promise promise) {
+  describe(node(), now(), refusal.reply);
   const auto verdict = refusal.reply.verdict;
   // The leader sent this request, which renewed its lease. The lease binds this node's own vote
   // too.
-  if (verdict == core::verdict::conflict || has_reason(refusal, core::no_room)) {
+  if (verdict == core::verdict::conflict || refusal.why == core::refusal_reason::no_room) {
     candidate_.on_leader_alive(false);
     watch_clock(m);
   }
-  if (has_reason(refusal, core::no_room)) {
+  if (refusal.why == core::refusal_reason::no_room) {
     hand_committed_over();
-    purge(node().board->read(&metrics::snapshot), [](const caf::error&) {});
-    self_->send(options_.machine, configure{});  // a snapshot is due now, which makes room
+    compactor_.free_space();
   }
   const bool for_operators = verdict == core::verdict::failed || verdict == core::verdict::replaced;
   if (for_operators && std::exchange(last_refusal_, refusal.why) != refusal.why)
@@ -137,7 +138,9 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
 }
 
 void server::watch_clock(const core::append_request& m) {
-  if (m.time_offset) clock_watch_.look(node(), now(), m.time, *m.time_offset);
+  if (!m.time_offset) return;
+  news_.time_offset = m.time_offset;
+  clock_watch_.look(node(), now(), m.time, *m.time_offset);
 }
 
 // `wanted` is the vote of a leader that was elected.

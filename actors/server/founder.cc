@@ -15,7 +15,7 @@ founder::founder(self_ptr self, const node_context& node, const core::acceptor& 
     : self_(self), node_(node), voter_(voter), peers_(peers), written_(std::move(written)) {}
 
 void founder::begin(const core::membership& first, route asked_by) {
-  founding_.emplace(first, node_.id, node_.replica.absent);
+  founding_.emplace(first, node_.id, node_.policy->absent_founders);
   asked_by_ = std::move(asked_by);
   waits_for_.clear();
   founding_->decide() == state::begins ? write() : ask_others();
@@ -58,7 +58,7 @@ void founder::on_tick(const tick& t) {
 }
 
 void founder::write() {
-  batch_ptr first = first_batch(founding_->first(), node_.replica.identity);
+  batch_ptr first = first_batch(founding_->first(), node_.policy->identity);
   self_->request(node_.store, caf::infinite, append{voter_.saved(), {}, {std::move(first)}})
       .await([this](const flushed&) { written_(); },
              [this](const caf::error& e) {
@@ -76,7 +76,7 @@ void founder::on_membership() {
 void founder::end() {
   if (!founding_) return;
   const bool begun =
-      first_batch(founding_->first(), node_.replica.identity)->checksum() == voter_.cluster();
+      first_batch(founding_->first(), node_.policy->identity)->checksum() == voter_.cluster();
   if (begun)
     asked_by_.deliver(self_, done{});
   else

@@ -4,8 +4,6 @@
 #include "actors/board/status.h"
 #include "actors/command_format.h"
 #include "actors/messages/membership_codec.h"
-#include "actors/messages/patience.h"
-#include "actors/server/forward_span.h"
 #include "actors/server/server.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
@@ -15,103 +13,20 @@ namespace troupe {
 
 // -- clients --------------------------------------------------------------------------------------
 
-template <class Message>
-Message server::onward(Message m, node_id to) const {
-  ++m.hops;
-  m.incarnation = roster_.members().incarnation_of(to);
-  return m;
-}
-
-// Whether a request was forwarded to the node that had this one's address before. A node without a
-// cluster can do nothing with it, and may say why.
-bool server::is_for_another(uint64_t incarnation) const {
-  return incarnation != 0 && incarnation != voter_.incarnation() && voter_.cluster() != 0;
-}
-
-// Only the first node samples.
-template <class Message>
-trace_context server::trace_of(const Message& m) const {
-  const auto* t = node().board->tracing();
-  return t == nullptr || m.trace.sampled || m.hops > 0 ? m.trace : t->sample();
-}
-
-template <class Message>
-caf::result<outcome> server::forward_traced(Message m, const peer_actor& leader) {
-  const auto* t = node().board->tracing();
-  const auto span = t != nullptr ? t->begin("raft.forward", m.trace) : nullptr;
-  if (!span) return self_->delegate(leader, std::move(m));
-  m.trace = span->context();
-  const auto lost =
-      std::is_same_v<Message, read> ? raft_errc::not_leader : raft_errc::outcome_unknown;
-  const auto client = route::of_current(self_, outcome{m.id, lost, {}, {}, {}});
-  const auto relay = self_->spawn(forward_span, client, span, m.patience);
-  compat::enqueue(caf::actor_cast<caf::strong_actor_ptr>(leader),
-                  caf::actor_cast<caf::strong_actor_ptr>(relay), caf::make_message_id(),
-                  std::move(m), nullptr);
-  return caf::delegated<outcome>{};
-}
-
-template <class Message>
-caf::result<outcome> server::forward(const Message& m) {
-  wake();
+template <class Request>
+caf::result<outcome> server::forward(const Request& m) {
+  sleep_.wake();
   // A leader whose machine has no state cannot serve, and looks for another leader.
-  if ((leader_ && state_repairer_.state_missing()) || is_for_another(m.incarnation))
-    return outcome{m.id, raft_errc::not_leader, {}, {}, {}};
-  auto traced = m;
-  traced.trace = trace_of(m);
-  if (leader_) return self_->delegate(leader_.actor(), std::move(traced));
-  const auto leader = known_leader();
-  const auto peer = peers_.find(leader);
-  if (!peer || m.hops >= max_hops) return outcome{m.id, raft_errc::not_leader, leader, {}, {}};
-  TROUPE_EVENT(debug) << "node " << node().id << " forwards request=" << m.id << " to node "
-                      << leader;
-  return forward_traced(onward(std::move(traced), leader), peer);
+  if (leader_ && state_repairer_.state_missing()) return outcome{m.id, raft_errc::not_leader};
+  return router_.to_leader(m);
 }
 template caf::result<outcome> server::forward(const propose& m);
 
-// A read without an answer did nothing, so its route answers `not_leader`.
-query server::query_of(const read& m) {
-  auto to = route::of_current(self_, outcome{m.id, raft_errc::not_leader, {}, {}, {}});
-  const auto* t = node().board->tracing();
-  return {m.min_applied,
-          std::move(to),
-          m.id,
-          m.queries,
-          now() + bounded(m.patience),
-          m.most,
-          t != nullptr ? t->begin("raft.read", trace_of(m)) : nullptr};
-}
-
 caf::result<outcome> server::on_read(const read& m) {
-  if (m.mode == read_mode::follower && !leader_) return read_here(m);
-  if (m.mode != read_mode::stale) return forward(m);
-  self_->send(options_.machine, query_of(m));
-  return caf::delegated<outcome>{};
-}
-
-// A follower's read (thesis 6.4). The leader answers an empty read with its read index, and
-// this node answers the queries when it has applied as much.
-caf::result<outcome> server::read_here(const read& m) {
-  wake();
-  const auto leader = peers_.find(known_leader());
-  if (!leader) return outcome{m.id, raft_errc::not_leader, known_leader(), {}, {}};
-  const auto patience = bounded(m.patience);
-  query q = query_of(m);
-  const auto refuse = [this](const query& refused, raft_errc why) {
-    refused.to.deliver(self_, outcome{refused.id, why, {}, {}, {}});
-  };
-  auto position = onward(read{m.id, {}, read_mode::linearizable, m.hops}, known_leader());
-  self_->request(leader, patience, std::move(position))
-      .then(
-          [this, q, refuse](const outcome& o) mutable {
-            if (o.code != raft_errc::none) return refuse(q, o.code);
-            q.index = o.index;
-            feed_.await(o.index);
-            hand_committed_over();
-            self_->send(options_.machine, std::move(q));
-          },
-          [q, refuse](const caf::error&) { refuse(q, raft_errc::not_leader); });
-  return caf::delegated<outcome>{};
+  if (m.mode == read_mode::stale) return router_.read_stale(m);
+  if (m.mode != read_mode::follower || leader_) return forward(m);
+  sleep_.wake();
+  return router_.read_at_follower(m);
 }
 
 // -- other nodes ----------------------------------------------------------------------------------
@@ -145,6 +60,7 @@ node_role server::role() const {
 void server::publish() {
   const bool follows = !leader_ && known_leader() && known_leader() != node().id;
   shown_leader_ = leader_ || follows ? voter_.saved().leader : leader_id{};
+  node().facts->server.follows.store(follows, std::memory_order_relaxed);
   node().board->post([&](metrics& m) {
     m.role = role();
     m.vote = voter_.saved();
@@ -162,6 +78,7 @@ void server::publish() {
     }
     if (leader_) return;
     m.asleep = voter_.asleep();
+    m.short_of_space = news_.use_reserve;
     m.quorum_acked.reset();
     m.lease.reset();
     m.replication.clear();
@@ -176,7 +93,7 @@ caf::result<status> server::on_status_request(const status_request& m) {
   }
   publish();  // a leader's lease may have ended since
   auto s = status_of(*node().board, now(), node().config.timing);
-  if (const auto& host = node().replica.host; host && host->disk_full) {
+  if (node().policy->is_disk_full()) {
     s.disk.full = true;
     if (leader_ && s.obstacle.empty()) s.obstacle = no_space_for_writes;
   }
@@ -192,12 +109,17 @@ caf::result<status> server::on_status_request(const status_request& m) {
 caf::result<done> server::on_initialize(const initialize& m) {
   if (!m.members.check(node().config.mode).ok() || !m.members.contains(node().id))
     return make_error(raft_errc::invalid);
-  if (first_batch(m.members, node().replica.identity)->checksum() == voter_.cluster())
+  if (first_batch(m.members, node().policy->identity)->checksum() == voter_.cluster())
     return done{};
   if (voter_.acknowledged() || voter_.saved().leader) return make_error(raft_errc::not_allowed);
   peers_.update(m.members);
   founder_.begin(m.members, route::of_current(self_, make_error(raft_errc::outcome_unknown)));
   return caf::delegated<done>{};
+}
+
+void server::wake_group(const wake_up& m) {
+  if (leader_ && node().policy->may_sleep) self_->send(leader_.actor(), m);
+  sleep_.wake();
 }
 
 done server::on_configure(const configure& m) {
@@ -209,29 +131,21 @@ done server::on_configure(const configure& m) {
 }
 
 caf::result<admin_reply> server::on_admin(const admin_request& m) {
-  if (is_for_another(m.incarnation)) return admin_reply{raft_errc::not_leader, {}, {}, ""};
+  if (router_.is_for_another(m.incarnation)) return admin_reply{raft_errc::not_leader, {}, {}, ""};
   if (std::holds_alternative<host_command>(m.command))
     return admin_reply{
         raft_errc::not_allowed, {}, {}, "this is a single node, and no host of groups"};
-  wake();
+  sleep_.wake();
   if (const auto* e = std::get_if<elect>(&m.command)) return on_elect(m, e->who);
-  if (const auto* s = std::get_if<snapshot_now>(&m.command)) return on_snapshot_now(m, s->who);
-  if (const auto* p = std::get_if<purge_now>(&m.command)) return on_purge_now(m, *p);
-  if (const auto* r = std::get_if<rebuild>(&m.command)) return on_rebuild(m, r->who);
+  if (const auto* s = std::get_if<snapshot_now>(&m.command))
+    return s->who == node().id ? compactor_.on_snapshot_order(m.patience)
+                               : router_.to_member(m, s->who);
+  if (const auto* p = std::get_if<purge_now>(&m.command))
+    return p->who == node().id ? compactor_.on_purge_order(p->upto) : router_.to_member(m, p->who);
+  if (const auto* r = std::get_if<rebuild>(&m.command))
+    return r->who == node().id ? state_repairer_.on_rebuild_order() : router_.to_member(m, r->who);
   if (leader_) return self_->delegate(leader_.actor(), m);
-  return pass_on(m, known_leader());
-}
-
-caf::result<admin_reply> server::pass_on(const admin_request& m, node_id to) {
-  const auto peer = peers_.find(to);
-  if (!peer || m.hops >= max_hops) return admin_reply{raft_errc::not_leader, to, {}, ""};
-  return self_->delegate(peer, onward(m, to));
-}
-
-caf::result<admin_reply> server::pass_to_member(const admin_request& m, node_id who) {
-  if (roster_.members().contains(who)) return pass_on(m, who);
-  return admin_reply{
-      raft_errc::not_allowed, {}, {}, absl::StrCat("node ", who.value, " is no member")};
+  return router_.to_node(m, known_leader());
 }
 
 caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
@@ -239,7 +153,7 @@ caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
     return admin_reply{raft_errc::not_allowed, leader, {}, std::move(why)};
   };
   if (!roster_.members().is_voter(who)) return refuse({}, "only a voter can be a candidate");
-  if (who != node().id) return pass_on(m, who);
+  if (who != node().id) return router_.to_node(m, who);
   if (leader_) return admin_reply{{}, node().id, {}, "it is already the leader"};
   // The leader's lease binds this node's own vote too: a lease read could be stale otherwise.
   if (voter_.lease_live(now()))

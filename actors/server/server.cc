@@ -1,5 +1,6 @@
 #include "actors/server/server.h"
 
+#include "actors/core/election_rules.h"
 #include "actors/messages/addressing.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/server/advice.h"
@@ -17,9 +18,9 @@ core::acceptor nobody(const node_context& node) {
 // A node without a log follows any leader. But a group's name may have been another group's, and
 // the founders of a group know its id.
 bool is_of_earlier_group(const server::options& o, uint64_t cluster) {
-  const auto& replica = o.node->replica;
-  return replica.host && !o.genesis.empty() &&
-         first_batch(o.genesis, replica.identity)->checksum() != cluster;
+  const auto& policy = *o.node->policy;
+  return policy.reuses_name && !o.genesis.empty() &&
+         first_batch(o.genesis, policy.identity)->checksum() != cluster;
 }
 
 }  // namespace
@@ -45,9 +46,12 @@ server::server(handle::pointer self, options o)
       checker_(self, node(), roster_, peers_, options_.machine),
       guard_(self, node(), voter_, roster_, options_.seed),
       whereabouts_(self, node(), voter_, roster_, peers_,
-                   [this](const status& s) { return !leader_ && !guard_.on_status(s); }) {
+                   [this](const status& s) { return !leader_ && !guard_.on_status(s); }),
+      sleep_(self, node(), voter_, roster_, [this] { arm(); }),
+      router_(self, node(), voter_, roster_, peers_, leader_, options_.machine,
+              [this](log_index index) { feed_.await(index), hand_committed_over(); }),
+      compactor_(self, node(), voter_, leader_, state_repairer_, options_.machine) {
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
-  count_as_awake(true);
   self_->link_to(node().store);
   self_->link_to(options_.machine);
   if (node().sink) self_->link_to(node().sink);
@@ -85,8 +89,6 @@ server::~server() {
     if (m.life != node_life::failed) m.life = node_life::stopping;
   });
   if (leader_) leader_.end(raft_errc::shutting_down);
-  count_as_awake(false);
-  if (voter_.asleep()) voter_.wake(instant::min()), tell_host({});
 }
 
 void server::start(const log_state& s) {
@@ -95,7 +97,7 @@ void server::start(const log_state& s) {
   recovered.compacted = s.compacted;
   voter_ = core::acceptor(recovered, node().config.timing, node().config.mode, now(), chance_());
   started_ = true;
-  roster_ = roster(s.memberships);
+  roster_ = core::roster(s.memberships);
   tail_ = s.tail;
   clock_ = core::log_clock(s.time);
   guard_.begin(finder());
@@ -123,8 +125,10 @@ void server::start(const log_state& s) {
     peers_.update(whereabouts_.relocated(options_.genesis));
     return founder_.begin(options_.genesis, {});
   }
-  resumes_leading() ? lead() : settle();
-  await_turn();
+  const bool resumes = node().config.leader_restore && campaigns_by_itself() &&
+                       core::may_resume_leading(voter_, roster_);
+  resumes ? lead() : settle();
+  if (campaigns_by_itself()) sleep_.await_turn();
 }
 
 // Other nodes have what this one lacks. When even the members are lost, the first ones may be
@@ -139,7 +143,7 @@ void server::settle() {
   const auto only_me = [this](node_id id) { return id == node().id; };
   const bool alone = node().now->elections() && !guard_.holds_back() &&
                      roster_.members().satisfied(core::quorum_kind::read, only_me);
-  if (alone && !leader_ && !voter_.lease_live(now()) && !node().board->disk_full())
+  if (alone && !leader_ && !voter_.lease_live(now()) && !node().facts->disk.space().full)
     campaign();
   else
     arm();
@@ -161,15 +165,19 @@ void server::refresh(const log_state& s) {
   voter_.on_committed(leader_.committed());
   voter_.join_cluster(s.cluster);
   voter_.on_joined(s.joined);
-  roster_ = roster(s.memberships);
+  roster_ = core::roster(s.memberships);
   adopt_membership();
 }
 
 void server::note_membership(const core::accepted_append& written) {
-  roster_.note(written);
-  for (const auto& b : written.batches)
-    if (b->kind() == batch_kind::membership && b->first_index() == log_index(1))
-      voter_.join_cluster(b->checksum());
+  if (written.truncate_after) roster_.truncate_after(*written.truncate_after);
+  for (const auto& b : written.batches) {
+    if (b->kind() != batch_kind::membership) continue;
+    if (b->first_index() == log_index(1)) voter_.join_cluster(b->checksum());
+    // If this fails, the log store refuses the batch, and the node ends.
+    if (const auto members = decode_membership(*b->entries().begin()))
+      roster_.adopt(b->last(), *members);
+  }
   adopt_membership();
 }
 
@@ -230,12 +238,12 @@ void server::on_tick(const tick& t) {
   checker_.on_tick(t);
   if (guard_.on_tick(t, static_cast<bool>(leader_))) {
     settle();
-    if (!known_leader()) await_turn();
+    if (!known_leader() && campaigns_by_itself()) sleep_.await_turn();
   }
   if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
   hand_committed_over();  // the leader may be lost
-  if (campaigns_by_itself() && !waits_for_host()) campaign_in_time();
+  if (campaigns_by_itself()) campaign_in_time();
   arm();
 }
 
@@ -243,7 +251,7 @@ void server::on_tick(const tick& t) {
 template <class Request, class Reply>
 auto server::for_own_group(caf::result<Reply> (server::*handler)(const Request&)) {
   return [this, handler](const Request& m) -> caf::result<Reply> {
-    if (m.group && m.group != node().replica.group) return no_replica(m);
+    if (m.group && m.group != node().policy->group) return no_replica(m);
     if constexpr (requires { m.session; })
       if (voter_.cluster() == 0 && is_of_earlier_group(options_, m.cluster)) return no_replica(m);
     return (this->*handler)(m);
@@ -253,6 +261,11 @@ auto server::for_own_group(caf::result<Reply> (server::*handler)(const Request&)
 // Other nodes know only the server.
 caf::result<log_hash> server::on_hash_log(const hash_log& m) {
   return self_->delegate(options_.machine, m);
+}
+
+caf::result<backup_reply> server::on_backup_request(const backup_request& m) {
+  if (!node().sink) return make_error(raft_errc::not_allowed);
+  return self_->delegate(node().sink, m);
 }
 
 // CAF tries the handlers in order, so the frequent ones are first.
@@ -280,7 +293,8 @@ server_actor::behavior_type server::behavior() {
       [this](const handing_over& m) { leader_.transfer_to(m.to); },
       [this](const outvoted& m) { on_outvoted(m); },
       [this](const led& m) { on_led(m); },
-      [this](const snapshot_kept& m) { on_snapshot_kept(m); },
+      [this](const snapshot_kept& m) { compactor_.on_snapshot_kept(m); },
+      [this](const make_room&) { compactor_.free_space(); },
       [this](const machine_state& m) { on_machine_state(m); },
       [this](const digested& m) { checker_.begin(m); },
       [this](const tick& t) { on_tick(t); },

@@ -6,8 +6,8 @@
 // actor while the node leads. The log store refuses whichever of the two is out of date.
 //
 // Votes and elections are in elections.cc, requests of a leader in following.cc and snapshots.cc,
-// clients and operators in requests.cc, sleep in sleep.cc. A task that needs a state of its own has
-// its own object.
+// clients and operators in requests.cc. Each task with a state of its own is an object: see the
+// data members.
 #pragma once
 
 #include <functional>
@@ -17,18 +17,22 @@
 #include "actors/board/node_context.h"
 #include "actors/core/acceptor.h"
 #include "actors/core/log_clock.h"
+#include "actors/core/roster.h"
+#include "actors/core/space_policy.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/server/candidate.h"
 #include "actors/server/digest_checker.h"
 #include "actors/server/directory_guard.h"
+#include "actors/server/follower_sleep.h"
 #include "actors/server/founder.h"
 #include "actors/server/jitter.h"
+#include "actors/server/log_compactor.h"
 #include "actors/server/log_repairer.h"
 #include "actors/server/machine_feed.h"
 #include "actors/server/own_leader.h"
 #include "actors/server/peer_table.h"
-#include "actors/server/roster.h"
+#include "actors/server/request_router.h"
 #include "actors/server/state_repairer.h"
 #include "actors/server/whereabouts.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -37,9 +41,6 @@ namespace troupe {
 
 class server {
  public:
-  // A request crosses at most this many nodes in search of the leader.
-  static constexpr uint32_t max_hops = 2;
-
   static constexpr const char* actor_name = "server";
   static constexpr bool is_quick = true;
   static constexpr raft_errc after_exit = raft_errc::shutting_down;
@@ -99,7 +100,6 @@ class server {
   bool campaigns_by_itself() const;
   void campaign(const vote& handed_by = {});
   void campaign_in_time();
-  bool resumes_leading() const;
   void lead();
   void depose(node_id successor);
   void on_down(const caf::down_msg& m);
@@ -110,6 +110,9 @@ class server {
   // -- what a leader sends (following.cc) --
   caf::result<core::append_reply> on_append_request(const core::append_request& m);
   void judge_append(const core::append_request& m, append_promise promise);
+  void show_news(const core::append_request& m, bool is_accepted);
+  void accept_append(const core::append_request& m, core::accepted_append accepted,
+                     append_promise promise, instant at);
   void refuse_append(const core::append_request& m, core::append_refusal refusal,
                      append_promise promise);
   void write(core::accepted_append decision, append_promise promise);
@@ -129,48 +132,20 @@ class server {
   void install_fetched(const storage::snapshot_meta& meta, std::function<void(bool)> next);
   void begin_behind(const storage::snapshot_meta& meta, std::function<void(bool)> next);
   void on_machine_state(const machine_state& m);
-  void on_snapshot_kept(const snapshot_kept& m);
-  void purge(log_index upto, std::function<void(const caf::error&)> next);
-  std::vector<log_index> needed_by_followers() const;
-  caf::result<backup_reply> on_backup_request(const backup_request& m);
-  caf::result<admin_reply> on_snapshot_now(const admin_request& m, node_id who);
-  void snapshot_for(const route& to, instant until);
-  caf::result<admin_reply> on_purge_now(const admin_request& m, const purge_now& p);
-  caf::result<admin_reply> on_rebuild(const admin_request& m, node_id who);
-
-  // -- sleep, on a host of groups (sleep.cc) --
-  bool may_sleep(const core::append_request& m) const;
-  void fall_asleep(leader_id under);
-  void await_turn();
-  bool waits_for_host();
-  void wake();
-  void wake_leader();
-  void wake_group(const wake_up& m = {});
-  void count_as_awake(bool awake);
-  void tell_host(leader_id under);
 
   // -- clients and operators (requests.cc) --
-  template <class Message>
-  caf::result<outcome> forward(const Message& m);
-  template <class Message>
-  caf::result<outcome> forward_traced(Message m, const peer_actor& leader);
-  template <class Message>
-  trace_context trace_of(const Message& m) const;
-  template <class Message>
-  Message onward(Message m, node_id to) const;
-  bool is_for_another(uint64_t incarnation) const;
+  template <class Request>
+  caf::result<outcome> forward(const Request& m);
   caf::result<outcome> on_read(const read& m);
-  caf::result<outcome> read_here(const read& m);
-  query query_of(const read& m);
+  caf::result<backup_reply> on_backup_request(const backup_request& m);
   caf::result<log_hash> on_hash_log(const hash_log& m);
   caf::result<fetch_reply> on_fetch_request(const fetch_request& m);
   caf::result<done> on_initialize(const initialize& m);
+  void wake_group(const wake_up& m = {});
   done on_configure(const configure& m);
   caf::result<status> on_status_request(const status_request& m);
   caf::result<admin_reply> on_admin(const admin_request& m);
   caf::result<admin_reply> on_elect(const admin_request& m, node_id who);
-  caf::result<admin_reply> pass_on(const admin_request& m, node_id to);
-  caf::result<admin_reply> pass_to_member(const admin_request& m, node_id who);
   node_role role() const;
   void publish();
 
@@ -184,17 +159,18 @@ class server {
   core::acceptor voter_;
   bool started_ = false;           // the log's state is known
   bool commit_confirmed_ = false;  // a leader has committed as much as this node had at its start
-  bool counted_ = false;           // in host_context::servers_awake
   log_tail tail_;                  // the end of the log, as the log store reported last
   core::log_clock clock_;
   clock_watch clock_watch_;
+  leader_news news_;  // as heard last
+  core::space_policy space_;
 
-  roster roster_;
+  core::roster roster_;
   peer_table peers_;
-  log_id members_at_;                   // the membership that peers_ belongs to
-  bool takes_part_ = true;              // in that membership, or there is none
-  leader_id shown_leader_;              // on the board
-  const char* last_refusal_ = nullptr;  // of a leader's request; reported once
+  log_id members_at_;                                 // the membership that peers_ belongs to
+  bool takes_part_ = true;                            // in that membership, or there is none
+  leader_id shown_leader_;                            // on the board
+  std::optional<core::refusal_reason> last_refusal_;  // of a leader's request; reported once
 
   own_leader leader_{*node().board};
   machine_feed feed_;
@@ -206,6 +182,9 @@ class server {
   digest_checker checker_;
   directory_guard guard_;
   whereabouts whereabouts_;
+  follower_sleep sleep_;
+  request_router router_;
+  log_compactor compactor_;
 };
 
 }  // namespace troupe

@@ -1,30 +1,14 @@
-// How the server handles snapshots. One that a leader sends replaces the log, and the log is purged
-// behind one that this node made.
-#include <algorithm>
-
-#include "absl/strings/str_cat.h"
-#include "actors/messages/patience.h"
+// How the server installs a snapshot that comes from elsewhere, in place of its log.
 #include "actors/server/server.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
-namespace {
-
-std::string why_no_snapshot(raft_errc code) {
-  if (code == raft_errc::busy) return "its machine defers it, or a leader sends it one";
-  if (code == raft_errc::not_ready) return "it has applied nothing that is not in its snapshot";
-  return std::string(to_string(code));
-}
-
-admin_reply refusal(std::string why) { return {raft_errc::not_allowed, {}, {}, std::move(why)}; }
-
-}  // namespace
 
 // -- from a leader --------------------------------------------------------------------------------
 
 caf::result<core::snapshot_reply> server::on_snapshot_request(const core::snapshot_request& m) {
-  wake();
+  sleep_.wake();
   auto promise = self_->make_response_promise<core::snapshot_reply>();
   judge_snapshot(m, promise);
   return promise;
@@ -107,7 +91,7 @@ void server::begin_behind(const storage::snapshot_meta& meta, std::function<void
 // -- from another member, because the machine has no state ----------------------------------------
 
 void server::on_machine_state(const machine_state& m) {
-  wake();
+  sleep_.wake();
   if (m.missing) know_others();
   state_repairer_.on_machine_state(m);
   if (leader_) self_->send(leader_.actor(), m);
@@ -137,7 +121,7 @@ caf::result<staged> server::on_stage(const stage& m) {
   if (!node().sink) return make_error(raft_errc::not_allowed);
   if (leader_ || founder_.at_work()) return make_error(raft_errc::not_ready);
   if (voter_.cluster() != 0 && voter_.cluster() != m.cluster) return make_error(raft_errc::invalid);
-  wake();
+  sleep_.wake();
   auto promise = self_->make_response_promise<staged>();
   const auto& writer = m.snapshot.last.leader;
   if (m.bytes.empty() && voter_.saved().leader.in < writer.in) {
@@ -164,106 +148,6 @@ void server::stage_for_program(const stage& m, caf::typed_response_promise<stage
   self_->request(node().sink, caf::infinite, m).then(on_staged, [promise](caf::error& e) mutable {
     promise.deliver(std::move(e));
   });
-}
-
-// -- purging --------------------------------------------------------------------------------------
-
-// The ends of the logs of followers that answered recently, as this node's leadership knows them.
-std::vector<log_index> server::needed_by_followers() const {
-  std::vector<log_index> ends;
-  if (!leader_) return ends;
-  const auto recently = now() - 10 * node().config.timing.election_timeout_max;
-  for (const auto& [id, peer] : node().board->read(&metrics::replication))
-    if (peer.heard && *peer.heard >= recently) ends.push_back(peer.matched);
-  return ends;
-}
-
-void server::on_snapshot_kept(const snapshot_kept& m) {
-  purge(core::purge_point(node().compaction(), m.last, m.before, m.since, needed_by_followers()),
-        [](const caf::error&) {});
-}
-
-// While this node leads, its voter's view of the log is out of date in any case.
-void server::purge(log_index upto, std::function<void(const caf::error&)> next) {
-  self_->request(node().store, caf::infinite, purge_log{upto})
-      .then(
-          [this, next](const log_state& s) {
-            node().board->post([&](metrics& m) { m.purged = s.purged.index; });
-            if (!leader_) voter_.on_purged(s.purged);
-            next({});
-          },
-          [next](const caf::error& e) { next(e); });
-}
-
-// -- operators ------------------------------------------------------------------------------------
-
-caf::result<backup_reply> server::on_backup_request(const backup_request& m) {
-  if (!node().sink) return make_error(raft_errc::not_allowed);
-  return self_->delegate(node().sink, m);
-}
-
-caf::result<admin_reply> server::on_snapshot_now(const admin_request& m, node_id who) {
-  if (who != node().id) return pass_to_member(m, who);
-  if (!node().sink) return refusal("this node has no snapshots");
-  const auto to =
-      route::of_current(self_, admin_reply{raft_errc::outcome_unknown, {}, {}, "no answer"});
-  const auto until = now() + bounded(m.patience);
-  if (leader_ || !known_leader()) {
-    snapshot_for(to, until);
-    return caf::delegated<admin_reply>{};
-  }
-  // A follower first applies what the leader has acknowledged. If it cannot, it gives what it has.
-  read catch_up{{}, {}, read_mode::follower};
-  catch_up.patience = bounded(m.patience) / 2;
-  self_->request(server_actor{self_}, catch_up.patience, catch_up)
-      .then([this, to, until](const outcome&) { snapshot_for(to, until); },
-            [this, to, until](const caf::error&) { snapshot_for(to, until); });
-  return caf::delegated<admin_reply>{};
-}
-
-void server::snapshot_for(const route& to, instant until) {
-  self_->request(options_.machine, bounded(until - now()), make_snapshot{})
-      .then(
-          [this, to](const made_snapshot& s) {
-            to.deliver(self_, admin_reply{{}, node().id, {{}, s.last}, ""});
-          },
-          [this, to](const caf::error& e) {
-            if (e == caf::sec::request_timeout)
-              return to.deliver(self_, admin_reply{raft_errc::outcome_unknown,
-                                                   {},
-                                                   {},
-                                                   "it is still being made; `status` shows it"});
-            const auto code = code_of(e, raft_errc::outcome_unknown);
-            const auto why = state_repairer_.state_missing() ? state_repairer_.why_missing()
-                                                             : why_no_snapshot(code);
-            to.deliver(self_, admin_reply{code, {}, {}, why});
-          });
-}
-
-caf::result<admin_reply> server::on_rebuild(const admin_request& m, node_id who) {
-  if (who != node().id) return pass_to_member(m, who);
-  if (!node().sink)
-    return refusal("this node has no snapshots; restart it with an empty state machine");
-  if (!state_repairer_.rebuild()) return refusal("its state machine has not halted");
-  return admin_reply{};
-}
-
-caf::result<admin_reply> server::on_purge_now(const admin_request& m, const purge_now& p) {
-  if (p.who != node().id) return pass_to_member(m, p.who);
-  const auto covered = node().board->read(&metrics::snapshot);
-  if (p.upto > covered)
-    return refusal(absl::StrCat(covered ? absl::StrCat("its snapshot ends at ", covered.value)
-                                        : std::string("it has no snapshot"),
-                                "; `ctl snapshot ", p.who.value, "` makes ",
-                                covered ? "a newer one" : "one"));
-  const auto to =
-      route::of_current(self_, admin_reply{raft_errc::outcome_unknown, {}, {}, "no answer"});
-  purge(p.upto, [this, to](const caf::error& e) {
-    const auto code = e ? code_of(e, raft_errc::outcome_unknown) : raft_errc::none;
-    const auto purged = node().board->read(&metrics::purged);
-    to.deliver(self_, admin_reply{code, node().id, {{}, purged}, ""});
-  });
-  return caf::delegated<admin_reply>{};
 }
 
 }  // namespace troupe

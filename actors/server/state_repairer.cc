@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "actors/server/advice.h"
 #include "actors/server/snapshot_fetcher.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
@@ -13,6 +12,13 @@ namespace troupe {
 namespace {
 
 constexpr duration longest_fetch_pause = std::chrono::seconds(5);
+
+// What is left when no member has the state.
+std::string restore_advice(const node_context& node) {
+  return node.policy->advice(
+      node_policy::problem::no_state,
+      "restore the directory from a copy, or a new one from a backup with `ctl restore`");
+}
 
 }  // namespace
 
@@ -42,11 +48,17 @@ std::string state_repairer::why_missing() const {
              : state_.why;
 }
 
-bool state_repairer::rebuild() {
-  if (state_.because == machine_state::cause::lost) return false;
-  ordered_at_ = node_.board->read(&metrics::cluster_committed);
+admin_reply state_repairer::on_rebuild_order() {
+  const auto refuse = [](const char* why) {
+    return admin_reply{raft_errc::not_allowed, {}, {}, why};
+  };
+  if (!node_.sink)
+    return refuse("this node has no snapshots; restart it with an empty state machine");
+  if (state_.because == machine_state::cause::lost)
+    return refuse("its state machine has not halted");
+  ordered_at_ = std::max(voter_.cluster_committed(), node_.facts->leader.committed.load());
   if (!std::exchange(wanted_, true)) write_then_fetch();
-  return true;
+  return {};
 }
 
 // The snapshot must end after the wrong state, and an idle cluster has no such entry.
@@ -133,7 +145,8 @@ void state_repairer::end_node() {
                            : ". No other node is known that could have the state";
   const auto plain = absl::StrCat("Where other nodes have the state, `ctl remove ", node_.id.value,
                                   "` there, empty the directory, and start it with --join");
-  const auto why = absl::StrCat(state_.why, unknown, ". ", replacement_advice(node_, plain),
+  const auto why = absl::StrCat(state_.why, unknown, ". ",
+                                node_.policy->advice(node_policy::problem::replaced, plain),
                                 ". Otherwise ", restore_advice(node_));
   TROUPE_EVENT(error) << "node " << node_.id << " exits: " << why;
   node_.board->fail(raft_errc::storage_failed, why);

@@ -32,8 +32,8 @@ class state_repairer {
 
   bool state_missing() const { return state_.missing; }
   std::string why_missing() const;
-  // False unless the machine has halted.
-  bool rebuild();
+  // Refuses unless the machine has halted.
+  admin_reply on_rebuild_order();
   void on_machine_state(const machine_state& m);
   // A leader sends a snapshot by itself. If that one is not completed, the repairer goes on.
   void leave_it_to_leader();

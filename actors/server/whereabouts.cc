@@ -17,7 +17,7 @@ constexpr duration long_alone = std::chrono::seconds(10);
 }  // namespace
 
 whereabouts::whereabouts(self_ptr self, const node_context& node, const core::acceptor& voter,
-                         const roster& members, const peer_table& peers,
+                         const core::roster& members, const peer_table& peers,
                          std::function<bool(const status&)> trusts)
     : self_(self),
       node_(node),
@@ -29,8 +29,8 @@ whereabouts::whereabouts(self_ptr self, const node_context& node, const core::ac
 
 // The membership that the cluster began with says nothing new, however the nodes have moved since.
 void whereabouts::begin(const core::membership& genesis) {
-  if (const auto& host = node_.replica.host) {
-    if (host->relocated) relocation_ = configured(genesis);
+  if (const auto& book = node_.policy->book) {
+    if (book->relocated) relocation_ = configured(genesis);
     end_relocation_if_in(members_.members().empty() ? genesis : members_.members());
     return look_later();
   }
@@ -52,9 +52,9 @@ void whereabouts::begin(const core::membership& genesis) {
 }
 
 std::map<node_id, core::member> whereabouts::configured(const core::membership& genesis) const {
-  if (!node_.replica.host) return genesis.nodes();
+  if (!node_.policy->book) return genesis.nodes();
   std::map<node_id, core::member> hosts;
-  for (const auto& [id, address] : node_.replica.host->addresses) hosts[id].address = address;
+  for (const auto& [id, address] : node_.policy->book->addresses) hosts[id].address = address;
   return hosts;
 }
 
@@ -90,7 +90,7 @@ bool whereabouts::is_elsewhere() const {
 
 // A replica that has not moved sleeps without a timer.
 void whereabouts::look_later() {
-  if (!node_.replica.host || !relocation_.empty() || is_elsewhere())
+  if (!node_.policy->may_sleep || !relocation_.empty() || is_elsewhere())
     again_.set(self_, self_->clock().now() + patience());
 }
 

@@ -24,9 +24,9 @@
 
 #include "actors/board/node_context.h"
 #include "actors/core/acceptor.h"
+#include "actors/core/roster.h"
 #include "actors/messages/alarm.h"
 #include "actors/server/peer_table.h"
-#include "actors/server/roster.h"
 
 namespace troupe {
 
@@ -37,7 +37,7 @@ class whereabouts {
   // All references are to parts of the same server. `trusts` gets each status of another node
   // first, and returns whether this node may act on it.
   whereabouts(self_ptr self, const node_context& node, const core::acceptor& voter,
-              const roster& members, const peer_table& peers,
+              const core::roster& members, const peer_table& peers,
               std::function<bool(const status&)> trusts);
 
   // `genesis`: the first membership, as this node is configured.
@@ -67,7 +67,7 @@ class whereabouts {
   self_ptr self_;
   const node_context& node_;
   const core::acceptor& voter_;
-  const roster& members_;
+  const core::roster& members_;
   const peer_table& peers_;
   std::function<bool(const status&)> trusts_;
   std::map<node_id, core::member> relocation_;  // empty: the membership's addresses hold

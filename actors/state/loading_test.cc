@@ -7,17 +7,6 @@ namespace {
 
 using loading_test = state_machine_fixture;
 
-TEST(snapshot_loader_test, gives_way_only_where_another_node_serves) {
-  metrics here;
-  here.id = node_id(1);
-  EXPECT_FALSE(others_serve(here)) << "nobody leads";
-  here.leader = {term(2), node_id(1)};
-  EXPECT_FALSE(others_serve(here)) << "clients wait for this node";
-  here.leader = {term(2), node_id(2)};
-  EXPECT_TRUE(others_serve(here));
-}
-
-// Scenario 64.
 TEST_F(loading_test, what_comes_behind_a_snapshot_is_applied_once) {
   start(never);
   give("abc");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/messages/membership_codec.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 #include "storage/try.h"
@@ -19,7 +20,10 @@ constexpr size_t faster_if_linked = 16;
 
 // One bad sector in a linked file takes the state and its snapshot. Only another member could
 // replace them then.
-bool may_link(const metrics& here) { return here.members.nodes().size() > 1; }
+bool may_link(const storage::snapshot_meta& snapshot) {
+  const auto members = decode_membership(snapshot.membership);
+  return members && members->nodes().size() > 1;
+}
 
 }  // namespace
 
@@ -32,7 +36,7 @@ snapshot_build::snapshot_build(self_ptr self, context_ptr node,
       meta_(std::move(meta)),
       since_(since),
       ended_(std::move(ended)),
-      may_link_(may_link(node_->board->get())),
+      may_link_(may_link(meta_)),
       began_(self->clock().now()),
       pace_(node_->now->compaction().snapshot_rate),
       log_("taking a snapshot", began_) {}

@@ -17,7 +17,7 @@ namespace {
 // the normal priority.
 void give_way(const snapshot_loader::options& o) {
   constexpr int a_tenth_of_a_busy_core = 10;
-  if (o.own_thread && others_serve(o.node->board->get()))
+  if (o.own_thread && o.node->facts->server.follows)
     ::setpriority(PRIO_PROCESS, static_cast<id_t>(::syscall(SYS_gettid)), a_tenth_of_a_busy_core);
 }
 
@@ -58,10 +58,6 @@ class state_in_file final : public snapshot_source {
 };
 
 }  // namespace
-
-bool others_serve(const metrics& here) {
-  return here.leader != leader_id() && here.leader.node != here.id;
-}
 
 snapshot_loader::snapshot_loader(handle::pointer self, options o)
     : self_(self), options_(std::move(o)) {}

@@ -25,10 +25,6 @@ struct loaded_machine {
 
 using snapshot_loader_actor = caf::typed_actor<replies_to<load_machine>::with<loaded_machine>>;
 
-// Whether clients are served by another node while this one loads. Then the loader leaves busy
-// cores to other actors. Otherwise the clients wait for it.
-bool others_serve(const metrics& here);
-
 // Blocks: spawn it detached, except over memory.
 class snapshot_loader {
  public:

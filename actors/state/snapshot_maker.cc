@@ -22,7 +22,7 @@ void snapshot_maker::note(const batch& b) {
   since_.entries += b.last_index().next().value - b.first_index().value;
   since_.bytes += b.size().value;
   // These commands free space, which only a smaller snapshot gives back.
-  if (b.kind() == batch_kind::commands && node_->board->measured().spare != 0 &&
+  if (b.kind() == batch_kind::commands && node_->facts->disk.space().reserve &&
       core::is_automatic(node_->now->compaction())) {
     wanted_ = true;
     backoff_.reset();
@@ -52,7 +52,7 @@ void snapshot_maker::on_quarantined(log_id snapshot) {
 
 void snapshot_maker::make_if_due() {
   // While a snapshot is written, the disk has less room than it will have.
-  if (!build_) since_.room = node_->board->measured().room;
+  if (!build_) since_.room = node_->facts->disk.room;
   begin_if_due();
 }
 

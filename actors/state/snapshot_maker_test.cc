@@ -1,4 +1,5 @@
 // Rules of how the state_machine makes snapshots.
+#include "actors/messages/membership_codec.h"
 #include "actors/state/state_machine_fixture.h"
 
 namespace troupe {
@@ -47,14 +48,14 @@ class snapshot_links_test : public state_machine_fixture {
   duration make_with(const std::map<node_id, std::string>& members, const std::string& file) {
     const std::string text(100, 'x');
     start({0, byte_count(0), 0, byte_count(10)});
-    board_->post([&](metrics& m) { m.members = core::membership::of_majority(members); });
+    give(encode_membership(core::membership::of_majority(members)), batch_kind::membership);
     EXPECT_TRUE(files_.create_dirs("machine").ok());
     EXPECT_TRUE(
         files_.open("machine/text", storage::open_mode::create).value()->write(0, text).ok());
     hosted_->file = file;
     give(text);
     const auto began = now();
-    EXPECT_EQ(std::get<log_index>(make()), log_index(100));
+    EXPECT_EQ(std::get<log_index>(make()), log_index(101));
     EXPECT_EQ(store_->read().value()->next().value(), text);
     return now() - began;
   }
@@ -78,10 +79,10 @@ TEST_F(snapshot_links_test, a_node_that_is_alone_keeps_a_second_copy) {
 
 TEST_F(snapshot_maker_test, one_is_made_before_the_log_takes_its_room) {
   start({1'000'000, byte_count(0), 0, byte_count(0)});
-  board_->measured().room = KiB(100);
+  facts_->disk.room = KiB(100);
   give("abc");
   EXPECT_EQ(newest(), log_index(0));
-  board_->measured().room = byte_count(100);
+  facts_->disk.room = byte_count(100);
   give("d");
   EXPECT_EQ(newest(), log_index(4));
 }
@@ -89,8 +90,8 @@ TEST_F(snapshot_maker_test, one_is_made_before_the_log_takes_its_room) {
 TEST_F(snapshot_maker_test, one_is_made_when_the_disk_is_full_and_nothing_is_written) {
   start({1'000'000, byte_count(0), 0, byte_count(0)});
   give("abc");
-  board_->measured().room = byte_count(0);
-  caf::anon_send(machine_, configure{});
+  facts_->disk.room = byte_count(0);
+  caf::anon_send(machine_, make_room{});
   run();
   EXPECT_EQ(newest(), log_index(3));
 }

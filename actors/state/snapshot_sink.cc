@@ -23,9 +23,14 @@ snapshot_sink::snapshot_sink(handle::pointer self, options o)
       store_(std::move(o.store)),
       board_(std::move(o.board)),
       scrub_(o.scrub),
-      host_(std::move(o.host)) {
+      policy_(std::move(o.policy)) {
   scrub_later();
-  board_->post([&](metrics& m) { m.snapshot = newest(); });
+  show(newest());
+}
+
+void snapshot_sink::show(log_index usable) {
+  usable_ = usable;
+  board_->post([&](metrics& m) { m.snapshot = usable; });
 }
 
 log_index snapshot_sink::newest() const {
@@ -62,7 +67,8 @@ absl::Status snapshot_sink::keep() {
   own_.reset();
   received_.reset();
   verified_.reset();
-  board_->post([&](metrics& m) { m.snapshot = newest(), m.receiving = {}; });
+  usable_ = newest();
+  board_->post([&](metrics& m) { m.snapshot = usable_, m.receiving = {}; });
   return absl::OkStatus();
 }
 
@@ -194,7 +200,7 @@ done snapshot_sink::on_quarantine(const quarantine& m) {
   verified_.reset();
   if (auto s = store_->set_aside(m.why); !s.ok())
     TROUPE_EVENT(warn) << "cannot quarantine a corrupt snapshot: " << s.message();
-  board_->post([](metrics& b) { b.snapshot = {}; });
+  show({});
   tell(self_, watchers_.machine, snapshot_quarantined{m.snapshot});
   return {};
 }
@@ -206,7 +212,7 @@ void snapshot_sink::on_diverged(const diverged& m) {
   copied_.reset();
   if (auto s = store_->mark_diverged(m.why); !s.ok())
     TROUPE_EVENT(warn) << "cannot record the divergence on disk: " << s.message();
-  board_->post([](metrics& b) { b.snapshot = {}; });
+  show({});
 }
 
 // A corrupt snapshot may have been found before.
@@ -220,7 +226,7 @@ void snapshot_sink::on_watch(const watch_snapshots& m) {
 void snapshot_sink::scrub_later() {
   if (!scrub_) return;
   const auto pause = core::time_for(storage::snapshot_writer::block_size, scrub_);
-  scrub_again_.set(self_, self_->clock().now() + scrub_pause(pause, host_));
+  scrub_again_.set(self_, self_->clock().now() + policy_->scrub_pause(pause));
 }
 
 // Verifies the next block, or the first one again.
@@ -263,6 +269,7 @@ snapshot_sink_actor::behavior_type snapshot_sink::behavior() {
       [this](const open_snapshot&) { return on_open(); },
       [this](const backup_request& m) { return on_backup(m); },
       [this](const quarantine& m) { return on_quarantine(m); },
+      [this](const find_snapshot&) { return made_snapshot{usable_}; },
       [this](const diverged& m) { on_diverged(m); },
       [this](const watch_snapshots& m) { on_watch(m); },
       [this](const tick& t) { on_tick(t); },

@@ -17,7 +17,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/board/host_context.h"
+#include "actors/board/node_policy.h"
 #include "actors/board/observed.h"
 #include "actors/board/progress_log.h"
 #include "actors/messages/alarm.h"
@@ -36,7 +36,7 @@ class snapshot_sink {
     std::shared_ptr<storage::snapshot_store> store;
     std::shared_ptr<observed> board;
     byte_count scrub;  // bytes that are verified each second; 0: none
-    std::shared_ptr<host_context> host = nullptr;
+    policy_ptr policy = std::make_shared<node_policy>();
   };
 
   snapshot_sink(handle::pointer self, options o);
@@ -73,6 +73,7 @@ class snapshot_sink {
   void scrub_later();
 
   log_index newest() const;
+  void show(log_index usable);
   absl::Status keep();
   void give_up();
   caf::error fail(const absl::Status& why);
@@ -83,6 +84,7 @@ class snapshot_sink {
   std::shared_ptr<storage::snapshot_store> store_;
   std::shared_ptr<observed> board_;
   watch_snapshots watchers_;
+  log_index usable_;  // the end of the newest snapshot, unless that is corrupt or has diverged
   std::unique_ptr<storage::snapshot_writer> own_;
   core::growth since_;  // as in begin_snapshot
   std::optional<incoming> received_;
@@ -93,7 +95,7 @@ class snapshot_sink {
   alarm copy_is_over_;
 
   const byte_count scrub_;
-  const std::shared_ptr<host_context> host_;
+  const policy_ptr policy_;
   alarm scrub_again_;
   std::unique_ptr<storage::snapshot_reader> verified_;  // read as far as it is verified
   std::string unreadable_;                              // why, as reported last

@@ -98,6 +98,9 @@ void state_machine::advance() {
 
 void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
+  auto& progress = options_.node->facts->machine;
+  progress.last_applied.store(snapshots_.position().last.last);
+  progress.version.store(rules_.version(), std::memory_order_relaxed);
   options_.node->board->post([&](metrics& m) {
     m.applied = applied_;
     m.last_applied = snapshots_.position().last.last;
@@ -125,7 +128,7 @@ void state_machine::apply_one(apply_queue::item next) {
   finish(spans);
   for (auto& c : next.claims) finish(c.span);
   applied_ = b.last_index();
-  options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
+  options_.node->facts->machine.applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
   if (applied_ >= stored_ && !tell_membership()) return;
   if (const auto& skipped = options_.node->config.skip_entries;
@@ -149,7 +152,7 @@ bool state_machine::tell_membership() {
 // A digest that is in progress is finished, or a large state would never get one. Of many entries
 // that ask for one only the last counts, and none that is replayed after a start.
 void state_machine::begin_digest() {
-  options_.node->board->measured().checked = self_->clock().now();
+  options_.node->facts->machine.checked = self_->clock().now();
   if (digests_.busy() || waiting_.asks_for_digest()) return;
   const bool can = applied_ >= stored_ && applied_ > options_.beginning.last && !snapshots_.busy();
   digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
@@ -389,10 +392,8 @@ state_machine_actor::behavior_type state_machine::behavior() {
       [this](const load_snapshot&) { on_load_snapshot(); },
       [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
       [this](const watch_machine&) { return on_watch_machine(); },
-      [this](const configure&) {
-        if (options_.node->board->disk_full()) digests_.give_up();  // a snapshot makes room
-        snapshots_.make_if_due();
-      },
+      [this](const configure&) { snapshots_.make_if_due(); },
+      [this](const make_room&) { digests_.give_up(), snapshots_.make_if_due(); },
       [this](const digest_more&) { digests_.on_more(); },
       [this](const diverged& m) { on_diverged(m); },
       [this](const snapshot_more&) { snapshots_.on_more(); },

@@ -91,8 +91,11 @@ class state_machine_fixture : public virtual_raft_test {
           as_actor<log_store>,
           log_store::options{disk_, *find_beginning(*disk_, store_.get()), board_, byte_count(0)});
     state_machine::options o;
-    o.node =
-        share({.config = {.compaction = policy}, .board = board_, .store = log, .sink = sink_});
+    o.node = share({.config = {.compaction = policy},
+                    .board = board_,
+                    .store = log,
+                    .sink = sink_,
+                    .facts = facts_});
     o.hosted = hosted_;
     o.beginning = beginning_;
     if (load_first) o.beginning.newest = store_->newest_meta();
@@ -176,6 +179,7 @@ class state_machine_fixture : public virtual_raft_test {
   storage::memory_env files_;
   std::shared_ptr<storage::snapshot_store> store_;
   std::shared_ptr<observed> board_ = std::make_shared<observed>();
+  std::shared_ptr<shared_facts> facts_ = std::make_shared<shared_facts>();
   std::shared_ptr<letters> hosted_ = std::make_shared<letters>();
   std::shared_ptr<storage::memory_storage> disk_;
   log_beginning beginning_;

@@ -32,9 +32,12 @@ void subscribers::serve(log_index applied) {
 void subscribers::read(const request& r) {
   ++reading_;
   self_->request(node_.store, caf::infinite, read_log{r.from, r.most})
-      .then([this, r, applied = applied_](
-                const log_slice& found) { on_read(r, slice_of(r, found, applied)); },
-            [this, r](const caf::error&) { refuse(r); });
+      .then(
+          [this, r, applied = applied_](const log_slice& found) {
+            if (usable_() && r.from < machine_.effects_known_from()) return refuse(r);
+            on_read(r, slice_of(r, found, applied));
+          },
+          [this, r](const caf::error&) { refuse(r); });
 }
 
 void subscribers::on_read(const request& r, entry_slice slice) {
@@ -46,8 +49,6 @@ void subscribers::on_read(const request& r, entry_slice slice) {
 entry_slice subscribers::slice_of(const request& r, const log_slice& found,
                                   log_index applied) const {
   if (!usable_()) return {raft_errc::busy, {}, r.from};
-  if (const auto first = machine_.effects_known_from(); r.from < first)
-    return {raft_errc::purged, {}, std::max(first, node_.board->read(&metrics::purged).next())};
   entry_slice slice{raft_errc::none, {}, r.from};
   size_t bytes = 0;
   for (const auto& b : found.batches) {

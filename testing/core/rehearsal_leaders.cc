@@ -121,7 +121,7 @@ void rehearsal::on_append_request(node& n, node_id from, const append_request& m
   append_reply reply;
   if (auto* refusal = std::get_if<append_refusal>(&decision)) {
     reply = refusal->reply;
-    if (reply.verdict == verdict::failed) broken_.push_back(refusal->why);
+    if (reply.verdict == verdict::failed) broken_.push_back(to_string(refusal->why));
   } else {
     const auto& accepted = std::get<accepted_append>(decision);
     reply = accepted.reply;

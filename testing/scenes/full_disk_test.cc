@@ -189,6 +189,7 @@ TEST(full_disk_of_elections_test, it_is_left_to_others_to_lead) {
   };
   const node_id full(2);
   ASSERT_TRUE(s.write_somewhere(10s));
+  s.run_for(100ms);  // until both data directories are registered
   s.net().cut(node_id(1), full);
   s.net().cut(full, node_id(1));
   nodes.fill_disk(full);

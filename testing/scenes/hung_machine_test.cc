@@ -71,6 +71,7 @@ TEST_F(hung_machine_test, a_node_whose_machine_never_begins_votes_and_follows) {
   const auto old = leader_;
   ASSERT_EQ(order(transfer{the_other(old, late)}), raft_errc::none) << reply_.why;
   s.nodes().kill(old);
+  ASSERT_TRUE(s.run_until([&] { return s.leader() == the_other(old, late); }, 50ms));
   EXPECT_EQ(s.write(the_other(old, late), 100ms).code, raft_errc::none);
 }
 

@@ -1,20 +1,18 @@
-#include "actors/server/roster.h"
+#include "actors/core/roster.h"
 
 #include <algorithm>
 
-#include "actors/messages/membership_codec.h"
+namespace troupe::core {
 
-namespace troupe {
-
-roster::roster(const std::vector<std::pair<log_id, core::membership>>& in_log) : roster() {
+roster::roster(const std::vector<std::pair<log_id, membership>>& in_log) : roster() {
   in_force_.insert(in_force_.end(), in_log.begin(), in_log.end());
 }
 
-void roster::adopt(const log_id& at, const core::membership& members) {
+void roster::adopt(const log_id& at, const membership& members) {
   if (this->at() < at) in_force_.emplace_back(at, members);
 }
 
-const std::pair<log_id, core::membership>& roster::newest_up_to(log_index index) const {
+const std::pair<log_id, membership>& roster::newest_up_to(log_index index) const {
   return *std::ranges::find_if(in_force_.rbegin(), std::prev(in_force_.rend()),
                                [&](const auto& one) { return one.first.index <= index; });
 }
@@ -43,15 +41,8 @@ bool roster::names(node_id id, uint64_t incarnation) const {
       in_force_, [&](const auto& at) { return at.second.incarnation_of(id) == incarnation; });
 }
 
-void roster::note(const core::accepted_append& decision) {
-  if (decision.truncate_after)
-    while (at().index > *decision.truncate_after) in_force_.pop_back();
-  for (const auto& b : decision.batches) {
-    if (b->kind() != batch_kind::membership) continue;
-    // If this fails, the log store refuses the batch, and the node ends.
-    if (auto members = decode_membership(*b->entries().begin()))
-      in_force_.emplace_back(b->last(), std::move(*members));
-  }
+void roster::truncate_after(log_index last_kept) {
+  while (at().index > last_kept) in_force_.pop_back();
 }
 
-}  // namespace troupe
+}  // namespace troupe::core

@@ -5,22 +5,19 @@
 #include <utility>
 #include <vector>
 
-#include "actors/core/acceptor.h"
 #include "actors/core/membership.h"
 
-namespace troupe {
+namespace troupe::core {
 
 class roster {
  public:
   roster() : in_force_(1) {}
   // `in_log` has the oldest first, as in log_state.
-  explicit roster(const std::vector<std::pair<log_id, core::membership>>& in_log);
+  explicit roster(const std::vector<std::pair<log_id, membership>>& in_log);
 
-  // Follows what a decision adds to the log and removes from it.
-  void note(const core::accepted_append& decision);
-
-  // Adds what a leader of this node wrote.
-  void adopt(const log_id& at, const core::membership& members);
+  // Follow what is written to the log, and removed from it.
+  void adopt(const log_id& at, const membership& members);
+  void truncate_after(log_index last_kept);
 
   // Whether the node votes, or did before memberships that are not known to be committed. In that
   // case it may be the only node with those entries, and is needed as a candidate although its vote
@@ -33,15 +30,15 @@ class roster {
   bool names(node_id id, uint64_t incarnation) const;
 
   // Empty while there is none.
-  const core::membership& members() const { return in_force_.back().second; }
+  const membership& members() const { return in_force_.back().second; }
   const log_id& at() const { return in_force_.back().first; }
   // The last membership that is in the log at `index` or before; an empty one if there is none.
-  const std::pair<log_id, core::membership>& newest_up_to(log_index index) const;
+  const std::pair<log_id, membership>& newest_up_to(log_index index) const;
   // Whether `id` was the only member, learners counted, all the time that `leader` led.
   bool was_alone(node_id id, leader_id leader) const;
 
  private:
-  std::vector<std::pair<log_id, core::membership>> in_force_;  // behind an empty one that stays
+  std::vector<std::pair<log_id, membership>> in_force_;  // behind an empty one that stays
 };
 
-}  // namespace troupe
+}  // namespace troupe::core

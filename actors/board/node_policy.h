@@ -1,0 +1,71 @@
+// All that depends on whether a node has its process to itself. The defaults are those of a node
+// that does. A host of groups gives each of its replicas a replica_policy instead, so that the
+// actors know nothing of hosts.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "actors/messages/as_actor.h"
+#include "actors/messages/interfaces.h"
+
+namespace troupe {
+
+// Thread safe, since it does not change once the node has started.
+struct node_policy {
+  // Addresses that hold for the whole process, in place of those of the first membership.
+  struct address_book {
+    std::map<node_id, std::string> addresses;
+    std::string last_own;    // at the last start; empty: not known
+    bool relocated = false;  // all have changed at once
+  };
+  // What an operator needs advice for.
+  enum class problem : uint8_t { replaced, no_state, removed, copy, another_cluster };
+
+  virtual ~node_policy() = default;
+
+  // -- who the node is --
+  group_id group;
+  uint64_t identity = 0;              // goes into the cluster's id
+  bool reuses_name = false;           // an earlier cluster may have had the same name and members
+  std::set<node_id> absent_founders;  // the bootstrap does not wait for them
+  std::optional<address_book> book;
+  // `usual` is the advice for a plain node.
+  virtual std::string advice(problem /*what*/, std::string usual) const { return usual; }
+
+  // -- threads, memory and disk --
+  std::shared_ptr<runtime::thread_pool> disk_threads, program_threads, deadline_thread;
+  journal_actor journal;  // makes the log durable; null: its own sync does
+  virtual byte_count memory_share() const { return no_bound; }
+  virtual std::optional<byte_count> log_share() const { return std::nullopt; }
+  virtual duration scrub_pause(duration alone) const { return alone; }
+  // As found by others than the log store, which looks only when it writes.
+  virtual bool is_disk_full() const { return false; }
+
+  // -- how often it sends --
+  bool aligns_timers = false;      // to multiples of the heartbeat interval, to share wake-ups
+  bool limits_roll_calls = false;  // it does not ask a voter again that still owes an answer
+  // Disk and network are busy with other work, so messages that no client waits for may be late.
+  virtual bool is_busy() const { return false; }
+  // How far the saved commit index may be behind while writes follow each other.
+  virtual duration commit_note_interval() const { return std::chrono::milliseconds(10); }
+
+  // -- sleep (core/sleep.h) --
+  // Somebody else watches the other processes, and wakes the node when it must act.
+  bool may_sleep = false;
+  virtual instant last_alive(node_id /*id*/) const { return instant::min(); }
+  virtual bool may_reach_quorum(const core::membership& /*members*/, instant /*now*/) const {
+    return true;
+  }
+  // That watcher is told of each change. It fills in `of`, except for the server.
+  virtual void report(leader_state /*state*/) const {}
+  virtual void report(follower_state /*state*/) const {}
+  virtual void count_awake_server(bool /*is_awake*/) const {}
+};
+
+using policy_ptr = std::shared_ptr<const node_policy>;
+
+}  // namespace troupe

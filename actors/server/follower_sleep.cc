@@ -1,0 +1,78 @@
+#include "actors/server/follower_sleep.h"
+
+#include <utility>
+
+#include "actors/core/roll_call.h"
+
+namespace troupe {
+
+follower_sleep::follower_sleep(server_actor::pointer self, const node_context& node,
+                               core::acceptor& voter, const core::roster& memberships,
+                               std::function<void()> changed)
+    : self_(self),
+      node_(node),
+      voter_(voter),
+      memberships_(memberships),
+      changed_(std::move(changed)) {
+  count_as_awake(true);
+}
+
+follower_sleep::~follower_sleep() {
+  count_as_awake(false);
+  if (voter_.asleep()) voter_.wake(instant::min()), report({});
+}
+
+void follower_sleep::fall_asleep(leader_id under) {
+  if (voter_.asleep()) return;
+  voter_.fall_asleep(/*has_leader=*/static_cast<bool>(under));
+  count_as_awake(false);
+  changed_();
+  report(under);
+}
+
+void follower_sleep::wake_from_sleep() {
+  voter_.wake(node_.policy->last_alive(voter_.leader(now())));
+  count_as_awake(true);
+  changed_();
+  report({});
+}
+
+void follower_sleep::await_turn() {
+  if (node_.policy->may_sleep && memberships_.members().voters().size() > 1) fall_asleep({});
+}
+
+bool follower_sleep::skips_election(bool was_removed) {
+  if (!node_.policy->may_sleep || voter_.lease_live(now())) return false;
+  if (was_removed) {
+    // Without a report it gets no turn, and sleeps until a leader or a client comes.
+    voter_.fall_asleep(/*has_leader=*/false);
+    count_as_awake(false);
+  } else if (!node_.policy->may_reach_quorum(memberships_.members(), now())) {
+    fall_asleep({});
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void follower_sleep::wake_leader(const peer_table& peers) {
+  const auto id = voter_.leader(now());
+  const auto leader = node_.policy->may_sleep ? peers.find(id) : peer_actor{};
+  if (!leader) return;
+  for (const auto& call :
+       core::roll(memberships_.members(), node_.id, voter_.log().last(), voter_.cluster()))
+    if (call.to == id)
+      self_->request(leader, node_.config.timing.rpc_timeout(), call)
+          .then([](const core::vote_reply&) {},
+                [](const caf::error&) { /* then its lease may end */ });
+}
+
+void follower_sleep::count_as_awake(bool is_awake) {
+  if (std::exchange(is_counted_, is_awake) != is_awake) node_.policy->count_awake_server(is_awake);
+}
+
+void follower_sleep::report(leader_id under) {
+  node_.policy->report(follower_state{{.server = self_->address()}, under, voter_.asleep()});
+}
+
+}  // namespace troupe

@@ -1,0 +1,42 @@
+// Purges the log behind the snapshots of this node, and has a snapshot made when an operator asks
+// for one or the disk is full.
+//
+// Part of the server actor.
+#pragma once
+
+#include <functional>
+
+#include "actors/board/node_context.h"
+#include "actors/server/own_leader.h"
+#include "actors/server/state_repairer.h"
+
+namespace troupe {
+
+class log_compactor {
+ public:
+  log_compactor(server_actor::pointer self, const node_context& node, core::acceptor& voter,
+                const own_leader& leader, const state_repairer& state, state_machine_actor machine);
+
+  void on_snapshot_kept(const snapshot_kept& m);
+  // The log gives up all that it keeps behind the newest snapshot, and another one is due.
+  void free_space();
+
+  caf::result<admin_reply> on_snapshot_order(duration timeout);
+  caf::result<admin_reply> on_purge_order(log_index upto);
+
+ private:
+  void snapshot_for(const route& to, instant deadline);
+  void with_snapshot_end(std::function<void(log_index)> next);
+  void purge(log_index upto, const route& to = {});
+  route route_to_operator();
+  instant now() const { return self_->clock().now(); }
+
+  server_actor::pointer self_;
+  const node_context& node_;
+  core::acceptor& voter_;
+  const own_leader& leader_;
+  const state_repairer& state_;
+  state_machine_actor machine_;
+};
+
+}  // namespace troupe

@@ -1,25 +1,30 @@
-"""moved_headers: released headers that stand elsewhere now, still found where programs include them."""
+"""Released headers that stand elsewhere now, still found where programs include them."""
 
-def moved_headers(name, now, deps, **kwargs):
-    """A library of headers that each include another one.
+def forwarding_headers(name, now):
+    """Generates headers that each include another one.
 
     Args:
-      name: of the library.
+      name: of the rule.
       now: {a header of this package as it was released: the path from the root where it is now}.
-      deps: the libraries of the headers that they include.
-      **kwargs: as of cc_library.
+
+    Returns:
+      The headers, for `hdrs`.
     """
     native.genrule(
-        name = name + "_files",
+        name = name,
         outs = now.keys(),
         cmd = "\n".join([
             "printf '#pragma once\\n#include \"%s\"\\n' > $(RULEDIR)/%s" % (path, header)
             for header, path in now.items()
         ]),
     )
+    return now.keys()
+
+def moved_headers(name, now, deps, **kwargs):
+    """A library of forwarding_headers. `deps` has the headers that they include."""
     native.cc_library(
         name = name,
-        hdrs = now.keys(),
+        hdrs = forwarding_headers(name + "_files", now),
         deps = deps,
         **kwargs
     )

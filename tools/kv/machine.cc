@@ -4,9 +4,9 @@
 #include <array>
 #include <span>
 
-#include "tools/kv/format/digest.h"
 #include "tools/kv/format/entry.h"
-#include "tools/kv/format/snapshot.h"
+#include "tools/kv/snapshot/digest.h"
+#include "tools/kv/snapshot/snapshot.h"
 
 namespace troupe::kv {
 

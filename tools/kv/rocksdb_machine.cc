@@ -10,7 +10,7 @@
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
 #include "storage/env/posix_env.h"
-#include "tools/kv/format/snapshot.h"
+#include "tools/kv/snapshot/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_digest.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/store/rocksdb/rocksdb_files.h"

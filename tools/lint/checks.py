@@ -151,6 +151,17 @@ def folders_without_readme(paths: Iterable[str]) -> Iterator[str]:
                 yield folder or '.'
 
 
+def folder_cycles(texts: dict[str, str]) -> Iterator[str]:
+    """Yields the pairs of folders whose product code includes each other, unless one is inside."""
+    uses = {(path.rpartition('/')[0], folder): path
+            for path, text in texts.items()
+            if path.endswith(('.h', '.cc')) and not re.search(r'_test\.cc$|fixture|bench', path)
+            for folder in re.findall(r'^#include "(.+)/[^/]+"', text, re.MULTILINE)}
+    for (a, b), path in sorted(uses.items()):
+        if a < b and (b, a) in uses and not b.startswith(a + '/'):
+            yield f'{a} and {b} include each other: see {path} and {uses[b, a]}'
+
+
 _JOINED = re.compile(r'\bas_one\(\[(.*?)\]\)', re.DOTALL)
 
 

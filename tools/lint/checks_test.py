@@ -153,6 +153,11 @@ class ChecksTest(unittest.TestCase):
         self.assertEqual(problems('troupe'), [])
         self.assertEqual(problems('troupe::kv', ''), [])
 
+    def test_folder_cycles(self):
+        texts = {'a/x.h': '#include "b/y.h"', 'b/y_test.cc': '#include "a/x.h"'}
+        self.assertEqual(list(checks.folder_cycles(texts)), [])
+        self.assertEqual(len(list(checks.folder_cycles({**texts, 'b/y.h': '#include "a/x.h"'}))), 1)
+
     def test_scenarios(self):
 
         def problems(code, tests):

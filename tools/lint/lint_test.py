@@ -52,6 +52,10 @@ class LintTest(unittest.TestCase):
                  for path, line, problem in check(texts)]
         self.assertFalse(found, '\n' + '\n'.join(found))
 
+    def test_no_two_folders_include_each_other(self):
+        found = list(checks.folder_cycles({path: read(path) for path in self.files}))
+        self.assertFalse(found, '\n' + '\n'.join(found))
+
     def test_every_folder_has_a_readme(self):
         missing = list(checks.folders_without_readme(self.files))
         self.assertFalse(missing, f'without README.md: {", ".join(missing)}')

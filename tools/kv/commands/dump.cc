@@ -14,7 +14,7 @@ constexpr size_t version_bytes = 2, checksum_bytes = 8;
 constexpr uint64_t checksum_cost = 3;  // of a byte
 
 void dump(call& c) {
-  const auto found = c.data().find(c[1]);
+  const auto found = c.find(c[1]);
   if (!found) return c.reply.nil();
   std::string payload;
   const auto append = [&](std::string_view bytes) {
@@ -110,7 +110,7 @@ bool rebuild(call& c, dumped_value value) {
 void restore(call& c) {
   const auto options = read_restore_options(c);
   if (!options) return;
-  if (!options->replace && c.data().find(c[1]))
+  if (!options->replace && c.find(c[1]))
     return c.reply.error("BUSYKEY Target key name already exists.");
   int64_t ttl = 0;
   if (!c.read(2, ttl)) return;
@@ -123,7 +123,7 @@ void restore(call& c) {
   if (*expires && *expires <= c.data().time()) return c.reply.ok();
   if (!rebuild(c, *value)) return;
   // All fields of a hash may have expired.
-  const bool exists = c.ctx.version < version_2 || c.data().find(c[1]);
+  const bool exists = c.ctx.version < version_2 || c.find(c[1]);
   if (*expires && exists) c.data().set_expiry(c[1], *expires);
   c.reply.ok();
 }

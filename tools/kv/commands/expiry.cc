@@ -75,14 +75,14 @@ void expire(call& c) {
   if (!only) return;
   const auto time = read_time(c, 2, Unit, IsDate, std::numeric_limits<int64_t>::min());
   if (!time) return;
-  const auto old = c.data().find(c[1]);
+  const auto old = c.find(c[1]);
   if (!old || !only->allow(old->expires, *time)) return c.reply.integer(0);
   *time <= c.data().time() ? void(c.data().erase(c[1])) : c.data().set_expiry(c[1], *time);
   c.reply.integer(1);
 }
 
 void persist(call& c) {
-  const auto old = c.data().find(c[1]);
+  const auto old = c.find(c[1]);
   if (!old || !old->expires) return c.reply.integer(0);
   c.data().set_expiry(c[1], {});
   c.reply.integer(1);
@@ -93,7 +93,7 @@ log_time time_now(call& c) { return std::max(c.data().time(), c.ctx.clock); }
 // A key that has just expired may not be removed yet at this node.
 template <int64_t Unit, bool IsDate>
 void ttl(call& c) {
-  const auto value = c.data().find(c[1]);
+  const auto value = c.find(c[1]);
   if (!value || !value->expires) return c.reply.integer(value ? -1 : -2);
   const log_time end = value->expires;
   const uint64_t ms = IsDate ? c.date_of(end) : end.value - std::min(time_now(c), end).value;

@@ -15,12 +15,16 @@ inline std::optional<hash> open_hash(call& c) {
   return fields;
 }
 
+inline void show(call& c, const std::optional<std::string_view>& value) {
+  value ? c.reply.bulk(*value) : c.reply.nil();
+}
+
 inline void keep_hash(call& c, const hash& fields) {
   if (fields.has_replaced_overdue()) c.events.insert(c.events.begin(), "hexpired");
   c.keep(c[1], fields);
   // To the client this is a new hash, which must not end at the deadline of the old key.
   if (!fields.had_expired()) return;
-  if (const auto kept = c.data().find(c[1]); kept && kept->expires) c.data().set_expiry(c[1], {});
+  if (const auto kept = c.find(c[1]); kept && kept->expires) c.data().set_expiry(c[1], {});
 }
 
 }  // namespace troupe::kv

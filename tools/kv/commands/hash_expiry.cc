@@ -201,7 +201,7 @@ void hgetex(call& c) {
   c.reply.begin(group::array, names->size());
   for (const auto name : *names) {
     const auto value = fields->find(name);
-    value ? c.reply.bulk(*value) : c.reply.nil();
+    show(c, value);
     if (value && expiry.at != 0) change_deadline(c, *fields, name, *deadline);
   }
   keep_if_changed(c, *fields);
@@ -239,7 +239,7 @@ void hgetdel(call& c) {
   c.reply.begin(group::array, names->size());
   for (const auto name : *names) {
     const auto value = fields->find(name);
-    value ? c.reply.bulk(*value) : c.reply.nil();
+    show(c, value);
     if (value) fields->erase(name), c.events = {"hdel"};
   }
   keep_if_changed(c, *fields);

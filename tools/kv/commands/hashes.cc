@@ -76,10 +76,6 @@ void hincrbyfloat(call& c) {
   c.ctx.version < version_1 ? add_to_field<long double>(c) : add_to_field<extended>(c);
 }
 
-void show(call& c, const std::optional<std::string_view>& value) {
-  value ? c.reply.bulk(*value) : c.reply.nil();
-}
-
 void hget(call& c) {
   if (const auto fields = open_hash(c)) show(c, fields->find(c[2]));
 }

@@ -18,12 +18,12 @@ void del(call& c) {
 
 void exists(call& c) {
   int64_t count = 0;
-  for (const auto key : c.all().subspan(1)) count += c.data().find(key) ? 1 : 0;
+  for (const auto key : c.all().subspan(1)) count += c.find(key) ? 1 : 0;
   c.reply.integer(count);
 }
 
 std::string_view type_at(call& c, std::string_view key) {
-  const auto value = c.data().find(key);
+  const auto value = c.find(key);
   return value ? type_names[static_cast<size_t>(value->type)] : "none";
 }
 void type(call& c) { c.reply.word(type_at(c, c[1])); }
@@ -72,7 +72,7 @@ struct content {
 };
 
 std::optional<content> content_at(call& c, std::string_view key) {
-  const auto found = c.data().find(key);
+  const auto found = c.find(key);
   if (!found) return std::nullopt;
   return content{std::string(c.data().read(*found)), found->expires, found->type};
 }
@@ -98,8 +98,8 @@ void rename(call& c) {
 }
 
 void renamenx(call& c) {
-  const bool is_free = !c.data().find(c[2]);
-  if (!is_free && !c.data().find(c[1])) return c.reply.error("ERR no such key");
+  const bool is_free = !c.find(c[2]);
+  if (!is_free && !c.find(c[1])) return c.reply.error("ERR no such key");
   if (!is_free) return c.reply.integer(0);
   if (rename(c, c[1], c[2])) c.reply.integer(1);
 }
@@ -112,7 +112,7 @@ void move(call& c) {
   if (db == c.ctx.db) return c.reply.error(same_object);
   const auto is_taken = [&] {
     const selected_database target(c.data(), db);
-    return c.data().find(c[1]).has_value();
+    return c.find(c[1]).has_value();
   };
   auto value = content_at(c, c[1]);
   if (!value || is_taken()) return c.reply.integer(0);
@@ -140,7 +140,7 @@ void copy(call& c) {
   auto value = content_at(c, c[1]);
   std::optional<selected_database> target;
   if (db != c.ctx.db) target.emplace(c.data(), db), c.ctx.changes_other_keys = true;
-  if (!value || (!replace && c.data().find(c[2]))) return c.reply.integer(0);
+  if (!value || (!replace && c.find(c[2]))) return c.reply.integer(0);
   if (value->type != value_type::string)
     value->bytes = std::string(mark_of(value->bytes)) +
                    tree::copy(c.data().collections(), roots_of(value->bytes));
@@ -232,7 +232,7 @@ void object(call& c) {
   const bool known = c.is(1, "encoding") || c.is(1, "refcount") || c.is(1, "idletime");
   if (!known || c.size() != 3)
     return c.reply.error("ERR unknown subcommand or wrong number of arguments for 'object'");
-  const auto found = c.data().find(c[2]);
+  const auto found = c.find(c[2]);
   if (!found) return c.reply.nil();
   if (c.is(1, "encoding")) return c.reply.bulk(encoding_of(c, *found));
   if (c.is(1, "refcount")) return c.reply.integer(1);
@@ -251,7 +251,7 @@ void memory(call& c) {
     if (!c.read(i + 1, samples)) return;
     if (samples < 0) return c.reply.error(syntax_error);
   }
-  const auto found = c.data().find(c[2]);
+  const auto found = c.find(c[2]);
   if (!found) return c.reply.nil();
   uint64_t bytes = c[2].size() + found->size + store::overhead;
   if (found->type != value_type::string) {

@@ -59,7 +59,7 @@ std::optional<std::string> look_up(call& c, std::string_view pattern, std::strin
   const bool has_field = arrow != std::string_view::npos && arrow + 2 < pattern.size();
   std::string key(pattern.substr(0, star));
   key.append(element).append(pattern.substr(star + 1, has_field ? arrow - star - 1 : arrow));
-  const auto found = c.data().find(key);
+  const auto found = c.find(key);
   if (!found || found->type != (has_field ? value_type::hash : value_type::string))
     return std::nullopt;
   if (!has_field) return std::string(c.data().read(*found));
@@ -77,7 +77,7 @@ std::optional<std::vector<std::string>> elements_at(call& c, std::string_view ke
     c.borrow(text.size() + element_overhead);
     return all.emplace_back(text), true;
   };
-  const auto found = c.data().find(key);
+  const auto found = c.find(key);
   if (!found) return all;
   if (found->type == value_type::set) {
     c.open<set>(key)->walk([&](dictionary::entry e) { return add(e.name); });
@@ -178,7 +178,7 @@ void sort(call& c) {
   auto all = elements_at(c, c[1]);
   if (!all) return;
   // A set has no order of its own that all could rely on, so what is stored is sorted.
-  const auto from = c.data().find(c[1]);
+  const auto from = c.find(c[1]);
   if (!o.in_order && o.store && from && from->type == value_type::set)
     o.in_order = o.by_text = true, o.by.reset();
   if (o.in_order) {

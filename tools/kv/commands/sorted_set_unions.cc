@@ -48,7 +48,7 @@ double join(aggregate how, double a, double b) {
 // -- words: all of these return false if the reply is an error ------------------------------------
 
 bool open(call& c, std::string_view key, inputs& in) {
-  const auto found = c.data().find(key);
+  const auto found = c.find(key);
   if (found && found->type == value_type::set) {
     in.all.push_back({*c.open<set>(key)});
   } else if (const auto scored = c.open<sorted_set>(key)) {

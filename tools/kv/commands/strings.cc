@@ -14,7 +14,7 @@ using stored = std::optional<database::value>;
 
 // False: the key has another type, and the reply says so.
 bool find_string(call& c, stored& value) {
-  value = c.data().find(c[1]);
+  value = c.find(c[1]);
   return !value || value->type == value_type::string || (c.reply.error(wrong_type), false);
 }
 
@@ -64,7 +64,7 @@ void set(call& c) {
   if (!expires) return;
   stored old;
   if (!o.get && !o.expected)
-    old = c.data().find(c[1]);
+    old = c.find(c[1]);
   else if (!(o.get ? find_returned(c, old) : find_string(c, old)))
     return;
   if (old && o.expiry.stands_alone()) expires = old->expires;
@@ -88,7 +88,7 @@ void put_if(call& c, bool allowed) {
   c.reply.integer(allowed ? 1 : 0);
 }
 
-void setnx(call& c) { put_if(c, !c.data().find(c[1])); }
+void setnx(call& c) { put_if(c, !c.find(c[1])); }
 
 // `NIL` stands for absence, so it is the one value that CAS cannot expect.
 void cas(call& c) {
@@ -105,7 +105,7 @@ void mset(call& c) { c.size() % 2 == 0 ? c.wrong_number() : (put_pairs(c), c.rep
 void msetnx(call& c) {
   if (c.size() % 2 == 0) return c.wrong_number();
   for (size_t i = 1; i < c.size(); i += 2)
-    if (c.data().find(c[i])) return c.reply.integer(0);
+    if (c.find(c[i])) return c.reply.integer(0);
   put_pairs(c);
   c.reply.integer(1);
 }
@@ -118,7 +118,7 @@ void get(call& c) {
 void mget(call& c) {
   c.reply.begin(group::array, c.size() - 1);
   for (const auto key : c.all().subspan(1)) {
-    auto value = c.data().find(key);
+    auto value = c.find(key);
     if (value && value->type != value_type::string) value.reset();
     if (value && c.reply.mark() + value->size > c.reply.most()) return c.reply.too_long();
     show(c, value);

@@ -77,7 +77,7 @@ bool call::is_name(std::string_view word) {
 
 std::optional<call::string_value> call::open_string(std::string_view key, size_t first,
                                                     size_t most) {
-  const auto found = data().find(key);
+  const auto found = find(key);
   if (!found) return string_value();
   if (found->type != value_type::string) return reply.error(wrong_type), std::nullopt;
   first = std::min(first, found->size);
@@ -98,7 +98,7 @@ void call::write_part(std::string_view key, bool exists, size_t size, size_t fir
 }
 
 void call::keep_string(std::string_view key, std::string_view bytes) {
-  const auto old = data().find(key);
+  const auto old = find(key);
   data().put(key, bytes, old ? old->expires : log_time());
 }
 

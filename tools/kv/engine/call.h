@@ -27,7 +27,7 @@
 #include "tools/kv/engine/context.h"
 #include "tools/kv/engine/registry.h"
 #include "tools/kv/engine/reply_builder.h"
-#include "tools/kv/types/collection.h"
+#include "tools/kv/store/collection.h"
 
 namespace troupe::kv {
 
@@ -37,7 +37,7 @@ void execute(context& c, const invocation& i, reply_builder& reply);
 class call {
  public:
   call(context& c, const invocation& i, reply_builder& to)
-      : ctx(c), reply(to), name_(i.what->name), words_(i.args) {}
+      : ctx(c), reply(to), name_(i.what->name), words_(i.args), is_read_(!i.what->writes()) {}
 
   context& ctx;
   reply_builder& reply;
@@ -66,6 +66,11 @@ class call {
   // -- data ---------------------------------------------------------------------------------------
 
   database& data() { return *ctx.data; }
+  std::optional<database::value> find(std::string_view key) {
+    auto found = data().find(key);
+    if (is_read_) ++(found ? ctx.hits : ctx.misses);
+    return found;
+  }
   log_index now() const { return ctx.index; }
   // The collection at a key, which has no entries if there is no such key. Nothing if the key has
   // another type; the reply is the error then. To a client that stands in line there, it is as if
@@ -122,11 +127,12 @@ class call {
  private:
   const std::string_view name_;
   const words words_;
+  const bool is_read_;
 };
 
 template <class Collection>
 std::optional<Collection> call::open(std::string_view key) {
-  const auto found = data().find(key);
+  const auto found = find(key);
   const bool other = found && found->type != Collection::type;
   if (other &&
       (ctx.waiting == nullptr || !ctx.waiting->has(ctx.client, Collection::type, {ctx.db, key})))

@@ -50,6 +50,7 @@ struct context {
   // These differ between nodes, so they must not change a reply, a charge or the state.
   bool has_subscribers = false;
   uint32_t notifications = 0;
+  uint64_t hits = 0, misses = 0;  // of the keys that read commands have looked up, for INFO
   std::vector<message> published = {};
   std::vector<invalidation> invalidated = {};
 

@@ -68,7 +68,7 @@ void engine::on_restored() {
 void engine::show() {
   if (!gauge_) return;
   gauge_->show({data_.used(), executor_.evicted(), state_.limits.effective(), context_.version,
-                executor_.is_full(), executor_.expired(), lookups_.hits, lookups_.misses});
+                executor_.is_full(), executor_.expired(), context_.hits, context_.misses});
 }
 
 void engine::set_time(log_time now) {
@@ -248,7 +248,6 @@ void engine::run_command(const entry& e) {
   context_.waiting = waits ? &state_.waiting : nullptr;
   context_.client = client;
   executor_.run(i, reply_, in_log_);
-  if (!c->writes()) lookups_.add(data_, context_, i, reply_);
   if (c->writes() && reply_.status() == errc::none) invalidate_without_events(context_, i);
   // Commands with an op check the length by themselves.
   if (as_words && reply_.full()) reply_.too_long();

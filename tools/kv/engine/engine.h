@@ -15,10 +15,9 @@
 #include "proto/frames.h"
 #include "tools/kv/engine/busiest.h"
 #include "tools/kv/engine/executor.h"
-#include "tools/kv/engine/hit_counts.h"
+#include "tools/kv/engine/opcodes.h"
 #include "tools/kv/engine/services.h"
 #include "tools/kv/engine/state.h"
-#include "tools/kv/format/opcodes.h"
 
 namespace troupe::kv {
 
@@ -84,7 +83,6 @@ class engine {
   // What the sessions of a transaction's commands were before; null outside of one.
   std::vector<sessions::entry>* session_undo_ = nullptr;
   busiest busiest_;
-  hit_counts lookups_;
   uint64_t writes_ = 0, reads_ = 0;  // that clients sent; the reads inside entries only
 };
 

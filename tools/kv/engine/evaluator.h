@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "proto/frames.h"
+#include "tools/kv/engine/opcodes.h"
 #include "tools/kv/engine/script_run.h"
 #include "tools/kv/engine/state.h"
-#include "tools/kv/format/opcodes.h"
 #include "tools/kv/store/buffered.h"
 
 namespace troupe::kv {

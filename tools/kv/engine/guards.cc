@@ -3,7 +3,7 @@
 #include <xxhash.h>
 
 #include "tools/kv/engine/databases.h"
-#include "tools/kv/types/collection.h"
+#include "tools/kv/store/collection.h"
 
 namespace troupe::kv {
 namespace {

@@ -17,7 +17,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "tools/kv/engine/executor.h"
-#include "tools/kv/format/opcodes.h"
+#include "tools/kv/engine/opcodes.h"
 #include "tools/kv/testing/any_machine.h"
 
 namespace {

@@ -7,7 +7,7 @@
 #include <xxhash.h>
 
 #include "absl/container/inlined_vector.h"
-#include "tools/kv/format/opcodes.h"
+#include "tools/kv/engine/opcodes.h"
 
 namespace troupe::kv {
 namespace {

@@ -4,7 +4,7 @@
 #include <bit>
 
 #include "tools/kv/rdb/write_stream.h"
-#include "tools/kv/types/collection.h"
+#include "tools/kv/store/collection.h"
 #include "tools/kv/types/hash.h"
 #include "tools/kv/types/sorted_set.h"
 #include "tools/kv/types/types.h"

@@ -6,8 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tools/kv/store/collection.h"
 #include "tools/kv/testing/any_machine.h"
-#include "tools/kv/types/collection.h"
 
 namespace troupe::kv {
 namespace {

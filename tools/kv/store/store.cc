@@ -4,7 +4,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#include "tools/kv/types/collection.h"
+#include "tools/kv/store/collection.h"
 
 namespace troupe::kv {
 namespace {

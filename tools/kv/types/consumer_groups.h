@@ -16,8 +16,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "proto/ids.h"
+#include "tools/kv/store/tree.h"
 #include "tools/kv/types/stream_id.h"
-#include "tools/kv/types/tree.h"
 
 namespace troupe::kv {
 

@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
-#include "tools/kv/types/tree.h"
+#include "tools/kv/store/tree.h"
 
 namespace troupe::kv {
 

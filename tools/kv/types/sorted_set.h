@@ -14,8 +14,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "tools/kv/store/store.h"
+#include "tools/kv/store/tree.h"
 #include "tools/kv/types/dictionary.h"
-#include "tools/kv/types/tree.h"
 
 namespace troupe::kv {
 

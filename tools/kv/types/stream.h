@@ -13,9 +13,9 @@
 #include "absl/functional/function_ref.h"
 #include "tools/kv/format/entry.h"
 #include "tools/kv/store/store.h"
+#include "tools/kv/store/tree.h"
 #include "tools/kv/types/consumer_groups.h"
 #include "tools/kv/types/stream_id.h"
-#include "tools/kv/types/tree.h"
 
 namespace troupe::kv {
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "tools/kv/store/store.h"
+#include "tools/kv/store/tree.h"
 #include "tools/kv/types/dictionary.h"
-#include "tools/kv/types/tree.h"
 
 namespace troupe::kv {
 

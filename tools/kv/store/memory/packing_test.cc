@@ -6,8 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tools/kv/store/collection.h"
 #include "tools/kv/store/memory/memory_pages.h"
-#include "tools/kv/types/collection.h"
 #include "tools/kv/types/sorted_set.h"
 
 namespace troupe::kv {

@@ -4,7 +4,7 @@
 
 #include "rocksdb/snapshot.h"
 #include "tools/kv/format/big_endian.h"
-#include "tools/kv/format/digest.h"
+#include "tools/kv/snapshot/digest.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/store/rocksdb/rocksdb_walk.h"
 

@@ -10,7 +10,7 @@
 #include "absl/strings/strip.h"
 #include "proto/trace.h"
 #include "rocksdb/utilities/checkpoint.h"
-#include "tools/kv/format/snapshot.h"
+#include "tools/kv/snapshot/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/store/rocksdb/rocksdb_files.h"
 

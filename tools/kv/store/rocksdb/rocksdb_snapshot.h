@@ -18,7 +18,7 @@
 #include "rocksdb/db.h"
 #include "rocksdb/file_checksum.h"
 #include "rocksdb/file_system.h"
-#include "tools/kv/format/pieces.h"
+#include "tools/kv/snapshot/pieces.h"
 
 namespace troupe::kv {
 

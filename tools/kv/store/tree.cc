@@ -1,11 +1,11 @@
-#include "tools/kv/types/tree.h"
+#include "tools/kv/store/tree.h"
 
 #include <algorithm>
 #include <span>
 
 #include "proto/check.h"
 #include "tools/kv/store/store.h"
-#include "tools/kv/types/tree_page.h"
+#include "tools/kv/store/tree_page.h"
 
 namespace troupe::kv {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/kv/format/digest.h"
+#include "tools/kv/snapshot/digest.h"
 
 #include <cstring>
 

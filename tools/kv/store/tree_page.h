@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "tools/kv/format/entry.h"
-#include "tools/kv/types/tree.h"
+#include "tools/kv/store/tree.h"
 
 namespace troupe::kv {
 

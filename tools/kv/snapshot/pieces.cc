@@ -1,4 +1,4 @@
-#include "tools/kv/format/pieces.h"
+#include "tools/kv/snapshot/pieces.h"
 
 namespace troupe::kv {
 

@@ -1,4 +1,4 @@
-#include "tools/kv/format/snapshot.h"
+#include "tools/kv/snapshot/snapshot.h"
 
 #include <cstring>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "tools/kv/types/tree.h"
+#include "tools/kv/store/tree.h"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "tools/kv/format/opcodes.h"
+#include "tools/kv/engine/opcodes.h"
 
 #include <array>
 #include <charconv>

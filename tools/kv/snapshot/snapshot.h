@@ -25,7 +25,7 @@
 #include "actors/machine.h"
 #include "tools/kv/engine/sessions_view.h"
 #include "tools/kv/engine/state.h"
-#include "tools/kv/format/pieces.h"
+#include "tools/kv/snapshot/pieces.h"
 #include "tools/kv/store/memory/memory_pages.h"
 #include "tools/kv/store/memory/table_view.h"
 

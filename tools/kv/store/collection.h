@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "proto/ids.h"
-#include "tools/kv/types/tree.h"
+#include "tools/kv/store/tree.h"
 
 namespace troupe::kv {
 

@@ -287,8 +287,10 @@ void gateway::on_admin(const std::shared_ptr<client>& who, const redis::action& 
   const bool listens =
       a.admin == redis::admin_request::subscribe || a.admin == redis::admin_request::sync;
   if (listens && !who->connected()) return who->reply(a.id, resp::ok_reply);
-  if (a.admin == redis::admin_request::subscribe)
-    return leader_.start(), subscriptions_of(*who).change(who->connection(), a);
+  if (a.admin == redis::admin_request::subscribe) {
+    if (sentinel_events::are_wanted_by(kv::arguments(*a.commands.begin()))) leader_.start();
+    return subscriptions_of(*who).change(who->connection(), a);
+  }
   if (a.admin == redis::admin_request::sync) return transfer_.begin(who, a.id);
   std::vector<std::string_view> words;
   for (kv::arguments args(*a.commands.begin()); !args.done();) words.push_back(args.take());

@@ -8,7 +8,9 @@
 
 namespace troupe::redis {
 
+inline constexpr std::chrono::milliseconds default_script_timeout = std::chrono::seconds(5);
+
 std::shared_ptr<kv::script_runner> make_lua_runner(
-    std::chrono::milliseconds time_limit = std::chrono::seconds(1));
+    std::chrono::milliseconds time_limit = default_script_timeout);
 
 }  // namespace troupe::redis

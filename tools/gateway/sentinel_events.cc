@@ -1,8 +1,18 @@
 #include "tools/gateway/sentinel_events.h"
 
 #include "absl/strings/str_cat.h"
+#include "tools/kv/types/glob.h"
 
 namespace troupe::tools {
+
+bool sentinel_events::are_wanted_by(kv::arguments subscription) {
+  while (!subscription.done()) {
+    const auto pattern = subscription.take();
+    for (const auto* channel : {"+switch-master", "+slave", "+sdown", "-sdown"})
+      if (kv::glob_match(pattern, channel)) return true;
+  }
+  return false;
+}
 
 void sentinel_events::add_name(std::string_view name) {
   constexpr size_t max_names = 64, max_name_bytes = 256;

@@ -9,6 +9,7 @@
 
 #include "actors/network/dialer.h"
 #include "proto/ids.h"
+#include "tools/kv/format/entry.h"
 
 namespace troupe::tools {
 
@@ -24,6 +25,9 @@ class sentinel_events {
 
   explicit sentinel_events(const std::vector<std::string>& names)
       : names_(names.begin(), names.end()) {}
+
+  // Whether one of these channels or patterns matches a channel of the events.
+  static bool are_wanted_by(kv::arguments subscription);
 
   // A client has asked for the master by this name, and will ignore messages about others.
   void add_name(std::string_view name);

@@ -23,7 +23,7 @@ waiting::~waiting() {
   if (machine_) machine_->tell(nullptr);
 }
 
-waiting::number waiting::enter(client& who, redis::patience::time longest) {
+waiting::number waiting::enter(client& who, redis::blocking_command::time longest) {
   all_[++last_] = &who;
   if (longest.count() > 0) self_->delayed_send(self_, longest, timeout_atom(), last_);
   return last_;

@@ -10,7 +10,7 @@
 
 #include "caf/io/broker.hpp"
 #include "proto/ids.h"
-#include "tools/gateway/connection/patience.h"
+#include "tools/gateway/connection/blocking_command.h"
 #include "tools/kv/engine/invitations.h"
 
 namespace troupe::tools {
@@ -26,7 +26,7 @@ class waiting {
   waiting(caf::io::broker* self, node_id node, std::shared_ptr<kv::invitations> machine);
   ~waiting();
 
-  number enter(client& who, redis::patience::time longest);
+  number enter(client& who, redis::blocking_command::time longest);
   void leave(number wait) { all_.erase(wait); }
   size_t size() const { return all_.size(); }
 

@@ -5,9 +5,9 @@
 
 #include "actors/replicated/deduplicator.h"
 #include "proto/trace.h"
-#include "tools/kv/format/snapshot.h"
 #include "tools/kv/machine.h"
 #include "tools/kv/rocksdb_machine.h"
+#include "tools/kv/snapshot/snapshot.h"
 
 namespace troupe::tools {
 

@@ -9,6 +9,7 @@
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/path.h"
+#include "tools/gateway/lua_runner.h"
 #include "tools/kv/engine/notifications.h"
 #include "tools/node/config_flags.h"
 #include "tools/node/limits.h"
@@ -66,7 +67,7 @@ ABSL_FLAG(
 ABSL_FLAG(
     absl::Duration, retry_timeout, absl::Seconds(5),
     "for how long commands are held and retried while there is no leader; 0: they fail at once");
-ABSL_FLAG(absl::Duration, script_timeout, absl::Seconds(5),
+ABSL_FLAG(absl::Duration, script_timeout, absl::FromChrono(troupe::redis::default_script_timeout),
           "for how long a script may run while this node leads; then it is undone");
 ABSL_FLAG(
     std::string, sync, "always",

@@ -143,10 +143,7 @@ void on_hello(gateway_call& c) {
 // The connection drops this reply like the others.
 void on_client_reply(gateway_call& c) {
   // It would take effect at once, and silence the transaction that it is part of.
-  if (c.who.in_transaction) {
-    c.out.refused = true;
-    return set_error("ERR this command is not allowed inside a transaction", c.out);
-  }
+  if (c.who.in_transaction) return refuse(not_in_transaction, c.out);
   reply_mode& mode = c.who.replies;
   if (same_word(c.args[2], "on"))
     mode = reply_mode::on;

@@ -2,16 +2,11 @@
 
 #include "tools/gateway/commands/local_commands.h"
 #include "tools/kv/engine/executor.h"
-#include "tools/kv/format/opcodes.h"
+#include "tools/kv/engine/opcodes.h"
 #include "tools/kv/types/numbers.h"
 
 namespace troupe::redis {
 namespace {
-
-void refuse(std::string_view text, request& out) {
-  set_error(text, out);
-  out.refused = true;
-}
 
 // An EXEC that is refused ends the transaction all the same.
 bool is_exec(const kv::command& c, words command) {
@@ -108,6 +103,11 @@ void set_unknown(words command, const client& who, request& out) {
 }
 
 }  // namespace
+
+void refuse(std::string_view text, request& out) {
+  set_error(text, out);
+  out.refused = true;
+}
 
 void set_error(std::string_view text, request& out) {
   out.kind = request_kind::local;

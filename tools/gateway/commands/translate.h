@@ -82,7 +82,7 @@ struct request {
   bool frees = false;  // of a write: kv::traits::frees
   bool is_script = false;
   bool may_be_too_new = false;          // for the cluster, unless this node is behind
-  bool waits = false;                   // of a write: while the reply is nil (patience.h)
+  bool waits = false;                   // of a write: while the reply is nil (blocking_command.h)
   std::chrono::milliseconds longest{};  // of the wait; zero: without end
   std::string bytes;
   required_rights needs = {};  // only with users
@@ -154,6 +154,10 @@ void stop_tracking(client& who);
 
 // Makes it a local reply.
 void set_error(std::string_view text, request& out);
+// The same, and a transaction around the command fails.
+void refuse(std::string_view text, request& out);
+inline constexpr std::string_view not_in_transaction =
+    "ERR this command is not allowed inside a transaction";
 void set_wrong_number(std::string_view name, request& out);
 // Makes it an EXEC that ends the transaction because of this ERR.
 void set_abort(std::string_view error, request& out);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "proto/frames.h"
@@ -48,5 +49,7 @@ enum class failure : uint8_t {
 };
 inline constexpr size_t failures = 5;
 std::string_view first_word(failure why);
+// The text of the error reply. An empty `detail` gives the usual one.
+std::string error_of(failure why, std::string_view detail);
 
 }  // namespace troupe::redis

@@ -91,7 +91,6 @@ void connection::parse(std::string_view bytes) {
       closing_ = true;
       break;
     }
-    client_.in_transaction = transaction_.is_open();
     translate(parser_.arguments(), client_, scratch_);
     add(scratch_);
     end_command(parser_.arguments(), scratch_);
@@ -194,10 +193,11 @@ void connection::add(request& r) {
 }
 
 void connection::end_command(words command, const request& r) {
+  client_.in_transaction = transaction_.is_open();
   if (client_.replies == reply_mode::skip) client_.replies = reply_mode::on;
   if (client_.replies == reply_mode::skip_next) client_.replies = reply_mode::skip;
   if (!client_.tracking.on) return;
-  read_tracker_.on_command(command, r, transaction_.is_open(), client_);
+  read_tracker_.on_command(command, r, client_);
   // The replies to the others may take long, and are not cached.
   if (!r.waits && r.kind != request_kind::admin) runs_.mark();
 }

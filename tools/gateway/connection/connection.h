@@ -47,7 +47,7 @@ class connection {
   }
   bool on_passed_over(ticket id) { return runs_.on_passed_over(id); }
   bool on_tick();
-  const patience* awaited() const { return runs_.awaited(); }
+  const blocking_command* awaited() const { return runs_.awaited(); }
   void try_again() { runs_.try_again(); }
   void end_wait(std::string_view reply = resp::nil_array_reply) { runs_.end_wait(reply); }
   size_t runs_outstanding() const { return runs_.outstanding(); }

@@ -7,12 +7,12 @@
 
 namespace troupe::redis {
 
-void read_tracker::on_command(words command, const request& r, bool in_transaction, client& who) {
+void read_tracker::on_command(words command, const request& r, client& who) {
   const bool reads = r.kind == request_kind::read || r.is_script;
   // A longer transaction is refused.
   if (reads && who.tracking.remembers_keys() && keys_.size() <= transaction::max_bytes)
     add_keys(command);
-  if (in_transaction) return;
+  if (who.in_transaction) return;
   const std::string keys = std::exchange(keys_, {});
   for (kv::arguments rest(keys); !rest.done();) who.shared->tracked.add_reader(rest.take(), who.id);
   if (!same_word(command[0], "client")) who.tracking.caching = false;

@@ -10,7 +10,7 @@ namespace troupe::redis {
 class read_tracker {
  public:
   // Call it after each command of a client that tracks, and before the node is asked.
-  void on_command(words command, const request& r, bool in_transaction, client& who);
+  void on_command(words command, const request& r, client& who);
 
  private:
   void add_keys(words command);

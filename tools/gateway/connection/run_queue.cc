@@ -12,44 +12,12 @@
 namespace troupe::redis {
 namespace {
 
-// The expected size of a reply before one was seen, and the least bytes that reads are granted.
-constexpr size_t first_estimate = 128;
-constexpr size_t least_grant = 2 << 10;
-// A read whose reply did not fit is first tried again with so many bytes.
-constexpr size_t second_grant = 1 << 20;
-// One action asks for about so many bytes of answers at most.
-constexpr size_t usual_portion = 4 << 20;
+constexpr size_t usual_portion = reply_budget::usual_portion;
 
 // So often a script is sent again.
 constexpr uint32_t most_conflicts = 100;
 
-// The ticket of the action that gives up a client's place in line. No run has it.
-constexpr ticket of_leave = 0;
-
 constexpr std::string_view misfit = "the node's reply does not match the request";
-
-struct wording {
-  std::string_view word;
-  std::string_view usual;
-};
-
-wording wording_of(failure why) {
-  switch (why) {
-    case failure::malformed:
-      return {"ERR", "the node does not understand this command; nothing happened"};
-    case failure::busy:
-      return {
-          "BUSY",
-          "too many pending requests, or the state is not loaded yet; nothing happened, try again"};
-    case failure::no_leader:
-      return {"NOLEADER", "no leader can be reached; nothing happened, try again"};
-    case failure::unknown:
-      return {"UNKNOWN", "the leader was lost before it replied; it may or may not take effect"};
-    case failure::read_only:
-      return {"READONLY", "the disk is full or failing; nothing happened"};
-  }
-  return {"ERR", "unknown failure"};
-}
 
 action::kind kind_of(request_kind kind) {
   switch (kind) {
@@ -71,8 +39,6 @@ bool may_return_much(const request& r) { return r.answer != 0 && !r.waits && !r.
 
 }  // namespace
 
-std::string_view first_word(failure why) { return wording_of(why).word; }
-
 run_queue::run_queue(const connection_limits& limits, const client& who, const current_users* users,
                      watch& watched, output_buffer& output)
     : limits_(limits),
@@ -80,7 +46,7 @@ run_queue::run_queue(const connection_limits& limits, const client& who, const c
       users_(users),
       watch_(watched),
       output_(output),
-      reply_estimate_(first_estimate) {}
+      budget_(limits.max_reply_bytes, output) {}
 
 run_queue::run& run_queue::begin_lone_run(request_kind kind, std::string_view command,
                                           const required_rights& needs) {
@@ -139,8 +105,7 @@ void run_queue::add(request& r) {
   if (reads && watch_.on() && r.mode == read_mode::stale) r.mode = read_mode::linearizable;
   if (reads) r.answer = 0;
   if (r.waits) {
-    patience_.begin(r.longest);
-    end_of_wait_ = resp::nil_array_reply;
+    blocking_.begin(r.longest);
     kv::put_in_line(client_.number, r.bytes);
   }
   if (runs_.empty() || !joins(runs_.back(), r)) {
@@ -212,7 +177,7 @@ bool run_queue::may_issue(const run& next) const {
   if (is_subscribing() && is_subscription(next.todo)) return true;
   if (outstanding() >= limits_.max_runs || out_.admins != 0 || out_.pipeline) return false;
   if (out_.owners.at() != session_owners::stage::idle) return false;
-  if (patience_.on() && !patience_.is_asked()) return false;
+  if (blocking_.on() && !blocking_.is_asked()) return false;
   switch (next.kind) {
     case request_kind::write:
       return reads_.empty();
@@ -225,10 +190,7 @@ bool run_queue::may_issue(const run& next) const {
 
 std::vector<action> run_queue::take_actions() {
   std::vector<action> actions;
-  if (leaves_ == leaving::now) {
-    actions.push_back(leave());
-    leaves_ = leaving::no;
-  }
+  if (auto leave = blocking_.take_leave(client_.number)) actions.push_back(*std::move(leave));
   propose_next_stage(actions);
   while (!reads_.empty() && at(reads_.front()).asked == 0) {
     run& oldest = at(reads_.front());
@@ -248,18 +210,6 @@ std::vector<action> run_queue::take_actions() {
   return actions;
 }
 
-action run_queue::leave() const {
-  const std::string number = kv::encode_number(static_cast<int64_t>(client_.number));
-  const std::string_view args[] = {number};
-  std::string bytes;
-  kv::encode(kv::op::leave, 0, args, bytes);
-  action a;
-  a.id = of_leave;
-  a.frees = true;
-  a.commands.add(bytes);
-  return a;
-}
-
 void run_queue::issue(run& next, std::vector<action>& actions) {
   next.is = state::issued;
   if (next.kind == request_kind::read) return reads_.push_back(next.todo.id);
@@ -269,8 +219,8 @@ void run_queue::issue(run& next, std::vector<action>& actions) {
   out_.pipeline = next.is_pipeline || next.has_scripts;
   if (next.is_pipeline) {
     next.asked = portion_of(next).count;
-    actions.push_back({.id = id, .most = next.granted});
-    actions.back().commands.add(encode_pipeline(next.rest().first(next.asked), next.granted));
+    actions.push_back({.id = id, .most = next.room.granted});
+    actions.back().commands.add(encode_pipeline(next.rest().first(next.asked), next.room.granted));
   } else {
     next.todo.most = next.answers;
     actions.push_back(std::move(next.todo));
@@ -282,38 +232,23 @@ void run_queue::issue(run& next, std::vector<action>& actions) {
     out_.owners.begin(next.rights->who().name(), id, actions.back().commands);
 }
 
-// As many commands as are expected to fit into one action, with a margin for larger replies.
-run_queue::portion run_queue::portion_of(const run& r) const {
-  if (r.least != 0) return {1, r.least};
-  // A script may take a second, and the machine applies nothing while it answers one message.
-  if (r.has_scripts && r.kind == request_kind::read) return {1, old_value};
-  const size_t each = 2 * reply_estimate_;
-  const size_t reads = std::clamp<size_t>(usual_portion / each, 1, r.count);
-  return {static_cast<uint32_t>(reads),
-          std::clamp(each * reads, least_grant, limits_.max_reply_bytes)};
-}
-
-bool run_queue::try_grant(run& r, size_t bytes) {
-  if (!output_.try_grant(bytes)) return false;
-  r.granted = bytes;
-  return true;
+// A script may take long, and the machine applies nothing while it answers one message.
+reply_budget::portion run_queue::portion_of(const run& r) const {
+  if (r.has_scripts && r.kind == request_kind::read && r.room.least == 0) return {1, old_value};
+  return budget_.next_portion(r.room, r.count);
 }
 
 // Most writes have a tiny answer and do not wait for the budget.
 bool run_queue::find_room(run& r) {
-  if (r.is_pipeline) return try_grant(r, portion_of(r).bytes + old_value);
-  return r.answers == 0 || try_grant(r, r.answers);
+  if (r.is_pipeline) return budget_.try_grant(r.room, portion_of(r).bytes + old_value);
+  return r.answers == 0 || budget_.try_grant(r.room, r.answers);
 }
 
 // Of the runs of reads, only the oldest waits for the budget.
 bool run_queue::ask(run& r, std::vector<action>& actions) {
   const auto [reads, bytes] = portion_of(r);
-  if (reads_.empty() || reads_.front() == r.todo.id) {
-    if (!try_grant(r, bytes)) return false;
-  } else {
-    if (!output_.try_grant_free(bytes)) return false;
-    r.granted = bytes;
-  }
+  const bool is_oldest = reads_.empty() || reads_.front() == r.todo.id;
+  if (!budget_.try_grant(r.room, bytes, /*may_wait=*/is_oldest)) return false;
   actions.push_back({.what = action::kind::read,
                      .id = r.todo.id,
                      .commands = frames(r.rest().first(reads)),
@@ -355,7 +290,7 @@ bool run_queue::on_results(ticket id, frames_view replies) {
 // than it or a transaction usually gets, or a script must run again.
 bool run_queue::asks_again(run& r, std::string_view reply) {
   kv::entry next;
-  const bool is_last = &r == &runs_.back(), waits = is_last && patience_.on();
+  const bool is_last = &r == &runs_.back(), waits = is_last && blocking_.on();
   if (r.again.empty() || !(is_last || r.has_scripts) || !kv::parse(r.again, next).empty())
     return false;
   const kv::errc error = kv::error_in(reply);
@@ -363,7 +298,7 @@ bool run_queue::asks_again(run& r, std::string_view reply) {
     return r.todo.commands.add(r.again), take_back(r), true;
   const bool too_long = (error == kv::errc::returns_too_much || error == kv::errc::no_room) &&
                         (next.flags & kv::long_reply) == 0;
-  if (!too_long && (!waits || patience_.on_reply(reply))) return false;
+  if (!too_long && (!waits || blocking_.on_reply(reply))) return false;
   // The machine may say what to ask from now on (kv::context::next_ask).
   std::string args;
   if (!too_long && reply.size() > resp::nil_array_reply.size()) {
@@ -376,7 +311,7 @@ bool run_queue::asks_again(run& r, std::string_view reply) {
   r.answers = too_long ? limits_.max_reply_bytes : old_value;
   r.todo.commands.add(r.again);
   take_back(r);
-  if (waits && (waits_no_more_ || patience_.is_over())) end_wait(end_of_wait_);
+  if (const auto last = blocking_.overdue_reply(); waits && last) end_wait(*last);
   return true;
 }
 
@@ -399,22 +334,12 @@ void run_queue::take_back(run& r) {
   next_to_issue_ = r.todo.id;
   --out_.writes;
   out_.pipeline = false;
-  output_.release(r.granted);
+  budget_.release(r.room);
   output_.charge();
 }
 
-void run_queue::try_again() {
-  if (patience_.on())
-    patience_.try_again();
-  else if (leaves_ == leaving::when_invited)
-    leaves_ = leaving::now;
-}
-
 void run_queue::end_wait(std::string_view reply) {
-  end_of_wait_ = reply;
-  if (!patience_.on() || !patience_.end()) return;
-  patience_ = {};
-  leaves_ = leaving::now;
+  if (!blocking_.end(reply)) return;
   append(runs_.back(), reply);
   settle(runs_.back());
 }
@@ -468,7 +393,7 @@ void run_queue::split(run& r) {
 // The replies to the first commands of a read or a pipeline. The others are asked again.
 void run_queue::take_replies(run& r, frames_view replies) {
   if (replies.size() > r.asked) return void(on_failure(r.todo.id, failure::unknown, misfit));
-  if (replies.empty() && r.granted >= limits_.max_reply_bytes)
+  if (replies.empty() && budget_.is_largest(r.room))
     return void(on_failure(r.todo.id, failure::malformed, "the reply is too long"));
   for (const std::string_view reply : replies) {
     if (r.looks == watching::at_keys)
@@ -478,14 +403,9 @@ void run_queue::take_replies(run& r, frames_view replies) {
     else
       append(r, r.looks == watching::at_keys_too ? watch_.open(reply) : reply);
   }
-  r.least = 0;
-  if (!replies.empty())
-    learn_reply_size(replies);
-  else
-    r.least = std::min(r.granted < second_grant ? second_grant : SIZE_MAX, limits_.max_reply_bytes);
+  budget_.on_replies(r.room, replies);
   r.skip += r.rest().first(replies.size()).bytes().size();
   r.count -= replies.size();
-  output_.release(r.granted);
   r.asked = 0;
   if (r.count == 0)
     settle(r);
@@ -496,20 +416,18 @@ void run_queue::take_replies(run& r, frames_view replies) {
 }
 
 bool run_queue::on_failure(ticket id, failure why, std::string_view detail) {
-  if (id == of_leave && leaves_ == leaving::no) leaves_ = leaving::when_invited;
+  if (id == blocking_command::leave_ticket) blocking_.on_leave_failed();
   run* r = find_issued(id);
   if (r == nullptr) return false;
   if (out_.owners.handles(id)) return on_stage_failure(id, why, detail);
   // A full disk refuses only the writes.
   if (r->is_pipeline && why == failure::read_only) return split(*r), true;
-  // The client may stand in line even so.
-  if (&*r == &runs_.back() && std::exchange(patience_, {}).on()) leaves_ = leaving::now;
+  if (r == &runs_.back()) blocking_.abandon();
   // Only a write can have an unknown outcome. Reads change nothing, and this node answers admin
   // requests itself.
   if (why == failure::unknown && r->kind != request_kind::write)
     why = r->kind == request_kind::read ? failure::no_leader : failure::busy;
-  const auto [word, usual] = wording_of(why);
-  fail(*r, std::string(word) + ' ' + std::string(detail.empty() ? usual : detail.substr(0, 200)));
+  fail(*r, error_of(why, detail));
   return true;
 }
 
@@ -525,7 +443,7 @@ void run_queue::fail(run& r, std::string_view error) {
 bool run_queue::on_passed_over(ticket id) {
   run* r = find_issued(id);
   if (r == nullptr || r->kind != request_kind::read) return false;
-  output_.release(r->granted);
+  budget_.release(r->room);
   r->asked = 0;
   output_.charge();
   return true;
@@ -543,7 +461,7 @@ void run_queue::append(run& r, std::string_view reply) {
 
 void run_queue::settle(run& r) {
   const bool was_issued = std::exchange(r.is, state::answered) == state::issued;
-  output_.release(r.granted);
+  budget_.release(r.room);
   request_bytes_ -= r.bytes;
   if (r.kind == request_kind::read)
     std::erase(reads_, r.todo.id);
@@ -569,12 +487,7 @@ void run_queue::flush() {
   }
 }
 
-void run_queue::learn_reply_size(frames_view replies) {
-  reply_estimate_ = std::max(replies.bytes().size() / replies.size(), reply_estimate_ / 8 * 7);
-}
-
-// -- with users: runs whose rights were revoked, and writes with SESSION (session_owners.h)
-// --------
+// -- with users: revoked rights, and writes with SESSION (session_owners.h) -----------------------
 
 void run_queue::require(run& r, const required_rights& needs) {
   if (users_ == nullptr) return;
@@ -588,7 +501,8 @@ void run_queue::require(run& r, const required_rights& needs) {
 bool run_queue::refuse_if_revoked(run& r, std::vector<action>& actions) {
   const auto why = r.rights ? r.rights->refusal_under(users_->get()) : "";
   if (why.empty()) return false;
-  if (&r == &runs_.back() && std::exchange(patience_, {}).on()) actions.push_back(leave());
+  if (&r == &runs_.back()) blocking_.abandon();
+  if (auto leave = blocking_.take_leave(client_.number)) actions.push_back(*std::move(leave));
   fail(r, why);
   return true;
 }
@@ -602,7 +516,7 @@ void run_queue::propose_next_stage(std::vector<action>& actions) {
   else
     actions.push_back({.id = r.todo.id,
                        .commands = std::move(commands),
-                       .most = r.granted,
+                       .most = r.room.granted,
                        .frees = r.frees,
                        .has_scripts = r.has_scripts});
 }

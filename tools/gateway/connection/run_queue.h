@@ -16,9 +16,7 @@
 // pipeline. With users, everything waits behind a run with SESSION, and a run is issued, or issued
 // again, only if its user still has the rights for all of it.
 //
-// Writes that return a value are issued when the budget has enough left for their answers. A run of
-// reads is issued with a bound on the bytes of its answers, which follows the size of earlier
-// answers. Reads whose answers did not fit are issued again.
+// Reads, and writes that return a value, are issued when reply_budget.h has granted their replies.
 // Of the runs of reads, only the oldest waits for the budget. The runs after it hold next to
 // nothing, so no two connections wait for each other.
 //
@@ -33,8 +31,9 @@
 #include <vector>
 
 #include "tools/gateway/connection/action.h"
+#include "tools/gateway/connection/blocking_command.h"
 #include "tools/gateway/connection/output_buffer.h"
-#include "tools/gateway/connection/patience.h"
+#include "tools/gateway/connection/reply_budget.h"
 #include "tools/gateway/connection/session_owners.h"
 #include "tools/gateway/connection/transaction.h"
 #include "tools/gateway/connection/watch.h"
@@ -80,13 +79,13 @@ class run_queue {
 
   // Of a client that waits for elements, as after BLPOP on an empty list; else null. Call one of
   // these when the client is invited (kv/engine/lines.h), or when its time is over.
-  const patience* awaited() const { return patience_.waits() ? &patience_ : nullptr; }
-  void try_again();
+  const blocking_command* awaited() const { return blocking_.waits() ? &blocking_ : nullptr; }
+  void try_again() { blocking_.on_invited(); }
   void end_wait(std::string_view reply = resp::nil_array_reply);
   // For a client that may have hung up.
-  void end_all_waits() { waits_no_more_ = true, end_wait(); }
+  void end_all_waits() { blocking_.forbid_waits(), end_wait(); }
   // Whether the last run is a command that may wait.
-  bool blocks() const { return patience_.on(); }
+  bool blocks() const { return blocking_.on(); }
 
   bool empty() const { return runs_.empty(); }
   size_t outstanding() const { return out_.writes + reads_.size() + out_.admins; }
@@ -107,9 +106,8 @@ class run_queue {
     size_t bytes = 0;
     size_t skip = 0;     // of todo.commands: bytes of those that were answered
     uint32_t asked = 0;  // of a read or pipeline: commands under way
-    size_t granted = 0;  // bytes that the answers under way may take
+    reply_budget::share room;
     size_t answers = 0;  // bound on the bytes of values that its writes return
-    size_t least = 0;    // ask for the next read alone, with so many bytes; 0: not so
     std::string reply;
     int protocol = 2;
     bool silent = false;  // CLIENT REPLY: its replies are dropped
@@ -124,11 +122,6 @@ class run_queue {
 
     frames_view rest() const { return {todo.commands.view().bytes().substr(skip), count}; }
   };
-  // The part of a run of reads, or of a pipeline, that is issued at once.
-  struct portion {
-    uint32_t count;
-    size_t bytes;
-  };
 
   bool is_silent() const { return client_.replies != reply_mode::on; }
   run& begin_run(request_kind kind);
@@ -138,16 +131,13 @@ class run_queue {
   bool joins(const run& back, const request& r) const;
   bool may_issue(const run& next) const;
   void issue(run& next, std::vector<action>& actions);
-  action leave() const;
-  portion portion_of(const run& r) const;
+  reply_budget::portion portion_of(const run& r) const;
   bool ask(run& r, std::vector<action>& actions);
   bool find_room(run& r);
-  bool try_grant(run& r, size_t bytes);
   void take_replies(run& r, frames_view replies);
   void on_pipeline(run& r, std::string_view result);
   void take_back(run& r);
   void split(run& r);
-  void learn_reply_size(frames_view replies);
   run& at(ticket id) { return runs_[id - runs_.front().todo.id]; }
   run* find_issued(ticket id);
   void append(run& r, std::string_view reply);
@@ -167,13 +157,9 @@ class run_queue {
   const current_users* users_;
   watch& watch_;
   output_buffer& output_;
-  patience patience_;  // of the last run
-  // When a client that waited in vain gives up its place in line. If the first try fails, the next
-  // one waits until the place holds somebody up.
-  enum class leaving : uint8_t { no, now, when_invited };
-  leaving leaves_ = leaving::no;
-  bool waits_no_more_ = false, applied_ = false;
-  std::string_view end_of_wait_ = resp::nil_array_reply;
+  reply_budget budget_;
+  blocking_command blocking_;  // the last run, if that is one
+  bool applied_ = false;
   std::deque<run> runs_;  // not yet in the output, oldest first; ids without gaps
   ticket next_id_ = 1;    // of the next run
   ticket next_to_issue_ = 1;
@@ -186,7 +172,6 @@ class run_queue {
   } out_;
   std::deque<ticket> reads_;  // issued and not answered, oldest first
   size_t request_bytes_ = 0;  // of runs without an answer
-  size_t reply_estimate_;     // expected size of one read's reply, from earlier ones
 };
 
 }  // namespace troupe::redis

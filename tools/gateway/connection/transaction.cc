@@ -46,8 +46,7 @@ std::string transaction::add(const request& r) {
   if (r.refused) return spoil(r.bytes);
   // The machine would refuse only this command, and run the rest.
   if (r.may_be_too_new) return spoil(kv::needs_version.reply());
-  if (r.kind == request_kind::admin)
-    return spoil(error("ERR this command is not allowed inside a transaction"));
+  if (r.kind == request_kind::admin) return spoil(error(not_in_transaction));
   bytes_ += r.bytes.size() + overhead;
   if (bytes_ > max_bytes)
     return spoil(error("ERR transaction is longer than " + std::to_string(max_bytes) + " bytes"));

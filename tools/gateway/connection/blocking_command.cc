@@ -1,0 +1,56 @@
+#include "tools/gateway/connection/blocking_command.h"
+
+#include <string>
+
+#include "tools/kv/format/entry.h"
+
+namespace troupe::redis {
+
+void blocking_command::on_invited() {
+  if (on())
+    command_.was_invited |= std::exchange(command_.is_asked, true);
+  else if (leaves_ == leaving::when_invited)
+    leaves_ = leaving::now;
+}
+
+bool blocking_command::on_reply(std::string_view reply) {
+  if (reply != resp::nil_reply && !reply.starts_with(resp::nil_array_reply)) {
+    command_ = {};
+    return true;
+  }
+  command_.waits = true;
+  command_.is_asked = std::exchange(command_.was_invited, false) && !command_.is_over;
+  return false;
+}
+
+bool blocking_command::end(std::string_view reply) {
+  if (!on()) return false;
+  command_.is_over = true;
+  command_.last_reply = reply;
+  if (is_asked()) return false;
+  abandon();
+  return true;
+}
+
+std::optional<std::string_view> blocking_command::overdue_reply() const {
+  if (on() && (command_.is_over || !may_wait_)) return command_.last_reply;
+  return std::nullopt;
+}
+
+void blocking_command::abandon() {
+  if (std::exchange(command_, {}).is_on) leaves_ = leaving::now;
+}
+
+std::optional<action> blocking_command::take_leave(uint64_t client) {
+  if (leaves_ != leaving::now) return std::nullopt;
+  leaves_ = leaving::no;
+  const std::string number = kv::encode_number(static_cast<int64_t>(client));
+  const std::string_view args[] = {number};
+  std::string bytes;
+  kv::encode(kv::op::leave, 0, args, bytes);
+  action leave{.id = leave_ticket, .frees = true};
+  leave.commands.add(bytes);
+  return leave;
+}
+
+}  // namespace troupe::redis

@@ -190,9 +190,11 @@ TEST_F(group_host_test, the_thread_of_the_journal_preempts_no_other_while_the_ho
   }
   const auto becomes = [&](size_t threads, size_t writers) {
     const auto end = std::chrono::steady_clock::now() + patience;
-    while (batch_threads() != threads && std::chrono::steady_clock::now() < end)
+    while (batch_threads() != threads) {
+      if (std::chrono::steady_clock::now() > end) return false;
       for (auto& group : groups | std::views::take(writers)) group.write_blank().wait();
-    return batch_threads() == threads;
+    }
+    return true;
   };
   EXPECT_TRUE(becomes(1, groups.size()));
   EXPECT_TRUE(becomes(0, 1));

@@ -56,16 +56,8 @@ void host_site::stop() {
   if (handle_) handle_->stop();
   handle_.reset();
   log_stores_.clear();
-  const bool has_power = !files().power_is_off();
-  auto old = replace_disk(std::make_unique<storage::memory_env>(files()));
-  const auto refuse = [](std::string_view, const std::string&) {
-    return absl::AbortedError("its process has ended");
-  };
-  old->set_fault(refuse);
-  old->set_read_fault(refuse);
-  if (!has_power) files().crash(cluster_.chance().any());
   std::erase_if(ended_, [](const auto& disk) { return disk.first.expired(); });
-  ended_.emplace_back(storage_, std::move(old));
+  ended_.emplace_back(storage_, abandon_disk());
 }
 
 bool host_site::after_step(caf::actor_id ran, std::string_view name) {

@@ -35,6 +35,7 @@ absl::Status node_site::launch() {
 void node_site::stop() {
   if (const auto* r = last_replica({}); r != nullptr && r->has_started())
     caf::anon_send_exit(r->handle().server(), caf::exit_reason::kill);
+  abandoned_disk_ = abandon_disk();
 }
 
 // A failed disk ends the server.

@@ -26,6 +26,7 @@ class node_site final : public site {
 
   std::weak_ptr<watched_storage> log_;
   std::weak_ptr<storage::snapshot_store> snapshots_;
+  std::unique_ptr<storage::memory_env> abandoned_disk_;
 };
 
 }  // namespace troupe::sim

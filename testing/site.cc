@@ -97,6 +97,7 @@ void site::wipe() {
 
 void site::freeze(bool frozen) {
   is_frozen_ = frozen && is_up_;
+  freezes_ += is_frozen_ ? 1 : 0;
   for (const auto actor : actors_) set_paused(actor, is_frozen_);
   apply_pauses();
 }
@@ -142,6 +143,18 @@ std::unique_ptr<storage::memory_env> site::replace_disk(std::unique_ptr<storage:
   files_.swap(with);
   give_room();
   return with;
+}
+
+std::unique_ptr<storage::memory_env> site::abandon_disk() {
+  const bool has_power = !files_->power_is_off();
+  auto old = replace_disk(std::make_unique<storage::memory_env>(*files_));
+  const auto refuse = [](std::string_view, const std::string&) {
+    return absl::AbortedError("its process has ended");
+  };
+  old->set_fault(refuse);
+  old->set_read_fault(refuse);
+  if (!has_power) files_->crash(cluster_.chance().any());
+  return old;
 }
 
 std::shared_ptr<storage::memory_env> site::copy_disk() {

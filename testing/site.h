@@ -47,6 +47,7 @@ class site {
   void wipe();
   // All its actors are stopped, or continue, at the latest when the process has ended.
   void freeze(bool frozen);
+  uint64_t freezes() const { return freezes_; }  // how many it has had
   // The main group's machine does not return from now on, or does again.
   void hang_machine(bool hangs);
   wall_clock::jumps& clock_jumps() { return *jumps_; }
@@ -111,14 +112,16 @@ class site {
   void on_started(replica& r, const raft& handle);
   void drop_replica(group_id group);
   void set_disk_actor(caf::actor_id actor);
-  // The actors of an ended process keep the old disk.
-  std::unique_ptr<storage::memory_env> replace_disk(std::unique_ptr<storage::memory_env> with);
+  // The site goes on with a copy of its disk. The actors of the ended process keep the original,
+  // which is returned, and on which every call now fails.
+  std::unique_ptr<storage::memory_env> abandon_disk();
   const std::map<group_id, std::unique_ptr<replica>>& replicas() const { return replicas_; }
 
   const node_id id_;
   cluster& cluster_;
 
  private:
+  std::unique_ptr<storage::memory_env> replace_disk(std::unique_ptr<storage::memory_env> with);
   void exit_after_disk_failure();
   void set_paused(caf::actor_id actor, bool is_paused);
   void apply_pauses();
@@ -134,7 +137,7 @@ class site {
   bool machine_hangs_ = false;
 
   // Of the process.
-  uint64_t run_ = 0;
+  uint64_t run_ = 0, freezes_ = 0;
   bool is_up_ = false, is_frozen_ = false, is_stalled_ = false;
   std::map<group_id, std::unique_ptr<replica>> replicas_;
   std::map<caf::actor_id, group_id> watched_;  // servers and leaders

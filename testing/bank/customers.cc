@@ -127,15 +127,17 @@ class customers final : public actor_guests {
     if (!checks_leases()) return;
     node.while_leading(
         [this, present = presence()](const leader_lease& l) { *present ? on_start(l) : void(); },
-        [this, present = presence()](const leader_lease&) {
-          *present ? void(--working_) : void();
+        [this, present = presence()](const leader_lease& l) {
+          if (*present) working_.erase(l.id);
         });
   }
 
   void on_start(const leader_lease& lease) {
     // A frozen process cannot stop its work when its lease ends. The token protects against that.
-    const bool may_freeze = where().plan.pauses != duration(0);
-    if (++working_ > 1 && !may_freeze) complain("two leaders are at work");
+    const auto freezes_of = [this](leader_id l) { return where().nodes.at(l.node).freezes(); };
+    for (const auto& [other, freezes] : working_)
+      if (freezes == freezes_of(other)) complain("two leaders are at work");
+    working_[lease.id] = freezes_of(lease.id);
     if (lease.fencing_token < std::exchange(fencing_token_, lease.fencing_token))
       complain("a fencing token is smaller than the one before");
   }
@@ -144,7 +146,7 @@ class customers final : public actor_guests {
   std::map<receipt, uint64_t> received_;
   uint64_t newest_output_ = 0, fencing_token_ = 0;
   uint64_t pending_ = 0, deposits_ = 0;
-  int working_ = 0;
+  std::map<leader_id, uint64_t> working_;  // how often its node had been frozen when it began
 };
 
 }  // namespace

@@ -102,8 +102,9 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
       system, shared.for_disk(),
       {options.storage, *beginning, shared.board, config.scrub, policy, shared.facts});
   if (options.snapshots)
-    shared.sink = spawn_at<snapshot_sink>(system, shared.for_disk(),
-                                          {options.snapshots, shared.board, config.scrub, policy});
+    shared.sink = spawn_at<snapshot_sink>(
+        system, shared.for_disk(),
+        {options.snapshots, shared.board, config.scrub, policy, shared.facts});
   const auto node = share(std::move(shared));
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
                                                {node, options.machine, *beginning});

@@ -12,8 +12,7 @@ void prepare_remote(caf::actor_system_config& config, const core::timing& timing
 
 // For a program whose main work is its nodes. Runs their quick actors in the thread of the
 // sockets (runtime/tuned_scheduler.h), and sets CAF's threads, throughput and polling for low
-// latency. Later settings override these. On CAF 0.17, a delayed message and a timeout that are due
-// at nearly the same time may then arrive in either order.
+// latency. Later settings override these.
 void tune(caf::actor_system_config& config);
 
 }  // namespace troupe

@@ -1,4 +1,4 @@
-// The few facts that the actors of a node read from each other without a message. They change with
+// The few facts that the actors of a node read from each other without a message. Most change with
 // each batch, and a message for each change would wake another thread. Each type has one writer.
 #pragma once
 
@@ -48,7 +48,7 @@ class disk_status {
   std::atomic<uint64_t> reading_ = 0;
 };
 
-// Written by the log store at the end of each sync.
+// Written at the end of each sync: by the log store, or by the journal in its place.
 struct log_progress {
   shared_log_id durable;
   // How long the last append of a follower took until it was durable, and how many there were.
@@ -66,21 +66,34 @@ struct machine_progress {
 
 // Written by the leader. The server needs it when it deposes that actor, before its last message.
 struct leader_progress {
+  // A deposed leader may still run when the next one has begun.
+  void commit(log_index upto) {
+    for (auto known = committed.load(); known < upto;)
+      if (committed.compare_exchange_weak(known, upto)) return;
+  }
+
   std::atomic<log_index> committed{};
 };
 
 // Written by the server.
 struct server_status {
   std::atomic<bool> follows = false;  // another node leads
+  std::atomic<bool> has_other_members = false;
 };
 
-// On separate cache lines, since the writers run in different threads.
+// Written by the snapshot sink, which may be too busy to answer a request when the disk is full.
+struct snapshot_status {
+  std::atomic<log_index> end{};  // of the newest snapshot; 0 if that is corrupt or has diverged
+};
+
+// What changes often has its own cache line, since the writers run in different threads.
 struct shared_facts {
-  alignas(64) disk_status disk;
+  disk_status disk;
+  server_status server;
+  snapshot_status snapshot;
   alignas(64) log_progress log;
   alignas(64) machine_progress machine;
   alignas(64) leader_progress leader;
-  server_status server;
 };
 
 }  // namespace troupe

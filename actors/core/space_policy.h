@@ -56,7 +56,8 @@ class space_policy {
     if (!frees_space || !is_full_) return frees_space;
     const uint64_t with_header = bytes + 256, margin = std::min<uint64_t>(bytes, 64) * 256;
     if (spare_ < with_header + margin) return false;
-    return spare_ -= with_header, true;
+    spare_ -= with_header;
+    return true;
   }
 
   // Entries that tell the time go on, since what expires makes room. They leave most of the

@@ -71,8 +71,10 @@ void evaluation_queue::refuse(raft_errc why, size_t count) {
 }
 
 void evaluation_queue::close(raft_errc why) {
-  to_.read = [why](const query& q) { q.to.deliver_at_end(outcome{q.id, why}); };
-  refuse(why);
+  for (const auto& p : std::exchange(held_, {})) {
+    p.to.deliver_at_end(outcome{p.what.id, why});
+    for (const auto& q : p.reads) q.to.deliver_at_end(outcome{q.id, why});
+  }
 }
 
 }  // namespace troupe

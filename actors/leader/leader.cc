@@ -144,9 +144,10 @@ void leader::evaluate_held() {
   if (!evaluations_.may_begin() || !formats_.is_ready(protocol_.members())) return;
   if (!gathering_.empty() || !time_.is_right()) return;
   const machine::moment at{time_.read(now()), time_.offset()};
-  const auto result =
-      std::make_shared<std::optional<frames>>(evaluations_.begin({at.time, now()}, limits().batch));
-  const auto evaluate = [result, at](machine& m) { *result = replacements_of(m, at, **result); };
+  const auto commands =
+      std::make_shared<frames>(evaluations_.begin({at.time, now()}, limits().batch));
+  const auto result = std::make_shared<std::optional<frames>>();
+  const auto evaluate = [=](machine& m) { *result = replacements_of(m, at, *commands); };
   self_->request(options_.machine, caf::infinite, visit{evaluate})
       .then(
           [this, result, version = machines_.version()](const done&) {
@@ -269,7 +270,7 @@ void leader::commit(std::optional<log_index> committed, instant now) {
   if (!committed) return;
   // Whoever sees that this node serves must find the offset.
   if (!time_.known_offset()) compare_clocks();
-  node().facts->leader.committed.store(*committed, std::memory_order_release);
+  node().facts->leader.commit(*committed);
   node().board->post_committed(*committed);
   followers_.on_commit(protocol_);
   times_.reach(write_stage::committed, *committed, now);

@@ -13,16 +13,20 @@ leadership_transfer::~leadership_transfer() {
 
 bool leadership_transfer::on_order(node_id to, bool members_change, instant now, duration timeout,
                                    const admin_answer& answer) {
-  const auto refuse = [&](raft_errc code, std::string why) {
-    return answer({code, {}, {}, std::move(why)}), false;
+  const auto reply = [&](admin_reply r) {
+    answer(std::move(r));
+    return false;
   };
-  if (to == node_.id) return answer({raft_errc::none, to, {}, "it is already the leader"}), false;
+  const auto refuse = [&](raft_errc code, std::string why) {
+    return reply({code, {}, {}, std::move(why)});
+  };
+  if (to == node_.id) return reply({raft_errc::none, to, {}, "it is already the leader"});
   if (transfer_) return refuse(raft_errc::busy, "a leadership transfer is already in progress");
   if (members_change)
     return refuse(raft_errc::change_in_progress, "a membership change is in progress");
   if (to && !protocol_.members().is_voter(to))
     return refuse(raft_errc::not_allowed, absl::StrCat("node ", to.value, " is no voter"));
-  if (directories_.is_replaced(to)) return answer(refusal_of_replaced(node_.id, to)), false;
+  if (directories_.is_replaced(to)) return reply(refusal_of_replaced(node_.id, to));
   if (!to) to = protocol_.successor(now);
   if (!to) return refuse(raft_errc::not_ready, "no other voter answers");
   begin({to, now + timeout, answer});

@@ -37,7 +37,10 @@ std::optional<admin_reply> membership_change::refusal(const change_members& orde
 
 bool membership_change::on_order(const change_members& order, activity leader, instant deadline,
                                  const admin_answer& answer) {
-  if (auto refused = refusal(order, leader)) return answer(*std::move(refused)), false;
+  if (auto refused = refusal(order, leader)) {
+    answer(*std::move(refused));
+    return false;
+  }
   auto goal = core::goal_of(protocol_.members(), order.changes, order.retain, node_.config.mode);
   if (!goal.ok()) {
     answer({raft_errc::invalid, {}, {}, std::string(goal.status().message())});
@@ -49,7 +52,8 @@ bool membership_change::on_order(const change_members& order, activity leader, i
 
 bool membership_change::on_abort(activity leader, const admin_answer& answer) {
   const auto refuse = [&](raft_errc code, const char* why) {
-    return answer({code, {}, {}, why}), false;
+    answer({code, {}, {}, why});
+    return false;
   };
   const auto& members = protocol_.members();
   if (leader.is_transferring) return refuse(raft_errc::busy, "the leadership is being transferred");
@@ -122,8 +126,10 @@ bool membership_change::can_vote(node_id id, instant now) const {
 bool membership_change::on_time(instant now) {
   if (now < deadline()) return false;
   const auto& trees = protocol_.members().configs();
-  if (std::ranges::find(trees, change_->goal.configs().front()) == trees.end())
-    return end(raft_errc::not_ready, describe_lagging(now)), true;
+  if (std::ranges::find(trees, change_->goal.configs().front()) == trees.end()) {
+    end(raft_errc::not_ready, describe_lagging(now));
+    return true;
+  }
   change_->deadline = instant::max();
   std::exchange(change_->answer, answer_nobody)(
       {raft_errc::outcome_unknown, node_.id, change_->written, "the change is still in progress"});

@@ -49,7 +49,8 @@ class timekeeper {
     if (!is_older && !has_early_time() &&
         !std::ranges::all_of(protocol_.members().nodes(), was_heard))
       return false;
-    return members_.cancel(), true;
+    members_.cancel();
+    return true;
   }
   // True when they are awaited no longer.
   template <class Self>

@@ -63,8 +63,7 @@ using snapshot_sink_actor = caf::typed_actor<
     replies_to<begin_snapshot>::with<done>, replies_to<add_to_snapshot>::with<added_to_snapshot>,
     replies_to<stage>::with<staged>, replies_to<open_snapshot>::with<opened_snapshot>,
     replies_to<backup_request>::with<backup_reply>, replies_to<quarantine>::with<done>,
-    replies_to<find_snapshot>::with<made_snapshot>, reacts_to<watch_snapshots>, reacts_to<diverged>,
-    reacts_to<tick>>;
+    reacts_to<watch_snapshots>, reacts_to<diverged>, reacts_to<tick>>;
 
 // Hosts the user's machine.
 using state_machine_actor = caf::typed_actor<

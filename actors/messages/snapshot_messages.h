@@ -50,8 +50,6 @@ struct open_snapshot {};
 struct opened_snapshot {
   std::shared_ptr<storage::snapshot_reader> from;
 };
-// Asks where the newest snapshot ends. made_snapshot answers, with 0 if there is none.
-struct find_snapshot {};
 // This snapshot is corrupt. If it is the newest, the sink quarantines it.
 struct quarantine {
   log_id snapshot;

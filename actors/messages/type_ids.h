@@ -49,7 +49,7 @@ using message_types = compat::type_list<
     // links of snapshots
     struct added_to_snapshot,
     // log
-    struct append_and_reply, struct note_committed, struct make_room, struct find_snapshot,
+    struct append_and_reply, struct note_committed, struct make_room,
     // leader
     struct leader_news>;
 // clang-format on

@@ -118,7 +118,7 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
           },
           // No answer is no grant; the election timer tries again.
           [this, to = request.to, unreachable = std::move(unreachable)](const caf::error& e) {
-            called_.erase(to);
+            if (e != caf::sec::request_timeout) called_.erase(to);
             if (e == raft_errc::unreachable) unreachable();
           });
 }

@@ -130,6 +130,7 @@ void server::lead() {
   o.incarnation = voter_.incarnation();
   o.started = voter_.started();
   o.cluster = voter_.cluster();
+  o.stream = leader_.leaderships() + 1;
   o.members = peers_.located(located_members());
   o.moved = o.members != roster_.members();
   o.membership_at = members_at_;
@@ -142,7 +143,7 @@ void server::lead() {
   // The leader posts what it knows under this vote.
   node().board->post([&](metrics& m) {
     m.vote = o.elected;
-    o.stream = ++m.totals.leaderships;
+    m.totals.leaderships = o.stream;
   });
   leader_.begin(self_->spawn<caf::monitored>(as_actor<leader>, std::move(o)));
   publish();

@@ -36,15 +36,8 @@ void log_compactor::on_snapshot_kept(const snapshot_kept& m) {
 }
 
 void log_compactor::free_space() {
-  with_snapshot_end([this](log_index end) { purge(end); });
+  purge(node_.facts->snapshot.end);
   self_->send(machine_, make_room{});
-}
-
-void log_compactor::with_snapshot_end(std::function<void(log_index)> next) {
-  if (!node_.sink) return next({});
-  self_->request(node_.sink, caf::infinite, find_snapshot{})
-      .then([next = std::move(next)](const made_snapshot& s) { next(s.last); },
-            [](const caf::error&) { /* the node exits */ });
 }
 
 // While this node leads, the voter's view of the log is out of date in any case.
@@ -66,13 +59,13 @@ route log_compactor::route_to_operator() {
 }
 
 caf::result<admin_reply> log_compactor::on_purge_order(log_index upto) {
-  with_snapshot_end([this, upto, to = route_to_operator()](log_index end) {
-    if (upto <= end) return purge(upto, to);
+  if (const log_index end = node_.facts->snapshot.end; upto > end) {
     const auto why =
         absl::StrCat(end ? absl::StrCat("its snapshot ends at ", end.value) : "it has no snapshot",
                      "; `ctl snapshot ", node_.id.value, "` makes ", end ? "a newer one" : "one");
-    to.deliver(self_, admin_reply{raft_errc::not_allowed, {}, {}, why});
-  });
+    return admin_reply{raft_errc::not_allowed, {}, {}, why};
+  }
+  purge(upto, route_to_operator());
   return caf::delegated<admin_reply>{};
 }
 

@@ -4,8 +4,6 @@
 // Part of the server actor.
 #pragma once
 
-#include <functional>
-
 #include "actors/board/node_context.h"
 #include "actors/server/own_leader.h"
 #include "actors/server/state_repairer.h"
@@ -26,7 +24,6 @@ class log_compactor {
 
  private:
   void snapshot_for(const route& to, instant deadline);
-  void with_snapshot_end(std::function<void(log_index)> next);
   void purge(log_index upto, const route& to = {});
   route route_to_operator();
   instant now() const { return self_->clock().now(); }

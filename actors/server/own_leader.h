@@ -19,9 +19,11 @@ class own_leader {
 
   explicit operator bool() const { return static_cast<bool>(actor_); }
   const leader_actor& actor() const { return actor_; }
+  uint64_t leaderships() const { return leaderships_; }
 
   void begin(leader_actor spawned) {
     set(std::move(spawned));
+    ++leaderships_;
     successor_ = {};
     campaign_again_ = false;
   }
@@ -70,6 +72,7 @@ class own_leader {
 
   observed& board_;
   leader_actor actor_;
+  uint64_t leaderships_ = 0;
   node_id successor_;
   bool campaign_again_ = false;
   log_index committed_;

@@ -4,7 +4,7 @@
 // node then has its new address put there, as `ctl set-address` does. It does so only when the
 // leader has long had no answer at the old one, and no leader has found it there since it started:
 // its flags may be older than the last change of its address. A leader that moved does the same
-// for itself (leader/address.cc).
+// for itself (leader/address_check.h).
 //
 // A first membership that shares no address with the log's says that the whole cluster is somewhere
 // else now: it has moved, or these directories are copies. The node then looks for the others only

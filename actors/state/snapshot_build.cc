@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/messages/membership_codec.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 #include "storage/try.h"
@@ -20,10 +19,7 @@ constexpr size_t faster_if_linked = 16;
 
 // One bad sector in a linked file takes the state and its snapshot. Only another member could
 // replace them then.
-bool may_link(const storage::snapshot_meta& snapshot) {
-  const auto members = decode_membership(snapshot.membership);
-  return members && members->nodes().size() > 1;
-}
+bool may_link(const node_context& node) { return node.facts->server.has_other_members; }
 
 }  // namespace
 
@@ -36,7 +32,7 @@ snapshot_build::snapshot_build(self_ptr self, context_ptr node,
       meta_(std::move(meta)),
       since_(since),
       ended_(std::move(ended)),
-      may_link_(may_link(meta_)),
+      may_link_(may_link(*node_)),
       began_(self->clock().now()),
       pace_(node_->now->compaction().snapshot_rate),
       log_("taking a snapshot", began_) {}

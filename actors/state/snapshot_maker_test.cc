@@ -1,5 +1,4 @@
 // Rules of how the state_machine makes snapshots.
-#include "actors/messages/membership_codec.h"
 #include "actors/state/state_machine_fixture.h"
 
 namespace troupe {
@@ -48,14 +47,14 @@ class snapshot_links_test : public state_machine_fixture {
   duration make_with(const std::map<node_id, std::string>& members, const std::string& file) {
     const std::string text(100, 'x');
     start({0, byte_count(0), 0, byte_count(10)});
-    give(encode_membership(core::membership::of_majority(members)), batch_kind::membership);
+    facts_->server.has_other_members = members.size() > 1;
     EXPECT_TRUE(files_.create_dirs("machine").ok());
     EXPECT_TRUE(
         files_.open("machine/text", storage::open_mode::create).value()->write(0, text).ok());
     hosted_->file = file;
     give(text);
     const auto began = now();
-    EXPECT_EQ(std::get<log_index>(make()), log_index(101));
+    EXPECT_EQ(std::get<log_index>(make()), log_index(100));
     EXPECT_EQ(store_->read().value()->next().value(), text);
     return now() - began;
   }

@@ -23,13 +23,14 @@ snapshot_sink::snapshot_sink(handle::pointer self, options o)
       store_(std::move(o.store)),
       board_(std::move(o.board)),
       scrub_(o.scrub),
-      policy_(std::move(o.policy)) {
+      policy_(std::move(o.policy)),
+      facts_(std::move(o.facts)) {
   scrub_later();
   show(newest());
 }
 
 void snapshot_sink::show(log_index usable) {
-  usable_ = usable;
+  facts_->snapshot.end = usable;
   board_->post([&](metrics& m) { m.snapshot = usable; });
 }
 
@@ -67,8 +68,8 @@ absl::Status snapshot_sink::keep() {
   own_.reset();
   received_.reset();
   verified_.reset();
-  usable_ = newest();
-  board_->post([&](metrics& m) { m.snapshot = usable_, m.receiving = {}; });
+  facts_->snapshot.end = newest();
+  board_->post([&](metrics& m) { m.snapshot = newest(), m.receiving = {}; });
   return absl::OkStatus();
 }
 
@@ -269,7 +270,6 @@ snapshot_sink_actor::behavior_type snapshot_sink::behavior() {
       [this](const open_snapshot&) { return on_open(); },
       [this](const backup_request& m) { return on_backup(m); },
       [this](const quarantine& m) { return on_quarantine(m); },
-      [this](const find_snapshot&) { return made_snapshot{usable_}; },
       [this](const diverged& m) { on_diverged(m); },
       [this](const watch_snapshots& m) { on_watch(m); },
       [this](const tick& t) { on_tick(t); },

@@ -1,11 +1,10 @@
 #include "storage/identity.h"
 
-#include <cstring>
 #include <memory>
 
 #include <absl/strings/str_cat.h>
-#include <xxhash.h>
 
+#include "storage/raw_bytes.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -18,21 +17,10 @@ struct identity_bytes {
   uint64_t magic;
   uint32_t version;
   uint32_t flags;  // none yet
-  uint64_t node;
-  uint64_t incarnation;
+  identity id;
   uint64_t checksum;  // XXH3-64 of all bytes before it
 };
-static_assert(sizeof(identity_bytes) == 40);
-
-uint64_t checksum_of(const identity_bytes& b) {
-  return XXH3_64bits(&b, offsetof(identity_bytes, checksum));
-}
-
-std::string encode(const identity& id) {
-  identity_bytes b{identity_magic, format_version, 0, id.node.value, id.incarnation, 0};
-  b.checksum = checksum_of(b);
-  return std::string(reinterpret_cast<const char*>(&b), sizeof b);
-}
+static_assert(sizeof(identity_bytes) == 40 && offsetof(identity, incarnation) == 8);
 
 }  // namespace
 
@@ -43,15 +31,14 @@ absl::StatusOr<std::optional<identity>> read_identity(env& files, const std::str
   TROUPE_TRY(from.status());
   (*from)->uncache(0, sizeof(identity_bytes));
   TROUPE_TRY_LET(const auto bytes, (*from)->read(0, sizeof(identity_bytes)));
-  identity_bytes b{};
-  std::memcpy(&b, bytes.data(), bytes.size());
-  if (b.magic != identity_magic || b.checksum != checksum_of(b))
+  const auto b = raw_from<identity_bytes>(bytes);
+  if (!is_intact(b, identity_magic))
     return absl::DataLossError(absl::StrCat(path, " at offset 0: the identity is corrupt"));
   if (b.version != format_version || b.flags != 0)
     return absl::UnimplementedError(absl::StrCat(path, " at offset 0: unknown version ", b.version,
                                                  " (flags ", b.flags,
                                                  "): a newer Troupe wrote it"));
-  return identity{node_id(b.node), b.incarnation};
+  return b.id;
 }
 
 absl::Status begin_identity(env& files, const std::string& dir, const identity& id) {
@@ -59,7 +46,8 @@ absl::Status begin_identity(env& files, const std::string& dir, const identity& 
   auto to = files.open(path, open_mode::existing);
   if (absl::IsNotFound(to.status())) to = files.open(path, open_mode::create);
   TROUPE_TRY(to.status());
-  TROUPE_TRY((*to)->write(0, encode(id)));
+  const identity_bytes b{identity_magic, format_version, 0, id};
+  TROUPE_TRY((*to)->write(0, bytes_of(with_checksum(b))));
   TROUPE_TRY((*to)->sync());
   return files.sync_dir(dir);
 }

@@ -13,6 +13,7 @@
 
 namespace troupe::storage {
 
+// Files contain it as it is, so its layout is a part of the format.
 struct identity {
   node_id node;
   // A random number, drawn when the directory was set up. It reveals files copied from another

@@ -3,11 +3,12 @@
 #include <charconv>
 #include <cinttypes>
 #include <cstdio>
-#include <cstring>
 
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>
 #include <xxhash.h>
+
+#include "storage/raw_bytes.h"
 
 namespace troupe::storage {
 namespace {
@@ -20,13 +21,10 @@ struct header_bytes {
   uint64_t magic;
   uint32_t version;
   uint32_t flags;
-  uint64_t node;
+  node_id node;
   uint64_t incarnation;
   uint64_t sequence;
-  uint64_t previous_term;
-  uint64_t previous_node;
-  uint64_t previous_index;
-  uint64_t previous_checksum;
+  log_tail previous;
   uint64_t zero;
   uint64_t checksum;  // XXH3-64 of all bytes before it
 };
@@ -37,17 +35,10 @@ struct mark_bytes {
   uint32_t length;
   uint32_t zero;
   uint64_t offset;
-  uint64_t term;
-  uint64_t node;
-  uint64_t index;
-  uint64_t tail_checksum;
+  log_tail tail;
   uint64_t sequence;  // not in the file
 };
 static_assert(offsetof(mark_bytes, sequence) == mark::size && mark::size < batch::header_size);
-
-uint64_t checksum_of(const header_bytes& h) {
-  return XXH3_64bits(&h, offsetof(header_bytes, checksum));
-}
 
 uint64_t checksum_of(const mark_bytes& m, uint64_t incarnation) {
   return XXH3_64bits_withSeed(&m.length, sizeof m - offsetof(mark_bytes, length), incarnation);
@@ -59,67 +50,42 @@ constexpr size_t digits = 20;
 }  // namespace
 
 std::string encode_header(const segment_header& header) {
-  header_bytes h{};
-  h.magic = header_magic;
-  h.version = format_version;
-  h.flags = header.starts_log ? flag_starts_log : 0;
-  h.node = header.node.value;
-  h.incarnation = header.incarnation;
-  h.sequence = header.sequence;
-  h.previous_term = header.previous.last.leader.in.value;
-  h.previous_node = header.previous.last.leader.node.value;
-  h.previous_index = header.previous.last.index.value;
-  h.previous_checksum = header.previous.checksum;
-  h.checksum = checksum_of(h);
-  std::string bytes(segment_header::block_size, '\0');
-  std::memcpy(bytes.data(), &h, sizeof h);
+  const uint32_t flags = header.starts_log ? flag_starts_log : 0;
+  const header_bytes h{header_magic,       format_version,  flags,          header.node,
+                       header.incarnation, header.sequence, header.previous};
+  std::string bytes(bytes_of(with_checksum(h)));
+  bytes.resize(segment_header::block_size);
   return bytes;
 }
 
 absl::StatusOr<segment_header> decode_header(std::string_view bytes) {
-  header_bytes h;
+  const auto h = raw_from<header_bytes>(bytes);
   if (bytes.size() < sizeof h) return absl::DataLossError("segment header is cut off");
-  std::memcpy(&h, bytes.data(), sizeof h);
-  if (h.magic != header_magic || h.checksum != checksum_of(h))
-    return absl::DataLossError("segment header is corrupt");
+  if (!is_intact(h, header_magic)) return absl::DataLossError("segment header is corrupt");
   if (h.version != format_version || (h.flags & ~flag_starts_log) != 0)
     return absl::UnimplementedError(absl::StrCat("segment of unknown version ", h.version,
                                                  " (flags ", h.flags,
                                                  "): a newer Troupe wrote it"));
-  segment_header header;
-  header.node = node_id(h.node);
-  header.incarnation = h.incarnation;
-  header.sequence = h.sequence;
-  header.previous = {
-      {{term(h.previous_term), node_id(h.previous_node)}, log_index(h.previous_index)},
-      h.previous_checksum};
-  header.starts_log = (h.flags & flag_starts_log) != 0;
-  return header;
+  const bool starts_log = (h.flags & flag_starts_log) != 0;
+  return segment_header{h.node, h.incarnation, h.sequence, h.previous, starts_log};
 }
 
 std::string encode_mark(const segment_header& segment, const mark& m) {
-  mark_bytes b{};
-  b.length = mark::size;
-  b.offset = m.offset;
-  b.term = m.tail.last.leader.in.value;
-  b.node = m.tail.last.leader.node.value;
-  b.index = m.tail.last.index.value;
-  b.tail_checksum = m.tail.checksum;
-  b.sequence = segment.sequence;
+  mark_bytes b{
+      .length = mark::size, .offset = m.offset, .tail = m.tail, .sequence = segment.sequence};
   b.checksum = checksum_of(b, segment.incarnation);
-  return std::string(reinterpret_cast<const char*>(&b), mark::size);
+  return std::string(bytes_of(b).substr(0, mark::size));
 }
 
 std::optional<mark> decode_mark(const segment_header& segment, uint64_t offset,
                                 std::string_view bytes) {
-  mark_bytes b;
   if (bytes.size() < mark::size) return std::nullopt;
-  std::memcpy(&b, bytes.data(), mark::size);
+  auto b = raw_from<mark_bytes>({bytes.data(), mark::size});
   b.sequence = segment.sequence;
   if (b.length != mark::size || b.offset != offset ||
       b.checksum != checksum_of(b, segment.incarnation))
     return std::nullopt;
-  return mark{offset, {{{term(b.term), node_id(b.node)}, log_index(b.index)}, b.tail_checksum}};
+  return mark{offset, b.tail};
 }
 
 std::optional<mark> find_mark(const segment_header& segment, std::string_view content,

@@ -1,13 +1,11 @@
 #include "storage/durable/vote_file.h"
 
-#include <cstring>
-
 #include <absl/strings/str_cat.h>
-#include <xxhash.h>
 
 #include "proto/trace.h"
 #include "storage/commit_note.h"
 #include "storage/env/files.h"
+#include "storage/raw_bytes.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -21,11 +19,9 @@ struct slot_bytes {
   uint64_t magic;
   uint32_t version;
   uint32_t flags;
-  uint64_t node;         // the owner of the vote
-  uint64_t incarnation;  // of the data directory
+  identity owner;
   uint64_t sequence;
-  uint64_t leader_term;
-  uint64_t leader_node;
+  leader_id leader;
   uint64_t checksum;  // XXH3-64 of all bytes before it
 };
 static_assert(sizeof(slot_bytes) == 64);
@@ -39,11 +35,8 @@ struct end_bytes {
   uint64_t magic;
   uint32_t version;
   uint32_t flags;  // none yet
-  uint64_t node;
-  uint64_t incarnation;
-  uint64_t term;
-  uint64_t leader;
-  uint64_t index;
+  identity owner;
+  log_id end;
   uint64_t first;
   uint64_t checksum;  // XXH3-64 of all bytes before it
 };
@@ -51,16 +44,8 @@ static_assert(sizeof(end_bytes) == 72);
 
 constexpr uint64_t commit_offset = end_offset + sizeof(end_bytes);
 
-uint64_t vote_checksum(const end_bytes& b) {
-  return XXH3_64bits(&b, offsetof(end_bytes, checksum));
-}
-
 constexpr uint32_t committed_flag = 1;
 constexpr uint32_t joined_flag = 2;
-
-uint64_t vote_checksum(const slot_bytes& b) {
-  return XXH3_64bits(&b, offsetof(slot_bytes, checksum));
-}
 
 struct slot {
   vote saved;
@@ -71,17 +56,15 @@ struct slot {
 absl::StatusOr<slot> read_slot(file& from, int number, const identity& owner) {
   const uint64_t offset = number * slot_distance;
   TROUPE_TRY_LET(const auto bytes, from.read(offset, sizeof(slot_bytes)));
-  slot_bytes b{};
-  std::memcpy(&b, bytes.data(), bytes.size());
+  const auto b = raw_from<slot_bytes>(bytes);
   const std::string where = absl::StrCat(from.path(), " at offset ", offset, ": ");
-  if (b.magic != vote_magic || b.checksum != vote_checksum(b))
-    return absl::DataLossError(where + "the vote is corrupt");
+  if (!is_intact(b, vote_magic)) return absl::DataLossError(where + "the vote is corrupt");
   if (b.version != vote_format || (b.flags & ~(committed_flag | joined_flag)) != 0)
     return absl::UnimplementedError(absl::StrCat(where, "unknown version ", b.version, " (flags ",
                                                  b.flags, "): a newer Troupe wrote it"));
-  if (b.node != owner.node.value || b.incarnation != owner.incarnation)
+  if (b.owner != owner)
     return absl::DataLossError(where + "the vote comes from another data directory");
-  const vote saved{{term(b.leader_term), node_id(b.leader_node)}, (b.flags & committed_flag) != 0};
+  const vote saved{b.leader, (b.flags & committed_flag) != 0};
   return slot{saved, (b.flags & joined_flag) != 0, b.sequence};
 }
 
@@ -145,29 +128,17 @@ absl::StatusOr<log_note> read_log_note(env& files, const std::string& dir, const
   if (absl::IsNotFound(from.status())) return log_note{};
   TROUPE_TRY(from.status());
   TROUPE_TRY_LET(const auto bytes, (*from)->read(end_offset, sizeof(end_bytes)));
-  end_bytes b{};
-  std::memcpy(&b, bytes.data(), bytes.size());
-  const bool known = b.magic == end_magic && b.checksum == vote_checksum(b) &&
-                     b.version == note_version && b.flags == 0 && b.node == owner.node.value &&
-                     b.incarnation == owner.incarnation;
-  if (!known) return log_note{};
-  return log_note{{{term(b.term), node_id(b.leader)}, log_index(b.index)}, b.first};
+  const auto b = raw_from<end_bytes>(bytes);
+  const bool known =
+      is_intact(b, end_magic) && b.version == note_version && b.flags == 0 && b.owner == owner;
+  return known ? log_note{b.end, b.first} : log_note{};
 }
 
 absl::Status vote_file::note(const log_note& log) {
   if (log == note_) return absl::OkStatus();
-  end_bytes b{};
-  b.magic = end_magic;
-  b.version = note_version;
-  b.node = owner_.node.value;
-  b.incarnation = owner_.incarnation;
-  b.term = log.end.leader.in.value;
-  b.leader = log.end.leader.node.value;
-  b.index = log.end.index.value;
-  b.first = log.first;
-  b.checksum = vote_checksum(b);
   note_ = log;
-  return file_->write(end_offset, {reinterpret_cast<const char*>(&b), sizeof b});
+  const end_bytes b{end_magic, note_version, 0, owner_, log.end, log.first};
+  return file_->write(end_offset, bytes_of(with_checksum(b)));
 }
 
 absl::Status vote_file::forget_note() {
@@ -208,18 +179,9 @@ absl::Status vote_file::scrub() {
 }
 
 absl::Status vote_file::write_slot(int number) {
-  slot_bytes b{};
-  b.magic = vote_magic;
-  b.version = vote_format;
-  b.flags = (saved_.committed ? committed_flag : 0) | (joined_ ? joined_flag : 0);
-  b.node = owner_.node.value;
-  b.incarnation = owner_.incarnation;
-  b.sequence = sequence_;
-  b.leader_term = saved_.leader.in.value;
-  b.leader_node = saved_.leader.node.value;
-  b.checksum = vote_checksum(b);
-  return file_->write(number * slot_distance,
-                      std::string_view(reinterpret_cast<const char*>(&b), sizeof b));
+  const uint32_t flags = (saved_.committed ? committed_flag : 0) | (joined_ ? joined_flag : 0);
+  const slot_bytes b{vote_magic, vote_format, flags, owner_, sequence_, saved_.leader};
+  return file_->write(number * slot_distance, bytes_of(with_checksum(b)));
 }
 
 }  // namespace troupe::storage

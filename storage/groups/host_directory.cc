@@ -7,10 +7,10 @@
 
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
-#include "storage/groups/raw_bytes.h"
 #include "storage/groups/ring_file.h"
 #include "storage/groups/twin_file.h"
 #include "storage/identity.h"
+#include "storage/raw_bytes.h"
 #include "storage/try.h"
 
 namespace troupe::storage {

@@ -4,9 +4,9 @@
 #include "storage/engine_check.h"
 #include "storage/groups/group_scene.h"
 #include "storage/groups/journal_format.h"
-#include "storage/groups/raw_bytes.h"
 #include "storage/memory_storage.h"
 #include "storage/offline/verify.h"
+#include "storage/raw_bytes.h"
 
 namespace troupe::storage {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <absl/strings/str_cat.h>
 
-#include "storage/groups/raw_bytes.h"
+#include "storage/raw_bytes.h"
 
 namespace troupe::storage {
 namespace {
@@ -49,16 +49,14 @@ uint64_t journal_header::copy_size(uint64_t payload) const {
 }
 
 std::string encode_journal_header(const journal_header& header) {
-  raw_journal raw{journal_magic, journal_version, 0, header.host.value, header.salt,
-                  header.page,   header.pages,    0};
-  raw.checksum = raw_checksum(raw);
-  return std::string(bytes_of(raw));
+  const raw_journal raw{journal_magic, journal_version, 0,           header.host.value,
+                        header.salt,   header.page,     header.pages};
+  return std::string(bytes_of(with_checksum(raw)));
 }
 
 absl::StatusOr<journal_header> decode_journal_header(std::string_view bytes) {
   const auto raw = raw_from<raw_journal>(bytes);
-  if (raw.magic != journal_magic || raw.checksum != raw_checksum(raw))
-    return absl::DataLossError("the header is corrupt");
+  if (!is_intact(raw, journal_magic)) return absl::DataLossError("the header is corrupt");
   if (raw.version != journal_version || raw.flags != 0)
     return absl::UnimplementedError(absl::StrCat("unknown version ", raw.version, " (flags ",
                                                  raw.flags, "): a newer Troupe wrote it"));
@@ -72,15 +70,14 @@ uint64_t payload_checksum(uint64_t salt, std::string_view payload) {
 void encode_block(const journal_header& journal, const block_copy& copy, std::string_view payload,
                   std::string& to) {
   const auto& h = copy.header;
-  raw_block raw{block_magic, copy.number, h.sequence, h.oldest, h.length, h.checksum, 0};
-  raw.checksum = raw_checksum(raw, journal.salt);
+  const raw_block raw{block_magic, copy.number, h.sequence, h.oldest, h.length, h.checksum};
   const uint64_t end = to.size() + journal.copy_size(payload.size());
-  to.append(bytes_of(raw)).append(payload).resize(end);
+  to.append(bytes_of(with_checksum(raw, journal.salt))).append(payload).resize(end);
 }
 
 std::optional<block_copy> decode_block_header(uint64_t salt, std::string_view bytes) {
   const auto raw = raw_from<raw_block>(bytes);
-  if (raw.magic != block_magic || raw.checksum != raw_checksum(raw, salt)) return std::nullopt;
+  if (!is_intact(raw, block_magic, salt)) return std::nullopt;
   return block_copy{{raw.sequence, raw.oldest, raw.length, raw.payload_checksum}, raw.copy};
 }
 

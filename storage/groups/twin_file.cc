@@ -4,7 +4,7 @@
 
 #include "proto/trace.h"
 #include "storage/env/files.h"
-#include "storage/groups/raw_bytes.h"
+#include "storage/raw_bytes.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -30,9 +30,8 @@ uint64_t content_checksum(const std::string& name, std::string_view content) {
 }
 
 std::string encode_twin(const std::string& name, std::string_view content) {
-  raw_twin raw{twin_magic, twin_version, 0, content.size(), content_checksum(name, content), 0};
-  raw.checksum = raw_checksum(raw);
-  auto copy = std::string(bytes_of(raw)).append(content);
+  const raw_twin raw{twin_magic, twin_version, 0, content.size(), content_checksum(name, content)};
+  auto copy = std::string(bytes_of(with_checksum(raw))).append(content);
   copy.resize((copy.size() + twin_page - 1) / twin_page * twin_page);
   return copy;
 }
@@ -40,7 +39,7 @@ std::string encode_twin(const std::string& name, std::string_view content) {
 absl::StatusOr<std::string> decode_twin(const std::string& path, const std::string& name,
                                         std::string_view copy) {
   const auto raw = raw_from<raw_twin>(copy);
-  if (copy.size() >= sizeof raw && raw.magic == twin_magic && raw.checksum == raw_checksum(raw)) {
+  if (copy.size() >= sizeof raw && is_intact(raw, twin_magic)) {
     if (raw.version != twin_version || raw.flags != 0)
       return absl::UnimplementedError(absl::StrCat(path, ": unknown version ", raw.version,
                                                    " (flags ", raw.flags,

@@ -1,11 +1,8 @@
 #include "storage/rocksdb/rocksdb_records.h"
 
-#include <algorithm>
-#include <cstring>
-
 #include <absl/strings/str_cat.h>
-#include <xxhash.h>
 
+#include "storage/raw_bytes.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -21,63 +18,34 @@ struct state_bytes {
   uint64_t magic;
   uint32_t version;
   uint32_t flags;
-  uint64_t node;
-  uint64_t incarnation;
+  identity owner;
   uint64_t number;
-  uint64_t vote_term;
-  uint64_t vote_node;
-  uint64_t purged_term;
-  uint64_t purged_node;
-  uint64_t purged_index;
-  uint64_t purged_checksum;
+  leader_id voted;
+  log_tail purged;
   uint64_t shortened;
   uint64_t checksum;  // XXH3-64 of all bytes before it
 };
 static_assert(sizeof(state_bytes) == 104);
 
-uint64_t checksum_of(const state_bytes& b) {
-  return XXH3_64bits(&b, offsetof(state_bytes, checksum));
-}
-
 }  // namespace
 
 std::string encode(const state_record& s) {
   const uint32_t flags = (s.voted.committed ? committed_flag : 0) | (s.joined ? joined_flag : 0);
-  state_bytes b{state_magic,
-                format_version,
-                flags,
-                s.owner.node.value,
-                s.owner.incarnation,
-                s.number,
-                s.voted.leader.in.value,
-                s.voted.leader.node.value,
-                s.purged.last.leader.in.value,
-                s.purged.last.leader.node.value,
-                s.purged.last.index.value,
-                s.purged.checksum,
-                s.shortened,
-                0};
-  b.checksum = checksum_of(b);
-  return std::string(reinterpret_cast<const char*>(&b), sizeof b);
+  const state_bytes b{state_magic, format_version, flags,    s.owner,
+                      s.number,    s.voted.leader, s.purged, s.shortened};
+  return std::string(bytes_of(with_checksum(b)));
 }
 
 absl::StatusOr<state_record> decode_state(std::string_view bytes) {
-  state_bytes b{};
-  std::memcpy(&b, bytes.data(), std::min(bytes.size(), sizeof b));
-  if (bytes.size() != sizeof b || b.magic != state_magic || b.checksum != checksum_of(b))
+  const auto b = raw_from<state_bytes>(bytes);
+  if (bytes.size() != sizeof b || !is_intact(b, state_magic))
     return absl::DataLossError("the state record is corrupt");
   if (b.version != format_version)
     return absl::UnimplementedError(
         absl::StrCat("state record of unknown version ", b.version, ": a newer Troupe wrote it"));
-  state_record s;
-  s.owner = {node_id(b.node), b.incarnation};
-  s.number = b.number;
-  s.voted = {{term(b.vote_term), node_id(b.vote_node)}, (b.flags & committed_flag) != 0};
-  s.joined = (b.flags & joined_flag) != 0;
-  s.purged = {{{term(b.purged_term), node_id(b.purged_node)}, log_index(b.purged_index)},
-              b.purged_checksum};
-  s.shortened = b.shortened;
-  return s;
+  const vote voted{b.voted, (b.flags & committed_flag) != 0};
+  const bool joined = (b.flags & joined_flag) != 0;
+  return state_record{b.owner, b.number, voted, joined, b.purged, b.shortened};
 }
 
 std::string batch_key(log_index first) {
@@ -93,14 +61,12 @@ std::string end_of_batches() {
   return end;
 }
 
-std::string encode_number(uint64_t number) {
-  return std::string(reinterpret_cast<const char*>(&number), sizeof number);
-}
+std::string encode_number(uint64_t number) { return std::string(bytes_of(number)); }
 
 absl::StatusOr<batch_record> decode_batch(std::string_view key, std::string_view value) {
   batch_record record{};
   if (value.size() < sizeof record.number) return absl::DataLossError("a batch record is cut off");
-  std::memcpy(&record.number, value.data(), sizeof record.number);
+  record.number = raw_from<uint64_t>(value);
   TROUPE_TRY_LET(record.batch, batch::parse(std::string(value.substr(sizeof record.number))));
   if (key != batch_key(record.batch->first_index()))
     return absl::DataLossError(absl::StrCat(

@@ -1,11 +1,9 @@
 #include "storage/rocksdb/sync_mark.h"
 
-#include <cstring>
-
 #include <absl/strings/str_cat.h>
-#include <xxhash.h>
 
 #include "storage/commit_note.h"
+#include "storage/raw_bytes.h"
 #include "storage/rocksdb/rocksdb_records.h"
 #include "storage/try.h"
 
@@ -23,14 +21,9 @@ struct mark_bytes {
 };
 static_assert(sizeof(mark_bytes) == 40);
 
-uint64_t mark_checksum(const mark_bytes& b) {
-  return XXH3_64bits(&b, offsetof(mark_bytes, checksum));
-}
-
 std::string encode_mark(uint64_t incarnation, uint64_t number, log_index tail) {
-  mark_bytes b{mark_magic, incarnation, number, tail.value, 0};
-  b.checksum = mark_checksum(b);
-  return std::string(reinterpret_cast<const char*>(&b), sizeof b);
+  const mark_bytes b{mark_magic, incarnation, number, tail.value};
+  return std::string(bytes_of(with_checksum(b)));
 }
 
 std::string dir_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
@@ -61,9 +54,8 @@ absl::StatusOr<std::unique_ptr<sync_mark>> sync_mark::open(rocksdb::FileSystem& 
   char room[sizeof(mark_bytes)];
   rocksdb::Slice bytes;
   TROUPE_TRY(status_of(file->Read(0, sizeof room, {}, &bytes, room, nullptr), path));
-  mark_bytes b{};
-  std::memcpy(&b, bytes.data(), bytes.size());
-  if (b.magic != mark_magic || b.checksum != mark_checksum(b))
+  const auto b = raw_from<mark_bytes>(bytes.ToStringView());
+  if (!is_intact(b, mark_magic))
     return absl::DataLossError(absl::StrCat(path, " at offset 0: the mark is corrupt"));
   auto mark = std::unique_ptr<sync_mark>(new sync_mark(path, std::move(file)));
   mark->incarnation_ = b.incarnation;

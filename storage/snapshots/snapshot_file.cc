@@ -7,6 +7,7 @@
 #include <absl/strings/str_cat.h>
 #include <xxhash.h>
 
+#include "storage/raw_bytes.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -32,13 +33,8 @@ struct header_bytes {
   uint32_t version;
   uint32_t flags;
   uint64_t cluster;
-  uint64_t last_term;
-  uint64_t last_node;
-  uint64_t last_index;
-  uint64_t last_checksum;
-  uint64_t membership_term;
-  uint64_t membership_node;
-  uint64_t membership_index;
+  log_tail last;
+  log_id membership_at;
   uint32_t membership_length;
   uint32_t machine_version;
 };
@@ -52,11 +48,6 @@ struct block_bytes {
   uint64_t checksum;    // see checksum_of
 };
 static_assert(sizeof(block_bytes) == 24);
-
-template <class Struct>
-std::string_view bytes_of(const Struct& s) {
-  return {reinterpret_cast<const char*>(&s), sizeof s};
-}
 
 uint64_t checksum_of(const block_bytes& b, std::string_view state, uint64_t before) {
   const uint64_t parts[] = {XXH3_64bits(state.data(), state.size()), b.length, b.state_size};
@@ -73,32 +64,6 @@ std::string with_flag_flipped(std::string header, uint32_t flag) {
   char& lowest = header[offsetof(header_bytes, flags)];
   lowest = static_cast<char>(lowest ^ flag);
   return header;
-}
-
-header_bytes header_of(const snapshot_meta& m) {
-  header_bytes h{};
-  h.magic = snapshot_magic;
-  h.version = format_version;
-  h.cluster = m.cluster;
-  h.last_term = m.last.last.leader.in.value;
-  h.last_node = m.last.last.leader.node.value;
-  h.last_index = m.last.last.index.value;
-  h.last_checksum = m.last.checksum;
-  h.membership_term = m.membership_at.leader.in.value;
-  h.membership_node = m.membership_at.leader.node.value;
-  h.membership_index = m.membership_at.index.value;
-  h.membership_length = static_cast<uint32_t>(m.membership.size());
-  h.machine_version = static_cast<uint32_t>(m.version.value);
-  return h;
-}
-
-snapshot_meta meta_of(const header_bytes& h, std::string membership) {
-  return {{{{term(h.last_term), node_id(h.last_node)}, log_index(h.last_index)}, h.last_checksum},
-          {{term(h.membership_term), node_id(h.membership_node)}, log_index(h.membership_index)},
-          std::move(membership),
-          h.cluster,
-          std::nullopt,
-          machine_version(h.machine_version)};
 }
 
 }  // namespace
@@ -122,8 +87,14 @@ absl::Status snapshot_writer::write_header(env& files, const std::string& path,
 }
 
 absl::Status snapshot_writer::begin(const snapshot_meta& meta, uint32_t flags) {
-  auto fields = header_of(meta);
-  fields.flags = meta.version ? flags | versioned : flags;
+  header_bytes fields{.magic = snapshot_magic,
+                      .version = format_version,
+                      .flags = meta.version ? flags | versioned : flags,
+                      .cluster = meta.cluster,
+                      .last = meta.last,
+                      .membership_at = meta.membership_at,
+                      .membership_length = static_cast<uint32_t>(meta.membership.size()),
+                      .machine_version = static_cast<uint32_t>(meta.version.value)};
   if (meta.seed_state) {
     fields.flags |= of_a_seed;
     fields.membership_length += sizeof(uint64_t);
@@ -238,10 +209,9 @@ absl::Status snapshot_reader::damaged(const char* what) const {
 }
 
 absl::Status snapshot_reader::read_header(uint32_t flags) {
-  header_bytes h{};
-  TROUPE_TRY_LET(auto header, file_->read(0, sizeof h));
+  TROUPE_TRY_LET(auto header, file_->read(0, sizeof(header_bytes)));
+  const auto h = raw_from<header_bytes>(header);
   if (header.size() < sizeof h) return damaged("the header is truncated");
-  std::memcpy(&h, header.data(), sizeof h);
   if (h.magic != snapshot_magic || h.membership_length > longest_membership)
     return damaged("this is no header of a snapshot");
   TROUPE_TRY_LET(const auto rest, file_->read(sizeof h, h.membership_length + sizeof seed_));
@@ -259,7 +229,8 @@ absl::Status snapshot_reader::read_header(uint32_t flags) {
     TROUPE_TRY(join(sealed(with_flag_flipped(std::move(header), with_links))));
     return read_header(flags);
   }
-  meta_ = meta_of(h, header.substr(sizeof h));
+  meta_ = {h.last, h.membership_at, header.substr(sizeof h), h.cluster};
+  meta_.version = machine_version(h.machine_version);
   if ((h.flags & of_a_seed) != 0) {
     if (h.membership_length < sizeof(uint64_t)) return damaged("the header is truncated");
     const size_t length = h.membership_length - sizeof(uint64_t);
@@ -315,10 +286,9 @@ absl::StatusOr<std::string> snapshot_reader::next_after_state() {
 }
 
 absl::StatusOr<std::string> snapshot_reader::read_block() {
-  block_bytes b{};
-  TROUPE_TRY_LET(const auto fields, file_->read(at_, sizeof b));
+  TROUPE_TRY_LET(const auto fields, file_->read(at_, sizeof(block_bytes)));
+  const auto b = raw_from<block_bytes>(fields);
   if (fields.size() < sizeof b) return damaged("it is truncated");
-  std::memcpy(&b, fields.data(), sizeof b);
   if (b.length > snapshot_writer::block_size) return damaged("a block that is too long");
   TROUPE_TRY_LET(auto state, file_->read(at_ + sizeof b, b.length));
   if (state.size() < b.length) return damaged("it is truncated");

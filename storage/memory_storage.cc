@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <absl/strings/str_cat.h>
-
 #include "storage/append_check.h"
 #include "storage/try.h"
 
@@ -31,9 +29,7 @@ absl::Status memory_storage::truncate_after(log_index last) {
     return b->first_index() <= last;
   });
   const log_tail end = keep == batches_.begin() ? purged_ : (*std::prev(keep))->tail();
-  if (end.last.index != last)
-    return absl::InvalidArgumentError(
-        absl::StrCat("truncate after ", last.value, ": not the end of a batch in the log"));
+  if (end.last.index != last) return no_batch_ends_at(last);
   batches_.erase(keep, batches_.end());
   runs_.truncate_after(last);
   tail_ = end;
@@ -58,10 +54,7 @@ absl::Status memory_storage::reset(const log_tail& to) {
 }
 
 absl::StatusOr<std::vector<batch_ptr>> memory_storage::read(log_index from, byte_count most) {
-  if (from <= purged_.last.index || from > tail_.last.index)
-    return absl::OutOfRangeError(absl::StrCat("entry ", from.value, " is not in the log: it holds ",
-                                              purged_.last.index.next().value, " to ",
-                                              tail_.last.index.value));
+  TROUPE_TRY(check_in_log(purged_, tail_, from));
   auto next = std::partition_point(batches_.begin(), batches_.end(),
                                    [&](const batch_ptr& b) { return b->last_index() < from; });
   std::vector<batch_ptr> found;

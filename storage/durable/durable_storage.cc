@@ -215,9 +215,7 @@ absl::Status durable_storage::sync() {
 absl::Status durable_storage::truncate_after(log_index last) {
   TROUPE_TRY(failure_);
   TROUPE_TRY_LET(const bool possible, log_->may_end_at(last));
-  if (!possible)
-    return absl::InvalidArgumentError(
-        absl::StrCat("truncate after ", last.value, ": not the end of a batch in the log"));
+  if (!possible) return no_batch_ends_at(last);
   if (last != log_->tail().last.index) TROUPE_TRY(outcome_of(vote_->forget_note()));
   return outcome_of(log_->truncate_after(last));
 }

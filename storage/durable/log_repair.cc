@@ -146,8 +146,8 @@ class examination {
     if (holds_nothing(content)) return true;
     const auto rest = content.substr(segment_header::block_size);
     if (const auto m = decode_mark(place, segment_header::block_size, rest)) return m->tail == end_;
-    const batch_ptr first[] = {first_batch(content)};
-    return first[0] && check_follows(end_, first).ok();
+    const auto first = first_batch(content);
+    return first && check_follows(end_, *first).ok();
   }
 
   absl::Status begins_wrong(uint64_t sequence, const std::optional<segment_header>& header,

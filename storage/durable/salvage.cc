@@ -17,17 +17,12 @@ namespace {
 // How much is read at once, except for a larger batch.
 constexpr uint64_t run_size = MiB(1).value;
 
-bool follows(const log_tail& tail, const batch_ptr& b) {
-  const batch_ptr one[] = {b};
-  return check_follows(tail, one).ok();
-}
-
 // Adds a batch to the last of `runs`, or begins a new run.
 void note_run(std::vector<batch_run>& runs, const std::string& path, uint64_t offset,
               const batch_ptr& b) {
   const uint64_t end = offset + b->bytes().size();
   if (runs.empty() || runs.back().path != path || end - runs.back().begin > run_size ||
-      !follows(runs.back().last, b))
+      !check_follows(runs.back().last, *b).ok())
     runs.push_back({path, offset, 0, batch_name::before(*b), {}});
   runs.back().end = end;
   runs.back().last = b->tail();
@@ -94,7 +89,7 @@ std::vector<batch_ptr> salvage::read(const batch_run& run) {
     const auto next = batch_at(all.substr(at)).value_or(nullptr);
     at += next ? next->bytes().size() : size_t{mark::size};
     if (!next) continue;
-    if (!follows(tail, next)) break;
+    if (!check_follows(tail, *next).ok()) break;
     tail = next->tail();
     found.push_back(next);
     if (tail == run.last) return found;

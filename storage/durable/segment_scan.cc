@@ -24,8 +24,7 @@ bool goes_on_behind_a_mark(std::string_view content, const segment_header& heade
   if (const auto m = decode_mark(header, behind, rest)) return m->tail == tail;
   const auto next = batch_at(rest);
   if (!next.ok()) return absl::IsUnimplemented(next.status());
-  const batch_ptr found[] = {*next};
-  return check_follows(tail, found).ok();
+  return check_follows(tail, **next).ok();
 }
 
 // The offset in `rest` of the next batch after the first byte; the end when there is none. Commands
@@ -91,8 +90,7 @@ absl::StatusOr<scan_result> scan_segment(
       break;
     }
     // An intact batch in the wrong place cannot be a torn write.
-    const batch_ptr found[] = {*next};
-    if (auto follows = check_follows(at.tail, found); !follows.ok()) {
+    if (auto follows = check_follows(at.tail, **next); !follows.ok()) {
       at.damage = damage_at(path, at.end, std::string(follows.message()));
       return at;
     }

@@ -50,8 +50,7 @@ std::string segment_walk::take(uint64_t length) {
 
 bool segment_walk::fits(const batch_ptr& b) const {
   if (!tail_) return b->checksum() == start_.checksum && b->first_index() == start_.first;
-  const batch_ptr one[] = {b};
-  return check_follows(*tail_, one).ok();
+  return check_follows(*tail_, *b).ok();
 }
 
 absl::StatusOr<batch_ptr> segment_walk::batch_here() {

@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include <absl/strings/str_cat.h>
-
 #include "proto/check.h"
 #include "proto/trace.h"
+#include "storage/append_check.h"
 #include "storage/durable/log_recovery.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
@@ -260,10 +259,7 @@ absl::Status segmented_log::reset(const log_tail& to) {
 // -- reading --------------------------------------------------------------------------------------
 
 absl::StatusOr<std::vector<batch_ptr>> segmented_log::read(log_index from, byte_count most) {
-  if (from <= purged_.last.index || from > tail_.last.index)
-    return absl::OutOfRangeError(absl::StrCat("entry ", from.value, " is not in the log: it holds ",
-                                              purged_.last.index.next().value, " to ",
-                                              tail_.last.index.value));
+  TROUPE_TRY(check_in_log(purged_, tail_, from));
   std::vector<batch_ptr> found;
   uint64_t taken = 0;
   while (from <= tail_.last.index && from < recent_.first()) {

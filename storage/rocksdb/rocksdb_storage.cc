@@ -185,7 +185,7 @@ absl::Status rocksdb_storage::scan(log_index from,
     if (before) {
       if (b->first_index() > before->last.index.next())
         TROUPE_TRY(check_absent(before->last.index.next()));
-      if (auto follows = check_follows(*before, {&b, 1}); !follows.ok()) return here(follows);
+      if (auto follows = check_follows(*before, *b); !follows.ok()) return here(follows);
     } else if (b->first_index() > from || b->last_index() < from) {
       return missing();
     }
@@ -300,9 +300,7 @@ absl::Status rocksdb_storage::note_committed(log_index last) {
 absl::Status rocksdb_storage::truncate_after(log_index last) {
   TROUPE_TRY(failure_);
   TROUPE_TRY_LET(const auto end, end_before(last));
-  if (end.last.index != last)
-    return absl::InvalidArgumentError(
-        absl::StrCat("truncate after ", last.value, ": not the end of a batch in the log"));
+  if (end.last.index != last) return no_batch_ends_at(last);
   if (end == tail_) return absl::OkStatus();
   rocksdb::WriteBatch changes;
   changes.DeleteRange(&family_, batch_key(last.next()), batch_key(tail_.last.index.next()));
@@ -357,10 +355,7 @@ byte_count rocksdb_storage::free_beyond(uint64_t kept) const {
 }
 
 absl::StatusOr<std::vector<batch_ptr>> rocksdb_storage::read(log_index from, byte_count most) {
-  if (from <= purged().last.index || from > tail_.last.index)
-    return absl::OutOfRangeError(absl::StrCat("entry ", from.value, " is not in the log: it holds ",
-                                              purged().last.index.next().value, " to ",
-                                              tail_.last.index.value));
+  TROUPE_TRY(check_in_log(purged(), tail_, from));
   std::vector<batch_ptr> found;
   byte_count taken;
   const auto take = [&](const batch_ptr& b) {

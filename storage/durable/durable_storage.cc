@@ -20,14 +20,6 @@ namespace {
 
 std::string log_dir_of(const std::string& dir) { return dir + "/log"; }
 
-absl::StatusOr<std::vector<std::string>> segments_in(env& files, const std::string& log_dir) {
-  auto names = files.list(log_dir);
-  if (absl::IsNotFound(names.status())) return std::vector<std::string>();
-  if (names.ok())
-    std::erase_if(*names, [](const auto& name) { return !parse_segment_name(name).has_value(); });
-  return names;
-}
-
 // Removes what an interrupted set-up left: none of it counts. A vote or a log without any identity,
 // even an unfinished one, is data loss.
 absl::Status clear_unfinished(env& files, const std::string& dir) {
@@ -36,7 +28,9 @@ absl::Status clear_unfinished(env& files, const std::string& dir) {
     return std::find(names.begin(), names.end(), name) != names.end();
   };
   const std::string log_dir = log_dir_of(dir);
-  TROUPE_TRY_LET(const auto segments, segments_in(files, log_dir));
+  const auto listed = list_segments(files, log_dir);
+  if (!absl::IsNotFound(listed.status())) TROUPE_TRY(listed.status());
+  const auto segments = listed.value_or(std::vector<uint64_t>());
   if (!present(unfinished_identity_file)) {
     if (!present(vote_file_name) && segments.empty()) return absl::OkStatus();
     return absl::DataLossError(absl::StrCat("data directory ", dir,
@@ -44,7 +38,7 @@ absl::Status clear_unfinished(env& files, const std::string& dir) {
   }
   TROUPE_EVENT(info) << "the first start in " << dir << " was interrupted: starting over";
   if (present(vote_file_name)) TROUPE_TRY(files.remove(dir + "/" + vote_file_name));
-  for (const auto& name : segments) TROUPE_TRY(files.remove(log_dir + "/" + name));
+  for (const uint64_t s : segments) TROUPE_TRY(files.remove(segment_path(log_dir, s)));
   return segments.empty() ? absl::OkStatus() : files.sync_dir(log_dir);
 }
 

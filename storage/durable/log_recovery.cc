@@ -22,22 +22,16 @@ class recovery {
   recovery(env& files, const std::string& dir, const identity& owner)
       : files_(files), dir_(dir), owner_(owner) {}
 
-  absl::Status list() {
-    TROUPE_TRY_LET(const auto names, files_.list(dir_));
-    for (const auto& name : names)
-      if (const auto sequence = parse_segment_name(name)) sequences_.push_back(*sequence);
-    return absl::OkStatus();
-  }
-
   // Opens segments from the newest to the first that counts. Older ones are void.
   absl::Status open() {
+    TROUPE_TRY_LET(sequences_, list_segments(files_, dir_));
     uint64_t newer = 0;
     while (!sequences_.empty() && (found_.empty() || !found_.front().header.starts_log)) {
       const uint64_t sequence = sequences_.back();
       if (newer != 0 && newer != sequence + 1)
         return absl::DataLossError(absl::StrCat(dir_, ": ", segment_name(sequence + 1),
                                                 " is missing between its neighbours"));
-      TROUPE_TRY_LET(auto from, files_.open(path_of(sequence), open_mode::existing));
+      TROUPE_TRY_LET(auto from, files_.open(segment_path(dir_, sequence), open_mode::existing));
       auto header = header_of(*from, sequence);
       sequences_.pop_back();
       newer = sequence;
@@ -56,8 +50,8 @@ class recovery {
   absl::Status remove_leftovers() {
     if (unfinished_ != 0) sequences_.push_back(unfinished_);
     for (const uint64_t sequence : sequences_) {
-      TROUPE_EVENT(info) << "removed leftover " << path_of(sequence);
-      TROUPE_TRY(files_.remove(path_of(sequence)));
+      TROUPE_EVENT(info) << "removed leftover " << segment_path(dir_, sequence);
+      TROUPE_TRY(files_.remove(segment_path(dir_, sequence)));
     }
     // Needed even when nothing was removed: if a process ended while it began the newest segment,
     // the name of that segment may not be durable yet.
@@ -67,8 +61,6 @@ class recovery {
   std::deque<found_segment>& found() { return found_; }
 
  private:
-  std::string path_of(uint64_t sequence) const { return dir_ + "/" + segment_name(sequence); }
-
   absl::StatusOr<segment_header> header_of(file& from, uint64_t sequence) const {
     TROUPE_TRY_LET(const auto bytes, from.read(0, segment_header::block_size));
     auto header = decode_header(bytes);
@@ -112,7 +104,6 @@ absl::StatusOr<std::deque<std::unique_ptr<segment>>> recover_segments(
     env& files, const std::string& dir, const identity& owner, const segment_options& options,
     const log_id& durable, absl::FunctionRef<void(const batch_ptr&)> visit) {
   recovery from(files, dir, owner);
-  TROUPE_TRY(from.list());
   TROUPE_TRY(from.open());
   std::deque<std::unique_ptr<segment>> segments;
   std::string memory;

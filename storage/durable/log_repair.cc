@@ -56,14 +56,12 @@ class examination {
   const log_id& last() const { return end_.last; }
   uint64_t began_with() const { return began_with_; }
   const std::vector<uint64_t>& sequences() const { return sequences_; }
-  std::string path_of(uint64_t sequence) const { return dir_ + "/" + segment_name(sequence); }
+  std::string path_of(uint64_t sequence) const { return segment_path(dir_, sequence); }
 
  private:
   // Lists the segments from the newest one that starts the log on; older ones are void.
   absl::Status list() {
-    TROUPE_TRY_LET(const auto names, files_.list(dir_));
-    for (const auto& name : names)
-      if (const auto sequence = parse_segment_name(name)) sequences_.push_back(*sequence);
+    TROUPE_TRY_LET(sequences_, list_segments(files_, dir_));
     for (size_t i = sequences_.size(); i-- > 0;) {
       TROUPE_TRY_LET(const auto header, header_of(sequences_[i]));
       if (!header || !header->starts_log) continue;
@@ -90,9 +88,7 @@ class examination {
   absl::Status look_at(uint64_t sequence) {
     TROUPE_TRY_LET(const auto header, header_of(sequence));
     TROUPE_TRY_LET(const auto content, read_file(files_, path_of(sequence)));
-    segment_header place;
-    place.sequence = sequence;
-    place.incarnation = owner_.incarnation;
+    const segment_header place{.incarnation = owner_.incarnation, .sequence = sequence};
     auto wrong = begins_wrong(sequence, header, sequence == sequences_.front());
     // A corrupt header may have made the older segments void. It did not if this is segment 1 or
     // continues the one before it. With a snapshot that does not matter: the log is joined to the
@@ -189,7 +185,7 @@ absl::StatusOr<std::string> free_path(env& files, const std::string& dir,
 }
 
 absl::Status quarantine(env& files, const std::string& dir, uint64_t sequence) {
-  const auto path = absl::StrCat(dir, "/", segment_name(sequence));
+  const auto path = segment_path(dir, sequence);
   TROUPE_TRY_LET(const auto to, free_path(files, dir, {sequence}));
   TROUPE_EVENT(warn) << "quarantining " << path;
   TROUPE_TRY(files.rename(path, to));
@@ -212,8 +208,7 @@ absl::StatusOr<bool> has_copy(env& files, const std::string& dir, const aside_or
 // Copies the segment from `offset` on. Zeros at the end take no space, but the copy includes them:
 // a batch may end in zeros.
 absl::Status keep_copy(env& files, const std::string& dir, uint64_t sequence, uint64_t offset) {
-  TROUPE_TRY_LET(auto from,
-                 files.open(absl::StrCat(dir, "/", segment_name(sequence)), open_mode::existing));
+  TROUPE_TRY_LET(auto from, files.open(segment_path(dir, sequence), open_mode::existing));
   TROUPE_TRY_LET(const auto size, from->size());
   TROUPE_TRY_LET(const auto content, from->read(offset, size - offset));
   const std::string_view written(content.data(), content.find_last_not_of('\0') + 1);
@@ -267,10 +262,7 @@ absl::Status cut_damage(env& files, const std::string& log_dir, const identity& 
     TROUPE_TRY(quarantine(files, log_dir, *s));
   if (!cuts) return quarantine(files, log_dir, at.sequence);
   if (at.offset != 0) return cut_file(files, path, at.offset, {});
-  segment_header header;
-  header.node = owner.node;
-  header.incarnation = owner.incarnation;
-  header.sequence = at.sequence;
+  const segment_header header{owner.node, owner.incarnation, at.sequence};
   return cut_file(files, path, segment_header::block_size, encode_header(header));
 }
 

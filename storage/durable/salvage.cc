@@ -69,9 +69,7 @@ absl::Status salvage::look_into(const std::string& name, const aside_origin& ori
   const auto path = dir_ + "/" + name;
   TROUPE_TRY_LET(auto content, read_file(files_, path));
   content.insert(0, origin.offset, '\0');
-  segment_header segment;
-  segment.sequence = origin.sequence;
-  segment.incarnation = owner_.incarnation;
+  const segment_header segment{.incarnation = owner_.incarnation, .sequence = origin.sequence};
   const bool has_header = origin.sequence != 0 && origin.offset == 0;
   visit_readable(
       content, segment, has_header ? segment_header::block_size : origin.offset,

@@ -37,7 +37,7 @@ absl::StatusOr<std::unique_ptr<segment>> segment::create(env& files, const std::
                                                          const segment_header& header,
                                                          const segment_options& options,
                                                          std::string_view from) {
-  const std::string path = dir + "/" + segment_name(header.sequence);
+  const std::string path = segment_path(dir, header.sequence);
   if (!from.empty()) TROUPE_TRY(files.rename(dir + "/" + std::string(from), path));
   TROUPE_TRY_LET(auto file,
                  files.open(path, from.empty() ? open_mode::create : open_mode::existing));

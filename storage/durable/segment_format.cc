@@ -1,14 +1,13 @@
 #include "storage/durable/segment_format.h"
 
 #include <charconv>
-#include <cinttypes>
-#include <cstdio>
 
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>
 #include <xxhash.h>
 
 #include "storage/raw_bytes.h"
+#include "storage/try.h"
 
 namespace troupe::storage {
 namespace {
@@ -96,9 +95,7 @@ std::optional<mark> find_mark(const segment_header& segment, std::string_view co
 }
 
 std::string segment_name(uint64_t sequence) {
-  char name[digits + 1];
-  std::snprintf(name, sizeof name, "%0*" PRIu64, static_cast<int>(digits), sequence);
-  return std::string(name) + std::string(suffix);
+  return absl::StrCat(absl::Dec(sequence, absl::kZeroPad20), std::string(suffix));
 }
 
 std::optional<uint64_t> parse_segment_name(std::string_view name) {
@@ -107,6 +104,18 @@ std::optional<uint64_t> parse_segment_name(std::string_view name) {
   const auto [end, error] = std::from_chars(name.data(), name.data() + digits, sequence);
   if (error != std::errc() || end != name.data() + digits) return std::nullopt;
   return sequence;
+}
+
+std::string segment_path(const std::string& dir, uint64_t sequence) {
+  return dir + "/" + segment_name(sequence);
+}
+
+absl::StatusOr<std::vector<uint64_t>> list_segments(env& files, const std::string& dir) {
+  TROUPE_TRY_LET(const auto names, files.list(dir));
+  std::vector<uint64_t> sequences;
+  for (const auto& name : names)
+    if (const auto sequence = parse_segment_name(name)) sequences.push_back(*sequence);
+  return sequences;
 }
 
 }  // namespace troupe::storage

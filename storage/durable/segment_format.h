@@ -6,11 +6,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <absl/status/statusor.h>
 
 #include "proto/batch.h"
 #include "proto/ids.h"
+#include "storage/env/env.h"
 
 namespace troupe::storage {
 
@@ -63,5 +65,8 @@ inline constexpr std::string_view reserve_name = "reserve";
 // "00000000000000000007.segment" for 7, and back; nothing for any other name.
 std::string segment_name(uint64_t sequence);
 std::optional<uint64_t> parse_segment_name(std::string_view name);
+std::string segment_path(const std::string& dir, uint64_t sequence);
+// The sequences of the segments in `dir`, in order.
+absl::StatusOr<std::vector<uint64_t>> list_segments(env& files, const std::string& dir);
 
 }  // namespace troupe::storage

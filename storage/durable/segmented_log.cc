@@ -36,9 +36,7 @@ absl::StatusOr<std::unique_ptr<segmented_log>> segmented_log::create(env& files,
                                                                      const identity& owner,
                                                                      const log_options& options) {
   auto log = std::unique_ptr<segmented_log>(new segmented_log(files, dir, owner, options));
-  segment_header header;
-  header.sequence = 1;
-  TROUPE_TRY(log->add_segment(header));
+  TROUPE_TRY(log->add_segment({}, /*starts_log=*/false));
   TROUPE_TRY(log->make_room());
   return log;
 }
@@ -107,10 +105,7 @@ absl::Status segmented_log::sync() { return newest().sync(); }
 
 absl::Status segmented_log::roll() {
   TROUPE_TRY(newest().seal());
-  segment_header header;
-  header.sequence = newest().header().sequence + 1;
-  header.previous = tail_;
-  TROUPE_TRY(add_segment(header));
+  TROUPE_TRY(add_segment(tail_, /*starts_log=*/false));
   return make_room();
 }
 
@@ -155,13 +150,12 @@ uint64_t segmented_log::reserve_left() const {
   return options_.reserve ? in_segment : std::min(in_segment, files_.reserve_left());
 }
 
-absl::Status segmented_log::add_segment(const segment_header& header) {
-  segment_header own = header;
-  own.node = owner_.node;
-  own.incarnation = owner_.incarnation;
+absl::Status segmented_log::add_segment(const log_tail& previous, bool starts_log) {
+  const uint64_t sequence = segments_.empty() ? 1 : newest().header().sequence + 1;
+  const segment_header header{owner_.node, owner_.incarnation, sequence, previous, starts_log};
   const auto from = std::exchange(reserved_, false) ? reserve_name : std::string_view();
-  TROUPE_TRY_LET(auto made, segment::create(files_, dir_, own, options_.segments, from));
-  TROUPE_EVENT(debug) << "started segment " << made->path() << " after entry " << own.previous.last;
+  TROUPE_TRY_LET(auto made, segment::create(files_, dir_, header, options_.segments, from));
+  TROUPE_EVENT(debug) << "started segment " << made->path() << " after entry " << previous.last;
   segments_.push_back(std::move(made));
   lent_ = 0;
   removal_pending_ = false;  // create() synced the directory
@@ -234,11 +228,7 @@ log_index segmented_log::purge_within(byte_count most, log_index last) const {
 
 absl::Status segmented_log::reset(const log_tail& to) {
   TROUPE_EVENT(info) << "the log " << dir_ << " restarts after " << to.last;
-  segment_header header;
-  header.sequence = newest().header().sequence + 1;
-  header.previous = to;
-  header.starts_log = true;
-  TROUPE_TRY(add_segment(header));
+  TROUPE_TRY(add_segment(to, /*starts_log=*/true));
   // Without a mark, a corrupt header would make this empty segment look unfinished, and the rest of
   // the old log would be taken for the log.
   TROUPE_TRY(newest().confirm());

@@ -97,7 +97,7 @@ class segmented_log {
   void remember(const batch_ptr& b);
   segment& segment_of(log_index index);
   absl::Status roll();
-  absl::Status add_segment(const segment_header& header);
+  absl::Status add_segment(const log_tail& previous, bool starts_log);
   // Makes the previous removal durable, then removes another file.
   absl::Status remove_in_order(const std::string& path);
 

@@ -40,13 +40,10 @@ absl::Status visit_intact(env& files, const std::string& dir,
                           absl::FunctionRef<void(const batch_ptr&)> visit) {
   const auto owner = read_identity(files, dir);
   const auto log_dir = dir + "/log";
-  TROUPE_TRY_LET(const auto names, files.list(log_dir));
-  for (const auto& name : names) {
-    const auto sequence = parse_segment_name(name);
-    if (!sequence) continue;
-    TROUPE_TRY_LET(const auto content, read_file(files, log_dir + "/" + name));
-    segment_header segment;
-    segment.sequence = *sequence;
+  TROUPE_TRY_LET(const auto sequences, list_segments(files, log_dir));
+  for (const uint64_t sequence : sequences) {
+    TROUPE_TRY_LET(const auto content, read_file(files, segment_path(log_dir, sequence)));
+    segment_header segment{.sequence = sequence};
     if (owner.ok() && *owner) segment.incarnation = (*owner)->incarnation;
     visit_readable(content, segment, segment_header::block_size,
                    [&](uint64_t, const batch_ptr& b) { visit(b); });

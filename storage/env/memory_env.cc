@@ -7,9 +7,12 @@
 #include "absl/strings/str_cat.h"
 #include "proto/check.h"
 #include "storage/env/name_tree.h"
+#include "storage/try.h"
 
 namespace troupe::storage {
 namespace {
+
+absl::Status power_error() { return absl::AbortedError("the power is off"); }
 
 // splitmix64 is random enough to decide what survives.
 class random_bits {
@@ -114,52 +117,48 @@ class memory_file final : public file {
   }
 
   absl::Status write(uint64_t offset, std::string_view bytes) override {
-    bool last = false;
-    if (auto s = enter("write", &last); !s.ok()) return s;
+    TROUPE_TRY(enter("write"));
     const uint64_t fits = room_for(offset + bytes.size());
     const bool full = fits < offset + bytes.size();
     if (full) bytes = bytes.substr(0, fits > offset ? fits - offset : 0);
     put(node_->live, bytes.empty() ? 0 : offset, bytes);
     node_->unsynced.push_back({false, offset, std::string(bytes)});
     if (full) return full_error();
-    return last ? env_.power_error() : absl::OkStatus();
+    return env_.power();
   }
 
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t length) override {
-    if (auto s = look("read"); !s.ok()) return s;
+    TROUPE_TRY(look("read"));
     return offset < node_->live.size() ? node_->live.substr(offset, length) : std::string();
   }
 
   absl::StatusOr<uint64_t> size() override {
-    if (auto s = look("size"); !s.ok()) return s;
+    TROUPE_TRY(look("size"));
     return node_->live.size();
   }
 
   absl::Status truncate(uint64_t size) override {
-    bool last = false;
-    if (auto s = enter("truncate", &last); !s.ok()) return s;
+    TROUPE_TRY(enter("truncate"));
     if (room_for(size) < size) return full_error();
     node_->live.resize(size);
     node_->allocated = std::min(node_->allocated, size);
     node_->unsynced.push_back({true, size, {}});
-    return last ? env_.power_error() : absl::OkStatus();
+    return env_.power();
   }
 
   absl::Status allocate(uint64_t size) override {
-    bool last = false;
-    if (auto s = enter("allocate", &last); !s.ok()) return s;
+    TROUPE_TRY(enter("allocate"));
     if (room_for(size) < size) return full_error();
     node_->allocated = std::max(node_->allocated, size);
-    return last ? env_.power_error() : absl::OkStatus();
+    return env_.power();
   }
 
   absl::Status sync() override {
-    bool last = false;
-    if (auto s = enter("sync", &last); !s.ok()) {
+    if (auto s = enter("sync"); !s.ok()) {
       if (alive().ok()) node_->fail_sync(env_.calls_);
       return s;
     }
-    if (last) return env_.power_error();
+    TROUPE_TRY(env_.power());
     for (const auto& c : node_->unsynced) apply_all(c, node_->durable);
     node_->unsynced.clear();
     return absl::OkStatus();
@@ -177,23 +176,22 @@ class memory_file final : public file {
   }
 
   absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
-    if (auto s = alive(); !s.ok()) return s;
+    TROUPE_TRY(alive());
     return env_.open(path_beside(name), open_mode::reading);
   }
 
  private:
   absl::Status alive() const {
-    if (env_.power_off_ || generation_ != env_.generation_) return env_.power_error();
-    return absl::OkStatus();
+    return generation_ == env_.generation_ ? env_.power() : power_error();
   }
 
-  absl::Status enter(std::string_view call, bool* last) {
-    if (auto s = alive(); !s.ok()) return s;
-    return env_.enter(call, path(), last);
+  absl::Status enter(std::string_view call) {
+    TROUPE_TRY(alive());
+    return env_.enter(call, path());
   }
 
   absl::Status look(std::string_view call) const {
-    if (auto s = alive(); !s.ok()) return s;
+    TROUPE_TRY(alive());
     return env_.look(call, path());
   }
 
@@ -290,23 +288,18 @@ uint64_t memory_env::left() const {
   return capacity_ == unlimited ? unlimited : capacity_ - std::min(capacity_, used());
 }
 
-absl::Status memory_env::enter(std::string_view call, const std::string& path, bool* last) {
-  if (power_off_) return power_error();
-  ++calls_;
-  *last = calls_ == power_off_call_;
-  power_off_ = *last;
-  if (fault_) {
-    if (auto s = fault_(call, path); !s.ok()) return s;
-  }
-  return absl::OkStatus();
+absl::Status memory_env::enter(std::string_view call, const std::string& path) {
+  TROUPE_TRY(power());
+  power_off_ = ++calls_ == power_off_call_;
+  return fault_ ? fault_(call, path) : absl::OkStatus();
 }
 
 absl::Status memory_env::look(std::string_view call, const std::string& path) const {
-  if (power_off_) return power_error();
+  TROUPE_TRY(power());
   return read_fault_ ? read_fault_(call, path) : absl::OkStatus();
 }
 
-absl::Status memory_env::power_error() const { return absl::AbortedError("the power is off"); }
+absl::Status memory_env::power() const { return power_off_ ? power_error() : absl::OkStatus(); }
 
 absl::Status memory_env::require_dir(const std::string& path) const {
   if (is_dir(path)) return absl::OkStatus();
@@ -347,29 +340,27 @@ void memory_env::change_entry(entry_change change) {
 absl::StatusOr<std::unique_ptr<file>> memory_env::open(const std::string& path, open_mode mode) {
   auto found = live_.find(path);
   if (mode != open_mode::create) {
-    if (auto s = look("open", path); !s.ok()) return s;
+    TROUPE_TRY(look("open", path));
     if (found == live_.end())
       return absl::NotFoundError(absl::StrCat("open ", path, ": not found"));
     return std::make_unique<memory_file>(path, *this, found->second);
   }
-  if (power_off_) return power_error();
-  if (auto s = require_dir(parent_of(path)); !s.ok()) return s;
+  TROUPE_TRY(power());
+  TROUPE_TRY(require_dir(parent_of(path)));
   if (found != live_.end()) return absl::AlreadyExistsError(absl::StrCat("create ", path));
-  bool last = false;
-  if (auto s = enter("open", path, &last); !s.ok()) return s;
+  TROUPE_TRY(enter("open", path));
   auto node = std::make_shared<inode>();
   change_entry({parent_of(path), "", path, node});
-  if (last) return power_error();
+  TROUPE_TRY(power());
   return std::make_unique<memory_file>(path, *this, std::move(node));
 }
 
 absl::Status memory_env::remove(const std::string& path) {
   if (!power_off_ && live_.count(path) == 0)
     return absl::NotFoundError(absl::StrCat("remove ", path, ": not found"));
-  bool last = false;
-  if (auto s = enter("remove", path, &last); !s.ok()) return s;
+  TROUPE_TRY(enter("remove", path));
   change_entry({parent_of(path), path, "", nullptr});
-  return last ? power_error() : absl::OkStatus();
+  return power();
 }
 
 absl::Status memory_env::rename(const std::string& from, const std::string& to) {
@@ -384,38 +375,35 @@ absl::Status memory_env::exchange(const std::string& a, const std::string& b) {
 }
 
 absl::Status memory_env::link(const std::string& from, const std::string& to) {
-  if (power_off_) return power_error();
+  TROUPE_TRY(power());
   const auto found = live_.find(from);
   if (found == live_.end() || found->second->is_dir)
     return absl::NotFoundError(absl::StrCat("link ", to, " to ", from, ": not found"));
-  if (auto s = require_dir(parent_of(to)); !s.ok()) return s;
+  TROUPE_TRY(require_dir(parent_of(to)));
   if (live_.contains(to)) return absl::AlreadyExistsError(absl::StrCat("link ", to));
-  bool last = false;
-  if (auto s = enter("link", to, &last); !s.ok()) return s;
+  TROUPE_TRY(enter("link", to));
   found->second->linked = true;
   change_entry({parent_of(to), "", to, found->second});
-  return last ? power_error() : absl::OkStatus();
+  return power();
 }
 
 absl::Status memory_env::move(const char* call, const std::string& from, const std::string& to) {
   const auto found = live_.find(from);
   if (!power_off_ && found == live_.end())
     return absl::NotFoundError(absl::StrCat(call, " ", from, ": not found"));
-  bool last = false;
-  if (auto s = enter(call, from, &last); !s.ok()) return s;
+  TROUPE_TRY(enter(call, from));
   auto node = found->second->is_dir ? nullptr : found->second;
   change_entry({parent_of(from), from, to, std::move(node), call == std::string_view("exchange")});
-  return last ? power_error() : absl::OkStatus();
+  return power();
 }
 
 absl::Status memory_env::create_dirs(const std::string& path) {
-  bool last = false;
-  if (auto s = enter("create_dirs", path, &last); !s.ok()) return s;
+  TROUPE_TRY(enter("create_dirs", path));
   for (std::string at = path; !at.empty() && at != "." && !is_dir(at); at = parent_of(at)) {
     live_[at] = durable_[at] = std::make_shared<inode>();
     live_[at]->is_dir = true;
   }
-  return last ? power_error() : absl::OkStatus();
+  return power();
 }
 
 absl::StatusOr<std::vector<std::string>> memory_env::list(const std::string& dir) {
@@ -428,8 +416,8 @@ absl::StatusOr<std::vector<std::string>> memory_env::list_dirs(const std::string
 
 absl::StatusOr<std::vector<std::string>> memory_env::entries(const std::string& dir,
                                                              bool dirs) const {
-  if (auto s = look("list", dir); !s.ok()) return s;
-  if (auto s = require_dir(dir); !s.ok()) return s;
+  TROUPE_TRY(look("list", dir));
+  TROUPE_TRY(require_dir(dir));
   std::vector<std::string> names;
   for (const auto& [path, node] : live_)
     if (node->is_dir == dirs && parent_of(path) == dir)
@@ -438,10 +426,9 @@ absl::StatusOr<std::vector<std::string>> memory_env::entries(const std::string& 
 }
 
 absl::Status memory_env::sync_dir(const std::string& dir) {
-  bool last = false;
-  if (auto s = enter("sync_dir", dir, &last); !s.ok()) return s;
-  if (last) return power_error();
-  if (auto s = require_dir(dir); !s.ok()) return s;
+  TROUPE_TRY(enter("sync_dir", dir));
+  TROUPE_TRY(power());
+  TROUPE_TRY(require_dir(dir));
   const auto durable = [&](const entry_change& change) {
     if (change.dir != dir) return false;
     apply(change, durable_);
@@ -452,8 +439,8 @@ absl::Status memory_env::sync_dir(const std::string& dir) {
 }
 
 absl::StatusOr<std::unique_ptr<dir_lock>> memory_env::lock_dir(const std::string& dir) {
-  if (power_off_) return power_error();
-  if (auto s = require_dir(dir); !s.ok()) return s;
+  TROUPE_TRY(power());
+  TROUPE_TRY(require_dir(dir));
   const auto& node = live_.at(dir);
   if (node->locked)
     return absl::FailedPreconditionError(

@@ -91,12 +91,13 @@ class memory_env final : public env {
     bool moves_dir() const { return !node && !name.empty(); }
   };
 
-  // Counts a writing call; returns an error if it must not be carried out. Sets `last` when the
-  // planned power cut falls on it: then make nothing durable, and return power_error().
-  absl::Status enter(std::string_view call, const std::string& path, bool* last);
+  // Counts a writing call; returns an error if it must not be carried out. The planned power cut
+  // may fall on it, so the caller makes nothing durable without power(), and returns that.
+  absl::Status enter(std::string_view call, const std::string& path);
   // The same for a call that only reads, which is not counted.
   absl::Status look(std::string_view call, const std::string& path) const;
-  absl::Status power_error() const;
+  // kAborted while it is off.
+  absl::Status power() const;
   absl::StatusOr<std::vector<std::string>> entries(const std::string& dir, bool dirs) const;
   absl::Status require_dir(const std::string& path) const;
   bool is_dir(const std::string& path) const;

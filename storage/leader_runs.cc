@@ -21,11 +21,4 @@ void leader_runs::purge(log_index last) {
   if (!runs_.empty()) runs_.front().first = std::max(runs_.front().first, last.next());
 }
 
-leader_id leader_runs::leader_at(log_index index) const {
-  const auto after = std::partition_point(
-      runs_.begin(), runs_.end(), [&](const leader_run& run) { return run.first <= index; });
-  TROUPE_CHECK(after != runs_.begin(), "the index is in the log");
-  return std::prev(after)->leader;
-}
-
 }  // namespace troupe::storage

@@ -19,8 +19,6 @@ class leader_runs {
   void purge(log_index last);
   void clear() { runs_.clear(); }
 
-  // Precondition: an entry at `index` was added and neither truncated nor purged.
-  leader_id leader_at(log_index index) const;
   std::vector<leader_run> all() const { return {runs_.begin(), runs_.end()}; }
 
  private:

@@ -1,7 +1,6 @@
 #include "storage/on_disk.h"
 
 #include <random>
-#include <utility>
 
 #include "storage/durable/durable_storage.h"
 #include "storage/engine_check.h"
@@ -44,9 +43,7 @@ absl::StatusOr<std::shared_ptr<log_storage>> open_on_shared_disk(const std::stri
   o.log.left_free = left_free;
   o.cut_damage = true;
   o.incarnation = draw_incarnation();
-  auto engine = durable_storage::open(*d->files, o);
-  if (!engine.ok()) return engine.status();
-  d->engine = std::move(*engine);
+  TROUPE_TRY_LET(d->engine, durable_storage::open(*d->files, o));
   return std::shared_ptr<log_storage>(d, d->engine.get());
 }
 

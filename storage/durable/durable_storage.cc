@@ -140,7 +140,8 @@ absl::Status durable_storage::cut(const log_note& known) {
 absl::Status durable_storage::forget_promise() {
   if (!lost_ || log_->tail().last < lost_->last) return absl::OkStatus();
   TROUPE_EVENT(info) << "the log in " << dir_ << " is repaired to its length before the corruption";
-  TROUPE_TRY(remove_promise(files_, dir_));
+  // A promise that a crash brings back only makes the node wait.
+  TROUPE_TRY(files_.remove(dir_ + "/" + promise_file_name));
   TROUPE_TRY(files_.sync_dir(dir_));
   lost_.reset();
   return salvage_.clear();

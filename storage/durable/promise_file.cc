@@ -63,8 +63,4 @@ absl::Status write_promise(env& files, const std::string& dir, const identity& o
   return files.sync_dir(dir);
 }
 
-absl::Status remove_promise(env& files, const std::string& dir) {
-  return files.remove(dir + "/" + promise_file_name);
-}
-
 }  // namespace troupe::storage

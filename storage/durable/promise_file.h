@@ -25,8 +25,5 @@ absl::StatusOr<std::optional<lost_entries>> read_promise(env& files, const std::
 // Durable when it returns. Replaces an older one.
 absl::Status write_promise(env& files, const std::string& dir, const identity& owner,
                            const lost_entries& lost);
-// Durable with the next sync of the directory. A promise that a crash brings back only makes the
-// node wait.
-absl::Status remove_promise(env& files, const std::string& dir);
 
 }  // namespace troupe::storage

@@ -47,13 +47,9 @@ constexpr uint64_t commit_offset = end_offset + sizeof(end_bytes);
 constexpr uint32_t committed_flag = 1;
 constexpr uint32_t joined_flag = 2;
 
-struct slot {
-  vote saved;
-  bool joined;
-  uint64_t sequence;
-};
+vote slot_vote(const slot_bytes& b) { return {b.leader, (b.flags & committed_flag) != 0}; }
 
-absl::StatusOr<slot> read_slot(file& from, int number, const identity& owner) {
+absl::StatusOr<slot_bytes> read_slot(file& from, int number, const identity& owner) {
   const uint64_t offset = number * slot_distance;
   TROUPE_TRY_LET(const auto bytes, from.read(offset, sizeof(slot_bytes)));
   const auto b = raw_from<slot_bytes>(bytes);
@@ -64,8 +60,7 @@ absl::StatusOr<slot> read_slot(file& from, int number, const identity& owner) {
                                                  b.flags, "): a newer Troupe wrote it"));
   if (b.owner != owner)
     return absl::DataLossError(where + "the vote comes from another data directory");
-  const vote saved{b.leader, (b.flags & committed_flag) != 0};
-  return slot{saved, (b.flags & joined_flag) != 0, b.sequence};
+  return b;
 }
 
 }  // namespace
@@ -94,8 +89,8 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
     return absl::DataLossError(absl::StrCat(path, ": the vote is missing"));
   TROUPE_TRY(file.status());
   auto found = std::unique_ptr<vote_file>(new vote_file(*std::move(file), owner));
-  const absl::StatusOr<slot> slots[] = {read_slot(*found->file_, 0, owner),
-                                        read_slot(*found->file_, 1, owner)};
+  const absl::StatusOr<slot_bytes> slots[] = {read_slot(*found->file_, 0, owner),
+                                              read_slot(*found->file_, 1, owner)};
   for (const auto& s : slots)
     if (!s.ok() && !absl::IsDataLoss(s.status())) return s.status();
   if (!slots[0].ok() && !slots[1].ok()) return slots[0].status();
@@ -105,8 +100,8 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
       found->repaired_ = std::string(s.status().message());
     }
   const bool second = !slots[0].ok() || (slots[1].ok() && slots[1]->sequence > slots[0]->sequence);
-  found->saved_ = slots[second]->saved;
-  found->joined_ = slots[second]->joined;
+  found->saved_ = slot_vote(*slots[second]);
+  found->joined_ = (slots[second]->flags & joined_flag) != 0;
   found->sequence_ = slots[second]->sequence;
   found->durable_slot_ = second;
   // What was found may only be in the kernel's cache, even as pages whose sync has failed. Make it
@@ -166,7 +161,7 @@ absl::Status vote_file::scrub() {
   file_->uncache(0, 2 * slot_distance);
   for (const int number : {0, 1}) {
     const auto found = read_slot(*file_, number, owner_);
-    const bool good = found.ok() && found->sequence == sequence_ && found->saved == saved_;
+    const bool good = found.ok() && found->sequence == sequence_ && slot_vote(*found) == saved_;
     if (good) continue;
     if (!found.ok() && !absl::IsDataLoss(found.status())) return found.status();
     TROUPE_EVENT(warn) << "repairing from memory: " << file_->path() << ", slot " << number;

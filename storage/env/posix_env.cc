@@ -17,6 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
+#include "storage/try.h"
 
 namespace troupe::storage {
 namespace {
@@ -89,8 +90,7 @@ class posix_file final : public file {
 
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t length) override {
     std::string bytes;
-    auto status = read_into(bytes, offset, length);
-    if (!status.ok()) return status;
+    TROUPE_TRY(read_into(bytes, offset, length));
     return bytes;
   }
 
@@ -225,8 +225,7 @@ class posix_env final : public env {
                                                   : O_RDWR;
     descriptor fd(open_descriptor(path, flags));
     if (fd.get() < 0) return error(mode == open_mode::create ? "create" : "open", path, errno);
-    if (mode == open_mode::create && owner_)
-      if (auto given = set_owner(fd, path); !given.ok()) return given;
+    if (mode == open_mode::create && owner_) TROUPE_TRY(set_owner(fd, path));
     return std::make_unique<posix_file>(path, std::move(fd), mode_);
   }
 
@@ -269,13 +268,11 @@ class posix_env final : public env {
     const std::string parent = slash == 0                   ? "/"
                                : slash == std::string::npos ? "."
                                                             : path.substr(0, slash);
-    if (auto made = create_dirs(parent); !made.ok()) return made;
+    TROUPE_TRY(create_dirs(parent));
     // The directory holds clients' data, so only the owner may read it.
     if (::mkdir(path.c_str(), 0700) < 0 && errno != EEXIST)
       return error("create directory", path, errno);
-    if (owner_)
-      if (auto given = set_owner(descriptor(open_dir(path, O_NOFOLLOW)), path); !given.ok())
-        return given;
+    if (owner_) TROUPE_TRY(set_owner(descriptor(open_dir(path, O_NOFOLLOW)), path));
     return sync_dir(parent);
   }
 

@@ -99,10 +99,7 @@ struct trial {
 
 absl::Status run(trial& t, const std::string& dir, node_id node) {
   TROUPE_TRY(check_engine(t.files, dir, engine::files));
-  durable_options o;
-  o.dir = dir;
-  o.node = node;
-  o.cut_damage = true;
+  const durable_options o{.dir = dir, .node = node, .cut_damage = true};
   // A start goes on to the snapshots when it has tidied up the log.
   if (auto log = durable_storage::open(t.files, o); log.ok())
     t.log = *std::move(log);

@@ -23,10 +23,7 @@ absl::StatusOr<std::unique_ptr<durable_storage>> open_for_verification(env& file
     return absl::DataLossError(absl::StrCat(dir, "/", identity_file, ": it is missing"));
   if (!owner)
     return absl::NotFoundError(absl::StrCat(dir, ": it is not the data directory of a node"));
-  durable_options options;
-  options.dir = dir;
-  options.node = owner->node;
-  return durable_storage::open(files, options);
+  return durable_storage::open(files, {.dir = dir, .node = owner->node});
 }
 
 absl::StatusOr<std::unique_ptr<snapshot_store>> open_snapshots_if_any(env& files,

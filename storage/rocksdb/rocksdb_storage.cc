@@ -105,8 +105,7 @@ absl::Status rocksdb_storage::recover(const std::string& state) {
   auto mark =
       sync_mark::open(*db_.GetFileSystem(), absl::StrCat(path_, "/", mark_name(family_.GetName())));
   if (absl::IsNotFound(mark.status())) return absl::DataLossError(mark.status().message());
-  TROUPE_TRY(mark.status());
-  mark_ = *std::move(mark);
+  TROUPE_TRY_LET(mark_, std::move(mark));
   tail_ = purged();
   number_ = state_.number;
   const auto whole = scan(tail_.last.index.next(), [&](const batch_record& r) {

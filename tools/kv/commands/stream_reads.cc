@@ -1,8 +1,8 @@
 // XREAD and XREADGROUP. With nothing to return their reply is nil, and a client with BLOCK waits.
-#include "tools/kv/commands/stream_reads.h"
-
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <vector>
 
 #include "tools/kv/commands/stream_words.h"
 #include "tools/resp/text.h"
@@ -15,14 +15,28 @@ constexpr uint64_t source_bytes = 256, delivery_bytes = 32;
 
 // -- words ----------------------------------------------------------------------------------------
 
+struct stream_read {
+  struct source {
+    std::string_view key;
+    size_t id_at = 0;  // the position of its id among the words
+    // `$` is the last id that the stream has now. Nothing: `>`, what the group has not read.
+    std::optional<stream_id> after;
+  };
+
+  std::vector<source> sources;
+  uint64_t most = UINT64_MAX;  // entries of each stream
+  size_t group_at = 0;         // the position of the group, before the consumer; 0: XREAD
+  bool needs_ack = true;
+};
+
 // Steps to the last word of the option.
 bool read_read_option(call& c, size_t& i, stream_read& r) {
   const size_t left = c.size() - i - 1;
   const bool is_group = c.is(i, "group") && left >= 2;
   if (c.is(i, "block") && left >= 1) {
-    if (!c.read(++i, r.block_ms.emplace(), "ERR timeout is not an integer or out of range"))
-      return false;
-    if (*r.block_ms < 0) return c.reply.error("ERR timeout is negative"), false;
+    int64_t ms = 0;  // the gateway does the waiting
+    if (!c.read(++i, ms, "ERR timeout is not an integer or out of range")) return false;
+    if (ms < 0) return c.reply.error("ERR timeout is negative"), false;
   } else if (c.is(i, "count") && left >= 1) {
     int64_t count = 0;
     if (!c.read(++i, count)) return false;
@@ -64,6 +78,31 @@ bool read_source(call& c, size_t group_at, stream_read::source& from) {
   // To Redis, the greatest id is another spelling.
   return id == ">" || id_in(id) == stream_id::greatest() ||
          read_id(c, from.id_at, from.after.emplace());
+}
+
+// It also checks the types of the keys, and that they have the group. Nothing: the reply is an
+// error. It changes no data.
+std::optional<stream_read> read_stream_words(call& c) {
+  const auto refuse = [&](std::string_view why) { return c.reply.error(why), std::nullopt; };
+  stream_read r;
+  // The same keys that access control has seen.
+  const size_t first = streams_at(c.all()) + 1;
+  for (size_t i = 1; i + 1 < first; ++i)
+    if (!read_read_option(c, i, r)) return std::nullopt;
+  if (first >= c.size()) return refuse(syntax_error);
+  if ((c.size() - first) % 2 != 0)
+    return refuse(
+        "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be "
+        "specified.");
+  if (c.name() == "xreadgroup" && r.group_at == 0)
+    return refuse("ERR Missing GROUP option for XREADGROUP");
+  const size_t count = (c.size() - first) / 2;
+  c.borrow(count * source_bytes);
+  for (size_t i = first; i < first + count; ++i) {
+    r.sources.push_back({c[i], i + count, std::nullopt});
+    if (!read_source(c, r.group_at, r.sources.back())) return std::nullopt;
+  }
+  return r;
 }
 
 // -- replies --------------------------------------------------------------------------------------
@@ -242,28 +281,5 @@ constexpr command read_commands[] = {
 const registration of_stream_reads{read_commands};
 
 }  // namespace
-
-std::optional<stream_read> read_stream_words(call& c) {
-  const auto refuse = [&](std::string_view why) { return c.reply.error(why), std::nullopt; };
-  stream_read r;
-  // The same keys that access control has seen.
-  const size_t first = streams_at(c.all()) + 1;
-  for (size_t i = 1; i + 1 < first; ++i)
-    if (!read_read_option(c, i, r)) return std::nullopt;
-  if (first >= c.size()) return refuse(syntax_error);
-  if ((c.size() - first) % 2 != 0)
-    return refuse(
-        "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be "
-        "specified.");
-  if (c.name() == "xreadgroup" && r.group_at == 0)
-    return refuse("ERR Missing GROUP option for XREADGROUP");
-  const size_t count = (c.size() - first) / 2;
-  c.borrow(count * source_bytes);
-  for (size_t i = first; i < first + count; ++i) {
-    r.sources.push_back({c[i], i + count, std::nullopt});
-    if (!read_source(c, r.group_at, r.sources.back())) return std::nullopt;
-  }
-  return r;
-}
 
 }  // namespace troupe::kv

@@ -234,10 +234,9 @@ bool read_type(call& c, std::string_view text, field& f) {
 }
 
 bool read_overflow(call& c, size_t i, overflow& when) {
-  if (c.is(i, "wrap")) return when = overflow::wrap, true;
-  if (c.is(i, "sat")) return when = overflow::saturate, true;
-  if (c.is(i, "fail")) return when = overflow::fail, true;
-  return c.reply.error("ERR Invalid OVERFLOW type specified"), false;
+  return c.read_one_of(
+      i, when, {{"wrap", overflow::wrap}, {"sat", overflow::saturate}, {"fail", overflow::fail}},
+      "ERR Invalid OVERFLOW type specified");
 }
 
 std::optional<std::vector<field>> read_fields(call& c) {

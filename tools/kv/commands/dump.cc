@@ -44,11 +44,8 @@ std::optional<restore_options> read_restore_options(call& c) {
   restore_options options;
   int64_t idle_time = -1, frequency = -1;
   for (size_t i = 4; i < c.size(); ++i) {
-    if (c.is(i, "replace")) {
-      options.replace = true;
-    } else if (c.is(i, "absttl")) {
-      options.is_date = true;
-    } else if (c.is(i, "idletime") && i + 1 < c.size() && frequency < 0) {
+    if (c.read_flag(i, {{"replace", &options.replace}, {"absttl", &options.is_date}})) continue;
+    if (c.is(i, "idletime") && i + 1 < c.size() && frequency < 0) {
       if (!c.read(++i, idle_time)) return std::nullopt;
       if (idle_time < 0) return c.reply.error(wrong_idle_time), std::nullopt;
     } else if (c.is(i, "freq") && i + 1 < c.size() && idle_time < 0) {

@@ -50,15 +50,10 @@ struct expire_conditions {
 std::optional<expire_conditions> read_conditions(call& c) {
   expire_conditions only;
   for (size_t i = 3; i < c.size(); ++i) {
-    bool* const named = c.is(i, "nx")   ? &only.nx
-                        : c.is(i, "xx") ? &only.xx
-                        : c.is(i, "gt") ? &only.gt
-                        : c.is(i, "lt") ? &only.lt
-                                        : nullptr;
-    if (named == nullptr)
-      return c.reply.error("ERR Unsupported option " + std::string(c[i].substr(0, 128))),
-             std::nullopt;
-    *named = true;
+    if (c.read_flag(i, {{"nx", &only.nx}, {"xx", &only.xx}, {"gt", &only.gt}, {"lt", &only.lt}}))
+      continue;
+    c.reply.error("ERR Unsupported option " + std::string(c[i].substr(0, 128)));
+    return std::nullopt;
   }
   if (only.nx && (only.xx || only.gt || only.lt))
     c.reply.error("ERR NX and XX, GT or LT options at the same time are not compatible");

@@ -11,16 +11,9 @@ namespace {
 void geoadd(call& c) {
   bool only_new = false, only_old = false, counts_moves = false;
   size_t first = 2;
-  for (; first < c.size(); ++first) {
-    if (c.is(first, "nx"))
-      only_new = true;
-    else if (c.is(first, "xx"))
-      only_old = true;
-    else if (c.is(first, "ch"))
-      counts_moves = true;
-    else
-      break;
-  }
+  while (first < c.size() &&
+         c.read_flag(first, {{"nx", &only_new}, {"xx", &only_old}, {"ch", &counts_moves}}))
+    ++first;
   const size_t count = (c.size() - first) / 3;
   if (count == 0 || c.size() != first + 3 * count || (only_new && only_old))
     return c.reply.error(syntax_error);

@@ -26,11 +26,8 @@ bool read_point(call& c, size_t i, geo::point& p) {
 }
 
 bool read_unit(call& c, size_t i, double& meters) {
-  constexpr std::pair<std::string_view, double> units[] = {
-      {"m", 1}, {"km", 1000}, {"ft", 0.3048}, {"mi", 1609.34}};
-  for (const auto& [name, length] : units)
-    if (c.is(i, name)) return meters = length, true;
-  return c.reply.error("ERR unsupported unit provided. please use M, KM, FT, MI"), false;
+  return c.read_one_of(i, meters, {{"m", 1}, {"km", 1000}, {"ft", 0.3048}, {"mi", 1609.34}},
+                       "ERR unsupported unit provided. please use M, KM, FT, MI");
 }
 
 // Redis shows 17 decimals here, and not 17 digits as for scores.

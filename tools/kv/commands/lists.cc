@@ -14,9 +14,7 @@ namespace {
 enum class list_end : uint8_t { left, right };
 
 bool read_end(call& c, size_t i, list_end& end) {
-  end = c.is(i, "left") ? list_end::left : list_end::right;
-  if (end == list_end::left || c.is(i, "right")) return true;
-  return c.reply.error(syntax_error), false;
+  return c.read_one_of(i, end, {{"left", list_end::left}, {"right", list_end::right}});
 }
 
 // -- elements come and go at the ends -------------------------------------------------------------

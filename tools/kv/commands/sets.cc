@@ -206,17 +206,13 @@ void store_result(call& c) {
 }
 
 void sintercard(call& c) {
-  constexpr std::string_view bad_count = "ERR numkeys should be greater than 0";
-  constexpr std::string_view bad_limit = "ERR LIMIT can't be negative";
   int64_t keys = 0, limit = 0, count = 0;
-  if (!c.read(1, keys, bad_count)) return;
-  if (keys < 1) return c.reply.error(bad_count);
+  if (!c.read(1, keys, "ERR numkeys should be greater than 0", 1)) return;
   if (static_cast<uint64_t>(keys) > c.size() - 2)
     return c.reply.error("ERR Number of keys can't be greater than number of args");
   for (size_t i = 2 + keys; i < c.size(); i += 2) {
     if (!c.is(i, "limit") || i + 1 == c.size()) return c.reply.error(syntax_error);
-    if (!c.read(i + 1, limit, bad_limit)) return;
-    if (limit < 0) return c.reply.error(bad_limit);
+    if (!c.read(i + 1, limit, "ERR LIMIT can't be negative", 0)) return;
   }
   const auto all = open_all(c, c.all().subspan(2, keys));
   if (!all) return;

@@ -67,15 +67,8 @@ bool read_weights(call& c, size_t first, inputs& in) {
 }
 
 bool read_aggregate(call& c, size_t at, aggregate& how) {
-  if (c.is(at, "sum"))
-    how = aggregate::sum;
-  else if (c.is(at, "min"))
-    how = aggregate::min;
-  else if (c.is(at, "max"))
-    how = aggregate::max;
-  else
-    return c.reply.error(syntax_error), false;
-  return true;
+  return c.read_one_of(at, how,
+                       {{"sum", aggregate::sum}, {"min", aggregate::min}, {"max", aggregate::max}});
 }
 
 // What may follow the keys.

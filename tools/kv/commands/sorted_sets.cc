@@ -27,16 +27,15 @@ struct zadd_options {
 
 // Steps to the first score.
 zadd_options read_options(call& c, size_t& at) {
-  constexpr std::pair<std::string_view, bool zadd_options::*> all[] = {
-      {"nx", &zadd_options::nx}, {"xx", &zadd_options::xx}, {"gt", &zadd_options::gt},
-      {"lt", &zadd_options::lt}, {"ch", &zadd_options::ch}, {"incr", &zadd_options::incr}};
-  zadd_options options;
-  for (; at < c.size(); ++at) {
-    const auto* named = std::ranges::find_if(all, [&](auto& o) { return c.is(at, o.first); });
-    if (named == std::end(all)) break;
-    options.*named->second = true;
-  }
-  return options;
+  zadd_options o;
+  while (at < c.size() && c.read_flag(at, {{"nx", &o.nx},
+                                           {"xx", &o.xx},
+                                           {"gt", &o.gt},
+                                           {"lt", &o.lt},
+                                           {"ch", &o.ch},
+                                           {"incr", &o.incr}}))
+    ++at;
+  return o;
 }
 
 // In Redis, the increment of ZINCRBY may be an option of ZADD, too.

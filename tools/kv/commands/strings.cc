@@ -42,16 +42,9 @@ struct set_options {
 bool read_options(call& c, set_options& o) {
   for (size_t i = 3; i < c.size(); ++i) {
     if (o.expiry.take(c, i)) continue;
-    if (c.is(i, "nx"))
-      o.nx = true;
-    else if (c.is(i, "xx"))
-      o.xx = true;
-    else if (c.is(i, "get"))
-      o.get = true;
-    else if (c.is(i, "ifeq") && i + 1 < c.size() && !o.expected)
-      o.expected = c[++i];
-    else
-      return false;
+    if (c.read_flag(i, {{"nx", &o.nx}, {"xx", &o.xx}, {"get", &o.get}})) continue;
+    if (!c.is(i, "ifeq") || i + 1 == c.size() || o.expected) return false;
+    o.expected = c[++i];
   }
   return o.nx + o.xx + o.expected.has_value() <= 1;
 }

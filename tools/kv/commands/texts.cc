@@ -80,17 +80,11 @@ struct lcs_options {
 std::optional<lcs_options> read_options(call& c) {
   lcs_options o;
   for (size_t i = 3; i < c.size(); ++i) {
-    if (c.is(i, "len")) {
-      o.length = true;
-    } else if (c.is(i, "idx")) {
-      o.matches = true;
-    } else if (c.is(i, "withmatchlen")) {
-      o.sizes = true;
-    } else if (c.is(i, "minmatchlen") && i + 1 < c.size()) {
-      if (!c.read(++i, o.least)) return std::nullopt;
-    } else {
+    if (c.read_flag(i, {{"len", &o.length}, {"idx", &o.matches}, {"withmatchlen", &o.sizes}}))
+      continue;
+    if (!c.is(i, "minmatchlen") || i + 1 == c.size())
       return c.reply.error(syntax_error), std::nullopt;
-    }
+    if (!c.read(++i, o.least)) return std::nullopt;
   }
   if (!o.length || !o.matches) return o;
   c.reply.error("ERR If you want both the length and indexes, please just use IDX.");

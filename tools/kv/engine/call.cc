@@ -45,6 +45,13 @@ void execute(context& c, const invocation& i, reply_builder& reply) {
 
 bool call::is(size_t i, std::string_view option) const { return same_word(words_[i], option); }
 
+bool call::read_flag(size_t i,
+                     std::initializer_list<std::pair<std::string_view, bool*>> flags) const {
+  for (const auto& [option, flag] : flags)
+    if (is(i, option)) return *flag = true;
+  return false;
+}
+
 bool call::read(size_t i, int64_t& n, std::string_view problem, int64_t least) {
   if (parse_integer(words_[i], n) && n >= least) return true;
   return reply.error(problem), false;

@@ -21,6 +21,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/cleanup/cleanup.h"
@@ -52,10 +53,16 @@ class call {
   words all() const { return words_; }
   // Whether the word is this option, in any case.
   bool is(size_t i, std::string_view option) const;
+  // The same for several options, and sets the flag of the one that it is.
+  bool read_flag(size_t i, std::initializer_list<std::pair<std::string_view, bool*>> flags) const;
   // These return false, and the reply is `error`, if the word is something else.
   bool read(size_t i, int64_t& n, std::string_view error = not_an_integer,
             int64_t least = std::numeric_limits<int64_t>::min());
   bool read(size_t i, double& n, std::string_view error = not_a_float);
+  template <class Value>
+  bool read_one_of(size_t i, Value& value,
+                   std::initializer_list<std::pair<std::string_view, Value>> choices,
+                   std::string_view error = syntax_error);
   void wrong_number();
   // As read(), for the seconds that a client waits at most; 0: without an end.
   bool is_timeout(size_t i);
@@ -129,6 +136,15 @@ class call {
   const words words_;
   const bool is_read_;
 };
+
+template <class Value>
+bool call::read_one_of(size_t i, Value& value,
+                       std::initializer_list<std::pair<std::string_view, Value>> choices,
+                       std::string_view error) {
+  for (const auto& [option, meaning] : choices)
+    if (is(i, option)) return value = meaning, true;
+  return reply.error(error), false;
+}
 
 template <class Collection>
 std::optional<Collection> call::open(std::string_view key) {

@@ -196,7 +196,7 @@ void bitop(call& c) {
   if (with == gate::none)
     for (char& byte : result) byte = static_cast<char>(~byte);
   result.empty() ? void(c.data().erase(c[2])) : c.data().put(c[2], result);
-  c.reply.integer(static_cast<int64_t>(result.size()));
+  c.reply.count(result.size());
 }
 
 // -- numbers of any width -------------------------------------------------------------------------

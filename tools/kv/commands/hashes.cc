@@ -88,7 +88,7 @@ void hmget(call& c) {
 }
 
 void hlen(call& c) {
-  if (const auto fields = open_hash(c)) c.reply.integer(static_cast<int64_t>(fields->length()));
+  if (const auto fields = open_hash(c)) c.reply.count(fields->length());
 }
 
 void hexists(call& c) {
@@ -99,7 +99,7 @@ void hstrlen(call& c) {
   const auto fields = open_hash(c);
   if (!fields) return;
   const auto value = fields->find(c[2]);
-  c.reply.integer(value ? static_cast<int64_t>(value->size()) : 0);
+  c.reply.count(value ? value->size() : 0);
 }
 
 void show_all(call& c, group g, bool names, bool values) {

@@ -30,8 +30,7 @@ void type(call& c) { c.reply.word(type_at(c, c[1])); }
 
 void dbsize(call& c) {
   const auto& selected = c.data().selected();
-  c.reply.integer(
-      static_cast<int64_t>(selected ? c.data().size_of(selected->space) : c.data().size()));
+  c.reply.count(selected ? c.data().size_of(selected->space) : c.data().size());
 }
 
 void flush(call& c) {
@@ -259,7 +258,7 @@ void memory(call& c) {
     bytes +=
         tree::bytes_in_pages(c.data().collections(), roots, samples == 0 ? UINT32_MAX : samples);
   }
-  c.reply.integer(static_cast<int64_t>(bytes));
+  c.reply.count(bytes);
 }
 
 // It changes nothing, but only a write has an entry in the log.

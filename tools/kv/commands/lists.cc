@@ -26,7 +26,7 @@ void push(call& c, list_end to, bool creates) {
   for (size_t i = 2; i < c.size(); ++i)
     elements->insert(to == list_end::left ? 0 : elements->size(), {{}, c[i]});
   c.keep(c[1], *elements);
-  c.reply.integer(static_cast<int64_t>(elements->size()));
+  c.reply.count(elements->size());
 }
 void lpush(call& c) { push(c, list_end::left, true); }
 void rpush(call& c) { push(c, list_end::right, true); }
@@ -133,8 +133,7 @@ list_part part_of(const list& elements, int64_t first, int64_t last) {
 }
 
 void llen(call& c) {
-  if (const auto elements = c.open<list>(c[1]))
-    c.reply.integer(static_cast<int64_t>(elements->size()));
+  if (const auto elements = c.open<list>(c[1])) c.reply.count(elements->size());
 }
 
 void lrange(call& c) {
@@ -248,7 +247,7 @@ void lpos(call& c) {
   if (!returns_array && ranks.empty()) return c.reply.nil();
   if (returns_array) c.reply.begin(group::array, ranks.size());
   for (const uint64_t r : ranks)
-    if (!c.reply.full()) c.reply.integer(static_cast<int64_t>(r));
+    if (!c.reply.full()) c.reply.count(r);
 }
 
 void lrem(call& c) {
@@ -263,7 +262,7 @@ void lrem(call& c) {
   std::ranges::sort(ranks, std::greater());
   for (const uint64_t rank : ranks) elements->erase(rank);
   if (!ranks.empty()) c.keep(c[1], *elements);
-  c.reply.integer(static_cast<int64_t>(ranks.size()));
+  c.reply.count(ranks.size());
 }
 
 void linsert(call& c) {
@@ -276,7 +275,7 @@ void linsert(call& c) {
   if (pivot.empty()) return c.reply.integer(-1);
   elements->insert(pivot[0] + (after ? 1 : 0), {{}, c[4]});
   c.keep(c[1], *elements);
-  c.reply.integer(static_cast<int64_t>(elements->size()));
+  c.reply.count(elements->size());
 }
 
 constexpr uint32_t reads = in("list") | in("read"), writes = in("list") | in("write");

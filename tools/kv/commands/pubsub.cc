@@ -18,7 +18,7 @@ void publish(call& c) {
     });
   if (c.ctx.has_subscribers)
     c.ctx.published.push_back({c.now(), Kind, std::string(c[1]), std::string(c[2])});
-  c.reply.integer(static_cast<int64_t>(receivers));
+  c.reply.count(receivers);
 }
 
 void list_channels(call& c, topic_kind kind) {
@@ -35,7 +35,7 @@ void count_subscribers(call& c, topic_kind kind) {
   c.reply.begin(group::array, 2 * (c.size() - 2));
   for (const auto channel : c.all().subspan(2)) {
     c.reply.bulk(channel);
-    c.reply.integer(static_cast<int64_t>(c.ctx.subscribed->subscribers(kind, channel)));
+    c.reply.count(c.ctx.subscribed->subscribers(kind, channel));
   }
 }
 

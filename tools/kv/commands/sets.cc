@@ -50,8 +50,7 @@ void smove(call& c) {
 }
 
 void scard(call& c) {
-  if (const auto members = c.open<set>(c[1]))
-    c.reply.integer(static_cast<int64_t>(members->size()));
+  if (const auto members = c.open<set>(c[1])) c.reply.count(members->size());
 }
 
 void sismember(call& c) {
@@ -202,7 +201,7 @@ void store_result(call& c) {
   auto result = c.make<set>();
   Each(c, *all, [&](std::string_view member) { return result.put(member), true; });
   c.put(c[1], result);
-  c.reply.integer(static_cast<int64_t>(result.size()));
+  c.reply.count(result.size());
 }
 
 void sintercard(call& c) {

@@ -155,7 +155,7 @@ void store(call& c, const options& o, std::span<const std::string> chosen) {
     for (const auto pattern : o.get) add(look_up(c, pattern, text).value_or(""));
   }
   c.put(*o.store, result);
-  c.reply.integer(static_cast<int64_t>(result.size()));
+  c.reply.count(result.size());
 }
 
 void show(call& c, const options& o, std::span<const std::string> chosen) {

@@ -160,7 +160,7 @@ void store(call& c, std::string_view key, const sorted_set& s, range r) {
   s.walk(r, direction::up,
          [&](sorted_set::entry e) { return copies.put(e.member, e.score), true; });
   c.put(key, copies);
-  c.reply.integer(static_cast<int64_t>(copies.size()));
+  c.reply.count(copies.size());
 }
 
 // The words from `key` on are the sorted set, both ends and options.
@@ -196,8 +196,7 @@ void zrevrangebylex(call& c) { select(c, 1, {range_kind::by_member, direction::d
 void count(call& c, range_kind kind) {
   const auto b = read_bounds(c, kind, 2, 3);
   if (!b) return;
-  if (const auto s = c.open<sorted_set>(c[1]))
-    c.reply.integer(static_cast<int64_t>(find(c, *s, *b).size()));
+  if (const auto s = c.open<sorted_set>(c[1])) c.reply.count(find(c, *s, *b).size());
 }
 void zcount(call& c) { count(c, range_kind::by_score); }
 void zlexcount(call& c) { count(c, range_kind::by_member); }
@@ -214,7 +213,7 @@ void remove(call& c, range_kind kind) {
     s->erase(removed);
     c.keep(c[1], *s);
   }
-  c.reply.integer(static_cast<int64_t>(removed.size()));
+  c.reply.count(removed.size());
 }
 void zremrangebyrank(call& c) { remove(c, range_kind::by_rank); }
 void zremrangebyscore(call& c) { remove(c, range_kind::by_score); }

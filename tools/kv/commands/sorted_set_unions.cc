@@ -224,7 +224,7 @@ void store(call& c, operation what) {
   auto joined = c.make<sorted_set>();
   for (const auto& [score, member] : run(c, what, in)) joined.put(member, score);
   c.put(c[1], joined);
-  c.reply.integer(static_cast<int64_t>(joined.size()));
+  c.reply.count(joined.size());
 }
 void zunionstore(call& c) { store(c, operation::unite); }
 void zinterstore(call& c) { store(c, operation::intersect); }

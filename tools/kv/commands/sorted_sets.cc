@@ -104,8 +104,7 @@ void zmscore(call& c) {
 }
 
 void zcard(call& c) {
-  if (const auto members = c.open<sorted_set>(c[1]))
-    c.reply.integer(static_cast<int64_t>(members->size()));
+  if (const auto members = c.open<sorted_set>(c[1])) c.reply.count(members->size());
 }
 
 void show_rank(call& c, direction d) {
@@ -113,7 +112,7 @@ void show_rank(call& c, direction d) {
   if (!members) return;
   const auto rank = members->rank_of(c[2]);
   if (!rank) return c.reply.nil();
-  c.reply.integer(static_cast<int64_t>(d == direction::up ? *rank : members->size() - 1 - *rank));
+  c.reply.count(d == direction::up ? *rank : members->size() - 1 - *rank);
 }
 void zrank(call& c) { show_rank(c, direction::up); }
 void zrevrank(call& c) { show_rank(c, direction::down); }

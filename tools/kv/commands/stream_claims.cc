@@ -30,7 +30,7 @@ bool has_idled(call& c, log_time since, int64_t least) {
 void show_pending_summary(call& c, const consumer_groups& groups) {
   const uint64_t count = groups.count_pending({c[2]});
   c.reply.begin(group::array, 4);
-  show_count(c, count);
+  c.reply.count(count);
   if (count == 0) return c.reply.nil(), c.reply.nil(), c.reply.nil_array();
   c.reply.bulk(groups.pending_at(c[2], 0).text());
   c.reply.bulk(groups.pending_at(c[2], count - 1).text());
@@ -70,8 +70,8 @@ void xpending(call& c) {
     c.reply.begin(group::array, 4);
     c.reply.bulk(p.id.text());
     c.reply.bulk(p.consumer);
-    show_count(c, idle_since(c, p.delivered));
-    show_count(c, p.deliveries);
+    c.reply.count(idle_since(c, p.delivered));
+    c.reply.count(p.deliveries);
     return ++count, !c.reply.full();
   });
   c.reply.begin_at(0, group::array, count);

@@ -60,7 +60,7 @@ bool create_consumer(call& c, stream& s) {
 
 bool delete_consumer(call& c, stream& s) {
   const bool was_there = s.readers().has_consumer(c[3], c[4]);
-  return show_count(c, s.readers().erase_consumer(c[3], c[4])), was_there;
+  return c.reply.count(s.readers().erase_consumer(c[3], c[4])), was_there;
 }
 
 bool change_group(call& c, stream& s, const group_options& o) {

@@ -13,7 +13,7 @@ void show_field(call& c, std::string_view name, std::string_view text) {
 void show_field(call& c, std::string_view name, uint64_t n) {
   c.charge(100);
   c.reply.bulk(name);
-  show_count(c, n);
+  c.reply.count(n);
 }
 
 // Three fields.
@@ -92,8 +92,8 @@ void show_pending(call& c, const consumer_groups& groups, consumer_groups::owner
     c.reply.begin(group::array, of.consumer ? 3 : 4);
     c.reply.bulk(p.id.text());
     if (!of.consumer) c.reply.bulk(p.consumer);
-    show_count(c, c.date_of(p.delivered));
-    show_count(c, p.deliveries);
+    c.reply.count(c.date_of(p.delivered));
+    c.reply.count(p.deliveries);
     return --most > 0 && !c.reply.full();
   });
 }

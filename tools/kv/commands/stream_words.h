@@ -47,7 +47,6 @@ void show_entry(call& c, stream::entry e);
 // An array of up to `most` entries.
 void show_entries(call& c, const stream& s, stream_id least, stream_id greatest,
                   stream::direction d, uint64_t most);
-inline void show_count(call& c, uint64_t n) { c.reply.integer(static_cast<int64_t>(n)); }
 
 // Milliseconds. A query may be later than the last batch.
 inline uint64_t idle_since(call& c, log_time then) {

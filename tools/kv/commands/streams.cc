@@ -125,7 +125,7 @@ void xtrim(call& c) {
   if (!s) return;
   const uint64_t removed = t.apply(*s);
   if (removed > 0) c.keep(c[1], *s);
-  show_count(c, removed);
+  c.reply.count(removed);
 }
 
 void xdel(call& c) {
@@ -177,7 +177,7 @@ void xsetid(call& c) {
 // -- reading --------------------------------------------------------------------------------------
 
 void xlen(call& c) {
-  if (const auto s = c.open<stream>(c[1])) show_count(c, s->length());
+  if (const auto s = c.open<stream>(c[1])) c.reply.count(s->length());
 }
 
 void show_range(call& c, size_t start, size_t end, stream::direction d) {

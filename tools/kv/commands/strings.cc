@@ -176,8 +176,7 @@ void increment(call& c) {
 // -- parts of values ------------------------------------------------------------------------------
 
 void strlen(call& c) {
-  if (stored value; find_string(c, value))
-    c.reply.integer(value ? static_cast<int64_t>(value->size) : 0);
+  if (stored value; find_string(c, value)) c.reply.count(value ? value->size : 0);
 }
 
 void append(call& c) {
@@ -186,7 +185,7 @@ void append(call& c) {
   const size_t size = (old ? old->size : 0) + c[2].size();
   if (size > max_value_bytes) return c.reply.error(value_too_long);
   old ? void(c.data().append(c[1], c[2])) : c.data().put(c[1], c[2]);
-  c.reply.integer(static_cast<int64_t>(size));
+  c.reply.count(size);
 }
 
 void setrange(call& c) {
@@ -196,12 +195,12 @@ void setrange(call& c) {
   stored old;
   if (!find_string(c, old)) return;
   const size_t size = old ? old->size : 0, end = first + c[3].size();
-  if (c[3].empty()) return c.reply.integer(static_cast<int64_t>(size));
+  if (c[3].empty()) return c.reply.count(size);
   if (end > max_value_bytes) return c.reply.error(value_too_long);
   // Version 0 writes the whole value, which decides where a pipeline stops.
   if (old && end > size && c.ctx.version < version_1) c.data().count_as_added(size);
   c.write_part(c[1], old.has_value(), size, first, c[3]);
-  c.reply.integer(static_cast<int64_t>(std::max(size, end)));
+  c.reply.count(std::max(size, end));
 }
 
 // Both ends count, and from the end of the value when they are negative.

@@ -95,10 +95,10 @@ void show(call& c, const match& m, bool with_size) {
   c.reply.begin(group::array, with_size ? 3 : 2);
   for (const size_t first : {m.in_a, m.in_b}) {
     c.reply.begin(group::array, 2);
-    c.reply.integer(static_cast<int64_t>(first));
-    c.reply.integer(static_cast<int64_t>(first + m.size - 1));
+    c.reply.count(first);
+    c.reply.count(first + m.size - 1);
   }
-  if (with_size) c.reply.integer(static_cast<int64_t>(m.size));
+  if (with_size) c.reply.count(m.size);
 }
 
 void lcs(call& c) {

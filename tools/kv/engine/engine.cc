@@ -217,7 +217,7 @@ void engine::run(const entry& e, bounds b) {
     case op::keyspace:
       return tell_keyspace();
     case op::expiring:
-      return reply_.integer(static_cast<int64_t>(data_.expiring()));
+      return reply_.count(data_.expiring());
     case op::busiest:
       return tell_busiest(e);
     default:
@@ -264,7 +264,7 @@ void engine::tell_keyspace() {
   for (uint8_t db = 0; db < database_count; ++db) {
     const key_space space = all.space(db);
     const int64_t plain = static_cast<int64_t>(data_.expiring()) - data_.prefixed().expiring;
-    reply_.integer(static_cast<int64_t>(data_.size_of(space)));
+    reply_.count(data_.size_of(space));
     reply_.integer(data_.prefixed(space).expiring + (space == key_space() ? plain : 0));
   }
   reply_.begin_at(0, group::array, uint64_t{2} * database_count);

@@ -54,6 +54,7 @@ class reply_builder {
   void ok() { text_ += resp::ok_reply; }
   void word(std::string_view text) { text_.append("+").append(text).append("\r\n"); }
   void integer(int64_t n) { resp::append_integer(text_, n); }
+  void count(uint64_t n) { integer(static_cast<int64_t>(n)); }
   void bulk(std::string_view bytes) {
     if (!full()) resp::append_bulk(text_, bytes);
   }

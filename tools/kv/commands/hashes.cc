@@ -145,26 +145,14 @@ std::vector<uint64_t> ranks_without_overdue(call& c, const hash& fields) {
 void hrandfield(call& c) {
   int64_t count = 1;
   if (!read_count(c, count, "withvalues")) return;
-  const bool with_values = c.size() == 4;
   const auto fields = open_hash(c);
   if (!fields) return;
   const auto stored_ranks = ranks_without_overdue(c, *fields);
-  const auto at = [&](uint64_t rank) {
-    return fields->stored().at(stored_ranks.empty() ? rank : stored_ranks[rank]);
-  };
-  if (c.size() == 2) {
-    fields->length() == 0 ? c.reply.nil() : c.reply.bulk(at(c.random(fields->length())).name);
-    return;
-  }
-  const auto ranks = draw(c, fields->length(), count);
-  if (!ranks) return;
-  c.reply.begin(with_values ? group::pairs : group::array, ranks->size());
-  for (const uint64_t rank : *ranks) {
-    if (c.reply.full()) return;
-    const auto e = at(rank);
+  show_random(c, fields->length(), count, [&](uint64_t rank, bool with_value) {
+    const auto e = fields->stored().at(stored_ranks.empty() ? rank : stored_ranks[rank]);
     c.reply.bulk(e.name);
-    if (with_values) c.reply.bulk(e.value);
-  }
+    if (with_value) c.reply.bulk(e.value);
+  });
 }
 
 constexpr uint32_t reads = in("hash") | in("read"), writes = in("hash") | in("write");

@@ -3,6 +3,7 @@
 #include <limits>
 #include <vector>
 
+#include "tools/kv/commands/named_entries.h"
 #include "tools/kv/engine/call.h"
 #include "tools/kv/engine/databases.h"
 #include "tools/resp/text.h"
@@ -161,36 +162,21 @@ void keys(call& c) {
 // SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]
 void scan(call& c) {
   // At most 48 bits, so that a signed integer holds every cursor.
-  int64_t cursor = 0, count = 10;
+  int64_t cursor = 0;
   if (!c.read(1, cursor, "ERR invalid cursor", 0)) return;
-  std::optional<std::string_view> pattern;
-  std::string_view of_type;
-  for (size_t i = 2; i < c.size(); i += 2) {
-    if (i + 1 == c.size()) return c.reply.error(syntax_error);
-    if (c.is(i, "match"))
-      pattern = c[i + 1];
-    else if (c.is(i, "type"))
-      of_type = c[i + 1];
-    else if (c.is(i, "count") && !c.read(i + 1, count))
-      return;
-    else if (!c.is(i, "count") || count < 1)
-      return c.reply.error(syntax_error);
-  }
-  if (pattern && pattern->size() > max_pattern_bytes) return c.reply.error(pattern_too_long);
+  const auto o = read_scan_options(c, 2, /*of_keys=*/true);
+  if (!o) return;
   std::string page;
   uint64_t found = 0;
   const auto visit = [&](std::string_view key) {
-    if (!of_type.empty() && !same_word(of_type, type_at(c, key))) return;
+    if (!o->type.empty() && !same_word(o->type, type_at(c, key))) return;
     resp::append_bulk(page, key);
     ++found;
   };
   const auto has_room = [&] { return page.size() < std::min(page_bytes, c.reply.most()); };
-  std::string head;
-  resp::append_array(head, 2);
-  resp::append_bulk(head, std::to_string(c.scan(cursor, std::min(count, max_page_entries), pattern,
-                                                visit, has_room)));
-  resp::append_array(head, found);
-  c.reply.append(head += page);
+  const uint64_t next = c.scan(cursor, o->count, o->pattern, visit, has_room);
+  c.reply.append(page);
+  c.reply.begin_page(2, std::to_string(next), found);
 }
 
 // One of the keys that follow a random hash. The first alone, as in version 0, would favour keys

@@ -6,22 +6,18 @@
 #include "absl/container/flat_hash_set.h"
 
 namespace troupe::kv {
-namespace {
 
-struct scan_options {
-  int64_t count = 10;
-  std::optional<std::string_view> pattern;
-};
-
-std::optional<scan_options> read_options(call& c) {
+std::optional<scan_options> read_scan_options(call& c, size_t first, bool of_keys) {
   scan_options o;
-  for (size_t i = 3; i < c.size(); i += 2) {
-    const bool has_value = i + 1 < c.size();
-    if (has_value && c.is(i, "count")) {
+  for (size_t i = first; i < c.size(); i += 2) {
+    if (i + 1 == c.size()) return c.reply.error(syntax_error), std::nullopt;
+    if (c.is(i, "count")) {
       if (!c.read(i + 1, o.count)) return std::nullopt;
       if (o.count < 1) return c.reply.error(syntax_error), std::nullopt;
-    } else if (has_value && c.is(i, "match")) {
+    } else if (c.is(i, "match")) {
       o.pattern = c[i + 1];
+    } else if (of_keys && c.is(i, "type")) {
+      o.type = c[i + 1];
     } else {
       return c.reply.error(syntax_error), std::nullopt;
     }
@@ -32,15 +28,13 @@ std::optional<scan_options> read_options(call& c) {
   return o;
 }
 
-}  // namespace
-
 bool read_cursor(call& c, int64_t& cursor) { return c.read(2, cursor, "ERR invalid cursor", 0); }
 
 void scan(call& c, int64_t cursor, const dictionary& of, uint64_t elements,
           absl::FunctionRef<void(dictionary::entry)> show,
           absl::FunctionRef<bool(std::string_view name)> hides) {
   // As in Redis, nobody looks at the options where there is nothing to scan.
-  const auto options = of.size() == 0 ? scan_options() : read_options(c);
+  const auto options = of.size() == 0 ? scan_options() : read_scan_options(c, 3, /*of_keys=*/false);
   if (!options) return;
   uint64_t found = 0;
   const uint64_t next = of.scan(cursor, options->count, [&](dictionary::entry e) {
@@ -49,11 +43,7 @@ void scan(call& c, int64_t cursor, const dictionary& of, uint64_t elements,
     found += elements;
     return c.reply.mark() < page_bytes;
   });
-  std::string before;
-  resp::append_group(before, group::array, 2);
-  resp::append_bulk(before, std::to_string(next));
-  resp::append_group(before, group::array, found);
-  c.reply.insert(0, before);
+  c.reply.begin_page(2, std::to_string(next), found);
 }
 
 bool read_count(call& c, int64_t& count) {
@@ -104,6 +94,17 @@ std::optional<std::vector<uint64_t>> draw(call& c, uint64_t size, int64_t count)
     known.insert(ranks.back());
   }
   return ranks;
+}
+
+void show_random(call& c, uint64_t size, int64_t count,
+                 absl::FunctionRef<void(uint64_t rank, bool with_value)> show) {
+  if (c.size() == 2) return size == 0 ? c.reply.nil() : show(c.random(size), false);
+  const auto ranks = draw(c, size, count);
+  if (!ranks) return;
+  const bool with_values = c.size() == 4;
+  c.reply.begin(with_values ? group::pairs : group::array, ranks->size());
+  for (const uint64_t rank : *ranks)
+    if (!c.reply.full()) show(rank, with_values);
 }
 
 }  // namespace troupe::kv

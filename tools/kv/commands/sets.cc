@@ -24,15 +24,6 @@ void sadd(call& c) {
   c.reply.integer(added);
 }
 
-void srem(call& c) {
-  auto members = c.open<set>(c[1]);
-  if (!members) return;
-  int64_t removed = 0;
-  for (size_t i = 2; i < c.size(); ++i) removed += members->erase(c[i]) ? 1 : 0;
-  if (removed > 0) c.keep(c[1], *members);
-  c.reply.integer(removed);
-}
-
 void smove(call& c) {
   auto from = c.open<set>(c[1]);
   if (!from) return;
@@ -225,7 +216,7 @@ constexpr key_words counted_keys{.counted = 1};
 
 constexpr command table[] = {
     {{"sadd", -3, writes | fast, one_key, key_use::write}, sadd, bounded},
-    {{"srem", -3, writes | fast, one_key, key_use::write}, srem, bounded_removal},
+    {{"srem", -3, writes | fast, one_key, key_use::write}, remove_members<set>, bounded_removal},
     {{"smove", 4, writes | fast, two_keys, key_use::read_and_write, key_use::write}, smove, frees},
     {{"spop", -2, writes | fast, one_key, key_use::read_and_write}, spop, pops_one},
     {{"scard", 2, reads | fast, one_key}, scard, bounded_number},

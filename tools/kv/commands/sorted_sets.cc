@@ -13,7 +13,7 @@ namespace {
 
 using direction = sorted_set::direction;
 
-// -- adding and removing --------------------------------------------------------------------------
+// -- adding ---------------------------------------------------------------------------------------
 
 struct zadd_options {
   bool nx = false, xx = false, gt = false, lt = false, ch = false, incr = false;
@@ -79,15 +79,6 @@ void add(call& c, bool increases) {
 void zadd(call& c) { add(c, false); }
 void zincrby(call& c) { add(c, true); }
 
-void zrem(call& c) {
-  auto members = c.open<sorted_set>(c[1]);
-  if (!members) return;
-  int64_t removed = 0;
-  for (size_t i = 2; i < c.size(); ++i) removed += members->erase(c[i]) ? 1 : 0;
-  if (removed > 0) c.keep(c[1], *members);
-  c.reply.integer(removed);
-}
-
 // -- members --------------------------------------------------------------------------------------
 
 void show(call& c, std::optional<double> score) { score ? c.reply.number(*score) : c.reply.nil(); }
@@ -131,23 +122,13 @@ void zscan(call& c) {
 void zrandmember(call& c) {
   int64_t count = 1;
   if (!read_count(c, count, "withscores")) return;
-  const bool with_scores = c.size() == 4;
   const auto members = c.open<sorted_set>(c[1]);
   if (!members) return;
-  if (c.size() == 2) {
-    members->size() == 0 ? c.reply.nil()
-                         : c.reply.bulk(members->at(c.random(members->size())).member);
-    return;
-  }
-  const auto ranks = draw(c, members->size(), count);
-  if (!ranks) return;
-  c.reply.begin(with_scores ? group::pairs : group::array, ranks->size());
-  for (const uint64_t rank : *ranks) {
-    if (c.reply.full()) return;
+  show_random(c, members->size(), count, [&](uint64_t rank, bool with_score) {
     const auto e = members->at(rank);
     c.reply.bulk(e.member);
-    if (with_scores) c.reply.number(e.score);
-  }
+    if (with_score) c.reply.number(e.score);
+  });
 }
 
 // -- popping --------------------------------------------------------------------------------------
@@ -232,7 +213,9 @@ constexpr auto both = key_use::read_and_write;
 constexpr command table[] = {
     {{"zadd", -4, writes | fast, one_key, key_use::write}, zadd, bounded},
     {{"zincrby", 4, writes | fast, one_key, key_use::read_and_write}, zincrby, bounded},
-    {{"zrem", -3, writes | fast, one_key, key_use::write}, zrem, bounded_removal},
+    {{"zrem", -3, writes | fast, one_key, key_use::write},
+     remove_members<sorted_set>,
+     bounded_removal},
     {{"zscore", 3, reads | fast, one_key, key_use::read}, zscore, bounded},
     {{"zmscore", -3, reads | fast, one_key, key_use::read}, zmscore},
     {{"zcard", 2, reads | fast, one_key}, zcard, bounded_number},

@@ -217,11 +217,7 @@ void xautoclaim(call& c) {
     if (result != claims::outcome::left) --wanted;
     return !c.reply.full();
   });
-  std::string head;
-  resp::append_array(head, 3);
-  resp::append_bulk(head, cursor.text());
-  resp::append_array(head, all.taken());
-  c.reply.insert(0, head);
+  c.reply.begin_page(3, cursor.text(), all.taken());
   c.reply.begin(group::array, deleted.size());
   for (const stream_id id : deleted) c.reply.bulk(id.text());
   all.keep();

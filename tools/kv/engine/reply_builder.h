@@ -70,6 +70,14 @@ class reply_builder {
     resp::append_group(line, g, count);
     insert(mark, line);
   }
+  // Makes all `found` elements so far the second of the `parts` of an array, behind the cursor.
+  void begin_page(uint64_t parts, std::string_view cursor, uint64_t found) {
+    std::string head;
+    resp::append_array(head, parts);
+    resp::append_bulk(head, cursor);
+    resp::append_array(head, found);
+    insert(0, head);
+  }
   void insert(size_t mark, std::string_view replies) { text_.insert(mark, replies); }
   void array_of(frames_view replies) { resp::append_replies(text_, replies); }
   void append(std::string_view replies) { text_ += replies; }

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstring>
 #include <limits>
+
+#include "tools/kv/format/plain_bytes.h"
 
 namespace troupe::kv {
 namespace {
@@ -148,7 +149,7 @@ std::string_view parse_in_session(std::string_view bytes, entry& out) {
   std::string_view number;
   if (!rest.next(out.session) || !rest.next(number) || number.size() != sizeof out.sequence)
     return "ERR malformed command";
-  std::memcpy(&out.sequence, number.data(), sizeof out.sequence);
+  out.sequence = plain_at<uint64_t>(number.data());
   if (bytes[1] != 0 || out.sequence == 0) return "ERR malformed command";
   if (out.session.size() > max_session_id_bytes) return "ERR session id is longer than 128 bytes";
   if (const auto error = parse_in_database(rest.bytes(), out); !error.empty()) return error;
@@ -159,12 +160,7 @@ std::string_view parse_in_session(std::string_view bytes, entry& out) {
 
 }  // namespace
 
-int64_t arguments::take_number() {
-  const std::string_view bytes = take();
-  int64_t n = 0;
-  if (bytes.size() == sizeof n) std::memcpy(&n, bytes.data(), sizeof n);
-  return n;
-}
+int64_t arguments::take_number() { return from_bytes<int64_t>(take()).value_or(0); }
 
 void encode(op what, uint8_t flags, std::span<const std::string_view> args, std::string& out) {
   out.clear();
@@ -222,11 +218,7 @@ void put_in_line(uint64_t client, std::string& command) {
   command.replace(command.size() - e.args.bytes().size() - 2, 2, head);
 }
 
-std::string encode_number(int64_t n) {
-  std::string bytes(sizeof n, '\0');
-  std::memcpy(bytes.data(), &n, sizeof n);
-  return bytes;
-}
+std::string encode_number(int64_t n) { return std::string(as_bytes(n)); }
 
 std::string_view parse(std::string_view bytes, entry& out) {
   out.session = {};

@@ -1,9 +1,8 @@
 #include "tools/kv/snapshot/digest.h"
 
-#include <cstring>
-
 #include <xxhash.h>
 
+#include "tools/kv/format/plain_bytes.h"
 #include "tools/kv/store/memory/table_view.h"
 
 namespace troupe::kv {
@@ -26,9 +25,7 @@ class memory_digest final : public digest {
         add_chunk(key, at / chunk_bytes, value.substr(at, chunk_bytes));
     };
     const auto page = [this](std::string_view number, std::string_view bytes, auto... /*rest*/) {
-      uint64_t id = 0;
-      std::memcpy(&id, number.data(), sizeof id);
-      add_page(id, bytes);
+      add_page(plain_at<uint64_t>(number.data()), bytes);
     };
     const auto more = [this] { return go_on(); };
     return data_.read(pair, more) || pages_.read(page, more);

@@ -1,6 +1,5 @@
 #include "tools/kv/snapshot/snapshot.h"
 
-#include <cstring>
 #include <vector>
 
 #include "tools/kv/format/entry.h"
@@ -174,11 +173,9 @@ absl::Status restore_pairs(taker& in, store& data, engine_state& rest,
       if (in.status().ok()) data.restore(key, value, expires, value_type(type)), stored();
     } else if (next == tag::page) {
       const auto [number, bytes] = take_two(in);
-      page_id id{};
-      if (number.size() != sizeof id) in.fail("the snapshot has an invalid page");
+      if (number.size() != sizeof(page_id)) in.fail("the snapshot has an invalid page");
       if (!in.status().ok()) break;
-      std::memcpy(&id, number.data(), sizeof id);
-      data.collections().write(id, bytes);
+      data.collections().write(plain_at<page_id>(number.data()), bytes);
       data.expect_collections();  // or pages that were dropped would stay
       --pages_left, stored();
     } else if (next == tag::session) {

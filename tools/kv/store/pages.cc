@@ -1,19 +1,14 @@
 #include "tools/kv/store/pages.h"
 
-#include <cstring>
+#include "tools/kv/format/plain_bytes.h"
 
 namespace troupe::kv {
 
 pages::ledger pages::read_ledger() {
-  ledger l;
-  if (const auto found = find(page_id{}); found && found->size() == sizeof l)
-    std::memcpy(&l, found->data(), sizeof l);
-  return l;
+  return from_bytes<ledger>(find(page_id{}).value_or("")).value_or(ledger());
 }
 
-void pages::write_ledger(const ledger& l) {
-  write(page_id{}, {reinterpret_cast<const char*>(&l), sizeof l});
-}
+void pages::write_ledger(const ledger& l) { write(page_id{}, as_bytes(l)); }
 
 page_id pages::add(std::string_view bytes) {
   auto l = read_ledger();
@@ -29,7 +24,7 @@ page_id pages::add(std::string_view bytes) {
 void pages::drop(page_id id) {
   auto l = read_ledger();
   std::string page(read(id));
-  page.append(reinterpret_cast<const char*>(&l.dropped), sizeof l.dropped);
+  page += as_bytes(l.dropped);
   write(id, page);
   l.dropped = id;
   write_ledger(l);
@@ -42,7 +37,7 @@ std::string pages::take_dropped() {
   std::string page(read(l.dropped));
   remove(l.dropped);
   const size_t size = page.size() - sizeof l.dropped;
-  std::memcpy(&l.dropped, page.data() + size, sizeof l.dropped);
+  l.dropped = plain_at<page_id>(&page[size]);
   write_ledger(l);
   page.resize(size);
   return page;

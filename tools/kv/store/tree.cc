@@ -22,7 +22,7 @@ constexpr uint64_t page_overhead = sizeof(page_id) + store::overhead;
 // Takes a page with its size before it.
 std::string_view take_root(std::string_view& roots) {
   if (roots.empty()) return {};
-  const auto size = head_at<uint32_t>(roots);
+  const auto size = plain_at<uint32_t>(roots.data());
   const auto page = roots.substr(sizeof size, size);
   roots.remove_prefix(sizeof size + size);
   return page;
@@ -30,7 +30,7 @@ std::string_view take_root(std::string_view& roots) {
 
 void append_root(std::string_view page, std::string& roots) {
   const auto size = static_cast<uint32_t>(page.size());
-  roots.append(bytes_of(size)).append(page);
+  roots.append(as_bytes(size)).append(page);
 }
 
 }  // namespace
@@ -41,7 +41,7 @@ struct tree::slot {
   entry e;
   uint64_t rank = 0, count = 0;  // of the entries in it, or below
 
-  page_id id() const { return head_at<child>(e.value).id; }
+  page_id id() const { return plain_at<child>(e.value.data()).id; }
   // Steps to the next slot, at first to the first one; false at the end.
   [[gnu::always_inline]] bool next(std::string_view page) {
     if (end >= page.size()) return false;
@@ -51,14 +51,14 @@ struct tree::slot {
     begin = end;
     end = at - page.data();
     rank += count;
-    count = head_of(page).level == 0 ? 1 : head_at<child>(e.value).count;
+    count = head_of(page).level == 0 ? 1 : plain_at<child>(e.value.data()).count;
     return true;
   }
 };
 
 tree::tree(pages& in, std::string_view& roots, order o)
     : in_(in), order_(o), root_(take_root(roots)) {
-  if (root_.empty()) root_ = bytes_of(page_head{});
+  if (root_.empty()) root_ = as_bytes(page_head{});
 }
 
 void tree::append_to(std::string& roots) const { append_root(root_, roots); }
@@ -79,7 +79,7 @@ tree::place tree::find(std::string_view key) const {
   for (; head_of(page).level > 0; ++depth) {
     const stop above = search_inner(page, wanted);
     rank += above.rank;
-    const page_id id = head_at<child>(page.substr(above.end - sizeof(child))).id;
+    const page_id id = plain_at<child>(&page[above.end - sizeof(child)]).id;
     page = in_.read(id);
     if (depth < trail_.steps.size())
       trail_.steps[depth] = {id, static_cast<uint32_t>(page.size()), head_of(page).count,
@@ -177,7 +177,7 @@ void tree::change(uint64_t first, uint64_t count, const entry* added) {
     slot only;
     if (only.next(root_) && only.end < root_.size()) return;
     if (only.count == 0) {
-      root_ = bytes_of(page_head{});
+      root_ = as_bytes(page_head{});
       return;
     }
     const page_id id = only.id();
@@ -308,7 +308,7 @@ void tree::grow(where at) {
     cut(root_, at, parts);
     if (parts.size() == 1) return;
     const auto head = head_of(root_);
-    root_ = bytes_of(page_head{head.level + 1, head.count});
+    root_ = as_bytes(page_head{head.level + 1, head.count});
     for (const auto& part : parts) append_child(part, in_.add(part), root_);
   }
 }
@@ -316,14 +316,14 @@ void tree::grow(where at) {
 void tree::append_child(std::string_view page, page_id id, std::string& out) {
   slot first;
   first.next(page);
-  append_slot({first.e.key, bytes_of(child{id, head_of(page).count})}, out);
+  append_slot({first.e.key, as_bytes(child{id, head_of(page).count})}, out);
 }
 
 void tree::sort(std::string& page) {
   std::vector<entry> all;
   for (slot s; s.next(page);) all.push_back(s.e);
   std::ranges::sort(all, {}, &entry::key);
-  std::string sorted(bytes_of(head_of(page)));
+  std::string sorted(as_bytes(head_of(page)));
   for (const entry& e : all) append_slot(e, sorted);
   page = std::move(sorted);
 }
@@ -348,7 +348,7 @@ void tree::cut(std::string_view page, where at, std::vector<std::string>& parts)
                                           : std::clamp<size_t>(half - slots.begin(), least, most);
   const uint64_t count = slots[left].rank;
   const auto part = [&](uint64_t entries, size_t begin, size_t end) {
-    std::string bytes(bytes_of(page_head{head.level, static_cast<uint32_t>(entries)}));
+    std::string bytes(as_bytes(page_head{head.level, static_cast<uint32_t>(entries)}));
     cut(bytes.append(page.substr(begin, end - begin)), where::between, parts);
   };
   part(count, sizeof head, slots[left].begin);
@@ -360,7 +360,7 @@ void tree::cut(std::string_view page, where at, std::vector<std::string>& parts)
 std::string tree::copy_of(pages& in, std::string_view page) {
   const auto head = head_of(page);
   if (head.level == 0) return std::string(page);
-  std::string copy(bytes_of(head));
+  std::string copy(as_bytes(head));
   for (slot s; s.next(page);) {
     const auto below = copy_of(in, std::string(in.read(s.id())));
     append_child(below, in.add(below), copy);

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "tools/kv/format/entry.h"
+#include "tools/kv/format/plain_bytes.h"
 #include "tools/kv/store/tree.h"
 
 namespace troupe::kv {
@@ -27,18 +28,7 @@ struct child {
   uint64_t count;
 };
 
-template <class Head>
-Head head_at(std::string_view bytes) {
-  Head head{};
-  std::memcpy(&head, bytes.data(), sizeof head);
-  return head;
-}
-inline page_head head_of(std::string_view page) { return head_at<page_head>(page); }
-
-template <class Head>
-std::string_view bytes_of(const Head& head) {
-  return {reinterpret_cast<const char*>(&head), sizeof head};
-}
+inline page_head head_of(std::string_view page) { return plain_at<page_head>(page.data()); }
 
 template <class Number>
 void put_number(Number n, char* at) {
@@ -103,9 +93,7 @@ class wanted_key {
   }
 
  private:
-  static uint64_t first_bytes(const char* key) {
-    return be64toh(head_at<uint64_t>({key, sizeof first_}));
-  }
+  static uint64_t first_bytes(const char* key) { return be64toh(plain_at<uint64_t>(key)); }
 
   std::string_view key_;
   uint64_t first_ = 0;  // with zeros behind a short key
@@ -126,7 +114,7 @@ inline stop search_inner(std::string_view page, wanted_key key) {
   for (at += 1 + sizeof(child); at < page.end();) {
     const char* next = at;
     if (key.order_of(take_part(next, page.end())) > 0) break;
-    rank += head_at<child>({at - sizeof(child), at}).count;
+    rank += plain_at<child>(at - sizeof(child)).count;
     at = next + 1 + sizeof(child);
   }
   return {.end = static_cast<size_t>(at - page.data()), .rank = rank};

@@ -1,22 +1,13 @@
 #include "tools/kv/store/memory/memory_pages.h"
 
-#include <cstring>
-
 #include "proto/check.h"
+#include "tools/kv/format/plain_bytes.h"
 #include "tools/kv/store/memory/table_view.h"
 
 namespace troupe::kv {
 namespace {
 
-std::string_view name_of(const page_id& id) {
-  return {reinterpret_cast<const char*>(&id), sizeof id};
-}
-
-page_id id_in(std::string_view name) {
-  page_id id{};
-  std::memcpy(&id, name.data(), sizeof id);
-  return id;
-}
+page_id id_in(std::string_view name) { return plain_at<page_id>(name.data()); }
 
 // Fibonacci hashing gives consecutive numbers buckets of their own, and each other record in a
 // bucket would be one more miss of the processor's cache.
@@ -50,7 +41,7 @@ std::optional<std::string_view> memory_pages::find(page_id id) {
   return found != nullptr ? std::optional(found->value()) : std::nullopt;
 }
 
-void memory_pages::write(page_id id, std::string_view bytes) { records_.put(name_of(id), bytes); }
+void memory_pages::write(page_id id, std::string_view bytes) { records_.put(as_bytes(id), bytes); }
 
 char* memory_pages::edit(page_id id) {
   record& page = *link_to(id);
@@ -64,7 +55,7 @@ char* memory_pages::patch(page_id id, size_t first, size_t count, std::string_vi
   return link->value_to_edit();
 }
 
-void memory_pages::remove(page_id id) { records_.erase(name_of(id)); }
+void memory_pages::remove(page_id id) { records_.erase(as_bytes(id)); }
 
 void memory_pages::on_missing(page_id) {
   TROUPE_CHECK(false, "a collection refers to a page that does not exist");

@@ -10,6 +10,7 @@
 #include <span>
 
 #include "proto/ids.h"
+#include "tools/kv/format/plain_bytes.h"
 #include "tools/kv/store/store.h"
 
 namespace troupe::kv {
@@ -50,13 +51,6 @@ struct member_head {
   uint16_t rest_size : 7;
 };
 static_assert(most_members <= 1 << 6 && longest_name < 1 << 7);
-
-template <class Plain>
-Plain plain_at(const char* at) {
-  Plain plain{};
-  std::memcpy(&plain, at, sizeof plain);
-  return plain;
-}
 
 template <class Plain>
 char* put_plain(const Plain& plain, char* at, size_t size = sizeof(Plain)) {

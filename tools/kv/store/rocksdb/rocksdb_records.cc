@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "tools/kv/format/big_endian.h"
+#include "tools/kv/format/plain_bytes.h"
 
 namespace troupe::kv {
 namespace {
@@ -17,13 +18,6 @@ constexpr uint64_t timed_header_magic = 0x324d'5245'5055'4f52;  // "ROUPERM2"
 uint64_t take_big_endian(std::string_view& bytes, size_t count) {
   const uint64_t n = big_endian_at(bytes, count);
   bytes.remove_prefix(count);
-  return n;
-}
-
-template <class Number>
-Number number_at(std::string_view bytes, size_t at) {
-  Number n = 0;
-  std::memcpy(&n, bytes.data() + at, sizeof n);
   return n;
 }
 
@@ -106,7 +100,7 @@ uint64_t client_of(std::string_view place_key) {
 std::string encode_inline_head(log_time expires, value_type type) {
   const int marks = (expires ? expiring_mark : 0) | static_cast<int>(type) << type_shift;
   std::string record(1, static_cast<char>(marks));
-  if (expires) record.append(reinterpret_cast<const char*>(&expires.value), sizeof expires.value);
+  if (expires) record += as_bytes(expires.value);
   return record;
 }
 
@@ -114,7 +108,7 @@ std::string encode_long_head(size_t size, log_time expires, value_type type) {
   const auto n = static_cast<uint32_t>(size);
   auto record = encode_inline_head(expires, type);
   record[0] = static_cast<char>(record[0] | long_mark);
-  return record.append(reinterpret_cast<const char*>(&n), sizeof n);
+  return record.append(as_bytes(n));
 }
 
 std::optional<head> decode_head(std::string_view record) {
@@ -124,8 +118,8 @@ std::optional<head> decode_head(std::string_view record) {
   const bool is_long = (record[0] & long_mark) != 0, expires = (record[0] & expiring_mark) != 0;
   const size_t at = expires ? 1 + sizeof(uint64_t) : 1;
   if (is_long ? record.size() != at + sizeof(uint32_t) : record.size() < at) return std::nullopt;
-  const log_time when(expires ? number_at<uint64_t>(record, 1) : 0);
-  if (is_long) return head{number_at<uint32_t>(record, at), nullptr, when, type};
+  const log_time when(expires ? plain_at<uint64_t>(&record[1]) : 0);
+  if (is_long) return head{plain_at<uint32_t>(&record[at]), nullptr, when, type};
   return head{record.size() - at, record.data() + at, when, type};
 }
 
@@ -152,14 +146,12 @@ std::optional<state_header> decode_header(std::string_view record) {
 std::string session_key(std::string_view id) { return std::string(sessions_begin).append(id); }
 
 std::string encode(const sessions::entry& e) {
-  const session_bytes b{e.sequence, e.used};
-  return std::string(reinterpret_cast<const char*>(&b), sizeof b).append(e.answer);
+  return std::string(as_bytes(session_bytes{e.sequence, e.used})).append(e.answer);
 }
 
 std::optional<sessions::entry> decode_session(std::string_view key, std::string_view record) {
-  session_bytes b{};
-  if (key.empty() || record.size() < sizeof b) return std::nullopt;
-  std::memcpy(&b, record.data(), sizeof b);
+  if (key.empty() || record.size() < sizeof(session_bytes)) return std::nullopt;
+  const auto b = plain_at<session_bytes>(record.data());
   return sessions::entry{std::string(key.substr(1)), b.sequence,
                          std::string(record.substr(sizeof b)), b.used};
 }

@@ -61,6 +61,18 @@ class tree {
   void insert(uint64_t rank, entry e) { change(rank, 0, &e); }
   void replace(uint64_t rank, entry e) { change(rank, 1, &e); }
   void erase(uint64_t first, uint64_t count = 1) { change(first, count, nullptr); }
+  // By key. Inserts or replaces, and returns whether the key is new.
+  bool put(entry e) {
+    const place p = find(e.key);
+    p.found ? replace(p.rank, e) : insert(p.rank, e);
+    return !p.found;
+  }
+  // Returns whether the key was there.
+  bool erase_key(std::string_view key) {
+    const place p = find(key);
+    if (p.found) erase(p.rank);
+    return p.found;
+  }
 
   // For whole trees: `roots` are those of one or more. Returns the roots of copies.
   static std::string copy(pages& in, std::string_view roots);

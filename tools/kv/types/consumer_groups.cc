@@ -57,11 +57,11 @@ void consumer_groups::walk(absl::FunctionRef<bool(std::string_view, position)> v
 void consumer_groups::put(std::string_view group, position p) {
   std::string value = p.last.key();
   append_big_endian(p.entries_read, 8, value);
-  put_record(group_key(group), value);
+  records_.put({group_key(group), value});
 }
 
 bool consumer_groups::erase(std::string_view group) {
-  if (!erase_record(group_key(group))) return false;
+  if (!records_.erase_key(group_key(group))) return false;
   for (const auto& prefix : {consumers_prefix(group), pending_prefix({group}), owned_prefix(group)})
     if (const auto [first, count] = with_prefix(prefix); count > 0) records_.erase(first, count);
   return true;
@@ -85,18 +85,16 @@ void consumer_groups::walk_consumers(
 
 void consumer_groups::put_consumer(std::string_view group, std::string_view consumer,
                                    log_time seen) {
-  std::string value;
-  append_big_endian(seen.value, 8, value);
-  put_record(consumers_prefix(group).append(consumer), value);
+  records_.put({consumers_prefix(group).append(consumer), with_big_endian({}, seen.value)});
 }
 
 uint64_t consumer_groups::erase_consumer(std::string_view group, std::string_view consumer) {
-  if (!erase_record(consumers_prefix(group).append(consumer))) return 0;
+  if (!records_.erase_key(consumers_prefix(group).append(consumer))) return 0;
   const std::string owned = pending_prefix({group, consumer});
   // The group's records come behind these, whose ranks therefore stay.
   const auto [first, count] = with_prefix(owned);
   for (uint64_t rank = first; rank < first + count; ++rank)
-    erase_record(pending_prefix({group}).append(records_.at(rank).key.substr(owned.size())));
+    records_.erase_key(pending_prefix({group}).append(records_.at(rank).key.substr(owned.size())));
   if (count > 0) records_.erase(first, count);
   return count;
 }
@@ -129,19 +127,19 @@ void consumer_groups::walk_pending(owner of, stream_id first,
 
 void consumer_groups::put_pending(std::string_view group, pending p) {
   if (const auto old = find_pending(group, p.id); old && old->consumer != p.consumer)
-    erase_record(pending_prefix({group, old->consumer}) + p.id.key());
+    records_.erase_key(pending_prefix({group, old->consumer}) + p.id.key());
   std::string value;
   append_big_endian(p.delivered.value, 8, value);
   append_big_endian(p.deliveries, 8, value);
-  put_record(pending_prefix({group, p.consumer}) + p.id.key(), value);
-  put_record(pending_prefix({group}) + p.id.key(), value.append(p.consumer));
+  records_.put({pending_prefix({group, p.consumer}) + p.id.key(), value});
+  records_.put({pending_prefix({group}) + p.id.key(), value.append(p.consumer)});
 }
 
 bool consumer_groups::erase_pending(std::string_view group, stream_id id) {
   const auto old = find_pending(group, id);
   if (!old) return false;
-  erase_record(pending_prefix({group, old->consumer}) + id.key());
-  return erase_record(pending_prefix({group}) + id.key());
+  records_.erase_key(pending_prefix({group, old->consumer}) + id.key());
+  return records_.erase_key(pending_prefix({group}) + id.key());
 }
 
 // -- records --------------------------------------------------------------------------------------
@@ -159,17 +157,6 @@ void consumer_groups::walk_records(const std::string& prefix, std::string_view f
   records_.walk(records_.find(std::string(prefix).append(from)).rank, [&](tree::entry e) {
     return e.key.starts_with(prefix) && visit({e.key.substr(prefix.size()), e.value});
   });
-}
-
-void consumer_groups::put_record(std::string_view key, std::string_view value) {
-  const auto at = records_.find(key);
-  at.found ? records_.replace(at.rank, {key, value}) : records_.insert(at.rank, {key, value});
-}
-
-bool consumer_groups::erase_record(std::string_view key) {
-  const auto at = records_.find(key);
-  if (at.found) records_.erase(at.rank);
-  return at.found;
 }
 
 }  // namespace troupe::kv

@@ -81,8 +81,6 @@ class consumer_groups {
   // From the key `prefix` + `from` on. `visit` gets the keys without the prefix.
   void walk_records(const std::string& prefix, std::string_view from,
                     absl::FunctionRef<bool(tree::entry)> visit) const;
-  void put_record(std::string_view key, std::string_view value);
-  bool erase_record(std::string_view key);
 
   tree records_;
 };

@@ -26,17 +26,10 @@ std::optional<std::string_view> dictionary::find(std::string_view name) const {
 dictionary::entry dictionary::at(uint64_t rank) const { return named(tree_.at(rank)); }
 
 bool dictionary::put(std::string_view name, std::string_view value) {
-  const auto key = key_by_hash(name);
-  const auto at = tree_.find(key);
-  at.found ? tree_.replace(at.rank, {key, value}) : tree_.insert(at.rank, {key, value});
-  return !at.found;
+  return tree_.put({key_by_hash(name), value});
 }
 
-bool dictionary::erase(std::string_view name) {
-  const auto at = tree_.find(key_by_hash(name));
-  if (at.found) tree_.erase(at.rank);
-  return at.found;
-}
+bool dictionary::erase(std::string_view name) { return tree_.erase_key(key_by_hash(name)); }
 
 void dictionary::walk(absl::FunctionRef<bool(entry)> visit) const {
   tree_.walk(0, [&](tree::entry e) { return visit(named(e)); });

@@ -75,23 +75,11 @@ expiry_name expiry_of(std::string_view expiry_key) {
   return {expires, expiry_key.substr(hash_bytes)};
 }
 
-std::string page_key(page_id id) {
-  std::string key(pages_begin);
-  append_big_endian(static_cast<uint64_t>(id), sizeof id, key);
-  return key;
-}
+std::string page_key(page_id id) { return with_big_endian(pages_begin, static_cast<uint64_t>(id)); }
 
-std::string watch_key(uint64_t hash) {
-  std::string key(watches_begin);
-  append_big_endian(hash, sizeof hash, key);
-  return key;
-}
+std::string watch_key(uint64_t hash) { return with_big_endian(watches_begin, hash); }
 
-std::string place_key(uint64_t client) {
-  std::string key(places_begin);
-  append_big_endian(client, sizeof client, key);
-  return key;
-}
+std::string place_key(uint64_t client) { return with_big_endian(places_begin, client); }
 
 uint64_t client_of(std::string_view place_key) {
   return big_endian_at(place_key.substr(places_begin.size()), sizeof(uint64_t));

@@ -84,12 +84,7 @@ constexpr uint32_t chunks_of(size_t size) {
 }
 
 // A value's head. `bytes` is null for a value in chunks.
-struct head {
-  size_t size = 0;
-  const char* bytes = nullptr;
-  log_time expires;
-  value_type type = value_type::string;
-};
+using head = database::value;
 // What stands before the bytes of a short value.
 std::string encode_inline_head(log_time expires, value_type type);
 std::string encode_long_head(size_t size, log_time expires, value_type type);

@@ -30,8 +30,8 @@ rocksdb_store::rocksdb_store(rocksdb::DB& database, pages& collections, const st
 
 // -- one key --------------------------------------------------------------------------------------
 
-// Looks up the key, and returns the record of its head.
-std::optional<std::string_view> rocksdb_store::look_at(std::string_view key) {
+// Looks up the key, and returns its head.
+std::optional<store::value> rocksdb_store::look_at(std::string_view key) {
   make_head_key(hash_of(key), key, at_);
   size_.reset();
   expires_ = {};
@@ -43,7 +43,7 @@ std::optional<std::string_view> rocksdb_store::look_at(std::string_view key) {
   size_ = head->size;
   expires_ = head->expires;
   type_ = head->type;
-  return record;
+  return head;
 }
 
 // Makes at_ and size_ those of the key.
@@ -54,10 +54,7 @@ void rocksdb_store::know(std::string_view key) {
 
 std::optional<store::value> rocksdb_store::look_up(std::string_view key) {
   if (loaded_.capacity() > kept_buffer) std::string().swap(loaded_);
-  const auto record = look_at(key);
-  if (!record) return std::nullopt;
-  const auto head = decode_head(*record);
-  return value{head->size, head->bytes, head->expires, head->type};
+  return look_at(key);
 }
 
 // Reads no other chunks than those that have these bytes.

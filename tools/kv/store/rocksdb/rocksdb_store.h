@@ -46,7 +46,7 @@ class rocksdb_store final : public store {
   void clear_keys() override;
   std::optional<removed> remove(std::string_view key) override;
   std::string_view load(size_t first, size_t count) override;
-  std::optional<std::string_view> look_at(std::string_view key);
+  std::optional<value> look_at(std::string_view key);
   void know(std::string_view key);
   std::string_view chunk_key(uint32_t number);
   void erase_chunks(uint32_t from, uint32_t to);

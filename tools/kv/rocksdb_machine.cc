@@ -10,6 +10,7 @@
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
 #include "storage/env/posix_env.h"
+#include "storage/try.h"
 #include "tools/kv/snapshot/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_digest.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
@@ -80,28 +81,23 @@ rocksdb_machine::~rocksdb_machine() {
 absl::StatusOr<std::unique_ptr<rocksdb_machine>> rocksdb_machine::open(
     rocksdb_machine_options options) {
   auto opened = std::unique_ptr<rocksdb_machine>(new rocksdb_machine(std::move(options)));
-  if (auto s = opened->tidy_up(); !s.ok()) return s;
-  if (auto s = opened->open_state(); !s.ok()) return s;
+  TROUPE_TRY(opened->tidy_up());
+  TROUPE_TRY(opened->open_state());
   return opened;
 }
 
 // Clears away what a crash left. If the old state was moved away, the incoming one is complete.
 absl::Status rocksdb_machine::tidy_up() {
-  if (auto s = make_dir(files_, options_.dir); !s.ok()) return s;
-  if (auto s = remove_damaged(); !s.ok()) return s;
-  bool there[3] = {};
-  const char* const names[3] = {"state", "old", "incoming"};
-  for (size_t i = 0; i < 3; ++i) {
-    const auto found = exists(files_, path(names[i]));
-    if (!found.ok()) return found.status();
-    there[i] = *found;
-  }
-  if (!there[0] && there[1] && there[2]) {
-    if (auto s = rename(files_, path("incoming"), path("state")); !s.ok()) return s;
-  }
-  if (auto s = sync_dir(files_, options_.dir); !s.ok()) return s;
+  TROUPE_TRY(make_dir(files_, options_.dir));
+  TROUPE_TRY(remove_damaged());
+  TROUPE_TRY_LET(const bool has_state, exists(files_, path("state")));
+  TROUPE_TRY_LET(const bool has_old, exists(files_, path("old")));
+  TROUPE_TRY_LET(const bool has_incoming, exists(files_, path("incoming")));
+  if (!has_state && has_old && has_incoming)
+    TROUPE_TRY(rename(files_, path("incoming"), path("state")));
+  TROUPE_TRY(sync_dir(files_, options_.dir));
   for (const auto* left : {"checkpoint", "checkpoint.tmp", "incoming", "old"})
-    if (auto s = remove_tree(files_, path(left)); !s.ok()) return s;
+    TROUPE_TRY(remove_tree(files_, path(left)));
   return absl::OkStatus();
 }
 
@@ -110,13 +106,13 @@ absl::Status rocksdb_machine::remove_damaged() {
   if (!found.ok() || !*found) return found.status();
   TROUPE_EVENT(warn)
       << "the state machine's database is corrupt; rebuilding it from snapshot and log";
-  if (auto s = remove_state(); !s.ok()) return s;
+  TROUPE_TRY(remove_state());
   return remove_tree(files_, path("damaged"));
 }
 
 // Removes the state durably, before an empty one takes its place.
 absl::Status rocksdb_machine::remove_state() {
-  if (auto s = remove_tree(files_, path("state")); !s.ok()) return s;
+  TROUPE_TRY(remove_tree(files_, path("state")));
   return sync_dir(files_, options_.dir);
 }
 
@@ -136,7 +132,7 @@ absl::Status rocksdb_machine::open_state() {
     TROUPE_EVENT(warn)
         << "the state machine's database is unusable; rebuilding it from snapshot and log: " << why;
     opened = absl::UnknownError("closed");
-    if (auto s = remove_state(); !s.ok()) return s;
+    TROUPE_TRY(remove_state());
     opened = rocksdb_state::open(o, path("state"));
   }
   if (!opened.ok()) return opened.status();
@@ -153,7 +149,7 @@ absl::Status rocksdb_machine::open_state() {
 absl::Status rocksdb_machine::start_anew() {
   engine_ = nullptr;
   state_ = nullptr;
-  if (auto s = remove_state(); !s.ok()) return s;
+  TROUPE_TRY(remove_state());
   return open_state();
 }
 
@@ -310,10 +306,9 @@ std::unique_ptr<digest_source> rocksdb_machine::begin_digest() {
 
 absl::Status rocksdb_machine::restore_with(snapshot_source& from, const records& all) {
   // `old` is removed first: while it exists, tidy_up() may take `incoming` for complete.
-  for (const auto* left : {"old", "incoming"})
-    if (auto s = remove_tree(files_, path(left)); !s.ok()) return s;
-  if (auto s = receive(from, all); !s.ok()) return s;
-  if (auto s = swap(); !s.ok()) return s;
+  for (const auto* left : {"old", "incoming"}) TROUPE_TRY(remove_tree(files_, path(left)));
+  TROUPE_TRY(receive(from, all));
+  TROUPE_TRY(swap());
   return open_state();
 }
 
@@ -322,22 +317,19 @@ absl::Status rocksdb_machine::restore_with(snapshot_source& from, const records&
 absl::Status rocksdb_machine::receive(snapshot_source& from, const records& all) {
   taker in(from);
   const std::string magic(in.bytes(magic_bytes));
-  if (!in.status().ok()) return in.status();
+  TROUPE_TRY(in.status());
   if (magic != files_magic && !has_pairs(magic)) return unknown_snapshot();
-  if (auto s = make_dir(files_, path("incoming")); !s.ok()) return s;
+  TROUPE_TRY(make_dir(files_, path("incoming")));
   auto o = options_.database;
   o.create_if_missing = has_pairs(magic);
-  if (magic == files_magic) {
-    if (auto s = take_files(in, files_, path("incoming")); !s.ok()) return s;
-  }
-  auto opened = rocksdb_state::open(o, path("incoming"));
-  if (!opened.ok()) return opened.status();
-  auto& state = **opened;
+  if (magic == files_magic) TROUPE_TRY(take_files(in, files_, path("incoming")));
+  TROUPE_TRY_LET(const auto opened, rocksdb_state::open(o, path("incoming")));
+  auto& state = *opened;
   if (has_pairs(magic)) {
     const auto stored = [&] {
       if (state.changed_bytes() > most_changes) state.commit({});
     };
-    if (auto s = restore_pairs(in, state.data(), state.rest(), stored); !s.ok()) return s;
+    TROUPE_TRY(restore_pairs(in, state.data(), state.rest(), stored));
   }
   if (from.last() && state.applied() > from.last())
     return absl::DataLossError("the state in the snapshot is newer than the end of the snapshot");
@@ -352,12 +344,11 @@ absl::Status rocksdb_machine::swap() {
   engine_ = nullptr;
   state_ = nullptr;
   damage_.clear();
-  for (const auto* closed : {"state", "incoming"})
-    if (auto s = sync_dir(files_, path(closed)); !s.ok()) return s;
-  if (auto s = rename(files_, path("state"), path("old")); !s.ok()) return s;
-  if (auto s = rename(files_, path("incoming"), path("state")); !s.ok()) return s;
-  if (auto s = sync_dir(files_, options_.dir); !s.ok()) return s;
-  if (auto s = remove_tree(files_, path("damaged")); !s.ok()) return s;
+  for (const auto* closed : {"state", "incoming"}) TROUPE_TRY(sync_dir(files_, path(closed)));
+  TROUPE_TRY(rename(files_, path("state"), path("old")));
+  TROUPE_TRY(rename(files_, path("incoming"), path("state")));
+  TROUPE_TRY(sync_dir(files_, options_.dir));
+  TROUPE_TRY(remove_tree(files_, path("damaged")));
   return remove_tree(files_, path("old"));
 }
 

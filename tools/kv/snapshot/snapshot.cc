@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "storage/try.h"
 #include "tools/kv/format/entry.h"
 #include "tools/kv/format/plain_bytes.h"
 
@@ -140,8 +141,8 @@ absl::Status restore(snapshot_source& from, store& data, engine_state& rest) {
   taker in(from);
   data.clear();
   const auto magic = in.bytes(magic_bytes);
-  if (!in.status().ok()) return in.status();
-  if (auto fit = check_for_memory(magic); !fit.ok()) return fit;
+  TROUPE_TRY(in.status());
+  TROUPE_TRY(check_for_memory(magic));
   if (!has_pairs(magic)) return unknown_snapshot();
   return restore_pairs(in, data, rest, [] {});
 }

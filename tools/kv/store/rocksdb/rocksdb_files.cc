@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/try.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 
 namespace troupe::kv {
@@ -19,7 +20,7 @@ absl::Status make_dir(rocksdb::FileSystem& files, const std::string& dir) {
 
 absl::StatusOr<std::vector<std::string>> list(rocksdb::FileSystem& files, const std::string& dir) {
   std::vector<std::string> names;
-  if (auto s = files.GetChildren(dir, {}, &names, nullptr); !s.ok()) return status_of(s, dir);
+  TROUPE_TRY(status_of(files.GetChildren(dir, {}, &names, nullptr), dir));
   std::erase(names, ".");
   std::erase(names, "..");
   std::ranges::sort(names);
@@ -29,15 +30,13 @@ absl::StatusOr<std::vector<std::string>> list(rocksdb::FileSystem& files, const 
 absl::Status remove_tree(rocksdb::FileSystem& files, const std::string& dir) {
   const auto there = exists(files, dir);
   if (!there.ok() || !*there) return there.status();
-  const auto names = list(files, dir);
-  if (!names.ok()) return names.status();
-  for (const auto& name : *names) {
+  TROUPE_TRY_LET(const auto names, list(files, dir));
+  for (const auto& name : names) {
     const auto path = dir + "/" + name;
     bool is_dir = false;
-    if (auto s = files.IsDirectory(path, {}, &is_dir, nullptr); !s.ok()) return status_of(s, path);
-    const auto removed =
-        is_dir ? remove_tree(files, path) : status_of(files.DeleteFile(path, {}, nullptr), path);
-    if (!removed.ok()) return removed;
+    TROUPE_TRY(status_of(files.IsDirectory(path, {}, &is_dir, nullptr), path));
+    TROUPE_TRY(is_dir ? remove_tree(files, path)
+                      : status_of(files.DeleteFile(path, {}, nullptr), path));
   }
   return status_of(files.DeleteDir(dir, {}, nullptr), dir);
 }
@@ -48,7 +47,7 @@ absl::Status rename(rocksdb::FileSystem& files, const std::string& from, const s
 
 absl::Status sync_dir(rocksdb::FileSystem& files, const std::string& dir) {
   std::unique_ptr<rocksdb::FSDirectory> opened;
-  if (auto s = files.NewDirectory(dir, {}, &opened, nullptr); !s.ok()) return status_of(s, dir);
+  TROUPE_TRY(status_of(files.NewDirectory(dir, {}, &opened, nullptr), dir));
   return status_of(opened->Fsync({}, nullptr), dir);
 }
 

@@ -10,6 +10,7 @@
 #include "absl/strings/strip.h"
 #include "proto/trace.h"
 #include "rocksdb/utilities/checkpoint.h"
+#include "storage/try.h"
 #include "tools/kv/snapshot/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
 #include "tools/kv/store/rocksdb/rocksdb_files.h"
@@ -39,22 +40,21 @@ absl::StatusOr<std::unique_ptr<checkpoint_source>> checkpoint_source::begin(
     rocksdb::DB& database, const std::string& dir,
     std::function<void(const absl::Status&)> on_damage, std::function<bool()> has_room) {
   const auto files = database.GetEnv()->GetFileSystem();
-  if (auto s = remove_tree(*files, dir); !s.ok()) return s;
+  TROUPE_TRY(remove_tree(*files, dir));
   auto source = std::unique_ptr<checkpoint_source>(
       new checkpoint_source(database, dir, std::move(on_damage)));
   source->has_room_ = std::move(has_room);
   // RocksDB adds and removes tables meanwhile. Those of the checkpoint exist before it or after it,
   // so the checksums are noted twice.
-  if (auto s = source->note_sums(database); !s.ok()) return s;
+  TROUPE_TRY(source->note_sums(database));
   rocksdb::Checkpoint* raw = nullptr;
   auto made = rocksdb::Checkpoint::Create(&database, &raw);
   const auto checkpoint = std::unique_ptr<rocksdb::Checkpoint>(raw);
   if (made.ok()) made = checkpoint->CreateCheckpoint(dir);
   if (!made.ok()) return status_of(made, dir);
-  if (auto s = source->note_sums(database); !s.ok()) return s;
-  auto names = list(*files, dir);
-  if (!names.ok()) return names.status();
-  for (auto& name : *names)
+  TROUPE_TRY(source->note_sums(database));
+  TROUPE_TRY_LET(auto names, list(*files, dir));
+  for (auto& name : names)
     if (is_name_of_database(name)) source->names_.push_back(std::move(name));
   return source;
 }
@@ -99,9 +99,9 @@ absl::StatusOr<std::string> checkpoint_source::read_piece() {
   if (ended_) return piece;
   if (begun_ == 0) piece = files_magic;
   if (left_ > 0) {
-    if (auto s = read_bytes(piece); !s.ok()) return s;
+    TROUPE_TRY(read_bytes(piece));
   } else if (begun_ < names_.size()) {
-    if (auto s = begin_file(names_[begun_++], piece); !s.ok()) return s;
+    TROUPE_TRY(begin_file(names_[begun_++], piece));
   } else {
     put_number(piece, tag::end);
     put_number(piece, uint64_t{names_.size()});
@@ -156,7 +156,7 @@ absl::Status take_file(taker& from, uint64_t size, rocksdb::FileSystem& files,
   auto s = files.NewWritableFile(path, {}, &to, nullptr);
   for (uint64_t left = size; s.ok() && left > 0;) {
     const auto bytes = from.bytes(std::min<uint64_t>(left, piece_bytes));
-    if (!from.status().ok()) return from.status();
+    TROUPE_TRY(from.status());
     s = to->Append({bytes.data(), bytes.size()}, {}, nullptr);
     left -= bytes.size();
   }
@@ -183,9 +183,9 @@ absl::Status take_files(taker& from, rocksdb::FileSystem& files, const std::stri
     if (!is_name_of_database(name) || !names.insert(name).second)
       from.fail("the snapshot has a file with an invalid name: " + name);
     if (!from.status().ok()) break;
-    if (auto s = take_file(from, size, files, dir + "/" + name); !s.ok()) return s;
+    TROUPE_TRY(take_file(from, size, files, dir + "/" + name));
   }
-  if (!from.status().ok()) return from.status();
+  TROUPE_TRY(from.status());
   return sync_dir(files, dir);
 }
 

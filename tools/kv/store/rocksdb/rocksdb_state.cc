@@ -2,6 +2,7 @@
 
 #include "proto/trace.h"
 #include "rocksdb/write_batch.h"
+#include "storage/try.h"
 #include "tools/kv/format/plain_bytes.h"
 #include "tools/kv/store/rocksdb/rocksdb_clear.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
@@ -80,18 +81,16 @@ absl::StatusOr<std::unique_ptr<rocksdb_state>> rocksdb_state::open(const rocksdb
       opened.IsInvalidArgument() || opened.IsNotSupported() || opened.IsPathNotFound();
   if (no_database) return absl::DataLossError("the database " + path + ": " + opened.ToString());
   if (!opened.ok()) return status_of(opened, path);
-  auto header = read_header(*db);
-  if (!header.ok()) return header.status();
-  const auto sizes = read_sizes(*db, *header);
-  if (!sizes.ok()) return sizes.status();
-  auto state = std::unique_ptr<rocksdb_state>(new rocksdb_state(std::move(db), *header, *sizes));
-  if (auto s = state->load_pages(); !s.ok()) return s;
-  if (auto s = state->load_sessions(); !s.ok()) return s;
-  if (auto s = state->load_runs(); !s.ok()) return s;
-  if (auto s = state->load_places(); !s.ok()) return s;
-  if (auto s = state->load_watches_and_quotas(); !s.ok()) return s;
-  if (auto s = state->load_channels(); !s.ok()) return s;
-  if (auto s = state->load_spaces(); !s.ok()) return s;
+  TROUPE_TRY_LET(const auto header, read_header(*db));
+  TROUPE_TRY_LET(const auto sizes, read_sizes(*db, header));
+  auto state = std::unique_ptr<rocksdb_state>(new rocksdb_state(std::move(db), header, sizes));
+  TROUPE_TRY(state->load_pages());
+  TROUPE_TRY(state->load_sessions());
+  TROUPE_TRY(state->load_runs());
+  TROUPE_TRY(state->load_places());
+  TROUPE_TRY(state->load_watches_and_quotas());
+  TROUPE_TRY(state->load_channels());
+  TROUPE_TRY(state->load_spaces());
   return state;
 }
 
@@ -137,8 +136,7 @@ absl::Status rocksdb_state::load_places() {
     if (valid) all[client_of(key)] = *std::move(place);
     return valid;
   };
-  const auto read = walk(*db_, places_begin, places_end, visit);
-  if (!read.ok()) return status_of(read, db_->GetName());
+  TROUPE_TRY(status_of(walk(*db_, places_begin, places_end, visit), db_->GetName()));
   if (!valid) return no_state(db_->GetName(), "the place of a client is corrupt");
   rest_.waiting.restore(std::move(all));
   moved_.clear();
@@ -148,13 +146,12 @@ absl::Status rocksdb_state::load_places() {
 absl::Status rocksdb_state::load_watches_and_quotas() {
   std::vector<watches::record> all;
   bool valid = true;
-  const auto read =
-      walk(*db_, watches_begin, watches_end, [&](std::string_view, std::string_view bytes) {
-        const auto record = from_bytes<watches::record>(bytes);
-        if (record) all.push_back(*record);
-        return valid = record.has_value();
-      });
-  if (!read.ok()) return status_of(read, db_->GetName());
+  const auto visit = [&](std::string_view, std::string_view bytes) {
+    const auto record = from_bytes<watches::record>(bytes);
+    if (record) all.push_back(*record);
+    return valid = record.has_value();
+  };
+  TROUPE_TRY(status_of(walk(*db_, watches_begin, watches_end, visit), db_->GetName()));
   const auto found = db_->Get({}, quotas_key, &written_quotas_);
   if (!found.ok() && !found.IsNotFound()) return status_of(found, db_->GetName());
   if (!valid || !rest_.limits.restore(written_quotas_))
@@ -172,8 +169,7 @@ absl::Status rocksdb_state::load_channels() {
     if (number) all.emplace(key.substr(channels_begin.size()), *number);
     return valid = number.has_value();
   };
-  const auto read = walk(*db_, channels_begin, channels_end, visit);
-  if (!read.ok()) return status_of(read, db_->GetName());
+  TROUPE_TRY(status_of(walk(*db_, channels_begin, channels_end, visit), db_->GetName()));
   if (!valid || !rest_.subscribed.restore(all))
     return no_state(db_->GetName(), "the subscriptions are corrupt");
   resubscribed_.clear();

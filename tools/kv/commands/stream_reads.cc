@@ -124,11 +124,8 @@ void end_streams(call& c, uint64_t count) {
 // `$` stays the id that it was when the client began to wait.
 void fix_ids(call& c, const stream_read& r) {
   append_arguments(c.all().first(r.sources.front().id_at), c.ctx.next_ask);
-  for (const auto& from : r.sources) {
-    const auto id = from.after.value_or(stream_id()).text();
-    const std::string_view word[] = {id};
-    append_arguments(word, c.ctx.next_ask);
-  }
+  for (const auto& from : r.sources)
+    append_argument(from.after.value_or(stream_id()).text(), c.ctx.next_ask);
 }
 
 void xread(call& c) {

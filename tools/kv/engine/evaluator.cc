@@ -18,8 +18,6 @@ constexpr refusal transaction_too_large{
     errc::invalid,
     "ERR the transaction with its scripts takes too much time or memory; nothing happened"};
 
-void add_part(std::string_view part, std::string& args) { append_arguments({&part, 1}, args); }
-
 }  // namespace
 
 evaluator::evaluator(const services& with, const engine_state& state, const context& now,
@@ -56,7 +54,7 @@ std::string evaluator::replace_in_pipeline(entry whole) {
   const auto began = clock::now();
   auto room = static_cast<size_t>(arguments(whole.args).take_number());
   std::string args;
-  add_part(whole.args.take(), args);
+  append_argument(whole.args.take(), args);
   for (bool first = true; !whole.args.done() && (first || room >= max_old_value_bytes);
        first = false) {
     const auto bytes = whole.args.take();
@@ -64,15 +62,15 @@ std::string evaluator::replace_in_pipeline(entry whole) {
     const bool valid = parse(bytes, part).empty();
     if (!valid || !is_script(part.what)) {
       if (valid) writes_.push_back(part);
-      add_part(bytes, args);
+      append_argument(bytes, args);
       continue;
     }
     if (!can_run() || (!first && clock::now() > began + pipeline_time)) {
-      add_part(effects_with({}, postponed), args);
+      append_argument(effects_with({}, postponed), args);
       break;
     }
     const auto script = run(part);
-    add_part(script.effects(), args);
+    append_argument(script.effects(), args);
     if (script.reply().size() > room) break;
     room -= script.reply().size();
     keeps_last_ = !script.aborted();
@@ -94,16 +92,16 @@ std::string evaluator::replace_in_transaction(entry whole) {
   };
   const bool runs = can_run() && hold(all_, state_.watched, guards);
   std::string args;
-  add_part(guards, args);
+  append_argument(guards, args);
   while (!whole.args.done()) {
     const auto bytes = whole.args.take();
     entry part;
     const bool valid = parse(bytes, part).empty();
     if (!valid || !is_script(part.what)) {
       if (valid && runs) writes_.push_back(part);
-      add_part(bytes, args);
+      append_argument(bytes, args);
     } else if (!runs) {
-      add_part(effects_with({}, postponed), args);
+      append_argument(effects_with({}, postponed), args);
     } else if (clock::now() > began + time_limit() || args.size() > enough_effects ||
                is_over_budget()) {
       return refuse(transaction_too_large.reply());
@@ -112,7 +110,7 @@ std::string evaluator::replace_in_transaction(entry whole) {
       const auto script = run(part);
       if (script.aborted()) return refuse(script.reply());
       one_.commit();
-      add_part(script.effects(), args);
+      append_argument(script.effects(), args);
     }
   }
   whole.args = arguments(args);

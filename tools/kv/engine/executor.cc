@@ -30,7 +30,7 @@ uint64_t share_of(uint64_t overdue) {
 }  // namespace
 
 void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
-  const bool grows = i.what->is_in(in("write")) && !i.what->is.frees;
+  const bool grows = i.what->may_add_data();
   if (context_.data == &buffer_) {
     grows_ |= grows;
     return execute(context_, i, reply);

@@ -4,6 +4,7 @@
 
 #include "tools/kv/format/big_endian.h"
 #include "tools/kv/format/entry.h"
+#include "tools/kv/format/plain_bytes.h"
 
 namespace troupe::kv {
 namespace {
@@ -219,13 +220,10 @@ void lines::set_gateway(std::shared_ptr<invitations> gateway) {
 }
 
 std::string encode(const lines::place& p) {
-  const std::string numbers[] = {encode_number(static_cast<int64_t>(p.since.value)),
-                                 encode_number(static_cast<int64_t>(p.until.value)),
-                                 encode_number(static_cast<int64_t>(p.invited))};
-  std::vector<std::string_view> args(std::begin(numbers), std::end(numbers));
-  args.insert(args.end(), p.names.begin(), p.names.end());
   std::string bytes;
-  append_arguments(args, bytes);
+  for (const uint64_t n : {p.since.value, p.until.value, p.invited})
+    append_argument(as_bytes(n), bytes);
+  for (const auto& name : p.names) append_argument(name, bytes);
   return bytes;
 }
 

@@ -119,6 +119,7 @@ struct command : description {
   uint16_t id = 0;  // its position in all_commands()
 
   bool writes() const { return is_in(in("write")) || is.is_logged; }
+  bool may_add_data() const { return is_in(in("write")) && !is.frees; }
   bool is_subcommand() const { return name.find('|') != std::string_view::npos; }
 };
 inline constexpr size_t max_commands = 512;

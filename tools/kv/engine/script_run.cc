@@ -20,8 +20,6 @@ bool is_repeatable(const invocation& i) {
   return i.what->writes() || !each_key(*i.what, i.args, [](size_t, key_use) { return false; });
 }
 
-bool may_add_data(const command& c) { return c.is_in(in("write")) && !c.is.frees; }
-
 using key_hashes = absl::InlinedVector<uint64_t, 64>;
 
 // A guess that saves looking for the keys: the first argument, and the next ones of a command that
@@ -139,7 +137,7 @@ bool script_run::record(const invocation& i) {
   if (bytes > max_effects_bytes) return limit_ = effects_too_long, false;
   const bool repeatable = is_repeatable(i);
   if (repeatable) context_.random = rng(seed_ + recorded_++);
-  if (!freed_first_ && may_add_data(*i.what)) freed_first_ = buffer_.has_changes();
+  if (!freed_first_ && i.what->may_add_data()) freed_first_ = buffer_.has_changes();
   fetch_keys(buffer_, i);
   try {
     run_in_script(context_, [&] { execute(context_, i, reply_); });

@@ -83,17 +83,8 @@ const shape* shape_of(op what) {
 }
 
 bool is_key(keys where, uint32_t position) {
-  switch (where) {
-    case keys::none:
-      return false;
-    case keys::first:
-      return position == 0;
-    case keys::all:
-      return true;
-    case keys::every_second:
-      return position % 2 == 0;
-  }
-  return false;
+  return where == keys::all || (where == keys::first && position == 0) ||
+         (where == keys::every_second && position % 2 == 0);
 }
 
 std::string_view check_argument(const shape& s, uint32_t position, std::string_view argument) {
@@ -158,6 +149,12 @@ std::string_view parse_in_session(std::string_view bytes, entry& out) {
   return {};
 }
 
+void put_prefix(op what, std::initializer_list<std::string_view> args, std::string& command) {
+  std::string prefix;
+  encode(what, 0, args, prefix);
+  command.insert(0, prefix);
+}
+
 }  // namespace
 
 int64_t arguments::take_number() { return from_bytes<int64_t>(take()).value_or(0); }
@@ -189,19 +186,11 @@ void append_arguments(std::span<const std::string_view> args, std::string& out) 
 }
 
 void put_in_session(std::string_view id, uint64_t sequence, std::string& command) {
-  const std::string number = encode_number(static_cast<int64_t>(sequence));
-  const std::string_view args[] = {id, number};
-  std::string prefix;
-  encode(op::in_session, 0, args, prefix);
-  command.insert(0, prefix);
+  put_prefix(op::in_session, {id, as_bytes(sequence)}, command);
 }
 
 void put_time_offset(int64_t milliseconds, std::string& command) {
-  const std::string number = encode_number(milliseconds);
-  const std::string_view args[] = {number};
-  std::string prefix;
-  encode(op::dated, 0, args, prefix);
-  command.insert(0, prefix);
+  put_prefix(op::dated, {as_bytes(milliseconds)}, command);
 }
 
 void put_in_database(uint8_t db, std::string& command) {
@@ -209,8 +198,7 @@ void put_in_database(uint8_t db, std::string& command) {
 }
 
 void put_in_line(uint64_t client, std::string& command) {
-  const std::string number = encode_number(static_cast<int64_t>(client));
-  const std::string_view args[] = {number};
+  const std::string_view args[] = {as_bytes(client)};
   entry e;
   parse(command, e);
   std::string head;

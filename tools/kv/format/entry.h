@@ -216,6 +216,9 @@ void encode(op what, uint8_t flags, std::span<const std::string_view> args, std:
 std::string encode(const entry& e);
 // Appends arguments alone, which `arguments` reads.
 void append_arguments(std::span<const std::string_view> args, std::string& out);
+inline void append_argument(std::string_view argument, std::string& out) {
+  append_arguments({&argument, 1}, out);
+}
 // Puts an encoded write into a session. `sequence` is from 1.
 void put_in_session(std::string_view id, uint64_t sequence, std::string& command);
 // Gives an encoded command, which is in no session yet, a time offset.

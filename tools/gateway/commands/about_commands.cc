@@ -67,7 +67,7 @@ void on_command(gateway_call& c) {
   } else if (same_word(what, "getkeys")) {
     append_keys(c.args.subspan(2), c.out.bytes);
   } else if (!same_word(what, "info")) {
-    append_unknown_subcommand("command", what, c.out.bytes);
+    on_unknown_subcommand(c);
   } else if (c.args.size() <= 2) {
     resp::append_array(c.out.bytes, all.size());
     for (const kv::command* r : all) append_info(*r, c.out.bytes);
@@ -81,9 +81,12 @@ void on_command(gateway_call& c) {
 }
 
 constexpr kv::command table[] = {
-    {{"command", -1, slow_connection}, on_command}, {{"command|count", 2, slow_connection}},
-    {{"command|docs", -2, slow_connection}},        {{"command|info", -2, slow_connection}},
-    {{"command|list", -2, slow_connection}},        {{"command|getkeys", -4, slow_connection}},
+    {{"command", -1, slow_connection}, on_command},
+    {{"command|count", 2, slow_connection}, on_command},
+    {{"command|docs", -2, slow_connection}, on_command},
+    {{"command|info", -2, slow_connection}, on_command},
+    {{"command|list", -2, slow_connection}, on_command},
+    {{"command|getkeys", -4, slow_connection}, on_command},
 };
 const kv::registration of_commands{table};
 

@@ -96,12 +96,6 @@ void set_settings(gateway_call& c) {
   c.out.bytes += resp::ok_reply;
 }
 
-void on_config(gateway_call& c) {
-  if (same_word(c.args[1], "get")) return get_settings(c);
-  if (same_word(c.args[1], "set")) return set_settings(c);
-  append_unknown_subcommand("config", c.args[1], c.out.bytes);
-}
-
 // The machine does not know the client, so its address and name are empty.
 void append_record(const kv::slow_log::record& r, std::string& out) {
   append_array(out, 6);
@@ -118,8 +112,7 @@ void on_slowlog(gateway_call& c) {
   if (same_word(c.args[1], "reset")) return log->reset(), void(c.out.bytes += resp::ok_reply);
   auto records = log->records();
   if (same_word(c.args[1], "len")) return append_integer(c.out.bytes, std::ssize(records));
-  if (!same_word(c.args[1], "get") || c.args.size() > 3)
-    return append_unknown_subcommand("slowlog", c.args[1], c.out.bytes);
+  if (!same_word(c.args[1], "get") || c.args.size() > 3) return on_unknown_subcommand(c);
   int64_t count = 10;
   if (c.args.size() == 3 && (!kv::parse_integer(c.args[2], count) || count < -1))
     return set_error("ERR count should be greater than or equal to -1", c.out);
@@ -129,10 +122,10 @@ void on_slowlog(gateway_call& c) {
 }
 
 constexpr kv::command table[] = {
-    {{"config", -2, slow}, on_config},  {{"config|get", -3, for_admins}},
-    {{"config|set", -4, for_admins}},   {{"slowlog", -2, slow}, on_slowlog},
-    {{"slowlog|get", -2, for_admins}},  {{"slowlog|len", 2, for_admins}},
-    {{"slowlog|reset", 2, for_admins}},
+    {{"config", -2, slow}, on_unknown_subcommand},  {{"config|get", -3, for_admins}, get_settings},
+    {{"config|set", -4, for_admins}, set_settings}, {{"slowlog", -2, slow}, on_slowlog},
+    {{"slowlog|get", -2, for_admins}, on_slowlog},  {{"slowlog|len", 2, for_admins}, on_slowlog},
+    {{"slowlog|reset", 2, for_admins}, on_slowlog},
 };
 const kv::registration of_settings{table};
 

@@ -50,9 +50,9 @@ bool apply_hello_options(words options, client& who, std::string& out) {
 
 }  // namespace
 
-void append_unknown_subcommand(std::string_view command, std::string_view word, std::string& out) {
-  append_error(out,
-               "ERR unknown subcommand '" + shown(word) + "' of '" + std::string(command) + "'");
+void on_unknown_subcommand(gateway_call& c) {
+  append_error(c.out.bytes,
+               "ERR unknown subcommand '" + shown(c.args[1]) + "' of '" + lower(c.args[0]) + "'");
 }
 
 void append_wrong_number(std::string_view command, std::string& out) {
@@ -156,37 +156,19 @@ void on_client_reply(gateway_call& c) {
   c.out.bytes += resp::ok_reply;
 }
 
-void on_client(gateway_call& c) {
-  const std::string_view what = c.args[1];
-  if (same_word(what, "list") || same_word(what, "info")) {
-    c.out.kind = request_kind::admin;
-    c.out.admin = admin_request::clients;
-    c.out.argument = same_word(what, "info") ? c.who.id : 0;
-  } else if (same_word(what, "kill") || same_word(what, "unblock")) {
-    set_admin(same_word(what, "kill") ? admin_request::kill : admin_request::unblock, c.args,
-              c.out);
-  } else if (same_word(what, "id")) {
-    append_integer(c.out.bytes, static_cast<int64_t>(c.who.id));
-  } else if (same_word(what, "getname")) {
-    c.who.name.empty() ? append_nil(c.who, c.out.bytes) : append_bulk(c.out.bytes, c.who.name);
-  } else if (same_word(what, "setname")) {
-    if (set_name(c.args[2], c.who, c.out.bytes)) c.out.bytes += resp::ok_reply;
-  } else if (same_word(what, "reply")) {
-    on_client_reply(c);
-  } else if (same_word(what, "tracking")) {
-    on_client_tracking(c);
-  } else if (same_word(what, "caching")) {
-    on_client_caching(c);
-  } else if (same_word(what, "getredir")) {
-    on_client_getredir(c);
-  } else if (same_word(what, "trackinginfo")) {
-    on_client_trackinginfo(c);
-  } else if (same_word(what, "setinfo") || same_word(what, "no-evict") ||
-             same_word(what, "no-touch")) {
-    c.out.bytes += resp::ok_reply;
-  } else {
-    append_unknown_subcommand("client", what, c.out.bytes);
-  }
+void on_client_id(gateway_call& c) { append_integer(c.out.bytes, static_cast<int64_t>(c.who.id)); }
+
+void on_client_info(gateway_call& c) {
+  ask_node<admin_request::clients>(c);
+  c.out.argument = c.who.id;
+}
+
+void on_client_getname(gateway_call& c) {
+  c.who.name.empty() ? append_nil(c.who, c.out.bytes) : append_bulk(c.out.bytes, c.who.name);
+}
+
+void on_client_setname(gateway_call& c) {
+  if (set_name(c.args[2], c.who, c.out.bytes)) answer_ok(c);
 }
 
 constexpr kv::command table[] = {
@@ -196,22 +178,22 @@ constexpr kv::command table[] = {
     {{"quit", -1, fast_connection}, on_quit, {.always = true}},
     {{"reset", 1, fast_connection}, on_reset, {.always = true}},
     {{"hello", -1, fast_connection}, on_hello, {.always = true}},
-    {{"client", -2, slow}, on_client},
-    {{"client|id", 2, slow_connection}},
-    {{"client|info", 2, slow_connection}},
-    {{"client|list", 2, for_admins | in("connection")}},
-    {{"client|getname", 2, slow_connection}},
-    {{"client|setname", 3, slow_connection}},
-    {{"client|setinfo", 4, slow_connection}},
-    {{"client|reply", 3, slow_connection}},
-    {{"client|tracking", -3, slow_connection}},
-    {{"client|caching", 3, slow_connection}},
-    {{"client|getredir", 2, slow_connection}},
-    {{"client|trackinginfo", 2, slow_connection}},
-    {{"client|no-touch", 3, slow_connection}},
-    {{"client|no-evict", 3, for_admins | in("connection")}},
-    {{"client|kill", -3, for_admins | in("connection")}},
-    {{"client|unblock", -3, for_admins | in("connection")}},
+    {{"client", -2, slow}, on_unknown_subcommand},
+    {{"client|id", 2, slow_connection}, on_client_id},
+    {{"client|info", 2, slow_connection}, on_client_info},
+    {{"client|list", 2, for_admins | in("connection")}, ask_node<admin_request::clients>},
+    {{"client|getname", 2, slow_connection}, on_client_getname},
+    {{"client|setname", 3, slow_connection}, on_client_setname},
+    {{"client|setinfo", 4, slow_connection}, answer_ok},
+    {{"client|reply", 3, slow_connection}, on_client_reply},
+    {{"client|tracking", -3, slow_connection}, on_client_tracking},
+    {{"client|caching", 3, slow_connection}, on_client_caching},
+    {{"client|getredir", 2, slow_connection}, on_client_getredir},
+    {{"client|trackinginfo", 2, slow_connection}, on_client_trackinginfo},
+    {{"client|no-touch", 3, slow_connection}, answer_ok},
+    {{"client|no-evict", 3, for_admins | in("connection")}, answer_ok},
+    {{"client|kill", -3, for_admins | in("connection")}, pass_words<admin_request::kill>},
+    {{"client|unblock", -3, for_admins | in("connection")}, pass_words<admin_request::unblock>},
 };
 const kv::registration of_connection{table};
 

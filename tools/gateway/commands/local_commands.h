@@ -28,8 +28,21 @@ void on_client_caching(gateway_call& c);
 void on_client_getredir(gateway_call& c);
 void on_client_trackinginfo(gateway_call& c);
 
-// For commands with subcommands, of which `word` is none.
-void append_unknown_subcommand(std::string_view command, std::string_view word, std::string& out);
+inline void answer_ok(gateway_call& c) { c.out.bytes += resp::ok_reply; }
+
+template <admin_request What>
+void ask_node(gateway_call& c) {
+  c.out.kind = request_kind::admin;
+  c.out.admin = What;
+}
+
+template <admin_request What>
+void pass_words(gateway_call& c) {
+  set_admin(What, c.args, c.out);
+}
+
+// For the row of a command with subcommands, which runs if none of theirs does.
+void on_unknown_subcommand(gateway_call& c);
 void append_wrong_number(std::string_view command, std::string& out);
 
 // The reply's shapes that RESP3 has and RESP2 has not. The elements of a map follow, each name

@@ -1,18 +1,11 @@
 // The questions that the node answers about itself (about_node.h), and what needs its other
 // clients.
 #include <algorithm>
-#include <utility>
 
 #include "tools/gateway/commands/local_commands.h"
 
 namespace troupe::redis {
 namespace {
-
-template <admin_request What>
-void ask_node(gateway_call& c) {
-  c.out.kind = request_kind::admin;
-  c.out.admin = What;
-}
 
 void on_loghash(gateway_call& c) {
   int64_t index = 0;
@@ -35,21 +28,11 @@ void on_info(gateway_call& c) {
 }
 
 // SENTINEL subcommand [name]
+template <sentinel_question What>
 void on_sentinel(gateway_call& c) {
-  constexpr std::pair<std::string_view, sentinel_question> questions[] = {
-      {"get-master-addr-by-name", sentinel_question::address},
-      {"master", sentinel_question::master},
-      {"masters", sentinel_question::masters},
-      {"replicas", sentinel_question::replicas},
-      {"slaves", sentinel_question::replicas},
-      {"sentinels", sentinel_question::sentinels}};
-  const auto* asked = std::ranges::find_if(
-      questions, [&](const auto& question) { return same_word(c.args[1], question.first); });
-  if (asked == std::end(questions))
-    return append_unknown_subcommand("sentinel", c.args[1], c.out.bytes);
   ask_node<admin_request::sentinel>(c);
-  c.out.argument = static_cast<uint64_t>(asked->second);
-  if (asked->second == sentinel_question::master || asked->second == sentinel_question::address)
+  c.out.argument = static_cast<uint64_t>(What);
+  if (What == sentinel_question::master || What == sentinel_question::address)
     c.out.bytes = c.args[2].substr(0, kv::max_key_bytes);
 }
 
@@ -66,14 +49,6 @@ void on_wait(gateway_call& c) {
                    static_cast<uint64_t>(timeout == 0 ? longest : std::min(timeout, longest));
 }
 
-template <admin_request What>
-void pass_words(gateway_call& c) {
-  set_admin(What, c.args, c.out);
-}
-
-// `redis-cli --rdb` sends it before SYNC.
-void on_replconf(gateway_call& c) { c.out.bytes += resp::ok_reply; }
-
 constexpr auto on_subscription = pass_words<admin_request::subscribe>;
 constexpr uint32_t of_channels = in("pubsub") | slow;
 
@@ -86,20 +61,20 @@ constexpr kv::command table[] = {
     {{"sunsubscribe", -1, of_channels}, on_subscription},
     {{"monitor", 1, for_admins}, on_subscription},
     {{"sync", 1, for_admins}, pass_words<admin_request::sync>},
-    {{"replconf", -1, for_admins}, on_replconf},
+    {{"replconf", -1, for_admins}, answer_ok},  // `redis-cli --rdb` sends it before SYNC
     {{"status", 1, dangerous}, ask_node<admin_request::status>},
     {{"members", 1, dangerous}, ask_node<admin_request::members>},
     {{"loghash", 2, dangerous}, on_loghash},
     {{"info", -1, dangerous}, on_info},
     {{"role", 1, in("admin") | in("dangerous") | fast}, ask_node<admin_request::role>},
     {{"wait", 3, slow_connection}, on_wait},
-    {{"sentinel", -2, slow}, on_sentinel},
-    {{"sentinel|get-master-addr-by-name", 3, for_admins}},
-    {{"sentinel|master", 3, for_admins}},
-    {{"sentinel|masters", 2, for_admins}},
-    {{"sentinel|replicas", 3, for_admins}},
-    {{"sentinel|slaves", 3, for_admins}},
-    {{"sentinel|sentinels", 3, for_admins}},
+    {{"sentinel", -2, slow}, on_unknown_subcommand},
+    {{"sentinel|get-master-addr-by-name", 3, for_admins}, on_sentinel<sentinel_question::address>},
+    {{"sentinel|master", 3, for_admins}, on_sentinel<sentinel_question::master>},
+    {{"sentinel|masters", 2, for_admins}, on_sentinel<sentinel_question::masters>},
+    {{"sentinel|replicas", 3, for_admins}, on_sentinel<sentinel_question::replicas>},
+    {{"sentinel|slaves", 3, for_admins}, on_sentinel<sentinel_question::replicas>},
+    {{"sentinel|sentinels", 3, for_admins}, on_sentinel<sentinel_question::sentinels>},
 };
 const kv::registration of_node{table};
 

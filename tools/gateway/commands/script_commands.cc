@@ -53,24 +53,26 @@ void on_eval(gateway_call& c) {
   add_prefixes(c.who, /*uses_dates=*/reads, c.out);
 }
 
-void on_script(gateway_call& c) {
-  const auto is = [&](size_t i, std::string_view word) { return same_word(c.args[i], word); };
-  if (is(1, "load")) {
-    if (const auto sha = load(c, c.args[2]); !sha.empty()) append_bulk(c.out.bytes, sha);
-  } else if (is(1, "exists")) {
-    append_array(c.out.bytes, c.args.size() - 2);
-    for (const auto sha : c.args.subspan(2))
-      append_integer(c.out.bytes, find_script(c, sha) != nullptr ? 1 : 0);
-  } else if (is(1, "flush")) {
-    if (c.args.size() > 3 || (c.args.size() == 3 && !is(2, "sync") && !is(2, "async")))
-      return set_error("ERR SCRIPT FLUSH only support SYNC|ASYNC option", c.out);
-    c.who.shared->scripts.clear();
-    c.out.bytes += resp::ok_reply;
-  } else if (is(1, "kill")) {
-    set_error("NOTBUSY a script ends by itself after --script_timeout", c.out);
-  } else {
-    append_unknown_subcommand("script", c.args[1], c.out.bytes);
-  }
+void on_script_load(gateway_call& c) {
+  if (const auto sha = load(c, c.args[2]); !sha.empty()) append_bulk(c.out.bytes, sha);
+}
+
+void on_script_exists(gateway_call& c) {
+  append_array(c.out.bytes, c.args.size() - 2);
+  for (const auto sha : c.args.subspan(2))
+    append_integer(c.out.bytes, find_script(c, sha) != nullptr ? 1 : 0);
+}
+
+void on_script_flush(gateway_call& c) {
+  const bool has_mode = same_word(c.args.back(), "sync") || same_word(c.args.back(), "async");
+  if (c.args.size() != (has_mode ? 3U : 2U))
+    return set_error("ERR SCRIPT FLUSH only support SYNC|ASYNC option", c.out);
+  c.who.shared->scripts.clear();
+  answer_ok(c);
+}
+
+void on_script_kill(gateway_call& c) {
+  set_error("NOTBUSY a script ends by itself after --script_timeout", c.out);
 }
 
 constexpr uint32_t scripting = slow | in("scripting");
@@ -81,11 +83,11 @@ constexpr kv::command table[] = {
     {{"evalsha", -3, scripting, counted, key_use::read_and_write}, on_eval<true, false>},
     {{"eval_ro", -3, scripting, counted, key_use::read}, on_eval<false, true>},
     {{"evalsha_ro", -3, scripting, counted, key_use::read}, on_eval<true, true>},
-    {{"script", -2, slow}, on_script},
-    {{"script|load", 3, scripting}},
-    {{"script|exists", -3, scripting}},
-    {{"script|flush", -2, scripting}},
-    {{"script|kill", 2, scripting}},
+    {{"script", -2, slow}, on_unknown_subcommand},
+    {{"script|load", 3, scripting}, on_script_load},
+    {{"script|exists", -3, scripting}, on_script_exists},
+    {{"script|flush", -2, scripting}, on_script_flush},
+    {{"script|kill", 2, scripting}, on_script_kill},
 };
 const kv::registration of_scripts{table};
 

@@ -186,10 +186,10 @@ void translate(words command, client& who, request& out) {
                   out);
   if (who.shared->monitor) who.shared->monitor(who, command);
   if (c->run.in_machine != nullptr) return encode_for_machine({c, command}, who, out);
-  if (const permission& sub = *find_permission(command); !sub.fits(command.size()))
-    return set_wrong_number(sub.name, out);
+  const permission& sub = *find_permission(command);
+  if (!sub.fits(command.size())) return set_wrong_number(sub.name, out);
   kv::gateway_call call{command, who, out};
-  c->run.in_gateway(call);
+  sub.run.in_gateway(call);
 }
 
 }  // namespace troupe::redis

@@ -19,11 +19,6 @@ void append_category(std::string_view name, std::string& out) {
     if (belongs(p)) append_bulk(out, p.name);
 }
 
-void append_categories(std::string& out) {
-  append_array(out, std::size(kv::categories));
-  for (const std::string_view name : kv::categories) append_bulk(out, name);
-}
-
 void append_user(const client& who, const user& u, std::string& out) {
   append_map(who, 6, out);
   append_bulk(out, "flags");
@@ -66,44 +61,41 @@ void on_auth(gateway_call& c) {
   }
 }
 
-void on_acl(gateway_call& c) {
-  const std::string_view what = c.args[1];
-  const users& all = c.who.rights.all();
-  if (same_word(what, "whoami")) {
-    append_bulk(c.out.bytes, c.who.rights.who()->name());
-  } else if (same_word(what, "cat")) {
-    if (c.args.size() > 3)
-      append_wrong_number("acl|cat", c.out.bytes);
-    else
-      c.args.size() == 2 ? append_categories(c.out.bytes) : append_category(c.args[2], c.out.bytes);
-  } else if (same_word(what, "getuser")) {
-    if (const user* found = all.find(c.args[2]))
-      append_user(c.who, *found, c.out.bytes);
-    else
-      append_nil(c.who, c.out.bytes);
-  } else if (same_word(what, "list") || same_word(what, "users")) {
-    append_array(c.out.bytes, all.all().size());
-    for (const auto& [name, u] : all.all())
-      append_bulk(c.out.bytes, same_word(what, "list") ? u.line() : name);
-  } else if (same_word(what, "load") && c.who.rights.limited()) {
-    c.out.kind = request_kind::admin;
-    c.out.admin = admin_request::load_users;
-  } else if (same_word(what, "load")) {
-    append_error(c.out.bytes, "ERR this node has no ACL file; --users names one");
-  } else {
-    append_unknown_subcommand("acl", what, c.out.bytes);
-  }
+void on_acl_whoami(gateway_call& c) { append_bulk(c.out.bytes, c.who.rights.who()->name()); }
+
+void on_acl_cat(gateway_call& c) {
+  if (c.args.size() > 3) return append_wrong_number("acl|cat", c.out.bytes);
+  if (c.args.size() == 3) return append_category(c.args[2], c.out.bytes);
+  append_array(c.out.bytes, std::size(kv::categories));
+  for (const std::string_view name : kv::categories) append_bulk(c.out.bytes, name);
+}
+
+void on_acl_getuser(gateway_call& c) {
+  const user* found = c.who.rights.all().find(c.args[2]);
+  found != nullptr ? append_user(c.who, *found, c.out.bytes) : append_nil(c.who, c.out.bytes);
+}
+
+template <bool WithRules>
+void list_users(gateway_call& c) {
+  const auto& all = c.who.rights.all().all();
+  append_array(c.out.bytes, all.size());
+  for (const auto& [name, u] : all) append_bulk(c.out.bytes, WithRules ? u.line() : name);
+}
+
+void on_acl_load(gateway_call& c) {
+  if (c.who.rights.limited()) return ask_node<admin_request::load_users>(c);
+  append_error(c.out.bytes, "ERR this node has no ACL file; --users names one");
 }
 
 constexpr kv::command table[] = {
     {{"auth", -2, fast_connection}, on_auth, {.always = true}},
-    {{"acl", -2, slow}, on_acl},
-    {{"acl|whoami", 2, slow}},
-    {{"acl|cat", -2, slow}},
-    {{"acl|list", 2, for_admins}},
-    {{"acl|users", 2, for_admins}},
-    {{"acl|getuser", 3, for_admins}},
-    {{"acl|load", 2, for_admins}},
+    {{"acl", -2, slow}, on_unknown_subcommand},
+    {{"acl|whoami", 2, slow}, on_acl_whoami},
+    {{"acl|cat", -2, slow}, on_acl_cat},
+    {{"acl|list", 2, for_admins}, list_users<true>},
+    {{"acl|users", 2, for_admins}, list_users<false>},
+    {{"acl|getuser", 3, for_admins}, on_acl_getuser},
+    {{"acl|load", 2, for_admins}, on_acl_load},
 };
 const kv::registration of_users{table};
 

@@ -18,12 +18,6 @@ std::string bulk(const std::string& text) {
   return reply;
 }
 
-std::string error(const std::string& text) {
-  std::string reply;
-  resp::append_error(reply, text);
-  return reply;
-}
-
 // The numbers in an array of them; none after a failure.
 std::vector<int64_t> numbers_in(const outcome& o) {
   std::vector<int64_t> all;
@@ -122,14 +116,15 @@ void about_node::load_users(told tell) {
 
 void about_node::on_loaded(uint64_t load, const std::string& why) {
   if (auto done = loads_.extract(load))
-    done.mapped().tell(why.empty() ? std::string(resp::ok_reply) : error("ERR " + why));
+    done.mapped().tell(why.empty() ? std::string(resp::ok_reply) : resp::error_reply("ERR " + why));
 }
 
 void about_node::look(instant now) {
   while (!loads_.empty() && loads_.begin()->second.until <= now)
     loads_.extract(loads_.begin())
         .mapped()
-        .tell(error("UNKNOWN the disk does not respond; it may or may not take effect"));
+        .tell(
+            resp::error_reply("UNKNOWN the disk does not respond; it may or may not take effect"));
 }
 
 }  // namespace troupe::tools

@@ -300,8 +300,7 @@ void gateway::on_admin(const std::shared_ptr<client>& who, const redis::action& 
 
 std::string gateway::kill(client& sender, kv::words options) {
   redis::client_filter filter;
-  if (const auto why = filter.read(options); !why.empty())
-    return kv::refusal{kv::errc::invalid, why}.reply();
+  if (const auto why = filter.read(options); !why.empty()) return resp::error_reply(why);
   std::vector<connection_handle> meant;
   for (const auto& [socket, c] : clients_)
     if (filter.matches(c->connection().who(), sender.connection().who()))
@@ -320,8 +319,7 @@ std::string gateway::unblock(kv::words options) {
   const bool fails = options.size() == 2 && same_word(options[1], "error");
   if (options.size() > 2 || (options.size() == 2 && !fails && !same_word(options[1], "timeout")))
     return "-ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR\r\n";
-  if (!kv::parse_integer(options[0], id))
-    return kv::refusal{kv::errc::invalid, kv::not_an_integer}.reply();
+  if (!kv::parse_integer(options[0], id)) return resp::error_reply(kv::not_an_integer);
   for (const auto& [socket, c] : clients_) {
     if (c->connection().who().id != uint64_t(id) || c->connection().awaited() == nullptr) continue;
     c->on_timeout(fails ? "-UNBLOCKED client unblocked via CLIENT UNBLOCK\r\n"

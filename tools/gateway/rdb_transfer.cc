@@ -23,9 +23,7 @@ void rdb_transfer::on_tick() {
   if (written_.wait_for(duration()) != std::future_status::ready)
     return who_->connection().push("\n");
   auto file = written_.get();
-  if (!file.ok())
-    return end(
-        kv::refusal{kv::errc::invalid, "ERR " + std::string(file.status().message())}.reply());
+  if (!file.ok()) return end(resp::error_reply("ERR " + std::string(file.status().message())));
   file_ = *std::move(file);
   const std::streamoff size = file_.seekg(0, std::ios::end).tellg();
   file_.seekg(0);

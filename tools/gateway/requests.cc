@@ -92,11 +92,11 @@ bool is_refused_for_older(std::string_view reply) {
 frames naming_older(const outcome& o) {
   const node_id older = o.older ? o.older : o.under.node;
   const std::string who = older ? "node " + std::to_string(older.value) : "the leader";
-  std::string refusal;
   const auto* more = o.older ? " and reachable: it requires a newer version"
                              : " and the cluster has switched to a later machine version; see "
                                "`ctl versions`";
-  resp::append_error(refusal, std::string(kv::refused_for_member) + who + " is upgraded" + more);
+  const auto refusal =
+      resp::error_reply(std::string(kv::refused_for_member) + who + " is upgraded" + more);
   frames named;
   for (const auto reply : o.results)
     named.add(is_refused_for_older(reply) ? std::string_view(refusal) : reply);

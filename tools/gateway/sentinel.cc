@@ -1,6 +1,7 @@
 #include "tools/gateway/sentinel.h"
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <utility>
 
@@ -67,8 +68,7 @@ std::string sentinel_view::role(const std::vector<std::string>& names) const {
   if (asked_at_ == port_kind::sentinel) {
     resp::append_array(out, 2);
     resp::append_bulk(out, "sentinel");
-    resp::append_array(out, names.size());
-    for (const auto& name : names) resp::append_bulk(out, name);
+    resp::append_strings(out, names);
   } else if (master_ != 0U) {
     const auto at = master().value_or(endpoint{"?"});
     resp::append_array(out, 5);
@@ -84,9 +84,8 @@ std::string sentinel_view::role(const std::vector<std::string>& names) const {
     resp::append_array(out, members_.size() - 1);
     for (const auto& m : std::span(members_).subspan(1)) {
       const auto& [host, port] = m.ports.at;
-      resp::append_array(out, 3);
-      for (const auto& word : {host, absl::StrCat(port), absl::StrCat(m.applied.value)})
-        resp::append_bulk(out, word);
+      resp::append_strings(out,
+                           std::array{host, absl::StrCat(port), absl::StrCat(m.applied.value)});
     }
   }
   return out;
@@ -124,9 +123,7 @@ std::string sentinel_view::reply(redis::sentinel_question question,
   std::string out;
   if (question == asked::address) {
     if (!master_) return std::string(resp::nil_array_reply);
-    resp::append_array(out, 2);
-    resp::append_bulk(out, master()->host);
-    resp::append_bulk(out, absl::StrCat(master()->port));
+    resp::append_strings(out, std::array{master()->host, absl::StrCat(master()->port)});
   } else if (question == asked::master) {
     if (!master_) return "-NOLEADER this node reaches no leader; ask another Sentinel\r\n";
     out = describe(members_[*master_], names.front(), "master");

@@ -42,14 +42,9 @@ uint64_t elements_behind(std::string_view element) {
   return 0;
 }
 
-void append_as_string(std::string_view line, std::string& out) {
-  const auto text = line.substr(1, line.find('\r') - 1);
-  append_bulk(out, text);
-}
-
 void append_resp2(std::string_view element, std::string& out) {
   if (element[0] == ',')
-    append_as_string(element, out);
+    append_bulk(out, element.substr(1, element.find('\r') - 1));
   else if (is_marked(element))
     append_array(out, elements_behind(element));
   else

@@ -60,4 +60,10 @@ void append_error(std::string& out, std::string_view text) {
   out.append("\r\n");
 }
 
+std::string error_reply(std::string_view text) {
+  std::string reply;
+  append_error(reply, text);
+  return reply;
+}
+
 }  // namespace troupe::resp

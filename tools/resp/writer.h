@@ -10,7 +10,7 @@
 //   &N, elements      an array                 an array; some elements are marked
 //   ,X                a string                 a double
 //
-// Every function appends to `out` and never fails. Thread safe: there is no state.
+// No function fails. Thread safe: there is no state.
 #pragma once
 
 #include <cstdint>
@@ -57,5 +57,13 @@ void append_replies(std::string& out, frames_view replies);
 // `-TEXT`: the first word is the error's kind. Control characters become spaces, so that it stays
 // one line.
 void append_error(std::string& out, std::string_view text);
+std::string error_reply(std::string_view text);
+
+// An array of these strings.
+template <class Strings>
+void append_strings(std::string& out, const Strings& strings) {
+  append_array(out, std::size(strings));
+  for (const auto& one : strings) append_bulk(out, one);
+}
 
 }  // namespace troupe::resp

@@ -100,8 +100,7 @@ void set_settings(gateway_call& c) {
 void append_record(const kv::slow_log::record& r, std::string& out) {
   append_array(out, 6);
   for (const int64_t n : {r.id, r.date, r.microseconds}) append_integer(out, n);
-  append_array(out, r.words.size());
-  for (const auto& word : r.words) append_bulk(out, word);
+  resp::append_strings(out, r.words);
   append_bulk(out, "");
   append_bulk(out, "");
 }

@@ -160,9 +160,7 @@ void on_client_trackinginfo(gateway_call& c) {
   append_integer(out, redirect_of(mode));
   append_bulk(out, "prefixes");
   if (!mode.on) return append_array(out, 0);
-  const prefixes& own = c.who.shared->tracked.clients().at(c.who.id);
-  append_array(out, own.size());
-  for (const auto& prefix : own) append_bulk(out, prefix);
+  resp::append_strings(out, c.who.shared->tracked.clients().at(c.who.id));
 }
 
 }  // namespace troupe::redis

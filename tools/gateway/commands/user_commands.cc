@@ -26,8 +26,7 @@ void append_user(const client& who, const user& u, std::string& out) {
   append_bulk(out, u.on() ? "on" : "off");
   if (u.needs_no_password()) append_bulk(out, "nopass");
   append_bulk(out, "passwords");
-  append_array(out, u.password_hashes().size());
-  for (const std::string& hash : u.password_hashes()) append_bulk(out, hash);
+  resp::append_strings(out, u.password_hashes());
   append_bulk(out, "commands");
   append_bulk(out, u.command_rules());
   append_bulk(out, "keys");
@@ -66,8 +65,7 @@ void on_acl_whoami(gateway_call& c) { append_bulk(c.out.bytes, c.who.rights.who(
 void on_acl_cat(gateway_call& c) {
   if (c.args.size() > 3) return append_wrong_number("acl|cat", c.out.bytes);
   if (c.args.size() == 3) return append_category(c.args[2], c.out.bytes);
-  append_array(c.out.bytes, std::size(kv::categories));
-  for (const std::string_view name : kv::categories) append_bulk(c.out.bytes, name);
+  resp::append_strings(c.out.bytes, kv::categories);
 }
 
 void on_acl_getuser(gateway_call& c) {

@@ -18,8 +18,7 @@ std::string invalidation_message(int protocol, std::span<const std::string> keys
   if (protocol == 2) resp::append_bulk(out, "message");
   resp::append_bulk(out, protocol == 2 ? "__redis__:invalidate" : "invalidate");
   if (keys.empty()) return out.append(protocol == 2 ? resp::nil_reply : "_\r\n");
-  resp::append_array(out, keys.size());
-  for (const auto& key : keys) resp::append_bulk(out, key);
+  resp::append_strings(out, keys);
   return out;
 }
 

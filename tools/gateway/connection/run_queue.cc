@@ -165,11 +165,7 @@ void run_queue::add_reply(std::string_view reply) {
   output_.count_waiting(reply.size());
 }
 
-void run_queue::add_error(std::string_view text) {
-  std::string reply;
-  resp::append_error(reply, text);
-  add_reply(reply);
-}
+void run_queue::add_error(std::string_view text) { add_reply(resp::error_reply(text)); }
 
 // -- asking ---------------------------------------------------------------------------------------
 
@@ -434,8 +430,7 @@ bool run_queue::on_failure(ticket id, failure why, std::string_view detail) {
 void run_queue::fail(run& r, std::string_view error) {
   if (r.looks == watching::at_keys) watch_.on_failure();
   applied_ = false;
-  std::string line;
-  resp::append_error(line, error);
+  const auto line = resp::error_reply(error);
   for (uint32_t i = 0; i < r.count; ++i) append(r, line);
   settle(r);
 }

@@ -13,23 +13,17 @@ namespace {
 // What a command costs beyond its bytes.
 constexpr size_t overhead = sizeof(std::optional<std::string>) + sizeof(uint32_t);
 
-std::string error(std::string_view text) {
-  std::string reply;
-  resp::append_error(reply, text);
-  return reply;
-}
-
 }  // namespace
 
 std::string transaction::begin() {
-  if (open_) return error("ERR MULTI calls can not be nested");
+  if (open_) return resp::error_reply("ERR MULTI calls can not be nested");
   *this = {};
   open_ = true;
   return std::string(resp::ok_reply);
 }
 
 std::string transaction::discard() {
-  if (!open_) return error("ERR DISCARD without MULTI");
+  if (!open_) return resp::error_reply("ERR DISCARD without MULTI");
   *this = {};
   return std::string(resp::ok_reply);
 }
@@ -46,10 +40,11 @@ std::string transaction::add(const request& r) {
   if (r.refused) return spoil(r.bytes);
   // The machine would refuse only this command, and run the rest.
   if (r.may_be_too_new) return spoil(kv::needs_version.reply());
-  if (r.kind == request_kind::admin) return spoil(error(not_in_transaction));
+  if (r.kind == request_kind::admin) return spoil(resp::error_reply(not_in_transaction));
   bytes_ += r.bytes.size() + overhead;
   if (bytes_ > max_bytes)
-    return spoil(error("ERR transaction is longer than " + std::to_string(max_bytes) + " bytes"));
+    return spoil(resp::error_reply("ERR transaction is longer than " + std::to_string(max_bytes) +
+                                   " bytes"));
   if (!spoilt_) {
     answers_.push_back(local ? std::optional(r.bytes) : std::nullopt);
     if (!local) commands_.add(r.bytes);
@@ -66,8 +61,9 @@ std::optional<transaction::proposal> transaction::take(std::string_view guards,
                                                        std::string& refusal) {
   auto taken = std::exchange(*this, {});
   if (!taken.open_ || taken.spoilt_) {
-    refusal = error(taken.open_ ? "EXECABORT Transaction discarded because of previous errors."
-                                : "ERR EXEC without MULTI");
+    refusal = resp::error_reply(taken.open_
+                                    ? "EXECABORT Transaction discarded because of previous errors."
+                                    : "ERR EXEC without MULTI");
     return std::nullopt;
   }
   proposal p{.answers = std::move(taken.answers_),

@@ -14,38 +14,33 @@ bool is_client_name(std::string_view name) {
   return std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~'; });
 }
 
-// Returns whether the name was accepted.
-bool set_name(std::string_view name, client& who, std::string& out) {
-  if (!is_client_name(name) || name.size() > 256) {
-    append_error(out,
-                 "ERR Client names cannot contain spaces, newlines or special characters, nor be "
-                 "longer than 256 bytes.");
-    return false;
-  }
+// Returns an error, or nothing.
+std::string_view set_name(std::string_view name, client& who) {
+  if (!is_client_name(name) || name.size() > 256)
+    return "ERR Client names cannot contain spaces, newlines or special characters, nor be "
+           "longer than 256 bytes.";
   who.name = name;
-  return true;
+  return {};
 }
 
-// Applies what follows the version in HELLO: AUTH user password, and SETNAME name. Returns whether
-// all of it was accepted.
-bool apply_hello_options(words options, client& who, std::string& out) {
+// Applies what follows the version in HELLO: AUTH user password, and SETNAME name. Returns an
+// error, or nothing.
+std::string apply_hello_options(words options, client& who) {
   while (!options.empty()) {
-    const bool logs_in = same_word(options[0], "auth") && options.size() >= 3;
-    const bool names = same_word(options[0], "setname") && options.size() >= 2;
-    if (!logs_in && !names) {
-      append_error(out, "ERR Syntax error in HELLO option '" + shown(options[0]) + "'");
-      return false;
+    if (same_word(options[0], "auth") && options.size() >= 3) {
+      if (!who.rights.log_in(options[1], options[2])) return std::string(wrong_password);
+      options = options.subspan(3);
+    } else if (same_word(options[0], "setname") && options.size() >= 2) {
+      if (const auto why = set_name(options[1], who); !why.empty()) return std::string(why);
+      options = options.subspan(2);
+    } else {
+      return "ERR Syntax error in HELLO option '" + shown(options[0]) + "'";
     }
-    if (logs_in && !log_in(options[1], options[2], who, out)) return false;
-    if (names && !set_name(options[1], who, out)) return false;
-    options = options.subspan(logs_in ? 3 : 2);
   }
-  if (who.rights.who() != nullptr) return true;
-  append_error(out,
-               "NOAUTH HELLO must be called with the client already authenticated, otherwise the "
-               "HELLO AUTH <user> <pass> option can be used to authenticate the client and select "
-               "the RESP protocol version at the same time");
-  return false;
+  if (who.rights.who() != nullptr) return {};
+  return "NOAUTH HELLO must be called with the client already authenticated, otherwise the "
+         "HELLO AUTH <user> <pass> option can be used to authenticate the client and select "
+         "the RESP protocol version at the same time";
 }
 
 }  // namespace
@@ -112,16 +107,12 @@ void on_select(gateway_call& c) {
 
 void on_hello(gateway_call& c) {
   int64_t version = c.who.protocol;
-  if (c.args.size() > 1 && !kv::parse_integer(c.args[1], version)) {
-    append_error(c.out.bytes, "ERR Protocol version is not an integer or out of range");
-    return;
-  }
-  if (version != 2 && version != 3) {
-    append_error(c.out.bytes, "NOPROTO unsupported protocol version");
-    return;
-  }
-  if (!apply_hello_options(c.args.subspan(std::min<size_t>(c.args.size(), 2)), c.who, c.out.bytes))
-    return;
+  if (c.args.size() > 1 && !kv::parse_integer(c.args[1], version))
+    return append_error(c.out.bytes, "ERR Protocol version is not an integer or out of range");
+  if (version != 2 && version != 3)
+    return append_error(c.out.bytes, "NOPROTO unsupported protocol version");
+  const auto why = apply_hello_options(c.args.subspan(std::min<size_t>(c.args.size(), 2)), c.who);
+  if (!why.empty()) return append_error(c.out.bytes, why);
   c.who.protocol = static_cast<int>(version);
   append_map(c.who, 7, c.out.bytes);
   append_bulk(c.out.bytes, "server");
@@ -168,7 +159,8 @@ void on_client_getname(gateway_call& c) {
 }
 
 void on_client_setname(gateway_call& c) {
-  if (set_name(c.args[2], c.who, c.out.bytes)) answer_ok(c);
+  const auto why = set_name(c.args[2], c.who);
+  why.empty() ? answer_ok(c) : append_error(c.out.bytes, why);
 }
 
 constexpr kv::command table[] = {

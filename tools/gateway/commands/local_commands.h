@@ -19,8 +19,8 @@ inline constexpr uint32_t fast_connection = fast | in("connection"),
                           slow_connection = slow | in("connection");
 inline constexpr uint32_t dangerous = in("dangerous") | slow, for_admins = in("admin") | dangerous;
 
-// Appends nothing when name and password are right.
-bool log_in(std::string_view name, std::string_view password, client& who, std::string& out);
+inline constexpr std::string_view wrong_password =
+    "WRONGPASS invalid username-password pair or user is disabled.";
 
 // Subcommands of CLIENT, in tracking_commands.cc.
 void on_client_tracking(gateway_call& c);

@@ -37,27 +37,16 @@ void append_user(const client& who, const user& u, std::string& out) {
   append_array(out, 0);
 }
 
-}  // namespace
-
-bool log_in(std::string_view name, std::string_view password, client& who, std::string& out) {
-  if (who.rights.log_in(name, password)) return true;
-  append_error(out, "WRONGPASS invalid username-password pair or user is disabled.");
-  return false;
-}
-
-namespace {
-
 void on_auth(gateway_call& c) {
-  if (c.args.size() > 3) {
-    append_error(c.out.bytes, kv::syntax_error);
-  } else if (c.args.size() == 2 && c.who.rights.all().fallback().needs_no_password()) {
-    append_error(c.out.bytes,
-                 "ERR AUTH <password> called without any password configured for the default user. "
-                 "Are you sure your configuration is correct?");
-  } else if (log_in(c.args.size() == 2 ? "default" : c.args[1], c.args.back(), c.who,
-                    c.out.bytes)) {
-    c.out.bytes += resp::ok_reply;
-  }
+  if (c.args.size() > 3) return append_error(c.out.bytes, kv::syntax_error);
+  if (c.args.size() == 2 && c.who.rights.all().fallback().needs_no_password())
+    return append_error(
+        c.out.bytes,
+        "ERR AUTH <password> called without any password configured for the default user. "
+        "Are you sure your configuration is correct?");
+  if (!c.who.rights.log_in(c.args.size() == 2 ? "default" : c.args[1], c.args.back()))
+    return append_error(c.out.bytes, wrong_password);
+  answer_ok(c);
 }
 
 void on_acl_whoami(gateway_call& c) { append_bulk(c.out.bytes, c.who.rights.who()->name()); }

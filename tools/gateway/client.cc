@@ -6,19 +6,11 @@
 
 namespace troupe::tools {
 
-client::client(client_socket socket, options o)
+client::client(client_socket socket, redis::client who, options o)
     : options_(std::move(o)),
       socket_(std::move(socket)),
       connection_(
-          {.id = options_.id,
-           .counts = &options_.seen->commands,
-           .number = options_.number,
-           .offset = options_.offset,
-           .memory = options_.memory,
-           .disk_full = options_.disk_full,
-           .shared = options_.shared,
-           .address = options_.address},
-          {}, *options_.answers, [this] { touch(); }, options_.users) {}
+          std::move(who), {}, *options_.answers, [this] { touch(); }, options_.users) {}
 
 void client::touch() {
   if (!gone_ && !std::exchange(touched_, true)) options_.touch(*this);

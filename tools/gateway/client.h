@@ -20,22 +20,15 @@ class requests;
 class client : public std::enable_shared_from_this<client> {
  public:
   struct options {
-    uint64_t id = 0;      // what CLIENT ID answers
-    uint64_t number = 0;  // kv::client_number
     std::shared_ptr<redis::budget> answers;
     const redis::current_users* users = nullptr;
     waiting* those_who_wait = nullptr;
-    std::shared_ptr<traffic> seen;  // counts the commands
+    std::shared_ptr<traffic> seen;  // counts the failures
     // Called when the next round should look at this client.
     std::function<void(client&)> touch;
-    std::function<redis::time_offset()> offset;
-    const kv::memory_gauge* memory = nullptr;
-    const bool* disk_full = nullptr;
-    std::shared_ptr<redis::commons> shared;
-    std::string address;
   };
 
-  client(client_socket socket, options o);
+  client(client_socket socket, redis::client who, options o);
 
   // An error says why the connection has to end.
   absl::Status on_data(caf::io::new_data_msg& m);

@@ -69,23 +69,17 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                                                                : redis::read_mode::linearizable})),
       sentinel_shared_(sentinel_commons()),
       waiting_(this, node, options_.invited),
-      requests_(this, {server_,
-                       node,
-                       attempt_deadline(options_),
-                       options_.retries,
-                       {options_.machine, options_.users, [this] { return count_clients(); },
-                        [this](uint64_t id) { return list_clients(id); }, options_.memory,
-                        options_.master_names, options_.followers_as_replicas},
-                       [this](const auto& who, const auto& a) { on_admin(who, a); },
-                       [this](const redis::action& a) {
-                         leader_.start();
-                         for (const auto name : a.commands) leader_.add_name(name);
-                       }}),
+      about_(this, server_, attempt_deadline(options_),
+             {options_.machine, options_.users, [this] { return count_clients(); },
+              [this](uint64_t id) { return list_clients(id); }, options_.memory,
+              options_.master_names, options_.followers_as_replicas}),
+      requests_(this, {server_, node, attempt_deadline(options_), options_.retries,
+                       [this](const auto& who, const auto& a) { on_admin(who, a); }}),
       subscriptions_(node, shared_,
                      [this](const std::string& entry, auto done) {
                        requests_.propose_own(entry, std::move(done));
                      }),
-      leader_(this, requests_.about().members(),
+      leader_(this, about_.members(),
               {[this](const sentinel_events::event& e) { announce(e); },
                [this](bool is_replica) { shared_->is_replica = is_replica; }}) {}
 
@@ -121,13 +115,11 @@ caf::behavior gateway::make_behavior() {
       [this](news_atom) { on_news(); },
       [this](leader_atom) { leader_.poll(); },
       [this](look_atom) { look(); },
-      [this](poll_atom) { requests_.about().members().poll(); },
+      [this](poll_atom) { about_.members().poll(); },
       [this](retry_atom) { requests_.look(clock().now()); },
       [this](invited_atom, uint64_t who) { on_invited(who); },
       [this](timeout_atom, waiting::number wait) { waiting_.on_timeout(wait); },
-      [this](loaded_atom, uint64_t load, const std::string& why) {
-        requests_.about().on_loaded(load, why);
-      },
+      [this](loaded_atom, uint64_t load, const std::string& why) { about_.on_loaded(load, why); },
       [this, door, sentinel_door](drain_atom) {
         close(door);
         if (sentinel_door) close(*sentinel_door);
@@ -164,17 +156,20 @@ void gateway::accept(connection_handle socket, port_kind at) {
     if (!own.shakes_hands()) own.send("-ERR max number of clients reached\r\n");
     return own.drop();
   }
+  redis::client who{.id = ++seen_->accepted,
+                    .counts = &seen_->commands,
+                    .number = kv::client_number(node_, static_cast<uint64_t>(socket.id())),
+                    .offset = options_.time_offset,
+                    .memory = options_.memory.get(),
+                    .disk_full = &requests_.disk_full(),
+                    .shared = at == port_kind::sentinel ? sentinel_shared_ : shared_,
+                    .address = absl::StrCat(remote_addr(socket), ":", remote_port(socket))};
+  const auto* users = options_.users ? &options_.users->users() : nullptr;
+  const auto on_touch = [this, alive = std::weak_ptr(alive_)](client& c) {
+    if (!alive.expired()) touch(c);
+  };
   const auto fresh = std::make_shared<client>(
-      std::move(own),
-      client::options{++seen_->accepted,
-                      kv::client_number(node_, static_cast<uint64_t>(socket.id())), answers_,
-                      options_.users ? &options_.users->users() : nullptr, &waiting_, seen_,
-                      [this, alive = std::weak_ptr(alive_)](client& c) {
-                        if (!alive.expired()) touch(c);
-                      },
-                      options_.time_offset, options_.memory.get(), &requests_.disk_full(),
-                      at == port_kind::sentinel ? sentinel_shared_ : shared_,
-                      absl::StrCat(remote_addr(socket), ":", remote_port(socket))});
+      std::move(own), std::move(who), client::options{answers_, users, &waiting_, seen_, on_touch});
   clients_[socket.id()] = fresh;
   invalidations_.add(fresh->connection());
 }
@@ -227,7 +222,7 @@ void gateway::remove(connection_handle socket) {
 void gateway::look() {
   const auto now = clock().now();
   requests_.look(now);
-  requests_.about().look(now);
+  about_.look(now);
   subscriptions_.on_tick();
   if (!shared_->tracked.clients().empty()) {
     leader_.start();
@@ -281,9 +276,21 @@ redis::subscriptions& gateway::subscriptions_of(const client& c) {
   return c.connection().who().shared->is_sentinel ? sentinel_subscriptions_ : subscriptions_;
 }
 
-// -- commands about connections -------------------------------------------------------------------
+// -- commands about the node and about connections ------------------------------------------------
+
+void gateway::ask_about_node(const std::shared_ptr<client>& who, const redis::action& a) {
+  if (a.admin == redis::admin_request::sentinel) {
+    leader_.start();
+    for (const auto master : a.commands) leader_.add_name(master);
+  }
+  about_.ask(
+      a, who->connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients,
+      [who, id = a.id](const std::string& reply) { who->reply(id, reply); },
+      [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_after(e)); });
+}
 
 void gateway::on_admin(const std::shared_ptr<client>& who, const redis::action& a) {
+  if (a.admin < redis::admin_request::subscribe) return ask_about_node(who, a);
   const bool listens =
       a.admin == redis::admin_request::subscribe || a.admin == redis::admin_request::sync;
   if (listens && !who->connected()) return who->reply(a.id, resp::ok_reply);

@@ -24,6 +24,7 @@
 #include "actors/network/refusals.h"
 #include "actors/raft.h"
 #include "caf/io/broker.hpp"
+#include "tools/gateway/about_node.h"
 #include "tools/gateway/client.h"
 #include "tools/gateway/connection/invalidations.h"
 #include "tools/gateway/connection/subscriptions.h"
@@ -74,6 +75,7 @@ class gateway final : public compat::actor_base<caf::io::broker> {
   void on_data(caf::io::new_data_msg& m);
   void on_lost(caf::io::connection_handle socket);
   void on_invited(uint64_t who);
+  void ask_about_node(const std::shared_ptr<client>& who, const redis::action& a);
   void on_admin(const std::shared_ptr<client>& who, const redis::action& a);
   redis::subscriptions& subscriptions_of(const client& c);
   std::string kill(client& sender, kv::words options);
@@ -100,6 +102,7 @@ class gateway final : public compat::actor_base<caf::io::broker> {
   const std::shared_ptr<redis::commons> shared_;
   const std::shared_ptr<redis::commons> sentinel_shared_;  // by the clients of that port
   waiting waiting_;
+  about_node about_;
   requests requests_;
   redis::subscriptions subscriptions_;
   redis::subscriptions sentinel_subscriptions_{node_, sentinel_shared_, nullptr};

@@ -136,10 +136,11 @@ retry_queue queue_for(redis::read_mode mode, const retry_options& o) {
 
 }  // namespace
 
+redis::failure failure_after(const caf::error& e) { return failure_of(outcome_of(e)); }
+
 requests::requests(caf::io::broker* self, options o)
     : self_(self),
       options_(std::move(o)),
-      about_(self, options_.server, options_.deadline, options_.about),
       queues_{queue_for(redis::read_mode{0}, options_.retries),
               queue_for(redis::read_mode{1}, options_.retries),
               queue_for(redis::read_mode{2}, options_.retries),
@@ -164,7 +165,7 @@ void requests::batch::add(const std::shared_ptr<client>& who, redis::action a) {
 }
 
 void requests::add(const std::shared_ptr<client>& who, redis::action a) {
-  if (a.what == redis::action::kind::admin) return ask_about_node(who, a);
+  if (a.what == redis::action::kind::admin) return options_.on_admin(who, a);
   const bool write = a.what == redis::action::kind::propose;
   const bool alone = !write && a.most > small_answers;
   auto& b = write ? writes_ : reads_[static_cast<size_t>(a.mode)];
@@ -173,15 +174,6 @@ void requests::add(const std::shared_ptr<client>& who, redis::action a) {
   gathered_ += a.commands.size();
   b.add(who, std::move(a));
   if (alone) send_all();
-}
-
-void requests::ask_about_node(const std::shared_ptr<client>& who, const redis::action& a) {
-  if (a.admin >= redis::admin_request::subscribe) return options_.about_clients(who, a);
-  if (a.admin == redis::admin_request::sentinel) options_.on_sentinel(a);
-  about_.ask(
-      a, who->connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients,
-      [who, id = a.id](const std::string& reply) { who->reply(id, reply); },
-      [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_of(outcome_of(e))); });
 }
 
 // -- asking ---------------------------------------------------------------------------------------

@@ -13,7 +13,6 @@
 
 #include "actors/messages/interfaces.h"
 #include "caf/io/broker.hpp"
-#include "tools/gateway/about_node.h"
 #include "tools/gateway/client.h"
 #include "tools/gateway/retry_queue.h"
 
@@ -27,6 +26,9 @@ struct retry_options {
 
 using retry_atom = caf::pending_atom;  // for the owner of `requests`: call look()
 
+// Of a request to the node that got no answer.
+redis::failure failure_after(const caf::error& e);
+
 class requests {
  public:
   struct options {
@@ -34,11 +36,7 @@ class requests {
     node_id node;
     duration deadline;  // of an attempt
     retry_options retries;
-    about_node::options about;
-    // Gets the admin requests that are about connections.
-    std::function<void(const std::shared_ptr<client>&, const redis::action&)> about_clients;
-    // Sees the questions to a Sentinel.
-    std::function<void(const redis::action&)> on_sentinel;
+    std::function<void(const std::shared_ptr<client>&, const redis::action&)> on_admin;
   };
 
   // `self` owns this object and sends the messages.
@@ -54,7 +52,6 @@ class requests {
   void look(instant now);
   // Then writes that free space are kept apart from others, which are refused.
   const bool& disk_full() const { return disk_full_; }
-  about_node& about() { return about_; }
 
  private:
   struct part {
@@ -74,7 +71,6 @@ class requests {
   };
 
   void send_all();
-  void ask_about_node(const std::shared_ptr<client>& who, const redis::action& a);
   void send_writes();
   void send_reads(redis::read_mode mode);
   void ask(retry_queue& queue, retry_queue::message m, std::vector<part> parts);
@@ -87,7 +83,6 @@ class requests {
 
   caf::io::broker* self_;
   options options_;
-  about_node about_;
   uint64_t sent_ = 0;
   bool disk_full_ = false;
   batch writes_;

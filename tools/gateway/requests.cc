@@ -51,19 +51,9 @@ raft_errc outcome_of(const caf::error& e) {
   return e == caf::sec::request_receiver_down ? raft_errc::not_leader : raft_errc::outcome_unknown;
 }
 
-read_mode mode_of(redis::read_mode mode) {
-  switch (mode) {
-    case redis::read_mode::lease:
-      return read_mode::lease;
-    case redis::read_mode::follower:
-      return read_mode::follower;
-    case redis::read_mode::stale:
-      return read_mode::stale;
-    case redis::read_mode::linearizable:
-      break;
-  }
-  return read_mode::linearizable;
-}
+// In the order of redis::read_mode.
+constexpr read_mode node_read_modes[] = {read_mode::linearizable, read_mode::lease,
+                                         read_mode::follower, read_mode::stale};
 
 // Gives each part its share of the results. A read gets those that fit: the first part without all
 // of its own had the answer that did not, and those behind it were not looked at.
@@ -218,7 +208,7 @@ void requests::propose_own(std::string_view entry, std::function<void(std::strin
 
 void requests::send_reads(redis::read_mode mode) {
   auto b = std::exchange(reads_[static_cast<size_t>(mode)], {});
-  read m{next_id(), std::move(b.commands), mode_of(mode)};
+  read m{next_id(), std::move(b.commands), node_read_modes[static_cast<size_t>(mode)]};
   m.patience = options_.deadline;
   m.most = byte_count(b.parts.size() > 1 ? std::max(b.most, room_for_small) : b.most);
   ask(queues_[static_cast<size_t>(mode)], std::move(m), std::move(b.parts));

@@ -24,20 +24,10 @@ char unescape(std::string_view line, size_t& at) {
       return static_cast<char>(value);
     }
   }
-  switch (const char c = line[at++]) {
-    case 'n':
-      return '\n';
-    case 'r':
-      return '\r';
-    case 't':
-      return '\t';
-    case 'b':
-      return '\b';
-    case 'a':
-      return '\a';
-    default:
-      return c;
-  }
+  constexpr std::string_view letters = "nrtba", escaped = "\n\r\t\b\a";
+  const char c = line[at++];
+  const size_t known = letters.find(c);
+  return known == std::string_view::npos ? c : escaped[known];
 }
 
 // Reads up to the closing quote. `at` is after the opening quote and moves past the closing one.

@@ -4,16 +4,6 @@
 namespace troupe::redis {
 namespace {
 
-bool parse_mode(std::string_view word, read_mode& mode) {
-  static constexpr std::string_view names[] = {"linearizable", "lease", "follower", "stale"};
-  for (size_t i = 0; i < std::size(names); ++i) {
-    if (!same_word(word, names[i])) continue;
-    mode = static_cast<read_mode>(i);
-    return true;
-  }
-  return false;
-}
-
 // Encodes the command inside READ or SESSION, which must be one of the machine.
 void encode_inner(gateway_call& c, words inner, bool writes, std::string_view refusal) {
   const kv::command* what = kv::find_command(inner[0]);
@@ -65,8 +55,12 @@ void on_session(gateway_call& c) {
 
 // READ mode COMMAND …
 void on_read(gateway_call& c) {
-  if (!parse_mode(c.args[1], c.out.mode))
+  // In the order of read_mode.
+  constexpr std::string_view modes[] = {"linearizable", "lease", "follower", "stale"};
+  const auto* mode = std::ranges::find_if(modes, [&](auto m) { return same_word(c.args[1], m); });
+  if (mode == std::end(modes))
     return set_error("ERR the mode of READ is linearizable, lease, follower or stale", c.out);
+  c.out.mode = static_cast<read_mode>(mode - std::begin(modes));
   encode_inner(c, c.args.subspan(2), /*writes=*/false, "ERR READ takes a command that only reads");
 }
 

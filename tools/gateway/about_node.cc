@@ -93,9 +93,7 @@ void about_node::inform(uint64_t sections, port_kind asked_at, told tell, failed
   };
   const auto count_keys = [this, finish](const std::vector<status>& answers) {
     read question{request_id(), {}, read_mode::stale};
-    std::string query;
-    kv::encode(kv::op::keyspace, 0, {}, query);
-    question.queries.add(query);
+    question.queries.add(redis::encoded(kv::op::keyspace, {}));
     self_->request(server_, deadline_, std::move(question))
         .then([finish, answers](const outcome& o) { finish(answers, o); },
               [finish, answers](const caf::error&) { finish(answers, {}); });

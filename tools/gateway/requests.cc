@@ -93,11 +93,17 @@ frames naming_older(const outcome& o) {
   return named;
 }
 
+template <class Parts>
+uint32_t commands_in(const Parts& parts) {
+  uint32_t count = 0;
+  for (const auto& p : parts) count += p.count;
+  return count;
+}
+
 // Each command is one entry of the log, and `last` is that of the last one.
 template <class Parts>
 void note_own_entries(const Parts& parts, log_index last) {
-  uint64_t before = last.value;
-  for (const auto& p : parts) before -= p.count;
+  uint64_t before = last.value - commands_in(parts);
   if (before > last.value) return;  // the outcome may come from another node
   for (const auto& p : parts) {
     auto& mode = p.who->connection().who().tracking;
@@ -109,14 +115,6 @@ void note_own_entries(const Parts& parts, log_index last) {
 template <class Parts>
 void fail(const Parts& parts, redis::failure why, std::string_view detail = {}) {
   for (const auto& p : parts) p.who->on_failure(p.id, why, detail);
-}
-
-// The outcome may come from another node, so its results may be anything.
-template <class Parts>
-bool fit(const Parts& parts, uint32_t answered, bool writes) {
-  uint32_t asked = 0;
-  for (const auto& p : parts) asked += p.count;
-  return writes ? answered == asked : answered <= asked;
 }
 
 // A stale read asks no leader, so it has nothing to wait for.
@@ -218,13 +216,13 @@ void requests::ask(retry_queue& queue, retry_queue::message m, std::vector<part>
   const auto now = self_->clock().now();
   const auto* write = std::get_if<propose>(&m);
   const bool writes = write != nullptr, needs_space = writes && !write->frees_space;
-  for (const auto& p : parts) unanswered_ += p.count;
+  unanswered_ += commands_in(parts);
   queue.add(std::move(m), writes && options_.retries.has_sessions(), now,
             [this, parts = std::move(parts), writes, needs_space,
              until = now + options_.deadline](const outcome& o) {
               if (needs_space && (o.code == raft_errc::none || o.code == raft_errc::read_only))
                 disk_full_ = o.code == raft_errc::read_only;
-              for (const auto& p : parts) unanswered_ -= p.count;
+              unanswered_ -= commands_in(parts);
               on_outcome(parts, o, writes, self_->clock().now() >= until);
             });
   send_attempts(queue);
@@ -233,6 +231,9 @@ void requests::ask(retry_queue& queue, retry_queue::message m, std::vector<part>
 // `late`: the leader may well be there, and be busy with this or an earlier command.
 void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool writes,
                           bool late) {
+  // The outcome may come from another node, so its results may be anything.
+  const uint32_t asked = commands_in(parts);
+  const bool fits = writes ? o.results.size() == asked : o.results.size() <= asked;
   if (writes && o.code == raft_errc::none) note_own_entries(parts, o.index);
   if (o.code == raft_errc::outcome_unknown && late && writes)
     fail(parts, redis::failure::unknown,
@@ -241,7 +242,7 @@ void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool
     fail(parts, redis::failure::busy, "timeout: no reply in time; nothing happened, try again");
   else if (o.code != raft_errc::none)
     fail(parts, failure_of(o.code), detail_of(o.code));
-  else if (!fit(parts, o.results.size(), writes))
+  else if (!fits)
     fail(parts, redis::failure::unknown, "the node's reply does not match the request");
   else if (std::any_of(o.results.begin(), o.results.end(), is_refused_for_older))
     deliver(parts, naming_older(o));

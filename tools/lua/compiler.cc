@@ -2,6 +2,7 @@
 
 #include "tools/lua/dialect.h"
 #include "tools/lua/values.h"
+#include "tools/resp/text.h"
 
 namespace troupe::lua {
 namespace {
@@ -14,24 +15,17 @@ struct shebang {
   std::string_view culprit;  // follows the error's text
 };
 
-std::string_view take_word(std::string_view& line) {
-  constexpr std::string_view spaces = " \t\r\v\f";
-  line.remove_prefix(std::min(line.find_first_not_of(spaces), line.size()));
-  const auto word = line.substr(0, line.find_first_of(spaces));
-  line.remove_prefix(word.size());
-  return word;
-}
-
 shebang read_shebang(std::string_view source) {
+  constexpr std::string_view spaces = " \t\r\v\f";
   if (!source.starts_with("#!")) return {};
   shebang found{.size = source.find('\n')};
   if (found.size == std::string_view::npos) return {.error = "ERR Invalid script shebang"};
   auto line = source.substr(0, found.size);
   if (line.find_first_of("\"'") != std::string_view::npos)
     return {.error = "ERR Invalid engine in script shebang"};
-  if (const auto engine = take_word(line); engine != "#!lua")
+  if (const auto engine = next_word(line, spaces); engine != "#!lua")
     return {.error = "ERR Unexpected engine in script shebang: ", .culprit = engine};
-  for (auto option = take_word(line); !option.empty(); option = take_word(line)) {
+  for (auto option = next_word(line, spaces); !option.empty(); option = next_word(line, spaces)) {
     if (!option.starts_with("flags="))
       return {.error = "ERR Unknown lua shebang option: ", .culprit = option};
     const auto flags = option.substr(option.find('=') + 1);

@@ -28,4 +28,10 @@ inline std::string_view cut(std::string_view& text, std::string_view ends) {
   return first;
 }
 
+// The same behind any `spaces`. The word is empty at the end of the text.
+inline std::string_view next_word(std::string_view& text, std::string_view spaces) {
+  text.remove_prefix(std::min(text.find_first_not_of(spaces), text.size()));
+  return cut(text, spaces);
+}
+
 }  // namespace troupe

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/escaping.h>
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
@@ -16,25 +17,23 @@ namespace {
 constexpr std::string_view all_keys = "*";
 constexpr size_t hash_digits = 64;
 
-bool is_between(char c, char first, char last) { return c >= first && c <= last; }
-
-bool is_hexadecimal(char c) { return is_between(c, '0', '9') || is_between(lower(c), 'a', 'f'); }
-
-std::string hash_of(std::string_view password) {
-  std::string digest(SHA256_DIGEST_LENGTH, '\0');
-  SHA256(reinterpret_cast<const unsigned char*>(password.data()), password.size(),
-         reinterpret_cast<unsigned char*>(digest.data()));
-  return absl::BytesToHexString(digest);
-}
+std::string hash_of(std::string_view password) { return absl::BytesToHexString(sha256(password)); }
 
 // The word after + or -, if it looks like a command or category. Anything else may be a password.
 std::string quoted(std::string_view rule) {
-  const auto plain = [](char c) { return is_between(lower(c), 'a', 'z') || c == '_' || c == '|'; };
+  const auto plain = [](char c) { return absl::ascii_isalpha(c) || c == '_' || c == '|'; };
   const auto name = rule.substr(rule.starts_with("+@") || rule.starts_with("-@") ? 2 : 1);
   return std::ranges::all_of(name, plain) ? "'" + std::string(rule) + "'" : "a rule for commands";
 }
 
 }  // namespace
+
+std::string sha256(std::string_view bytes) {
+  std::string digest(SHA256_DIGEST_LENGTH, '\0');
+  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
+         reinterpret_cast<unsigned char*>(digest.data()));
+  return digest;
+}
 
 std::string user::apply(std::string_view rule) {
   switch (rule[0]) {
@@ -88,7 +87,7 @@ bool user::apply_word(std::string_view rule) {
 }
 
 std::string user::add_hash(std::string_view hex) {
-  if (hex.size() != hash_digits || !std::ranges::all_of(hex, is_hexadecimal))
+  if (hex.size() != hash_digits || !std::ranges::all_of(hex, absl::ascii_isxdigit))
     return "# must be followed by the SHA-256 of a password, 64 hexadecimal digits";
   nopass_ = false;
   std::string hash = lower(hex);

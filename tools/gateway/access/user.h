@@ -10,6 +10,9 @@
 
 namespace troupe::redis {
 
+// 32 bytes.
+std::string sha256(std::string_view bytes);
+
 class user {
  public:
   // Off, without a password, and without any permission, like a new user of Redis.

@@ -12,12 +12,6 @@ namespace {
 constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
 constexpr std::string_view spaces = " \t";
 
-// The next word, which is empty at the end of the line.
-std::string_view next_word(std::string_view& line) {
-  line.remove_prefix(std::min(line.find_first_not_of(spaces), line.size()));
-  return cut(line, spaces);
-}
-
 bool is_strange(char c) { return (c >= 0 && c < ' ' && c != '\t') || c == '\x7f'; }
 
 absl::Status refused(const std::string& why) { return absl::InvalidArgumentError(why); }
@@ -47,14 +41,14 @@ std::string users::add(std::string_view line) {
     return "it is longer than " + std::to_string(max_line_bytes) + " bytes";
   if (std::ranges::any_of(line, is_strange))
     return "it has control characters; save the file as plain text in UTF-8";
-  const std::string_view first = next_word(line);
+  const std::string_view first = next_word(line, spaces);
   if (first.empty() || first.starts_with('#')) return {};
-  const std::string name(next_word(line));
+  const std::string name(next_word(line, spaces));
   if (!same_word(first, "user") || name.empty()) return "it does not begin with `user` and a name";
   const auto [at, is_new] = all_.try_emplace(name, name);
   if (!is_new) return "this user has a line already";
   int number = 1;
-  for (auto rule = next_word(line); !rule.empty(); rule = next_word(line), ++number)
+  for (auto rule = next_word(line, spaces); !rule.empty(); rule = next_word(line, spaces), ++number)
     if (const auto why = at->second.apply(rule); !why.empty())
       return "rule " + std::to_string(number) + " of this user: " + why;
   return {};

@@ -20,6 +20,12 @@ constexpr wording wordings[failures] = {
 
 }  // namespace
 
+std::string encoded(kv::op what, std::initializer_list<std::string_view> args) {
+  std::string command;
+  kv::encode(what, 0, args, command);
+  return command;
+}
+
 std::string_view first_word(failure why) { return wordings[static_cast<size_t>(why)].word; }
 
 std::string error_of(failure why, std::string_view detail) {

@@ -7,6 +7,7 @@
 
 #include "proto/frames.h"
 #include "tools/gateway/commands/translate.h"
+#include "tools/kv/format/entry.h"
 #include "tools/resp/parser.h"
 
 namespace troupe::redis {
@@ -38,6 +39,9 @@ struct action {
   bool frees = false;                           // of propose: all its writes do (kv::traits::frees)
   bool has_scripts = false;                     // of propose
 };
+
+// A command of the machine, without flags.
+std::string encoded(kv::op what, std::initializer_list<std::string_view> args);
 
 // Why a run got no results. The client reads it as the first word of its errors.
 enum class failure : uint8_t {

@@ -1,7 +1,5 @@
 #include "tools/gateway/connection/blocking_command.h"
 
-#include <string>
-
 #include "tools/kv/format/entry.h"
 
 namespace troupe::redis {
@@ -44,12 +42,8 @@ void blocking_command::abandon() {
 std::optional<action> blocking_command::take_leave(uint64_t client) {
   if (leaves_ != leaving::now) return std::nullopt;
   leaves_ = leaving::no;
-  const std::string number = kv::encode_number(static_cast<int64_t>(client));
-  const std::string_view args[] = {number};
-  std::string bytes;
-  kv::encode(kv::op::leave, 0, args, bytes);
   action leave{.id = leave_ticket, .frees = true};
-  leave.commands.add(bytes);
+  leave.commands.add(encoded(kv::op::leave, {kv::encode_number(static_cast<int64_t>(client))}));
   return leave;
 }
 

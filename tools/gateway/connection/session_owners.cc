@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include <openssl/sha.h>
-
 #include "absl/strings/ascii.h"
+#include "tools/gateway/access/user.h"
+#include "tools/gateway/connection/action.h"
 #include "tools/gateway/connection/session_ids.h"
 #include "tools/kv/format/entry.h"
 
@@ -16,21 +16,8 @@ constexpr std::string_view reserved_prefix("\0troupe\0", 8);
 // Between its writes, a connection remembers the owners of no more ids.
 constexpr size_t max_known_owners = 64;
 
-std::string sha256(std::string_view bytes) {
-  std::string digest(SHA256_DIGEST_LENGTH, '\0');
-  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-         reinterpret_cast<unsigned char*>(digest.data()));
-  return digest;
-}
-
 std::string reserved_id(char kind, std::string_view bytes) {
   return std::string(reserved_prefix) + kind + sha256(bytes);
-}
-
-std::string encoded(kv::op what, std::initializer_list<std::string_view> args) {
-  std::string command;
-  kv::encode(what, 0, args, command);
-  return command;
 }
 
 // The machine has no ECHO. The key exists only within the transaction.

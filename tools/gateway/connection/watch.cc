@@ -1,5 +1,6 @@
 #include "tools/gateway/connection/watch.h"
 
+#include "tools/gateway/connection/action.h"
 #include "tools/kv/format/entry.h"
 #include "tools/resp/writer.h"
 
@@ -54,10 +55,7 @@ required_rights watch::needs() const {
 }
 
 std::string watch::guard(std::string_view query) const {
-  const std::string_view args[] = {guards_, query};
-  std::string out;
-  kv::encode(kv::op::guarded, 0, args, out);
-  return out;
+  return encoded(kv::op::guarded, {guards_, query});
 }
 
 // An older leader knows no guards, and answers with an error.

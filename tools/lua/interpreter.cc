@@ -165,12 +165,11 @@ outcome interpreter::run(const script_call& c, command_handler handler) {
   return result;
 }
 
-script_info check(std::string_view source) {
-  script_info info{.no_writes = declares_no_writes(source)};
+std::string check(std::string_view source) {
+  std::string error;
   sandbox box(limits{});
-  if (const char* why = box.enter([&](lua_State* lua) { compile(lua, source, info.error); }))
-    info.error = why;
-  return info;
+  if (const char* why = box.enter([&](lua_State* lua) { compile(lua, source, error); })) return why;
+  return error;
 }
 
 std::string sha1_hex(std::string_view bytes) {

@@ -55,14 +55,9 @@ class interpreter {
   std::unique_ptr<engine> engine_;  // made when it is needed
 };
 
-struct script_info {
-  bool no_writes = false;
-  // Redis' text, `ERR ...`, if the script does not compile or its shebang is wrong; else empty.
-  std::string error;
-};
-
-// Only compiles, within the default limits. Thread safe.
-script_info check(std::string_view source);
+// Only compiles, within the default limits. Returns Redis' text, `ERR ...`, if the script does not
+// compile or its shebang is wrong; else nothing. Thread safe.
+std::string check(std::string_view source);
 
 // Whether the first line is a valid shebang with the flag `no-writes`. Reads no further.
 bool declares_no_writes(std::string_view source);

@@ -90,13 +90,13 @@ TEST(Interpreter, ChecksWithoutRunning) {
            {"#!lua a=b\n", "ERR Unknown lua shebang option: a=b"},
            {"#!lua flags=no-writes,x\n", "ERR Unexpected flag in script shebang: x"},
        }) {
-    EXPECT_EQ(check(source).error, error);
+    EXPECT_EQ(check(source), error);
     EXPECT_FALSE(declares_no_writes(source));
     EXPECT_EQ(bench.reply(source), "-" + error + "\r\n");
   }
-  const script_info info = check("#!lua flags=allow-oom,no-writes\nwhile true do end");
-  EXPECT_EQ(info.error, "");
-  EXPECT_TRUE(info.no_writes);
+  const char* const endless = "#!lua flags=allow-oom,no-writes\nwhile true do end";
+  EXPECT_EQ(check(endless), "");
+  EXPECT_TRUE(declares_no_writes(endless));
   EXPECT_FALSE(declares_no_writes("#!lua flags=\n-- no-writes"));
   EXPECT_FALSE(declares_no_writes("\n#!lua flags=no-writes\n"));
 }

@@ -50,7 +50,7 @@ TEST(Sandbox, HidesWhatIsUnsafe) {
 TEST(Sandbox, RefusesBytecodeAndLiteralsOfTheFfi) {
   for (const std::string source : {"\x1bLJ\x02\x0a", "\x1bLuaQ", "#!lua\n\x1bLJ\x02",
                                    "#\n\x1bLJ\x02", "return 1LL", "return 1i", "return 1ULL +"}) {
-    EXPECT_TRUE(contains(check(source).error, "Error compiling")) << source;
+    EXPECT_TRUE(contains(check(source), "Error compiling")) << source;
     expect_errors({{source, "Error compiling"}});
   }
 }

@@ -16,7 +16,7 @@ std::string load(gateway_call& c, std::string_view source) {
     return set_error("ERR script is longer than 1048576 bytes", c.out), "";
   auto sha = lua::sha1_hex(source);
   if (c.who.shared->scripts.find(sha) != nullptr) return sha;
-  if (const auto why = lua::check(source).error; !why.empty()) return set_error(why, c.out), "";
+  if (const auto why = lua::check(source); !why.empty()) return set_error(why, c.out), "";
   c.who.shared->scripts.add(sha, source);
   return sha;
 }

@@ -70,7 +70,8 @@ class served_connection {
   std::string shapes_;  // of all that the node was asked
 
   const kv::services services_{std::make_shared<kv::message_feed>(),
-                               std::make_shared<kv::slow_log>(), make_lua_runner()};
+                               std::make_shared<kv::slow_log>(),
+                               make_lua_runner(std::chrono::seconds(1))};
   log_time now_;
 
   frames evaluate(frames_view commands) {

@@ -21,6 +21,16 @@ void exposition::begin(std::string_view name, std::string_view type, std::string
   text_.append("# TYPE ").append(name).append(" ").append(type).append("\n");
 }
 
+void exposition::gauge(std::string_view name, std::string_view help, uint64_t value) {
+  gauge(name, help);
+  add(value);
+}
+
+void exposition::counter(std::string_view name, std::string_view help, uint64_t value) {
+  counter(name, help);
+  add(value);
+}
+
 void exposition::add_line(std::string_view suffix, labels of, std::string_view bound,
                           const std::string& value) {
   text_.append(name_).append(suffix);

@@ -21,6 +21,10 @@ class exposition {
   void counter(std::string_view name, std::string_view help) { begin(name, "counter", help); }
   void histogram(std::string_view name, std::string_view help) { begin(name, "histogram", help); }
 
+  // A family with one sample, without labels.
+  void gauge(std::string_view name, std::string_view help, uint64_t value);
+  void counter(std::string_view name, std::string_view help, uint64_t value);
+
   void add(uint64_t value, labels of = {});
   void add_seconds(duration value, labels of = {});
   // Of counts or bytes.

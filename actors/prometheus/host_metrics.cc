@@ -27,8 +27,7 @@ bool is_down(const metrics& m) {
 
 void add_counts(const group_metrics& all, exposition& to) {
   const auto count = [&](std::string_view name, std::string_view help, auto holds) {
-    to.gauge(name, help);
-    to.add(std::ranges::count_if(all, holds, &group_metrics::value_type::second));
+    to.gauge(name, help, std::ranges::count_if(all, holds, &group_metrics::value_type::second));
   };
   count("troupe_groups", "Groups with a replica on this host.",
         [](const metrics&) { return true; });
@@ -47,13 +46,12 @@ void add_host(const group_host& host, exposition& to) {
   for (const auto& [id, address] : host.hosts())
     to.add(host.reaches(id) ? 1 : 0, {{"host", std::to_string(id.value)}});
   const auto disk = host.disk();
-  to.counter("troupe_journal_syncs_total", "Syncs of the journal, which all groups share.");
-  to.add(disk.commits);
+  to.counter("troupe_journal_syncs_total", "Syncs of the journal, which all groups share.",
+             disk.commits);
   to.gauge("troupe_journal_pending_bytes",
-           "What is in the journal and not yet in the groups' files.");
-  to.add(disk.pending.value);
-  to.gauge("troupe_disk_full", "1 while the groups take no commands, since the disk is full.");
-  to.add(disk.full ? 1 : 0);
+           "What is in the journal and not yet in the groups' files.", disk.pending.value);
+  to.gauge("troupe_disk_full", "1 while the groups take no commands, since the disk is full.",
+           disk.full ? 1 : 0);
   to.gauge("troupe_disk_free_bytes", "Free space on that disk, if its file system reports it.");
   if (disk.free != no_bound) to.add(disk.free.value);
 }

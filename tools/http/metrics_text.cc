@@ -17,26 +17,23 @@ void add_node(const measured_node& node, exposition& to) {
              {"version", version},
              {"machine", node.machine},
              {"commit", tools::commit()}});
-  to.gauge("troupe_ready", "1 while /readyz answers 200.");
-  to.add(node.ready);
+  to.gauge("troupe_ready", "1 while /readyz answers 200.", node.ready);
 }
 
 void add_leader_changes(const measured_node& node, exposition& to) {
-  to.counter("troupe_leader_changes_total", "Leader changes that the node has seen.");
-  to.add(node.leaders.count());
+  to.counter("troupe_leader_changes_total", "Leader changes that the node has seen.",
+             node.leaders.count());
   to.histogram("troupe_leaderless_seconds", "Periods without a known leader.");
   to.add_seconds(node.leaders.without());
 }
 
 void add_clients(const tools::traffic& t, exposition& to) {
-  to.gauge("troupe_client_connections", "Connections of Redis clients.");
-  to.add(t.connections);
-  to.gauge("troupe_client_connections_max", "The limit of open connections.");
-  to.add(t.most_connections);
-  to.counter("troupe_client_connections_accepted_total", "Connections since the start.");
-  to.add(t.accepted);
-  to.gauge("troupe_client_answers_bytes", "Bytes of replies that clients have not read.");
-  to.add(t.answer_bytes);
+  to.gauge("troupe_client_connections", "Connections of Redis clients.", t.connections);
+  to.gauge("troupe_client_connections_max", "The limit of open connections.", t.most_connections);
+  to.counter("troupe_client_connections_accepted_total", "Connections since the start.",
+             t.accepted);
+  to.gauge("troupe_client_answers_bytes", "Bytes of replies that clients have not read.",
+           t.answer_bytes);
   to.counter("troupe_commands_total", "Commands that clients sent, by name.");
   for (const auto& [name, count] : t.commands)
     to.add(count, {{"command", name.empty() ? "unknown" : name}});
@@ -48,14 +45,12 @@ void add_clients(const tools::traffic& t, exposition& to) {
 }
 
 void add_memory(const kv::memory_gauge::reading& memory, exposition& to) {
-  to.gauge("troupe_data_bytes", "Size of keys and values, as --maxmemory counts it.");
-  to.add(memory.used);
-  to.gauge("troupe_maxmemory_bytes", "The least --maxmemory of the members; 0: none.");
-  to.add(memory.limits.maxmemory);
-  to.gauge("troupe_eviction_enabled", "1 if keys are evicted at that size, and writes go on.");
-  to.add(memory.limits.policy != kv::eviction::none);
-  to.counter("troupe_evicted_keys_total", "Keys that were evicted.");
-  to.add(memory.evicted);
+  to.gauge("troupe_data_bytes", "Size of keys and values, as --maxmemory counts it.", memory.used);
+  to.gauge("troupe_maxmemory_bytes", "The least --maxmemory of the members; 0: none.",
+           memory.limits.maxmemory);
+  to.gauge("troupe_eviction_enabled", "1 if keys are evicted at that size, and writes go on.",
+           memory.limits.policy != kv::eviction::none);
+  to.counter("troupe_evicted_keys_total", "Keys that were evicted.", memory.evicted);
 }
 
 void add_certificates(const expiry_times& certificates, exposition& to) {

@@ -34,15 +34,12 @@ void add_process(exposition& to) {
   ::getrlimit(RLIMIT_NOFILE, &files);
   to.counter("process_cpu_seconds_total", "Processor time of this process.");
   to.add_seconds(processor_time());
-  to.gauge("process_resident_memory_bytes", "Memory of this process.");
-  to.add(tools::resident_bytes());
-  to.gauge("process_open_fds", "File descriptors that are open.");
-  to.add(open_files());
-  to.gauge("process_max_fds", "File descriptors that may be open.");
-  to.add(files.rlim_cur);
+  to.gauge("process_resident_memory_bytes", "Memory of this process.", tools::resident_bytes());
+  to.gauge("process_open_fds", "File descriptors that are open.", open_files());
+  to.gauge("process_max_fds", "File descriptors that may be open.", files.rlim_cur);
   to.counter("troupe_stderr_dropped_lines_total",
-             "Log lines that this process dropped because stderr was too slow or failed.");
-  to.add(dropped_log_lines());
+             "Log lines that this process dropped because stderr was too slow or failed.",
+             dropped_log_lines());
 }
 
 }  // namespace troupe::http

@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "storage/try.h"
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
 
@@ -67,19 +68,12 @@ std::string raft_certificate_fault(const security& how, const std::string& addre
 
 absl::StatusOr<access> read_access() {
   access a;
-  auto nodes = read_raft_security();
-  if (!nodes.ok()) return nodes.status();
-  a.nodes = *std::move(nodes);
-  auto network = read_network(absl::GetFlag(FLAGS_network), raft_tls_files(), a.nodes);
-  if (!network.ok()) return network.status();
-  a.network = *std::move(network);
-  auto clients =
-      load_tls("client_tls",
-               {absl::GetFlag(FLAGS_client_tls_cert).text, absl::GetFlag(FLAGS_client_tls_key).text,
-                absl::GetFlag(FLAGS_client_tls_ca).text},
-               /*anybody=*/true);
-  if (!clients.ok()) return clients.status();
-  a.clients.tls = *std::move(clients);
+  TROUPE_TRY_LET(a.nodes, read_raft_security());
+  TROUPE_TRY_LET(a.network, read_network(absl::GetFlag(FLAGS_network), raft_tls_files(), a.nodes));
+  const tls_files for_clients{absl::GetFlag(FLAGS_client_tls_cert).text,
+                              absl::GetFlag(FLAGS_client_tls_key).text,
+                              absl::GetFlag(FLAGS_client_tls_ca).text};
+  TROUPE_TRY_LET(a.clients.tls, load_tls("client_tls", for_clients, /*anybody=*/true));
   if (const auto file = absl::GetFlag(FLAGS_users).text; !file.empty()) {
     auto users = users_file::open(file);
     if (!users.ok())

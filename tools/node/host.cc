@@ -16,6 +16,7 @@
 #include "proto/trace.h"
 #include "storage/offline/trial.h"
 #include "storage/on_disk.h"
+#include "storage/try.h"
 #include "tools/gateway/advertisement.h"
 #include "tools/gateway/gateway.h"
 #include "tools/gateway/lua_runner.h"
@@ -189,9 +190,8 @@ class real_host final : public host {
   absl::Status serve(const raft& node) {
     node_ = node;
     const auto stalled = std::make_shared<http::stall_detector>(*node_);
-    auto pages = serve_pages(flags_, *node_, traffic_, stalled, [this] { return serving_.load(); });
-    if (!pages.ok()) return pages.status();
-    pages_ = *std::move(pages);
+    TROUPE_TRY_LET(
+        pages_, serve_pages(flags_, *node_, traffic_, stalled, [this] { return serving_.load(); }));
     if (pages_) stall_checks_.emplace(stalled->interval, [stalled] { stalled->tick(); });
     // The node answers when it has read its log, which takes time for a long one. If its disk
     // fails, the answer is an error, at once.
@@ -201,9 +201,7 @@ class real_host final : public host {
     warn_of_address(*node_, flags_);
     each_second_.emplace(std::chrono::seconds(1), [this] { look_at_node(); });
     announce_limits_soon();
-    auto gateway = serve_redis(system_, *node_, options_for_gateway());
-    if (!gateway.ok()) return gateway.status();
-    gateway_ = std::move(*gateway);
+    TROUPE_TRY_LET(gateway_, serve_redis(system_, *node_, options_for_gateway()));
     serving_ = true;
     return absl::OkStatus();
   }
@@ -298,17 +296,13 @@ absl::StatusOr<std::unique_ptr<host>> host::start(const node_flags& flags, event
   auto disk = storage::open_on_shared_disk(flags.data_dir, flags.id, sync,
                                            flags.on_rocksdb ? kv::machine_room : byte_count(0));
   if (!disk.ok()) return with_way_forward(disk.status(), flags.id);
-  auto snapshots = storage::open_snapshots(flags.data_dir, sync);
-  if (!snapshots.ok()) return snapshots.status();
-  if (auto s = check_machine(flags, **snapshots); !s.ok()) return s;
+  TROUPE_TRY_LET(auto snapshots, storage::open_snapshots(flags.data_dir, sync));
+  TROUPE_TRY(check_machine(flags, *snapshots));
   machine_links links;
   links.services.scripts = redis::make_lua_runner(flags.script_timeout);
-  auto machine = open_machine(flags, **disk, links);
-  if (!machine.ok()) return machine.status();
+  TROUPE_TRY_LET(auto machine, open_machine(flags, **disk, links));
   auto h = std::make_unique<real_host>(flags, links);
-  if (auto s = h->run(std::move(*disk), std::move(*snapshots), std::move(*machine), std::move(on));
-      !s.ok())
-    return s;
+  TROUPE_TRY(h->run(std::move(*disk), std::move(snapshots), std::move(machine), std::move(on)));
   return h;
 }
 

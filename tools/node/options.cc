@@ -6,6 +6,7 @@
 #include "actors/core/quorum_text.h"
 #include "actors/join/member_list.h"
 #include "storage/offline/trial.h"
+#include "storage/try.h"
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/path.h"
@@ -183,7 +184,8 @@ absl::Status check_way_in() {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::string> default_data_dir(node_id id) {
+absl::StatusOr<std::string> read_data_dir(node_id id) {
+  if (auto given = absl::GetFlag(FLAGS_data_dir).text; !given.empty()) return given;
   const char* home = std::getenv("HOME");
   if (home == nullptr || *home == '\0')
     return bad("data_dir", "must be given where $HOME is not set");
@@ -209,9 +211,7 @@ absl::StatusOr<node_id> read_id(const std::map<node_id, std::string>& members) {
   if (is_given("id") || members.empty()) return id;
   const auto own = own_entries(members);
   if (own.ok() && own->size() == 1) return *own->begin();
-  auto dir = absl::GetFlag(FLAGS_data_dir).text;
-  if (dir.empty()) dir = default_data_dir(id).value_or("");
-  if (const auto stored = storage::node_of(dir)) return stored;
+  if (const auto stored = storage::node_of(read_data_dir(id).value_or(""))) return stored;
   if (!own.ok()) return absl::UnavailableError(absl::StrCat("--cluster: ", own.status().message()));
   // Node 1 needs no --id where several nodes share a host, or where its address is forwarded.
   if (own->contains(id)) return id;
@@ -261,67 +261,44 @@ absl::Status read_http_address(node_flags& f) {
   const auto text = absl::GetFlag(FLAGS_http_address);
   const std::set<std::string> none = {"", "off", "none", "no", "false"};
   if (none.contains(keyword(FLAGS_http_address))) return absl::OkStatus();
-  auto at = read_endpoint("http_address", text, default_http_port);
-  if (!at.ok()) return at.status();
-  f.http_address = *at;
+  TROUPE_TRY_LET(f.http_address, read_endpoint("http_address", text, default_http_port));
   f.http_may_move = text == default_http_address;
   return absl::OkStatus();
 }
 
 absl::StatusOr<node_flags> one_node() {
   node_flags f;
-  auto members = read_cluster(absl::GetFlag(FLAGS_cluster));
-  if (!members.ok()) return members.status();
-  const auto id = read_id(*members);
-  if (!id.ok()) return id.status();
-  f.id = *id;
-  if (!members->empty() && !members->contains(f.id))
+  TROUPE_TRY_LET(auto members, read_cluster(absl::GetFlag(FLAGS_cluster)));
+  TROUPE_TRY_LET(f.id, read_id(members));
+  if (!members.empty() && !members.contains(f.id))
     return bad("cluster", absl::StrCat("does not list this node, id ", f.id.value));
-  auto raft_at = raft_address(f.id, *members);
-  if (!raft_at.ok()) return raft_at.status();
-  f.raft_address = *raft_at;
-  f.raft_text = address_text(*raft_at);
-  auto listen_at = listen_address(*raft_at);
-  if (!listen_at.ok()) return listen_at.status();
-  f.listen_address = *listen_at;
-  auto clients_at =
-      read_endpoint("client_address", absl::GetFlag(FLAGS_client_address), default_client_port);
-  if (!clients_at.ok()) return clients_at.status();
-  f.client_address = *clients_at;
-  if (auto s = read_http_address(f); !s.ok()) return s;
-  auto access = read_access();
-  if (!access.ok()) return access.status();
-  f.access = *std::move(access);
-  f.data_dir = absl::GetFlag(FLAGS_data_dir).text;
-  if (f.data_dir.empty()) {
-    auto dir = default_data_dir(f.id);
-    if (!dir.ok()) return dir.status();
-    f.data_dir = *dir;
-  }
-  auto config = read_config();
-  if (!config.ok()) return config.status();
-  f.config = *config;
+  TROUPE_TRY_LET(f.raft_address, raft_address(f.id, members));
+  f.raft_text = address_text(f.raft_address);
+  TROUPE_TRY_LET(f.listen_address, listen_address(f.raft_address));
+  TROUPE_TRY_LET(
+      f.client_address,
+      read_endpoint("client_address", absl::GetFlag(FLAGS_client_address), default_client_port));
+  TROUPE_TRY(read_http_address(f));
+  TROUPE_TRY_LET(f.access, read_access());
+  TROUPE_TRY_LET(f.data_dir, read_data_dir(f.id));
+  TROUPE_TRY_LET(f.config, read_config());
   const auto sync = keyword(FLAGS_sync);
   if (sync != "always" && sync != "never") return bad("sync", "must be always or never");
   f.sync = sync == "always";
-  if (auto s = read_sentinel(f); !s.ok()) return s;
-  if (auto s = read_for_clients(f); !s.ok()) return s;
+  TROUPE_TRY(read_sentinel(f));
+  TROUPE_TRY(read_for_clients(f));
   const auto machine = keyword(FLAGS_machine);
   if (machine != "memory" && machine != "rocksdb")
     return bad("machine", "must be memory or rocksdb");
   f.on_rocksdb = machine == "rocksdb";
-  const auto limits = read_limits(absl::GetFlag(FLAGS_local_cluster), f.on_rocksdb);
-  if (!limits.ok()) return limits.status();
-  f.limits = *limits;
-  f.cluster_given = !members->empty();
+  TROUPE_TRY_LET(f.limits, read_limits(absl::GetFlag(FLAGS_local_cluster), f.on_rocksdb));
+  f.cluster_given = !members.empty();
   if (!absl::GetFlag(FLAGS_join).empty()) {
-    if (auto s = read_join(f); !s.ok()) return s;
+    TROUPE_TRY(read_join(f));
     return f;
   }
-  if (members->empty()) members->emplace(f.id, f.raft_text);
-  auto cluster = first_membership(*members);
-  if (!cluster.ok()) return cluster.status();
-  f.cluster = std::move(*cluster);
+  if (members.empty()) members.emplace(f.id, f.raft_text);
+  TROUPE_TRY_LET(f.cluster, first_membership(members));
   return f;
 }
 
@@ -372,11 +349,10 @@ std::string address_text(const endpoint& e) {
 }
 
 absl::StatusOr<std::vector<node_flags>> read_flags() {
-  if (const auto s = check_way_in(); !s.ok()) return s;
-  auto first = one_node();
-  if (!first.ok()) return first.status();
-  if (const auto count = absl::GetFlag(FLAGS_local_cluster)) return local_cluster(*first, count);
-  return std::vector{*first};
+  TROUPE_TRY(check_way_in());
+  TROUPE_TRY_LET(const auto first, one_node());
+  if (const auto count = absl::GetFlag(FLAGS_local_cluster)) return local_cluster(first, count);
+  return std::vector{first};
 }
 
 void parse_command_line(int argc, char** argv) {

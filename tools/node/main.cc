@@ -8,6 +8,7 @@
 
 #include <glog/logging.h>
 
+#include "absl/strings/str_cat.h"
 #include "proto/logging/async_stderr.h"
 #include "proto/trace.h"
 #include "storage/offline/trial.h"
@@ -51,21 +52,15 @@ void warn_of_expiry(const access& tls, expiry_warnings& warnings) {
 
 // An address that other hosts can reach gets a warning if it takes plain connections.
 void warn_of_strangers(const node_flags& n) {
+  const auto open_to_all = absl::StrCat("whoever reaches ", n.listen_address.host, ":",
+                                        n.listen_address.port, " may read and change everything");
   if (!n.access.nodes.tls && !is_loopback(n.listen_address))
-    std::fprintf(stderr,
-                 "node %lu: NO TLS: whoever reaches %s:%u may read and change everything; see "
-                 "--tls_cert\n",
-                 n.id.value, n.listen_address.host.c_str(), n.listen_address.port);
-  if (n.access.nodes.plain_too)
-    std::fprintf(
-        stderr,
-        "node %lu: --tls_allow_plaintext: whoever reaches %s:%u may read and change everything\n",
-        n.id.value, n.listen_address.host.c_str(), n.listen_address.port);
+    warn(n, "NO TLS: " + open_to_all + "; see --tls_cert");
+  if (n.access.nodes.plain_too) warn(n, "--tls_allow_plaintext: " + open_to_all);
   if (!n.access.clients.tls && !is_loopback(n.client_address))
-    std::fprintf(stderr,
-                 "node %lu: NO TLS for Redis clients: others can read what they send to %s:%u; see "
-                 "--client_tls_cert, and --users for who may do what\n",
-                 n.id.value, n.client_address.host.c_str(), n.client_address.port);
+    warn(n, absl::StrCat("NO TLS for Redis clients: others can read what they send to ",
+                         n.client_address.host, ":", n.client_address.port,
+                         "; see --client_tls_cert, and --users for who may do what"));
   for (const auto& text : access_warnings(n.access)) warn(n, text);
 }
 
@@ -78,9 +73,7 @@ void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
     // Only --check refuses it, since the clock may be what is wrong.
     if (const auto s = check_certificates(n.access, n.raft_text); !s.ok())
       warn(n, std::string(s.message()));
-    if (!n.sync)
-      std::fprintf(stderr, "node %lu: --sync=never: A POWER FAILURE LOSES ACKNOWLEDGED WRITES\n",
-                   n.id.value);
+    if (!n.sync) warn(n, "--sync=never: A POWER FAILURE LOSES ACKNOWLEDGED WRITES");
   }
   const auto& first = nodes.front();
   std::fprintf(stderr, "try: redis-cli%s%s -h %s -p %u set greeting hello\n",

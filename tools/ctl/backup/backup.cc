@@ -52,12 +52,11 @@ absl::Status write_to_stdout(uint64_t /*offset*/, std::string_view bytes) {
 }
 
 absl::Status verify_copy(storage::env& files, const std::string& path, const snapshot_name& name) {
-  const auto copy = storage::snapshot_reader::open(files, path);
-  if (!copy.ok()) return copy.status();
-  if ((*copy)->name() != name)
+  TROUPE_TRY_LET(const auto copy, storage::snapshot_reader::open(files, path));
+  if (copy->name() != name)
     return absl::DataLossError(
         absl::StrCat(path, ": the copy is not what the node sent; try again"));
-  return (*copy)->verify();
+  return copy->verify();
 }
 
 absl::Status rename_durably(storage::env& files, const std::string& from, const std::string& to) {
@@ -103,17 +102,15 @@ absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file)
   std::error_code none;
   const auto part = file + ".part";
   std::filesystem::remove(part, none);  // of an earlier try
-  auto to = files->open(part, storage::open_mode::create);
-  if (!to.ok()) return to.status();
-  auto name =
-      receive(s, [&](uint64_t at, std::string_view bytes) { return (*to)->write(at, bytes); });
-  absl::Status end = name.status();
-  if (end.ok()) end = (*to)->sync();
-  if (end.ok()) end = verify_copy(*files, part, *name);
-  if (end.ok()) end = rename_durably(*files, part, file);
-  if (end.ok()) return name;
-  std::filesystem::remove(part, none);
-  return end;
+  TROUPE_TRY_LET(const auto to, files->open(part, storage::open_mode::create));
+  absl::Cleanup discard = [&] { std::filesystem::remove(part, none); };
+  const auto store = [&](uint64_t at, std::string_view bytes) { return to->write(at, bytes); };
+  TROUPE_TRY_LET(const auto name, receive(s, store));
+  TROUPE_TRY(to->sync());
+  TROUPE_TRY(verify_copy(*files, part, name));
+  TROUPE_TRY(rename_durably(*files, part, file));
+  std::move(discard).Cancel();
+  return name;
 }
 
 absl::StatusOr<snapshot_name> export_snapshot(session& s, const std::string& file,

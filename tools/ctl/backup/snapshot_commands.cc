@@ -7,6 +7,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "storage/try.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/backup/backup_source.h"
 #include "tools/ctl/common/admin.h"
@@ -62,26 +63,15 @@ absl::StatusOr<action> parse_snapshot(words args) {
 }
 
 absl::StatusOr<action> parse_purge(words args) {
-  const auto who = parse_id(args[0]);
-  if (!who.ok()) return who.status();
+  TROUPE_TRY_LET(const auto who, parse_id(args[0]));
   uint64_t index = 0;
   if (!absl::SimpleAtoi(args[1], &index) || index == 0)
     return absl::InvalidArgumentError(absl::StrCat("'", args[1], "' is not the index of an entry"));
-  return [who = *who, index](session& s) {
+  return [who, index](session& s) {
     const auto reply = ask_cluster(s, purge_now{who, log_index(index)});
     if (!reply || reply->code != raft_errc::none) return explain_here(s, reply);
     return report_index(s, who, reply->at.index, "purged_index", "'s log begins after entry ");
   };
-}
-
-// Waits until the node has applied entry `wanted`. Returns an exit code if it does not in time.
-std::optional<exit_code> await_applied(session& s, log_index wanted) {
-  const auto has_all = [&](const auto& now) { return now && now->applied >= wanted; };
-  const auto last = ask_until(
-      s, [&] { return status_of(s); }, has_all);
-  if (has_all(last)) return std::nullopt;
-  return say(refused, absl::StrCat("the node has applied ", last ? last->applied.value : 0, " of ",
-                                   wanted.value, " entries; ask another node, or try again later"));
 }
 
 // A node learns only from a leader which entries are committed, so after a restart it applies none.
@@ -92,19 +82,24 @@ std::string unapplied_text(const status& node, log_index applied) {
                       "copy its data directory: `ctl recover` makes a cluster of the copy");
 }
 
-// The entry up to which the backup must go, or an exit code.
-std::variant<log_index, exit_code> required_end(session& s, const status& node) {
+// The entry up to which the backup must go. Waits until the node has applied it.
+absl::StatusOr<log_index> required_end(session& s, const status& node) {
   if (s.chosen.stale) {
     if (node.applied) return node.applied;
-    return say(refused, "the node has applied nothing" + unapplied_text(node, {}));
+    return absl::UnavailableError("the node has applied nothing" + unapplied_text(node, {}));
   }
   const auto committed = confirmed_index(s);
   if (!committed)
-    return say(refused,
-               "no leader with a quorum answers; try again, or save what this node has with "
-               "`backup --stale`");
-  if (const auto behind = await_applied(s, *committed)) return *behind;
-  return *committed;
+    return absl::UnavailableError(
+        "no leader with a quorum answers; try again, or save what this node has with "
+        "`backup --stale`");
+  const auto has_all = [&](const auto& now) { return now && now->applied >= *committed; };
+  const auto last = ask_until(
+      s, [&] { return status_of(s); }, has_all);
+  if (has_all(last)) return *committed;
+  return absl::UnavailableError(
+      absl::StrCat("the node has applied ", last ? last->applied.value : 0, " of ",
+                   committed->value, " entries; ask another node, or try again later"));
 }
 
 void report_backup(const choices& chosen, const std::string& file, log_index last, uint64_t size) {
@@ -130,11 +125,10 @@ exit_code back_up(session& s, const std::string& file, file_format format) {
   const auto known = status_of(s);
   if (!known) return say(refused, no_status);
   const auto required = required_end(s, *known);
-  if (const auto* failed = std::get_if<exit_code>(&required)) return *failed;
+  if (!required.ok()) return say(refused, required.status().message());
   auto end = make(s, known->id);
   // A snapshot that was already under way may lack some of that. The next one does not.
-  if (const auto* upto = std::get_if<log_index>(&end);
-      upto && *upto < std::get<log_index>(required))
+  if (const auto* upto = std::get_if<log_index>(&end); upto && *upto < *required)
     end = make(s, known->id);
   if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
   const bool converts = format == file_format::rdb;

@@ -2,6 +2,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/core/quorum_text.h"
+#include "storage/try.h"
 #include "tools/ctl/cluster/catch_up.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
@@ -33,17 +34,15 @@ exit_code change(session& s, const core::member_change& what) {
 // The commands whose arguments are nodes and nothing else.
 template <kind what>
 absl::StatusOr<action> parse_nodes_to(words args) {
-  auto nodes = parse_nodes(args);
-  if (!nodes.ok()) return nodes.status();
-  return [nodes = std::move(*nodes)](session& s) { return change(s, {what, nodes, {}}); };
+  TROUPE_TRY_LET(const auto nodes, parse_nodes(args));
+  return [nodes](session& s) { return change(s, {what, nodes, {}}); };
 }
 
 // With --retain, removed voters stay as learners, so only voters can be removed. Without it, any
 // node.
 absl::StatusOr<action> parse_remove(words args) {
-  auto nodes = parse_nodes(args);
-  if (!nodes.ok()) return nodes.status();
-  return [nodes = std::move(*nodes)](session& s) {
+  TROUPE_TRY_LET(const auto nodes, parse_nodes(args));
+  return [nodes](session& s) {
     return change(s, {s.chosen.retain ? kind::remove_voters : kind::remove_nodes, nodes, {}});
   };
 }
@@ -94,25 +93,20 @@ absl::StatusOr<action> parse_one_at(words args) {
 
 // Checks the quorum here, so that one that can never work does not reach the cluster.
 absl::StatusOr<action> parse_set_quorum(words args) {
-  auto quorum = core::parse_quorum(args[0]);
-  if (!quorum.ok()) return quorum.status();
-  auto joining = parse_nodes(args.subspan(1));
-  if (!joining.ok()) return joining.status();
-  if (const auto sound = quorum->check(core::vote_mode::advanced); !sound.ok())
+  TROUPE_TRY_LET(const auto quorum, core::parse_quorum(args[0]));
+  TROUPE_TRY_LET(const auto joining, parse_nodes(args.subspan(1)));
+  if (const auto sound = quorum.check(core::vote_mode::advanced); !sound.ok())
     return absl::FailedPreconditionError(sound.message());
-  return [quorum = std::move(*quorum), joining = std::move(*joining)](session& s) {
-    return change(s, {kind::set_quorum, joining, quorum});
-  };
+  return [quorum, joining](session& s) { return change(s, {kind::set_quorum, joining, quorum}); };
 }
 
 absl::StatusOr<action> parse_set_priority(words args) {
-  const auto id = parse_id(args[0]);
-  if (!id.ok()) return id.status();
+  TROUPE_TRY_LET(const auto id, parse_id(args[0]));
   uint32_t priority = 0;
   if (!absl::SimpleAtoi(args[1], &priority))
     return absl::InvalidArgumentError(
         absl::StrCat("'", args[1], "' is not a priority, a number from 0"));
-  return [id = *id, priority](session& s) {
+  return [id, priority](session& s) {
     return change(s, {kind::set_priorities, {{id, {{}, 0, priority}}}, {}});
   };
 }
@@ -146,10 +140,9 @@ exit_code init(session& s, const core::membership& first) {
 }
 
 absl::StatusOr<action> parse_init(words args) {
-  const auto nodes = parse_nodes(args);
-  if (!nodes.ok()) return nodes.status();
+  TROUPE_TRY_LET(const auto nodes, parse_nodes(args));
   std::map<node_id, std::string> addresses;
-  for (const auto& [id, node] : *nodes) {
+  for (const auto& [id, node] : nodes) {
     if (node.address.empty())
       return absl::InvalidArgumentError(absl::StrCat("node ", id.value, " has no address"));
     addresses[id] = node.address;

@@ -8,6 +8,7 @@
 #include "proto/text_of.h"
 #include "storage/offline/verify.h"
 #include "storage/snapshots/snapshot_store.h"
+#include "storage/try.h"
 #include "tools/ctl/backup/backup_source.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/common/progress.h"
@@ -37,16 +38,14 @@ exit_code explain_status(const absl::Status& why) {
 // index.
 absl::StatusOr<log_index> verify_snapshot(storage::env& files, const std::string& dir,
                                           storage::log_storage& log) {
-  const auto store = storage::open_snapshots_if_any(files, dir);
-  if (!store.ok()) return store.status();
-  if (*store && (*store)->damaged()) return absl::DataLossError((*store)->damaged()->why);
-  const auto newest = *store ? (*store)->newest_meta() : std::nullopt;
+  TROUPE_TRY_LET(const auto store, storage::open_snapshots_if_any(files, dir));
+  if (store && store->damaged()) return absl::DataLossError(store->damaged()->why);
+  const auto newest = store ? store->newest_meta() : std::nullopt;
   if (newest) {
-    const auto from = (*store)->read();
-    if (!from.ok()) return from.status();
-    if (auto whole = (*from)->verify(); !whole.ok()) return whole;
+    TROUPE_TRY_LET(const auto from, store->read());
+    TROUPE_TRY(from->verify());
   }
-  if (auto joint = check_joint(log, newest); !joint.ok()) return joint;
+  TROUPE_TRY(check_joint(log, newest));
   return newest ? newest->last.last.index : log_index();
 }
 

@@ -9,6 +9,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
+#include "storage/try.h"
 #include "tools/ctl/report/request_steps.h"
 
 namespace troupe::tools {
@@ -33,28 +34,25 @@ absl::StatusOr<std::set<uint64_t>> ids_of(uint64_t request, words logs) {
       return absl::InvalidArgumentError(log +
                                         ": --request reads each log twice, so not from a pipe");
     bool gathered = false;
-    auto read = visit_steps(log, [&](const request_step& step) {
+    TROUPE_TRY(visit_steps(log, [&](const request_step& step) {
       if (step.what == "leader.seal" && std::exchange(gathered, false)) ids.insert(step.request);
       if (step.what == "leader.propose" && step.request == request) gathered = true;
-    });
-    if (!read.ok()) return read;
+    }));
   }
   return ids;
 }
 
 absl::StatusOr<std::vector<node_steps>> steps_of(uint64_t request, words logs) {
-  const auto ids = ids_of(request, logs);
-  if (!ids.ok()) return ids.status();
+  TROUPE_TRY_LET(const auto ids, ids_of(request, logs));
   std::vector<node_steps> all;
   for (const auto& log : logs) {
     auto& steps = all.emplace_back(node_steps{log, {}}).steps;
-    auto read = visit_steps(log, [&](request_step step) {
+    TROUPE_TRY(visit_steps(log, [&](request_step step) {
       const bool of_another = step.what == "leader.propose" && step.request != request;
-      if (!ids->contains(step.request) || of_another) return;
+      if (!ids.contains(step.request) || of_another) return;
       step.request = request;
       steps.push_back(std::move(step));
-    });
-    if (!read.ok()) return read;
+    }));
   }
   return all;
 }
@@ -66,14 +64,13 @@ absl::StatusOr<std::vector<node_steps>> last_second(words logs) {
   for (const auto& log : logs) {
     auto& steps = all.emplace_back(node_steps{log, {}}).steps;
     size_t kept = 1;
-    auto read = visit_steps(log, [&](request_step step) {
+    TROUPE_TRY(visit_steps(log, [&](request_step step) {
       end = std::max(end, step.at);
       steps.push_back(std::move(step));
       if (steps.size() < 2 * kept) return;
       std::erase_if(steps, too_old);
       kept = std::max<size_t>(steps.size(), 1000);
-    });
-    if (!read.ok()) return read;
+    }));
   }
   for (auto& node : all) std::erase_if(node.steps, too_old);
   return all;

@@ -12,6 +12,7 @@
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "proto/trace.h"
+#include "storage/try.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"
@@ -159,10 +160,11 @@ absl::StatusOr<action> read_command(words line) {
   return c->parse(arguments);
 }
 
-exit_code run_ctl(int argc, char** argv) {
+exit_code conclude(const command_result& end) { return end.ok() ? *end : say_why(end.status()); }
+
+command_result run_ctl(int argc, char** argv) {
   const auto line = parse_flags({"ctl", usage_text(), "tools/ctl/", "TROUPE_CTL_"}, argc, argv);
-  const auto chosen = read_choices();
-  if (!chosen.ok()) return say_why(chosen.status());
+  TROUPE_TRY_LET(const auto chosen, read_choices());
   const auto offline = offline_commands();
   if (const auto c =
           std::ranges::find(offline, line.empty() ? "" : line[0], &offline_command::name);
@@ -170,25 +172,24 @@ exit_code run_ctl(int argc, char** argv) {
     if (line.size() < c->least + 1 || line.size() > c->most + 1)
       return say(usage, absl::StrCat("use: ", c->name, c->arguments));
     trace::verbosity = 0;
-    return c->run(words(line).subspan(1), *chosen);
+    return c->run(words(line).subspan(1), chosen);
   }
   auto act = read_command(line);
-  if (!act.ok()) return say_why(act.status());
+  TROUPE_TRY(act.status());
   trace::verbosity = 0;  // ctl prints these errors itself
   const tls_files files{absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
                         absl::GetFlag(FLAGS_tls_ca).text};
-  const auto tls = read_tls(files, absl::GetFlag(FLAGS_tls_name), /*plain_too=*/false);
-  if (!tls.ok()) return say_why(tls.status());
-  const auto network = read_network(absl::GetFlag(FLAGS_network), files, *tls);
-  if (!network.ok()) return say_why(network.status());
+  TROUPE_TRY_LET(const auto tls,
+                 read_tls(files, absl::GetFlag(FLAGS_tls_name), /*plain_too=*/false));
+  TROUPE_TRY_LET(const auto network, read_network(absl::GetFlag(FLAGS_network), files, tls));
   const auto addresses = complete_addresses(absl::GetFlag(FLAGS_node));
   if (!addresses.ok())
     return say(usage, as_given(absl::StrCat("--node: ", addresses.status().message())));
   system_config config;
-  network->configure(config);
+  network.configure(config);
   caf::actor_system system{config};
   auto node =
-      remote_node::connect_to_any(system, *addresses, chosen->patience, {*tls, network->options});
+      remote_node::connect_to_any(system, *addresses, chosen.patience, {tls, network.options});
   if (!node.ok()) return say_why(node.status());
   bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
                      std::ranges::count(host_commands(), line[0], &command::name) > 0;
@@ -199,13 +200,15 @@ exit_code run_ctl(int argc, char** argv) {
     }
   auto target = is_for_host
                     ? std::move(node)
-                    : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen->patience);
+                    : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen.patience);
   if (!target.ok()) return say_why(target.status());
-  session s{&system, *std::move(target), *chosen};
-  return (*act)(s);
+  session s{&system, *std::move(target), chosen};
+  return conclude((*act)(s));  // at once: the end of the actor system may take time
 }
 
 }  // namespace
 }  // namespace troupe::tools
 
-int main(int argc, char** argv) { return troupe::tools::run_ctl(argc, argv); }
+int main(int argc, char** argv) {
+  return troupe::tools::conclude(troupe::tools::run_ctl(argc, argv));
+}

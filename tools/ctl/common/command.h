@@ -41,7 +41,9 @@ struct session {
   choices chosen;
 };
 
-using action = std::function<exit_code(session&)>;
+// With an exit code, the command has said all. An error is still to be printed, by say_why().
+using command_result = absl::StatusOr<exit_code>;
+using action = std::function<command_result(session&)>;
 
 struct command {
   static constexpr size_t any = 64;
@@ -59,11 +61,11 @@ struct offline_command {
   const char* name;
   const char* arguments;
   size_t least, most;  // arguments
-  exit_code (*run)(words args, const choices& chosen);
+  command_result (*run)(words args, const choices& chosen);
 };
 
 // The parser of a command without arguments.
-template <exit_code (*run)(session&)>
+template <auto run>
 absl::StatusOr<action> just(words) {
   return run;
 }

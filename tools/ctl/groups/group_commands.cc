@@ -66,18 +66,17 @@ nlohmann::json json_of(const replica_info& r) {
           {"voters", voters_of(r)},           {"asleep", r.asleep()}};
 }
 
-exit_code show_groups(session& s) {
-  const auto reply = list_at(s.node, "", s.chosen.patience);
-  if (!reply.ok()) return say_why(reply.status());
+command_result show_groups(session& s) {
+  TROUPE_TRY_LET(const auto reply, list_at(s.node, "", s.chosen.patience));
   if (!s.chosen.json) {
-    for (const auto& r : reply->replicas()) print(line_of(r));
+    for (const auto& r : reply.replicas()) print(line_of(r));
     return done;
   }
   auto groups = nlohmann::json::array();
   auto hosts = nlohmann::json::object();
-  for (const auto& r : reply->replicas()) groups.push_back(json_of(r));
-  for (const auto& [id, address] : hosts_in(*reply)) hosts[absl::StrCat(id.value)] = address;
-  print(json_text({{"id", reply->id()}, {"hosts", hosts}, {"groups", groups}}) + "\n");
+  for (const auto& r : reply.replicas()) groups.push_back(json_of(r));
+  for (const auto& [id, address] : hosts_in(reply)) hosts[absl::StrCat(id.value)] = address;
+  print(json_text({{"id", reply.id()}, {"hosts", hosts}, {"groups", groups}}) + "\n");
   return done;
 }
 
@@ -87,11 +86,10 @@ exit_code show_groups(session& s) {
 absl::StatusOr<action> changing(const std::string& group,
                                 std::function<absl::Status(group_admin&, host_addresses)> steps) {
   TROUPE_TRY(storage::check_group_name(group));
-  return [group, steps = std::move(steps)](session& s) {
-    const auto reply = list_at(s.node, group, s.chosen.patience);
-    if (!reply.ok()) return say_why(reply.status());
-    group_admin admin(caller_by(s.node), hosts_in(*reply), s.chosen.patience);
-    const auto status = steps(admin, hosts_in(*reply));
+  return [group, steps = std::move(steps)](session& s) -> command_result {
+    TROUPE_TRY_LET(const auto reply, list_at(s.node, group, s.chosen.patience));
+    group_admin admin(caller_by(s.node), hosts_in(reply), s.chosen.patience);
+    const auto status = steps(admin, hosts_in(reply));
     return report_change(s, status, admin.has_changed());
   };
 }

@@ -85,27 +85,26 @@ absl::Status write_list(storage::env& files, storage::file& to, const std::strin
   return files.sync_dir(dir);
 }
 
-exit_code back_up_hosts(session& s, const std::string& dir) {
+command_result back_up_hosts(session& s, const std::string& dir) {
   if (dir == standard_stream)
     return say(usage, "a backup of all groups is a directory; name one group with --group");
-  if (const auto checked = check_backup_file(dir); !checked.ok()) return say_why(checked);
-  const auto found = survey_hosts(s);
-  if (!found.ok()) return say_why(found.status());
+  TROUPE_TRY(check_backup_file(dir));
+  TROUPE_TRY_LET(const auto found, survey_hosts(s));
   const auto files = storage::make_posix_env();
-  if (const auto made = files->create_dirs(dir); !made.ok()) return say_why(made);
-  const auto to = files->open(dir + unfinished_list_file, storage::open_mode::create);
-  if (!to.ok()) return say_why(to.status());
+  TROUPE_TRY(files->create_dirs(dir));
+  TROUPE_TRY_LET(const auto to,
+                 files->open(dir + unfinished_list_file, storage::open_mode::create));
   backup_list list;
   size_t number = 0;
-  for (const auto& [name, group] : found->groups) {
-    show_step(++number, found->groups.size(), name, "saving");
+  for (const auto& [name, group] : found.groups) {
+    show_step(++number, found.groups.size(), name, "saving");
     const auto record = group.newest().value_or(proto::Group());
-    if (save_group(s, *found, dir, name) == done)
+    if (save_group(s, found, dir, name) == done)
       list.groups.push_back({name, record.kind(), record.generation()});
     else
       list.missing.push_back(name);
   }
-  if (const auto written = write_list(*files, **to, dir, list); !written.ok())
+  if (const auto written = write_list(*files, *to, dir, list); !written.ok())
     return say(unknown, written.message());
   print(s.chosen.json
             ? json_text({{"groups", list.groups.size()}, {"missing", list.missing}}) + "\n"

@@ -135,17 +135,16 @@ class mover {
 absl::StatusOr<action> with_mover(words target,
                                   std::function<absl::Status(mover&, node_id to)> steps) {
   TROUPE_TRY_LET(const auto targets, parse_nodes(target));
-  return [targets, steps = std::move(steps)](session& s) {
+  return [targets, steps = std::move(steps)](session& s) -> command_result {
     host_addresses named;
     for (const auto& [id, node] : targets)
       if (!node.address.empty()) named[id] = node.address;
-    auto found = survey_hosts(s, named);
-    if (!found.ok()) return say_why(found.status());
+    TROUPE_TRY_LET(auto found, survey_hosts(s, named));
     const auto to = targets.empty() ? node_id() : targets.begin()->first;
-    if (to && !found->hosts.has_answered(to))
+    if (to && !found.hosts.has_answered(to))
       return say(refused, absl::StrCat("host ", to.value,
                                        " does not answer; start it, or give it as ID=host:port"));
-    mover all(s, *std::move(found), std::move(named));
+    mover all(s, std::move(found), std::move(named));
     return all.finish(steps(all, to));
   };
 }

@@ -170,56 +170,50 @@ absl::StatusOr<exit_code> verify_groups(
   return worst;
 }
 
-exit_code restore_host(const std::string& backup, const std::string& dir, const founder& who,
-                       const choices& chosen) {
-  const auto list = read_backup_list(backup);
-  if (!list.ok()) return say_why(list.status());
-  if (!list->missing.empty() && !chosen.yes)
-    return say(refused, text_of_missing(*list) + "; --yes restores the other groups");
-  const auto files = env_for_writing(dir, chosen.owner);
-  if (!files.ok()) return say_why(files.status());
-  if (const auto made = (*files)->create_dirs(dir); !made.ok()) return say_why(made);
-  const auto lock = (*files)->lock_dir(dir);
-  auto status = lock.ok() ? begin_restore(**files, dir) : lock.status();
-  if (!status.ok()) return say_why(status);
-  status = make_host(**files, backup, *list, absl::StrCat(dir, "/", staging_dir), who, chosen);
-  if (status.ok()) status = finish_restore(**files, dir);
+command_result restore_host(const std::string& backup, const std::string& dir, const founder& who,
+                            const choices& chosen) {
+  TROUPE_TRY_LET(const auto list, read_backup_list(backup));
+  if (!list.missing.empty() && !chosen.yes)
+    return say(refused, text_of_missing(list) + "; --yes restores the other groups");
+  TROUPE_TRY_LET(const auto files, env_for_writing(dir, chosen.owner));
+  TROUPE_TRY(files->create_dirs(dir));
+  TROUPE_TRY_LET(const auto lock, files->lock_dir(dir));
+  TROUPE_TRY(begin_restore(*files, dir));
+  auto status = make_host(*files, backup, list, absl::StrCat(dir, "/", staging_dir), who, chosen);
+  if (status.ok()) status = finish_restore(*files, dir);
   if (!status.ok()) return say(unknown, absl::StrCat(status.message(), "; run the command again"));
-  return report_host(chosen, who.id, dir, list->groups.size());
+  return report_host(chosen, who.id, dir, list.groups.size());
 }
 
-exit_code recover_host(const std::string& dir, const std::string& address, const choices& chosen) {
-  const auto files = env_for_writing(dir, chosen.owner);
-  if (!files.ok()) return say_why(files.status());
-  const auto id = storage::read_host_id(**files, dir);
-  const auto groups = id.ok() ? read_live_groups(**files, dir) : id.status();
-  if (!groups.ok()) return say_why(groups.status());
-  std::cerr << "This makes host " << id->value << " the only member of its " << groups->size()
+command_result recover_host(const std::string& dir, const std::string& address,
+                            const choices& chosen) {
+  TROUPE_TRY_LET(const auto files, env_for_writing(dir, chosen.owner));
+  TROUPE_TRY_LET(const auto id, storage::read_host_id(*files, dir));
+  TROUPE_TRY_LET(const auto groups, read_live_groups(*files, dir));
+  std::cerr << "This makes host " << id.value << " the only member of its " << groups.size()
             << " groups.\n- Writes that it lacks are lost, acknowledged or not.\n"
                "- No other host may ever run with its old data again. But if this directory is a "
                "copy, the original cluster may go on.\n";
-  if (!chosen.yes && !confirmed(*id))
-    return say(refused, "nothing was changed; --yes does not ask");
+  if (!chosen.yes && !confirmed(id)) return say(refused, "nothing was changed; --yes does not ask");
   std::vector<proto::Group> recovered;
   bool has_changed = false;
   {
-    const auto lock = (*files)->lock_dir(dir);
-    if (!lock.ok()) return say_why(lock.status());
+    TROUPE_TRY_LET(const auto lock, files->lock_dir(dir));
     auto each = chosen;
     each.yes = each.quiet = true;
     size_t number = 0;
-    for (const auto& g : *groups) {
-      show_step(++number, groups->size(), g.name(), "recovering");
-      const auto code = recover_dir(**files, group_dir(dir, g.name()), address, each);
+    for (const auto& g : groups) {
+      show_step(++number, groups.size(), g.name(), "recovering");
+      const auto code = recover_dir(*files, group_dir(dir, g.name()), address, each);
       if (code == done) recovered.push_back(g);
       has_changed |= code != refused;
     }
   }
   if (!has_changed) return say(refused, "no group is recovered");
-  if (const auto status = forget_others(**files, dir, recovered); !status.ok())
+  if (const auto status = forget_others(*files, dir, recovered); !status.ok())
     return say(unknown, absl::StrCat(status.message(), "; run the command again"));
-  if (recovered.size() == groups->size()) return report_host(chosen, *id, dir, recovered.size());
-  return say(unknown, absl::StrCat("only ", recovered.size(), " of ", groups->size(),
+  if (recovered.size() == groups.size()) return report_host(chosen, id, dir, recovered.size());
+  return say(unknown, absl::StrCat("only ", recovered.size(), " of ", groups.size(),
                                    " groups are recovered"));
 }
 

@@ -19,9 +19,10 @@ absl::StatusOr<exit_code> verify_groups(
     const std::string& dir,
     absl::FunctionRef<exit_code(const std::string& path, const std::string& group)> verify_one);
 // Makes the data directory of a host that is the only member of all groups of the backup.
-exit_code restore_host(const std::string& backup, const std::string& dir, const founder& who,
-                       const choices& chosen);
+command_result restore_host(const std::string& backup, const std::string& dir, const founder& who,
+                            const choices& chosen);
 // Makes a host the only member of all its groups. An empty `address` keeps the old one.
-exit_code recover_host(const std::string& dir, const std::string& address, const choices& chosen);
+command_result recover_host(const std::string& dir, const std::string& address,
+                            const choices& chosen);
 
 }  // namespace troupe::tools

@@ -115,7 +115,7 @@ exit_code verify_backup(const std::string& file, const choices& chosen,
   return done;
 }
 
-exit_code verify(words args, const choices& chosen) {
+command_result verify(words args, const choices& chosen) {
   const auto& path = args[0];
   std::error_code missing;
   const bool is_dir = path != standard_stream && std::filesystem::is_directory(path, missing);
@@ -161,7 +161,7 @@ void print_batch(const batch& b, bool json) {
                        members.empty() ? "" : " ", members, "\n"));
 }
 
-exit_code dump_log(words args, const choices& chosen) {
+command_result dump_log(words args, const choices& chosen) {
   const auto& dir = args[0];
   const auto files = env_for_reading(dir);
   const auto found = storage::open_for_verification(*files, dir);

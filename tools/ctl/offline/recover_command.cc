@@ -150,15 +150,12 @@ exit_code explain_refounding(storage::env& files, const std::string& dir,
   return say(refused, why.message());
 }
 
-exit_code recover(words args, const choices& chosen) {
-  const auto address = args.size() > 1 ? parse_address(args[1]) : std::string();
-  if (!address.ok()) return say_why(address.status());
-  const auto dir = resolve_dir(args[0]);
-  if (!dir.ok()) return say_why(dir.status());
-  if (is_host_dir(*dir)) return recover_host(*dir, *address, chosen);
-  const auto files = env_for_writing(*dir, chosen.owner);
-  if (!files.ok()) return say_why(files.status());
-  return recover_dir(**files, *dir, *address, chosen);
+command_result recover(words args, const choices& chosen) {
+  TROUPE_TRY_LET(const auto address, args.size() > 1 ? parse_address(args[1]) : std::string());
+  TROUPE_TRY_LET(const auto dir, resolve_dir(args[0]));
+  if (is_host_dir(dir)) return recover_host(dir, address, chosen);
+  TROUPE_TRY_LET(const auto files, env_for_writing(dir, chosen.owner));
+  return recover_dir(*files, dir, address, chosen);
 }
 
 }  // namespace troupe::tools

@@ -10,7 +10,7 @@ namespace troupe::tools {
 // new cluster with the data in the directory. `refused`: nothing changed except what a start of the
 // node repairs as well. `unknown`: the new directory is there, but the last steps are missing; the
 // same command completes them.
-exit_code recover(words args, const choices& chosen);
+command_result recover(words args, const choices& chosen);
 // The same for the directory of one node or group. An empty `address` keeps the old one.
 exit_code recover_dir(storage::env& files, const std::string& dir, const std::string& address,
                       const choices& chosen);

@@ -62,31 +62,25 @@ absl::Status restore_group(storage::env& files, const std::string& file, const s
   return storage::found_with_backup(files, *backup, dir, who.id, how);
 }
 
-exit_code restore(words args, const choices& chosen) {
-  const auto who = parse_founder(args[2]);
-  if (!who.ok()) return say_why(who.status());
-  const auto dir = resolve_dir(args[1]);
-  if (!dir.ok()) return say_why(dir.status());
-  if (is_below_data_dir(*dir))
-    return say(refused, *dir + ": that is in the data directory of a node; choose another place");
+command_result restore(words args, const choices& chosen) {
+  TROUPE_TRY_LET(const auto who, parse_founder(args[2]));
+  TROUPE_TRY_LET(const auto dir, resolve_dir(args[1]));
+  if (is_below_data_dir(dir))
+    return say(refused, dir + ": that is in the data directory of a node; choose another place");
   if (std::error_code none;
       args[0] != standard_stream && std::filesystem::is_directory(args[0], none))
-    return restore_host(args[0], *dir, *who, chosen);
-  const auto files = env_for_writing(*dir, chosen.owner);
-  if (!files.ok()) return say_why(files.status());
-  const auto opened = open_backup(args[0]);
-  if (!opened.ok()) return say_why(opened.status());
-  auto& backup = **opened;
-  const auto& end = backup.meta().last.last;
-  auto how = plan_restore(*who, args[0], end, chosen);
-  if (!how.ok()) return say_why(how.status());
+    return restore_host(args[0], dir, who, chosen);
+  TROUPE_TRY_LET(const auto files, env_for_writing(dir, chosen.owner));
+  TROUPE_TRY_LET(const auto backup, open_backup(args[0]));
+  const auto& end = backup->meta().last.last;
+  TROUPE_TRY_LET(auto how, plan_restore(who, args[0], end, chosen));
   progress shown("restores", progress::in_logs::lines);
-  how->progress = [&](byte_count) { shown.show(backup.position(), backup.size()); };
-  const auto made = storage::found_with_backup(**files, backup, *dir, who->id, *how);
-  if (made.ok()) shown.show(backup.size(), backup.size());
+  how.progress = [&](byte_count) { shown.show(backup->position(), backup->size()); };
+  const auto made = storage::found_with_backup(*files, *backup, dir, who.id, how);
+  if (made.ok()) shown.show(backup->size(), backup->size());
   shown.finish();
-  return made.ok() ? report_restored(*who, *dir, end.index, chosen.json)
-                   : explain_refounding(**files, *dir, *how, made);
+  return made.ok() ? report_restored(who, dir, end.index, chosen.json)
+                   : explain_refounding(*files, dir, how, made);
 }
 
 }  // namespace troupe::tools

@@ -20,6 +20,6 @@ absl::Status restore_group(storage::env& files, const std::string& file, const s
 
 // Creates the data directory of a node that is a new cluster by itself, with the state from a
 // backup. `refused`: nothing changed.
-exit_code restore(words args, const choices& chosen);
+command_result restore(words args, const choices& chosen);
 
 }  // namespace troupe::tools

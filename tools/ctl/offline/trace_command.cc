@@ -78,7 +78,7 @@ absl::StatusOr<std::vector<node_steps>> last_second(words logs) {
 
 }  // namespace
 
-exit_code trace_requests(words args, const choices& chosen) {
+command_result trace_requests(words args, const choices& chosen) {
   auto found = chosen.request == 0 ? last_second(args) : steps_of(chosen.request, args);
   if (!found.ok()) return say(refused, found.status().message());
   if (std::ranges::all_of(*found, [](const auto& node) { return node.steps.empty(); }))

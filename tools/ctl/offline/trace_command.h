@@ -7,6 +7,6 @@ namespace troupe::tools {
 
 // Prints the way of requests through the nodes whose logs these are: of the one that --request
 // names, or of all in the last second.
-exit_code trace_requests(words args, const choices& chosen);
+command_result trace_requests(words args, const choices& chosen);
 
 }  // namespace troupe::tools

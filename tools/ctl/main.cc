@@ -202,7 +202,7 @@ command_result run_ctl(int argc, char** argv) {
                     ? std::move(node)
                     : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen.patience);
   if (!target.ok()) return say_why(target.status());
-  session s{&system, *std::move(target), chosen};
+  session s{*std::move(target), chosen};
   return conclude((*act)(s));  // at once: the end of the actor system may take time
 }
 

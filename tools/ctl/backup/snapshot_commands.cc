@@ -12,7 +12,6 @@
 #include "tools/ctl/backup/backup_source.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
-#include "tools/ctl/common/member_words.h"
 #include "tools/ctl/common/progress.h"
 
 namespace troupe::tools {
@@ -51,15 +50,11 @@ std::variant<log_index, exit_code> make(session& s, node_id who) {
   return explain_here(s, reply);
 }
 
-absl::StatusOr<action> parse_snapshot(words args) {
-  const auto who = parse_id(args[0]);
-  if (!who.ok()) return who.status();
-  return [who = *who](session& s) {
-    const auto end = make(s, who);
-    if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
-    return report_index(s, who, std::get<log_index>(end), "snapshot_index",
-                        " has a snapshot up to entry ");
-  };
+exit_code on_snapshot(session& s, node_id who) {
+  const auto end = make(s, who);
+  if (const auto* failed = std::get_if<exit_code>(&end)) return *failed;
+  return report_index(s, who, std::get<log_index>(end), "snapshot_index",
+                      " has a snapshot up to entry ");
 }
 
 absl::StatusOr<action> parse_purge(words args) {
@@ -164,7 +159,7 @@ std::span<const command> snapshot_commands() {
   static constexpr command all[] = {
       {"backup", " FILE|-", 1, 1, parse_backup},
       {"export", " FILE", 1, 1, parse_export},
-      {"snapshot", " ID", 1, 1, parse_snapshot},
+      {"snapshot", " ID", 1, 1, with_id<on_snapshot>},
       {"purge", " ID INDEX", 2, 2, parse_purge},
   };
   return all;

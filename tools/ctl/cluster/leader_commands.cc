@@ -4,7 +4,6 @@
 #include "absl/strings/str_cat.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
-#include "tools/ctl/common/member_words.h"
 
 namespace troupe::tools {
 namespace {
@@ -18,23 +17,23 @@ exit_code report_leader(session& s, const std::optional<admin_reply>& reply, nod
   return done;
 }
 
-// Without an ID the leader chooses the best voter.
+// With id 0 the leader chooses the best voter.
+exit_code transfer_to(session& s, node_id to) {
+  const auto reply = ask_cluster(s, transfer{to});
+  const auto next = reply ? reply->leader : to;
+  // The old leader has given up the leadership. The connected node hears a moment later that the
+  // new one is elected.
+  if (reply && reply->code == raft_errc::none && !await_leader(s, next))
+    return say(unknown,
+               absl::StrCat(
+                   "node ", next.value,
+                   " was asked to lead, but is not known as the leader yet; check with `leader`"));
+  return report_leader(s, reply, next, " leads");
+}
+
 absl::StatusOr<action> parse_transfer(words args) {
-  const auto to = args.empty() ? absl::StatusOr<node_id>(node_id{}) : parse_id(args[0]);
-  if (!to.ok()) return to.status();
-  return [to = *to](session& s) {
-    const auto reply = ask_cluster(s, transfer{to});
-    const auto next = reply ? reply->leader : to;
-    // The old leader has given up the leadership. The connected node hears a moment later that the
-    // new one is elected.
-    if (reply && reply->code == raft_errc::none && !await_leader(s, next))
-      return say(
-          unknown,
-          absl::StrCat(
-              "node ", next.value,
-              " was asked to lead, but is not known as the leader yet; check with `leader`"));
-    return report_leader(s, reply, next, " leads");
-  };
+  if (args.empty()) return [](session& s) { return transfer_to(s, {}); };
+  return with_id<transfer_to>(args);
 }
 
 exit_code on_abort_transfer(session& s) {
@@ -67,19 +66,13 @@ exit_code elect_now(session& s, node_id who) {
                           silent.empty() ? "" : "; voters that do not answer: ", silent));
 }
 
-absl::StatusOr<action> parse_elect(words args) {
-  const auto who = parse_id(args[0]);
-  if (!who.ok()) return who.status();
-  return [who = *who](session& s) { return elect_now(s, who); };
-}
-
 }  // namespace
 
 std::span<const command> leader_commands() {
   static constexpr command all[] = {
       {"transfer", " [ID]", 0, 1, parse_transfer},
       {"abort-transfer", "", 0, 0, just<on_abort_transfer>},
-      {"elect", " ID", 1, 1, parse_elect},
+      {"elect", " ID", 1, 1, with_id<elect_now>},
   };
   return all;
 }

@@ -3,7 +3,6 @@
 #include "absl/strings/str_cat.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
-#include "tools/ctl/common/member_words.h"
 #include "tools/ctl/report/machine_text.h"
 
 namespace troupe::tools {
@@ -124,12 +123,6 @@ exit_code rebuild_member(session& s, node_id who) {
   return done;
 }
 
-absl::StatusOr<action> parse_rebuild(words args) {
-  const auto who = parse_id(args[0]);
-  if (!who.ok()) return who.status();
-  return [who = *who](session& s) { return rebuild_member(s, who); };
-}
-
 }  // namespace
 
 std::span<const command> machine_commands() {
@@ -137,7 +130,7 @@ std::span<const command> machine_commands() {
       {"versions", "", 0, 0, just<on_versions>},
       {"upgrade", " [VERSION]", 0, 1, parse_upgrade},
       {"check", "", 0, 0, just<on_check>},
-      {"rebuild", " ID", 1, 1, parse_rebuild},
+      {"rebuild", " ID", 1, 1, with_id<rebuild_member>},
   };
   return all;
 }

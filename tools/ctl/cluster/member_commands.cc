@@ -47,19 +47,6 @@ absl::StatusOr<action> parse_remove(words args) {
   };
 }
 
-struct node_at {
-  node_id id;
-  std::string address;
-};
-
-absl::StatusOr<node_at> parse_node_at(words args) {
-  const auto id = parse_id(args[0]);
-  if (!id.ok()) return id.status();
-  auto address = parse_address(args[1]);
-  if (!address.ok()) return address.status();
-  return node_at{*id, std::move(*address)};
-}
-
 // The address of a member, as far as the connected node knows.
 std::optional<std::string> known_address(session& s, node_id id) {
   const auto now = status_of(s);
@@ -67,28 +54,27 @@ std::optional<std::string> known_address(session& s, node_id id) {
   return now->members.nodes().at(id).address;
 }
 
-exit_code add_learner(session& s, const node_at& node) {
-  if (const auto known = known_address(s, node.id); known && *known != node.address)
-    return say(refused, absl::StrCat("node ", node.id.value, " is a member at ", *known,
+exit_code add_learner(session& s, node_id id, const std::string& address) {
+  if (const auto known = known_address(s, id); known && *known != address)
+    return say(refused, absl::StrCat("node ", id.value, " is a member at ", *known,
                                      " already; `set-address` moves it"));
-  const auto code = change(s, {kind::add_nodes, {{node.id, {node.address}}}, {}});
-  return code == done && s.chosen.wait ? await_caught_up(s, node.id) : code;
+  const auto code = change(s, {kind::add_nodes, {{id, {address}}}, {}});
+  return code == done && s.chosen.wait ? await_caught_up(s, id) : code;
 }
 
 // The cluster would add an unknown node as a learner. Most likely the id is mistyped, so this
 // refuses.
-exit_code set_address(session& s, const node_at& node) {
-  if (!known_address(s, node.id))
-    return say(refused,
-               absl::StrCat("node ", node.id.value, " is not a member; `add-learner` adds it"));
-  return change(s, {kind::set_nodes, {{node.id, {node.address}}}, {}});
+exit_code set_address(session& s, node_id id, const std::string& address) {
+  if (!known_address(s, id))
+    return say(refused, absl::StrCat("node ", id.value, " is not a member; `add-learner` adds it"));
+  return change(s, {kind::set_nodes, {{id, {address}}}, {}});
 }
 
-template <exit_code (*run)(session&, const node_at&)>
+template <exit_code (*run)(session&, node_id, const std::string&)>
 absl::StatusOr<action> parse_one_at(words args) {
-  auto node = parse_node_at(args);
-  if (!node.ok()) return node.status();
-  return [node = std::move(*node)](session& s) { return run(s, node); };
+  TROUPE_TRY_LET(const auto id, parse_id(args[0]));
+  TROUPE_TRY_LET(const auto address, parse_address(args[1]));
+  return [id, address](session& s) { return run(s, id, address); };
 }
 
 // Checks the quorum here, so that one that can never work does not reach the cluster.

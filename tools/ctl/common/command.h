@@ -8,7 +8,8 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-#include "caf/fwd.hpp"
+#include "actors/join/member_list.h"
+#include "storage/try.h"
 #include "tools/ctl/common/remote_node.h"
 
 namespace troupe::tools {
@@ -36,7 +37,6 @@ struct choices {
 };
 
 struct session {
-  caf::actor_system* system;
   remote_node node;
   choices chosen;
 };
@@ -68,6 +68,13 @@ struct offline_command {
 template <auto run>
 absl::StatusOr<action> just(words) {
   return run;
+}
+
+// The parser of a command whose only argument is the id of a node.
+template <exit_code (*run)(session&, node_id)>
+absl::StatusOr<action> with_id(words args) {
+  TROUPE_TRY_LET(const auto id, parse_id(args[0]));
+  return [id](session& s) { return run(s, id); };
 }
 
 std::span<const command> status_commands();

@@ -72,7 +72,7 @@ exit_code save_group(session& s, const all_groups& found, const std::string& dir
                   : absl::NotFoundError("no host that answers runs a replica");
   if (!node.ok()) return say_why(node.status());
   node->select(id_of_group(name));
-  session of_group{s.system, *std::move(node), s.chosen};
+  session of_group{*std::move(node), s.chosen};
   of_group.chosen.quiet = true;
   return save_backup(of_group, backup_file_of(dir, name));
 }

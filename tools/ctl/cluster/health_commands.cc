@@ -4,7 +4,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "tools/ctl/common/admin.h"
-#include "tools/ctl/report/health.h"
 #include "tools/ctl/report/report.h"
 #include "tools/status/json_text.h"
 #include "tools/status/status_json.h"
@@ -54,14 +53,17 @@ void print_members(const survey& found, const std::map<node_id, std::string>& no
 
 }  // namespace
 
+exit_code report_health(const session& s, const health& h) {
+  print(s.chosen.json ? health_json(h) + "\n" : health_text(h));
+  if (h.is == health::level::unavailable) return refused;
+  return h.is == health::level::healthy ? done : degraded;
+}
+
 exit_code show_health(session& s) {
   auto found = begin_survey(s);
   if (!found) return say(refused, no_status);
   ask_all_members(s, *found);
-  const auto h = assess(*found);
-  print(s.chosen.json ? health_json(h) + "\n" : health_text(h));
-  if (h.is == health::level::unavailable) return refused;
-  return h.is == health::level::healthy ? done : degraded;
+  return report_health(s, assess(*found));
 }
 
 exit_code show_members(session& s) {

@@ -11,6 +11,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "storage/try.h"
+#include "tools/ctl/cluster/health_commands.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"
@@ -39,11 +40,7 @@ exit_code show_hosts_health(session& s) {
   const auto found = ask_until(
       s, [&] { return survey_hosts(s); },
       [&](const auto& now) { return !now.ok() || std::ranges::all_of(now->groups, has_leader); });
-  if (!found.ok()) return say_why(found.status());
-  const auto h = assess(*found);
-  print(s.chosen.json ? health_json(h) + "\n" : health_text(h));
-  if (h.is == health::level::unavailable) return refused;
-  return h.is == health::level::healthy ? done : degraded;
+  return found.ok() ? report_health(s, assess(*found)) : say_why(found.status());
 }
 
 // -- moving replicas ------------------------------------------------------------------------------

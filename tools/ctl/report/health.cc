@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/board/health.h"
 #include "tools/status/json_text.h"
@@ -63,12 +64,12 @@ std::string outage_of(const survey& s) {
   return commits && not_full(s.view.leader) ? "" : no_space_for_writes;
 }
 
-}  // namespace
-
 const char* level_name(health::level l) {
   if (l == health::level::healthy) return "healthy";
   return l == health::level::degraded ? "degraded" : "unavailable";
 }
+
+}  // namespace
 
 const char* problem_of_follower(const std::string& state) {
   if (state == "replaced") return "came back with another data directory";
@@ -90,17 +91,24 @@ health assess(const survey& s) {
   return h;
 }
 
+// A failure may quote what a machine threw, which must not control a terminal.
 std::string health_text(const health& h) {
   auto text = absl::StrCat(level_name(h.is), ": ", h.summary, "\n");
   for (const auto& [id, problem] : h.problems)
-    absl::StrAppend(&text, "node ", id.value, " ", problem, "\n");
+    absl::StrAppend(&text, h.groups ? "host " : "node ", id.value, " ", problem, "\n");
+  if (h.groups)
+    for (const auto& [name, problem] : *h.groups)
+      absl::StrAppend(&text, "group ", absl::CHexEscape(absl::StrCat(name, " ", problem)), "\n");
   return text;
 }
 
 std::string health_json(const health& h) {
   auto problems = nlohmann::json::object();
   for (const auto& [id, problem] : h.problems) problems[absl::StrCat(id.value)] = problem;
-  return json_text({{"health", level_name(h.is)}, {"summary", h.summary}, {"problems", problems}});
+  nlohmann::json all = {
+      {"health", level_name(h.is)}, {"summary", h.summary}, {"problems", problems}};
+  if (h.groups) all["groups"] = *h.groups;
+  return json_text(all);
 }
 
 }  // namespace troupe::tools

@@ -22,9 +22,10 @@ struct health {
   level is = level::healthy;
   std::string summary;
   std::map<node_id, std::string> problems;  // such as "does not answer"
+  // Only for hosts of groups: the problems of the groups, by name.
+  std::optional<std::map<std::string, std::string>> groups = {};
 };
 
-const char* level_name(health::level l);
 // What is wrong with a follower that its leader describes by this word; null if nothing is.
 const char* problem_of_follower(const std::string& state);
 

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/board/health.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {
@@ -74,49 +72,31 @@ all_groups by_group(host_addresses known, host_survey all, const std::vector<std
   return s;
 }
 
-hosts_health assess(const all_groups& s) {
-  hosts_health h;
+health assess(const all_groups& s) {
+  health h;
+  auto& of_groups = h.groups.emplace();
   for (const auto& [id, address] : s.known) {
     if (!s.hosts.has_answered(id))
-      h.hosts[id] = "does not answer";
+      h.problems[id] = "does not answer";
     else if (s.hosts.replies.at(id).disk_full())
-      h.hosts[id] = "has a full disk";
+      h.problems[id] = "has a full disk";
   }
   size_t serving = 0;
   for (const auto& [name, group] : s.groups) {
     if (const auto* known = group.bootstrapped())
       for (const auto& member : known->members().nodes())
         if (const node_id id(member.id()); !s.known.contains(id))
-          h.hosts[id] = "is forgotten, but still a member of groups";
+          h.problems[id] = "is forgotten, but still a member of groups";
     const auto outage = outage_of_group(s, group);
     serving += outage.empty() ? 1 : 0;
     auto problem = outage.empty() ? problem_of_group(group) : "is unavailable: " + outage;
-    if (!problem.empty()) h.groups[name] = std::move(problem);
+    if (!problem.empty()) of_groups[name] = std::move(problem);
   }
-  if (!h.hosts.empty() || !h.groups.empty()) h.is = health::level::degraded;
+  if (!h.problems.empty() || !of_groups.empty()) h.is = health::level::degraded;
   if (serving < s.groups.size()) h.is = health::level::unavailable;
   h.summary = absl::StrCat(serving, " of ", s.groups.size(), " groups take writes, ",
                            s.hosts.replies.size(), " of ", s.known.size(), " hosts answer");
   return h;
-}
-
-// A failure may quote what a machine threw, which must not control a terminal.
-std::string health_text(const hosts_health& h) {
-  auto text = absl::StrCat(level_name(h.is), ": ", h.summary, "\n");
-  for (const auto& [id, problem] : h.hosts)
-    absl::StrAppend(&text, "host ", id.value, " ", problem, "\n");
-  for (const auto& [name, problem] : h.groups)
-    absl::StrAppend(&text, "group ", absl::CHexEscape(absl::StrCat(name, " ", problem)), "\n");
-  return text;
-}
-
-std::string health_json(const hosts_health& h) {
-  auto problems = nlohmann::json::object();
-  for (const auto& [id, problem] : h.hosts) problems[absl::StrCat(id.value)] = problem;
-  return json_text({{"health", level_name(h.is)},
-                    {"summary", h.summary},
-                    {"problems", problems},
-                    {"groups", nlohmann::json(h.groups)}});
 }
 
 }  // namespace troupe::tools

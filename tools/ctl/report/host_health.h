@@ -19,15 +19,6 @@ struct all_groups {
 // `all` has each host's list of all its replicas. `names` are further groups that exist.
 all_groups by_group(host_addresses known, host_survey all, const std::vector<std::string>& names);
 
-struct hosts_health {
-  health::level is = health::level::healthy;
-  std::string summary;
-  std::map<node_id, std::string> hosts;       // their problems
-  std::map<std::string, std::string> groups;  // likewise
-};
-
-hosts_health assess(const all_groups& s);
-std::string health_text(const hosts_health& h);
-std::string health_json(const hosts_health& h);
+health assess(const all_groups& s);
 
 }  // namespace troupe::tools

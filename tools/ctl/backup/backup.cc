@@ -8,11 +8,12 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "storage/durable/vote_file.h"
 #include "storage/env/posix_env.h"
+#include "storage/identity.h"
 #include "storage/snapshots/snapshot_file.h"
 #include "storage/try.h"
 #include "tools/ctl/backup/backup_source.h"
-#include "tools/ctl/backup/data_dirs.h"
 #include "tools/ctl/common/progress.h"
 #include "tools/kv/rdb/export.h"
 
@@ -81,6 +82,19 @@ class state_in_stream final : public snapshot_source {
 
 }  // namespace
 
+absl::Status check_outside_data_dirs(const std::string& path) {
+  std::error_code none;
+  auto dir = std::filesystem::weakly_canonical(path, none);
+  while (dir.has_relative_path()) {
+    dir = dir.parent_path();
+    if (std::filesystem::exists(dir / storage::identity_file, none) &&
+        std::filesystem::exists(dir / storage::vote_file_name, none))
+      return absl::FailedPreconditionError(
+          path + ": that is in the data directory of a node; choose another place");
+  }
+  return absl::OkStatus();
+}
+
 absl::Status check_backup_file(const std::string& file) {
   std::error_code none;
   if (file.empty()) return absl::InvalidArgumentError("FILE: it is empty");
@@ -90,10 +104,7 @@ absl::Status check_backup_file(const std::string& file) {
                : absl::InvalidArgumentError("stdout is a terminal; redirect it");
   if (std::filesystem::exists(file, none))
     return absl::FailedPreconditionError(absl::StrCat(file, ": it already exists"));
-  if (is_below_data_dir(file))
-    return absl::FailedPreconditionError(
-        absl::StrCat(file, ": that is in the data directory of a node; choose another place"));
-  return absl::OkStatus();
+  return check_outside_data_dirs(file);
 }
 
 absl::StatusOr<snapshot_name> copy_snapshot(session& s, const std::string& file) {

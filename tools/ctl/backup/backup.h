@@ -9,6 +9,10 @@
 
 namespace troupe::tools {
 
+// kFailedPrecondition when `path` is below the data directory of a node, which takes every file
+// there for its own. `path` need not exist.
+absl::Status check_outside_data_dirs(const std::string& path);
+
 // Checks the name of a new backup. kInvalidArgument when it is empty; kFailedPrecondition when the
 // file exists or would be below a node's data directory.
 absl::Status check_backup_file(const std::string& file);

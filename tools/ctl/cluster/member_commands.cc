@@ -1,9 +1,13 @@
 // Commands that change the membership.
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <thread>
+
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/core/quorum_text.h"
 #include "storage/try.h"
-#include "tools/ctl/cluster/catch_up.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/common/member_words.h"
@@ -52,6 +56,35 @@ std::optional<std::string> known_address(session& s, node_id id) {
   const auto now = status_of(s);
   if (!now || !now->members.contains(id)) return std::nullopt;
   return now->members.nodes().at(id).address;
+}
+
+std::string progress_text(const status::peer* p, node_id id, log_index goal) {
+  if (p == nullptr) return absl::StrCat("node ", id.value, ": not in the status of the leader yet");
+  if (p->state == "unreachable") return absl::StrCat("node ", id.value, " is unreachable");
+  return absl::StrCat("node ", id.value, ": has ", p->matched.value, " of ", goal.value, ", ",
+                      p->state);
+}
+
+// Waits until node `id` has all that the leader's log held at the start, and prints its progress to
+// stderr. Exit code 3 when the patience is over: the node is a member then, but not caught up.
+exit_code await_caught_up(session& s, node_id id) {
+  const auto until = std::chrono::steady_clock::now() + s.chosen.patience;
+  log_index goal;
+  std::string said;
+  while (std::chrono::steady_clock::now() < until) {
+    if (const auto leader = status_of_leader(s); leader && !leader->replication.empty()) {
+      if (!goal) goal = leader->last;
+      const auto at = std::ranges::find(leader->replication, id, &status::peer::id);
+      const auto* p = at == leader->replication.end() ? nullptr : &*at;
+      if (p != nullptr && p->matched >= goal) return done;
+      if (const auto now = progress_text(p, id, goal); now != said)
+        std::fprintf(stderr, "%s\n", (said = now).c_str());
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  return say(unknown, absl::StrCat("node ", id.value,
+                                   " is a learner now, but not caught up yet; check that it runs "
+                                   "at its address, and follow its progress with `members`"));
 }
 
 exit_code add_learner(session& s, node_id id, const std::string& address) {

@@ -8,8 +8,8 @@
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
 #include "storage/try.h"
+#include "tools/ctl/backup/backup.h"
 #include "tools/ctl/backup/backup_source.h"
-#include "tools/ctl/backup/data_dirs.h"
 #include "tools/ctl/common/progress.h"
 #include "tools/ctl/groups/host_backup.h"
 #include "tools/ctl/offline/host_files.h"
@@ -65,8 +65,7 @@ absl::Status restore_group(storage::env& files, const std::string& file, const s
 command_result restore(words args, const choices& chosen) {
   TROUPE_TRY_LET(const auto who, parse_founder(args[2]));
   TROUPE_TRY_LET(const auto dir, resolve_dir(args[1]));
-  if (is_below_data_dir(dir))
-    return say(refused, dir + ": that is in the data directory of a node; choose another place");
+  TROUPE_TRY(check_outside_data_dirs(dir));
   if (std::error_code none;
       args[0] != standard_stream && std::filesystem::is_directory(args[0], none))
     return restore_host(args[0], dir, who, chosen);

@@ -60,7 +60,10 @@ log_store::log_store(handle::pointer self, options o)
 log_store::~log_store() {
   answer_all(purging_.waiting, make_error(raft_errc::storage_failed));
   committed_ = std::max(committed_, facts_->machine.last_applied.load());
-  if (unsynced_.waiting.empty()) save_commit_index().IgnoreError();
+  // Appends that wait for their sync are not durable, and may have replaced entries that were.
+  const auto durable = facts_->log.durable.load();
+  if (unsynced_.waiting.empty() || (committed_.index <= durable.index && holds(*storage_, durable)))
+    save_commit_index().IgnoreError();
 }
 
 absl::Status log_store::begin(const log_beginning& b) {

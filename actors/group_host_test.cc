@@ -144,6 +144,8 @@ class group_host_test : public testing::Test {
   static void await(const raft& replica, condition holds) {
     ASSERT_EQ(got(replica.wait(std::move(holds), patience)), waited::ok);
   }
+  // Before that, a replica that got its log from a leader may be of no help in an election.
+  static bool is_registered(const metrics& m) { return m.members.incarnation_of(m.id) != 0; }
 
   static bool becomes_true(const std::function<bool()>& holds) {
     for (const auto end = std::chrono::steady_clock::now() + patience; !holds();)
@@ -218,6 +220,8 @@ TEST_F(group_host_test, a_host_that_restarts_alone_applies_what_its_groups_had_a
   start_cluster(3);
   EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), 1);
   const auto applied = host(1).find("a").value().ensure_linearizable().get().value;
+  // The machine may be ahead of the disk, and only durable entries are applied again.
+  await(host(1).find("a").value(), until::last_at_least(applied));
   for (auto& [id, running] : hosts_) ASSERT_TRUE(running.shutdown(patience));
   restart(1);
   ASSERT_TRUE(applied);
@@ -234,6 +238,7 @@ TEST_F(group_host_test, all_hosts_may_create_the_same_group_at_once_and_again_wh
   for (auto& count : counts) seen.insert(count.get());
   EXPECT_EQ(seen, (std::set<uint64_t>{1, 2, 3}));
   await(host(1).find("a").value(), until::leader_known());
+  for (const uint64_t id : {1, 2}) await(host(id).find("a").value(), is_registered);
   ASSERT_TRUE(host(3).shutdown(patience));
   restart(1);
   EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), 4);
@@ -303,6 +308,7 @@ TEST_F(group_host_test, a_majority_creates_a_group_and_the_third_host_joins_when
   start(3);
   ASSERT_TRUE(becomes_true([&] { return host(3).find("a").ok(); }));
   await(host(3).find("a").value(), [](const metrics& m) { return m.totals.commands > 0; });
+  for (const uint64_t id : {2, 3}) await(host(id).find("a").value(), is_registered);
   ASSERT_TRUE(host(1).shutdown(patience));
   EXPECT_EQ(add(3, "a"), 2);
   ASSERT_TRUE(host(2).shutdown(patience));
@@ -481,6 +487,7 @@ TEST_F(group_host_test, all_replicas_move_to_new_hosts_while_a_client_writes) {
   moved = true;
   client.join();
   EXPECT_EQ(add(group), count + 1);
+  await(host(6).find("a").value(), until::voters({node_id(4), node_id(5), node_id(6)}));
   EXPECT_EQ(host(6).find("a").value().voter_ids(), (std::set{node_id(4), node_id(5), node_id(6)}));
   restart(1);
   EXPECT_EQ(add(spawn_replicated<tally>(host(1), "a").value()), count + 2);
@@ -521,6 +528,7 @@ TEST_F(group_host_test, orders_that_make_no_sense_are_refused_and_change_nothing
   for (const uint64_t id : {1, 4})
     EXPECT_TRUE(absl::IsFailedPrecondition(connect<tally>(host(id), "c").status())) << id;
   EXPECT_EQ(add(1, "a"), 1);
+  await(host(1).find("a").value(), is_registered);
   EXPECT_EQ(host(1).find("a").value().voter_ids().size(), 3);
 }
 

@@ -52,59 +52,51 @@ bool take_batches(received& bytes, std::vector<batch_ptr>& out) {
 
 // -- votes ----------------------------------------------------------------------------------------
 
-template <>
-parts encode(const core::vote_request& m) {
-  proto::VoteRequest h;
-  put(m.wanted, h.mutable_vote());
-  put(m.last, h.mutable_last());
-  h.set_candidacy(m.candidacy);
-  if (m.handed_by != vote{}) put(m.handed_by, h.mutable_handed_by());
-  h.set_from(m.from.value);
-  h.set_to(m.to.value);
-  h.set_cluster(m.cluster);
-  h.set_incarnation(m.incarnation);
-  h.set_address(m.address);
-  h.set_voter_incarnation(m.voter.incarnation);
-  if (m.voter.acknowledged) put(m.voter.acknowledged, h.mutable_voter_acknowledged());
-  h.set_voter_founded(m.voter.founded.value);
-  h.set_group(m.group.value);
-  return only(h);
+void put(const core::vote_request& m, proto::VoteRequest* out) {
+  put(m.wanted, out->mutable_vote());
+  put(m.last, out->mutable_last());
+  out->set_candidacy(m.candidacy);
+  if (m.handed_by != vote{}) put(m.handed_by, out->mutable_handed_by());
+  out->set_from(m.from.value);
+  out->set_to(m.to.value);
+  out->set_cluster(m.cluster);
+  out->set_incarnation(m.incarnation);
+  out->set_address(m.address);
+  out->set_voter_incarnation(m.voter.incarnation);
+  if (m.voter.acknowledged) put(m.voter.acknowledged, out->mutable_voter_acknowledged());
+  out->set_voter_founded(m.voter.founded.value);
+  out->set_group(m.group.value);
 }
 
-template <>
-bool decode(received bytes, core::vote_request& m) {
-  proto::VoteRequest h;
-  if (!parse(bytes, 0, h)) return false;
-  m = {node_id(h.from()),  node_id(h.to()), h.candidacy(),   get(h.vote()), get(h.last()),
-       get(h.handed_by()), h.cluster(),     h.incarnation(), h.address()};
-  m.voter = {h.voter_incarnation(), get(h.voter_acknowledged()), log_time(h.voter_founded())};
-  m.group = group_id(h.group());
-  return true;
+core::vote_request get(const proto::VoteRequest& in) {
+  core::vote_request m{node_id(in.from()), node_id(in.to()), in.candidacy(),
+                       get(in.vote()),     get(in.last()),   get(in.handed_by()),
+                       in.cluster(),       in.incarnation(), in.address()};
+  m.voter = {in.voter_incarnation(), get(in.voter_acknowledged()), log_time(in.voter_founded())};
+  m.group = group_id(in.group());
+  return m;
 }
 
-template <>
-parts encode(const core::vote_reply& m) {
-  proto::VoteReply h;
-  h.set_candidacy(m.candidacy);
-  h.set_granted(m.granted);
-  put(m.saved, h.mutable_saved());
-  put(m.last, h.mutable_last());
-  h.set_from(m.from.value);
-  h.set_incarnation(m.incarnation);
-  h.set_led(m.led);
-  h.set_removed(m.removed);
-  h.set_time(m.time.value);
-  return only(h);
+TROUPE_HEADER_ONLY(core::vote_request, proto::VoteRequest)
+
+void put(const core::vote_reply& m, proto::VoteReply* out) {
+  out->set_candidacy(m.candidacy);
+  out->set_granted(m.granted);
+  put(m.saved, out->mutable_saved());
+  put(m.last, out->mutable_last());
+  out->set_from(m.from.value);
+  out->set_incarnation(m.incarnation);
+  out->set_led(m.led);
+  out->set_removed(m.removed);
+  out->set_time(m.time.value);
 }
 
-template <>
-bool decode(received bytes, core::vote_reply& m) {
-  proto::VoteReply h;
-  if (!parse(bytes, 0, h)) return false;
-  m = {node_id(h.from()), h.candidacy(), h.granted(), get(h.saved()),    get(h.last()),
-       h.incarnation(),   h.led(),       h.removed(), log_time(h.time())};
-  return true;
+core::vote_reply get(const proto::VoteReply& in) {
+  return {node_id(in.from()), in.candidacy(), in.granted(), get(in.saved()),    get(in.last()),
+          in.incarnation(),   in.led(),       in.removed(), log_time(in.time())};
 }
+
+TROUPE_HEADER_ONLY(core::vote_reply, proto::VoteReply)
 
 // -- appends --------------------------------------------------------------------------------------
 
@@ -204,60 +196,42 @@ bool decode(received bytes, core::append_reply& m) {
   return true;
 }
 
-template <>
-parts encode(const core::transfer_request& m) {
-  proto::TransferRequest h;
-  h.set_to(m.to.value);
-  put(m.leader, h.mutable_leader());
-  put(m.last, h.mutable_last());
-  h.set_cluster(m.cluster);
-  h.set_group(m.group.value);
-  return only(h);
+void put(const core::transfer_request& m, proto::TransferRequest* out) {
+  out->set_to(m.to.value);
+  put(m.leader, out->mutable_leader());
+  put(m.last, out->mutable_last());
+  out->set_cluster(m.cluster);
+  out->set_group(m.group.value);
 }
 
-template <>
-bool decode(received bytes, core::transfer_request& m) {
-  proto::TransferRequest h;
-  if (!parse(bytes, 0, h)) return false;
-  m = {node_id(h.to()), get(h.leader()), get(h.last()), h.cluster()};
-  m.group = group_id(h.group());
-  return true;
+core::transfer_request get(const proto::TransferRequest& in) {
+  return {node_id(in.to()), get(in.leader()), get(in.last()), in.cluster(), group_id(in.group())};
 }
 
-template <>
-parts encode(const core::transfer_reply& m) {
-  proto::TransferReply h;
-  h.set_accepted(m.accepted);
-  return only(h);
+TROUPE_HEADER_ONLY(core::transfer_request, proto::TransferRequest)
+
+void put(const core::transfer_reply& m, proto::TransferReply* out) {
+  out->set_accepted(m.accepted);
 }
 
-template <>
-bool decode(received bytes, core::transfer_reply& m) {
-  proto::TransferReply h;
-  if (!parse(bytes, 0, h)) return false;
-  m.accepted = h.accepted();
-  return true;
+core::transfer_reply get(const proto::TransferReply& in) { return {in.accepted()}; }
+
+TROUPE_HEADER_ONLY(core::transfer_reply, proto::TransferReply)
+
+void put(const fetch_request& m, proto::FetchRequest* out) {
+  out->set_cluster(m.cluster);
+  out->set_after(m.wanted.after.value);
+  put(m.wanted.end.last, out->mutable_last());
+  out->set_checksum(m.wanted.end.checksum);
+  out->set_group(m.group.value);
 }
 
-template <>
-parts encode(const fetch_request& m) {
-  proto::FetchRequest h;
-  h.set_cluster(m.cluster);
-  h.set_after(m.wanted.after.value);
-  put(m.wanted.end.last, h.mutable_last());
-  h.set_checksum(m.wanted.end.checksum);
-  h.set_group(m.group.value);
-  return only(h);
+fetch_request get(const proto::FetchRequest& in) {
+  return {
+      in.cluster(), {log_index(in.after()), {get(in.last()), in.checksum()}}, group_id(in.group())};
 }
 
-template <>
-bool decode(received bytes, fetch_request& m) {
-  proto::FetchRequest h;
-  if (!parse(bytes, 0, h)) return false;
-  m = {h.cluster(), {log_index(h.after()), {get(h.last()), h.checksum()}}};
-  m.group = group_id(h.group());
-  return true;
-}
+TROUPE_HEADER_ONLY(fetch_request, proto::FetchRequest)
 
 template <>
 parts encode(const fetch_reply& m) {
@@ -364,22 +338,16 @@ bool decode(received bytes, outcome& m) {
   return take(bytes, h.count(), m.results);
 }
 
-template <>
-parts encode(const committed& m) {
-  proto::CommittedNotice h;
-  h.set_request(m.id.value);
-  put(m.at, h.mutable_at());
-  h.set_group(m.group.value);
-  return only(h);
+void put(const committed& m, proto::CommittedNotice* out) {
+  out->set_request(m.id.value);
+  put(m.at, out->mutable_at());
+  out->set_group(m.group.value);
 }
 
-template <>
-bool decode(received bytes, committed& m) {
-  proto::CommittedNotice h;
-  if (!parse(bytes, 0, h)) return false;
-  m = {request_id(h.request()), get(h.at())};
-  m.group = group_id(h.group());
-  return true;
+committed get(const proto::CommittedNotice& in) {
+  return {request_id(in.request()), get(in.at()), group_id(in.group())};
 }
+
+TROUPE_HEADER_ONLY(committed, proto::CommittedNotice)
 
 }  // namespace troupe::wire

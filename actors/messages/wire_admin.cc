@@ -219,25 +219,19 @@ bool decode(received bytes, admin_request& m) {
   return get(h, m.command);
 }
 
-template <>
-parts encode(const admin_reply& m) {
-  proto::AdminReply h;
-  h.set_code(static_cast<uint32_t>(m.code));
-  h.set_leader(m.leader.value);
-  put(m.at, h.mutable_at());
-  h.set_why(m.why);
-  h.set_host(m.bytes);
-  return only(h);
+void put(const admin_reply& m, proto::AdminReply* out) {
+  out->set_code(static_cast<uint32_t>(m.code));
+  out->set_leader(m.leader.value);
+  put(m.at, out->mutable_at());
+  out->set_why(m.why);
+  out->set_host(m.bytes);
 }
 
-template <>
-bool decode(received bytes, admin_reply& m) {
-  proto::AdminReply h;
-  if (!parse(bytes, 0, h)) return false;
-  m = {code_of(h.code()), node_id(h.leader()), get(h.at()), h.why()};
-  m.bytes = h.host();
-  return true;
+admin_reply get(const proto::AdminReply& in) {
+  return {code_of(in.code()), node_id(in.leader()), get(in.at()), in.why(), in.host()};
 }
+
+TROUPE_HEADER_ONLY(admin_reply, proto::AdminReply)
 
 template <>
 parts encode(const initialize& m) {
@@ -263,53 +257,38 @@ template <>
 bool decode(received, done&) {
   return true;
 }
-template <>
-parts encode(const status_request& m) {
-  proto::StatusRequest h;
-  h.set_of(m.of.value);
-  h.set_group(m.group.value);
-  return only(h);
-}
-template <>
-bool decode(received bytes, status_request& m) {
-  proto::StatusRequest h;
-  if (!parse(bytes, 0, h)) return false;
-  m.of = node_id(h.of());
-  m.group = group_id(h.group());
-  return true;
+
+void put(const status_request& m, proto::StatusRequest* out) {
+  out->set_of(m.of.value);
+  out->set_group(m.group.value);
 }
 
-template <>
-parts encode(const hash_log& m) {
-  proto::HashLogRequest h;
-  h.set_index(m.index.value);
-  h.set_group(m.group.value);
-  return only(h);
+status_request get(const proto::StatusRequest& in) {
+  return {node_id(in.of()), group_id(in.group())};
 }
 
-template <>
-bool decode(received bytes, hash_log& m) {
-  proto::HashLogRequest h;
-  if (!parse(bytes, 0, h)) return false;
-  m.index = log_index(h.index());
-  m.group = group_id(h.group());
-  return true;
+TROUPE_HEADER_ONLY(status_request, proto::StatusRequest)
+
+void put(const hash_log& m, proto::HashLogRequest* out) {
+  out->set_index(m.index.value);
+  out->set_group(m.group.value);
 }
 
-template <>
-parts encode(const log_hash& m) {
-  proto::HashLogReply h;
-  if (m.hash) h.set_hash(*m.hash);
-  return only(h);
+hash_log get(const proto::HashLogRequest& in) {
+  return {log_index(in.index()), group_id(in.group())};
 }
 
-template <>
-bool decode(received bytes, log_hash& m) {
-  proto::HashLogReply h;
-  if (!parse(bytes, 0, h)) return false;
-  m.hash = h.has_hash() ? std::optional(h.hash()) : std::nullopt;
-  return true;
+TROUPE_HEADER_ONLY(hash_log, proto::HashLogRequest)
+
+void put(const log_hash& m, proto::HashLogReply* out) {
+  if (m.hash) out->set_hash(*m.hash);
 }
+
+log_hash get(const proto::HashLogReply& in) {
+  return {in.has_hash() ? std::optional(in.hash()) : std::nullopt};
+}
+
+TROUPE_HEADER_ONLY(log_hash, proto::HashLogReply)
 
 template <>
 parts encode(const status& m) {

@@ -77,23 +77,17 @@ bool decode(received bytes, core::snapshot_reply& m) {
   return true;
 }
 
-template <>
-parts encode(const backup_request& m) {
-  proto::BackupRequest h;
-  put(m.of, h.mutable_of());
-  h.set_offset(m.offset);
-  h.set_group(m.group.value);
-  return only(h);
+void put(const backup_request& m, proto::BackupRequest* out) {
+  put(m.of, out->mutable_of());
+  out->set_offset(m.offset);
+  out->set_group(m.group.value);
 }
 
-template <>
-bool decode(received bytes, backup_request& m) {
-  proto::BackupRequest h;
-  if (!parse(bytes, 0, h)) return false;
-  m = {get(h.of()), h.offset()};
-  m.group = group_id(h.group());
-  return true;
+backup_request get(const proto::BackupRequest& in) {
+  return {get(in.of()), in.offset(), group_id(in.group())};
 }
+
+TROUPE_HEADER_ONLY(backup_request, proto::BackupRequest)
 
 template <>
 parts encode(const backup_reply& m) {

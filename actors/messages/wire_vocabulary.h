@@ -64,6 +64,23 @@ bool parse(const received& bytes, size_t payloads, Header& header) {
   return bytes.payloads.size() == payloads && header.ParseFromString(bytes.header);
 }
 
+// Defines encode and decode of a message that has no payload and no invalid values, by its `put`
+// and `get`.
+#define TROUPE_HEADER_ONLY(Message, Header)     \
+  template <>                                   \
+  parts encode(const Message& m) {              \
+    Header header;                              \
+    put(m, &header);                            \
+    return only(header);                        \
+  }                                             \
+  template <>                                   \
+  bool decode(received bytes, Message& m) {     \
+    Header header;                              \
+    if (!parse(bytes, 0, header)) return false; \
+    m = get(header);                            \
+    return true;                                \
+  }
+
 // How long a request waits at another node: sent in milliseconds, a day at most.
 inline constexpr std::chrono::milliseconds longest_patience = std::chrono::hours(24);
 

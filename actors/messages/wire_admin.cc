@@ -153,45 +153,35 @@ void put(const admin_command& command, proto::AdminRequest* out) {
     put(std::get<purge_now>(command), out->mutable_purge());
 }
 
-bool get(const proto::AdminRequest& in, admin_command& command) {
+std::optional<admin_command> command_of(const proto::AdminRequest& in) {
   switch (in.command_case()) {
     case proto::AdminRequest::kChangeMembers:
-      return get(in.change_members(), command.emplace<change_members>());
+      if (change_members change; get(in.change_members(), change)) return change;
+      return std::nullopt;
     case proto::AdminRequest::kAbortChange:
-      command = abort_change{};
-      return true;
+      return abort_change{};
     case proto::AdminRequest::kTransfer:
-      command = transfer{node_id(in.transfer())};
-      return true;
+      return transfer{node_id(in.transfer())};
     case proto::AdminRequest::kAbortTransfer:
-      command = abort_transfer{};
-      return true;
+      return abort_transfer{};
     case proto::AdminRequest::kElect:
-      command = elect{node_id(in.elect())};
-      return true;
+      return elect{node_id(in.elect())};
     case proto::AdminRequest::kSnapshot:
-      command = snapshot_now{node_id(in.snapshot())};
-      return true;
+      return snapshot_now{node_id(in.snapshot())};
     case proto::AdminRequest::kPurge:
-      command = purge_now{node_id(in.purge().node()), log_index(in.purge().upto())};
-      return true;
+      return purge_now{node_id(in.purge().node()), log_index(in.purge().upto())};
     case proto::AdminRequest::kSwitchVersion:
-      command = switch_version{machine_version(in.switch_version())};
-      return true;
+      return switch_version{machine_version(in.switch_version())};
     case proto::AdminRequest::kCheckStates:
-      command = check_states{};
-      return true;
+      return check_states{};
     case proto::AdminRequest::kRebuild:
-      command = rebuild{node_id(in.rebuild())};
-      return true;
+      return rebuild{node_id(in.rebuild())};
     case proto::AdminRequest::kHost:
-      command = host_command{in.host()};
-      return true;
+      return host_command{in.host()};
     case proto::AdminRequest::kPulse:
-      command = host_command{in.pulse(), /*is_pulse=*/true};
-      return true;
+      return host_command{in.pulse(), /*is_pulse=*/true};
     default:
-      return false;
+      return std::nullopt;
   }
 }
 
@@ -211,12 +201,11 @@ template <>
 bool decode(received bytes, admin_request& m) {
   proto::AdminRequest h;
   if (!parse(bytes, 0, h)) return false;
-  m.id = request_id(h.request());
-  m.hops = h.hops();
-  m.patience = of_ms(h.patience_ms());
-  m.incarnation = h.incarnation();
-  m.group = group_id(h.group());
-  return get(h, m.command);
+  auto command = command_of(h);
+  if (!command) return false;
+  m = {request_id(h.request()), std::move(*command), of_ms(h.patience_ms()), h.hops(),
+       h.incarnation(),         group_id(h.group())};
+  return true;
 }
 
 void put(const admin_reply& m, proto::AdminReply* out) {

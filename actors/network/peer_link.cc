@@ -12,34 +12,23 @@
 namespace troupe {
 namespace {
 
-// The answer to a request that cannot be sent, or whose connection broke.
-template <class Reply>
-struct failure {
-  template <class Request>
-  static caf::error of(const Request&, raft_errc why) {
+// The answer to a request that cannot be sent, or whose connection broke. A client is refused when
+// its request was not sent, and gets `outcome_unknown` for a write that was. A read without an
+// answer did nothing.
+template <class Request>
+auto failure_of(const Request& m, raft_errc why) {
+  if constexpr (std::is_same_v<Request, propose> || std::is_same_v<Request, read>) {
+    const bool unknown = why == raft_errc::outcome_unknown && std::is_same_v<Request, propose>;
+    return outcome{
+        m.id, unknown || why == raft_errc::busy ? why : raft_errc::not_leader, {}, {}, {}};
+  } else if constexpr (std::is_same_v<Request, admin_request>) {
+    const bool sent = why == raft_errc::outcome_unknown;
+    return admin_reply{
+        sent ? why : raft_errc::not_leader, {}, {}, sent ? "the connection was lost" : ""};
+  } else {
     return make_error(why);
   }
-};
-
-// A client is refused when its request was not sent, and gets `outcome_unknown` for a write that
-// was. A read without an answer did nothing.
-template <>
-struct failure<outcome> {
-  template <class Request>
-  static outcome of(const Request& m, raft_errc why) {
-    const bool unknown = why == raft_errc::outcome_unknown && std::is_same_v<Request, propose>;
-    return {m.id, unknown || why == raft_errc::busy ? why : raft_errc::not_leader, {}, {}, {}};
-  }
-};
-
-template <>
-struct failure<admin_reply> {
-  template <class Request>
-  static admin_reply of(const Request&, raft_errc why) {
-    const bool sent = why == raft_errc::outcome_unknown;
-    return {sent ? why : raft_errc::not_leader, {}, {}, sent ? "the connection was lost" : ""};
-  }
-};
+}
 
 // The bytes that a request counts against the bound: a header, generously, and its payload.
 constexpr byte_count header(256);
@@ -231,10 +220,10 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
   using request = typename Exchange::request;
   using reply = typename Exchange::reply;
   const line* over = line_for(m);
-  if (over == nullptr) return failure<reply>::of(m, raft_errc::unreachable);
+  if (over == nullptr) return failure_of(m, raft_errc::unreachable);
   const auto size = size_of(m);
   if (unanswered_ + size.value > options_.unanswered && !flights_.empty())
-    return failure<reply>::of(m, raft_errc::busy);
+    return failure_of(m, raft_errc::busy);
   caf::strong_actor_ptr proposer;
   if constexpr (std::is_same_v<request, propose>)
     if (m.notify_commit) proposer = self_->current_sender();  // making the promise clears it
@@ -244,9 +233,7 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
   request named;
   request_id id;
   if constexpr (requires { named.id = m.id; }) named.id = id = m.id;
-  auto fail = [promise, named](raft_errc why) mutable {
-    promise.deliver(failure<reply>::of(named, why));
-  };
+  auto fail = [promise, named](raft_errc why) mutable { promise.deliver(failure_of(named, why)); };
   unanswered_ += size.value;
   const auto until =
       self_->clock().now() +

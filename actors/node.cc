@@ -21,6 +21,7 @@
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
@@ -79,11 +80,10 @@ absl::Status check(const node_options& o) {
 }
 
 absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options) {
-  if (auto s = check(options); !s.ok()) return s;
-  if (auto s = options.storage->refusal(); !s.ok()) return s;
-  const auto beginning = find_beginning(*options.storage, options.snapshots.get());
-  if (!beginning.ok()) return beginning.status();
-  if (auto s = check_machine(options, *beginning); !s.ok()) return s;
+  TROUPE_TRY(check(options));
+  TROUPE_TRY(options.storage->refusal());
+  TROUPE_TRY_LET(const auto beginning, find_beginning(*options.storage, options.snapshots.get()));
+  TROUPE_TRY(check_machine(options, beginning));
   const bool blocks = options.storage_blocks;
   const node_config& config = options;
   node_context shared{.id = options.id, .config = config, .storage_blocks = blocks};
@@ -95,24 +95,24 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
                      hash_of_format(shared.format.get())};
   shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
   shared.board->post(
-      [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning->committed; });
+      [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning.committed; });
   shared.facts->machine.checked = system.clock().now();
   const auto policy = shared.policy = policy_for(options.replica, options.id, shared.board);
   shared.store = spawn_at<log_store>(
       system, shared.for_disk(),
-      {options.storage, *beginning, shared.board, config.scrub, policy, shared.facts});
+      {options.storage, beginning, shared.board, config.scrub, policy, shared.facts});
   if (options.snapshots)
     shared.sink = spawn_at<snapshot_sink>(
         system, shared.for_disk(),
         {options.snapshots, shared.board, config.scrub, policy, shared.facts});
   const auto node = share(std::move(shared));
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
-                                               {node, options.machine, *beginning});
+                                               {node, options.machine, beginning});
   const auto seed = options.seed != 0 ? options.seed : std::random_device{}();
   const auto server =
       system.spawn(as_actor<troupe::server>,
                    troupe::server::options{node, machine, std::move(options.resolve), seed,
-                                           std::move(options.genesis), beginning->committed});
+                                           std::move(options.genesis), beginning.committed});
   std::vector<caf::actor> company{caf::actor_cast<caf::actor>(server),
                                   caf::actor_cast<caf::actor>(machine),
                                   caf::actor_cast<caf::actor>(node->store)};

@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/core/log_view.h"
 #include "proto/trace.h"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
@@ -42,7 +43,7 @@ absl::StatusOr<log_beginning> find_beginning(storage::log_storage& log,
   found.lost = std::string(joint.message());
   if (!snapshots || !snapshots->damaged()) return found;
   const auto& [why, meta] = *snapshots->damaged();
-  if (auto status = check_cluster(log, meta); !status.ok()) return status;
+  TROUPE_TRY(check_cluster(log, meta));
   if (!joint.ok()) found.lost = why;
   if (meta && meta->last.last.index >= log.purged().last.index) found.damaged = meta;
   return found;
@@ -50,7 +51,7 @@ absl::StatusOr<log_beginning> find_beginning(storage::log_storage& log,
 
 absl::Status check_joint(storage::log_storage& log,
                          const std::optional<storage::snapshot_meta>& newest) {
-  if (auto status = check_cluster(log, newest); !status.ok()) return status;
+  TROUPE_TRY(check_cluster(log, newest));
   const auto begins = log.purged().last.index;
   const auto ends = newest ? newest->last.last.index : log_index();
   if (ends >= begins) return absl::OkStatus();
@@ -64,7 +65,8 @@ bool holds(const storage::log_storage& log, const log_id& id) {
 }
 
 absl::Status join(storage::log_storage& log, const std::optional<storage::snapshot_meta>& newest) {
-  if (auto status = check_joint(log, newest); !status.ok() || !newest) return status;
+  TROUPE_TRY(check_joint(log, newest));
+  if (!newest) return absl::OkStatus();
   const auto& end = newest->last;
   if (holds(log, end.last)) return absl::OkStatus();
   TROUPE_EVENT(info) << "the log, which ends at " << log.tail().last

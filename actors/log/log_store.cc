@@ -6,6 +6,7 @@
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
@@ -48,9 +49,7 @@ log_store::log_store(handle::pointer self, options o)
       policy_(std::move(o.policy)),
       facts_(std::move(o.facts)) {
   auto status = begin(o.beginning);
-  if (status.ok()) status = find_memberships(storage_->purged().last.index.next());
-  if (status.ok()) status = find_time();
-  if (status.ok()) status = look_for_space();
+  if (status.ok()) status = read_from(storage_->purged().last.index.next());
   if (!status.ok()) static_cast<void>(fail(status));
   facts_->log.durable.store(storage_->tail().last);
   scrub_later();
@@ -68,8 +67,7 @@ log_store::~log_store() {
 
 absl::Status log_store::begin(const log_beginning& b) {
   const bool complete = b.lost.empty();
-  if (complete)
-    if (auto status = join(*storage_, b.newest); !status.ok()) return status;
+  if (complete) TROUPE_TRY(join(*storage_, b.newest));
   // When state is missing, the newest snapshot is too old: its members may not be the present ones.
   const auto& from = complete ? b.newest : b.damaged;
   return from ? begin_behind(*from) : absl::OkStatus();
@@ -86,18 +84,15 @@ absl::Status log_store::begin_behind(const storage::snapshot_meta& snapshot) {
   return absl::DataLossError("the membership in a snapshot cannot be decoded");
 }
 
-absl::Status log_store::find_memberships(log_index from) {
-  const auto batches = storage_->memberships(from);
-  if (!batches.ok()) return batches.status();
-  return memberships_.note(*batches) ? absl::OkStatus() : undecodable();
-}
-
-absl::Status log_store::find_time() {
-  const auto last = storage_->tail().last.index;
-  if (last == storage_->purged().last.index) return absl::OkStatus();
-  const auto batches = storage_->read(last, byte_count(0));
-  if (batches.ok()) time_ = batches->back()->time();
-  return batches.status();
+// Learns what this actor keeps about entries that it has not appended itself.
+absl::Status log_store::read_from(log_index first) {
+  TROUPE_TRY_LET(const auto memberships, storage_->memberships(first));
+  if (!memberships_.note(memberships)) return undecodable();
+  if (const auto last = storage_->tail().last.index; last != storage_->purged().last.index) {
+    TROUPE_TRY_LET(const auto newest, storage_->read(last, byte_count(0)));
+    time_ = newest.back()->time();
+  }
+  return look_for_space();
 }
 
 log_state log_store::describe() const {
@@ -153,12 +148,12 @@ caf::result<Reply> log_store::on_append(const append& m, std::optional<prepared_
 
 absl::Status log_store::write(const append& m) {
   if (m.truncate_after) {
-    if (auto status = storage_->truncate_after(*m.truncate_after); !status.ok()) return status;
+    TROUPE_TRY(storage_->truncate_after(*m.truncate_after));
     memberships_.truncate_after(*m.truncate_after);
     board_->post([&](metrics& b) { b.found = std::min(b.found, *m.truncate_after); });
   }
   if (m.batches.empty()) return absl::OkStatus();
-  if (auto status = storage_->append(m.batches); !status.ok()) return status;
+  TROUPE_TRY(storage_->append(m.batches));
   time_ = m.batches.back()->time();
   // Entries that only tell the time go on while the disk is full.
   if (std::ranges::any_of(m.batches, [](const auto& b) { return b->kind() != batch_kind::blank; }))
@@ -243,7 +238,7 @@ caf::result<Reply> log_store::once_durable(Reply reply) {
 absl::Status log_store::look_for_space() {
   bool full = !storage_->has_room();
   if (full) {
-    if (auto status = storage_->make_room(); !status.ok()) return status;
+    TROUPE_TRY(storage_->make_room());
     full = !storage_->has_room();
   }
   const auto now = self_->clock().now();
@@ -311,7 +306,7 @@ absl::StatusOr<bool> log_store::purge_some() {
   auto& p = purging_;
   const auto from = std::max(storage_->purged().last.index, p.from);
   const auto next = storage_->purge_within(most_purged, std::min(p.upto, from + p.step));
-  if (auto status = storage_->purge(next); !status.ok()) return status;
+  TROUPE_TRY(storage_->purge(next));
   p.from = next;
   memberships_.purge(storage_->purged().last.index);
   return next == p.upto;
@@ -338,10 +333,7 @@ caf::result<repaired> log_store::on_repair(const repair_log& m) {
   if (auto status = storage_->keep_aside(m.found); !status.ok()) return fail(status);
   const auto missing = storage_->restore();
   if (!missing.ok()) return fail(missing.status());
-  auto status = find_memberships(before.next());
-  if (status.ok()) status = find_time();
-  if (status.ok()) status = look_for_space();
-  if (!status.ok()) return fail(status);
+  if (auto status = read_from(before.next()); !status.ok()) return fail(status);
   facts_->log.durable.store(storage_->tail().last);
   board_->post([&](metrics& b) { b.last = storage_->tail().last; });
   return once_durable(repaired{describe(), *missing});

@@ -98,8 +98,7 @@ class log_store {
 
   absl::Status begin(const log_beginning& b);
   absl::Status begin_behind(const storage::snapshot_meta& snapshot);
-  absl::Status find_memberships(log_index from);
-  absl::Status find_time();
+  absl::Status read_from(log_index first);
   log_state describe() const;
   caf::error fail(const absl::Status& why);
   absl::Status write(const append& m);

@@ -6,6 +6,7 @@
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
@@ -63,7 +64,7 @@ caf::error snapshot_sink::fail(const absl::Status& why) {
 
 // The snapshot that was finished becomes the newest.
 absl::Status snapshot_sink::keep() {
-  if (auto s = store_->keep(); !s.ok()) return s;
+  TROUPE_TRY(store_->keep());
   free_later(free_pause);
   own_.reset();
   received_.reset();
@@ -108,10 +109,9 @@ caf::result<added_to_snapshot> snapshot_sink::on_add(const add_to_snapshot& m) {
 
 absl::Status snapshot_sink::begin_to_receive(const snapshot_name& name) {
   give_up();
-  auto part = store_->receive(name);
-  if (!part.ok()) return part.status();
+  TROUPE_TRY_LET(auto part, store_->receive(name));
   received_.emplace(
-      incoming{name, *std::move(part), {"receiving a snapshot", self_->clock().now()}});
+      incoming{name, std::move(part), {"receiving a snapshot", self_->clock().now()}});
   TROUPE_EVENT(info) << "receiving a snapshot up to " << name.last << ", of " << name.size
                      << " bytes";
   return absl::OkStatus();
@@ -124,13 +124,12 @@ absl::Status snapshot_sink::add(const stage& m) {
   if (m.offset > part.size() || end <= part.size() || end > m.snapshot.size)
     return absl::OkStatus();
   std::string_view bytes = m.bytes;
-  absl::StatusOr<std::string> whole;
+  std::string whole;
   if (m.length != 0) {
-    whole = decompress(m.bytes, m.length);
-    if (!whole.ok()) return whole.status();
-    bytes = *whole;
+    TROUPE_TRY_LET(whole, decompress(m.bytes, m.length));
+    bytes = whole;
   }
-  if (auto s = part.add(bytes.substr(part.size() - m.offset)); !s.ok()) return s;
+  TROUPE_TRY(part.add(bytes.substr(part.size() - m.offset)));
   const snapshot_progress so_far{part.size(), m.snapshot.size};
   board_->post([&](metrics& b) { b.receiving = so_far; });
   received_->log.note(so_far, self_->clock().now());
@@ -235,9 +234,7 @@ absl::Status snapshot_sink::verify_some() {
   const auto& kept = store_->newest();
   if (!kept) return absl::OkStatus();
   if (!verified_ || verified_->meta().last != kept->meta.last) {
-    auto from = store_->read();
-    if (!from.ok()) return from.status();
-    verified_ = *std::move(from);
+    TROUPE_TRY_LET(verified_, store_->read());
   }
   const auto block = verified_->next();
   if (!block.ok() || block->empty()) verified_.reset();

@@ -113,11 +113,8 @@ void raft::write(std::string_view command, callback done, write_options how) {
 }
 
 raft_errc raft::write_and_forget(std::string_view command) {
-  const write_options as_usual;
-  return settle(
-      *p_,
-      p_->inputs->writes.push(command, {{}, read_mode::linearizable, as_usual.deadline}, {}, {}),
-      as_usual.deadline);
+  const auto usual = terms_of({}, /*has_future=*/false);
+  return settle(*p_, p_->inputs->writes.push(command, usual, {}, {}), usual.deadline);
 }
 
 std::future<outcome> raft::write_many(frames commands, write_options how) {
@@ -218,20 +215,17 @@ std::future<raft_errc> raft::with_state_machine(std::function<void(const machine
 subscription raft::subscribe(log_index from) const { return {p_, from}; }
 
 std::future<entry_slice> subscription::next(duration wait, byte_count most) {
-  auto promise = std::make_shared<std::promise<entry_slice>>();
-  auto future = promise->get_future();
   const log_index from = *position_;
-  ask<entry_slice>(
-      *node_, node_->server, read_entries{from, wait, most},
-      bounded(wait) + std::chrono::seconds(1),
-      [promise, position = position_](const entry_slice& slice) {
-        if (slice.code == raft_errc::none) *position = slice.next;
-        promise->set_value(slice);
-      },
-      [promise, from](raft_errc why) {
-        promise->set_value({why == raft_errc::outcome_unknown ? raft_errc::busy : why, {}, from});
-      });
-  return future;
+  const auto move_on = [position = position_](const entry_slice& slice) {
+    if (slice.code == raft_errc::none) *position = slice.next;
+    return slice;
+  };
+  const auto stay = [from](raft_errc why) {
+    return entry_slice{why == raft_errc::outcome_unknown ? raft_errc::busy : why, {}, from};
+  };
+  return ask_server<entry_slice, entry_slice>(*node_, read_entries{from, wait, most},
+                                              bounded(wait) + std::chrono::seconds(1), move_on,
+                                              stay);
 }
 
 // -- the end --------------------------------------------------------------------------------------

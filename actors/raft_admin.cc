@@ -8,30 +8,17 @@
 namespace troupe {
 namespace {
 
-template <class Reply, class Result, class Request>
-std::future<Result> ask_server(const node_parts& p, Request request, duration deadline,
-                               Result (*told)(const Reply&), Result (*failed)(raft_errc)) {
-  auto promise = std::make_shared<std::promise<Result>>();
-  auto future = promise->get_future();
-  ask<Reply>(
-      p, p.server, std::move(request), deadline,
-      [=](const Reply& r) { promise->set_value(told(r)); },
-      [=](raft_errc why) { promise->set_value(failed(why)); });
-  return future;
-}
-
 template <class Request>
 std::future<raft_errc> tell(const node_parts& p, Request request, duration deadline) {
   return ask_server<done, raft_errc>(
       p, std::move(request), deadline, [](const done&) { return raft_errc::none; },
-      [](raft_errc why) { return why; });
+      std::identity());
 }
 
 std::future<admin_reply> ask_admin(const node_parts& p, admin_request request, duration deadline) {
   request.id = request_id(p.id.value << 48);
   return ask_server<admin_reply, admin_reply>(
-      p, std::move(request), deadline, [](const admin_reply& r) { return r; },
-      [](raft_errc why) {
+      p, std::move(request), deadline, std::identity(), [](raft_errc why) {
         return admin_reply{why, {}, {}, std::string(to_string(why))};
       });
 }

@@ -6,24 +6,20 @@
 namespace troupe {
 namespace {
 
-// `explain` gives the error for a code that says more than "try again".
 template <class Reply, class Request>
 absl::StatusOr<Reply> await_server(const node_parts& p, Request request, duration deadline,
                                    absl::Status (*explain)(raft_errc)) {
-  const auto promise = std::make_shared<std::promise<absl::StatusOr<Reply>>>();
-  auto future = promise->get_future();
-  ask<Reply>(
-      p, p.server, std::move(request), deadline, [=](const Reply& r) { promise->set_value(r); },
-      [=](raft_errc why) {
-        const auto known = explain(why);
-        promise->set_value(known.ok() ? absl::UnavailableError(std::string(to_string(why)))
-                                      : known);
-      });
-  return future.get();
+  using reply_or = absl::StatusOr<Reply>;
+  return ask_server<Reply, reply_or>(p, std::move(request), deadline, std::identity(), explain)
+      .get();
+}
+
+absl::Status try_again(raft_errc code) {
+  return absl::UnavailableError(std::string(to_string(code)));
 }
 
 absl::Status why_not_given(raft_errc code) {
-  if (code != raft_errc::not_allowed) return absl::OkStatus();
+  if (code != raft_errc::not_allowed) return try_again(code);
   return absl::NotFoundError("the node has no snapshot, or has replaced this one");
 }
 
@@ -39,7 +35,7 @@ absl::Status why_not_installed(raft_errc code) {
     case raft_errc::storage_failed:
       return absl::DataLossError("the snapshot is corrupt or cannot be stored; see the node's log");
     default:
-      return absl::OkStatus();
+      return try_again(code);
   }
 }
 

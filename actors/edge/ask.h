@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <future>
 #include <memory>
 #include <utility>
 
@@ -67,6 +68,19 @@ void ask(const node_parts& p, const To& to, Request request, duration deadline, 
   caf::anon_send(watchdog, errand_ptr(std::make_shared<type>(typename type::terms{
                                to, std::move(request), deadline, std::move(told), std::move(failed),
                                std::move(slot), p.board})));
+}
+
+// Asks the server. The future gets what `told` makes of the reply, or `failed` of the reason.
+template <class Reply, class Result, class Request, class Told, class Failed>
+std::future<Result> ask_server(const node_parts& p, Request request, duration deadline, Told told,
+                               Failed failed) {
+  const auto promise = std::make_shared<std::promise<Result>>();
+  auto future = promise->get_future();
+  ask<Reply>(
+      p, p.server, std::move(request), deadline,
+      [=](const Reply& r) { promise->set_value(told(r)); },
+      [=](raft_errc why) { promise->set_value(failed(why)); });
+  return future;
 }
 
 }  // namespace troupe

@@ -1,10 +1,10 @@
 #include "actors/replicated/actor_snapshot.h"
 
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/image_sources.h"
 #include "actors/replicated/snapshot_section.h"
 #include "storage/try.h"
 
@@ -23,6 +23,95 @@ struct snapshot_types {
   friend auto inspect(auto& f, snapshot_types& t) {
     return f(t.program, t.omitted_fields, t.more_of_agenda);
   }
+};
+
+constexpr size_t step_bytes = 32 << 10;
+
+// Finishes an image in small steps, between which the state may change. It fails at an element of a
+// large map that could not be read again.
+class image_snapshot final : public snapshot_source {
+ public:
+  explicit image_snapshot(codec::image state) : state_(std::move(state)) {}
+
+  absl::StatusOr<std::string> next() override {
+    std::string piece;
+    while (piece.size() < step_bytes && (is_in_map_ || offset_ < state_.bytes.size()))
+      is_in_map_ ? add_elements(piece) : add_bytes(piece);
+    if (is_readable_) return piece;
+    return absl::FailedPreconditionError("an entry of a cow_map would not load");
+  }
+  size_t held() const override { return state_.bytes.size(); }
+
+ private:
+  void add_bytes(std::string& piece) {
+    const auto& maps = state_.large_maps;
+    const auto end = map_ < maps.size() ? maps[map_].offset : state_.bytes.size();
+    if (offset_ < end) {
+      const auto size = std::min(end - offset_, step_bytes);
+      piece.append(state_.bytes, std::exchange(offset_, offset_ + size), size);
+    } else {
+      codec::append_number(piece, maps[map_].size);
+      ++offset_, is_in_map_ = true;
+    }
+  }
+
+  void add_elements(std::string& piece) {
+    const auto& map = state_.large_maps[map_];
+    is_in_map_ = map.encode_more([&](std::string_view element) {
+      is_readable_ &= map.is_readable(element);
+      piece += element;
+    });
+    if (!is_in_map_) ++map_;
+  }
+
+  codec::image state_;
+  size_t offset_ = 0, map_ = 0;
+  bool is_in_map_ = false, is_readable_ = true;
+};
+
+// The digest of an image, in such steps.
+class image_digest final : public digest_source {
+ public:
+  image_digest(codec::image state, uint64_t scheme) : state_(std::move(state)), scheme_(scheme) {}
+
+  std::optional<state_digest> next() override {
+    size_t done = 0;
+    while (map_ < state_.large_maps.size()) {
+      if (done >= step_bytes) return std::nullopt;
+      const auto& map = state_.large_maps[map_];
+      const auto add = [&](std::string_view element) {
+        sum_ += codec::hash_of(element), done += element.size();
+      };
+      if (map.encode_more(add)) continue;
+      for (size_t i = 0; i < sizeof sum_; ++i)
+        state_.bytes[map.offset + i] = static_cast<char>(sum_ >> 8 * i);
+      sum_ = 0, ++map_;
+    }
+    return state_digest{codec::hash_of(state_.bytes), scheme_};
+  }
+
+ private:
+  codec::image state_;
+  uint64_t scheme_;
+  size_t map_ = 0;
+  uint64_t sum_ = 0;
+};
+
+// Adds a number to the value of a digest.
+class shifted_digest final : public digest_source {
+ public:
+  shifted_digest(std::unique_ptr<digest_source> digest, uint64_t more)
+      : digest_(std::move(digest)), more_(more) {}
+
+  std::optional<state_digest> next() override {
+    auto digest = digest_->next();
+    if (digest) digest->value += more_;
+    return digest;
+  }
+
+ private:
+  std::unique_ptr<digest_source> digest_;
+  uint64_t more_;
 };
 
 codec::schema schema_in(const std::string& bytes) {
@@ -128,10 +217,12 @@ std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& 
       types.omitted_fields = omit_initial_fields(image, schema_in(types.program.state));
     if (const auto loads = load(state, image.bytes, /*keeps=*/false); !loads.ok())
       throw std::runtime_error(absl::StrCat("it would not load: ", loads.message()));
-    source =
-        is_large
-            ? with_types(with_section(large_state_section, "", snapshot_of_image(std::move(image))))
-            : with_section(state_section, std::move(image.bytes), with_types(nullptr));
+    if (is_large) {
+      source = std::make_unique<image_snapshot>(std::move(image));
+      source = with_types(with_section(large_state_section, "", std::move(source)));
+    } else {
+      source = with_section(state_section, std::move(image.bytes), with_types(nullptr));
+    }
   }
   return with_section(agenda_section, asked.save(), std::move(source));
 }
@@ -156,9 +247,10 @@ std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& aske
     if (state.streams() || schema.has_protobuf()) return nullptr;
     codec::image image{codec::image::purpose::digest};
     state.save(image);
-    digest = digest_of_image(std::move(image), schema.shape());
+    digest = std::make_unique<image_digest>(std::move(image), schema.shape());
   }
-  return *digest ? digest_plus(*std::move(digest), codec::hash_of(asked.outline())) : nullptr;
+  if (!*digest) return nullptr;
+  return std::make_unique<shifted_digest>(*std::move(digest), codec::hash_of(asked.outline()));
 }
 
 }  // namespace troupe

@@ -104,7 +104,7 @@ void state_machine::on_loaded(const loaded_machine& r, const storage::snapshot_r
   if (!r.how.ok()) {
     const std::string why(r.how.message());
     if (r.touched) return fail(why);
-    if (!guarded(0, {}, [this] { rules_.remind(); })) return;
+    if (!guarded([this] { rules_.remind(); })) return;
     if (absl::IsDataLoss(r.how)) return on_corrupt(from.meta().last.last, why);
     TROUPE_EVENT(error) << "the newest snapshot cannot be used: " << why;
     options_.node->board->fail(raft_errc::storage_failed, why);
@@ -126,8 +126,7 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
   committed_ = std::max(committed_, applied_);
   snapshots_.begin_behind(snapshot, size);
   membership_told_.reset();
-  if (guarded(0, {}, [&] { rules_.restore(snapshot.version); }) && applied_ >= stored_)
-    tell_membership();
+  if (guarded([&] { rules_.restore(snapshot.version); }) && applied_ >= stored_) tell_membership();
   TROUPE_EVENT(info) << "the state machine is restored from the snapshot up to "
                      << snapshot.last.last << (applied_ >= held_ ? "" : ", and has later entries");
 }

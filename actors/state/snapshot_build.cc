@@ -41,18 +41,24 @@ snapshot_build::~snapshot_build() {
   node_->board->post([](metrics& m) { m.making = {}; });
 }
 
+// `then` is not called when this build is gone.
+template <class Reply, class Request, class Then>
+void snapshot_build::ask_sink(Request request, Then then) {
+  self_->request(node_->sink, caf::infinite, std::move(request))
+      .then(
+          [me = weak_from_this(), then](const Reply& r) {
+            if (const auto alive = me.lock()) then(r);
+          },
+          [me = weak_from_this()](const caf::error& e) {
+            if (const auto build = me.lock()) build->end(code_of(e, raft_errc::storage_failed));
+          });
+}
+
 void snapshot_build::begin() {
   TROUPE_EVENT(info) << "taking a snapshot up to " << meta_.last.last;
   if (const auto* t = node_->board->tracing())
     span_ = t->begin("raft.snapshot.build", "raft.index", meta_.last.last.index.value);
-  self_->request(node_->sink, caf::infinite, begin_snapshot{meta_, since_})
-      .then(
-          [me = weak_from_this()](const done&) {
-            if (auto build = me.lock()) build->read_more();
-          },
-          [me = weak_from_this()](const caf::error& e) {
-            if (auto build = me.lock()) build->end(code_of(e, raft_errc::storage_failed));
-          });
+  ask_sink<done>(begin_snapshot{meta_, since_}, [this](const done&) { read_more(); });
 }
 
 void snapshot_build::read_more() {
@@ -92,20 +98,13 @@ absl::StatusOr<add_to_snapshot> snapshot_build::next_piece() {
 void snapshot_build::send(add_to_snapshot piece) {
   ++under_way_;
   const size_t offered = piece.place ? piece.state.size() : 0;
-  self_->request(node_->sink, caf::infinite, std::move(piece))
-      .then(
-          [me = weak_from_this(), offered](const added_to_snapshot& added) {
-            const auto build = me.lock();
-            if (!build) return;
-            if (offered != 0 && !added.linked)
-              build->pace_.went(offered - offered / faster_if_linked, build->self_->clock().now());
-            --build->under_way_;
-            if (build->complete_ && build->under_way_ == 0) return build->end(raft_errc::none);
-            build->read_more_later({});
-          },
-          [me = weak_from_this()](const caf::error& e) {
-            if (auto build = me.lock()) build->end(code_of(e, raft_errc::storage_failed));
-          });
+  ask_sink<added_to_snapshot>(std::move(piece), [this, offered](const added_to_snapshot& added) {
+    if (offered != 0 && !added.linked)
+      pace_.went(offered - offered / faster_if_linked, self_->clock().now());
+    --under_way_;
+    if (complete_ && under_way_ == 0) return end(raft_errc::none);
+    read_more_later({});
+  });
 }
 
 // The message comes after those in the mailbox.

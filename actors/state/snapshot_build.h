@@ -41,6 +41,8 @@ class snapshot_build : public std::enable_shared_from_this<snapshot_build> {
   absl::StatusOr<add_to_snapshot> next_piece();
   void send(add_to_snapshot piece);
   void read_more_later(duration pause);
+  template <class Reply, class Request, class Then>
+  void ask_sink(Request request, Then then);
   void end(raft_errc how);
 
   self_ptr self_;

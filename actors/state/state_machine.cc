@@ -122,8 +122,8 @@ void state_machine::apply_one(apply_queue::item next) {
   if (const auto* t = options_.node->board->tracing())
     t->begin_each("raft.apply", {&next.what, 1}, spans);
   if (b.last_index() > stored_ && !tell_membership()) return;
-  const bool done = b.last_index() > held_ ? apply_new(b, next.claims)
-                                           : guarded(0, {}, [&] { rules_.follow(b, true); });
+  const bool done =
+      b.last_index() > held_ ? apply_new(b, next.claims) : guarded([&] { rules_.follow(b, true); });
   if (!done) return;
   finish(spans);
   for (auto& c : next.claims) finish(c.span);
@@ -145,8 +145,7 @@ bool state_machine::tell_membership() {
       std::exchange(membership_told_, now.membership_at) == now.membership_at)
     return true;
   const auto members = decode_membership(now.membership);
-  return !members ||
-         guarded(0, {}, [&] { options_.hosted->set_membership(now.membership_at, *members); });
+  return !members || guarded([&] { options_.hosted->set_membership(now.membership_at, *members); });
 }
 
 // A digest that is in progress is finished, or a large state would never get one. Of many entries
@@ -162,11 +161,11 @@ bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
   // A machine that stopped in the middle of a batch was told the time before.
   if (b.time() && b.first_index() > held_) {
     clock_.note(b.time(), self_->clock().now());
-    if (!guarded(0, {}, [&] { options_.hosted->set_time(b.time()); })) return false;
+    if (!guarded([&] { options_.hosted->set_time(b.time()); })) return false;
   }
-  if (!guarded(0, {}, [&] { rules_.follow(b, b.last_index() <= stored_); })) return false;
+  if (!guarded([&] { rules_.follow(b, b.last_index() <= stored_); })) return false;
   if (b.kind() == batch_kind::commands) return apply_and_count(b, claims);
-  if (!guarded(0, {}, [&] { options_.hosted->skip(b.last_index()); })) return false;
+  if (!guarded([&] { options_.hosted->skip(b.last_index()); })) return false;
   if (b.kind() == batch_kind::version)
     TROUPE_EVENT(info) << "machine version " << rules_.version() << " from entry "
                        << b.last_index();
@@ -226,7 +225,7 @@ bool state_machine::apply_unclaimed(log_index first, frames_view commands) {
 bool state_machine::apply_run(log_index first, frames_view commands, frames& results) {
   if (commands.empty()) return true;  // a barrier, or nothing is left
   done_.commands += commands.size();
-  return guarded(commands.size(), results, [&] { rules_.apply(first, commands, results); });
+  return guarded([&] { rules_.apply(first, commands, results); }, commands.size(), results);
 }
 
 void state_machine::read_gap() {
@@ -257,7 +256,7 @@ void state_machine::read_gap() {
 
 // False when the machine broke its contract; the node then ends.
 template <class Call>
-bool state_machine::guarded(uint32_t wanted, const frames& results, Call call) {
+bool state_machine::guarded(Call call, uint32_t wanted, const frames& results) {
   try {
     call();
   } catch (const std::exception& e) {
@@ -340,7 +339,7 @@ void state_machine::answer(const query& q) {
   for (const auto question : q.queries) {
     const auto count = results.size();
     const auto bytes = results.bytes().size();
-    if (!guarded(count + 1, results, [&] { options_.hosted->query(question, results); })) {
+    if (!guarded([&] { options_.hosted->query(question, results); }, count + 1, results)) {
       answer = {q.id, raft_errc::machine_failed, {}, {}, {}};
       break;
     }

@@ -88,7 +88,7 @@ class state_machine {
 
   // -- the user's code --
   template <class Call>
-  bool guarded(uint32_t wanted, const frames& results, Call call);
+  bool guarded(Call call, uint32_t wanted = 0, const frames& results = {});
   void fail(const std::string& why);
   caf::result<done> on_visit(const visit& m);
 

@@ -45,8 +45,7 @@ metrics observed::get() const {
 }
 
 std::optional<std::chrono::seconds> observed::time_offset() const {
-  std::lock_guard lock(mutex_);
-  return facts_.time_offset;
+  return read(&metrics::time_offset);
 }
 
 caf::actor_addr observed::leader() const {

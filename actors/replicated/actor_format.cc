@@ -120,20 +120,13 @@ class command_filter {
     return absl::OkStatus();
   }
 
-  // A message with a version is refused by all members alike until all have its handler.
-  static absl::Status lacks_handler(const message_entry& entry, const std::string& name) {
-    return entry.since ? absl::OkStatus()
-                       : absl::FailedPreconditionError(name + ": it has no such handler");
-  }
-
   // A member that does not describe its types is taken to have the leader's. It converts nothing.
   absl::Status check_here(const message_entry& entry, bool is_described) const {
     const auto* own = own_->types.find_handled(entry.id);
+    if (own == nullptr && entry.since) return absl::OkStatus();
     if (own == nullptr)
-      return entry.since ? absl::OkStatus()
-                         : absl::FailedPreconditionError(
-                               absl::StrCat("the leader has no handler for message ",
-                                            absl::Hex(entry.id, absl::kZeroPad8)));
+      return absl::FailedPreconditionError(absl::StrCat("the leader has no handler for message ",
+                                                        absl::Hex(entry.id, absl::kZeroPad8)));
     auto body = absl::StatusOr<std::string>(std::string(entry.body));
     if (is_described && !to_own_.keeps(entry.id)) body = to_own_.convert(entry.id, entry.body);
     if (!body.ok())
@@ -152,7 +145,11 @@ class command_filter {
                         bool is_described) const {
     const auto* own = own_->types.find_handled(entry.id);
     const auto* theirs = m.types.find_handled(entry.id);
-    if (theirs == nullptr) return lacks_handler(entry, own != nullptr ? own->name : "");
+    // A message with a version is refused by all members alike until all have its handler.
+    if (theirs == nullptr && entry.since) return absl::OkStatus();
+    if (theirs == nullptr)
+      return absl::FailedPreconditionError((own != nullptr ? own->name : "") +
+                                           ": it has no such handler");
     if (is_described)
       return m.from_sender.keeps(entry.id) ? absl::OkStatus()
                                            : m.from_sender.convert(entry.id, entry.body).status();

@@ -108,10 +108,9 @@ caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then 
     attempts_.remove(id);
     then(id, o);
   };
-  sent.then([land](const outcome& o) { land(o); },
-            [land](const caf::error&) {
-              land({{}, raft_errc::outcome_unknown, {}, {}, {}});
-            });
+  sent.then(land, [land](const caf::error&) {
+    land({{}, raft_errc::outcome_unknown, {}, {}, {}});
+  });
   return sent.id();
 }
 

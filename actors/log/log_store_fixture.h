@@ -79,6 +79,8 @@ class fake_storage final : public storage::log_storage {
     if (!found_by_scrub.ok()) return found_by_scrub;
     return false;
   }
+  absl::Status note_committed(log_index last) override { return memory_.note_committed(last); }
+  log_index committed() const override { return memory_.committed(); }
   bool has_room() const override { return true; }
   absl::Status make_room() override { return absl::OkStatus(); }
   absl::StatusOr<std::vector<batch_ptr>> read(log_index from, byte_count most) override {

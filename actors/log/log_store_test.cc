@@ -146,6 +146,20 @@ TEST_F(log_store_test, its_end_has_the_reason_storage_failed) {
   EXPECT_EQ(board_->get().failure, raft_errc::storage_failed);
 }
 
+TEST_F(log_store_test, the_commit_index_is_saved_at_an_exit_also_while_an_append_waits) {
+  save(vote_1);
+  send_three();
+  scheduler().run();
+  const auto durable = disk_->tail().last;
+  const auto waiting = send_three();
+  caf::anon_send(store_, note_committed{durable});
+  caf::anon_send(caf::actor_cast<caf::actor>(store_),
+                 caf::exit_msg{{}, caf::exit_reason::user_shutdown});
+  scheduler().run();
+  EXPECT_EQ(disk_->synced, durable);
+  EXPECT_EQ(disk_->committed(), durable.index);
+}
+
 // -- memberships ----------------------------------------------------------------------------------
 
 TEST_F(log_store_test, memberships_follow_appends_and_truncation) {

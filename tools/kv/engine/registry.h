@@ -73,7 +73,7 @@ struct description {
 class call;           // call.h
 struct gateway_call;  // what a gateway gives the commands that it answers by itself
 
-// Where a command runs. A subcommand has a row without a function.
+// Where a command runs. A subcommand of the machine has a row without a function.
 struct handler {
   constexpr handler() = default;
   constexpr handler(void (*f)(call&))

@@ -94,6 +94,23 @@ class elections_test : public testing::Test {
   uint64_t term_ = 0;
 };
 
+// The README says so. A lease and the shortest election timeout are 450 ms.
+TEST_F(elections_test, a_killed_leader_is_replaced_in_about_half_a_second) {
+  std::vector<duration> pauses;
+  for (uint64_t seed = 1; seed <= 21; ++seed) {
+    stage_ = nullptr;
+    auto& s = play(3, seed);
+    const auto killed = s.now();
+    s.nodes().kill(leader_);
+    ASSERT_TRUE(s.run_until([&] { return s.leader() && s.leader() != leader_; }, 5s));
+    ASSERT_EQ(s.write(s.leader()).code, raft_errc::none);
+    pauses.push_back(s.now() - killed);
+    EXPECT_LT(pauses.back(), 900ms) << "seed " << seed;
+  }
+  std::ranges::sort(pauses);
+  EXPECT_LT(pauses[pauses.size() / 2], 550ms);
+}
+
 // -- there is no pre-vote, and no need of it (scenarios 9 and 14) ---------------------------------
 
 TEST_F(elections_test, a_node_that_was_cut_off_comes_back_unnoticed) {

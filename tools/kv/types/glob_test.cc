@@ -63,10 +63,16 @@ TEST(glob, agrees_with_plain_recursion) {
 
 TEST(glob, junk_patterns_never_read_outside) {
   std::mt19937_64 random(13);
-  for (int round = 0; round < 200'000; ++round) {
+  for (int round = 0; round < 50'000; ++round) {
     std::string pattern(random() % 8, ' ');
     for (char& c : pattern) c = "[]^-\\*?ab"[random() % 9];
-    glob_match(std::string_view(pattern), "ab-]^");
+    // Whatever stands behind the pattern or the text must not matter.
+    const auto matches_before = [&](char next) {
+      const std::string longer = pattern + next, text = std::string("ab-]^") + next;
+      return glob_match({longer.data(), pattern.size()}, {text.data(), text.size() - 1});
+    };
+    for (const char next : {']', '*', 'a', '-'})
+      ASSERT_EQ(matches_before(next), matches_before('\0')) << pattern << " before " << next;
   }
 }
 

@@ -3,7 +3,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/core/digests.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -13,7 +12,7 @@ void digest_checker::begin(const digested& own) {
   digests_ = {{node_.id, own.digest}};
   named_.clear();
   awaited_.clear();
-  for (const auto& [id, member] : members_.members().nodes())
+  for (const auto& [id, member] : members().nodes())
     if (id != node_.id) awaited_.insert(id);
   backoff_.reset();
   ask();
@@ -24,19 +23,17 @@ void digest_checker::on_tick(const tick& t) {
 }
 
 void digest_checker::ask() {
-  std::erase_if(awaited_, [this](node_id id) { return !members_.members().contains(id); });
+  std::erase_if(awaited_, [this](node_id id) { return !members().contains(id); });
   if (awaited_.empty()) return;
   for (const auto id : awaited_)
     if (const auto peer = peers_.find(id))
-      self_->request(peer, node_.config.timing.rpc_timeout(), status_request{})
-          .then([this, id](const status& s) { on_status(id, s); },
-                [](const caf::error&) { /* it is asked again */ });
-  again_.set(self_, self_->clock().now() + backoff_.next());
+      ask_peer(peer, status_request{}, [this, id](const status& s) { on_status(id, s); });
+  again_.set(self_, now() + backoff_.next());
 }
 
 // A node of another cluster may be at a member's address.
 void digest_checker::on_status(node_id from, const status& s) {
-  if (s.id != from || !members_.members().admits(from, s.incarnation)) return;
+  if (s.id != from || !members().admits(from, s.incarnation)) return;
   if (s.machine.owes_digest(at_, s.applied) || awaited_.erase(from) == 0) return;
   const auto& check = s.machine.check;
   if (check.at == at_ && check.digest) digests_.emplace(from, *check.digest);
@@ -44,7 +41,7 @@ void digest_checker::on_status(node_id from, const status& s) {
 }
 
 void digest_checker::judge() {
-  const auto verdict = core::compare(digests_, members_.members().voters());
+  const auto verdict = core::compare(digests_, members().voters());
   if (verdict.disputed || !verdict.majority.empty())
     node_.board->post([&](metrics& m) { m.machine.disputed = verdict.disputed; });
   if (verdict.disputed && awaited_.empty())

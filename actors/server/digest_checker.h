@@ -7,22 +7,16 @@
 #include <map>
 #include <set>
 
-#include "actors/board/node_context.h"
 #include "actors/core/backoff.h"
-#include "actors/core/roster.h"
 #include "actors/messages/alarm.h"
-#include "actors/server/peer_table.h"
+#include "actors/server/server_part.h"
 
 namespace troupe {
 
-class digest_checker {
+class digest_checker : server_part {
  public:
-  using self_ptr = server_actor::pointer;
-
-  // All references are to parts of the same server.
-  digest_checker(self_ptr self, const node_context& node, const core::roster& members,
-                 const peer_table& peers, const state_machine_actor& machine)
-      : self_(self), node_(node), members_(members), peers_(peers), machine_(machine) {}
+  digest_checker(const server_part& base, const state_machine_actor& machine)
+      : server_part(base), machine_(machine) {}
 
   // Ends the comparison that is in progress.
   void begin(const digested& own);
@@ -33,10 +27,6 @@ class digest_checker {
   void on_status(node_id from, const status& s);
   void judge();
 
-  self_ptr self_;
-  const node_context& node_;
-  const core::roster& members_;
-  const peer_table& peers_;
   const state_machine_actor& machine_;
   log_index at_;
   std::set<node_id> awaited_, named_;  // named: as diverged, in the log

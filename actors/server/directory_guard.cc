@@ -6,26 +6,19 @@
 #include "absl/strings/str_cat.h"
 #include "actors/messages/membership_codec.h"
 #include "caf/send.hpp"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
 
 // A program may give each of its starts the same seed.
-directory_guard::directory_guard(self_ptr self, const node_context& node,
-                                 const core::acceptor& voter, const core::roster& members,
-                                 uint64_t seed)
-    : self_(self),
-      node_(node),
-      voter_(voter),
-      members_(members),
-      run_((seed + node.clock(now()).value) << 1 | 1) {}
+directory_guard::directory_guard(const server_part& base, uint64_t seed)
+    : server_part(base), run_((seed + node_.clock(now()).value) << 1 | 1) {}
 
 // -- a copy whose original runs -------------------------------------------------------------------
 
 // The copy of a sole member knows no other node, so it harms none.
 void directory_guard::begin(const peer_table::finder& find) {
-  const auto& nodes = members_.members().nodes();
+  const auto& nodes = members().nodes();
   const auto own = nodes.find(node_.id);
   if (nodes.size() < 2 || own == nodes.end() || voter_.incarnation() == 0) return;
   if (node_.address.empty() || own->second.address == node_.address) return;
@@ -35,7 +28,7 @@ void directory_guard::begin(const peer_table::finder& find) {
   original_ = find(node_.id, old_address_);
   if (!original_) return;
   holds_back_ = true;
-  held_until_ = now() + 2 * node_.config.timing.election_timeout_max;
+  held_until_ = now() + 2 * timing().election_timeout_max;
   ask_for_original();
 }
 
@@ -50,21 +43,17 @@ bool directory_guard::on_tick(const tick& t, bool leads) {
 }
 
 // The old address may be another name of this very node. A process there with a shorter log is the
-// directory that this node left behind, which stops by itself.
+// directory that this node left behind, which stops by itself. After a move nobody answers there.
 void directory_guard::ask_for_original() {
-  const auto& timing = node_.config.timing;
-  self_->request(original_, timing.rpc_timeout(), status_request{})
-      .then(
-          [this](const status& s) {
-            // An older version tells only what its membership says.
-            const auto incarnation = s.run != 0 ? s.incarnation : s.members.incarnation_of(s.id);
-            if (s.id == node_.id && incarnation == voter_.incarnation() && s.run != run_ &&
-                s.last >= voter_.log().last_index())
-              refuse_copy(absl::StrCat("node ", s.id.value, " runs at ", old_address_));
-          },
-          [](const caf::error&) { /* nobody is there, as after a move */ });
+  ask_peer(original_, status_request{}, [this](const status& s) {
+    // An older version tells only what its membership says.
+    const auto incarnation = s.run != 0 ? s.incarnation : s.members.incarnation_of(s.id);
+    if (s.id == node_.id && incarnation == voter_.incarnation() && s.run != run_ &&
+        s.last >= voter_.log().last_index())
+      refuse_copy(absl::StrCat("node ", s.id.value, " runs at ", old_address_));
+  });
   again_.set(self_,
-             now() + (holds_back_ ? timing.heartbeat_interval : timing.election_timeout_max));
+             now() + (holds_back_ ? timing().heartbeat_interval : timing().election_timeout_max));
 }
 
 // -- what other nodes know ------------------------------------------------------------------------
@@ -109,17 +98,17 @@ bool directory_guard::on_status(const status& other) {
 // A sole member may have written other entries since, so the end of its log proves nothing. But
 // entries are registered only behind a membership of several nodes.
 bool directory_guard::missed_growth(const core::known_directory& known) const {
-  const auto& nodes = members_.members().nodes();
+  const auto& nodes = members().nodes();
   return known.incarnation == voter_.incarnation() && nodes.size() == 1 &&
          nodes.contains(node_.id) && !voter_.joined() && !voter_.lacks_entries() &&
-         members_.at().index < known.acknowledged.index;
+         roster_.at().index < known.acknowledged.index;
 }
 
 // Only a cluster of one that began by itself gives way, and only to a cluster that was founded
 // earlier under the same id and address. An older version tells no time, but then both have the
 // same first membership.
 bool directory_guard::replaces_founder(uint64_t cluster, const core::known_directory& known) const {
-  const auto& nodes = members_.members().nodes();
+  const auto& nodes = members().nodes();
   if (known.incarnation == 0 || known.incarnation == voter_.incarnation()) return false;
   if (nodes.size() != 1 || !nodes.contains(node_.id) || voter_.joined()) return false;
   if (known.founded == core::member::moved) return false;

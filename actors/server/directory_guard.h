@@ -13,21 +13,15 @@
 
 #include <string>
 
-#include "actors/board/node_context.h"
-#include "actors/core/acceptor.h"
-#include "actors/core/roster.h"
 #include "actors/messages/alarm.h"
-#include "actors/server/peer_table.h"
+#include "actors/server/server_part.h"
 
 namespace troupe {
 
-class directory_guard {
+class directory_guard : server_part {
  public:
-  using self_ptr = server_actor::pointer;
-
-  // All references are to parts of the same server. `seed` is the server's.
-  directory_guard(self_ptr self, const node_context& node, const core::acceptor& voter,
-                  const core::roster& members, uint64_t seed);
+  // `seed` is the server's.
+  directory_guard(const server_part& base, uint64_t seed);
 
   // As in `status`.
   uint64_t run() const { return run_; }
@@ -51,12 +45,7 @@ class directory_guard {
   bool replaces_founder(uint64_t cluster, const core::known_directory& known) const;
   void refuse_copy(const std::string& proof);
   void refuse(const std::string& why);
-  instant now() const { return self_->clock().now(); }
 
-  self_ptr self_;
-  const node_context& node_;
-  const core::acceptor& voter_;
-  const core::roster& members_;
   const uint64_t run_;
   std::string old_address_;
   peer_actor original_;  // at that address; null when it is not looked for

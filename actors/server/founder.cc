@@ -3,16 +3,11 @@
 #include "absl/strings/str_join.h"
 #include "actors/core/roll_call.h"
 #include "actors/messages/membership_codec.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
 
 using state = core::founding::state;
-
-founder::founder(self_ptr self, const node_context& node, const core::acceptor& voter,
-                 const peer_table& peers, std::function<void()> written)
-    : self_(self), node_(node), voter_(voter), peers_(peers), written_(std::move(written)) {}
 
 void founder::begin(const core::membership& first, route asked_by) {
   founding_.emplace(first, node_.id, node_.policy->absent_founders);
@@ -24,13 +19,11 @@ void founder::begin(const core::membership& first, route asked_by) {
 // The question binds nobody.
 void founder::ask_others() {
   for (const auto& question : core::roll(founding_->first(), node_.id))
-    self_->request(peers_.find(question.to), node_.config.timing.rpc_timeout(), question)
-        .then(
-            [this, to = question.to](const core::vote_reply& reply) {
-              if (reply.from == to) on_reply(reply);
-            },
-            [](const caf::error&) { /* it is asked again */ });
-  again_.set(self_, self_->clock().now() + node_.config.timing.heartbeat_interval);
+    ask_peer(peers_.find(question.to), question,
+             [this, to = question.to](const core::vote_reply& reply) {
+               if (reply.from == to) on_reply(reply);
+             });
+  again_.set(self_, now() + timing().heartbeat_interval);
 }
 
 void founder::on_reply(const core::vote_reply& reply) {
@@ -42,7 +35,7 @@ void founder::on_reply(const core::vote_reply& reply) {
   TROUPE_EVENT(info) << "node " << node_.id
                      << " waits for the leader's log: the cluster that it was to "
                      << "bootstrap exists already, says node " << founding_->older();
-  again_.set(self_, self_->clock().now() + node_.config.timing.election_timeout_max);
+  again_.set(self_, now() + timing().election_timeout_max);
 }
 
 void founder::on_tick(const tick& t) {

@@ -12,21 +12,17 @@
 #include <optional>
 #include <set>
 
-#include "actors/board/node_context.h"
-#include "actors/core/acceptor.h"
 #include "actors/core/founding.h"
 #include "actors/messages/alarm.h"
-#include "actors/server/peer_table.h"
+#include "actors/server/server_part.h"
 
 namespace troupe {
 
-class founder {
+class founder : server_part {
  public:
-  using self_ptr = server_actor::pointer;
-
-  // `written`: the first membership is in the log. All references are to parts of the same server.
-  founder(self_ptr self, const node_context& node, const core::acceptor& voter,
-          const peer_table& peers, std::function<void()> written);
+  // `written`: the first membership is in the log.
+  founder(const server_part& base, std::function<void()> written)
+      : server_part(base), written_(std::move(written)) {}
 
   // Nothing is written before the cluster is bootstrapped, so a caller may try again with other
   // members.
@@ -44,10 +40,6 @@ class founder {
   void write();
   void end();
 
-  self_ptr self_;
-  const node_context& node_;
-  const core::acceptor& voter_;
-  const peer_table& peers_;
   std::function<void()> written_;
   std::optional<core::founding> founding_;
   route asked_by_;

@@ -4,7 +4,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -14,14 +13,10 @@ constexpr duration longest_pause = std::chrono::seconds(5);
 
 }  // namespace
 
-log_repairer::log_repairer(self_ptr self, const node_context& node, const core::acceptor& voter,
-                           const peer_table& peers, std::function<void(const log_state&)> repaired)
-    : self_(self),
-      node_(node),
-      voter_(voter),
-      peers_(peers),
+log_repairer::log_repairer(const server_part& base, std::function<void(const log_state&)> repaired)
+    : server_part(base),
       repaired_(std::move(repaired)),
-      backoff_(node.config.timing.election_timeout_max, longest_pause),
+      backoff_(timing().election_timeout_max, longest_pause),
       patience_(shortest_patience()) {}
 
 void log_repairer::begin(const storage::lost_entries& missing) {
@@ -95,7 +90,7 @@ void log_repairer::on_reply(search s, node_id from, const fetch_reply& reply) {
 void log_repairer::on_no_reply(search s, node_id from, const caf::error& e) {
   s.silent.push_back(from);
   // A large batch takes long on a thin link.
-  const auto longest = node_.config.timing.rpc_timeout(byte_count(batch::max_size));
+  const auto longest = timing().rpc_timeout(byte_count(batch::max_size));
   if (e == caf::sec::request_timeout) patience_ = std::min(2 * patience_, longest);
   ask_next_or_wait(std::move(s));
 }
@@ -114,7 +109,7 @@ void log_repairer::ask_next_or_wait(search s) {
   again_later();
 }
 
-duration log_repairer::shortest_patience() const { return node_.config.timing.rpc_timeout(piece); }
+duration log_repairer::shortest_patience() const { return timing().rpc_timeout(piece); }
 
 void log_repairer::again_later() { again_.set(self_, now() + backoff_.next()); }
 

@@ -9,25 +9,19 @@
 #include <string>
 #include <vector>
 
-#include "actors/board/node_context.h"
-#include "actors/core/acceptor.h"
 #include "actors/core/backoff.h"
 #include "actors/messages/alarm.h"
-#include "actors/server/peer_table.h"
-#include "caf/typed_event_based_actor.hpp"
+#include "actors/server/server_part.h"
 
 namespace troupe {
 
-class log_repairer {
+class log_repairer : server_part {
  public:
-  using self_ptr = server_actor::pointer;
   // A member answers with at most this many bytes of batches, or with one larger batch.
   static constexpr byte_count piece = KiB(128);
 
-  // `repaired` gets the state of the log after each piece. All references are to parts of the same
-  // server.
-  log_repairer(self_ptr self, const node_context& node, const core::acceptor& voter,
-               const peer_table& peers, std::function<void(const log_state&)> repaired);
+  // `repaired` gets the state of the log after each piece.
+  log_repairer(const server_part& base, std::function<void(const log_state&)> repaired);
 
   void begin(const storage::lost_entries& missing);
   void on_tick(const tick& t);
@@ -53,12 +47,7 @@ class log_repairer {
   bool hears_leader() const { return static_cast<bool>(voter_.leader(now())); }
   duration shortest_patience() const;
   void warn_once(const std::string& what);
-  instant now() const { return self_->clock().now(); }
 
-  self_ptr self_;
-  const node_context& node_;
-  const core::acceptor& voter_;
-  const peer_table& peers_;
   std::function<void(const log_state&)> repaired_;
   alarm again_;
   core::backoff backoff_;

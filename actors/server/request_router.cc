@@ -9,16 +9,10 @@
 
 namespace troupe {
 
-request_router::request_router(server_actor::pointer self, const node_context& node,
-                               const core::acceptor& voter, const core::roster& memberships,
-                               const peer_table& peers, const own_leader& leader,
+request_router::request_router(const server_part& base, const own_leader& leader,
                                state_machine_actor machine,
                                std::function<void(log_index)> await_entry)
-    : self_(self),
-      node_(node),
-      voter_(voter),
-      memberships_(memberships),
-      peers_(peers),
+    : server_part(base),
       leader_(leader),
       machine_(std::move(machine)),
       await_entry_(std::move(await_entry)) {}
@@ -31,7 +25,7 @@ bool request_router::is_for_another(uint64_t incarnation) const {
 template <class Request>
 Request request_router::addressed(Request m, node_id to) const {
   ++m.hops;
-  m.incarnation = memberships_.members().incarnation_of(to);
+  m.incarnation = members().incarnation_of(to);
   return m;
 }
 
@@ -120,7 +114,7 @@ caf::result<admin_reply> request_router::to_node(const admin_request& m, node_id
 }
 
 caf::result<admin_reply> request_router::to_member(const admin_request& m, node_id to) {
-  if (memberships_.members().contains(to)) return to_node(m, to);
+  if (members().contains(to)) return to_node(m, to);
   return admin_reply{
       raft_errc::not_allowed, {}, {}, absl::StrCat("node ", to.value, " is no member")};
 }

@@ -6,22 +6,19 @@
 
 #include <functional>
 
-#include "actors/board/node_context.h"
-#include "actors/core/roster.h"
 #include "actors/server/own_leader.h"
-#include "actors/server/peer_table.h"
+#include "actors/server/server_part.h"
 
 namespace troupe {
 
-class request_router {
+class request_router : server_part {
  public:
   // A request crosses at most this many nodes in search of the leader.
   static constexpr uint32_t max_hops = 2;
 
   // `await_entry` is called when a read at this follower needs the machine to apply that entry.
-  request_router(server_actor::pointer self, const node_context& node, const core::acceptor& voter,
-                 const core::roster& memberships, const peer_table& peers, const own_leader& leader,
-                 state_machine_actor machine, std::function<void(log_index)> await_entry);
+  request_router(const server_part& base, const own_leader& leader, state_machine_actor machine,
+                 std::function<void(log_index)> await_entry);
 
   // Whether a request was forwarded to the node that had this one's address before.
   bool is_for_another(uint64_t incarnation) const;
@@ -44,13 +41,7 @@ class request_router {
   template <class Request>
   caf::result<outcome> forward(Request m, const peer_actor& leader);
   query query_of(const read& m);
-  instant now() const { return self_->clock().now(); }
 
-  server_actor::pointer self_;
-  const node_context& node_;
-  const core::acceptor& voter_;
-  const core::roster& memberships_;
-  const peer_table& peers_;
   const own_leader& leader_;
   state_machine_actor machine_;
   std::function<void(log_index)> await_entry_;

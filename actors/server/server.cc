@@ -36,19 +36,14 @@ server::server(handle::pointer self, options o)
       candidate_(self, node(), voter_, roster_, peers_, chance_,
                  {[this](const vote& elected) { save_vote_then(elected, [this] { lead(); }); },
                   [this] { arm(); }, [this](log_time t) { clock_.catch_up(t, now()); }}),
-      founder_(self, node(), voter_, peers_, [this] { refresh_then([this] { settle(); }); }),
-      log_repairer_(self, node(), voter_, peers_,
-                    [this](const log_state& s) { refresh(s), settle(); }),
-      state_repairer_(self, node(), voter_, peers_,
-                      [this](const storage::snapshot_meta& meta, std::function<void(bool)> next) {
-                        install_fetched(meta, std::move(next));
-                      }),
-      checker_(self, node(), roster_, peers_, options_.machine),
-      guard_(self, node(), voter_, roster_, options_.seed),
-      whereabouts_(self, node(), voter_, roster_, peers_,
-                   [this](const status& s) { return !leader_ && !guard_.on_status(s); }),
+      founder_(part(), [this] { refresh_then([this] { settle(); }); }),
+      log_repairer_(part(), [this](const log_state& s) { refresh(s), settle(); }),
+      state_repairer_(part(), std::bind_front(&server::install_fetched, this)),
+      checker_(part(), options_.machine),
+      guard_(part(), options_.seed),
+      whereabouts_(part(), [this](const status& s) { return !leader_ && !guard_.on_status(s); }),
       sleep_(self, node(), voter_, roster_, [this] { arm(); }),
-      router_(self, node(), voter_, roster_, peers_, leader_, options_.machine,
+      router_(part(), leader_, options_.machine,
               [this](log_index index) { feed_.await(index), hand_committed_over(); }),
       compactor_(self, node(), voter_, leader_, state_repairer_, options_.machine) {
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });

@@ -149,6 +149,7 @@ class server {
   node_role role() const;
   void publish();
 
+  server_part part() const { return {self_, node(), voter_, roster_, peers_}; }
   node_id known_leader() const { return leader_ ? node().id : voter_.leader(now()); }
   const node_context& node() const { return *options_.node; }
   instant now() const { return self_->clock().now(); }

@@ -5,7 +5,6 @@
 #include "absl/strings/str_cat.h"
 #include "actors/server/snapshot_fetcher.h"
 #include "caf/send.hpp"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -22,14 +21,10 @@ std::string restore_advice(const node_context& node) {
 
 }  // namespace
 
-state_repairer::state_repairer(self_ptr self, const node_context& node, const core::acceptor& voter,
-                               const peer_table& peers, installer install)
-    : self_(self),
-      node_(node),
-      voter_(voter),
-      peers_(peers),
+state_repairer::state_repairer(const server_part& base, installer install)
+    : server_part(base),
       install_(std::move(install)),
-      backoff_(node.config.timing.election_timeout_max, longest_fetch_pause) {}
+      backoff_(timing().election_timeout_max, longest_fetch_pause) {}
 
 void state_repairer::on_machine_state(const machine_state& m) {
   state_ = m;
@@ -64,25 +59,25 @@ admin_reply state_repairer::on_rebuild_order() {
 // The snapshot must end after the wrong state, and an idle cluster has no such entry.
 void state_repairer::write_then_fetch() {
   propose barrier;
-  barrier.patience = node_.config.timing.rpc_timeout();
+  barrier.patience = timing().rpc_timeout();
   self_->request(server_actor{self_}, barrier.patience, barrier)
       .then([this](const outcome&) { fetch(); }, [this](const caf::error&) { fetch(); });
 }
 
 void state_repairer::fetch() {
   if (!wanted_ || fetcher_) return;
-  auto members = peers_.all();
-  if (members.empty() || voter_.cluster() == 0) return end_node();
+  auto others = peers_.all();
+  if (others.empty() || voter_.cluster() == 0) return end_node();
   snapshot_fetcher::options o;
   o.cluster = voter_.cluster();
   o.least = voter_.log().purged().index;
   if (state_.because != machine_state::cause::lost)
     o.least = std::max({o.least, state_.reached.next(), ordered_at_});
   o.greatest = voter_.saved().leader;
-  o.timing = node_.config.timing;
-  o.members.assign(members.begin(), members.end());
+  o.timing = timing();
+  o.members.assign(others.begin(), others.end());
   // A member whose snapshot could not be used is not asked first again.
-  std::ranges::rotate(o.members, o.members.begin() + static_cast<long>(rounds_++ % members.size()));
+  std::ranges::rotate(o.members, o.members.begin() + static_cast<long>(rounds_++ % others.size()));
   o.sink = node_.sink;
   o.rate = node_.now->compaction().send_rate;
   fetcher_ = self_->spawn<caf::linked>(as_actor<snapshot_fetcher>, std::move(o));
@@ -115,7 +110,7 @@ void state_repairer::on_fetched(const fetched_snapshot& f) {
   fetch_later();
 }
 
-void state_repairer::fetch_later() { again_.set(self_, self_->clock().now() + backoff_.next()); }
+void state_repairer::fetch_later() { again_.set(self_, now() + backoff_.next()); }
 
 void state_repairer::on_tick(const tick& t) {
   if (!again_.on_tick(self_, t)) return;
@@ -132,7 +127,7 @@ void state_repairer::end_fetcher() {
 void state_repairer::leave_it_to_leader() {
   if (!wanted_) return;
   end_fetcher();
-  again_.set(self_, self_->clock().now() + longest_fetch_pause);
+  again_.set(self_, now() + longest_fetch_pause);
 }
 
 void state_repairer::warn_once(const std::string& what) {

@@ -11,24 +11,19 @@
 #include <functional>
 #include <string>
 
-#include "actors/board/node_context.h"
-#include "actors/core/acceptor.h"
 #include "actors/core/backoff.h"
 #include "actors/messages/alarm.h"
-#include "actors/server/peer_table.h"
+#include "actors/server/server_part.h"
 
 namespace troupe {
 
-class state_repairer {
+class state_repairer : server_part {
  public:
-  using self_ptr = server_actor::pointer;
   // Makes the node continue from a snapshot that the sink has kept, and reports whether that
   // worked.
   using installer = std::function<void(const storage::snapshot_meta&, std::function<void(bool)>)>;
 
-  // All references are to parts of the same server.
-  state_repairer(self_ptr self, const node_context& node, const core::acceptor& voter,
-                 const peer_table& peers, installer install);
+  state_repairer(const server_part& base, installer install);
 
   bool state_missing() const { return state_.missing; }
   std::string why_missing() const;
@@ -48,10 +43,6 @@ class state_repairer {
   void end_node();
   void warn_once(const std::string& what);
 
-  self_ptr self_;
-  const node_context& node_;
-  const core::acceptor& voter_;
-  const peer_table& peers_;
   installer install_;
   machine_state state_;
   log_index ordered_at_;  // the commit index at the order to rebuild

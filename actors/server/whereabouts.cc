@@ -5,7 +5,6 @@
 
 #include "actors/core/roll_call.h"
 #include "actors/messages/membership_codec.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -16,22 +15,11 @@ constexpr duration long_alone = std::chrono::seconds(10);
 
 }  // namespace
 
-whereabouts::whereabouts(self_ptr self, const node_context& node, const core::acceptor& voter,
-                         const core::roster& members, const peer_table& peers,
-                         std::function<bool(const status&)> trusts)
-    : self_(self),
-      node_(node),
-      voter_(voter),
-      members_(members),
-      peers_(peers),
-      trusts_(std::move(trusts)),
-      alone_since_(self->clock().now()) {}
-
 // The membership that the cluster began with says nothing new, however the nodes have moved since.
 void whereabouts::begin(const core::membership& genesis) {
   if (const auto& book = node_.policy->book) {
     if (book->relocated) relocation_ = configured(genesis);
-    end_relocation_if_in(members_.members().empty() ? genesis : members_.members());
+    end_relocation_if_in(members().empty() ? genesis : members());
     return look_later();
   }
   look_later();
@@ -39,7 +27,7 @@ void whereabouts::begin(const core::membership& genesis) {
   if (named.size() < (node_.genesis_is_complete ? 1 : 2) ||
       named.at(node_.id).address != node_.address)
     return;
-  if (members_.members().empty() || first_batch(genesis)->checksum() == voter_.cluster()) return;
+  if (members().empty() || first_batch(genesis)->checksum() == voter_.cluster()) return;
   relocation_ = named;
   on_membership();
   if (relocation_.empty()) return;
@@ -60,7 +48,7 @@ std::map<node_id, core::member> whereabouts::configured(const core::membership& 
 
 void whereabouts::on_membership() {
   is_outdated_ = false;
-  end_relocation_if_in(members_.members());
+  end_relocation_if_in(members());
   if (!again_.armed()) look_later();
 }
 
@@ -82,7 +70,7 @@ core::membership whereabouts::relocated(const core::membership& members) const {
 
 // Whether the membership has another address than this node's, at which no leader has found it.
 bool whereabouts::is_elsewhere() const {
-  const auto& nodes = members_.members().nodes();
+  const auto& nodes = members().nodes();
   const auto known = nodes.find(node_.id);
   return known != nodes.end() && !node_.address.empty() && known->second.address != node_.address &&
          known->second.address != found_at_;
@@ -91,13 +79,13 @@ bool whereabouts::is_elsewhere() const {
 // A replica that has not moved sleeps without a timer.
 void whereabouts::look_later() {
   if (!node_.policy->may_sleep || !relocation_.empty() || is_elsewhere())
-    again_.set(self_, self_->clock().now() + patience());
+    again_.set(self_, now() + patience());
 }
 
 bool whereabouts::on_tick(const tick& t, bool leads) {
   if (!again_.on_tick(self_, t)) return false;
   if (!leads && !is_found()) {
-    if (self_->clock().now() >= alone_since_ + long_alone) warn_of_solitude();
+    if (now() >= alone_since_ + long_alone) warn_of_solitude();
     for (const auto& [id, peer] : peers_.all()) ask(peer, {});
   } else {
     stranger_since_.reset();
@@ -119,7 +107,7 @@ void whereabouts::warn_of_solitude() {
 }
 
 bool whereabouts::is_found() const {
-  const auto& nodes = members_.members().nodes();
+  const auto& nodes = members().nodes();
   const auto known = nodes.find(node_.id);
   const bool led = !hears(node_id());
   // Without a log the node may still know the first members.
@@ -129,31 +117,24 @@ bool whereabouts::is_found() const {
 
 // Asks a peer for the leader that it knows, which may have moved too, and through it that leader.
 void whereabouts::ask(const peer_actor& peer, node_id leader) {
-  self_->request(peer, node_.config.timing.rpc_timeout(), status_request{leader})
-      .then(
-          [this, leader, peer](const status& s) {
-            alone_since_ = self_->clock().now();
-            if (!trusts_(s)) return;
-            if (!leader) call_founder(s, peer);
-            if (s.leader == s.id) return judge(s, peer);
-            if (s.leader && !leader) ask(peer, s.leader);
-          },
-          [](const caf::error&) { /* it is asked again */ });
+  ask_peer(peer, status_request{leader}, [this, leader, peer](const status& s) {
+    alone_since_ = now();
+    if (!trusts_(s)) return;
+    if (!leader) call_founder(s, peer);
+    if (s.leader == s.id) return judge(s, peer);
+    if (s.leader && !leader) ask(peer, s.leader);
+  });
 }
 
 // Not at the first sight of it: the other members have until the next round to answer.
 void whereabouts::call_founder(const status& s, const peer_actor& peer) {
-  const auto& members = members_.members();
-  const bool is_member = members.admits(s.id, s.incarnation);
-  is_outdated_ |= is_member && members_.at() < s.membership_at;
+  const bool is_member = members().admits(s.id, s.incarnation);
+  is_outdated_ |= is_member && roster_.at() < s.membership_at;
   if (is_member || s.leader != s.id) return;
-  const auto now = self_->clock().now();
-  if (!stranger_since_) stranger_since_ = now;
-  if (is_outdated_ || now < *stranger_since_ + patience() / 2) return;
-  for (const auto& call : core::roll(members, node_.id, voter_.log().last(), voter_.cluster()))
-    if (call.to == s.id)
-      self_->request(peer, node_.config.timing.rpc_timeout(), call)
-          .then([](const core::vote_reply&) {}, [](const caf::error&) {});
+  if (!stranger_since_) stranger_since_ = now();
+  if (is_outdated_ || now() < *stranger_since_ + patience() / 2) return;
+  for (const auto& call : core::roll(members(), node_.id, voter_.log().last(), voter_.cluster()))
+    if (call.to == s.id) ask_peer(peer, call, [](const core::vote_reply&) {});
 }
 
 // The data directory proves that this leader is of the node's own cluster: another one may have

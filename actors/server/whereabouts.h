@@ -22,23 +22,16 @@
 #include <optional>
 #include <string>
 
-#include "actors/board/node_context.h"
-#include "actors/core/acceptor.h"
-#include "actors/core/roster.h"
 #include "actors/messages/alarm.h"
-#include "actors/server/peer_table.h"
+#include "actors/server/server_part.h"
 
 namespace troupe {
 
-class whereabouts {
+class whereabouts : server_part {
  public:
-  using self_ptr = server_actor::pointer;
-
-  // All references are to parts of the same server. `trusts` gets each status of another node
-  // first, and returns whether this node may act on it.
-  whereabouts(self_ptr self, const node_context& node, const core::acceptor& voter,
-              const core::roster& members, const peer_table& peers,
-              std::function<bool(const status&)> trusts);
+  // `trusts` gets each status of another node first, and returns whether this node may act on it.
+  whereabouts(const server_part& base, std::function<bool(const status&)> trusts)
+      : server_part(base), trusts_(std::move(trusts)), alone_since_(now()) {}
 
   // `genesis`: the first membership, as this node is configured.
   void begin(const core::membership& genesis);
@@ -61,14 +54,9 @@ class whereabouts {
   void ask(const peer_actor& peer, node_id leader);
   void judge(const status& s, const peer_actor& peer);
   void tell(const status& leader, const peer_actor& peer);
-  bool hears(node_id leader) const { return voter_.leader(self_->clock().now()) == leader; }
-  duration patience() const { return 2 * node_.config.timing.election_timeout_max; }
+  bool hears(node_id leader) const { return voter_.leader(now()) == leader; }
+  duration patience() const { return 2 * timing().election_timeout_max; }
 
-  self_ptr self_;
-  const node_context& node_;
-  const core::acceptor& voter_;
-  const core::roster& members_;
-  const peer_table& peers_;
   std::function<bool(const status&)> trusts_;
   std::map<node_id, core::member> relocation_;  // empty: the membership's addresses hold
   std::string found_at_;                        // by a leader, since the node started

@@ -14,16 +14,14 @@ namespace troupe {
 // The server handles nothing else until the vote is durable, so no decision builds on an unsaved
 // promise.
 void server::save_vote_then(const vote& wanted, then next) {
-  self_->request(node().store, caf::infinite, save_vote{wanted})
-      .await(
-          [this, wanted, begun = now(), next = std::move(next)](const log_state& s) {
-            candidate_.note_save(node().id, now() - begun);
-            voter_.on_vote_saved(wanted, now(), chance_());
-            refresh(s);
-            next();
-            arm();
-          },
-          [this](const caf::error& e) { self_->quit(e); });
+  await_store(save_vote{wanted},
+              [this, wanted, begun = now(), next = std::move(next)](const log_state& s) {
+                candidate_.note_save(node().id, now() - begun);
+                voter_.on_vote_saved(wanted, now(), chance_());
+                refresh(s);
+                next();
+                arm();
+              });
 }
 
 // A leader that transfers its leadership ends before the successor's vote request is judged, so its

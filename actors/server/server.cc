@@ -50,10 +50,7 @@ server::server(handle::pointer self, options o)
   self_->link_to(node().store);
   self_->link_to(options_.machine);
   if (node().sink) self_->link_to(node().sink);
-  // Nothing else is handled before the log store has answered.
-  self_->request(node().store, caf::infinite, describe_log{})
-      .await([this](const log_state& s) { start(s); },
-             [this](const caf::error& e) { self_->quit(e); });
+  await_store(describe_log{}, [this](const log_state& s) { start(s); });
   watch_state();
 }
 
@@ -148,9 +145,8 @@ void server::settle() {
 
 // For use after something else than this node's voter has written to the log.
 void server::refresh_then(then next) {
-  self_->request(node().store, caf::infinite, describe_log{})
-      .await([this, next = std::move(next)](const log_state& s) { refresh(s), next(); },
-             [this](const caf::error& e) { self_->quit(e); });
+  await_store(describe_log{},
+              [this, next = std::move(next)](const log_state& s) { refresh(s), next(); });
 }
 
 void server::refresh(const log_state& s) {

@@ -79,6 +79,12 @@ class server {
   void watch_state();
   void know_others();
   void refresh(const log_state& s);
+  // Handles nothing else until the log store has answered. An error ends the node.
+  template <class Request, class Handler>
+  void await_store(Request m, Handler next) {
+    self_->request(node().store, caf::infinite, std::move(m))
+        .await(std::move(next), [this](const caf::error& e) { self_->quit(e); });
+  }
   void refresh_then(then next);
   void settle();
   void note_membership(const core::accepted_append& written);

@@ -102,15 +102,12 @@ void server::on_machine_state(const machine_state& m) {
 // Everything in a snapshot was committed, so it contradicts no entry that is known to be. A
 // leader's log stays as it is.
 void server::install_fetched(const storage::snapshot_meta& meta, std::function<void(bool)> next) {
-  self_->request(node().store, caf::infinite, describe_log{})
-      .await(
-          [this, meta, next = std::move(next)](const log_state& s) {
-            const auto& last = meta.last.last;
-            if (s.view().contains(last) || (!leader_ && voter_.lacks(last)))
-              return begin_behind(meta, next);
-            next(false);
-          },
-          [this](const caf::error& e) { self_->quit(e); });
+  await_store(describe_log{}, [this, meta, next = std::move(next)](const log_state& s) {
+    const auto& last = meta.last.last;
+    if (s.view().contains(last) || (!leader_ && voter_.lacks(last)))
+      return begin_behind(meta, next);
+    next(false);
+  });
 }
 
 // -- from raft::install_snapshot ------------------------------------------------------------------

@@ -23,10 +23,7 @@ membership membership::of_majority(const std::map<node_id, std::string>& address
   return membership({quorum::majority(voters)}, addresses);
 }
 
-uint64_t membership::incarnation_of(node_id id) const {
-  const auto it = nodes_.find(id);
-  return it == nodes_.end() ? 0 : it->second.incarnation;
-}
+uint64_t membership::incarnation_of(node_id id) const { return directory_of(id).incarnation; }
 
 bool membership::admits(node_id id, uint64_t incarnation) const {
   const auto known = incarnation_of(id);

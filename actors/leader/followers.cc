@@ -20,19 +20,14 @@ void followers::follow(const core::membership& members, const log_id& members_at
   for (const auto& [id, node] : members.nodes()) {
     const auto link = peers.find(id);
     if (id == node_->id || all_.contains(id) || link == peers.end()) continue;
-    begin(id, members, members_at, b, link->second);
+    const core::session session{session_.leader, members_at, session_.stream};
+    auto actor = self_->spawn<caf::linked>(
+        as_actor<replicator>, replicator::options{node_, self_, id, link->second, session, cluster_,
+                                                  members.directory_of(id), b.log, news_});
+    for (const auto& batch : b.rest) self_->send(actor, troupe::replicate{batch, b.now.committed});
+    self_->send(actor, b.now);
+    all_.emplace(id, follower{std::move(actor), link->second, session, node.address});
   }
-}
-
-void followers::begin(node_id id, const core::membership& members, const log_id& members_at,
-                      const backlog& b, const peer_actor& link) {
-  const core::session session{session_.leader, members_at, session_.stream};
-  auto actor = self_->spawn<caf::linked>(
-      as_actor<replicator>, replicator::options{node_, self_, id, link, session, cluster_,
-                                                members.directory_of(id), b.log, news_});
-  for (const auto& batch : b.rest) self_->send(actor, troupe::replicate{batch, b.now.committed});
-  self_->send(actor, b.now);
-  all_.emplace(id, follower{std::move(actor), link, session, members.nodes().at(id).address});
 }
 
 // Ends the replicator without ending the leader.

@@ -68,8 +68,6 @@ class followers {
     bool needed = true;  // by the last commit
   };
 
-  void begin(node_id id, const core::membership& members, const log_id& members_at,
-             const backlog& b, const peer_actor& link);
   void end(const replicator_actor& actor);
 
   self_ptr self_;

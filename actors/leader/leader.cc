@@ -52,10 +52,10 @@ leader::leader(handle::pointer self, options o)
 leader::~leader() {
   caf::anon_send(options_.server, led{protocol_.committed(), time_.known_offset()});
   for (auto& b : uncommitted_)
-    for (auto& c : b.claims) c.to.deliver_at_end(refusal(c.id, raft_errc::outcome_unknown));
-  for (auto& c : gathering_.drop()) c.to.deliver_at_end(refusal(c.id, why_refused_));
+    for (auto& c : b.claims) c.to.deliver_at_end(outcome{c.id, raft_errc::outcome_unknown});
+  for (auto& c : gathering_.drop()) c.to.deliver_at_end(outcome{c.id, why_refused_});
   evaluations_.close(why_refused_);
-  for (auto& q : reads_.take_all()) q.to.deliver_at_end(refusal(q.id, why_refused_));
+  for (auto& q : reads_.take_all()) q.to.deliver_at_end(outcome{q.id, why_refused_});
 }
 
 void leader::end(raft_errc why) {
@@ -96,19 +96,19 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_SPAN(debug, "leader.propose", "request=" << m.id << " commands=" << m.commands.size());
   note_work();
   const size_t bytes = m.commands.bytes().size();
-  if (state_missing_) return refusal(m.id, raft_errc::not_leader);
+  if (state_missing_) return outcome{m.id, raft_errc::not_leader};
   if (space_.is_full()) note_disk();
-  if (!space_.admit(bytes, m.frees_space)) return refusal(m.id, raft_errc::read_only);
-  if (transfer_.is_closed()) return refusal(m.id, raft_errc::busy);
-  if (const auto why = refuse_now(bytes); why != raft_errc::none) return refusal(m.id, why);
-  if (machines_.is_too_old()) return refusal(m.id, raft_errc::busy);
+  if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, raft_errc::read_only};
+  if (transfer_.is_closed()) return outcome{m.id, raft_errc::busy};
+  if (const auto why = refuse_now(bytes); why != raft_errc::none) return outcome{m.id, why};
+  if (machines_.is_too_old()) return outcome{m.id, raft_errc::busy};
   if (m.only_under && m.only_under != options_.elected.leader)
     return outcome{m.id, raft_errc::not_leader, own_id(), {}, {}};
   if (gathering_.size() + bytes > batch::max_size && !time_.is_right())
-    return refusal(m.id, raft_errc::busy);
+    return outcome{m.id, raft_errc::busy};
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
   work_.add(work_bound::cost(bytes));
-  auto to = route::of_current(self_, refusal(m.id, raft_errc::outcome_unknown));
+  auto to = route::of_current(self_, outcome{m.id, raft_errc::outcome_unknown});
   if (m.evaluate || evaluations_.running() || !evaluations_.empty() ||
       !formats_.is_ready(protocol_.members())) {
     evaluations_.hold(m, std::move(to));

@@ -84,7 +84,6 @@ class leader {
   // -- writes (leader.cc) --
   caf::result<outcome> on_propose(const propose& m);
   raft_errc refuse_now(size_t bytes) const;
-  static outcome refusal(request_id id, raft_errc code) { return {id, code, {}, {}, {}}; }
   void evaluate_held();
   void end_evaluation();
   void gather(const propose& m, route to);

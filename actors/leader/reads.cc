@@ -12,17 +12,17 @@ caf::result<outcome> leader::on_read(const read& m) {
   TROUPE_SPAN(debug, "leader.read", "request=" << m.id << " queries=" << m.queries.size());
   note_work();
   query q{{}, {}, m.id, m.queries, now() + bounded(m.patience), m.most};
-  if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return refusal(m.id, why);
+  if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return outcome{m.id, why};
   time_.read_clock(now());
   // It would see what should have ended by now.
   if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
-    return refusal(m.id, why);
+    return outcome{m.id, why};
   if (tracing()) q.span = tracing()->begin("raft.read", m.trace);
   // The asker waits until its own node has the index. The read index is enough for that, and later
   // entries may be held back from that node.
   q.asks_for_index = m.queries.empty();
   work_.add(q.cost());
-  q.to = route::of_current(self_, refusal(m.id, raft_errc::not_leader));
+  q.to = route::of_current(self_, outcome{m.id, raft_errc::not_leader});
   if (!evaluations_.empty()) {
     evaluations_.hold(std::move(q));
   } else if (m.mode == read_mode::lease && lease_.allows_read(now(), time_.resumed())) {

@@ -19,7 +19,7 @@ void leader::note_disk() {
   // These commands are not in the log, so nothing happened.
   for (auto& c : gathering_.drop()) {
     work_.remove(work_bound::cost(c.bytes));
-    c.to.deliver(self_, refusal(c.id, raft_errc::read_only));
+    c.to.deliver(self_, outcome{c.id, raft_errc::read_only});
   }
   evaluations_.refuse(raft_errc::read_only);
   self_->send(options_.server, make_room{});

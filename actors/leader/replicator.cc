@@ -110,10 +110,9 @@ void replicator::pump() {
     if (!probing && progress_.in_flight() >= window()) return;
     auto step = progress_.next();
     std::vector<batch_ptr> batches;
-    if (step.most && step.first <= progress_.last_index() && !gather(step, batches)) {
-      // A probe need not wait for payloads: it goes out empty.
-      if (!probing) return;
-    }
+    const bool has_payload = step.most && step.first <= progress_.last_index();
+    // A probe need not wait for payloads: it goes out empty.
+    if (has_payload && !gather(step, batches) && !probing) return;
     send(step, std::move(batches));
   }
 }

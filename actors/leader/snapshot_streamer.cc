@@ -132,14 +132,10 @@ void snapshot_streamer::on_failure(uint64_t ticket, const std::string& why) {
 }
 
 // The bytes may have been corrupted on the way, or on this node's disk.
-void snapshot_streamer::quarantine_if_corrupt() {
+void snapshot_streamer::begin_anew(const std::string& why) {
   if (const auto whole = from_->verify(); absl::IsDataLoss(whole))
     caf::anon_send(options_.node->sink,
                    quarantine{from_->name().last, std::string(whole.message())});
-}
-
-void snapshot_streamer::begin_anew(const std::string& why) {
-  quarantine_if_corrupt();
   cursor_.reset();
   from_.reset();
   back_off(why);

@@ -54,7 +54,6 @@ class snapshot_streamer {
   void on_failure(uint64_t ticket, const std::string& why);
   void back_off(const std::string& why);
   void begin_anew(const std::string& why);
-  void quarantine_if_corrupt();
   void show_progress();
   void on_tick(const tick& t);
 

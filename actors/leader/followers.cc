@@ -1,7 +1,6 @@
 #include "actors/leader/followers.h"
 
 #include "caf/send.hpp"
-#include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
 

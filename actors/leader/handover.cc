@@ -2,7 +2,6 @@
 // removed, or when another one is better off (relief.cc). It gives it up when no quorum answers.
 #include "absl/strings/str_cat.h"
 #include "actors/leader/leader.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

@@ -15,7 +15,6 @@
 
 #include <deque>
 #include <map>
-#include <memory>
 #include <optional>
 
 #include "actors/core/lease_rules.h"

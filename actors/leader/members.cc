@@ -5,7 +5,6 @@
 #include "absl/strings/str_join.h"
 #include "actors/leader/leader.h"
 #include "actors/messages/membership_codec.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

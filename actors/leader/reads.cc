@@ -3,7 +3,6 @@
 // reflect.
 #include "actors/leader/leader.h"
 #include "actors/messages/patience.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

@@ -6,7 +6,6 @@
 #include "actors/leader/relief.h"
 
 #include "actors/leader/leader.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

@@ -7,8 +7,6 @@
 // snapshot from a streamer, and heartbeats meanwhile. The replicator ends with its leader.
 #pragma once
 
-#include <memory>
-
 #include "actors/board/node_context.h"
 #include "actors/core/log_clock.h"
 #include "actors/core/progress.h"

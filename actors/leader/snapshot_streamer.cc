@@ -4,7 +4,6 @@
 
 #include "actors/messages/compression.h"
 #include "caf/send.hpp"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

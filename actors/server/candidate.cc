@@ -1,7 +1,6 @@
 #include "actors/server/candidate.h"
 
 #include "actors/server/advice.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

@@ -2,7 +2,6 @@
 #include "absl/strings/str_cat.h"
 #include "actors/core/election_rules.h"
 #include "actors/server/server.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

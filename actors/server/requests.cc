@@ -5,9 +5,6 @@
 #include "actors/command_format.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/server/server.h"
-#include "caf/send.hpp"
-#include "caf/typed_event_based_actor.hpp"
-#include "proto/trace.h"
 
 namespace troupe {
 

@@ -4,8 +4,6 @@
 #include "actors/messages/addressing.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/server/advice.h"
-#include "caf/send.hpp"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

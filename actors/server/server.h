@@ -11,7 +11,6 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 
 #include "actors/board/clock_watch.h"
 #include "actors/board/node_context.h"

@@ -1,6 +1,5 @@
 // How the server installs a snapshot that comes from elsewhere, in place of its log.
 #include "actors/server/server.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

@@ -13,10 +13,7 @@
 #include <functional>
 
 #include "actors/board/clock_watch.h"
-#include "actors/board/node_context.h"
-#include "actors/core/acceptor.h"
 #include "actors/core/log_clock.h"
-#include "actors/core/roster.h"
 #include "actors/core/space_policy.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
@@ -30,8 +27,8 @@
 #include "actors/server/log_repairer.h"
 #include "actors/server/machine_feed.h"
 #include "actors/server/own_leader.h"
-#include "actors/server/peer_table.h"
 #include "actors/server/request_router.h"
+#include "actors/server/server_part.h"
 #include "actors/server/state_repairer.h"
 #include "actors/server/whereabouts.h"
 #include "caf/typed_event_based_actor.hpp"

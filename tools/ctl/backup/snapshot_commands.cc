@@ -27,12 +27,10 @@ exit_code explain_here(session& s, const std::optional<admin_reply>& reply) {
   return explain(s, reply);
 }
 
-exit_code report_index(session& s, node_id who, log_index index, absl::string_view key,
+exit_code report_index(session& s, node_id who, log_index index, const char* key,
                        absl::string_view text) {
-  print(s.chosen.json
-            ? absl::StrCat("{\"node_id\":", who.value, ",\"", key, "\":", index.value, "}\n")
-            : absl::StrCat("node ", who.value, text, index.value, "\n"));
-  return done;
+  return print_result(s.chosen, {{"node_id", who.value}, {key, index.value}},
+                      absl::StrCat("node ", who.value, text, index.value, "\n"));
 }
 
 // Has the node make a snapshot, however long it takes. Returns its last index, or an exit code.

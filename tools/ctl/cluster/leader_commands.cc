@@ -12,9 +12,8 @@ namespace {
 exit_code report_leader(session& s, const std::optional<admin_reply>& reply, node_id who,
                         absl::string_view text) {
   if (!reply || reply->code != raft_errc::none) return explain(s, reply);
-  print(s.chosen.json ? absl::StrCat("{\"leader_id\":", who.value, "}\n")
-                      : absl::StrCat("node ", who.value, text, "\n"));
-  return done;
+  return print_result(s.chosen, {{"leader_id", who.value}},
+                      absl::StrCat("node ", who.value, text, "\n"));
 }
 
 // With id 0 the leader chooses the best voter.

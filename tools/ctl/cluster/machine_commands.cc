@@ -61,9 +61,8 @@ exit_code upgrade(session& s, std::optional<machine_version> to) {
   const auto reply = ask_cluster(s, switch_version{*to});
   if (reply && reply->code == raft_errc::not_ready) return say(refused, reply->why);
   if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
-  show(s, {absl::StrCat("the cluster runs version ", to->value, "\n"),
-           absl::StrCat("{\"machine_version\":", to->value, "}")});
-  return done;
+  return print_result(s.chosen, {{"machine_version", to->value}},
+                      absl::StrCat("the cluster runs version ", to->value, "\n"));
 }
 
 absl::StatusOr<action> parse_upgrade(words args) {
@@ -116,11 +115,10 @@ exit_code rebuild_member(session& s, node_id who) {
   if (!last) return say(unknown, "the node does not answer any more; check with `health`");
   if (!last->machine.halted.empty())
     return say(unknown, "the node has no snapshot yet that it can use: " + last->machine.halted);
-  show(s, {absl::StrCat("node ", who.value, " has the snapshot up to entry ", last->snapshot.value,
-                        "\n"),
-           absl::StrCat("{\"node_id\":", who.value, ",\"snapshot_index\":", last->snapshot.value,
-                        "}")});
-  return done;
+  const auto end = last->snapshot.value;
+  return print_result(
+      s.chosen, {{"node_id", who.value}, {"snapshot_index", end}},
+      absl::StrCat("node ", who.value, " has the snapshot up to entry ", end, "\n"));
 }
 
 }  // namespace

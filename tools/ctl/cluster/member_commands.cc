@@ -20,13 +20,9 @@ using kind = core::member_change::kind;
 // Index 0 means that the membership was right already, so nothing was written.
 exit_code report_reply(session& s, const std::optional<admin_reply>& reply) {
   if (!reply || reply->code != raft_errc::none) return explain(s, reply);
-  if (s.chosen.json)
-    print(absl::StrCat("{\"index\":", reply->at.index.value, "}\n"));
-  else if (reply->at.index)
-    print(absl::StrCat("done, at log index ", reply->at.index.value, "\n"));
-  else
-    print("nothing to do\n");
-  return done;
+  const auto at = reply->at.index;
+  return print_result(s.chosen, {{"index", at.value}},
+                      at ? absl::StrCat("done, at log index ", at.value, "\n") : "nothing to do\n");
 }
 
 exit_code change(session& s, const core::member_change& what) {
@@ -145,8 +141,7 @@ exit_code init(session& s, const core::membership& first) {
   if (s.node.ask<troupe::done>(initialize{first}, s.chosen.patience)) {
     if (first.nodes().size() > 1)
       if (const auto code = init_others(s, first); code != done) return code;
-    print(s.chosen.json ? "{}\n" : "done\n");
-    return done;
+    return print_result(s.chosen, nlohmann::json::object(), "done\n");
   }
   const auto now = status_of(s);
   if (now && !first.contains(now->id))

@@ -20,9 +20,7 @@ exit_code on_status(session& s) {
 exit_code on_leader(session& s) {
   const auto leader = await_leader(s);
   if (!leader) return refuse_without_leader(s);
-  print(s.chosen.json ? absl::StrCat("{\"leader_id\":", leader.value, "}\n")
-                      : absl::StrCat(leader.value, "\n"));
-  return done;
+  return print_result(s.chosen, {{"leader_id", leader.value}}, absl::StrCat(leader.value, "\n"));
 }
 
 }  // namespace

@@ -26,4 +26,10 @@ void print(absl::string_view text) {
     std::_Exit(say(unknown, std::string("cannot print: ") + std::strerror(errno)));
 }
 
+exit_code print_result(const choices& chosen, const nlohmann::json& fields,
+                       const std::string& text) {
+  print(chosen.json ? json_text(fields) + "\n" : text);
+  return done;
+}
+
 }  // namespace troupe::tools

@@ -11,6 +11,7 @@
 #include "actors/join/member_list.h"
 #include "storage/try.h"
 #include "tools/ctl/common/remote_node.h"
+#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 
@@ -91,5 +92,8 @@ exit_code say(exit_code code, absl::string_view why);
 exit_code say_why(const absl::Status& why);
 // Prints `text` to stdout as it is.
 void print(absl::string_view text);
+// The same, but with --json a line with `fields` instead. Returns `done`.
+exit_code print_result(const choices& chosen, const nlohmann::json& fields,
+                       const std::string& text);
 
 }  // namespace troupe::tools

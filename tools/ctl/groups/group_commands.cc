@@ -164,8 +164,7 @@ exit_code report_change(const session& s, const absl::Status& status, bool has_c
   if (!status.ok() && has_changed)
     return say(unknown, absl::StrCat(status.message(), "; a part of the command is done"));
   if (!status.ok()) return say_why(status);
-  print(s.chosen.json ? "{\"ok\":true}\n" : "OK\n");
-  return done;
+  return print_result(s.chosen, {{"ok", true}}, "OK\n");
 }
 
 std::span<const command> group_commands() {

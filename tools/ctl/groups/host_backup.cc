@@ -106,9 +106,8 @@ command_result back_up_hosts(session& s, const std::string& dir) {
   }
   if (const auto written = write_list(*files, *to, dir, list); !written.ok())
     return say(unknown, written.message());
-  print(s.chosen.json
-            ? json_text({{"groups", list.groups.size()}, {"missing", list.missing}}) + "\n"
-            : absl::StrCat(dir, " has ", list.groups.size(), " of ", number, " groups\n"));
+  print_result(s.chosen, {{"groups", list.groups.size()}, {"missing", list.missing}},
+               absl::StrCat(dir, " has ", list.groups.size(), " of ", number, " groups\n"));
   if (list.missing.empty()) return done;
   return say(degraded, text_of_missing(list));
 }

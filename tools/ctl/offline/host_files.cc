@@ -18,7 +18,6 @@
 #include "tools/ctl/groups/host_commands.h"
 #include "tools/ctl/offline/recover_command.h"
 #include "tools/ctl/offline/volume.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {
@@ -54,13 +53,12 @@ absl::StatusOr<std::vector<std::string>> names_in_host(const std::string& dir) {
 
 exit_code report_host(const choices& chosen, node_id host, const std::string& dir, size_t groups) {
   const auto advice = hand_over_dir(dir);
-  print(chosen.json
-            ? json_text({{"node", host.value}, {"groups", groups}, {"data_dir", dir}}) + "\n"
-            : absl::StrCat("host ", host.value, " is the only member of ", groups,
-                           " groups: start it, start the other hosts empty, and `ctl add-host` "
-                           "each\n",
-                           advice));
-  return done;
+  return print_result(
+      chosen, {{"node", host.value}, {"groups", groups}, {"data_dir", dir}},
+      absl::StrCat("host ", host.value, " is the only member of ", groups,
+                   " groups: start it, start the other hosts empty, and `ctl add-host` "
+                   "each\n",
+                   advice));
 }
 
 // -- restore --------------------------------------------------------------------------------------

@@ -50,11 +50,11 @@ absl::StatusOr<log_index> verify_snapshot(storage::env& files, const std::string
 }
 
 // `group` is empty unless the result is one of several.
-void print_result(const std::string& group, const choices& chosen, nlohmann::json fields,
-                  const std::string& text) {
+void print_verdict(const std::string& group, const choices& chosen, nlohmann::json fields,
+                   const std::string& text) {
   if (!group.empty()) fields["group"] = group;
   const auto label = group.empty() ? "" : absl::CHexEscape(group) + ": ";
-  print((chosen.json ? json_text(fields) : label + text) + "\n");
+  print_result(chosen, fields, label + text + "\n");
 }
 
 exit_code verify_dir(const std::string& dir, const choices& chosen, const std::string& group = {}) {
@@ -76,7 +76,7 @@ exit_code verify_dir(const std::string& dir, const choices& chosen, const std::s
   const auto voted = absl::StrCat("T", vote.leader.in.value, ".N", vote.leader.node.value,
                                   vote.committed ? "!" : "?");
   const auto* repair = is_read_only(dir) ? "can be repaired: " : "repaired: ";
-  print_result(
+  print_verdict(
       group, chosen,
       {{"node", s.owner().node.value},
        {"vote", voted},
@@ -105,13 +105,13 @@ exit_code verify_backup(const std::string& file, const choices& chosen,
   const auto& last = backup.meta().last.last;
   const auto members =
       text_of(decode_membership(backup.meta().membership).value_or(core::membership()));
-  print_result(group, chosen,
-               {{"snapshot_index", last.index.value},
-                {"last", text_of(last)},
-                {"members", members},
-                {"bytes", backup.size()}},
-               absl::StrCat("backup of ", members, " up to ", text_of(last), ", ", backup.size(),
-                            " bytes: clean"));
+  print_verdict(group, chosen,
+                {{"snapshot_index", last.index.value},
+                 {"last", text_of(last)},
+                 {"members", members},
+                 {"bytes", backup.size()}},
+                absl::StrCat("backup of ", members, " up to ", text_of(last), ", ", backup.size(),
+                             " bytes: clean"));
   return done;
 }
 

@@ -17,30 +17,26 @@
 #include "tools/ctl/offline/host_files.h"
 #include "tools/ctl/offline/recovery.h"
 #include "tools/ctl/offline/volume.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {
 
 exit_code report(storage::env& files, const remains& r, const std::string& dir,
-                 const std::string& address, bool json) {
+                 const std::string& address, const choices& chosen) {
   const auto old = storage::find_old_content(files, dir).value_or("");
   const auto advice = hand_over_dir(dir);
   const auto next_step = is_group_dir(dir) ? "start its host, and `ctl add-replica` the others\n"
                                            : how_to_start(r.node.value, dir, address);
-  if (json)
-    print(json_text({{"node", r.node.value},
-                     {"address", address},
-                     {"last", text_of(r.last)},
-                     {"commands", r.commands},
-                     {"members", text_of(r.members)},
-                     {"data_dir", dir},
-                     {"put_aside", old}}) +
-          "\n");
-  else
-    print(absl::StrCat("node ", r.node.value, " is a cluster of its own: ", next_step,
-                       "the old files are in ", old, "\n", advice));
-  return done;
+  return print_result(chosen,
+                      {{"node", r.node.value},
+                       {"address", address},
+                       {"last", text_of(r.last)},
+                       {"commands", r.commands},
+                       {"members", text_of(r.members)},
+                       {"data_dir", dir},
+                       {"put_aside", old}},
+                      absl::StrCat("node ", r.node.value, " is a cluster of its own: ", next_step,
+                                   "the old files are in ", old, "\n", advice));
 }
 
 // When a node starts, it repairs a corrupt segment of its log, but no other corrupt file.
@@ -60,12 +56,9 @@ exit_code complete(storage::env& files, const std::string& dir, const choices& c
     return explain_refounding(files, dir, {}, s);
   if (chosen.quiet) return done;
   const auto advice = hand_over_dir(dir);
-  if (chosen.json)
-    print(json_text({{"data_dir", dir}, {"completed", true}}) + "\n");
-  else
-    print(absl::StrCat("an earlier recovery of ", dir, " was interrupted, and is complete now\n",
-                       advice));
-  return done;
+  return print_result(chosen, {{"data_dir", dir}, {"completed", true}},
+                      absl::StrCat("an earlier recovery of ", dir,
+                                   " was interrupted, and is complete now\n", advice));
 }
 
 // Makes the log and the snapshot that it continues one history, and reads that.
@@ -119,7 +112,7 @@ exit_code recover_at(storage::env& files, const std::string& dir, std::string ad
   const auto made = storage::refound(files, **log, dir, how);
   shown.finish();
   if (!made.ok()) return explain_refounding(files, dir, how, made);
-  return chosen.quiet ? done : report(files, *found, dir, address, chosen.json);
+  return chosen.quiet ? done : report(files, *found, dir, address, chosen);
 }
 
 }  // namespace

@@ -17,7 +17,6 @@
 #include "tools/ctl/offline/recovery.h"
 #include "tools/ctl/offline/volume.h"
 #include "tools/flags/address.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {
@@ -40,15 +39,13 @@ std::string next_step(const founder& who, const std::filesystem::path& dir) {
                       dir.filename().string(), " KIND ", who.id.value, "`\n");
 }
 
-exit_code report_restored(const founder& who, const std::string& dir, log_index end, bool json) {
+exit_code report_restored(const founder& who, const std::string& dir, log_index end,
+                          const choices& chosen) {
   const auto advice = hand_over_dir(dir);
-  if (json)
-    print(json_text({{"node", who.id.value}, {"snapshot_index", end.value}, {"data_dir", dir}}) +
-          "\n");
-  else
-    print(absl::StrCat("node ", who.id.value, " is a cluster of its own with all up to entry ",
-                       end.value, ": ", next_step(who, dir), advice));
-  return done;
+  return print_result(
+      chosen, {{"node", who.id.value}, {"snapshot_index", end.value}, {"data_dir", dir}},
+      absl::StrCat("node ", who.id.value, " is a cluster of its own with all up to entry ",
+                   end.value, ": ", next_step(who, dir), advice));
 }
 
 }  // namespace
@@ -78,7 +75,7 @@ command_result restore(words args, const choices& chosen) {
   const auto made = storage::found_with_backup(*files, *backup, dir, who.id, how);
   if (made.ok()) shown.show(backup->size(), backup->size());
   shown.finish();
-  return made.ok() ? report_restored(who, dir, end.index, chosen.json)
+  return made.ok() ? report_restored(who, dir, end.index, chosen)
                    : explain_refounding(*files, dir, how, made);
 }
 

@@ -4,10 +4,8 @@
 #include <optional>
 #include <set>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/join/join.h"
@@ -25,12 +23,6 @@ namespace {
 
 absl::Status invalid(std::string_view option, absl::string_view why) {
   return absl::InvalidArgumentError(absl::StrCat(std::string(option), ": ", why));
-}
-
-std::vector<std::string> items_of(const std::string& list) {
-  std::vector<std::string> items = absl::StrSplit(list, ',', absl::SkipWhitespace());
-  for (auto& item : items) absl::StripAsciiWhitespace(&item);
-  return items;
 }
 
 absl::Status check_address(const std::string& address, const network_options& network) {
@@ -55,7 +47,7 @@ absl::StatusOr<member_setup> setup_of(const member_options& m) {
   o.id = node_id(m.id);
   o.data_dir = m.data_dir;
   o.network = m.network;
-  o.join = items_of(m.join);
+  o.join = split_list(m.join);
   TROUPE_TRY_LET(auto place, place_of(m));
   auto& members = place.cluster;
   if (!members.empty() && !m.join.empty()) return invalid("join", "does not go with cluster");
@@ -102,7 +94,7 @@ absl::StatusOr<std::shared_ptr<storage::log_storage>> open_log(const node_option
 
 absl::StatusOr<std::set<log_index>> parse_entries(const std::string& text) {
   std::set<log_index> entries;
-  for (const auto& item : items_of(text)) {
+  for (const auto& item : split_list(text)) {
     uint64_t index = 0;
     if (!absl::SimpleAtoi(item, &index) || index == 0)
       return invalid("skip-entries", absl::StrCat("'", item, "' is no log index"));

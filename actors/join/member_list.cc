@@ -1,7 +1,6 @@
 #include "actors/join/member_list.h"
 
 #include <set>
-#include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
@@ -10,6 +9,12 @@
 #include "storage/try.h"
 
 namespace troupe {
+
+std::vector<std::string> split_list(absl::string_view list) {
+  std::vector<std::string> items = absl::StrSplit(list, ',', absl::SkipWhitespace());
+  for (auto& item : items) absl::StripAsciiWhitespace(&item);
+  return items;
+}
 
 absl::StatusOr<node_id> parse_id(absl::string_view word) {
   if (uint64_t id = 0; absl::SimpleAtoi(word, &id) && id != 0) return node_id(id);
@@ -35,9 +40,7 @@ absl::StatusOr<std::map<node_id, std::string>> parse_members(std::span<const std
 
 absl::StatusOr<std::map<node_id, std::string>> parse_cluster(absl::string_view list,
                                                              address_parser parse_address) {
-  std::vector<std::string> words = absl::StrSplit(list, ',', absl::SkipWhitespace());
-  for (auto& word : words) absl::StripAsciiWhitespace(&word);
-  TROUPE_TRY_LET(auto members, parse_members(words, parse_address));
+  TROUPE_TRY_LET(auto members, parse_members(split_list(list), parse_address));
   std::set<std::string> addresses;
   for (const auto& [id, address] : members)
     if (!addresses.insert(address).second)

@@ -4,6 +4,7 @@
 #include <map>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
@@ -13,6 +14,9 @@ namespace troupe {
 
 // Checks an address, and returns it as the membership will have it.
 using address_parser = absl::FunctionRef<absl::StatusOr<std::string>(absl::string_view)>;
+
+// What is between the commas, without the spaces around it. Empty items are left out.
+std::vector<std::string> split_list(absl::string_view list);
 
 absl::StatusOr<node_id> parse_id(absl::string_view word);
 

@@ -5,9 +5,8 @@
 #include <utility>
 
 #include "absl/flags/flag.h"
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
+#include "actors/join/member_list.h"
 #include "storage/try.h"
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
@@ -49,8 +48,7 @@ absl::StatusOr<security> read_raft_security() {
   const auto names = absl::GetFlag(FLAGS_tls_allowed_names);
   if (!how.ok() || names.empty()) return how;
   if (!how->tls) return absl::InvalidArgumentError("--tls_allowed_names: needs --tls_cert");
-  for (const auto name : absl::StrSplit(names, ',', absl::SkipWhitespace()))
-    how->allowed_names.emplace_back(absl::StripAsciiWhitespace(name));
+  how->allowed_names = split_list(names);
   if (how->allowed_names.empty())
     return absl::InvalidArgumentError("--tls_allowed_names: has no name");
   return how;

@@ -346,8 +346,7 @@ absl::Status group_admin::start_replica(node_id host, const replica_info& leader
   const auto& name = leader.group().name();
   host_survey found;
   look_at(host, name, found);
-  if (const auto* r = found.at(host); r != nullptr && r->cluster() != 0 && leader.cluster() != 0 &&
-                                      r->cluster() != leader.cluster())
+  if (const auto* r = found.at(host); r != nullptr && is_unrelated(*r, leader))
     return absl::FailedPreconditionError(absl::StrCat(
         "host ", host.value, " has a replica of another group of this name, as from before a ",
         "restore or recovery; `ctl remove-replica ", name, " ", host.value, "` deletes it"));

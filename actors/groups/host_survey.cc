@@ -60,6 +60,10 @@ bool is_replaced(const replica_info& leader, node_id id) {
   });
 }
 
+bool is_unrelated(const replica_info& r, const replica_info& leader) {
+  return r.cluster() != 0 && leader.cluster() != 0 && r.cluster() != leader.cluster();
+}
+
 // -- the group ------------------------------------------------------------------------------------
 
 const replica_info* host_survey::at(node_id host) const {

@@ -31,6 +31,8 @@ admin_request catalog_news(node_id host);
 core::membership members_in(const replica_info& r);
 // Whether the leader finds that member with another data directory than it had.
 bool is_replaced(const replica_info& leader, node_id id);
+// Whether they belong to two groups of the same name. An older version does not tell.
+bool is_unrelated(const replica_info& r, const replica_info& leader);
 
 struct host_survey {
   // Null unless that host has answered, and has a record of the group.

@@ -8,7 +8,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/groups/routing.h"
-#include "actors/messages/membership_proto.h"
 #include "storage/groups/group_storage.h"
 #include "storage/try.h"
 #include "tools/ctl/common/member_words.h"
@@ -42,8 +41,7 @@ host_addresses hosts_in(const proto::HostReply& reply) {
 
 std::vector<uint64_t> voters_of(const replica_info& r) {
   std::vector<uint64_t> ids;
-  for (const auto id : from_proto(r.members()).value_or(core::membership()).voters())
-    ids.push_back(id.value);
+  for (const auto id : members_in(r).voters()) ids.push_back(id.value);
   return ids;
 }
 

@@ -25,11 +25,6 @@ std::string outage_of_group(const all_groups& s, const host_survey& group) {
 
 constexpr char unrelated_replica[] = "has a replica of another group of this name";
 
-// An older version does not say which cluster a replica belongs to.
-bool is_unrelated(const replica_info& r, const replica_info& leader) {
-  return r.cluster() != 0 && leader.cluster() != 0 && r.cluster() != leader.cluster();
-}
-
 std::string problem_of_replica(const replica_info* own, const replica_info& leader, node_id id) {
   if (own == nullptr) return "has no replica";
   if (!own->failure().empty()) return "has failed: " + own->failure();

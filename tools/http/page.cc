@@ -2,9 +2,9 @@
 
 #include <array>
 
-#include <openssl/evp.h>
 #include <openssl/sha.h>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 
 namespace troupe::http {
@@ -20,9 +20,7 @@ std::string source_of(std::string_view tag) {
   const auto text = page.substr(begin, page.find("</", begin) - begin);
   std::array<unsigned char, SHA256_DIGEST_LENGTH> hash{};
   ::SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), hash.data());
-  std::array<unsigned char, 64> base64{};
-  ::EVP_EncodeBlock(base64.data(), hash.data(), hash.size());
-  return absl::StrCat("'sha256-", reinterpret_cast<const char*>(base64.data()), "'");
+  return absl::StrCat("'sha256-", absl::Base64Escape(std::string(hash.begin(), hash.end())), "'");
 }
 
 // Only what is in the page runs, and it talks to nobody but the node. What users wrote cannot

@@ -72,9 +72,7 @@ exit_code verify_dir(const std::string& dir, const choices& chosen, const std::s
   const auto snapshot = verify_snapshot(*files, dir, s);
   if (!snapshot.ok()) return explain_status(snapshot.status());
   if (!s.refusal().ok()) say(done, s.refusal().message());
-  const auto vote = s.saved_vote();
-  const auto voted = absl::StrCat("T", vote.leader.in.value, ".N", vote.leader.node.value,
-                                  vote.committed ? "!" : "?");
+  const auto voted = text_of(s.saved_vote());
   const auto* repair = is_read_only(dir) ? "can be repaired: " : "repaired: ";
   print_verdict(
       group, chosen,

@@ -190,6 +190,17 @@ TEST_F(deduplicator_test, stored_sessions_come_with_a_snapshot_and_go_with_their
   EXPECT_EQ(inner->text, "a");
 }
 
+// A snapshot does not say how much of a run is left, nor whether that is a repetition.
+TEST_F(deduplicator_test, no_snapshot_is_made_within_a_run) {
+  frames results;
+  for (const auto& entry : texts{header_entry({7, 1, 1, 0, 2}), "a"}) {
+    apply(entry, results);
+    EXPECT_EQ(outer_->begin_snapshot(), nullptr);
+  }
+  apply("b", results);
+  EXPECT_NE(outer_->begin_snapshot(), nullptr);
+}
+
 TEST_F(deduplicator_test, a_skipped_command_counts_for_its_run) {
   frames results;
   apply(header_entry({7, 1, 1, 0, 2}), results);

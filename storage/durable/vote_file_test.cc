@@ -98,6 +98,17 @@ TEST_F(vote_file_test, one_damaged_slot_is_repaired_from_the_other) {
   }
 }
 
+// Twice for each slot, because the slots take turns at being written first.
+TEST_F(vote_file_test, a_vote_that_was_just_saved_is_in_both_slots) {
+  uint64_t in = 0;
+  for (const uint64_t slot : {slots[0], slots[0], slots[1], slots[1]}) {
+    ASSERT_TRUE(votes_->save(vote_in(++in), false).ok());
+    flip(slot + 40);
+    ASSERT_TRUE(open().ok());
+    EXPECT_EQ(votes_->saved(), vote_in(in));
+  }
+}
+
 TEST_F(vote_file_test, a_vote_that_is_damaged_twice_is_an_error_and_not_no_vote) {
   ASSERT_TRUE(votes_->save(vote_in(1), false).ok());
   for (const uint64_t slot : slots) flip(slot + 50);

@@ -141,7 +141,8 @@ class DocsTest(unittest.TestCase):
                    for name in re.findall(r'`(\w+)`', names)]
         self.assertTrue(tests and mutants)
         self.assertEqual([test for test in tests if test not in code], [])
-        self.assertEqual([m for m in mutants if m not in self.tree['testing/BUILD.bazel']], [])
+        table = self.tree['testing/mutants/table.bzl']
+        self.assertEqual([m for m in mutants if m not in table], [])
 
     def test_a_missing_file_or_anchor_is_noticed(self):
         tree = {'a/x.md': '[`a`](../y.md#exit-code-1) [b](y.md) [c](../y.md#comment) [d](#none) '

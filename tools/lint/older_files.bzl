@@ -399,7 +399,7 @@ OLDER_FILES = [
     "testing/ledger.h",
     "testing/losses.cc",
     "testing/losses.h",
-    "testing/mutation_test.cc",
+    "testing/mutants/mutation_test.cc",
     "testing/nemesis.cc",
     "testing/nemesis.h",
     "testing/network.cc",

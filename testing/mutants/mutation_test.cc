@@ -1,4 +1,4 @@
-// Linked with one source file in which a bug was put back (mutant.bzl). The test passes when the
+// Linked with source files in which bugs were put back (README.md). It exits with 0 when the
 // simulation finds the bug: by a broken promise or, which takes longer, by the harm alone.
 #include <cstdio>
 #include <cstring>

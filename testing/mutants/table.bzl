@@ -1,0 +1,729 @@
+"""The mutants: bugs that are put back on purpose, and the checks that must find them (README.md)."""
+
+def _skip(statement):
+    """An edit: the statement that begins with this text is left out."""
+    return (statement, "if (!BUG) " + statement)
+
+def _before(text, statement):
+    """An edit: `statement` runs before the statement that begins with `text`."""
+    return (text, "if (BUG) { %s } %s" % (statement, text))
+
+def _swap(expression, wrong):
+    """An edit: the expression is replaced by another."""
+    return (expression, "(BUG ? (%s) : (%s))" % (wrong, expression))
+
+_ACCEPTOR = "actors/core/acceptor.cc"
+_CANDIDACY = "actors/core/candidacy.cc"
+_DEDUPLICATOR = "actors/replicated/deduplicator.cc"
+_FOUNDING = "actors/core/founding.cc"
+_LEADERSHIP = "actors/core/leadership.cc"
+_MEMBERSHIP_FILE = "actors/core/membership.cc"
+_SEGMENT = "storage/durable/segment.cc"
+_SESSION_TABLE = "actors/replicated/session_table.cc"
+_SLEEP = "actors/core/sleep.cc"
+_VOTE_FILE = "storage/durable/vote_file.cc"
+
+_ELECTIONS = [
+    dict(
+        name = "grant_without_saving_the_vote",
+        why = "A vote must be on the disk before it is given (thesis 3.8).",
+        file = "actors/server/elections.cc",
+        edits = [_before("save_vote_then(m.wanted,", "promise.deliver(reply); return;")],
+        checks = {"simulation": "--first=1"},
+        in_ci = True,
+    ),
+    dict(
+        name = "vote_for_a_shorter_log",
+        why = "The new leader may lack a committed entry (thesis 3.6.1).",
+        file = _ACCEPTOR,
+        edits = [_skip("return refuse(reason::log_behind);")],
+        checks = {"explore": "all/small_bounds_test.no_state_breaks_a_rule/standard"},
+        in_ci = True,
+    ),
+    dict(
+        name = "vote_for_less_than_was_acknowledged",
+        why = "An acknowledgement binds a node even if corruption took the entry.",
+        file = _ACCEPTOR,
+        edits = [(
+            "request.last < acknowledged()",
+            "request.last < (BUG ? state_.log.last() : acknowledged())",
+        )],
+        checks = {
+            "explore": "all/small_bounds_test.no_state_breaks_a_rule/corruption",
+            "scenes": "bytes/damage_test.who_lost_an_entry_helps_nobody_to_lead_without_it/0",
+        },
+        in_ci = True,
+    ),
+    dict(
+        name = "count_the_vote_of_a_wiped_node",
+        why = "A node that lost its disk has forgotten what it promised.",
+        file = _CANDIDACY,
+        edits = [_swap("members_.admits(reply.from, reply.incarnation, reply.last)", "true")],
+        checks = {"core": "candidacy_test.who_is_known_with_another_disk_has_no_voice"},
+        in_ci = True,
+    ),
+    dict(
+        name = "vote_twice_in_a_term",
+        why = "Two candidates can win the same term.",
+        file = _ACCEPTOR,
+        edits = [_skip("return refuse(reason::lower_vote);")],
+        checks = {"core": "acceptor_test.after_a_restart_no_rival_gets_the_same_vote_again"},
+    ),
+    dict(
+        name = "vote_while_the_leader_is_alive",
+        why = "A removed node can depose the leader, whose lease is then false (thesis 4.2.3).",
+        file = _ACCEPTOR,
+        edits = [_skip("return refuse(reason::leader_alive);")],
+        checks = {"core": "acceptor_test.while_the_leader_is_alive_no_vote_is_granted"},
+    ),
+    dict(
+        name = "let_any_transfer_pass_the_lease",
+        why = "A late request of an old transfer breaks the lease of a newer leader.",
+        file = _ACCEPTOR,
+        edits = [_swap("request.handed_by != leased_to_", "request.handed_by == vote{}")],
+        checks = {"core": "acceptor_test.a_transfer_passes_no_other_leaders_lease"},
+    ),
+    dict(
+        name = "vote_while_leading",
+        why = "The logs are compared without the entries that this node wrote as leader.",
+        file = _ACCEPTOR,
+        edits = [_skip("return refuse(reason::leading);")],
+        checks = {"core": "acceptor_test.a_leader_grants_nothing_while_it_leads"},
+    ),
+    dict(
+        name = "count_a_grant_of_an_earlier_candidacy",
+        why = "The voter has promised nothing for this term.",
+        file = _CANDIDACY,
+        edits = [_swap("reply.candidacy != number_", "false")],
+        checks = {"core": "candidacy_test.each_voter_counts_once_and_in_its_own_round_only"},
+    ),
+    dict(
+        name = "elect_by_the_write_quorum",
+        why = "Two write quorums need not meet, so the leader may lack a committed entry.",
+        file = _CANDIDACY,
+        edits = [_swap("quorum_kind::read", "quorum_kind::write")],
+        checks = {"core": "candidacy_test.an_election_needs_the_read_quorum"},
+    ),
+    dict(
+        name = "ignore_the_greater_vote_in_a_refusal",
+        why = "The candidate asks for a term that it cannot get, again and again.",
+        file = _CANDIDACY,
+        edits = [_skip("seen_ = reply.saved;")],
+        checks = {"core": "candidacy_test.a_greater_promise_ends_the_hope_and_the_next_candidacy_exceeds_it"},
+    ),
+    dict(
+        name = "ignore_heartbeats",
+        why = "Followers campaign against a healthy leader.",
+        file = _ACCEPTOR,
+        edits = [_skip("hear_of_leader(now);\n  cluster_committed_")],
+        checks = {"core": "append_test.every_append_of_the_leader_renews_its_lease"},
+    ),
+]
+
+_REPLICATION = [
+    dict(
+        name = "commit_by_counting_an_older_term",
+        why = "Such an entry can still be overwritten (thesis 3.6.2, figure 8 of the paper).",
+        file = _LEADERSHIP,
+        edits = [
+            _swap("held < first_own_", "false"),
+            # The leader's own assertion as well, so that the harm is done.
+            _skip("check_commit("),
+        ],
+        checks = {"scenes": "elections_test.what_an_older_leader_wrote_is_not_committed_by_counting"},
+        in_ci = True,
+    ),
+    dict(
+        name = "acknowledge_before_the_flush",
+        why = "What is acknowledged must be on the disk (thesis 3.8, 10.2.1).",
+        file = "actors/log/log_store.cc",
+        edits = [(
+            "std::move(reply)});",
+            "std::move(reply)}); if (BUG) { unsynced_.waiting.back().answer(self_->context(), storage_->tail().last); unsynced_.waiting.pop_back(); }",
+        )],
+        checks = {"simulation": "--first=1"},
+        in_ci = True,
+    ),
+    dict(
+        name = "trust_the_leaders_clock",
+        why = "One wrong clock makes keys expire early; a quorum must decide the time.",
+        file = _LEADERSHIP,
+        edits = [
+            _swap("least <= own.value", "least <= most"),
+            _swap("own.value <= most", "true"),
+        ],
+        checks = {"simulation": "--first=3454 --redis"},
+        in_ci = True,
+    ),
+    dict(
+        name = "count_the_disk_of_a_wiped_node",
+        why = "A node that lost its disk has forgotten what it acknowledged.",
+        file = "actors/leader/replicator.cc",
+        edits = [
+            _before("return reply.verdict == core::verdict::replaced ||", "return false;"),
+            _skip("request.incarnation = incarnation_;"),
+        ],
+        checks = {"scenes": "members_test.a_wiped_node_is_neither_counted_nor_heard"},
+        in_ci = True,
+    ),
+    dict(
+        name = "follow_a_deposed_leader",
+        why = "It can overwrite what its successor has committed.",
+        file = _ACCEPTOR,
+        edits = [(
+            "!may_follow(state_.saved, leader, mode_)) {",
+            "!BUG && !may_follow(state_.saved, leader, mode_)) {",
+        )],
+        checks = {"core": "append_test.the_leader_of_an_older_vote_is_told_the_promise"},
+    ),
+    dict(
+        name = "append_before_saving_the_leaders_vote",
+        why = "The node goes on to accept the entries of an older leader.",
+        file = _ACCEPTOR,
+        edits = [("}\n  if (leader != state_.saved)", "}\n  if (!BUG && leader != state_.saved)")],
+        checks = {"core": "append_test.the_vote_of_a_new_leader_is_saved_before_its_entries"},
+    ),
+    dict(
+        name = "match_the_previous_entry_by_index_alone",
+        why = "Entries are appended to a log that has diverged (thesis 3.5).",
+        file = _ACCEPTOR,
+        edits = [_swap(
+            "state_.log.contains(request.previous)",
+            "request.previous.index <= state_.log.last_index()",
+        )],
+        checks = {"core": "append_test.a_previous_entry_beyond_the_log_is_a_conflict_at_its_end"},
+    ),
+    dict(
+        name = "truncate_for_a_repeated_request",
+        why = "A late duplicate deletes acknowledged entries.",
+        file = _ACCEPTOR,
+        edits = [("if (!have)", "if (BUG || !have)")],
+        checks = {"core": "append_test.an_old_request_that_comes_again_deletes_nothing"},
+    ),
+    dict(
+        name = "commit_an_unverified_tail",
+        why = "The follower applies entries that the leader will overwrite.",
+        file = _ACCEPTOR,
+        edits = [_swap("std::min(request.committed, verified.index)", "request.committed")],
+        checks = {"core": "append_test.committed_is_no_more_than_what_the_request_verified"},
+    ),
+    dict(
+        name = "acknowledge_the_whole_log",
+        why = "Entries beyond the request may differ from the leader's.",
+        file = _ACCEPTOR,
+        edits = [("reply.durable = verified;", "reply.durable = BUG ? state_.log.last() : verified;")],
+        checks = {"core": "append_test.only_what_the_request_verified_is_acknowledged"},
+    ),
+    dict(
+        name = "acknowledge_a_duplicate_at_once",
+        why = "The first copy may not be on the disk yet.",
+        file = _ACCEPTOR,
+        edits = [("wait_for_flush = true;", "wait_for_flush = !BUG || !decision.batches.empty();")],
+        checks = {"core": "append_test.an_old_request_that_comes_again_deletes_nothing"},
+    ),
+    dict(
+        name = "count_the_leader_before_its_flush",
+        why = "A committed entry is on fewer disks than a quorum (thesis 10.2.1).",
+        file = _LEADERSHIP,
+        edits = [_before(
+            "return durable(id).index.value;",
+            "if (id == elected_.leader.node) return last_.last.index.value;",
+        )],
+        checks = {"core": "leadership_test.the_leader_counts_itself_only_when_its_own_disk_has_it"},
+    ),
+    dict(
+        name = "count_the_flush_of_an_overwritten_entry",
+        why = "The disk has another entry at that index.",
+        file = _LEADERSHIP,
+        edits = [_swap("durable.leader == elected_.leader", "true")],
+        checks = {"core": "leadership_test.a_flush_of_an_overwritten_entry_does_not_count"},
+    ),
+    dict(
+        name = "count_entries_that_a_follower_lost",
+        why = "A committed entry is on fewer disks than a quorum.",
+        file = _LEADERSHIP,
+        edits = [_skip("it->second.durable = {};")],
+        checks = {"core": "leadership_test.a_follower_that_lost_entries_is_heard_all_the_same"},
+    ),
+]
+
+_MEMBERSHIP = [
+    dict(
+        name = "leave_the_joint_membership_early",
+        why = "The new quorum decides alone only when the joint membership is committed (thesis 4.3).",
+        file = _LEADERSHIP,
+        edits = [_swap("coherent(chain)", "true")],
+        checks = {"simulation": "--first=914"},
+        in_ci = True,
+    ),
+    dict(
+        name = "change_members_before_an_own_entry",
+        why = "An uncommitted change of an earlier leader may still win (raft-dev, 2015).",
+        file = _LEADERSHIP,
+        edits = [
+            _swap(
+                "committed_ >= first_own_ && members_committed()",
+                "members_committed() || committed_ < first_own_",
+            ),
+            _skip("if (committed_ < first_own_) return false;"),
+        ],
+        checks = {"simulation": "--first=1"},
+        in_ci = True,
+    ),
+    dict(
+        name = "count_an_acknowledgement_of_an_old_session",
+        why = "A node that was removed and added again may have lost those entries.",
+        file = "actors/leader/followers.cc",
+        edits = [_swap("it->second.session == session", "true")],
+        checks = {"scenes": "members_rescue_test.an_acknowledgement_from_before_a_removal_does_not_count_after_it"},
+        in_ci = True,
+    ),
+    dict(
+        name = "vote_before_the_cluster_knows_the_disk",
+        why = "A wiped node gets log entries from the time when it was a voter.",
+        file = _ACCEPTOR,
+        edits = [_before("return state_.joined &&", "return false;")],
+        checks = {"scenes": "members_rescue_test.wiped_nodes_that_read_of_their_past_do_not_elect_each_other"},
+        in_ci = True,
+    ),
+    dict(
+        name = "begin_a_cluster_that_is_there",
+        why = "A wiped member gets the first membership once more.",
+        file = _FOUNDING,
+        edits = [_before("if (older_)", "return state::begins;")],
+        checks = {"scenes": "members_rescue_test.a_voter_that_lost_its_disk_does_not_begin_the_cluster_again"},
+        in_ci = True,
+    ),
+    dict(
+        name = "begin_a_cluster_before_all_have_answered",
+        why = "The silent voter may have entries that this node wrote and forgot.",
+        file = _FOUNDING,
+        edits = [_swap("missing_.empty()", "missing_.size() <= 1")],
+        checks = {"scenes": "members_rescue_test.a_voter_that_lost_its_disk_does_not_count_itself_as_one_that_had_none"},
+        in_ci = True,
+    ),
+    dict(
+        name = "keep_the_grant_of_who_has_nothing",
+        why = "A grant that the wiped voter has forgotten may still arrive.",
+        file = _CANDIDACY,
+        edits = [_skip("let_go_.insert(voter);")],
+        checks = {"scenes": "founding_test.a_grant_of_a_voter_that_lost_its_disk_does_not_arrive_after_it_began_again"},
+        in_ci = True,
+    ),
+    dict(
+        name = "begin_a_cluster_beside_its_first_leader",
+        why = "A leader reports the log that it had at its election, which may look empty.",
+        file = _FOUNDING,
+        edits = [_swap("reply.led", "false")],
+        checks = {"core": "founding_test.who_hears_of_a_leader_waits_whatever_is_told_of_the_log"},
+    ),
+    dict(
+        name = "elect_by_the_new_voters_alone",
+        why = "The old voters can elect a second leader (thesis 4.3).",
+        file = _MEMBERSHIP_FILE,
+        edits = [_before(
+            "return !configs_.empty() &&",
+            "return !empty() && configs_.back().satisfied(kind, present);",
+        )],
+        checks = {"core": "candidacy_test.in_a_joint_membership_a_majority_of_each_side_is_needed"},
+    ),
+    dict(
+        name = "commit_by_the_new_voters_alone",
+        why = "The old voters can elect a leader that lacks the entry.",
+        file = _MEMBERSHIP_FILE,
+        edits = [_before("return least;", "return configs_.back().held_by(kind, value);")],
+        checks = {"core": "leadership_test.in_a_joint_membership_a_majority_of_each_side_commits"},
+    ),
+    dict(
+        name = "commit_by_the_old_voters_alone",
+        why = "The new voters can elect a leader that lacks the entry.",
+        file = _MEMBERSHIP_FILE,
+        edits = [_before("uint64_t least =", "return configs_.front().held_by(kind, value);")],
+        checks = {"core": "membership_test.held_by_is_the_greatest_value_that_satisfies"},
+    ),
+    dict(
+        name = "vote_for_a_wiped_candidate",
+        why = "It counts its own vote, although it has forgotten its promises.",
+        file = _ACCEPTOR,
+        edits = [_skip("return refuse(reason::candidate_replaced);")],
+        checks = {"core": "acceptor_test.who_is_known_with_another_disk_is_refused_unless_its_log_is_ahead"},
+    ),
+]
+
+_READS = [
+    dict(
+        name = "trust_the_lease_during_a_transfer",
+        why = "The successor may be elected within the lease.",
+        file = "actors/leader/handover.cc",
+        edits = [_skip("lease_.on_successor_asked();")],
+        checks = {"scenes": "handover_test.a_lease_is_void_from_the_moment_that_a_transfer_asks_for_a_successor"},
+        in_ci = True,
+    ),
+    dict(
+        name = "lease_from_the_answer",
+        why = "The lease counts from when the request was sent (thesis 6.4.1).",
+        file = "actors/leader/replicator.cc",
+        edits = [("durable, sent,", "durable, BUG ? std::max(sent, now()) : sent,")],
+        checks = {"scenes": "reads_test.a_lease_counts_from_when_the_request_was_sent"},
+        in_ci = True,
+    ),
+    dict(
+        name = "forget_the_lease_at_a_restart",
+        why = "The node votes for another while the leader still relies on it.",
+        file = _ACCEPTOR,
+        edits = [_skip("if (state_.saved.committed) hear_of_leader(now);")],
+        checks = {"explore": "all/small_bounds_test.no_state_breaks_a_rule/transfer"},
+        in_ci = True,
+    ),
+    dict(
+        name = "ignore_clock_drift",
+        why = "A follower with a faster clock votes before the leader's lease ends.",
+        file = _LEADERSHIP,
+        edits = [("/ drift", "/ (BUG ? 1 : drift)")],
+        checks = {"scenes": "reads_test.a_lease_is_as_much_shorter_as_clocks_may_drift"},
+    ),
+    dict(
+        name = "trust_the_lease_after_a_suspension",
+        why = "The steady clock stood still while another leader was elected.",
+        file = "actors/leader/reads.cc",
+        edits = [_swap("time_.resumed()", "instant()")],
+        checks = {"scenes": "time_test.a_lease_does_not_outlast_a_suspension_or_a_clock_that_jumps_forward"},
+    ),
+    dict(
+        name = "serve_every_read_by_the_lease",
+        why = "A linearizable read must not depend on clocks.",
+        file = "actors/leader/reads.cc",
+        edits = [_swap("m.mode == read_mode::lease", "true")],
+        checks = {"scenes": "reads_test.a_read_under_the_lease_waits_for_no_follower"},
+    ),
+    dict(
+        name = "confirm_a_round_by_an_earlier_answer",
+        why = "The answer may be older than the read and than another leader (thesis 6.4).",
+        file = _LEADERSHIP,
+        edits = [_swap("std::min(round, round_)", "round_")],
+        checks = {"core": "leadership_test.a_round_is_confirmed_by_a_quorum_that_answered_requests_with_it"},
+    ),
+    dict(
+        name = "confirm_a_round_alone",
+        why = "A deposed leader serves stale reads.",
+        file = _LEADERSHIP,
+        edits = [("confirmed_round() const {", "confirmed_round() const { if (BUG) return round_;")],
+        checks = {"core": "leadership_test.a_new_leadership_starts_unconfirmed"},
+    ),
+    dict(
+        name = "take_requests_without_a_quorum",
+        why = "Clients wait at a leader that is cut off instead of trying another (thesis 6.2).",
+        file = _LEADERSHIP,
+        edits = [_before("return now < in_touch(now)", "return true;")],
+        checks = {"scenes": "reads_test.a_leader_that_reaches_no_quorum_says_so_and_does_nothing"},
+    ),
+]
+
+_SNAPSHOTS = [
+    dict(
+        name = "take_the_snapshot_of_a_deposed_leader",
+        why = "The node breaks its promise to a newer leader.",
+        file = _ACCEPTOR,
+        edits = [_skip("return answer(verdict::rejected, reason::lower_vote);")],
+        checks = {"core": "snapshot_request_test.it_is_judged_by_the_rules_of_an_append"},
+    ),
+    dict(
+        name = "install_a_snapshot_that_brings_nothing",
+        why = "It replaces a log that has later, acknowledged entries.",
+        file = _ACCEPTOR,
+        edits = [_before("const bool known = last.index", "return accepted_piece{reply};")],
+        checks = {"core": "snapshot_request_test.one_that_brings_nothing_is_as_good_as_installed"},
+    ),
+    dict(
+        name = "forget_that_a_snapshot_is_committed",
+        why = "After a restart, applied entries can be truncated.",
+        file = _ACCEPTOR,
+        edits = [_swap("state_.compacted", "log_index()")],
+        checks = {"core": "snapshot_request_test.what_a_snapshot_covers_is_committed_after_a_restart"},
+    ),
+    dict(
+        name = "time_out_during_a_snapshot_transfer",
+        why = "The follower campaigns against the leader that sends it.",
+        file = _ACCEPTOR,
+        edits = [_skip("hear_of_leader(now);\n  if (lacks(last))")],
+        checks = {"core": "snapshot_request_test.one_that_goes_beyond_the_log_is_taken_and_its_leader_is_alive"},
+    ),
+    dict(
+        name = "purge_what_a_follower_needs",
+        why = "A follower that is a little behind needs one snapshot after another.",
+        file = "actors/core/compaction.cc",
+        edits = [_skip("held = std::min(held, end);")],
+        checks = {"core": "compaction_test.what_a_follower_that_answers_lacks_stays_back_to_the_snapshot_before"},
+    ),
+    dict(
+        name = "keep_the_log_for_any_follower",
+        why = "One slow follower makes the log grow without bound.",
+        file = "actors/core/compaction.cc",
+        edits = [_skip("held = std::max(held, before);")],
+        checks = {"core": "compaction_test.what_a_follower_that_answers_lacks_stays_back_to_the_snapshot_before"},
+    ),
+    dict(
+        name = "restart_a_transfer_at_its_beginning",
+        why = "A large snapshot never gets over a link that breaks now and then.",
+        file = "actors/core/chunk_cursor.cc",
+        edits = [_before("acknowledged_ = next_ = offset;", "offset = 0;")],
+        checks = {"core": "chunk_cursor_test.it_begins_where_the_follower_stands"},
+    ),
+    dict(
+        name = "never_resend_a_lost_piece",
+        why = "The follower waits for it for ever.",
+        file = "actors/core/chunk_cursor.cc",
+        edits = [_skip("return ask_anew();")],
+        checks = {"core": "chunk_cursor_test.who_lacks_what_was_sent_is_asked_anew"},
+    ),
+    dict(
+        name = "keep_a_received_snapshot_unverified",
+        why = "A corrupt copy replaces the node's state and log.",
+        file = "storage/snapshots/snapshot_store.cc",
+        edits = [_skip("TROUPE_TRY(received->verify());")],
+        checks = {"snapshots": "snapshot_test.a_copy_is_kept_when_it_is_the_one_that_was_named"},
+    ),
+    dict(
+        name = "keep_another_snapshot_than_was_announced",
+        why = "The state does not belong to the log that follows it.",
+        file = "storage/snapshots/snapshot_store.cc",
+        edits = [_swap("received->name() != name", "false")],
+        checks = {"snapshots": "snapshot_test.a_copy_is_kept_when_it_is_the_one_that_was_named"},
+    ),
+]
+
+_STORAGE = [
+    dict(
+        name = "save_the_vote_without_a_sync",
+        why = "After a power cut the node votes again in the same term.",
+        file = _VOTE_FILE,
+        edits = [(
+            "TROUPE_TRY(write_slot(durable_slot_));",
+            "TROUPE_TRY(write_slot(durable_slot_)); if (BUG) return write_slot(1 - durable_slot_);",
+        )],
+        checks = {"storage": "vote_file_test.a_power_cut_leaves_the_vote_before_or_the_one_being_saved"},
+    ),
+    dict(
+        name = "recover_the_older_vote",
+        why = "After a power cut the node votes again in the same term.",
+        file = _VOTE_FILE,
+        edits = [_swap(
+            "slots[1]->sequence > slots[0]->sequence",
+            "slots[1]->sequence < slots[0]->sequence",
+        )],
+        checks = {"storage": "vote_file_test.a_power_cut_leaves_the_vote_before_or_the_one_being_saved"},
+    ),
+    dict(
+        name = "save_one_copy_of_the_vote",
+        why = "One flipped bit brings back the vote before.",
+        file = _VOTE_FILE,
+        edits = [_before("return write_slot(1 - durable_slot_);", "return absl::OkStatus();")],
+        checks = {"storage": "vote_file_test.a_vote_that_was_just_saved_is_in_both_slots"},
+    ),
+    dict(
+        name = "ignore_the_checksum_of_the_vote",
+        why = "A flipped bit changes the vote.",
+        file = _VOTE_FILE,
+        edits = [_swap("is_intact(b, vote_magic)", "b.magic == vote_magic")],
+        checks = {"storage": "vote_file_test.one_damaged_slot_is_repaired_from_the_other"},
+    ),
+    dict(
+        name = "accept_the_vote_of_another_directory",
+        why = "It says nothing of what this node has promised.",
+        file = _VOTE_FILE,
+        edits = [_swap("b.owner != owner", "false")],
+        checks = {"storage": "vote_file_test.another_directorys_vote_is_refused"},
+    ),
+    dict(
+        name = "never_sync_the_log",
+        why = "A power cut takes acknowledged entries.",
+        file = _SEGMENT,
+        edits = [("if (!dirty_)", "if (BUG || !dirty_)")],
+        checks = {"storage": "crash_test.no_power_cut_loses_or_damages_what_was_durable"},
+    ),
+    dict(
+        name = "begin_a_segment_without_syncing_the_directory",
+        why = "A power cut takes the whole file.",
+        file = _SEGMENT,
+        edits = [_skip("TROUPE_TRY(files.sync_dir(dir));")],
+        checks = {"storage": "crash_test.no_power_cut_loses_or_damages_what_was_durable"},
+    ),
+    dict(
+        name = "seal_a_segment_without_a_sync",
+        why = "The next sync covers only the new segment, so a power cut leaves a hole.",
+        file = _SEGMENT,
+        edits = [(
+            "segment::seal() {",
+            "segment::seal() { if (BUG) return file_->truncate(zeroed_ = end_);",
+        )],
+        checks = {"storage": "crash_test.no_power_cut_loses_or_damages_what_was_durable"},
+    ),
+    dict(
+        name = "remove_segments_in_any_order",
+        why = "A power cut brings back a later segment without the one before.",
+        file = "storage/durable/segmented_log.cc",
+        edits = [(
+            "remove_in_order(const std::string& path) {",
+            "remove_in_order(const std::string& path) { if (BUG) removal_pending_ = false;",
+        )],
+        checks = {"storage": "interruption_test.a_truncation_of_several_segments_leaves_no_hole"},
+    ),
+    dict(
+        name = "reset_the_log_without_a_mark",
+        why = "One corrupt header brings back the log that a snapshot replaced.",
+        file = "storage/durable/segmented_log.cc",
+        edits = [_skip("TROUPE_TRY(newest().confirm());")],
+        checks = {"storage": "recovery_test.an_old_log_is_not_found_again_when_the_reset_one_rots"},
+    ),
+]
+
+_SESSIONS = [
+    dict(
+        name = "apply_a_retry_again",
+        why = "A command takes effect twice (thesis 6.3).",
+        file = _DEDUPLICATOR,
+        edits = [("if (!run_.is_new) {", "if (!BUG && !run_.is_new) {")],
+        checks = {"sessions": "deduplicator_test.a_repeated_run_gets_its_first_results_also_after_a_snapshot"},
+    ),
+    dict(
+        name = "restore_a_snapshot_without_its_sessions",
+        why = "A retry takes effect twice, and only on this node.",
+        file = _DEDUPLICATOR,
+        edits = [_skip("table_ = *std::move(table);")],
+        checks = {"sessions": "deduplicator_test.a_repeated_run_gets_its_first_results_also_after_a_snapshot"},
+    ),
+    dict(
+        name = "never_store_a_session",
+        why = "After a restart, a retry takes effect twice in a machine with its own disk.",
+        file = _DEDUPLICATOR,
+        edits = [_skip("storage_->store_record(key_of_session(h.session),")],
+        checks = {"sessions": "deduplicator_test.a_machine_that_stores_the_sessions_restarts_at_any_entry_without_the_log"},
+    ),
+    dict(
+        name = "replay_what_the_machine_has_applied",
+        why = "A machine with its own disk gets commands twice.",
+        file = _DEDUPLICATOR,
+        edits = [_swap("first <= held_", "false")],
+        checks = {"sessions": "deduplicator_test.a_machine_with_its_own_disk_gets_no_command_twice_after_a_restart"},
+    ),
+    dict(
+        name = "snapshot_while_the_sessions_are_replayed",
+        why = "The sessions and the state in the snapshot are of different entries.",
+        file = _DEDUPLICATOR,
+        edits = [_swap("reached_ < held_", "false")],
+        checks = {"sessions": "deduplicator_test.a_machine_with_its_own_disk_gets_no_command_twice_after_a_restart"},
+    ),
+    dict(
+        name = "snapshot_within_a_run",
+        why = "A node that loads it takes the rest of a repeated run for new commands.",
+        file = _DEDUPLICATOR,
+        edits = [("run_.left > 0) return nullptr;", "(!BUG && run_.left > 0)) return nullptr;")],
+        checks = {"sessions": "deduplicator_test.no_snapshot_is_made_within_a_run"},
+    ),
+    dict(
+        name = "apply_runs_out_of_order",
+        why = "A client's command overtakes its earlier one, which is then dropped.",
+        file = _SESSION_TABLE,
+        edits = [_before("if (h.number > s.last + 1)", "s.last = std::max(s.last, h.number - 1);")],
+        checks = {"sessions": "deduplicator_test.a_run_waits_for_the_one_before_unless_that_was_given_up"},
+    ),
+    dict(
+        name = "reopen_an_evicted_session",
+        why = "Its retry takes effect twice (thesis 6.3).",
+        file = _SESSION_TABLE,
+        edits = [_skip("return {{run_status::expired}};")],
+        checks = {"sessions": "deduplicator_test.an_evicted_session_cannot_repeat_a_run_and_can_go_on"},
+    ),
+    dict(
+        name = "keep_all_results",
+        why = "Clients can fill the memory of every node.",
+        file = _SESSION_TABLE,
+        edits = [_skip("while (result_bytes_ > max_result_bytes)")],
+        checks = {"sessions": "deduplicator_test.results_beyond_the_bound_are_dropped_and_their_run_is_not_repeated"},
+    ),
+]
+
+_GROUPS = [
+    dict(
+        name = "sleep_without_a_quorum",
+        why = "A leader that is cut off never steps down.",
+        file = _SLEEP,
+        edits = [_swap("members.satisfied(quorum_kind::write, agrees)", "true")],
+        checks = {"core": "sleep_test.a_silent_follower_is_awaited_for_a_lease_and_a_quorum_for_ever"},
+    ),
+    dict(
+        name = "sleep_while_a_follower_is_awake",
+        why = "That follower misses the heartbeats and campaigns.",
+        file = _SLEEP,
+        edits = [_swap("std::ranges::all_of(members.nodes(), allows)", "true")],
+        checks = {"core": "sleep_test.a_leader_sleeps_when_all_followers_that_answer_have_agreed"},
+    ),
+    dict(
+        name = "count_an_old_agreement_to_sleep",
+        why = "The follower has woken since, and may lack the last entries.",
+        file = _SLEEP,
+        edits = [_swap("sent < dozed_", "false")],
+        checks = {"core": "sleep_test.an_agreement_from_before_the_last_work_does_not_count"},
+    ),
+    dict(
+        name = "wake_with_a_lease",
+        why = "Another leader may have been elected during the sleep.",
+        file = _LEADERSHIP,
+        edits = [(
+            "on_woken(node_id id, instant now) {",
+            "on_woken(node_id id, instant now) { if (BUG && peers_.contains(id)) peers_[id].heard = now;",
+        )],
+        checks = {"core": "sleep_test.a_leader_that_wakes_takes_requests_but_has_no_lease"},
+    ),
+    dict(
+        name = "let_the_lease_end_during_a_sleep",
+        why = "Any candidate deposes a sleeping leader.",
+        file = _ACCEPTOR,
+        edits = [("return asleep_ ||", "return (!BUG && asleep_) ||")],
+        checks = {"core": "sleep_test.a_follower_counts_its_timeout_from_the_last_pulse"},
+    ),
+    dict(
+        name = "follow_the_leader_of_another_group",
+        why = "The logs of two groups are mixed.",
+        file = _ACCEPTOR,
+        edits = [_swap("cluster != state_.cluster && state_.cluster != 0", "false")],
+        checks = {"groups": "identity_test.a_message_that_is_delivered_to_the_wrong_group_is_refused"},
+    ),
+    dict(
+        name = "vote_in_another_group",
+        why = "The replica takes a foreign term and rejects its own leader.",
+        file = _ACCEPTOR,
+        edits = [_skip("return refuse(reason::another_cluster);")],
+        checks = {"groups": "identity_test.a_message_that_is_delivered_to_the_wrong_group_is_refused"},
+    ),
+    dict(
+        name = "revive_a_deleted_replica",
+        why = "A late order starts a voter that has forgotten its promises.",
+        file = "actors/groups/replica_set.cc",
+        edits = [_swap(
+            "wanted.generation() > has.generation()",
+            "wanted.generation() >= has.generation()",
+        )],
+        checks = {"groups": "identity_test.a_replica_that_is_deleted_stays_deleted_whatever_arrives_late"},
+    ),
+    dict(
+        name = "keep_the_files_of_a_deleted_replica",
+        why = "They fill the disk, and a new group of that name finds them.",
+        file = "actors/groups/replica_set.cc",
+        edits = [_skip("TROUPE_TRY(again_if_held(options_.storage->erase(name)));")],
+        checks = {"groups": "identity_test.a_replica_that_is_deleted_stays_deleted_whatever_arrives_late"},
+    ),
+]
+
+_AREAS = {
+    "elections": _ELECTIONS,
+    "replication": _REPLICATION,
+    "membership": _MEMBERSHIP,
+    "reads": _READS,
+    "snapshots": _SNAPSHOTS,
+    "storage": _STORAGE,
+    "sessions": _SESSIONS,
+    "groups": _GROUPS,
+}
+
+MUTANTS = [dict(mutant, area = area) for area, mutants in _AREAS.items() for mutant in mutants]

@@ -1,6 +1,7 @@
 """Hosts of a test's own, each a network namespace, and what lies between them: a router that may
 let packets through in one direction only, and tells nobody of those that it drops."""
 
+import itertools
 import os
 import subprocess
 import sys
@@ -18,6 +19,41 @@ _BEGIN = ('sh', '-ec', 'mount -t tmpfs none /run; ip link set lo up; '
 
 # From one host to another; hosts count from 1.
 Way = tuple[int, int]
+Cut = set[Way]
+
+
+def both(pairs: Iterable[Way]) -> Cut:
+    return {way for a, b in pairs if a != b for way in ((a, b), (b, a))}
+
+
+def halves(hosts: list[int]) -> Cut:
+    middle = len(hosts) // 2
+    return both(itertools.product(hosts[:middle], hosts[middle:]))
+
+
+def bridge(hosts: list[int]) -> Cut:
+    """Only the first host reaches both halves of the others."""
+    return halves(hosts[1:])
+
+
+def ring(hosts: list[int]) -> Cut:
+    """Each host reaches the one before and the one behind it."""
+    count = len(hosts)
+    return both([(hosts[i], hosts[(i + k) % count])
+                 for i in range(count) for k in range(2, count - 1)])
+
+
+def unheard(hosts: list[int]) -> Cut:
+    """Nobody hears the first host, and it hears all others."""
+    return {(hosts[0], other) for other in hosts[1:]}
+
+
+def deaf(hosts: list[int]) -> Cut:
+    return {(b, a) for a, b in unheard(hosts)}
+
+
+def isolated(hosts: list[int]) -> Cut:
+    return unheard(hosts) | deaf(hosts)
 
 
 def enter() -> None:

@@ -9,9 +9,10 @@ import os
 import random
 import time
 import unittest
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 
 from testing.process import load, nodes, partitions
+from testing.process.partitions import Cut, bridge, deaf, halves, ring, unheard
 
 ROUNDS = int(os.environ.get('TROUPE_ROUNDS', 1))
 SEED = int(os.environ.get('TROUPE_SEED', time.time_ns() % 1_000_000))
@@ -19,38 +20,6 @@ SEED = int(os.environ.get('TROUPE_SEED', time.time_ns() % 1_000_000))
 MOST_TIMEOUTS = 3
 SECONDS = 2.0
 FLAPS = 20
-
-Cut = set[partitions.Way]
-
-
-def both(pairs: Iterable[partitions.Way]) -> Cut:
-    return {way for a, b in pairs if a != b for way in ((a, b), (b, a))}
-
-
-def halves(hosts: list[int]) -> Cut:
-    middle = len(hosts) // 2
-    return both(itertools.product(hosts[:middle], hosts[middle:]))
-
-
-def bridge(hosts: list[int]) -> Cut:
-    """Only the first host reaches both halves of the others."""
-    return halves(hosts[1:])
-
-
-def ring(hosts: list[int]) -> Cut:
-    """Each host reaches the one before and the one behind it."""
-    count = len(hosts)
-    return both([(hosts[i], hosts[(i + k) % count])
-                 for i in range(count) for k in range(2, count - 1)])
-
-
-def unheard(hosts: list[int]) -> Cut:
-    """Nobody hears the first host, and it hears all others."""
-    return {(hosts[0], other) for other in hosts[1:]}
-
-
-def deaf(hosts: list[int]) -> Cut:
-    return {(b, a) for a, b in unheard(hosts)}
 
 
 class PartitionsTest(unittest.TestCase):

@@ -1,0 +1,20 @@
+"""Wall clocks that a test sets, one for each node, by libfaketime. Monotonic clocks stay true."""
+
+import glob
+import pathlib
+
+from testing.process import nodes
+
+
+def wrapper() -> tuple[str, ...]:
+    """Returns the command that runs a node with a clock of its own."""
+    library, = glob.glob('/usr/lib/*/faketime/libfaketimeMT.so.1')
+    return ('env', f'LD_PRELOAD={library}', 'FAKETIME_NO_CACHE=1',
+            'FAKETIME_DONT_FAKE_MONOTONIC=1', 'FAKETIME_FORCE_MONOTONIC_FIX=0')
+
+
+def set_offset(node: nodes.Node, seconds: int) -> None:
+    """Lets the node's machine show so many seconds more than the true time."""
+    new = pathlib.Path(node.directory, 'new')
+    new.write_text(f'{seconds:+}\n')
+    new.rename(f'{node.directory}/.faketimerc')

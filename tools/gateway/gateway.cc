@@ -281,7 +281,7 @@ redis::subscriptions& gateway::subscriptions_of(const client& c) {
 void gateway::ask_about_node(const std::shared_ptr<client>& who, const redis::action& a) {
   if (a.admin == redis::admin_request::sentinel) {
     leader_.start();
-    for (const auto master : a.commands) leader_.add_name(master);
+    for (const auto master : a.commands) leader_.on_query(master);
   }
   about_.ask(
       a, who->connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients,

@@ -33,10 +33,10 @@ void leader_monitor::on_status(const status& own) {
 
 void leader_monitor::on_survey(const std::vector<status>& answers) {
   const sentinel_view view(answers, port_kind::clients);
-  announced_ = view.master() ? answers.front().leader : node_id();
   tell_.on_role(view.is_replica());
   for (const auto& event : events_.on_master(view.master(), self_->clock().now()))
     tell_.on_event(event);
+  announced_ = view.master() && !events_.delays_switch() ? answers.front().leader : node_id();
   poll_later();
 }
 

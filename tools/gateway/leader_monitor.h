@@ -27,7 +27,7 @@ class leader_monitor {
   // Does nothing the second time.
   void start();
   void poll();
-  void add_name(std::string_view name) { events_.add_name(name); }
+  void on_query(std::string_view name) { events_.on_query(name, self_->clock().now()); }
   // When this node last had a leader, and a machine that applied its entries.
   instant current_at() const { return current_at_; }
 

@@ -14,7 +14,8 @@ bool sentinel_events::are_wanted_by(kv::arguments subscription) {
   return false;
 }
 
-void sentinel_events::add_name(std::string_view name) {
+void sentinel_events::on_query(std::string_view name, instant now) {
+  asked_at_ = now;
   constexpr size_t max_names = 64, max_name_bytes = 256;
   if (names_.size() < max_names && name.size() <= max_name_bytes) names_.emplace(name);
 }
@@ -24,6 +25,7 @@ std::vector<sentinel_events::event> sentinel_events::on_master(
   const auto words = [](const endpoint& e) { return absl::StrCat(e.host, " ", e.port); };
   std::vector<event> events;
   if (!master) {
+    switch_at_.reset();
     if (!lost_at_) lost_at_ = now;
     if (!last_ || is_down_ || now - *lost_at_ < down_after) return events;
     is_down_ = true;
@@ -33,6 +35,9 @@ std::vector<sentinel_events::event> sentinel_events::on_master(
   }
   // If this node has seen no master yet, its clients may know an earlier one from another node.
   const bool switches = last_ != master && (last_ || lost_at_);
+  if (switches && !switch_at_ && now < asked_at_ + search_time) switch_at_ = now + search_time;
+  if (switches && now < switch_at_) return events;
+  switch_at_.reset();
   const endpoint old = last_.value_or(*master);
   for (const auto& name : names_) {
     if (switches) {

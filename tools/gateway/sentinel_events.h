@@ -22,6 +22,9 @@ class sentinel_events {
   };
   // An election takes less, and is no reason for clients to leave this Sentinel.
   static constexpr std::chrono::seconds down_after{1};
+  // ioredis and iovalkey close for good if they hear of a switch while they search for the master.
+  // So after a recent query, the switch is published this much later, when they have found it.
+  static constexpr std::chrono::milliseconds search_time{500};
 
   explicit sentinel_events(const std::vector<std::string>& names)
       : names_(names.begin(), names.end()) {}
@@ -30,14 +33,17 @@ class sentinel_events {
   static bool are_wanted_by(kv::arguments subscription);
 
   // A client has asked for the master by this name, and will ignore messages about others.
-  void add_name(std::string_view name);
-  // Call it whenever the master may have changed, and again and again while there is none.
+  void on_query(std::string_view name, instant now);
+  // Call it whenever the master may have changed, and again and again while there is none or a
+  // switch is delayed.
   std::vector<event> on_master(const std::optional<endpoint>& master, instant now);
+  bool delays_switch() const { return switch_at_.has_value(); }
 
  private:
   std::set<std::string> names_;
   std::optional<endpoint> last_;
-  std::optional<instant> lost_at_;
+  std::optional<instant> lost_at_, switch_at_;
+  instant asked_at_ = instant::min();
   bool is_down_ = false;  // that was published
 };
 

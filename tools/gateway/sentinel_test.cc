@@ -50,11 +50,23 @@ TEST(sentinel_view, names_a_leader_that_is_full_but_none_that_is_cut_off) {
 TEST(sentinel_events, announce_a_switch_under_each_name_that_clients_use) {
   sentinel_events e({"m"});
   EXPECT_EQ(e.on_master(first, {}), events());
-  e.add_name("n");
-  EXPECT_EQ(e.on_master(second, {}), (events{{"+switch-master", "m a 1 b 2"},
-                                             {"+slave", "slave a:1 a 1 @ m b 2"},
-                                             {"+switch-master", "n a 1 b 2"},
-                                             {"+slave", "slave a:1 a 1 @ n b 2"}}));
+  e.on_query("n", {});
+  EXPECT_EQ(e.on_master(second, instant(1s)), (events{{"+switch-master", "m a 1 b 2"},
+                                                      {"+slave", "slave a:1 a 1 @ m b 2"},
+                                                      {"+switch-master", "n a 1 b 2"},
+                                                      {"+slave", "slave a:1 a 1 @ n b 2"}}));
+}
+
+TEST(sentinel_events, announce_a_switch_only_when_clients_that_searched_have_found_the_master) {
+  sentinel_events e({"m"});
+  e.on_master(first, {});
+  e.on_query("m", instant(900ms));
+  EXPECT_EQ(e.on_master(second, instant(1s)), events());
+  e.on_query("m", instant(1400ms));
+  EXPECT_EQ(e.on_master(second, instant(1499ms)), events());
+  EXPECT_TRUE(e.delays_switch());
+  EXPECT_EQ(e.on_master(second, instant(1500ms)).at(0).payload, "m a 1 b 2");
+  EXPECT_FALSE(e.delays_switch());
 }
 
 TEST(sentinel_events, announce_a_loss_once_and_only_if_it_lasts) {

@@ -8,6 +8,7 @@ namespace troupe::tools {
 bool sentinel_events::are_wanted_by(kv::arguments subscription) {
   while (!subscription.done()) {
     const auto pattern = subscription.take();
+    if (pattern.size() > 256) continue;  // the limits of the subscription are checked later
     for (const auto* channel : {"+switch-master", "+slave", "+sdown", "-sdown"})
       if (kv::glob_match(pattern, channel)) return true;
   }

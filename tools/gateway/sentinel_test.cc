@@ -69,6 +69,18 @@ TEST(sentinel_events, announce_a_switch_only_when_clients_that_searched_have_fou
   EXPECT_FALSE(e.delays_switch());
 }
 
+TEST(sentinel_events, are_wanted_only_by_their_channels_and_by_patterns_that_match_one) {
+  const auto is_wanted_by = [](std::string_view name) {
+    const std::string_view words[] = {"subscribe", "news", name};
+    std::string bytes;
+    kv::append_arguments(words, bytes);
+    return sentinel_events::are_wanted_by(kv::arguments(bytes));
+  };
+  EXPECT_TRUE(is_wanted_by("+switch-master"));
+  EXPECT_TRUE(is_wanted_by("?sdown"));
+  EXPECT_FALSE(is_wanted_by("jobs:*"));
+}
+
 TEST(sentinel_events, announce_a_loss_once_and_only_if_it_lasts) {
   sentinel_events e({"m"});
   e.on_master(first, {});

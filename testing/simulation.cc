@@ -193,6 +193,13 @@ class simulation {
     run_until(scheduler_.now() + scenario_.trouble, [] { return false; });
   }
 
+  // Guests need the time and the newest machine version. Both may wait until a leader has heard
+  // every member.
+  bool awaits_all_members(node_id leader) {
+    const auto machine = cluster_.at(leader).find(cluster_.main().id)->handle().metrics().machine;
+    return !cluster_.machine_of(leader).time() || machine.version < machine.offer.supported.newest;
+  }
+
   // All faults end. Then one leader serves, all members reach the same state, and nothing changes
   // any more.
   void settle() {
@@ -216,8 +223,7 @@ class simulation {
       const bool all_up =
           std::ranges::all_of(cluster_.down(), [&](auto id) { return id == hangs; });
       if (!served_since(before) || !all_up || cluster_.leading().size() != 1) return false;
-      // Guests need the time. For a plain machine it begins when a leader has heard every member.
-      if (guests_ && hangs && !cluster_.machine_of(cluster_.leading().front()).time())
+      if (guests_ && hangs && awaits_all_members(cluster_.leading().front()))
         cluster_.stall_disk(std::exchange(hangs, {}), false);
       return !guests_ || guests_->served();
     });

@@ -106,6 +106,8 @@ class Runner:
         if self.named_only:
             if not all(found):
                 result.errors.append(f'its check does not notice: {mutant["why"]}')
+            # CI runs the other checks without a mutant anyway, but not these seeds.
+            self.control([each for each in result.finders if each.program == 'simulation'], result)
             return result
         for name, program in self.programs.items():
             if not result.finders and mutant['file'] in program['files']:
@@ -113,11 +115,14 @@ class Runner:
         if not result.finders:
             result.errors.append(f'no check notices: {mutant["why"]}')
         # Of the simulation's many seeds, only the one that found the bug is repeated.
-        controls = result.finders + [check for check in named if check.program != 'simulation']
-        for check in dict.fromkeys(controls):
+        others = [check for check in named if check.program != 'simulation']
+        self.control(result.finders + others, result)
+        return result
+
+    def control(self, checks: list[Check], result: Result) -> None:
+        for check in dict.fromkeys(checks):
             if not check.has_passed(*self.run(check, '')):
                 result.errors.append(f'{check} matches no test, or fails without a mutant')
-        return result
 
 
 def report(mutant: dict[str, Any], result: Result) -> str:
@@ -131,7 +136,7 @@ def main() -> int:
     parser.add_argument('plan', help='the JSON file of mutant_plan() in mutants.bzl')
     parser.add_argument('names', nargs='*', help='mutants or areas; all by default')
     parser.add_argument('--named_only', action='store_true',
-                        help='run only the named checks, and only with their mutants')
+                        help='run only the named checks')
     parser.add_argument('--timeout', type=float, default=900, help='seconds for one check')
     parser.add_argument('--jobs', type=int, default=2, help='mutants at a time')
     options = parser.parse_intermixed_args()

@@ -152,7 +152,10 @@ _REPLICATION = [
             _swap("least <= own.value", "least <= most"),
             _swap("own.value <= most", "true"),
         ],
-        checks = {"simulation": "--first=3454 --redis"},
+        checks = {
+            "core": "leadership_test.a_clock_whose_answer_took_long_may_show_what_the_own_one_shows",
+            "scenes": "time_test.one_wrong_clock_changes_nothing_whoever_leads",
+        },
         in_ci = True,
     ),
     dict(

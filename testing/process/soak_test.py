@@ -90,8 +90,9 @@ class SoakTest(unittest.TestCase):
             room.append(max(disk.used() for disk in places))
             memory.append(max(node.resident_bytes() for node in cluster))
             if len(room) % 12 == 0:
-                print(f'{len(room) * SAMPLE_SECONDS} s: {sum(w.written for w in writers) >> 20} MiB '
-                      f'written, at most {max(room) >> 20} MiB of disk, '
+                print(f'{len(room) * SAMPLE_SECONDS} s: '
+                      f'{sum(w.written for w in writers) >> 20} MiB written, '
+                      f'at most {max(room) >> 20} MiB of disk, '
                       f'{memory[-1] >> 20} MiB of memory, '
                       f'refused: {[w.refusals for w in writers]}', flush=True)
         return room, memory

@@ -162,6 +162,17 @@ def folder_cycles(texts: dict[str, str]) -> Iterator[str]:
             yield f'{a} and {b} include each other: see {path} and {uses[b, a]}'
 
 
+def lone_headers(texts: dict[str, str], older: set[str]) -> set[str]:
+    """The new headers that no new source includes, however indirectly."""
+    seen: set[str] = set()
+    todo = [path for path in texts if path.endswith('.cc') and path not in older]
+    while todo:
+        included = set(re.findall(r'^#include "(.+)"', texts.get(todo.pop(), ''), re.MULTILINE))
+        todo += included - seen
+        seen |= included
+    return {path for path in texts if path.endswith('.h')} - older - seen
+
+
 _JOINED = re.compile(r'\bas_one\(\[(.*?)\]\)', re.DOTALL)
 
 

@@ -158,6 +158,11 @@ class ChecksTest(unittest.TestCase):
         self.assertEqual(list(checks.folder_cycles(texts)), [])
         self.assertEqual(len(list(checks.folder_cycles({**texts, 'b/y.h': '#include "a/x.h"'}))), 1)
 
+    def test_lone_headers(self):
+        texts = {'new.cc': '#include "old.h"', 'old.h': '#include "seen.h"', 'seen.h': '',
+                 'old.cc': '#include "lone.h"', 'lone.h': ''}
+        self.assertEqual(checks.lone_headers(texts, {'old.h', 'old.cc'}), {'lone.h'})
+
     def test_scenarios(self):
 
         def problems(code, tests):

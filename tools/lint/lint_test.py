@@ -7,7 +7,7 @@ import sys
 import unittest
 
 from tools.lint import caf_names, checks
-from tools.lint.source_tree import ROOT, read, source_files
+from tools.lint.source_tree import ROOT, listed_in, read, source_files
 
 
 def misformatted(paths):
@@ -55,6 +55,12 @@ class LintTest(unittest.TestCase):
     def test_no_two_folders_include_each_other(self):
         found = list(checks.folder_cycles({path: read(path) for path in self.files}))
         self.assertFalse(found, '\n' + '\n'.join(found))
+
+    def test_clang_tidy_reads_every_new_header(self):
+        lone = checks.lone_headers({path: read(path) for path in self.files},
+                                   listed_in('tools/lint/older_files.bzl'))
+        self.assertEqual(listed_in('tools/lint/lone_headers.bzl'), lone,
+                         f'tools/lint/lone_headers.bzl must list exactly {sorted(lone)}')
 
     def test_every_folder_has_a_readme(self):
         missing = list(checks.folders_without_readme(self.files))

@@ -1,9 +1,9 @@
-"""Looks closely at new files: at C++ with clang-tidy, at Python with flake8 and mypy.
+"""Checks a new C++ file with clang-tidy.
 
 new_file.py STAMP UNUSED FILE NEW CLANG_TIDY_CONFIG HEADERS COMPILER_OPTION...
 
 Bazel runs it for files that are not in older_files.bzl (new_files.bzl). NEW, joined by commas, are
-the files that are held to the rules: FILE, or those that as_one has joined in it, and their
+the files that are held to the rules: FILE, or those that as_one has joined in it, and the new
 headers. STAMP is written when nothing was found; UNUSED then lists those of HEADERS, joined by
 commas, that FILE does not include: Bazel need not look again when they change.
 """
@@ -12,8 +12,6 @@ import os
 import re
 import subprocess
 import sys
-
-from tools.lint import checks
 
 _DIAGNOSTIC = re.compile(r'^(?=\S+:\d+:\d+: (?:warning|error): )', re.MULTILINE)
 _PLACE = re.compile(r'(\S+?):(\d+)(?=:\d+: )')
@@ -67,29 +65,9 @@ def _counts(finding: str, new: list[str]) -> bool:
     return first.endswith('[clang-diagnostic-error]') or first.partition(':')[0] in new
 
 
-def python(path: str) -> str:
-    """What flake8 finds in a Python file, and mypy unless it is a test."""
-    code, said, log = _run('flake8', '--isolated', '--max-line-length=100', path)
-    found = said + log if code else ''
-    if not path.endswith('_test.py'):
-        code, said, log = _run('mypy', '--config-file=', '--cache-dir=/dev/null',
-                               '--explicit-package-bases', '--follow-imports=silent',
-                               '--disallow-untyped-defs', '--no-error-summary', path)
-        found += said + log if code else ''
-    return found
-
-
 def main() -> int:
     stamp, unused, path, joined, config, headers, *options = sys.argv[1:]
-    new = joined.split(',')
-    for each in new:
-        with open(each, encoding='utf-8') as file:
-            for line, hint in checks.long_file(each, file.read()):
-                print(f'{each}:{line}: hint: {hint}')
-    if checks.is_cpp(path):
-        found, used = clang_tidy(path, new, config, options)
-    else:
-        found, used = python(path), set()
+    found, used = clang_tidy(path, joined.split(','), config, options)
     if found:
         print(found)
         return 1

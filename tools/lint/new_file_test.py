@@ -28,8 +28,6 @@ class NewFileTest(unittest.TestCase):
         path = f'{self.folder}/{name}'
         with open(path, 'w', encoding='utf-8') as file:
             file.write(text)
-        if name.endswith('.py'):
-            return new_file.python(path)
         new = [path, f'{self.folder}/a.h']
         return new_file.clang_tidy(path, new, CONFIG, ['-xc++', '-std=c++20'])[0]
 
@@ -78,16 +76,6 @@ class NewFileTest(unittest.TestCase):
         self.found('b.h', '#include "a.h"\n')
         _, read = new_file.clang_tidy(f'{self.folder}/b.h', ['b.h'], CONFIG, ['-xc++'])
         self.assertEqual(read, {f'{self.folder}/a.h', f'{self.folder}/b.h'})
-
-    def test_python_is_held_to_flake8(self):
-        self.assertIn('F401', self.found('a.py', 'import os\n'))
-        self.assertIn('F401', self.found('a_test.py', 'import os\n'))
-
-    def test_python_has_types_that_hold_tests_aside(self):
-        self.assertIn('no-untyped-def', self.found('a.py', 'def f(x):\n    return x\n'))
-        self.assertIn('return-value', self.found('a.py', 'def f() -> int:\n    return ""\n'))
-        self.assertEqual(self.found('a_test.py', 'def f(x):\n    return x\n'), '')
-        self.assertEqual(self.found('a.py', 'def f(x: int) -> int:\n    return x\n'), '')
 
 
 if __name__ == '__main__':

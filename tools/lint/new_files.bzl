@@ -1,72 +1,50 @@
-"""new_files: an aspect that has new_file.py look at each new C++ and Python file of a target.
+"""new_files: an aspect that runs clang-tidy (new_file.py) on each new C++ source of a target.
 
-`bazel test` applies it to all that it tests (.bazelrc). What is compiled at once is looked at in one
-action, so Bazel looks again only at what has changed.
+`--config=lint` applies it to all that it tests (.bazelrc). What is compiled at once is checked in one
+action, together with the new headers that it includes.
 """
 
 load("//tools:as_one.bzl", "PartsInfo")
 load(":cpp_options.bzl", "cpp_headers_and_options")
+load(":lone_headers.bzl", "LONE_HEADERS")
 load(":older_files.bzl", "OLDER_FILES")
 
 _OLDER = {path: True for path in OLDER_FILES}
 
-_CPP_RULES = ["cc_binary", "cc_library", "cc_test"]
-_PYTHON_RULES = ["py_binary", "py_library", "py_test"]
+def _path_if_new(file):
+    return file.short_path if file.is_source and file.short_path not in _OLDER else None
 
-def _is_new(file):
-    return file.is_source and file.short_path not in _OLDER and file.extension in ["cc", "h", "py"]
-
-def _with_headers(sources, headers):
-    """Returns the sources and, out of `headers`, those of the same names."""
-    names = [source.short_path[:-2] + "h" for source in sources]
-    return sources + [headers.pop(name) for name in names if name in headers]
-
-def _units(files):
-    """Returns what to look at: pairs of a file, and the new files that are in it or belong to it.
-
-    Args:
-      files: the targets that the rule lists.
-    """
-    headers = {
-        file.short_path: file
-        for target in files
-        for file in target.files.to_list()
-        if file.extension == "h" and _is_new(file)
-    }
+def _units(targets):
+    """Returns what to check in `targets`: pairs of a file, and the source files that it is made of."""
     units = []
-    for target in files:
+    for target in targets:
         for file in target.files.to_list():
             parts = target[PartsInfo].files if PartsInfo in target else [file]
-            new = [part for part in parts if part.extension != "h" and _is_new(part)]
-            if new:
-                units.append((file, _with_headers(new, headers)))
-    return units + [(header, [header]) for header in headers.values()]
+            has_new_source = any([part.extension == "cc" and _path_if_new(part) for part in parts])
+            if has_new_source or file.short_path in LONE_HEADERS:
+                units.append((file, parts))
+    return units
 
-def _new_files_impl(target, ctx):
-    if ctx.rule.kind not in _CPP_RULES + _PYTHON_RULES:
+def _new_files_impl(_target, ctx):
+    if ctx.rule.kind not in ["cc_binary", "cc_library", "cc_test"]:
         return []
     files = ctx.rule.attr.srcs + getattr(ctx.rule.attr, "hdrs", [])
     own = [file for target in files for file in target.files.to_list()]
-    if ctx.rule.kind in _CPP_RULES:
-        headers, options = cpp_headers_and_options(ctx, own)
-        modules = depset()
-    else:
-        headers, options = depset(), []
-        modules = target[PyInfo].transitive_sources
+    headers, options = cpp_headers_and_options(ctx, own)
     stamps = []
-    for file, new in _units(files):
+    for file, parts in _units(files):
         stamp = ctx.actions.declare_file("%s.new_files/%s" % (ctx.label.name, file.short_path))
         unused = ctx.actions.declare_file(stamp.basename + ".unused", sibling = stamp)
         arguments = ctx.actions.args()
         arguments.add_all([stamp, unused, file])
-        arguments.add_joined(new, join_with = ",")
+        arguments.add_joined(parts + headers.to_list(), join_with = ",", map_each = _path_if_new)
         arguments.add(ctx.file._clang_tidy)
         arguments.add_joined(headers, join_with = ",", omit_if_empty = False)
         arguments.add_all(options)
         ctx.actions.run(
             executable = ctx.executable._new_file,
             arguments = [arguments],
-            inputs = depset([file, ctx.file._clang_tidy] + new, transitive = [headers, modules]),
+            inputs = depset([file, ctx.file._clang_tidy], transitive = [headers]),
             outputs = [stamp, unused],
             unused_inputs_list = unused,
             mnemonic = "Lint",

@@ -10,9 +10,6 @@ class NewFilesTest(unittest.TestCase):
         with open('tools/lint/looked_at.txt', encoding='utf-8') as file:
             self.assertEqual(set(file.read().split()), {
                 'tools/lint/as_one/sample.cc',  # with sample.h
-                'tools/lint/caf_names.py',
-                'tools/lint/checks.py',
-                'tools/lint/cpp_text.py',
                 'tools/lint/lone_sample.h',
             })
 

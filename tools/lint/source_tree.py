@@ -1,6 +1,7 @@
 """The source tree that a test was built from. The test needs the tags `external` and `local`."""
 
 import os
+import re
 import subprocess
 from collections.abc import Iterator
 
@@ -30,3 +31,8 @@ def read(path: str) -> str:
             return file.read()
     except UnicodeDecodeError:
         return ''  # a binary file: nothing for these checks
+
+
+def listed_in(path: str) -> set[str]:
+    """The paths in a .bzl file that lists one on each line."""
+    return set(re.findall(r'^ +"(.+)",$', read(path), re.MULTILINE))

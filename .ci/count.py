@@ -1,6 +1,6 @@
 """Counts test cases in Bazel's own record of a run, and names those that were skipped.
 
-count.py BAZEL_EXIT_CODE BUILD_EVENT_JSON_FILE
+count.py BAZEL_EXIT_CODE BUILD_EVENT_JSON_FILE...
 """
 
 import dataclasses
@@ -106,12 +106,16 @@ def count(events: Iterable[dict[str, Any]]) -> Cases:
 
 def main() -> int:
     bazel_code = int(sys.argv[1])
-    try:
-        with open(sys.argv[2], encoding='utf-8') as file:
-            total = count(json.loads(line) for line in file if line.strip())
-    except (OSError, ValueError, ElementTree.ParseError) as error:
-        print(f'count.py: {error}')
-        total = Cases(failed=1)
+    total = Cases()
+    for path in sys.argv[2:]:
+        try:
+            with open(path, encoding='utf-8') as file:
+                run = count(json.loads(line) for line in file if line.strip())
+        except (OSError, ValueError, ElementTree.ParseError) as error:
+            print(f'count.py: {error}')
+            run = Cases(failed=1)
+        total = Cases(total.passed + run.passed, total.failed + run.failed,
+                      total.skipped + run.skipped)
     if bazel_code != 0 or total.passed == 0:
         total.failed = max(1, total.failed)  # a build that failed, or nothing tested at all
     for line in sorted(total.skipped):

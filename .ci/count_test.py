@@ -66,16 +66,20 @@ class CountTest(unittest.TestCase):
         program = f'import sys, unittest\n{classes}\nunittest.main()'
         self.record(name, [sys.executable, '-c', program, *options], status)
 
-    def count(self, bazel_code=0):
+    def count(self, bazel_code=0, runs=1):
         events = self.folder / 'events'
         events.write_text(''.join(f'{json.dumps(event)}\n' for event in self.events))
-        run = subprocess.run([sys.executable, '.ci/count.py', str(bazel_code), events], text=True,
-                             stdout=subprocess.PIPE)
+        run = subprocess.run([sys.executable, '.ci/count.py', str(bazel_code), *[events] * runs],
+                             text=True, stdout=subprocess.PIPE)
         return run.returncode, run.stdout.splitlines()
 
     def test_without_skips(self):
         self.record_python('py', _PASS)
         self.assertEqual(self.count(), (0, ['0 skipped', '1 passed, 0 failed']))
+
+    def test_a_test_counts_once_for_each_run_of_bazel(self):
+        self.record_python('py', _PASS)
+        self.assertEqual(self.count(runs=2), (0, ['0 skipped', '2 passed, 0 failed']))
 
     def test_skips_of_googletest_are_named(self):
         self.record('cc', ['.ci/skipping'])

@@ -1,4 +1,6 @@
 // Snapshots through the handle, and the memberships that a machine sees in log and snapshots.
+#include <sys/resource.h>
+
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -11,13 +13,15 @@ namespace troupe {
 namespace {
 
 // Its state is all commands, one after the other. The query "told" gives the memberships that it
-// has heard of, each with the length of the state at that time.
+// has heard of, each with the length of the state at that time. "nice" gives the nice value of
+// the thread that last restored it.
 class chronicle final : public machine {
  public:
   void apply(log_index /*first*/, frames_view commands, frames& results) override {
     for (const auto command : commands) results.add(std::to_string((text_ += command).size()));
   }
   void query(std::string_view question, frames& results) override {
+    if (question == "nice") return results.add(std::to_string(nice_));
     results.add(question == "told" ? told_ : std::to_string(text_.size()));
   }
   void set_membership(const log_id& /*at*/, const core::membership& members) override {
@@ -34,6 +38,7 @@ class chronicle final : public machine {
     return made;
   }
   absl::Status restore(snapshot_source& from) override {
+    nice_ = ::getpriority(PRIO_PROCESS, 0);
     for (text_.clear();;) {
       const auto piece = from.next();
       if (!piece.ok() || piece->empty()) return piece.status();
@@ -43,6 +48,7 @@ class chronicle final : public machine {
 
  private:
   std::string text_, members_, told_;
+  int nice_ = 0;
 };
 
 class raft_snapshots_test : public raft_test {
@@ -140,6 +146,18 @@ TEST_F(raft_snapshots_test, a_machine_sees_the_memberships_in_log_order_and_afte
   ASSERT_TRUE(leader.shutdown(patience));
   auto again = start_on_disk(1);
   EXPECT_EQ(ask_at(again, written, "told"), "majority(1) at 1;majority(1) learners {2} at 1;");
+}
+
+TEST_F(raft_snapshots_test, a_snapshot_is_loaded_at_low_priority_only_where_another_node_serves) {
+  auto leader = with_snapshot(1, 1), learner = start_on_disk(2);
+  const auto snapshot = leader.metrics().snapshot;
+  ASSERT_EQ(got(leader.order(purge_now{leader.id(), snapshot})).code, raft_errc::none);
+  add(leader, core::member_change::kind::add_nodes, 2);
+  EXPECT_GE(std::stoi(ask_at(learner, snapshot, "nice")), 10);
+  leader.stop(), learner.stop();
+  ASSERT_TRUE(leader.shutdown(patience));
+  auto again = start_on_disk(1);
+  EXPECT_EQ(std::stoi(ask_at(again, snapshot, "nice")), ::getpriority(PRIO_PROCESS, 0));
 }
 
 }  // namespace

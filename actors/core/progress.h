@@ -45,6 +45,7 @@ class progress {
   };
   // Whether `next()` may be called: the window has space, and no probe is under way.
   bool may_send() const;
+  void set_window(byte_count window) { limits_.window = window; }
   log_index next_index() const { return next_.index.next(); }
   // The caller may leave the request empty when it has no batch at hand: then it is a probe.
   step next() const;

@@ -13,7 +13,7 @@ replicator::replicator(handle::pointer self, options o)
       options_(std::move(o)),
       progress_(options_.log, options_.node->config.limits.replication),
       // The newest batch always stays: a follower that keeps up needs it.
-      recent_(cache_size(), /*least=*/1),
+      recent_(no_bound, /*least=*/1),
       incarnation_(options_.directory.incarnation),
       last_sent_(now()),
       last_answer_(last_sent_) {
@@ -84,18 +84,18 @@ void replicator::remember(const batch_ptr& b) {
     if (progress_.next_index() <= recent_.last()) return;
     recent_.clear();
   }
-  recent_.set_most(cache_size());
+  update_bounds();
   recent_.add(b);
 }
 
-// The batches of one read must fit.
-byte_count replicator::cache_size() const {
-  const auto& node = *options_.node;
-  return node.queue_share(std::max(MiB(16), node.config.limits.replication.window));
-}
-
-byte_count replicator::window() const {
-  return options_.node->queue_share(options_.node->config.limits.replication.window);
+// The node's share of the memory may change at any time. Returns the window, which is also the size
+// of one read and so must fit into the cache.
+byte_count replicator::update_bounds() {
+  const auto share = options_.node->queue_share(no_bound);
+  const auto window = std::min(share, options_.node->config.limits.replication.window);
+  progress_.set_window(window);
+  recent_.set_most(std::clamp(MiB(16), window, share));
+  return window;
 }
 
 // -- sending --------------------------------------------------------------------------------------
@@ -106,7 +106,6 @@ void replicator::pump() {
   while (progress_.may_send() && !reading_) {
     const bool probing = progress_.how() == core::progress::mode::probing;
     if (!probing && progress_.next_index() > progress_.last_index()) return;
-    if (!probing && progress_.in_flight() >= window()) return;
     auto step = progress_.next();
     std::vector<batch_ptr> batches;
     const bool has_payload = step.most && step.first <= progress_.last_index();
@@ -137,28 +136,22 @@ bool replicator::gather(core::progress::step& step, std::vector<batch_ptr>& batc
 
 void replicator::read_older(log_index from) {
   reading_ = true;
-  const auto most = window();
-  // The leader tells its replicators of a batch before the log store, so this read may come first.
-  const bool is_written = from <= options_.node->facts->log.durable.load().index;
-  self_->request(options_.node->store, caf::infinite, read_log{from, most})
+  self_->request(options_.node->store, caf::infinite, read_log{from, update_bounds()})
       .then(
-          [this, from, most](const log_slice& slice) {
+          [this, from](const log_slice& slice) {
             reading_ = false;
             TROUPE_EVENT(debug) << "reads from " << from << ", batches=" << slice.batches.size();
             recent_.clear();
-            recent_.set_most(std::max(most, cache_size()));
             for (const auto& b : slice.batches) recent_.add(b);
             pump();
           },
-          [this, is_written](const caf::error& e) {
+          [this](const caf::error& e) {
             reading_ = false;
-            const bool is_missing = code_of(e, raft_errc::none) == raft_errc::invalid;
-            if (is_missing && is_written && options_.node->sink) {
+            if (code_of(e, raft_errc::none) == raft_errc::invalid && options_.node->sink) {
               progress_.need_snapshot();
               return stream_snapshot();
             }
             paused_ = true;
-            if (is_missing && !is_written) return;
             TROUPE_EVENT(warn) << "cannot read the log: "
                                << to_string(code_of(e, raft_errc::storage_failed));
           });

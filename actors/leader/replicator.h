@@ -71,8 +71,7 @@ class replicator {
   void on_tick(const tick& t);
   void keep_alive();
   instant next_heartbeat() const;
-  byte_count cache_size() const;
-  byte_count window() const;
+  byte_count update_bounds();
   std::string_view state() const;
   void publish();
   const core::timing& timing() const { return options_.node->config.timing; }

@@ -51,7 +51,7 @@ log_store::log_store(handle::pointer self, options o)
   auto status = begin(o.beginning);
   if (status.ok()) status = read_from(storage_->purged().last.index.next());
   if (!status.ok()) static_cast<void>(fail(status));
-  facts_->log.durable.store(storage_->tail().last);
+  show_end();
   scrub_later();
 }
 
@@ -104,6 +104,13 @@ log_state log_store::describe() const {
   return {s.saved_vote(), s.purged().last, s.tail(),   s.runs(),           memberships_.all(),
           cluster,        s.incarnation(), s.joined(), std::move(missing), compacted_,
           time_};
+}
+
+// Where the end of the log has changed without an append. The storage has made that durable.
+void log_store::show_end() {
+  const auto last = storage_->tail().last;
+  facts_->log.durable.store(last);
+  board_->post([&](metrics& b) { b.last = last; });
 }
 
 // The node cannot go on: the actors that are linked to this one end too.
@@ -318,11 +325,8 @@ caf::result<log_state> log_store::on_reset(const reset_log& m) {
   auto status = join(*storage_, m.to);
   if (status.ok()) status = begin_behind(m.to);
   if (!status.ok()) return fail(status);
-  facts_->log.durable.store(storage_->tail().last);
-  board_->post([&](metrics& b) {
-    b.last = storage_->tail().last;
-    b.found = std::min(b.found, b.last.index);
-  });
+  show_end();
+  board_->post([&](metrics& b) { b.found = std::min(b.found, b.last.index); });
   return once_durable(describe());
 }
 
@@ -334,8 +338,7 @@ caf::result<repaired> log_store::on_repair(const repair_log& m) {
   const auto missing = storage_->restore();
   if (!missing.ok()) return fail(missing.status());
   if (auto status = read_from(before.next()); !status.ok()) return fail(status);
-  facts_->log.durable.store(storage_->tail().last);
-  board_->post([&](metrics& b) { b.last = storage_->tail().last; });
+  show_end();
   return once_durable(repaired{describe(), *missing});
 }
 

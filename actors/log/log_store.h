@@ -100,6 +100,7 @@ class log_store {
   absl::Status begin_behind(const storage::snapshot_meta& snapshot);
   absl::Status read_from(log_index first);
   log_state describe() const;
+  void show_end();
   caf::error fail(const absl::Status& why);
   absl::Status write(const append& m);
   absl::Status save_commit_index();

@@ -1,0 +1,40 @@
+#!/bin/bash
+# The checks that take too long for CI. Run them before a release.
+#
+# usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz]      (default: all of them)
+#
+# FIRST_SEED (default: random) and SEEDS (2000) choose the seeds; FUZZ_SECONDS (300) is for each decoder.
+set -uo pipefail
+cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." || exit 1
+
+# Instrumented tests need more CPU, so fewer of them run at a time.
+all_tests() { tools/bazel test --keep_going --local_test_jobs=HOST_CPUS "$@" //...; }
+
+check_asan() { all_tests --config=asan; }
+check_tsan() { all_tests --config=tsan; }
+check_debug() { all_tests --compilation_mode=dbg; }
+
+check_seeds() {
+  local first=${FIRST_SEED:-$((RANDOM * 32768 + RANDOM))} seeds=${SEEDS:-2000} failed=0 kind
+  tools/bazel test //testing:all_seeds_test || failed=1
+  tools/bazel run //testing:simulate -- --first="$first" --seeds="$seeds" || failed=1
+  for kind in hosts machines_on_disk redis bank transfers locks; do
+    tools/bazel run //testing:simulate -- "--$kind" --first="$first" --seeds=$((seeds / 10)) || failed=1
+  done
+  return $failed
+}
+
+check_fuzz() {
+  tools/bazel test //testing/fuzz:fuzz_test --test_timeout=86400 --cache_test_results=no \
+    --test_env=TROUPE_SEED="${FIRST_SEED:-$RANDOM}" --test_env=FUZZ_SECONDS="${FUZZ_SECONDS:-300}"
+}
+
+(($# > 0)) || set -- asan tsan debug seeds fuzz
+for name in "$@"; do
+  declare -F "check_$name" >/dev/null || { echo "$0: no check is called '$name'" >&2 && exit 2; }
+done
+
+failed=()
+for name in "$@"; do "check_$name" || failed+=("$name"); done
+((${#failed[@]} == 0)) || { echo "FAILED: ${failed[*]}" && exit 1; }
+echo "passed: $*"

@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import os
 import pathlib
 from collections.abc import Iterable, Iterator
 
@@ -30,7 +31,8 @@ def _node(host: int, program: str) -> nodes.Node:
                        f'--client_address={address}:{_CLIENT_PORT}', *_FLAGS], _CLIENT_PORT)
     node.host = address
     node.program = program
-    node.wrapper = ('ip', 'netns', 'exec', f'host{host}', *clocks.wrapper())
+    node.wrapper = ('ip', 'netns', 'exec', f'host{host}', *clocks.wrapper(),
+                    f'TROUPE_MUTANT={os.environ.get("TROUPE_MUTANT", "")}')
     clocks.set_offset(node, 0)
     return node
 

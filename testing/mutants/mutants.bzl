@@ -20,6 +20,10 @@ def _name_of(file):
 def _folder(file):
     return file.rpartition("/")[0]
 
+def copies_in(folder, mutants):
+    """Returns the libraries of the mutated copies of a folder's files."""
+    return [":" + _name_of(file) for file in _files(mutants) if _folder(file) == folder]
+
 def mutated_copies(name, mutants, libraries):
     """For each mutated file, one copy with all its mutants, and a library of that copy.
 

@@ -32,8 +32,8 @@ using session_actor =
 // answered. Those of one sender take effect once each, in the order in which it sent them. It uses
 // only their ids, trace contexts and commands or queries: all reads are linearizable.
 //
-// The only errors: `busy` and `too_large` at once, `outcome_unknown` after `timeout`, and
-// `shutting_down` or `outcome_unknown` when the node exits. The actor exits with the node, or
+// The only errors: `busy`, `too_large` and `read_only` at once, `outcome_unknown` after `timeout`,
+// and `shutting_down` or `outcome_unknown` when the node exits. The actor exits with the node, or
 // with its last handle.
 session_actor spawn_session(caf::actor_system& system, const raft& node,
                             duration timeout = default_request_timeout);

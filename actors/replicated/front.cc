@@ -2,21 +2,16 @@
 
 #include <algorithm>
 #include <random>
-#include <ranges>
 #include <utility>
 
 #include "actors/messages/lifetime.h"
-#include "actors/replicated/run.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 
 namespace troupe {
 namespace {
 
-// Rounds in flight. A second read could see an older state than the one before it.
-constexpr size_t max_writes = 4, max_reads = 1;
 constexpr std::chrono::milliseconds deadline_check_interval(40);
-constexpr retry_policy front_policy{.waits_for_space = true, .has_other_servers = true};
 
 }  // namespace
 
@@ -29,7 +24,7 @@ caf::actor front::start(caf::actor_system& system, options o) {
 }
 
 front::front(caf::actor_config& config, options o)
-    : base(config), options_(std::move(o)), queue_(options_.timeout) {}
+    : base(config), options_(std::move(o)), queue_(options_.timeout, options_.session) {}
 
 caf::behavior front::make_behavior() {
   lifetime::manage(this);
@@ -44,7 +39,7 @@ caf::behavior front::make_behavior() {
   return {
       [this](const wake&) {
         woken_.reset();
-        advance();
+        advance(clock().now());
       },
       [this](const tick& t) { on_tick(t); },
   };
@@ -73,32 +68,31 @@ void front::on_tick(const tick& t) {
   attempts_.on_tick(this, t);
   if (wrapper_) wrapper_->on_tick(t);
   if (auto& reads = queue_.rounds(lane::reads); read_again_.on_tick(this, t) && !reads.empty()) {
-    reads.front().in_flight = false;
+    reads.oldest().phase = retry_phase::waiting;
     servers_.on_failure(servers_.position());
-    advance();
+    advance(clock().now());
   }
-  if (pause_.on_tick(this, t) || late_.on_tick(this, t)) advance();
+  if (pause_.on_tick(this, t) || late_.on_tick(this, t)) advance(clock().now());
 }
 
-void front::advance() {
-  queue_.respond(clock().now());
+void front::advance(instant now) {
+  queue_.respond(now);
   // In short steps, since a pending tick keeps this actor alive after its last handle is gone.
-  if (queue_.has_callers()) late_.set_by(this, clock().now() + deadline_check_interval);
-  if (pause_.armed()) return;
+  if (queue_.has_callers()) late_.set_by(this, now + deadline_check_interval);
   for (const auto l : {lane::writes, lane::reads}) {
-    for (auto& r :
-         queue_.rounds(l) | std::views::take(l == lane::writes ? max_writes : max_reads)) {
-      if (!queue_.may_send(l, r)) break;
-      if (r.in_flight || r.answered) continue;
-      l == lane::writes ? send_writes(r) : send_reads(r);
+    while (auto* r = queue_.next(l, now)) {
+      queue_.rounds(l).begin_attempt(*r);
+      l == lane::writes ? send_writes(*r) : send_reads(*r);
     }
+    if (const auto until = queue_.rounds(l).paused_until(); until && now < *until)
+      pause_.set_by(this, *until);
   }
 }
 
 // `then` gets the id that is returned, and the outcome; an error counts as an unknown outcome.
 template <class Message, class Then>
 caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then then) {
-  r.closed = r.in_flight = true;
+  r.closed = true;
   m.id = request_id(options_.session + r.number);
   m.patience = deadline - clock().now();
   m.trace = r.trace;
@@ -114,18 +108,12 @@ caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then 
   return sent.id();
 }
 
-void front::pause() {
-  if (!pause_.armed()) pause_.set(this, clock().now() + backoff_.next());
-}
-
 // -- writes ---------------------------------------------------------------------------------------
 
 void front::send_writes(round& r) {
-  if (!r.since) r.since = seen_;
-  const auto oldest = queue_.rounds(lane::writes).front().number;
   const uint32_t count = r.items.size() + (has_envelope(r) ? 1 : 0);
   propose m;
-  m.commands.add(header_entry({options_.session, r.number, oldest, r.since->value, count}));
+  m.commands.add(queue_.rounds(lane::writes).header_for(r, count));
   if (has_envelope(r)) m.commands.add(wrapper_->envelope_for(r.calls));
   m.commands.add_all(r.items);
   const auto then = [this, number = r.number, server = servers_.position()](
@@ -134,32 +122,19 @@ void front::send_writes(round& r) {
 }
 
 void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
-  seen_ = std::max(seen_, o.index);
+  auto& writes = queue_.rounds(lane::writes);
+  writes.note_index(o.index);
   if (o.code != raft_errc::none)
     servers_.on_failure(server);
   else if (wrapper_)
     wrapper_->on_written(o.index);
-  auto* r = queue_.find(lane::writes, number);
+  auto* r = writes.find(number);
   if (r == nullptr) return;
-  r->in_flight = false;
-  if (take_write(*r, o))
-    backoff_.reset();
-  else
-    pause();
-  advance();
-}
-
-// Returns false when the attempt has failed.
-bool front::take_write(round& r, const outcome& o) {
-  frames_view results = o.results;
-  const auto code = r.on_outcome(front_policy, o.code, o.index, results,
-                                 r.items.size() + (has_envelope(r) ? 1 : 0));
-  if (code == raft_errc::none)
-    r.answered = {raft_errc::none, r.header_at,
-                  has_envelope(r) ? wrapper_->results_of(r.calls, results) : frames(results)};
-  else if (code)
-    r.answered = {*code, {}, {}};
-  return code.has_value();
+  const auto now = clock().now();
+  const auto results = writes.on_outcome(*r, o, now);
+  if (r->code == raft_errc::none)
+    r->results = has_envelope(*r) ? wrapper_->results_of(r->calls, results) : frames(results);
+  advance(now);
 }
 
 // -- reads ----------------------------------------------------------------------------------------
@@ -183,21 +158,21 @@ void front::send_reads(round& r) {
 }
 
 void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {
-  seen_ = std::max(seen_, o.index);
-  auto* r = queue_.find(lane::reads, attempt.round);
-  if (r == nullptr || r->answered || r->results.size() != attempt.answered) return;
+  queue_.rounds(lane::writes).note_index(o.index);
+  auto& reads = queue_.rounds(lane::reads);
+  auto* r = reads.find(attempt.round);
+  if (r == nullptr || r->is_finished() || r->results.size() != attempt.answered) return;
   if (o.code != raft_errc::none && attempt.attempt != r->attempt) return;
-  r->in_flight = false;
+  const auto now = clock().now();
+  reads.on_outcome(*r, o, now);
   read_again_.cancel();
   if (o.code == raft_errc::none) {
     take_read(*r, o);
-    backoff_.reset();
     for (const auto id : std::exchange(open_reads_, {})) give_up(this, id);
   } else {
     servers_.on_failure(attempt.server);
-    pause();
   }
-  advance();
+  advance(now);
 }
 
 void front::take_read(round& r, const outcome& o) {
@@ -206,10 +181,11 @@ void front::take_read(round& r, const outcome& o) {
     r.results.add_all(wrapper_->results_of(std::span(r.calls).subspan(before), o.results));
   else
     r.results.add_all(o.results);
-  if (r.results.size() == r.items.size())
-    r.answered = {raft_errc::none, o.index, std::move(r.results)};
-  else if (r.results.size() == before)
-    r.answered = {raft_errc::too_large, {}, {}};
+  if (r.results.size() == r.items.size()) return;
+  if (r.results.size() == before)
+    r.code = raft_errc::too_large;
+  else
+    r.phase = retry_phase::waiting;  // for the remaining queries
 }
 
 }  // namespace troupe

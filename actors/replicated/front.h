@@ -13,7 +13,6 @@
 #include <optional>
 #include <vector>
 
-#include "actors/core/backoff.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/answering.h"
 #include "actors/messages/deadlines.h"
@@ -70,7 +69,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
 
   bool on_request(const compat::content& message);
   void on_tick(const tick& t);
-  void advance();
+  void advance(instant now);
   bool has_envelope(const round& r) const { return wrapper_ && !r.calls.empty(); }
   template <class Message, class Then>
   caf::message_id send_attempt(round& r, Message m, instant deadline, Then then);
@@ -78,8 +77,6 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   void send_reads(round& r);
   void on_write_outcome(uint64_t number, size_t server, const outcome& o);
   void on_read_outcome(const read_attempt& attempt, const outcome& o);
-  void pause();
-  bool take_write(round& r, const outcome& o);
   void take_read(round& r, const outcome& o);
 
   const options options_;
@@ -87,9 +84,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   server_rotation servers_{options_.servers, options_.find_servers};
   const std::unique_ptr<round_wrapper> wrapper_ =
       options_.make_wrapper ? options_.make_wrapper(this, options_) : nullptr;
-  log_index seen_;                // the greatest of any outcome
   std::optional<instant> woken_;  // when the `wake` was sent that is in the mailbox
-  core::backoff backoff_{std::chrono::milliseconds(2), std::chrono::milliseconds(100)};
   alarm pause_, late_;
   alarm read_again_;
   std::vector<caf::message_id> open_reads_;  // the attempts of the oldest round of reads

@@ -212,6 +212,33 @@ TEST_F(replicated_test, a_write_that_was_given_up_cannot_take_effect_after_a_lat
   EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "2");
 }
 
+TEST_F(replicated_test, a_full_disk_is_reported_and_lets_no_write_that_was_given_up_in_later) {
+  start_stores();
+  ASSERT_EQ(got(send(stores_[0], shop::buy{"tea", 1})), "1");
+  // A member that hangs with the first write, and refuses the others while its disk is full.
+  std::optional<propose> held;
+  bool is_full = true;
+  const auto server = nodes_[0].server();
+  const auto member = system_.spawn([&](caf::event_based_actor* self) -> caf::behavior {
+    return {[&, self](const propose& m) -> caf::result<outcome> {
+              if (held && is_full) return outcome{m.id, raft_errc::read_only};
+              if (held) return self->delegate(server, m);
+              held = m;
+              return caf::delegated<outcome>();
+            },
+            [&, self](const read& m) { return self->delegate(server, m); }};
+  });
+  const auto client = front::start(
+      system_,
+      {typed_state<shop::store>::describe().kinds, {caf::actor_cast<peer_actor>(member)}, 5s, 7s});
+  EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "raft: outcome unknown");
+  EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "raft: the disk is full");
+  is_full = false;
+  EXPECT_EQ(got(send(client, shop::stock_of{"tea"})), "1");
+  ASSERT_EQ(ask<outcome>(server, held.value_or(propose())).code, raft_errc::none);
+  EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "2");
+}
+
 class worker final : public caf::event_based_actor {
  public:
   worker(caf::actor_config& config, std::shared_ptr<std::set<uint64_t>> running, uint64_t token)

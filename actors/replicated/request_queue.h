@@ -7,13 +7,11 @@
 // rounds.
 #pragma once
 
-#include <deque>
-#include <optional>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
 #include "actors/replicated/request_kind.h"
-#include "actors/replicated/retry_policy.h"
+#include "actors/replicated/retry_queue.h"
 #include "caf/response_promise.hpp"
 
 namespace troupe {
@@ -30,14 +28,7 @@ class request_queue {
     uint32_t count;   // of its items
     uint64_t sender;  // as client::number
   };
-  struct answer {
-    raft_errc code = raft_errc::none;
-    log_index before;  // of writes: the entry before the first command. Of reads: the state
-    frames results;
-  };
-  struct round : run_attempts {
-    uint64_t number = 0;  // in its lane, from 1
-    instant deadline;
+  struct round : retry_state {
     frames items;
     std::vector<call> calls;
     uint64_t after = 0;  // the round of the other lane that must be answered first
@@ -46,24 +37,20 @@ class request_queue {
     // Its callers got `outcome_unknown`, and it has no items any more. It is still sent, and reads
     // wait for it, so that an earlier attempt cannot take effect after them.
     bool given_up = false;
-    // -- for the front --
-    bool in_flight = false;
     uint64_t attempt = 0;  // counts those of reads
-    frames results;        // of reads, so far
-    std::optional<answer> answered;
+    frames results;        // of reads: so far
   };
   enum lane { writes, reads };
 
-  explicit request_queue(duration timeout) : timeout_(timeout) {}
+  request_queue(duration timeout, uint64_t session);
 
   // Answers at once if the request does not fit.
   void add(const request_kind& kind, const compat::content& message, caf::response_promise promise,
            instant now, uint64_t sender_number = 0);
 
-  std::deque<round>& rounds(lane l) { return lanes_[l]; }
-  // Null when it has been answered.
-  round* find(lane l, uint64_t number);
-  bool may_send(lane l, const round& r) const;
+  retry_queue<round>& rounds(lane l) { return lanes_[l]; }
+  // The round that is to be sent now, if any.
+  round* next(lane l, instant now);
   // Responds for the oldest rounds that have their answer or are late.
   void respond(instant now);
   // The same for all rounds, when the front exits.
@@ -77,12 +64,12 @@ class request_queue {
   };
 
   round& open_round(lane l, instant now);
+  bool may_send(lane l, const round& r) const;
   bool settle_oldest(lane l, instant now);
-  void respond_to(lane l, round& r, const answer& a);
+  void respond_to(lane l, round& r, raft_errc code);
 
   duration timeout_;
-  std::deque<round> lanes_[2];
-  uint64_t numbers_[2] = {0, 0};
+  retry_queue<round> lanes_[2];
   absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
   size_t bytes_ = 0;
   std::string scratch_;

@@ -45,7 +45,7 @@ class actor_guests : public guests {
   // The actor is killed when the guests leave.
   caf::actor keep(caf::actor a) { return actors_.emplace_back(std::move(a)); }
   std::vector<peer_actor> links_to(const group& g) const;
-  // As `connect` returns it. Its requests wait through all faults.
+  // As `connect` returns it. Its requests wait through all faults but a full disk.
   caf::actor open_handle(const group& g);
 
  private:

@@ -87,7 +87,8 @@ class customers final : public actor_guests {
     return std::ranges::count(where().plan.reads, read_mode::lease) > 0;
   }
 
-  // It does not wait for its answers, and still knows each of them.
+  // It does not wait for its answers, and still knows each of them: they come in order, so it has
+  // heard of all earlier deposits that were refused.
   caf::behavior customer(caf::event_based_actor* self, const caf::actor& teller, uint64_t account) {
     self->send(self, caf::tick_atom_v);
     return {[this, self, teller, account, balance = uint64_t{0}](caf::tick_atom) mutable {
@@ -102,18 +103,23 @@ class customers final : public actor_guests {
   }
 
   template <class Message>
-  void ask(caf::event_based_actor* self, const caf::actor& teller, Message m, uint64_t expected) {
+  void ask(caf::event_based_actor* self, const caf::actor& teller, Message m, uint64_t sent) {
     ++pending_;
+    const uint64_t account = m.account;
     self->request(teller, caf::infinite, m)
         .then(
-            [this, expected](uint64_t balance) {
+            [this, account, sent](uint64_t balance) {
               --pending_;
               count_answer();
-              if (balance != expected)
+              if (const auto expected = sent - refused_[account]; balance != expected)
                 complain("a balance of " + std::to_string(balance) + " for " +
                          std::to_string(expected));
             },
-            [this](const caf::error& e) { complain("a caller got " + to_string(e)); });
+            [this, account](const caf::error& e) {
+              if (e != raft_errc::read_only) return complain("a caller got " + to_string(e));
+              --pending_;
+              if (std::is_same_v<Message, deposit>) --deposits_, ++refused_[account];
+            });
   }
 
   void on_receipt(uint64_t id, const receipt& r) {
@@ -143,6 +149,7 @@ class customers final : public actor_guests {
   }
 
   caf::actor receiver_;
+  std::map<uint64_t, uint64_t> refused_;  // deposits, by account
   std::map<receipt, uint64_t> received_;
   uint64_t newest_output_ = 0, fencing_token_ = 0;
   uint64_t pending_ = 0, deposits_ = 0;

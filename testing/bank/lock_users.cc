@@ -43,6 +43,10 @@ class lock_guests final : public actor_guests {
 
   caf::behavior user(caf::event_based_actor* self, const caf::actor& handle) {
     self->set_error_handler([this, self, handle](const caf::error& e) {
+      if (e == raft_errc::read_only) {
+        quit_user(self);
+        return call_after(std::chrono::milliseconds(100), [this, handle] { start_user(handle); });
+      }
       if (e != raft_errc::unreachable) complain("a client got " + to_text(e));
       end_user(self, handle);
     });
@@ -75,10 +79,14 @@ class lock_guests final : public actor_guests {
   }
 
   void end_user(caf::event_based_actor* self, const caf::actor& handle_of_next) {
+    quit_user(self);
+    start_user(handle_of_next);
+  }
+
+  void quit_user(caf::event_based_actor* self) {
     if (holder_ == self->id()) holder_ = 0;
     users_.erase(self->id());
     self->quit();
-    start_user(handle_of_next);
   }
 
   std::set<caf::actor_id> users_;

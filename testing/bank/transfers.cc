@@ -90,10 +90,16 @@ class transfers final : public actor_guests {
       count_answer();
       then(result);
     };
-    keep(system().spawn([this, to = at.handle, m, on_result](caf::event_based_actor* self) {
-      self->request(to, caf::infinite, m).then(on_result, [this](const caf::error& e) {
-        complain("a caller got " + to_text(e));
+    // A refused request has had no effect, or the audit finds money that was made.
+    const auto on_error = [this, &at, m, then](const caf::error& e) {
+      if (e != raft_errc::read_only) return complain("a caller got " + to_text(e));
+      call_after(std::chrono::milliseconds(100), [this, &at, m, then] {
+        --pending_;
+        ask<Result>(at, m, then);
       });
+    };
+    keep(system().spawn([to = at.handle, m, on_result, on_error](caf::event_based_actor* self) {
+      self->request(to, caf::infinite, m).then(on_result, on_error);
     }));
   }
 

@@ -117,11 +117,6 @@ void fail(const Parts& parts, redis::failure why, std::string_view detail = {}) 
   for (const auto& p : parts) p.who->on_failure(p.id, why, detail);
 }
 
-// A stale read asks no leader, so it has nothing to wait for.
-retry_queue queue_for(redis::read_mode mode, const retry_options& o) {
-  return {mode == redis::read_mode::stale ? duration() : o.timeout, o.session};
-}
-
 }  // namespace
 
 redis::failure failure_after(const caf::error& e) { return failure_of(outcome_of(e)); }
@@ -129,10 +124,14 @@ redis::failure failure_after(const caf::error& e) { return failure_of(outcome_of
 requests::requests(caf::io::broker* self, options o)
     : self_(self),
       options_(std::move(o)),
-      queues_{queue_for(redis::read_mode{0}, options_.retries),
-              queue_for(redis::read_mode{1}, options_.retries),
-              queue_for(redis::read_mode{2}, options_.retries),
-              queue_for(redis::read_mode{3}, options_.retries)} {}
+      queues_{new_queue(options_.retries.session), new_queue(options_.retries.session),
+              new_queue(options_.retries.session), new_queue(options_.retries.session)} {}
+
+requests::call_queue requests::new_queue(uint64_t session) {
+  return call_queue({.session = session,
+                     .longest_pause = std::chrono::milliseconds(50),
+                     .tries_oldest_alone = true});
+}
 
 // -- gathering ------------------------------------------------------------------------------------
 
@@ -171,7 +170,7 @@ void requests::add(const std::shared_ptr<client>& who, redis::action a) {
 // wait, and nobody waits for those whose commands are held.
 void requests::send() {
   if (unanswered_ < few_commands || gathered_ >= unanswered_ ||
-      std::ranges::any_of(queues_, &retry_queue::is_retrying))
+      std::ranges::any_of(queues_, &call_queue::is_retrying))
     send_all();
 }
 
@@ -188,20 +187,17 @@ void requests::send_writes() {
   m.patience = options_.deadline;
   m.frees_space = b.frees;
   m.evaluate = b.has_scripts;
-  ask(queues_[static_cast<size_t>(redis::read_mode::linearizable)], std::move(m),
-      std::move(b.parts));
+  ask(redis::read_mode::linearizable, std::move(m), std::move(b.parts));
 }
 
 void requests::propose_own(std::string_view entry, std::function<void(std::string_view)> done) {
   propose m{next_id(), {}};
   m.commands.add(entry);
   m.patience = options_.deadline;
-  auto& queue = queues_[static_cast<size_t>(redis::read_mode::linearizable)];
-  queue.add(std::move(m), options_.retries.has_sessions(), self_->clock().now(),
-            [done = std::move(done)](const outcome& o) {
-              done(o.code == raft_errc::none && o.results.size() == 1 ? *o.results.begin() : "");
-            });
-  send_attempts(queue);
+  enqueue(redis::read_mode::linearizable, std::move(m), self_->clock().now(),
+          [done = std::move(done)](const outcome& o) {
+            done(o.code == raft_errc::none && o.results.size() == 1 ? *o.results.begin() : "");
+          });
 }
 
 void requests::send_reads(redis::read_mode mode) {
@@ -209,22 +205,35 @@ void requests::send_reads(redis::read_mode mode) {
   read m{next_id(), std::move(b.commands), node_read_modes[static_cast<size_t>(mode)]};
   m.patience = options_.deadline;
   m.most = byte_count(b.parts.size() > 1 ? std::max(b.most, room_for_small) : b.most);
-  ask(queues_[static_cast<size_t>(mode)], std::move(m), std::move(b.parts));
+  ask(mode, std::move(m), std::move(b.parts));
 }
 
-void requests::ask(retry_queue& queue, retry_queue::message m, std::vector<part> parts) {
+void requests::ask(redis::read_mode mode, message m, std::vector<part> parts) {
   const auto now = self_->clock().now();
   const auto* write = std::get_if<propose>(&m);
   const bool writes = write != nullptr, needs_space = writes && !write->frees_space;
   unanswered_ += commands_in(parts);
-  queue.add(std::move(m), writes && options_.retries.has_sessions(), now,
-            [this, parts = std::move(parts), writes, needs_space,
-             until = now + options_.deadline](const outcome& o) {
-              if (needs_space && (o.code == raft_errc::none || o.code == raft_errc::read_only))
-                disk_full_ = o.code == raft_errc::read_only;
-              unanswered_ -= commands_in(parts);
-              on_outcome(parts, o, writes, self_->clock().now() >= until);
-            });
+  enqueue(mode, std::move(m), now,
+          [this, parts = std::move(parts), writes, needs_space,
+           until = now + options_.deadline](const outcome& o) {
+            if (needs_space && (o.code == raft_errc::none || o.code == raft_errc::read_only))
+              disk_full_ = o.code == raft_errc::read_only;
+            unanswered_ -= commands_in(parts);
+            on_outcome(parts, o, writes, self_->clock().now() >= until);
+          });
+}
+
+void requests::enqueue(redis::read_mode mode, message m, instant now, on_done done) {
+  // A stale read asks no leader, so it has nothing to wait for.
+  const bool repeats = mode != redis::read_mode::stale && options_.retries.timeout > duration();
+  const auto kind = !repeats                          ? retry_kind::once
+                    : std::holds_alternative<read>(m) ? retry_kind::read
+                    : options_.retries.has_sessions() ? retry_kind::run
+                                                      : retry_kind::plain_write;
+  auto& queue = queues_[static_cast<size_t>(mode)];
+  auto& added = queue.add(kind, now + options_.retries.timeout);
+  added.what = std::move(m);
+  added.done = std::move(done);
   send_attempts(queue);
 }
 
@@ -250,26 +259,48 @@ void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool
     deliver(parts, o.results);
 }
 
-void requests::advance(retry_queue& queue) {
-  queue.deliver(self_->clock().now());
+void requests::advance(call_queue& queue) {
+  const auto now = self_->clock().now();
+  while (auto finished = queue.take_finished(now)) {
+    finished->last.code = finished->code;
+    finished->done(finished->last);
+  }
   send_attempts(queue);
 }
 
-void requests::send_attempts(retry_queue& queue) {
+requests::message requests::attempt_of(call_queue& queue, call& c) {
+  if (c.kind == retry_kind::once) return std::move(c.what);
+  if (c.kind != retry_kind::run) return c.what;
+  auto& own = std::get<propose>(c.what);
+  auto commands = std::exchange(own.commands, {});
+  propose m = own;
+  m.commands.add(queue.header_for(c, commands.size()));
+  m.commands.add_all(commands);
+  own.commands = std::move(commands);
+  return m;
+}
+
+void requests::send_attempts(call_queue& queue) {
   const auto now = self_->clock().now();
-  while (auto next = queue.take_attempt(now))
-    std::visit([&](auto& m) { send_attempt(queue, next->call, std::move(m)); }, next->what);
+  while (auto* next = queue.next(now)) {
+    queue.begin_attempt(*next);
+    std::visit([&](auto m) { send_attempt(queue, next->number, std::move(m)); },
+               attempt_of(queue, *next));
+  }
   if (const auto at = queue.paused_until(); at && (timer_ <= now || *at < timer_))
     self_->scheduled_send(self_, timer_ = *at, retry_atom());
 }
 
 template <class Message>
-void requests::send_attempt(retry_queue& queue, uint64_t call, Message m) {
+void requests::send_attempt(call_queue& queue, uint64_t number, Message m) {
   auto request = self_->request(options_.server, caf::infinite, std::move(m));
   attempts_.emplace_back(request.id(), self_->clock().now() + options_.deadline);
-  const auto land = [this, &queue, call, id = request.id()](outcome o) {
+  const auto land = [this, &queue, number, id = request.id()](outcome o) {
     std::erase_if(attempts_, [id](const auto& attempt) { return attempt.first == id; });
-    queue.on_outcome(call, std::move(o), self_->clock().now());
+    auto& c = *queue.find(number);
+    const auto results = queue.on_outcome(c, o, self_->clock().now());
+    if (c.kind == retry_kind::run) o.results = frames(results);
+    c.last = std::move(o);
     advance(queue);
     send();
   };

@@ -8,13 +8,15 @@
 
 #include <array>
 #include <deque>
+#include <functional>
 #include <memory>
+#include <variant>
 #include <vector>
 
 #include "actors/messages/interfaces.h"
+#include "actors/replicated/retry_queue.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/client.h"
-#include "tools/gateway/retry_queue.h"
 
 namespace troupe::tools {
 
@@ -69,16 +71,27 @@ class requests {
     bool has_room(const redis::action& a) const;
     void add(const std::shared_ptr<client>& who, redis::action a);
   };
+  using message = std::variant<propose, read>;
+  using on_done = std::function<void(const outcome&)>;
+  struct call : retry_state {
+    message what;
+    on_done done;
+    outcome last;  // of the newest attempt
+  };
+  using call_queue = retry_queue<call>;
 
+  static call_queue new_queue(uint64_t session);
+  static message attempt_of(call_queue& queue, call& c);
   void send_all();
   void send_writes();
   void send_reads(redis::read_mode mode);
-  void ask(retry_queue& queue, retry_queue::message m, std::vector<part> parts);
+  void ask(redis::read_mode mode, message m, std::vector<part> parts);
+  void enqueue(redis::read_mode mode, message m, instant now, on_done done);
   void on_outcome(const std::vector<part>& parts, const outcome& o, bool writes, bool late);
-  void advance(retry_queue& queue);
-  void send_attempts(retry_queue& queue);
+  void advance(call_queue& queue);
+  void send_attempts(call_queue& queue);
   template <class Message>
-  void send_attempt(retry_queue& queue, uint64_t call, Message m);
+  void send_attempt(call_queue& queue, uint64_t number, Message m);
   request_id next_id();
 
   caf::io::broker* self_;
@@ -90,7 +103,7 @@ class requests {
   uint32_t gathered_ = 0;       // commands that were added and not sent
   uint32_t unanswered_ = 0;     // commands that were sent
   // For each mode of reads. Writes are in that of the linearizable ones, which must see them.
-  std::array<retry_queue, 4> queues_;
+  std::array<call_queue, 4> queues_;
   std::deque<std::pair<caf::message_id, instant>> attempts_;  // and their deadlines, oldest first
   instant timer_;                                             // of the last retry_atom
 };

@@ -5,12 +5,23 @@
 #include <thread>
 #include <utility>
 
-#include "actors/replicated/retry_policy.h"
+#include "actors/replicated/retry_queue.h"
 #include "storage/try.h"
 #include "tools/ctl/report/report.h"
 #include "tools/kv/format/entry.h"
 
 namespace troupe::tools {
+namespace {
+
+absl::Status error_of_write(const retry_state& failed) {
+  if (!failed.is_finished())
+    return absl::UnavailableError("no leader with a quorum answers in time");
+  return absl::AbortedError(failed.code == raft_errc::read_only
+                                ? "the leader's disk is full"
+                                : std::string(to_string(failed.code)));
+}
+
+}  // namespace
 
 bulk_writer::bulk_writer(session& s, const status& known) : session_(s) {
   for (const auto& [id, member] : known.members.nodes()) addresses_.push_back(member.address);
@@ -65,22 +76,22 @@ absl::Status bulk_writer::write_batch(std::span<const std::string> commands) {
 // It has time to wait for one node in vain, and then for an election.
 absl::StatusOr<std::string> bulk_writer::reply_to(const std::string& entry) {
   const duration patience = session_.chosen.patience;
-  const auto until = std::chrono::steady_clock::now() + 4 * patience;
+  const auto now = [] { return std::chrono::steady_clock::now(); };
+  retry_queue<> queue({.longest_pause = std::chrono::milliseconds(20), .has_other_servers = true});
+  auto& pending = queue.add(retry_kind::idempotent_write, now() + 4 * patience);
   propose request{.id = request_id(sequence_ + 1)};
   request.commands.add(entry);
-  while (std::chrono::steady_clock::now() < until) {
+  const outcome no_answer{{}, raft_errc::outcome_unknown};
+  for (;;) {
+    queue.begin_attempt(pending);
     const auto o = (other_ ? *other_ : session_.node).ask<outcome>(request, patience);
-    if (!o) {
-      ask_another_member();
-    } else if (o->code == raft_errc::none && o->results.size() == 1) {
-      return std::string(*o->results.begin());
-    } else if (retry_policy{.has_other_servers = true}.is_final(o->code)) {
-      return absl::AbortedError(o->code == raft_errc::read_only ? "the leader's disk is full"
-                                                                : std::string(to_string(o->code)));
-    }
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    if (!o) ask_another_member();
+    const bool is_usable = o && (o->code != raft_errc::none || o->results.size() == 1);
+    const auto results = queue.on_outcome(pending, is_usable ? *o : no_answer, now());
+    if (pending.code == raft_errc::none) return std::string(*results.begin());
+    if (const auto failed = queue.take_finished(now())) return error_of_write(*failed);
+    std::this_thread::sleep_until(queue.paused_until().value_or(now()));
   }
-  return absl::UnavailableError("no leader with a quorum answers in time");
 }
 
 void bulk_writer::ask_another_member() {

@@ -197,7 +197,7 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
   if (!joining) return node;
   joining->server = node.server();
   joining->connect = std::bind_front(o.resolve, node.server(), node_id());
-  system.spawn(join_behavior, *std::move(joining));
+  start_joining(system, *std::move(joining));
   return node;
 }
 

@@ -4,8 +4,13 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/compat/actor.h"
+#include "actors/core/backoff.h"
+#include "actors/messages/alarm.h"
 #include "actors/messages/lifetime.h"
+#include "caf/actor_system.hpp"
+#include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
+#include "caf/stateful_actor.hpp"
 
 namespace troupe {
 namespace {
@@ -32,119 +37,150 @@ std::string text_of(const admin_reply& reply) {
   return reply.why.empty() ? std::string(to_string(reply.code)) : reply.why;
 }
 
-}  // namespace
+class join {
+ public:
+  join(caf::event_based_actor* self, join_options options)
+      : self_(self),
+        options_(std::move(options)),
+        began_(self->clock().now()),
+        backoff_(first_wait, longest_wait) {
+    self_->link_to(options_.server);
+    for (const auto& address : options_.members)
+      contacts_.push_back({address, options_.connect(address), {}});
+    look();
+  }
 
-join::join(self_ptr self, join_options options)
-    : self_(self),
-      options_(std::move(options)),
-      began_(self->clock().now()),
-      backoff_(first_wait, longest_wait) {
-  self_->link_to(options_.server);
-  for (const auto& address : options_.members)
-    contacts_.push_back({address, options_.connect(address), {}});
-  look();
-}
+  void on_tick(const tick& t) {
+    if (retry_.on_tick(self_, t)) (this->*next_)();
+  }
 
-template <class Reply, class Target, class Request, class Then>
-void join::ask(const Target& whom, Request request, step otherwise, const char* failed, Then then) {
-  self_->request(whom, deadline, std::move(request))
-      .then([then](const Reply& reply) { then(reply); },
-            [this, otherwise, failed](const caf::error&) { again(otherwise, failed); });
-}
+ private:
+  using step = void (join::*)();
+  struct contact {
+    std::string address;
+    peer_actor link;   // closed when the node has joined
+    std::string said;  // the last reason that was reported for it
+  };
 
-// -- the steps ------------------------------------------------------------------------------------
+  template <class Reply, class Target, class Request, class Then>
+  void ask(const Target& whom, Request request, step otherwise, const char* failed, Then then) {
+    self_->request(whom, deadline, std::move(request))
+        .then([then](const Reply& reply) { then(reply); },
+              [this, otherwise, failed](const caf::error&) { again(otherwise, failed); });
+  }
 
-// Once this node's own log says that it is a member, no other node has to be asked.
-void join::look() {
-  ask<status>(options_.server, status_request{}, &join::look, "this node does not answer",
-              [this](const status& mine) {
-                const bool member = mine.members.contains(options_.id) &&
-                                    mine.members.admits(options_.id, options_.incarnation);
-                member ? catch_up() : look_at_cluster();
-              });
-}
+  // -- the steps, in their order --
 
-void join::look_at_cluster() {
-  ask<status>(contacts_.front().link, status_request{}, &join::look,
-              "no member answers there; is it a node's raft address?",
-              [this](const status& cluster) { judge(cluster); });
-}
+  // Once this node's own log says that it is a member, no other node has to be asked.
+  void look() {
+    ask<status>(options_.server, status_request{}, &join::look, "this node does not answer",
+                [this](const status& mine) {
+                  const bool member = mine.members.contains(options_.id) &&
+                                      mine.members.admits(options_.id, options_.incarnation);
+                  member ? catch_up() : look_at_cluster();
+                });
+  }
 
-void join::judge(const status& cluster) {
-  if (cluster.members.empty())
-    return again(&join::look, "that node is not a member of a cluster yet");
-  if (const auto why = options_.objection ? options_.objection(cluster) : ""; !why.empty())
-    return again(&join::look, why);
-  const auto me = cluster.members.nodes().find(options_.id);
-  if (me == cluster.members.nodes().end()) return ask_to_be_added();
-  if (!cluster.members.admits(options_.id, options_.incarnation))
-    return again(
-        &join::look,
-        absl::StrCat("the cluster knows node ", options_.id.value, ", at ", me->second.address,
-                     ", with another data directory. If that one is lost for good, `ctl "
-                     "--node=",
-                     contacts_.front().address, " remove ", options_.id.value,
-                     "` lets this node join; else it needs another --id"));
-  again(&join::look, "the leader has not sent its log yet");
-}
+  void look_at_cluster() {
+    ask<status>(contacts_.front().link, status_request{}, &join::look,
+                "no member answers there; is it a node's raft address?",
+                [this](const status& cluster) { judge(cluster); });
+  }
 
-void join::ask_to_be_added() {
-  ask<admin_reply>(
-      contacts_.front().link, to_change(options_.id, kind::add_nodes, options_.address),
-      &join::look, "the connection was lost",
-      [this](const admin_reply& reply) { on_answer(reply, &join::look, &join::look); });
-}
+  void judge(const status& cluster) {
+    if (cluster.members.empty())
+      return again(&join::look, "that node is not a member of a cluster yet");
+    if (const auto why = options_.objection ? options_.objection(cluster) : ""; !why.empty())
+      return again(&join::look, why);
+    const auto me = cluster.members.nodes().find(options_.id);
+    if (me == cluster.members.nodes().end()) return ask_to_be_added();
+    if (!cluster.members.admits(options_.id, options_.incarnation))
+      return again(
+          &join::look,
+          absl::StrCat("the cluster knows node ", options_.id.value, ", at ", me->second.address,
+                       ", with another data directory. If that one is lost for good, `ctl "
+                       "--node=",
+                       contacts_.front().address, " remove ", options_.id.value,
+                       "` lets this node join; else it needs another --id"));
+    again(&join::look, "the leader has not sent its log yet");
+  }
 
-// A `follower` read without queries is answered when this node has applied all that the leader had
-// committed.
-void join::catch_up() {
-  ask<outcome>(options_.server, read{request_id(options_.id.value << 48), {}, read_mode::follower},
-               &join::catch_up, "this node does not answer", [this](const outcome& o) {
-                 if (o.code != raft_errc::none)
-                   return again(&join::catch_up, "the leader's log is still coming in");
-                 options_.voter ? ask_to_vote() : finish();
-               });
-}
+  void ask_to_be_added() {
+    ask<admin_reply>(
+        contacts_.front().link, to_change(options_.id, kind::add_nodes, options_.address),
+        &join::look, "the connection was lost",
+        [this](const admin_reply& reply) { on_answer(reply, &join::look, &join::look); });
+  }
 
-void join::ask_to_vote() {
-  ask<admin_reply>(options_.server, to_change(options_.id, kind::add_voters, ""), &join::catch_up,
-                   "this node does not answer", [this](const admin_reply& reply) {
-                     on_answer(reply, &join::finish, &join::catch_up);
-                   });
-}
+  // A `follower` read without queries is answered when this node has applied all that the leader
+  // had committed.
+  void catch_up() {
+    ask<outcome>(options_.server,
+                 read{request_id(options_.id.value << 48), {}, read_mode::follower},
+                 &join::catch_up, "this node does not answer", [this](const outcome& o) {
+                   if (o.code != raft_errc::none)
+                     return again(&join::catch_up, "the leader's log is still coming in");
+                   options_.voter ? ask_to_vote() : finish();
+                 });
+  }
 
-void join::finish() {
-  for (const auto& c : contacts_) caf::anon_send_exit(c.link, caf::exit_reason::user_shutdown);
-  options_.on_joined();
-  self_->quit();
-}
+  void ask_to_vote() {
+    ask<admin_reply>(options_.server, to_change(options_.id, kind::add_voters, ""), &join::catch_up,
+                     "this node does not answer", [this](const admin_reply& reply) {
+                       on_answer(reply, &join::finish, &join::catch_up);
+                     });
+  }
 
-// -- trying again ---------------------------------------------------------------------------------
+  void finish() {
+    for (const auto& c : contacts_) caf::anon_send_exit(c.link, caf::exit_reason::user_shutdown);
+    options_.on_joined();
+    self_->quit();
+  }
 
-void join::on_answer(const admin_reply& reply, step next, step otherwise) {
-  if (reply.code != raft_errc::none) return again(otherwise, text_of(reply));
-  (this->*next)();
-}
+  // -- trying again --
 
-void join::again(step next, const std::string& why) {
-  const bool early = self_->clock().now() < began_ + silent_at_first;
-  if (!early && std::exchange(contacts_.front().said, why) != why)
-    options_.on_waiting(absl::StrCat("node ", options_.id.value, ": waits to join through ",
-                                     contacts_.front().address, ": ", why));
-  if (next == &join::look) std::ranges::rotate(contacts_, contacts_.begin() + 1);
-  next_ = next;
-  retry_.set(self_, self_->clock().now() + backoff_.next());
-}
+  void on_answer(const admin_reply& reply, step next, step otherwise) {
+    if (reply.code != raft_errc::none) return again(otherwise, text_of(reply));
+    (this->*next)();
+  }
 
-void join::on_tick(const tick& t) {
-  if (retry_.on_tick(self_, t)) (this->*next_)();
-}
+  // Runs `next` later. Reports `why`, unless it was the last line or the node has only just
+  // started.
+  void again(step next, const std::string& why) {
+    const bool early = self_->clock().now() < began_ + silent_at_first;
+    if (!early && std::exchange(contacts_.front().said, why) != why)
+      options_.on_waiting(absl::StrCat("node ", options_.id.value, ": waits to join through ",
+                                       contacts_.front().address, ": ", why));
+    if (next == &join::look) std::ranges::rotate(contacts_, contacts_.begin() + 1);
+    next_ = next;
+    retry_.set(self_, self_->clock().now() + backoff_.next());
+  }
+
+  caf::event_based_actor* self_;
+  join_options options_;
+  instant began_;
+  std::vector<contact> contacts_;  // the first one is asked
+  step next_ = nullptr;
+  alarm retry_;
+  core::backoff backoff_;
+};
+
+struct join_state {
+  static inline const char* name = "join";
+  std::unique_ptr<join> me;
+};
 
 caf::behavior join_behavior(caf::stateful_actor<join_state>* self, join_options options) {
   lifetime::manage(self);
   compat::state_of(self).me = std::make_unique<join>(self, std::move(options));
   auto* me = compat::state_of(self).me.get();
   return {[me](const tick& t) { me->on_tick(t); }};
+}
+
+}  // namespace
+
+void start_joining(caf::actor_system& system, join_options options) {
+  system.spawn(join_behavior, std::move(options));
 }
 
 }  // namespace troupe

@@ -13,7 +13,6 @@
 namespace troupe::kv {
 namespace {
 
-enum class operation : uint8_t { unite, intersect, subtract };
 enum class aggregate : uint8_t { sum, min, max };
 
 struct input {
@@ -116,6 +115,7 @@ bool read(call& c, size_t at, options allowed, inputs& in) {
 // -- joining: all of these use up the inputs ------------------------------------------------------
 
 using scores = std::unordered_map<std::string, double>;
+using operation = scores (*)(call& c, inputs& in);
 
 // For a member of the result, which is then in a map and in a vector.
 void borrow_for(call& c, std::string_view member) { c.borrow(2 * member.size() + 128); }
@@ -147,7 +147,7 @@ scores unite(call& c, inputs& in) {
 
 // Visits what is in all of them until `visit` returns false. This looks at each member of the
 // smallest one.
-void intersect(inputs& in, absl::FunctionRef<bool(std::string_view member, double score)> visit) {
+void each_in_all(inputs& in, absl::FunctionRef<bool(std::string_view member, double score)> visit) {
   sort_by_size(in);
   const input smallest = take_first(in);
   smallest.members.walk([&](dictionary::entry e) {
@@ -163,7 +163,7 @@ void intersect(inputs& in, absl::FunctionRef<bool(std::string_view member, doubl
 
 scores intersect(call& c, inputs& in) {
   scores joined;
-  intersect(in, [&](std::string_view member, double score) {
+  each_in_all(in, [&](std::string_view member, double score) {
     borrow_for(c, member);
     return joined.emplace(member, score), true;
   });
@@ -189,10 +189,7 @@ scores subtract(call& c, inputs& in) {
 }
 
 // In the order of a sorted set.
-std::vector<std::pair<double, std::string>> run(call& c, operation what, inputs& in) {
-  const scores joined = what == operation::unite       ? unite(c, in)
-                        : what == operation::intersect ? intersect(c, in)
-                                                       : subtract(c, in);
+std::vector<std::pair<double, std::string>> in_order(call& c, const scores& joined) {
   std::vector<std::pair<double, std::string>> sorted;
   sorted.reserve(joined.size());
   uint64_t bytes = 0;
@@ -203,10 +200,11 @@ std::vector<std::pair<double, std::string>> run(call& c, operation what, inputs&
   return sorted;
 }
 
-void show(call& c, operation what) {
+template <operation Join>
+void show(call& c) {
   inputs in;
-  if (!read(c, 1, {.aggregates = what != operation::subtract, .scores = true}, in)) return;
-  const auto found = run(c, what, in);
+  if (!read(c, 1, {.aggregates = Join != subtract, .scores = true}, in)) return;
+  const auto found = in_order(c, Join(c, in));
   c.reply.begin(in.with_scores ? group::pairs : group::array, found.size());
   for (const auto& [score, member] : found) {
     if (c.reply.full()) return;
@@ -214,43 +212,37 @@ void show(call& c, operation what) {
     if (in.with_scores) c.reply.number(score);
   }
 }
-void zunion(call& c) { show(c, operation::unite); }
-void zinter(call& c) { show(c, operation::intersect); }
-void zdiff(call& c) { show(c, operation::subtract); }
 
-void store(call& c, operation what) {
+template <operation Join>
+void store(call& c) {
   inputs in;
-  if (!read(c, 2, {.aggregates = what != operation::subtract}, in)) return;
+  if (!read(c, 2, {.aggregates = Join != subtract}, in)) return;
   auto joined = c.make<sorted_set>();
-  for (const auto& [score, member] : run(c, what, in)) joined.put(member, score);
+  for (const auto& [score, member] : in_order(c, Join(c, in))) joined.put(member, score);
   c.put(c[1], joined);
   c.reply.count(joined.size());
 }
-void zunionstore(call& c) { store(c, operation::unite); }
-void zinterstore(call& c) { store(c, operation::intersect); }
-void zdiffstore(call& c) { store(c, operation::subtract); }
 
 void zintercard(call& c) {
   inputs in;
   if (!read(c, 1, {.limit = true}, in)) return;
   int64_t count = 0;
-  intersect(in, [&](std::string_view, double) { return ++count != in.limit; });
+  each_in_all(in, [&](std::string_view, double) { return ++count != in.limit; });
   c.reply.integer(count);
 }
 
 constexpr uint32_t reads = in("sortedset") | in("read") | in("slow");
 constexpr uint32_t writes = in("sortedset") | in("write") | in("slow");
-constexpr key_words inputs_only{.counted = 1},
-    target_and_inputs{.first = 1, .last = 1, .counted = 2};
+constexpr key_words inputs_only{.counted = 1}, with_target{.first = 1, .last = 1, .counted = 2};
 
 constexpr command table[] = {
-    {{"zunion", -3, reads, inputs_only, key_use::read}, zunion},
-    {{"zinter", -3, reads, inputs_only, key_use::read}, zinter},
-    {{"zdiff", -3, reads, inputs_only, key_use::read}, zdiff},
+    {{"zunion", -3, reads, inputs_only, key_use::read}, show<unite>},
+    {{"zinter", -3, reads, inputs_only, key_use::read}, show<intersect>},
+    {{"zdiff", -3, reads, inputs_only, key_use::read}, show<subtract>},
     {{"zintercard", -3, reads, inputs_only, key_use::read}, zintercard},
-    {{"zunionstore", -4, writes, target_and_inputs, key_use::write, key_use::read}, zunionstore},
-    {{"zinterstore", -4, writes, target_and_inputs, key_use::write, key_use::read}, zinterstore},
-    {{"zdiffstore", -4, writes, target_and_inputs, key_use::write, key_use::read}, zdiffstore},
+    {{"zunionstore", -4, writes, with_target, key_use::write, key_use::read}, store<unite>},
+    {{"zinterstore", -4, writes, with_target, key_use::write, key_use::read}, store<intersect>},
+    {{"zdiffstore", -4, writes, with_target, key_use::write, key_use::read}, store<subtract>},
 };
 const registration of_sorted_set_unions{table};
 

@@ -76,15 +76,31 @@ std::optional<size_t> take_length(char type, std::string_view& text) {
 
 }  // namespace
 
-// The functions that hiredis calls while it reads. It stops with an error when one returns null.
+// The functions that hiredis calls while it reads. It stops with an error when one returns null;
+// `refusal_` may say why.
 struct parser::callbacks {
   static parser* self(const redisReadTask* task) { return static_cast<parser*>(task->privdata); }
+  static void* refuse(parser* p, std::string_view why) {
+    p->refusal_ = why;
+    return nullptr;
+  }
 
   static void* bulk(const redisReadTask* task, char* bytes, size_t size) {
-    return self(task)->on_bulk(*task, bytes, size) ? self(task) : nullptr;
+    parser* p = self(task);
+    if (task->type != REDIS_REPLY_STRING) return nullptr;
+    if (p->too_long(size)) return refuse(p, p->too_long_text());
+    if (bytes[size] != '\r' || bytes[size + 1] != '\n')
+      return refuse(p, "a bulk does not end with CRLF");
+    p->bytes_.append(bytes, size);
+    p->ends_.push_back(p->bytes_.size());
+    return p;
   }
   static void* array(const redisReadTask* task, int count) {
-    return self(task)->on_array(*task, count) ? self(task) : nullptr;
+    parser* p = self(task);
+    if (task->parent != nullptr) return refuse(p, expected('$', quoted('*')));
+    if (count < 0 || static_cast<size_t>(count) > p->limits_.arguments) return refuse(p, bad_array);
+    p->in_command_ = true;
+    return p;
   }
   static void* integer(const redisReadTask*, long long) { return nullptr; }  // NOLINT: its type
   static void* nil(const redisReadTask* task) {
@@ -229,30 +245,6 @@ parser::step parser::check_unfinished() {
   if (too_long(size)) return fail(too_long_text());
   was_large_ = was_large_ || size > keep_bytes;
   return step::need_more;
-}
-
-bool parser::on_array(const redisReadTask& task, int count) {
-  if (task.parent != nullptr) {
-    refusal_ = expected('$', quoted('*'));
-  } else if (count < 0 || static_cast<size_t>(count) > limits_.arguments) {
-    refusal_ = bad_array;
-  } else {
-    in_command_ = true;
-  }
-  return refusal_.empty();
-}
-
-bool parser::on_bulk(const redisReadTask& task, const char* bytes, size_t size) {
-  if (task.type != REDIS_REPLY_STRING) return false;
-  if (too_long(size)) {
-    refusal_ = too_long_text();
-  } else if (bytes[size] != '\r' || bytes[size + 1] != '\n') {
-    refusal_ = "a bulk does not end with CRLF";
-  } else {
-    bytes_.append(bytes, size);
-    ends_.push_back(bytes_.size());
-  }
-  return refusal_.empty();
 }
 
 parser::step parser::finish() {

@@ -19,7 +19,6 @@
 #include <vector>
 
 struct redisReader;
-struct redisReadTask;
 
 namespace troupe::resp {
 
@@ -57,7 +56,6 @@ class parser {
 
  private:
   struct callbacks;
-  friend struct callbacks;
   struct free_reader {
     void operator()(redisReader* r) const;
   };
@@ -76,9 +74,6 @@ class parser {
   std::string too_long_text() const;
   void begin();
   void new_reader();
-  // Each returns whether hiredis shall go on; if not, `refusal_` says why.
-  bool on_array(const redisReadTask& task, int count);
-  bool on_bulk(const redisReadTask& task, const char* bytes, size_t size);
 
   parser_limits limits_;
   std::unique_ptr<redisReader, free_reader> reader_;

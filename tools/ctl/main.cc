@@ -73,7 +73,7 @@ std::vector<command> all_commands() {
   std::vector<command> all;
   for (const auto group :
        {status_commands(), member_commands(), leader_commands(), snapshot_commands(),
-        machine_commands(), group_commands(), host_commands(), kv_commands()})
+        machine_commands(), group_commands(), host_commands(), kv_commands(), offline_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }
@@ -82,9 +82,10 @@ std::string usage_text() {
   std::string text =
       "ctl --node=host:port [--json] COMMAND\n"
       "Asks any member of a running Troupe cluster, at its raft address. Commands:\n";
-  for (const auto& c : all_commands()) absl::StrAppend(&text, "  ", c.name, c.arguments, "\n");
+  for (const auto& c : all_commands())
+    if (std::holds_alternative<parser>(c.run)) absl::StrAppend(&text, "  ", c.synopsis, "\n");
   absl::StrAppend(&text, "Commands on the files of a node that is not running:\n");
-  for (const auto& c : offline_commands()) absl::StrAppend(&text, "  ", c.name, c.arguments, "\n");
+  for (const auto& c : offline_commands()) absl::StrAppend(&text, "  ", c.synopsis, "\n");
   return text +
          "At a host of groups, health and backup DIR without --group are for all groups, and so "
          "are "
@@ -140,7 +141,16 @@ absl::StatusOr<choices> read_choices() {
   return c;
 }
 
-absl::StatusOr<action> read_command(words line) {
+bool fits_synopsis(words line, std::string_view synopsis) {
+  constexpr size_t max_arguments = 64;
+  const size_t named = std::ranges::count(synopsis, ' ');
+  const bool repeats = synopsis.ends_with("…") || synopsis.ends_with("...");
+  const bool last_is_optional = synopsis.find(" [") != std::string_view::npos;
+  const size_t given = line.size() - 1;
+  return given >= named - (last_is_optional ? 1 : 0) && given <= (repeats ? max_arguments : named);
+}
+
+absl::StatusOr<command> read_command(words line) {
   const auto wrong = [](const auto&... why) {
     return absl::InvalidArgumentError(absl::StrCat(why...));
   };
@@ -149,15 +159,12 @@ absl::StatusOr<action> read_command(words line) {
   const auto c = std::ranges::find(known, line[0], &command::name);
   if (c == known.end()) {
     std::vector<std::string> names;
-    for (const auto& k : known) names.push_back(k.name);
-    for (const auto& k : offline_commands()) names.push_back(k.name);
+    for (const auto& k : known) names.push_back(k.name());
     return wrong("'", line[0], "' is not a command", did_you_mean(line[0], names),
                  "; --help lists them");
   }
-  const auto arguments = line.subspan(1);
-  if (arguments.size() < c->least || arguments.size() > c->most)
-    return wrong("use: ", c->name, c->arguments);
-  return c->parse(arguments);
+  if (!fits_synopsis(line, c->synopsis)) return wrong("use: ", c->synopsis);
+  return *c;
 }
 
 exit_code conclude(const command_result& end) { return end.ok() ? *end : say_why(end.status()); }
@@ -165,18 +172,11 @@ exit_code conclude(const command_result& end) { return end.ok() ? *end : say_why
 command_result run_ctl(int argc, char** argv) {
   const auto line = parse_flags({"ctl", usage_text(), "tools/ctl/", "TROUPE_CTL_"}, argc, argv);
   TROUPE_TRY_LET(const auto chosen, read_choices());
-  const auto offline = offline_commands();
-  if (const auto c =
-          std::ranges::find(offline, line.empty() ? "" : line[0], &offline_command::name);
-      c != offline.end()) {
-    if (line.size() < c->least + 1 || line.size() > c->most + 1)
-      return say(usage, absl::StrCat("use: ", c->name, c->arguments));
-    trace::verbosity = 0;
-    return c->run(words(line).subspan(1), chosen);
-  }
-  auto act = read_command(line);
-  TROUPE_TRY(act.status());
+  TROUPE_TRY_LET(const auto given, read_command(line));
+  const auto arguments = words(line).subspan(1);
   trace::verbosity = 0;  // ctl prints these errors itself
+  if (const auto* run = std::get_if<offline_action>(&given.run)) return (*run)(arguments, chosen);
+  TROUPE_TRY_LET(auto act, std::get<parser>(given.run)(arguments));
   const tls_files files{absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
                         absl::GetFlag(FLAGS_tls_ca).text};
   TROUPE_TRY_LET(const auto tls,
@@ -194,16 +194,16 @@ command_result run_ctl(int argc, char** argv) {
   bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
                      std::ranges::count(host_commands(), line[0], &command::name) > 0;
   for (const auto& c : commands_for_all_groups())
-    if (c.name == line[0] && node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
+    if (c.name() == line[0] && node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
       is_for_host = true;
-      act = c.parse(words(line).subspan(1));
+      TROUPE_TRY_LET(act, std::get<parser>(c.run)(arguments));
     }
   auto target = is_for_host
                     ? std::move(node)
                     : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen.patience);
   if (!target.ok()) return say_why(target.status());
   session s{*std::move(target), chosen};
-  return conclude((*act)(s));  // at once: the end of the actor system may take time
+  return conclude(act(s));  // at once: the end of the actor system may take time
 }
 
 }  // namespace

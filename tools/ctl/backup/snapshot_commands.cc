@@ -155,10 +155,10 @@ exit_code save_backup(session& s, const std::string& file) {
 
 std::span<const command> snapshot_commands() {
   static constexpr command all[] = {
-      {"backup", " FILE|-", 1, 1, parse_backup},
-      {"export", " FILE", 1, 1, parse_export},
-      {"snapshot", " ID", 1, 1, with_id<on_snapshot>},
-      {"purge", " ID INDEX", 2, 2, parse_purge},
+      {"backup FILE|-", parse_backup},
+      {"export FILE", parse_export},
+      {"snapshot ID", with_id<on_snapshot>},
+      {"purge ID INDEX", parse_purge},
   };
   return all;
 }

@@ -69,9 +69,9 @@ exit_code elect_now(session& s, node_id who) {
 
 std::span<const command> leader_commands() {
   static constexpr command all[] = {
-      {"transfer", " [ID]", 0, 1, parse_transfer},
-      {"abort-transfer", "", 0, 0, just<on_abort_transfer>},
-      {"elect", " ID", 1, 1, with_id<elect_now>},
+      {"transfer [ID]", parse_transfer},
+      {"abort-transfer", just<on_abort_transfer>},
+      {"elect ID", with_id<elect_now>},
   };
   return all;
 }

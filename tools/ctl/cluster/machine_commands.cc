@@ -125,10 +125,10 @@ exit_code rebuild_member(session& s, node_id who) {
 
 std::span<const command> machine_commands() {
   static constexpr command all[] = {
-      {"versions", "", 0, 0, just<on_versions>},
-      {"upgrade", " [VERSION]", 0, 1, parse_upgrade},
-      {"check", "", 0, 0, just<on_check>},
-      {"rebuild", " ID", 1, 1, with_id<rebuild_member>},
+      {"versions", just<on_versions>},
+      {"upgrade [VERSION]", parse_upgrade},
+      {"check", just<on_check>},
+      {"rebuild ID", with_id<rebuild_member>},
   };
   return all;
 }

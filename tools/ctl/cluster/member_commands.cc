@@ -170,15 +170,15 @@ exit_code on_abort_change(session& s) { return report_reply(s, ask_cluster(s, ab
 
 std::span<const command> member_commands() {
   static constexpr command all[] = {
-      {"init", " ID=HOST:PORT…", 1, command::any, parse_init},
-      {"add-learner", " ID HOST:PORT", 2, 2, parse_one_at<add_learner>},
-      {"promote", " ID[=HOST:PORT]…", 1, command::any, parse_nodes_to<kind::add_voters>},
-      {"remove", " ID…", 1, command::any, parse_remove},
-      {"set-voters", " ID[=HOST:PORT]…", 1, command::any, parse_nodes_to<kind::replace_voters>},
-      {"set-quorum", " SPEC [ID=HOST:PORT]…", 1, command::any, parse_set_quorum},
-      {"set-address", " ID HOST:PORT", 2, 2, parse_one_at<set_address>},
-      {"set-priority", " ID N", 2, 2, parse_set_priority},
-      {"abort-change", "", 0, 0, just<on_abort_change>},
+      {"init ID=HOST:PORT…", parse_init},
+      {"add-learner ID HOST:PORT", parse_one_at<add_learner>},
+      {"promote ID[=HOST:PORT]…", parse_nodes_to<kind::add_voters>},
+      {"remove ID…", parse_remove},
+      {"set-voters ID[=HOST:PORT]…", parse_nodes_to<kind::replace_voters>},
+      {"set-quorum SPEC [ID=HOST:PORT]…", parse_set_quorum},
+      {"set-address ID HOST:PORT", parse_one_at<set_address>},
+      {"set-priority ID N", parse_set_priority},
+      {"abort-change", just<on_abort_change>},
   };
   return all;
 }

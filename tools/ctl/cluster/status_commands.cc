@@ -27,9 +27,8 @@ exit_code on_leader(session& s) {
 
 std::span<const command> status_commands() {
   static constexpr command all[] = {
-      {"status", "", 0, 0, just<on_status>},     {"watch", "", 0, 0, just<watch>},
-      {"members", "", 0, 0, just<show_members>}, {"health", "", 0, 0, just<show_health>},
-      {"leader", "", 0, 0, just<on_leader>},
+      {"status", just<on_status>},   {"watch", just<watch>},      {"members", just<show_members>},
+      {"health", just<show_health>}, {"leader", just<on_leader>},
   };
   return all;
 }

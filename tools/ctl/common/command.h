@@ -1,10 +1,12 @@
 // What the commands of ctl have in common, and the list of each group of commands.
 #pragma once
 
+#include <cstring>
 #include <functional>
 #include <optional>
 #include <span>
 #include <string>
+#include <variant>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -46,23 +48,18 @@ struct session {
 using command_result = absl::StatusOr<exit_code>;
 using action = std::function<command_result(session&)>;
 
-struct command {
-  static constexpr size_t any = 64;
-
-  const char* name;
-  const char* arguments;  // as in the usage text
-  size_t least, most;     // arguments
-  // Checks the arguments before any node is asked, and returns what to do. After kInvalidArgument
-  // ctl exits with `usage`, after any other error with `refused`.
-  absl::StatusOr<action> (*parse)(words);
-};
-
+// Checks the arguments before any node is asked, and returns what to do. After kInvalidArgument ctl
+// exits with `usage`, after any other error with `refused`.
+using parser = absl::StatusOr<action> (*)(words);
 // A command about local files; it asks no node.
-struct offline_command {
-  const char* name;
-  const char* arguments;
-  size_t least, most;  // arguments
-  command_result (*run)(words args, const choices& chosen);
+using offline_action = command_result (*)(words args, const choices& chosen);
+
+struct command {
+  // Its name and arguments. The last one is optional in brackets, and may repeat with dots.
+  const char* synopsis;
+  std::variant<parser, offline_action> run;
+
+  std::string name() const { return {synopsis, std::strcspn(synopsis, " ")}; }
 };
 
 // The parser of a command without arguments.
@@ -84,7 +81,7 @@ std::span<const command> leader_commands();
 std::span<const command> snapshot_commands();
 std::span<const command> machine_commands();
 std::span<const command> kv_commands();
-std::span<const offline_command> offline_commands();
+std::span<const command> offline_commands();
 
 // Prints one line to stderr and returns `code`.
 exit_code say(exit_code code, absl::string_view why);

@@ -167,12 +167,12 @@ exit_code report_change(const session& s, const absl::Status& status, bool has_c
 
 std::span<const command> group_commands() {
   static constexpr command all[] = {
-      {"groups", "", 0, 0, just<show_groups>},
-      {"create-group", " GROUP KIND ID[=host:port]...", 3, command::any, create_group},
-      {"remove-group", " GROUP", 1, 1, remove_group},
-      {"move-replica", " GROUP FROM_ID TO_ID[=host:port]", 3, 3, move_replica},
-      {"add-replica", " GROUP ID[=host:port]", 2, 2, add_replica},
-      {"remove-replica", " GROUP ID", 2, 2, remove_replica},
+      {"groups", just<show_groups>},
+      {"create-group GROUP KIND ID[=host:port]...", create_group},
+      {"remove-group GROUP", remove_group},
+      {"move-replica GROUP FROM_ID TO_ID[=host:port]", move_replica},
+      {"add-replica GROUP ID[=host:port]", add_replica},
+      {"remove-replica GROUP ID", remove_replica},
   };
   return all;
 }

@@ -263,18 +263,18 @@ void show_step(size_t number, size_t count, const std::string& group, const std:
 
 std::span<const command> host_commands() {
   static constexpr command all[] = {
-      {"drain", " ID", 1, 1, drain_host},
-      {"replace-host", " OLD_ID NEW_ID[=host:port]", 2, 2, replace_host},
-      {"add-host", " ID[=host:port]", 1, 1, add_host},
-      {"forget-host", " ID", 1, 1, forget_host},
+      {"drain ID", drain_host},
+      {"replace-host OLD_ID NEW_ID[=host:port]", replace_host},
+      {"add-host ID[=host:port]", add_host},
+      {"forget-host ID", forget_host},
   };
   return all;
 }
 
 std::span<const command> commands_for_all_groups() {
   static constexpr command all[] = {
-      {"health", "", 0, 0, just<show_hosts_health>},
-      {"backup", " DIR", 1, 1, parse_host_backup},
+      {"health", just<show_hosts_health>},
+      {"backup DIR", parse_host_backup},
   };
   return all;
 }

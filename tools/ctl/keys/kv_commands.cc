@@ -127,12 +127,12 @@ exit_code on_top(session& s) {
 
 std::span<const command> kv_commands() {
   static constexpr command all[] = {
-      {"top", "", 0, 0, just<on_top>},
-      {"get", " KEY", 1, 1, parse_get},
-      {"put", " KEY VALUE", 2, 2, parse_put},
-      {"del", " KEY", 1, 1, parse_del},
-      {"cas", " KEY EXPECTED|NIL NEW", 3, 3, parse_cas},
-      {"import", " FILE", 1, 1, parse_import},
+      {"top", just<on_top>},
+      {"get KEY", parse_get},
+      {"put KEY VALUE", parse_put},
+      {"del KEY", parse_del},
+      {"cas KEY EXPECTED|NIL NEW", parse_cas},
+      {"import FILE", parse_import},
   };
   return all;
 }

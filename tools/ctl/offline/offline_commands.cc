@@ -181,13 +181,13 @@ command_result dump_log(words args, const choices& chosen) {
 
 }  // namespace
 
-std::span<const offline_command> offline_commands() {
-  static constexpr offline_command all[] = {
-      {"verify", " DATA_DIR|FILE|-", 1, 1, verify},
-      {"log", " DATA_DIR", 1, 1, dump_log},
-      {"recover", " DATA_DIR [HOST:PORT]", 1, 2, recover},
-      {"restore", " FILE|- DATA_DIR ID=HOST:PORT", 3, 3, restore},
-      {"trace", " LOG…", 1, command::any, trace_requests},
+std::span<const command> offline_commands() {
+  static constexpr command all[] = {
+      {"verify DATA_DIR|FILE|-", verify},
+      {"log DATA_DIR", dump_log},
+      {"recover DATA_DIR [HOST:PORT]", recover},
+      {"restore FILE|- DATA_DIR ID=HOST:PORT", restore},
+      {"trace LOG…", trace_requests},
   };
   return all;
 }

@@ -475,7 +475,6 @@ OLDER_FILES = [
     "tools/ctl/backup/snapshot_commands.cc",
     "tools/ctl/cluster/leader_commands.cc",
     "tools/ctl/cluster/member_commands.cc",
-    "tools/ctl/cluster/status_commands.cc",
     "tools/ctl/common/admin.cc",
     "tools/ctl/common/admin.h",
     "tools/ctl/common/command.cc",

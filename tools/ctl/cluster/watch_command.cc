@@ -1,6 +1,4 @@
 // `watch`: asks all members once a second, until somebody ends it.
-#include "tools/ctl/cluster/watch_command.h"
-
 #include <unistd.h>
 
 #include <chrono>

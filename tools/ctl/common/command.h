@@ -83,6 +83,11 @@ std::span<const command> machine_commands();
 std::span<const command> kv_commands();
 std::span<const command> offline_commands();
 
+// Commands of those groups that have a file of their own.
+exit_code watch(session& s);
+absl::StatusOr<action> parse_import(words args);
+command_result trace_requests(words args, const choices& chosen);
+
 // Prints one line to stderr and returns `code`.
 exit_code say(exit_code code, absl::string_view why);
 // The same for an error: `usage` after kInvalidArgument, otherwise `refused`.

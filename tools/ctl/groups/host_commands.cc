@@ -11,7 +11,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "storage/try.h"
-#include "tools/ctl/cluster/health_commands.h"
+#include "tools/ctl/cluster/status_commands.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"

@@ -1,8 +1,14 @@
-#include "tools/ctl/keys/import_command.h"
+// `ctl import`: writes the keys of an RDB file to the cluster.
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include <cerrno>
 #include <chrono>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -10,7 +16,6 @@
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/progress.h"
 #include "tools/ctl/keys/bulk_writer.h"
-#include "tools/ctl/keys/mapped_file.h"
 #include "tools/kv/format/entry.h"
 #include "tools/kv/rdb/read_file.h"
 
@@ -117,16 +122,34 @@ exit_code import_keys(session& s, std::string_view file, machine_version needed)
   return done;
 }
 
+// A whole regular file, of which only what was read lately takes memory. It stays mapped until ctl
+// exits, and nobody may cut it meanwhile.
+absl::StatusOr<std::string_view> map_file(const std::string& path) {
+  // A named pipe would block here.
+  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+  if (file < 0) return absl::ErrnoToStatus(errno, "open " + path);
+  const absl::Cleanup close = [file] { ::close(file); };
+  struct stat about = {};
+  if (::fstat(file, &about) != 0) return absl::ErrnoToStatus(errno, "stat " + path);
+  if (!S_ISREG(about.st_mode)) return absl::FailedPreconditionError(path + ": not a regular file");
+  const auto size = static_cast<size_t>(about.st_size);
+  if (size == 0) return std::string_view();
+  void* const start = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, file, 0);
+  if (start == MAP_FAILED) return absl::ErrnoToStatus(errno, "map " + path);
+  ::madvise(start, size, MADV_SEQUENTIAL);
+  return std::string_view(static_cast<const char*>(start), size);
+}
+
 exit_code import_file(session& s, const std::string& path) {
   const auto file = map_file(path);
   if (!file.ok()) return say(refused, file.status().message());
   machine_version needed(1);
-  const auto checked = read_with_progress("checks", **file, s.chosen,
-                                          [&](const kv::rdb::origin& at, command_words command) {
-                                            if (command[0] == "hsetex") needed = machine_version(2);
-                                            return entry_for(at.database, command, {}).status();
-                                          });
-  if (checked.ok()) return import_keys(s, **file, needed);
+  const auto check = [&](const kv::rdb::origin& at, command_words command) {
+    if (command[0] == "hsetex") needed = machine_version(2);
+    return entry_for(at.database, command, {}).status();
+  };
+  const auto checked = read_with_progress("checks", *file, s.chosen, check);
+  if (checked.ok()) return import_keys(s, *file, needed);
   return say(refused,
              absl::StrCat(path, ": ", checked.status().message(), "; nothing was written"));
 }

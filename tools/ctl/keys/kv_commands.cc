@@ -5,7 +5,6 @@
 
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
-#include "tools/ctl/keys/import_command.h"
 #include "tools/ctl/report/report.h"
 #include "tools/kv/format/entry.h"
 #include "tools/resp/writer.h"

@@ -16,7 +16,6 @@
 #include "tools/ctl/offline/host_files.h"
 #include "tools/ctl/offline/recover_command.h"
 #include "tools/ctl/offline/restore_command.h"
-#include "tools/ctl/offline/trace_command.h"
 #include "tools/ctl/offline/volume.h"
 #include "tools/status/json_text.h"
 

@@ -1,5 +1,5 @@
-#include "tools/ctl/offline/trace_command.h"
-
+// `ctl trace LOG…`: prints the way of requests through the nodes whose logs these are: of the one
+// that --request names, or of all in the last second.
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -10,6 +10,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "storage/try.h"
+#include "tools/ctl/common/command.h"
 #include "tools/ctl/report/request_steps.h"
 
 namespace troupe::tools {

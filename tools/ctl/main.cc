@@ -78,14 +78,23 @@ std::vector<command> all_commands() {
   return all;
 }
 
+// The summaries form a column. That of a long synopsis is on the next line.
+std::string help_line(const command& c) {
+  constexpr size_t column = 30;
+  const auto left = absl::StrCat("  ", c.synopsis, "  ");
+  const size_t width = left.size() - (left.ends_with("…  ") ? 2 : 0);  // 3 bytes in UTF-8
+  if (width <= column) return absl::StrCat(left, std::string(column - width, ' '), c.summary, "\n");
+  return absl::StrCat("  ", c.synopsis, "\n", std::string(column, ' '), c.summary, "\n");
+}
+
 std::string usage_text() {
   std::string text =
       "ctl --node=host:port [--json] COMMAND\n"
       "Asks any member of a running Troupe cluster, at its raft address. Commands:\n";
   for (const auto& c : all_commands())
-    if (std::holds_alternative<parser>(c.run)) absl::StrAppend(&text, "  ", c.synopsis, "\n");
+    if (std::holds_alternative<parser>(c.run)) text += help_line(c);
   absl::StrAppend(&text, "Commands on the files of a node that is not running:\n");
-  for (const auto& c : offline_commands()) absl::StrAppend(&text, "  ", c.synopsis, "\n");
+  for (const auto& c : offline_commands()) text += help_line(c);
   return text +
          "At a host of groups, health and backup DIR without --group are for all groups, and so "
          "are "

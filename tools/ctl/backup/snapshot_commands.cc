@@ -155,10 +155,10 @@ exit_code save_backup(session& s, const std::string& file) {
 
 std::span<const command> snapshot_commands() {
   static constexpr command all[] = {
-      {"backup FILE|-", parse_backup},
-      {"export FILE", parse_export},
-      {"snapshot ID", with_id<on_snapshot>},
-      {"purge ID INDEX", parse_purge},
+      {"backup FILE|-", parse_backup, "writes a backup; - is stdout"},
+      {"export FILE", parse_export, "writes the keys to an RDB file of Redis"},
+      {"snapshot ID", with_id<on_snapshot>, "has this node take a snapshot"},
+      {"purge ID INDEX", parse_purge, "has this node purge its log up to INDEX"},
   };
   return all;
 }

@@ -69,9 +69,9 @@ exit_code elect_now(session& s, node_id who) {
 
 std::span<const command> leader_commands() {
   static constexpr command all[] = {
-      {"transfer [ID]", parse_transfer},
-      {"abort-transfer", just<on_abort_transfer>},
-      {"elect ID", with_id<elect_now>},
+      {"transfer [ID]", parse_transfer, "makes this voter lead, or the best-suited one"},
+      {"abort-transfer", just<on_abort_transfer>, "cancels a transfer of the leadership"},
+      {"elect ID", with_id<elect_now>, "has this node start an election if none leads"},
   };
   return all;
 }

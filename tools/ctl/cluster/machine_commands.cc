@@ -125,10 +125,10 @@ exit_code rebuild_member(session& s, node_id who) {
 
 std::span<const command> machine_commands() {
   static constexpr command all[] = {
-      {"versions", just<on_versions>},
-      {"upgrade [VERSION]", parse_upgrade},
-      {"check", just<on_check>},
-      {"rebuild ID", with_id<rebuild_member>},
+      {"versions", just<on_versions>, "shows each member's machine versions"},
+      {"upgrade [VERSION]", parse_upgrade, "switches to a newer machine version, for good"},
+      {"check", just<on_check>, "compares the states of all members"},
+      {"rebuild ID", with_id<rebuild_member>, "replaces a halted member's state by another's"},
   };
   return all;
 }

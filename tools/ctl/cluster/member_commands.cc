@@ -170,15 +170,18 @@ exit_code on_abort_change(session& s) { return report_reply(s, ask_cluster(s, ab
 
 std::span<const command> member_commands() {
   static constexpr command all[] = {
-      {"init ID=HOST:PORT…", parse_init},
-      {"add-learner ID HOST:PORT", parse_one_at<add_learner>},
-      {"promote ID[=HOST:PORT]…", parse_nodes_to<kind::add_voters>},
-      {"remove ID…", parse_remove},
-      {"set-voters ID[=HOST:PORT]…", parse_nodes_to<kind::replace_voters>},
-      {"set-quorum SPEC [ID=HOST:PORT]…", parse_set_quorum},
-      {"set-address ID HOST:PORT", parse_one_at<set_address>},
-      {"set-priority ID N", parse_set_priority},
-      {"abort-change", just<on_abort_change>},
+      {"init ID=HOST:PORT…", parse_init, "creates a cluster of these empty nodes"},
+      {"add-learner ID HOST:PORT", parse_one_at<add_learner>, "adds a member that does not vote"},
+      {"promote ID[=HOST:PORT]…", parse_nodes_to<kind::add_voters>,
+       "makes learners voters once they have caught up"},
+      {"remove ID…", parse_remove, "removes voters or learners"},
+      {"set-voters ID[=HOST:PORT]…", parse_nodes_to<kind::replace_voters>,
+       "makes these the voters, and removes other voters"},
+      {"set-quorum SPEC [ID=HOST:PORT]…", parse_set_quorum,
+       "sets the quorums, and removes other voters"},
+      {"set-address ID HOST:PORT", parse_one_at<set_address>, "records that a member has moved"},
+      {"set-priority ID N", parse_set_priority, "prefers nodes with a greater N as leader"},
+      {"abort-change", just<on_abort_change>, "cancels the membership change in progress"},
   };
   return all;
 }

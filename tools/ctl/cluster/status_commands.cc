@@ -100,8 +100,11 @@ exit_code report_health(const session& s, const health& h) {
 
 std::span<const command> status_commands() {
   static constexpr command all[] = {
-      {"status", just<on_status>},   {"watch", just<watch>},      {"members", just<show_members>},
-      {"health", just<show_health>}, {"leader", just<on_leader>},
+      {"status", just<on_status>, "shows the node's own view of the cluster"},
+      {"watch", just<watch>, "shows all members once a second, until Ctrl-C"},
+      {"members", just<show_members>, "lists the members, their lag and the quorums"},
+      {"health", just<show_health>, "says whether the cluster is healthy, and why not"},
+      {"leader", just<on_leader>, "prints the leader's id"},
   };
   return all;
 }

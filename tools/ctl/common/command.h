@@ -58,6 +58,7 @@ struct command {
   // Its name and arguments. The last one is optional in brackets, and may repeat with dots.
   const char* synopsis;
   std::variant<parser, offline_action> run;
+  const char* summary = "";  // for --help
 
   std::string name() const { return {synopsis, std::strcspn(synopsis, " ")}; }
 };

@@ -167,12 +167,13 @@ exit_code report_change(const session& s, const absl::Status& status, bool has_c
 
 std::span<const command> group_commands() {
   static constexpr command all[] = {
-      {"groups", just<show_groups>},
-      {"create-group GROUP KIND ID[=host:port]...", create_group},
-      {"remove-group GROUP", remove_group},
-      {"move-replica GROUP FROM_ID TO_ID[=host:port]", move_replica},
-      {"add-replica GROUP ID[=host:port]", add_replica},
-      {"remove-replica GROUP ID", remove_replica},
+      {"groups", just<show_groups>, "lists the asked host's replicas"},
+      {"create-group GROUP KIND ID[=host:port]...", create_group, "creates a group on these hosts"},
+      {"remove-group GROUP", remove_group, "deletes a group with all its data"},
+      {"move-replica GROUP FROM_ID TO_ID[=host:port]", move_replica,
+       "moves a voter to another host"},
+      {"add-replica GROUP ID[=host:port]", add_replica, "adds a voter to a group"},
+      {"remove-replica GROUP ID", remove_replica, "removes a member and deletes its data"},
   };
   return all;
 }

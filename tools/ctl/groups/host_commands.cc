@@ -263,10 +263,11 @@ void show_step(size_t number, size_t count, const std::string& group, const std:
 
 std::span<const command> host_commands() {
   static constexpr command all[] = {
-      {"drain ID", drain_host},
-      {"replace-host OLD_ID NEW_ID[=host:port]", replace_host},
-      {"add-host ID[=host:port]", add_host},
-      {"forget-host ID", forget_host},
+      {"drain ID", drain_host, "moves all replicas away from this host"},
+      {"replace-host OLD_ID NEW_ID[=host:port]", replace_host,
+       "moves all replicas of one host to another"},
+      {"add-host ID[=host:port]", add_host, "makes this host a voter of every group"},
+      {"forget-host ID", forget_host, "removes a lost host from all groups"},
   };
   return all;
 }

@@ -126,12 +126,12 @@ exit_code on_top(session& s) {
 
 std::span<const command> kv_commands() {
   static constexpr command all[] = {
-      {"top", just<on_top>},
-      {"get KEY", parse_get},
-      {"put KEY VALUE", parse_put},
-      {"del KEY", parse_del},
-      {"cas KEY EXPECTED|NIL NEW", parse_cas},
-      {"import FILE", parse_import},
+      {"top", just<on_top>, "shows the most used commands and keys"},
+      {"get KEY", parse_get, "prints the value of a key"},
+      {"put KEY VALUE", parse_put, "sets the value of a key"},
+      {"del KEY", parse_del, "deletes a key"},
+      {"cas KEY EXPECTED|NIL NEW", parse_cas, "sets a key if it has the expected value"},
+      {"import FILE", parse_import, "loads the keys of an RDB file of Redis"},
   };
   return all;
 }

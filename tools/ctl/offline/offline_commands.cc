@@ -182,11 +182,11 @@ command_result dump_log(words args, const choices& chosen) {
 
 std::span<const command> offline_commands() {
   static constexpr command all[] = {
-      {"verify DATA_DIR|FILE|-", verify},
-      {"log DATA_DIR", dump_log},
-      {"recover DATA_DIR [HOST:PORT]", recover},
-      {"restore FILE|- DATA_DIR ID=HOST:PORT", restore},
-      {"trace LOG…", trace_requests},
+      {"verify DATA_DIR|FILE|-", verify, "checks a data directory or a backup"},
+      {"log DATA_DIR", dump_log, "prints each intact batch of the log"},
+      {"recover DATA_DIR [HOST:PORT]", recover, "creates a new cluster from the directory"},
+      {"restore FILE|- DATA_DIR ID=HOST:PORT", restore, "creates a new cluster from a backup"},
+      {"trace LOG…", trace_requests, "converts log files into a trace of requests"},
   };
   return all;
 }

@@ -1,7 +1,5 @@
 #include "tools/kv/store/rocksdb/rocksdb_records.h"
 
-#include <cstring>
-
 #include "tools/kv/format/big_endian.h"
 #include "tools/kv/format/plain_bytes.h"
 
@@ -21,21 +19,9 @@ uint64_t take_big_endian(std::string_view& bytes, size_t count) {
   return n;
 }
 
-struct header_bytes {
-  uint64_t magic;
-  uint64_t incarnation;
-  uint64_t applied;
-  uint64_t keys;
-  uint64_t given;
-};
-static_assert(sizeof(header_bytes) == 40);
-struct timed_header_bytes {
-  header_bytes rest;
-  uint64_t time;
-  uint64_t expiring;
-  uint64_t has_collections;
-};
-static_assert(sizeof(timed_header_bytes) == 64);
+// A header without a time ends before it.
+constexpr size_t untimed_header_bytes = 32;
+static_assert(sizeof(state_header) == 56);
 
 struct session_bytes {
   uint64_t sequence;
@@ -77,14 +63,6 @@ expiry_name expiry_of(std::string_view expiry_key) {
 
 std::string page_key(page_id id) { return with_big_endian(pages_begin, static_cast<uint64_t>(id)); }
 
-std::string watch_key(uint64_t hash) { return with_big_endian(watches_begin, hash); }
-
-std::string place_key(uint64_t client) { return with_big_endian(places_begin, client); }
-
-uint64_t client_of(std::string_view place_key) {
-  return big_endian_at(place_key.substr(places_begin.size()), sizeof(uint64_t));
-}
-
 std::string encode_inline_head(log_time expires, value_type type) {
   const int marks = (expires ? expiring_mark : 0) | static_cast<int>(type) << type_shift;
   std::string record(1, static_cast<char>(marks));
@@ -112,26 +90,17 @@ std::optional<head> decode_head(std::string_view record) {
 }
 
 std::string encode(const state_header& h) {
-  const timed_header_bytes b{
-      {h.time ? timed_header_magic : header_magic, h.incarnation, h.applied.value, h.keys, h.given},
-      h.time.value,
-      h.expiring,
-      h.has_collections};
-  return {reinterpret_cast<const char*>(&b), h.time ? sizeof b : sizeof b.rest};
+  std::string record(as_bytes(h.time ? timed_header_magic : header_magic));
+  return record.append(as_bytes(h).substr(0, h.time ? sizeof h : untimed_header_bytes));
 }
 
 std::optional<state_header> decode_header(std::string_view record) {
-  timed_header_bytes b{};
-  if (record.size() != sizeof b && record.size() != sizeof b.rest) return std::nullopt;
-  std::memcpy(&b, record.data(), record.size());
-  const auto expected = record.size() == sizeof b ? timed_header_magic : header_magic;
-  if (b.rest.magic != expected) return std::nullopt;
-  return state_header{b.rest.incarnation,    log_index(b.rest.applied), b.rest.keys,
-                      b.rest.given,          log_time(b.time),          b.expiring,
-                      b.has_collections != 0};
+  const bool is_timed = record.starts_with(as_bytes(timed_header_magic));
+  if (!is_timed && !record.starts_with(as_bytes(header_magic))) return std::nullopt;
+  std::string fields(record.substr(sizeof header_magic));
+  if (!is_timed) fields.append(sizeof(state_header) - untimed_header_bytes, '\0');
+  return from_bytes<state_header>(fields);
 }
-
-std::string session_key(std::string_view id) { return std::string(sessions_begin).append(id); }
 
 std::string encode(const sessions::entry& e) {
   return std::string(as_bytes(session_bytes{e.sequence, e.used})).append(e.answer);

@@ -91,7 +91,7 @@ std::string encode_long_head(size_t size, log_time expires, value_type type);
 // Nothing if the record is not a head.
 std::optional<head> decode_head(std::string_view record);
 
-// The state apart from keys and sessions. Every commit writes it.
+// The state apart from keys and sessions. Every commit writes it, as it is here, behind a magic.
 struct state_header {
   uint64_t incarnation = 0;  // of the log that the state belongs to; 0: none yet
   log_index applied;         // the last log entry in the state
@@ -99,7 +99,7 @@ struct state_header {
   uint64_t given = 0;  // sessions::given
   log_time time;       // store::time; without one, older versions can read the header, too
   uint64_t expiring = 0;
-  bool has_collections = false;
+  uint64_t has_collections = 0;
 };
 std::string encode(const state_header& h);
 // Nothing if another version wrote the header, or if it is corrupt.
@@ -112,11 +112,6 @@ struct state_sizes {
   uint64_t keys = 0, pages = 0;
 };
 
-std::string watch_key(uint64_t hash);
-std::string place_key(uint64_t client);
-uint64_t client_of(std::string_view place_key);
-
-std::string session_key(std::string_view id);
 std::string encode(const sessions::entry& e);
 std::optional<sessions::entry> decode_session(std::string_view key, std::string_view record);
 

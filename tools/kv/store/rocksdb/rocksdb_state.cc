@@ -3,6 +3,7 @@
 #include "proto/trace.h"
 #include "rocksdb/write_batch.h"
 #include "storage/try.h"
+#include "tools/kv/format/big_endian.h"
 #include "tools/kv/format/plain_bytes.h"
 #include "tools/kv/store/rocksdb/rocksdb_clear.h"
 #include "tools/kv/store/rocksdb/rocksdb_error.h"
@@ -13,6 +14,27 @@ namespace {
 
 absl::Status no_state(const std::string& path, const char* what) {
   return absl::DataLossError("the database " + path + " is not the state of a machine: " + what);
+}
+
+// Empty if there is no such record.
+absl::StatusOr<std::string> read_record(rocksdb::DB& db, std::string_view key) {
+  std::string record;
+  const auto found = db.Get({}, key, &record);
+  if (!found.ok() && !found.IsNotFound()) return status_of(found, db.GetName());
+  return record;
+}
+
+// Gives `take` the records between two keys, with their names behind the prefix `begin`. False if
+// it has refused one.
+absl::StatusOr<bool> read_records(
+    rocksdb::DB& db, std::string_view begin, std::string_view end,
+    absl::FunctionRef<bool(std::string_view name, std::string_view record)> take) {
+  bool valid = true;
+  const auto visit = [&](std::string_view key, std::string_view record) {
+    return valid = take(key.substr(begin.size()), record);
+  };
+  TROUPE_TRY(status_of(walk(db, begin, end, visit), db.GetName()));
+  return valid;
 }
 
 // A new database is empty, and has no header yet.
@@ -34,9 +56,7 @@ absl::StatusOr<state_header> read_header(rocksdb::DB& db) {
 
 // Reads all keys and pages if a release wrote the database last.
 absl::StatusOr<state_sizes> read_sizes(rocksdb::DB& db, const state_header& header) {
-  std::string record;
-  const auto found = db.Get({}, sizes_key, &record);
-  if (!found.ok() && !found.IsNotFound()) return status_of(found, db.GetName());
+  TROUPE_TRY_LET(const auto record, read_record(db, sizes_key));
   const auto known = from_bytes<state_sizes>(record);
   if (known && known->applied == header.applied) return *known;
   if (header.keys != 0)
@@ -121,22 +141,21 @@ absl::Status rocksdb_state::load_sessions() {
 }
 
 absl::Status rocksdb_state::load_runs() {
-  const auto visit = [this](std::string_view key, std::string_view record) {
-    return runs_.emplace(key.substr(runs_begin.size()), record), true;
+  const auto take = [this](std::string_view name, std::string_view record) {
+    return runs_.emplace(name, record), true;
   };
-  return status_of(walk(*db_, runs_begin, sessions_begin, visit), db_->GetName());
+  return read_records(*db_, runs_begin, sessions_begin, take).status();
 }
 
 absl::Status rocksdb_state::load_places() {
   lines::places all;
-  bool valid = true;
-  const auto visit = [&](std::string_view key, std::string_view record) {
+  const auto take = [&](std::string_view client, std::string_view record) {
     auto place = decode_place(record);
-    valid = place && key.size() == place_key(0).size();
-    if (valid) all[client_of(key)] = *std::move(place);
-    return valid;
+    if (!place || client.size() != sizeof(uint64_t)) return false;
+    all[big_endian_at(client, sizeof(uint64_t))] = *std::move(place);
+    return true;
   };
-  TROUPE_TRY(status_of(walk(*db_, places_begin, places_end, visit), db_->GetName()));
+  TROUPE_TRY_LET(const bool valid, read_records(*db_, places_begin, places_end, take));
   if (!valid) return no_state(db_->GetName(), "the place of a client is corrupt");
   rest_.waiting.restore(std::move(all));
   moved_.clear();
@@ -145,15 +164,13 @@ absl::Status rocksdb_state::load_places() {
 
 absl::Status rocksdb_state::load_watches_and_quotas() {
   std::vector<watches::record> all;
-  bool valid = true;
-  const auto visit = [&](std::string_view, std::string_view bytes) {
+  const auto take = [&](std::string_view, std::string_view bytes) {
     const auto record = from_bytes<watches::record>(bytes);
     if (record) all.push_back(*record);
-    return valid = record.has_value();
+    return record.has_value();
   };
-  TROUPE_TRY(status_of(walk(*db_, watches_begin, watches_end, visit), db_->GetName()));
-  const auto found = db_->Get({}, quotas_key, &written_quotas_);
-  if (!found.ok() && !found.IsNotFound()) return status_of(found, db_->GetName());
+  TROUPE_TRY_LET(const bool valid, read_records(*db_, watches_begin, watches_end, take));
+  TROUPE_TRY_LET(written_quotas_, read_record(*db_, quotas_key));
   if (!valid || !rest_.limits.restore(written_quotas_))
     return no_state(db_->GetName(), "the watched keys or the quotas are corrupt");
   rest_.watched.restore(all);
@@ -163,13 +180,12 @@ absl::Status rocksdb_state::load_watches_and_quotas() {
 
 absl::Status rocksdb_state::load_channels() {
   channels::records all;
-  bool valid = true;
-  const auto visit = [&](std::string_view key, std::string_view bytes) {
+  const auto take = [&](std::string_view name, std::string_view bytes) {
     const auto number = from_bytes<uint64_t>(bytes);
-    if (number) all.emplace(key.substr(channels_begin.size()), *number);
-    return valid = number.has_value();
+    if (number) all.emplace(name, *number);
+    return number.has_value();
   };
-  TROUPE_TRY(status_of(walk(*db_, channels_begin, channels_end, visit), db_->GetName()));
+  TROUPE_TRY_LET(const bool valid, read_records(*db_, channels_begin, channels_end, take));
   if (!valid || !rest_.subscribed.restore(all))
     return no_state(db_->GetName(), "the subscriptions are corrupt");
   resubscribed_.clear();
@@ -177,59 +193,45 @@ absl::Status rocksdb_state::load_channels() {
 }
 
 absl::Status rocksdb_state::load_spaces() {
-  const auto found = db_->Get({}, spaces_key, &written_spaces_);
-  if (!found.ok() && !found.IsNotFound()) return status_of(found, db_->GetName());
+  TROUPE_TRY_LET(written_spaces_, read_record(*db_, spaces_key));
   constexpr size_t each = sizeof(key_space) + sizeof(space_size);
-  for (std::string_view rest = written_spaces_; !rest.empty(); rest.remove_prefix(each)) {
-    const auto space = from_bytes<key_space>(rest.substr(0, sizeof(key_space)));
-    const auto size =
-        space ? from_bytes<space_size>(rest.substr(sizeof(key_space), sizeof(space_size)))
-              : std::nullopt;
-    if (!space || !size) return no_state(db_->GetName(), "the sizes of the databases are corrupt");
-    data_.prefixed_sizes().add(*space, *size);
-  }
+  if (written_spaces_.size() % each != 0)
+    return no_state(db_->GetName(), "the sizes of the databases are corrupt");
+  for (std::string_view rest = written_spaces_; !rest.empty(); rest.remove_prefix(each))
+    data_.prefixed_sizes().add(plain_at<key_space>(rest.data()),
+                               plain_at<space_size>(&rest[sizeof(key_space)]));
   return absl::OkStatus();
 }
 
-void rocksdb_state::write_spaces_and_channels(rocksdb::WriteBatch& batch) {
+void rocksdb_state::write_rest(rocksdb::WriteBatch& batch) {
+  // An empty record is deleted.
+  const auto write = [&](std::string_view prefix, std::string_view name, std::string_view record) {
+    const auto key = std::string(prefix).append(name);
+    check(record.empty() ? batch.Delete(key) : batch.Put(key, record), db_->GetName());
+  };
   std::string spaces;
   for (const auto& [space, size] : data_.prefixed_sizes().all())
     spaces.append(as_bytes(space)).append(as_bytes(size));
   if (spaces != written_spaces_)
     check(batch.Put(spaces_key, written_spaces_ = std::move(spaces)), db_->GetName());
-  const auto& all = rest_.subscribed.all();
-  for (const auto& name : std::exchange(resubscribed_, {})) {
-    const auto key = std::string(channels_begin) + name;
-    const auto record = all.find(name);
-    check(record == all.end() ? batch.Delete(key) : batch.Put(key, as_bytes(record->second)),
-          db_->GetName());
-  }
-}
-
-void rocksdb_state::write_rest(rocksdb::WriteBatch& batch) {
-  write_spaces_and_channels(batch);
+  const auto& topics = rest_.subscribed.all();
+  for (const auto& name : std::exchange(resubscribed_, {}))
+    write(channels_begin, name, topics.contains(name) ? as_bytes(topics.at(name)) : "");
   run_bytes_ = 0;
-  for (const auto& [name, record] : std::exchange(changed_runs_, {})) {
-    const auto key = std::string(runs_begin) + name;
-    check(record.empty() ? batch.Delete(key) : batch.Put(key, record), db_->GetName());
-  }
-  for (const auto& id : std::exchange(forgotten_, {}))
-    check(batch.Delete(session_key(id)), db_->GetName());
+  for (const auto& [name, record] : std::exchange(changed_runs_, {}))
+    write(runs_begin, name, record);
+  for (const auto& id : std::exchange(forgotten_, {})) write(sessions_begin, id, "");
   const auto& all = rest_.known.entries();
   for (auto e = all.rbegin(); e != all.rend() && e->used > written_uses_; ++e)
-    check(batch.Put(session_key(e->id), encode(*e)), db_->GetName());
+    write(sessions_begin, e->id, encode(*e));
   written_uses_ = rest_.known.uses();
-  for (const uint64_t client : std::exchange(moved_, {})) {
-    const auto place = rest_.waiting.all().find(client);
-    check(place == rest_.waiting.all().end() ? batch.Delete(place_key(client))
-                                             : batch.Put(place_key(client), encode(place->second)),
-          db_->GetName());
-  }
+  const auto& places = rest_.waiting.all();
+  for (const uint64_t client : std::exchange(moved_, {}))
+    write(places_begin, with_big_endian({}, client),
+          places.contains(client) ? encode(places.at(client)) : "");
   for (const uint64_t hash : std::exchange(rewatched_, {})) {
     const auto* record = rest_.watched.find(hash);
-    check(record == nullptr ? batch.Delete(watch_key(hash))
-                            : batch.Put(watch_key(hash), as_bytes(*record)),
-          db_->GetName());
+    write(watches_begin, with_big_endian({}, hash), record != nullptr ? as_bytes(*record) : "");
   }
   if (auto quotas = rest_.limits.encode(); quotas != written_quotas_)
     check(batch.Put(quotas_key, written_quotas_ = std::move(quotas)), db_->GetName());

@@ -73,7 +73,6 @@ class rocksdb_state {
   absl::Status load_watches_and_quotas();
   absl::Status load_channels();
   absl::Status load_spaces();
-  void write_spaces_and_channels(rocksdb::WriteBatch& batch);
   void write_rest(rocksdb::WriteBatch& batch);
   bool has_shrunk();
 

@@ -286,13 +286,12 @@ std::unique_ptr<snapshot_source> rocksdb_machine::begin_snapshot() {
   if (const auto s = fit_to_disk(); !s.ok()) TROUPE_EVENT(warn) << s.message();
   const uint64_t for_merges = 4 * options_.database.write_buffer_size;
   const auto has_room = [this, for_merges] { return free_space() > for_merges; };
-  auto source =
-      room() > for_merges
-          ? checkpoint_source::begin(state_->database(), path("checkpoint"), on_damage, has_room)
-          : absl::ResourceExhaustedError("the disk is full");
   // The releases cannot read links, and a node may return to one until version 1. Where room is
   // short, a copy takes its space now, while linked tables would take it from later merges.
-  if (source.ok() && version_ >= version_1 && !merges_early_) (*source)->offer_links();
+  const bool offers_links = version_ >= version_1 && !merges_early_;
+  const checkpoint_options how{path("checkpoint"), offers_links, on_damage, has_room};
+  auto source = room() > for_merges ? begin_checkpoint(state_->database(), how)
+                                    : absl::ResourceExhaustedError("the disk is full");
   if (source.ok()) return *std::move(source);
   if (absl::IsDataLoss(source.status())) on_damage(source.status());
   TROUPE_EVENT(warn) << "the state machine cannot begin a snapshot: " << source.status().message();

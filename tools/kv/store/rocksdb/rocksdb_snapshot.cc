@@ -1,6 +1,7 @@
 #include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "absl/strings/ascii.h"
@@ -9,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/strip.h"
 #include "proto/trace.h"
+#include "rocksdb/file_checksum.h"
 #include "rocksdb/utilities/checkpoint.h"
 #include "storage/try.h"
 #include "tools/kv/snapshot/snapshot.h"
@@ -24,131 +26,126 @@ bool all_digits(absl::string_view text) {
   return !text.empty() && text.size() <= 20 && std::ranges::all_of(text, absl::ascii_isdigit);
 }
 
-}  // namespace
+class checkpoint_source final : public snapshot_source {
+ public:
+  checkpoint_source(rocksdb::DB& database, checkpoint_options options)
+      : files_(database.GetEnv()->GetFileSystem()),
+        sums_of_(database.GetDBOptions().file_checksum_gen_factory),
+        options_(std::move(options)) {}
 
-bool is_name_of_database(std::string_view name) {
-  absl::string_view rest(name.data(), name.size());
-  if (rest == "CURRENT") return true;
-  if (absl::ConsumePrefix(&rest, "MANIFEST-") || absl::ConsumeSuffix(&rest, ".sst"))
-    return all_digits(rest);
-  return false;
-}
-
-// -- giving ---------------------------------------------------------------------------------------
-
-absl::StatusOr<std::unique_ptr<checkpoint_source>> checkpoint_source::begin(
-    rocksdb::DB& database, const std::string& dir,
-    std::function<void(const absl::Status&)> on_damage, std::function<bool()> has_room) {
-  const auto files = database.GetEnv()->GetFileSystem();
-  TROUPE_TRY(remove_tree(*files, dir));
-  auto source = std::unique_ptr<checkpoint_source>(
-      new checkpoint_source(database, dir, std::move(on_damage)));
-  source->has_room_ = std::move(has_room);
-  // RocksDB adds and removes tables meanwhile. Those of the checkpoint exist before it or after it,
-  // so the checksums are noted twice.
-  TROUPE_TRY(source->note_sums(database));
-  rocksdb::Checkpoint* raw = nullptr;
-  auto made = rocksdb::Checkpoint::Create(&database, &raw);
-  const auto checkpoint = std::unique_ptr<rocksdb::Checkpoint>(raw);
-  if (made.ok()) made = checkpoint->CreateCheckpoint(dir);
-  if (!made.ok()) return status_of(made, dir);
-  TROUPE_TRY(source->note_sums(database));
-  TROUPE_TRY_LET(auto names, list(*files, dir));
-  for (auto& name : names)
-    if (is_name_of_database(name)) source->names_.push_back(std::move(name));
-  return source;
-}
-
-checkpoint_source::checkpoint_source(rocksdb::DB& database, std::string dir,
-                                     std::function<void(const absl::Status&)> on_damage)
-    : files_(database.GetEnv()->GetFileSystem()),
-      sums_of_(database.GetDBOptions().file_checksum_gen_factory),
-      dir_(std::move(dir)),
-      on_damage_(std::move(on_damage)) {}
-
-checkpoint_source::~checkpoint_source() {
-  file_ = nullptr;
-  for (const auto& dir : {dir_, dir_ + ".tmp"})
-    if (auto s = remove_tree(*files_, dir); !s.ok())
-      TROUPE_EVENT(warn) << "cannot remove the files that a snapshot was read from: "
-                         << s.message();
-}
-
-absl::Status checkpoint_source::note_sums(rocksdb::DB& database) {
-  const auto list = std::unique_ptr<rocksdb::FileChecksumList>(rocksdb::NewFileChecksumList());
-  std::vector<uint64_t> numbers;
-  std::vector<std::string> sums, makers;
-  auto s = database.GetLiveFilesChecksumInfo(list.get());
-  if (s.ok()) s = list->GetAllFileChecksums(&numbers, &sums, &makers);
-  for (size_t i = 0; i < numbers.size(); ++i)
-    if (!sums[i].empty()) sums_[absl::StrFormat("%06d.sst", numbers[i])] = std::move(sums[i]);
-  return status_of(s, dir_);
-}
-
-absl::StatusOr<std::string> checkpoint_source::next() {
-  if (!ended_ && !has_room_()) return absl::ResourceExhaustedError("the disk is full");
-  auto piece = read_piece();
-  if (absl::IsDataLoss(piece.status())) on_damage_(piece.status());
-  return piece;
-}
-
-// A piece has bytes of one file, or what stands between two files.
-absl::StatusOr<std::string> checkpoint_source::read_piece() {
-  std::string piece;
-  place_.reset();
-  if (ended_) return piece;
-  if (begun_ == 0) piece = files_magic;
-  if (left_ > 0) {
-    TROUPE_TRY(read_bytes(piece));
-  } else if (begun_ < names_.size()) {
-    TROUPE_TRY(begin_file(names_[begun_++], piece));
-  } else {
-    put_number(piece, tag::end);
-    put_number(piece, uint64_t{names_.size()});
-    ended_ = true;
+  ~checkpoint_source() override {
+    file_ = nullptr;
+    for (const auto& dir : {options_.dir, options_.dir + ".tmp"})
+      if (auto s = remove_tree(*files_, dir); !s.ok())
+        TROUPE_EVENT(warn) << "cannot remove the files that a snapshot was read from: "
+                           << s.message();
   }
-  return piece;
-}
 
-absl::Status checkpoint_source::begin_file(const std::string& name, std::string& piece) {
-  const auto path = dir_ + "/" + name;
-  auto s = files_->NewSequentialFile(path, {}, &file_, nullptr);
-  if (s.ok()) s = files_->GetFileSize(path, {}, &left_, nullptr);
-  read_ = 0;
-  sum_ = sums_of_ && sums_.contains(name) ? sums_of_->CreateFileChecksumGenerator({}) : nullptr;
-  put_number(piece, tag::file);
-  put_number(piece, static_cast<uint32_t>(name.size()));
-  put_number(piece, left_);
-  piece += name;
-  return status_of(s, path);
-}
+  absl::Status begin(rocksdb::DB& database) {
+    // RocksDB adds and removes tables meanwhile. Those of the checkpoint exist before it or after
+    // it, so the checksums are noted twice.
+    TROUPE_TRY(note_sums(database));
+    rocksdb::Checkpoint* raw = nullptr;
+    TROUPE_TRY(status_of(rocksdb::Checkpoint::Create(&database, &raw), options_.dir));
+    const auto checkpoint = std::unique_ptr<rocksdb::Checkpoint>(raw);
+    TROUPE_TRY(status_of(checkpoint->CreateCheckpoint(options_.dir), options_.dir));
+    TROUPE_TRY(note_sums(database));
+    TROUPE_TRY_LET(names_, list(*files_, options_.dir));
+    std::erase_if(names_, [](const auto& name) { return !is_name_of_database(name); });
+    return absl::OkStatus();
+  }
 
-absl::Status checkpoint_source::read_bytes(std::string& piece) {
-  piece.resize(std::min<uint64_t>(left_, piece_bytes));
-  rocksdb::Slice bytes;
-  const auto s = file_->Read(piece.size(), {}, &bytes, piece.data(), nullptr);
-  if (!s.ok()) return status_of(s, dir_);
-  if (bytes.size() != piece.size()) return absl::DataLossError(dir_ + ": a file is too short");
-  if (bytes.data() != piece.data()) piece = bytes.ToStringView();
-  const auto& name = names_[begun_ - 1];
-  if (offers_links_ && name.ends_with(".sst")) place_ = {dir_ + "/" + name, read_};
-  left_ -= piece.size();
-  read_ += piece.size();
-  if (sum_) sum_->Update(piece.data(), piece.size());
-  return left_ == 0 ? check_file() : absl::OkStatus();
-}
+  absl::StatusOr<std::string> next() override {
+    if (!ended_ && !options_.has_room()) return absl::ResourceExhaustedError("the disk is full");
+    auto piece = read_piece();
+    if (absl::IsDataLoss(piece.status())) options_.on_damage(piece.status());
+    return piece;
+  }
 
-absl::Status checkpoint_source::check_file() {
-  if (!sum_) return absl::OkStatus();
-  sum_->Finalize();
-  const auto& name = names_[begun_ - 1];
-  if (sum_->GetChecksum() == sums_[name]) return absl::OkStatus();
-  return absl::DataLossError(absl::StrCat(dir_, "/", name, ": it is not what was written"));
-}
+  std::optional<file_place> place_of_piece() const override { return place_; }
 
-// -- taking ---------------------------------------------------------------------------------------
+ private:
+  absl::Status note_sums(rocksdb::DB& database) {
+    const auto list = std::unique_ptr<rocksdb::FileChecksumList>(rocksdb::NewFileChecksumList());
+    std::vector<uint64_t> numbers;
+    std::vector<std::string> sums, makers;
+    auto s = database.GetLiveFilesChecksumInfo(list.get());
+    if (s.ok()) s = list->GetAllFileChecksums(&numbers, &sums, &makers);
+    for (size_t i = 0; i < numbers.size(); ++i)
+      if (!sums[i].empty()) sums_[absl::StrFormat("%06d.sst", numbers[i])] = std::move(sums[i]);
+    return status_of(s, options_.dir);
+  }
 
-namespace {
+  // A piece has bytes of one file, or what stands between two files.
+  absl::StatusOr<std::string> read_piece() {
+    std::string piece;
+    place_.reset();
+    if (ended_) return piece;
+    if (begun_ == 0) piece = files_magic;
+    if (left_ > 0) {
+      TROUPE_TRY(read_bytes(piece));
+    } else if (begun_ < names_.size()) {
+      TROUPE_TRY(begin_file(names_[begun_++], piece));
+    } else {
+      put_number(piece, tag::end);
+      put_number(piece, uint64_t{names_.size()});
+      ended_ = true;
+    }
+    return piece;
+  }
+
+  absl::Status begin_file(const std::string& name, std::string& piece) {
+    const auto path = options_.dir + "/" + name;
+    auto s = files_->NewSequentialFile(path, {}, &file_, nullptr);
+    if (s.ok()) s = files_->GetFileSize(path, {}, &left_, nullptr);
+    read_ = 0;
+    sum_ = sums_of_ && sums_.contains(name) ? sums_of_->CreateFileChecksumGenerator({}) : nullptr;
+    put_number(piece, tag::file);
+    put_number(piece, static_cast<uint32_t>(name.size()));
+    put_number(piece, left_);
+    piece += name;
+    return status_of(s, path);
+  }
+
+  absl::Status read_bytes(std::string& piece) {
+    piece.resize(std::min<uint64_t>(left_, piece_bytes));
+    rocksdb::Slice bytes;
+    const auto s = file_->Read(piece.size(), {}, &bytes, piece.data(), nullptr);
+    if (!s.ok()) return status_of(s, options_.dir);
+    if (bytes.size() != piece.size())
+      return absl::DataLossError(options_.dir + ": a file is too short");
+    if (bytes.data() != piece.data()) piece = bytes.ToStringView();
+    const auto& name = names_[begun_ - 1];
+    if (options_.offers_links && name.ends_with(".sst"))
+      place_ = {options_.dir + "/" + name, read_};
+    left_ -= piece.size();
+    read_ += piece.size();
+    if (sum_) sum_->Update(piece.data(), piece.size());
+    return left_ == 0 ? check_file() : absl::OkStatus();
+  }
+
+  absl::Status check_file() {
+    if (!sum_) return absl::OkStatus();
+    sum_->Finalize();
+    const auto& name = names_[begun_ - 1];
+    if (sum_->GetChecksum() == sums_[name]) return absl::OkStatus();
+    return absl::DataLossError(
+        absl::StrCat(options_.dir, "/", name, ": it is not what was written"));
+  }
+
+  const std::shared_ptr<rocksdb::FileSystem> files_;
+  const std::shared_ptr<rocksdb::FileChecksumGenFactory> sums_of_;
+  const checkpoint_options options_;
+  std::map<std::string, std::string> sums_;  // checksums of tables by name, if there are any
+  std::unique_ptr<rocksdb::FileChecksumGenerator> sum_;  // of file_, if it has a checksum
+  std::vector<std::string> names_;
+  size_t begun_ = 0;  // how many of names_ were opened
+  std::unique_ptr<rocksdb::FSSequentialFile> file_;
+  uint64_t left_ = 0;  // bytes of file_ that were not read
+  uint64_t read_ = 0;  // and those that were
+  bool ended_ = false;
+  std::optional<file_place> place_;
+};
 
 absl::Status take_file(taker& from, uint64_t size, rocksdb::FileSystem& files,
                        const std::string& path) {
@@ -166,6 +163,22 @@ absl::Status take_file(taker& from, uint64_t size, rocksdb::FileSystem& files,
 }
 
 }  // namespace
+
+bool is_name_of_database(std::string_view name) {
+  absl::string_view rest(name.data(), name.size());
+  if (rest == "CURRENT") return true;
+  if (absl::ConsumePrefix(&rest, "MANIFEST-") || absl::ConsumeSuffix(&rest, ".sst"))
+    return all_digits(rest);
+  return false;
+}
+
+absl::StatusOr<std::unique_ptr<snapshot_source>> begin_checkpoint(rocksdb::DB& database,
+                                                                  checkpoint_options options) {
+  TROUPE_TRY(remove_tree(*database.GetEnv()->GetFileSystem(), options.dir));
+  auto source = std::make_unique<checkpoint_source>(database, std::move(options));
+  TROUPE_TRY(source->begin(database));
+  return std::unique_ptr<snapshot_source>(std::move(source));
+}
 
 absl::Status take_files(taker& from, rocksdb::FileSystem& files, const std::string& dir) {
   std::set<std::string> names;

@@ -39,8 +39,6 @@ class taker {
   void expect_end();
   // Sets the status to kDataLoss, unless there is an error already.
   void fail(const std::string& why);
-  // The last log entry that the snapshot includes: snapshot_source::last.
-  log_index last() const { return from_.last(); }
 
  private:
   void more();

@@ -22,7 +22,7 @@ absl::Status status_of(const rocksdb::Status& s, const std::string& path) {
 void check(const rocksdb::Status& s, const std::string& path) {
   if (s.ok()) return;
   if (s.IsCorruption()) throw_damaged(path, s.ToString());
-  throw rocksdb_error(text_of(path, s.ToString()));
+  throw std::runtime_error(text_of(path, s.ToString()));
 }
 
 // Snapshot and log still have all that was in the database.

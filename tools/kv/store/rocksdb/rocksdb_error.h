@@ -9,15 +9,11 @@
 
 namespace troupe::kv {
 
-// A machine throws this when its state cannot be read or written, and its node ends.
-class rocksdb_error : public std::runtime_error {
+// A machine throws std::runtime_error when its state cannot be read or written, and its node ends.
+// This one says that the state is corrupt.
+class rocksdb_damage final : public std::runtime_error {
  public:
   using runtime_error::runtime_error;
-};
-// The state is corrupt.
-class rocksdb_damage final : public rocksdb_error {
- public:
-  using rocksdb_error::rocksdb_error;
 };
 
 // kDataLoss where the database at `path` is corrupt, kResourceExhausted for a full disk.

@@ -24,11 +24,7 @@ std::string why_unready(const shown_node& node, const metrics& facts) {
 answer metrics_of(const shown_node& node) {
   const auto facts = node.node.metrics();
   const bool ready = why_unready(node, facts).empty();
-  return {200,
-          metrics_text({facts, node.node.board()->measured(), *node.leaders, node.traffic->get(),
-                        ready, node.machine, node.certificates()},
-                       now()),
-          "text/plain; version=0.0.4; charset=utf-8"};
+  return {200, metrics_text(node, facts, ready, now()), "text/plain; version=0.0.4; charset=utf-8"};
 }
 
 }  // namespace

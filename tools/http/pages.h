@@ -2,6 +2,8 @@
 // /cluster asks other nodes too, and does not wait long.
 #pragma once
 
+#include <chrono>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -9,11 +11,13 @@
 #include "actors/raft.h"
 #include "tools/gateway/traffic.h"
 #include "tools/http/leader_changes.h"
-#include "tools/http/metrics_text.h"
 #include "tools/http/server.h"
 #include "tools/http/stall_detector.h"
 
 namespace troupe::http {
+
+// When the first certificate of each file expires, by the flag that names the file.
+using expiry_times = std::map<std::string, std::chrono::sys_seconds>;
 
 struct shown_node {
   raft node;

@@ -1,5 +1,12 @@
 #include "tools/http/cluster_view.h"
 
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <mutex>
+
+#include <glog/logging.h>
+
 #include "actors/board/status.h"
 #include "tools/status/json_text.h"
 #include "tools/status/status_json.h"
@@ -32,12 +39,6 @@ json json_of(const status& s, const std::string& machine) {
           {"sync_times", s.sync_times}};
 }
 
-json json_of(const std::vector<last_lines::line>& lines) {
-  json all = json::array();
-  for (const auto& l : lines) all.push_back({{"at", l.at}, {"warns", l.warns}, {"text", l.text}});
-  return all;
-}
-
 answers ask_others(raft& node, const core::membership& members) {
   answers all;
   for (const auto& [id, member] : members.nodes())
@@ -45,59 +46,113 @@ answers ask_others(raft& node, const core::membership& members) {
   return all;
 }
 
-}  // namespace
+// The last lines of this process' log. Thread safe.
+class last_lines final : public google::LogSink {
+ public:
+  last_lines() { google::AddLogSink(this); }
+  ~last_lines() override { google::RemoveLogSink(this); }
+  last_lines(const last_lines&) = delete;
+  last_lines& operator=(const last_lines&) = delete;
 
-std::string cluster_view::as_json() {
-  const std::lock_guard lock(mutex_);
-  if (seen_.empty() || std::chrono::steady_clock::now() - seen_at_ >= fresh) {
-    seen_ = look();
-    seen_at_ = std::chrono::steady_clock::now();
+  // Oldest first.
+  json get() const {
+    const std::lock_guard lock(mutex_);
+    return lines_;
   }
-  return seen_;
-}
 
-// A leader counts from its election for a follower that has not answered it yet.
-void cluster_view::note(const status& s) {
-  const auto now = std::chrono::steady_clock::now();
-  last_seen_[s.id] = {now, true};
-  for (const auto& follower : s.replication) {
-    const std::chrono::milliseconds silent(std::min<uint64_t>(follower.last_ack_ms, 1ULL << 40));
-    const sighting told{now - silent, bool(follower.matched)};
-    auto& known = last_seen_.try_emplace(follower.id, told).first->second;
-    if (told.exact && (!known.exact || told.at > known.at)) known = told;
+  void send(google::LogSeverity severity, const char*, const char*, int,
+            const google::LogMessageTime& at, const char* text, size_t size) override {
+    constexpr size_t most_lines = 50, most_line_bytes = 500;
+    const std::lock_guard lock(mutex_);
+    if (lines_.size() == most_lines) lines_.pop_front();
+    lines_.push_back({{"at", at.timestamp()},
+                      {"warns", severity != google::GLOG_INFO},
+                      {"text", std::string(text, std::min(size, most_line_bytes))}});
   }
-}
 
-std::string cluster_view::look() {
-  const auto until = std::chrono::steady_clock::now() + 2 * patience;
-  const auto members = node_.metrics().members;
-  auto others = ask_others(node_, members);
-  json nodes = json::object();
-  for (auto& [id, answer] : others) {
-    auto& node = nodes[std::to_string(id.value)] = json::object();
-    if (answer.wait_until(until) != std::future_status::ready) continue;
-    if (const auto heard = answer.get(); heard.ok()) {
-      note(heard.value);
-      node = json_of(heard.value, "");
+ private:
+  mutable std::mutex mutex_;
+  std::deque<json> lines_;
+};
+
+class cluster_view {
+ public:
+  cluster_view(raft node, std::string machine)
+      : node_(std::move(node)), machine_(std::move(machine)) {}
+
+  std::string as_json() {
+    const std::lock_guard lock(mutex_);
+    if (seen_.empty() || std::chrono::steady_clock::now() - seen_at_ >= fresh) {
+      seen_ = look();
+      seen_at_ = std::chrono::steady_clock::now();
+    }
+    return seen_;
+  }
+
+ private:
+  struct sighting {
+    instant at;
+    bool exact = false;  // or it was earlier
+  };
+
+  // A leader counts from its election for a follower that has not answered it yet.
+  void note(const status& s) {
+    const auto now = std::chrono::steady_clock::now();
+    last_seen_[s.id] = {now, true};
+    for (const auto& follower : s.replication) {
+      const std::chrono::milliseconds silent(std::min<uint64_t>(follower.last_ack_ms, 1ULL << 40));
+      const sighting told{now - silent, bool(follower.matched)};
+      auto& known = last_seen_.try_emplace(follower.id, told).first->second;
+      if (told.exact && (!known.exact || told.at > known.at)) known = told;
     }
   }
-  const auto now = std::chrono::steady_clock::now();
-  const auto own = status_of(*node_.board(), now, node_.config().timing);
-  note(own);
-  nodes[std::to_string(node_.id().value)] = json_of(own, machine_);
-  std::erase_if(last_seen_, [&](const auto& seen) { return !members.contains(seen.first); });
-  for (const auto& [id, seen] : last_seen_)
-    if (auto& node = nodes[std::to_string(id.value)]; node.empty())
-      node = {{"silent_ms", (now - seen.at) / std::chrono::milliseconds(1)},
-              {"at_least", !seen.exact}};
-  json quorums = json::array();
-  for (const auto& q : members.configs()) quorums.push_back(json_of(q));
-  return tools::json_text(
-      {{"asked", node_.id().value},
-       {"nodes", nodes},
-       {"quorums", quorums},
-       {"time_bounds", std::vector<uint64_t>(std::begin(time_bounds), std::end(time_bounds))},
-       {"lines", json_of(lines_.get())}});
+
+  std::string look() {
+    const auto until = std::chrono::steady_clock::now() + 2 * patience;
+    const auto members = node_.metrics().members;
+    auto others = ask_others(node_, members);
+    json nodes = json::object();
+    for (auto& [id, answer] : others) {
+      auto& node = nodes[std::to_string(id.value)] = json::object();
+      if (answer.wait_until(until) != std::future_status::ready) continue;
+      if (const auto heard = answer.get(); heard.ok()) {
+        note(heard.value);
+        node = json_of(heard.value, "");
+      }
+    }
+    const auto now = std::chrono::steady_clock::now();
+    const auto own = status_of(*node_.board(), now, node_.config().timing);
+    note(own);
+    nodes[std::to_string(node_.id().value)] = json_of(own, machine_);
+    std::erase_if(last_seen_, [&](const auto& seen) { return !members.contains(seen.first); });
+    for (const auto& [id, seen] : last_seen_)
+      if (auto& node = nodes[std::to_string(id.value)]; node.empty())
+        node = {{"silent_ms", (now - seen.at) / std::chrono::milliseconds(1)},
+                {"at_least", !seen.exact}};
+    json quorums = json::array();
+    for (const auto& q : members.configs()) quorums.push_back(json_of(q));
+    return tools::json_text(
+        {{"asked", node_.id().value},
+         {"nodes", nodes},
+         {"quorums", quorums},
+         {"time_bounds", std::vector<uint64_t>(std::begin(time_bounds), std::end(time_bounds))},
+         {"lines", lines_.get()}});
+  }
+
+  raft node_;
+  const std::string machine_;
+  last_lines lines_;
+  std::mutex mutex_;  // held while the members are asked
+  std::string seen_;
+  instant seen_at_;
+  std::map<node_id, sighting> last_seen_;
+};
+
+}  // namespace
+
+std::function<std::string()> view_cluster(raft node, std::string machine) {
+  const auto view = std::make_shared<cluster_view>(std::move(node), std::move(machine));
+  return [view] { return view->as_json(); };
 }
 
 }  // namespace troupe::http

@@ -16,7 +16,7 @@ using poll_atom = caf::update_atom;  // for the owner of about_members: call pol
 
 class about_members {
  public:
-  using told = std::function<void(const std::string&)>;
+  using told = std::function<void(const std::string&)>;  // one reply of RESP
   using failed = std::function<void(const caf::error&)>;
 
   // `names`: what the clients of a Sentinel call the master.

@@ -82,11 +82,11 @@ void about_node::inform(uint64_t sections, port_kind asked_at, told tell, failed
   const auto finish = [=, this](const std::vector<status>& answers, const outcome& o) {
     const node_facts facts{
         answers.front(),
-        options_.clients(),
+        options_.count_traffic(),
         numbers_in(o),
         self_->clock().now() - started_,
-        options_.memory ? options_.memory->get() : kv::memory_gauge::reading(),
         asked_at,
+        asked_at == port_kind::sentinel ? options_.sentinel_port : options_.port,
         has_roles ? std::optional(sentinel_view(answers, asked_at)) : std::nullopt,
         options_.master_names};
     tell(bulk(info_text(facts, sections)));

@@ -23,15 +23,14 @@ class about_node {
   struct options {
     std::string machine;                // where the node keeps the state
     std::shared_ptr<users_file> users;  // null: there are none to load
-    std::function<client_counts()> clients;
+    std::function<const traffic&()> count_traffic;
     std::function<std::string(uint64_t id)> client_list;  // of that one; 0: of all
-    std::shared_ptr<const kv::memory_gauge> memory;       // may be null
+    uint16_t port = 0, sentinel_port = 0;
     std::vector<std::string> master_names;
     bool followers_as_replicas = false;
   };
-  // One reply of RESP.
-  using told = std::function<void(const std::string&)>;
-  using failed = std::function<void(const caf::error&)>;
+  using told = about_members::told;
+  using failed = about_members::failed;
 
   about_node(caf::io::broker* self, server_actor server, duration deadline, options o);
 

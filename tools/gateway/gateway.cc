@@ -69,10 +69,11 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                                                                : redis::read_mode::linearizable})),
       sentinel_shared_(sentinel_commons()),
       waiting_(this, node, options_.invited),
-      about_(this, server_, attempt_deadline(options_),
-             {options_.machine, options_.users, [this] { return count_clients(); },
-              [this](uint64_t id) { return list_clients(id); }, options_.memory,
-              options_.master_names, options_.followers_as_replicas}),
+      about_(
+          this, server_, attempt_deadline(options_),
+          {options_.machine, options_.users, [this]() -> const traffic& { return count_traffic(); },
+           [this](uint64_t id) { return list_clients(id); }, options_.at.port,
+           options_.sentinel_port, options_.master_names, options_.followers_as_replicas}),
       requests_(this, {server_, node, attempt_deadline(options_), options_.retries,
                        [this](const auto& who, const auto& a) { on_admin(who, a); }}),
       subscriptions_(node, shared_,
@@ -239,17 +240,18 @@ void gateway::look() {
     with(socket, [](client& c) { c.drop(); });
     remove(socket);
   }
-  show_traffic();
+  if (options_.traffic) options_.traffic->show(count_traffic());
   look_later();
 }
 
-client_counts gateway::count_clients() const {
-  uint64_t commands = 0;
-  for (const auto& [name, count] : seen_->commands) commands += count;
-  return {clients_.size(),  shared_->max_clients,
-          seen_->accepted,  waiting_.size(),
-          commands,         shared_->tracked.clients().size(),
-          options_.at.port, options_.sentinel_port};
+const traffic& gateway::count_traffic() {
+  seen_->connections = clients_.size();
+  seen_->most_connections = shared_->max_clients;
+  seen_->waiting = waiting_.size();
+  seen_->tracking = shared_->tracked.clients().size();
+  seen_->answer_bytes = answers_->used();
+  if (options_.memory) seen_->memory = options_.memory->get();
+  return *seen_;
 }
 
 std::string gateway::list_clients(uint64_t id) {
@@ -334,15 +336,6 @@ std::string gateway::unblock(kv::words options) {
     return ":1\r\n";
   }
   return ":0\r\n";
-}
-
-void gateway::show_traffic() {
-  if (!options_.traffic) return;
-  seen_->connections = clients_.size();
-  seen_->most_connections = shared_->max_clients;
-  if (options_.memory) seen_->memory = options_.memory->get();
-  seen_->answer_bytes = answers_->used();
-  options_.traffic->show(*seen_);
 }
 
 void gateway::look_later() {

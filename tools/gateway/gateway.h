@@ -84,9 +84,8 @@ class gateway final : public compat::actor_base<caf::io::broker> {
   void on_round();
   void look();
   void look_later();
-  client_counts count_clients() const;
+  const traffic& count_traffic();
   std::string list_clients(uint64_t id);
-  void show_traffic();
   void drain();
   void remove(caf::io::connection_handle socket);
 

@@ -26,23 +26,22 @@ void add_bytes(std::string& to, const char* name, uint64_t bytes) {
 
 void add_server(const node_facts& f, std::string& to) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(f.uptime).count();
-  const bool is_sentinel = f.asked_at == port_kind::sentinel;
   add_line(to, "redis_version", std::string(redis::redis_version));
-  add_line(to, "redis_mode", is_sentinel ? "sentinel" : "standalone");
+  add_line(to, "redis_mode", f.asked_at == port_kind::sentinel ? "sentinel" : "standalone");
   add_line(to, "server_name", "troupe");
   add_line(to, "troupe_version", f.raft.version);
   add_line(to, "process_id", ::getpid());
   add_line(to, "run_id", run_id(f.raft));
-  add_line(to, "tcp_port", is_sentinel ? f.clients.sentinel_port : f.clients.port);
+  add_line(to, "tcp_port", f.port);
   add_line(to, "uptime_in_seconds", seconds);
   add_line(to, "uptime_in_days", seconds / 86400);
 }
 
 void add_clients(const node_facts& f, std::string& to) {
-  add_line(to, "connected_clients", f.clients.connected);
-  add_line(to, "maxclients", f.clients.most);
-  add_line(to, "blocked_clients", f.clients.waiting);
-  add_line(to, "tracking_clients", f.clients.tracking);
+  add_line(to, "connected_clients", f.seen.connections);
+  add_line(to, "maxclients", f.seen.most_connections);
+  add_line(to, "blocked_clients", f.seen.waiting);
+  add_line(to, "tracking_clients", f.seen.tracking);
 }
 
 // Monitors divide `used_memory` by `maxmemory`, so it is what that limits.
@@ -50,13 +49,13 @@ void add_memory(const node_facts& f, std::string& to) {
   const auto bytes = resident_bytes();
   rusage used{};
   ::getrusage(RUSAGE_SELF, &used);
-  add_bytes(to, "used_memory", f.memory.used);
+  add_bytes(to, "used_memory", f.seen.memory.used);
   add_bytes(to, "used_memory_rss", bytes);
   add_bytes(to, "used_memory_peak", std::max(bytes, static_cast<uint64_t>(used.ru_maxrss) << 10));
-  add_line(to, "used_memory_dataset", f.memory.used);
-  add_bytes(to, "maxmemory", f.memory.limits.maxmemory);
+  add_line(to, "used_memory_dataset", f.seen.memory.used);
+  add_bytes(to, "maxmemory", f.seen.memory.limits.maxmemory);
   add_line(to, "maxmemory_policy",
-           std::string(kv::eviction_names[static_cast<size_t>(f.memory.limits.policy)]));
+           std::string(kv::eviction_names[static_cast<size_t>(f.seen.memory.limits.policy)]));
 }
 
 void add_persistence(const node_facts& f, std::string& to) {
@@ -66,12 +65,14 @@ void add_persistence(const node_facts& f, std::string& to) {
 }
 
 void add_stats(const node_facts& f, std::string& to) {
-  add_line(to, "total_connections_received", f.clients.ever);
-  add_line(to, "total_commands_processed", f.clients.commands);
-  add_line(to, "expired_keys", f.memory.expired);
-  add_line(to, "evicted_keys", f.memory.evicted);
-  add_line(to, "keyspace_hits", f.memory.hits);
-  add_line(to, "keyspace_misses", f.memory.misses);
+  uint64_t commands = 0;
+  for (const auto& [name, count] : f.seen.commands) commands += count;
+  add_line(to, "total_connections_received", f.seen.accepted);
+  add_line(to, "total_commands_processed", commands);
+  add_line(to, "expired_keys", f.seen.memory.expired);
+  add_line(to, "evicted_keys", f.seen.memory.evicted);
+  add_line(to, "keyspace_hits", f.seen.memory.hits);
+  add_line(to, "keyspace_misses", f.seen.memory.misses);
 }
 
 void add_replication(const node_facts& f, std::string& to) {

@@ -10,26 +10,17 @@
 #include "actors/messages/messages.h"
 #include "tools/gateway/connection/connection.h"
 #include "tools/gateway/sentinel.h"
+#include "tools/gateway/traffic.h"
 
 namespace troupe::tools {
 
-struct client_counts {
-  uint64_t connected = 0;
-  uint64_t most = 0;  // that may be connected
-  uint64_t ever = 0;
-  uint64_t waiting = 0;   // for elements
-  uint64_t commands = 0;  // that they ever sent
-  uint64_t tracking = 0;
-  uint16_t port = 0, sentinel_port = 0;
-};
-
 struct node_facts {
   status raft;
-  client_counts clients;
+  const traffic& seen;
   std::vector<int64_t> keyspace;  // kv::op::keyspace; empty: the machine has no state
   duration uptime{0};
-  kv::memory_gauge::reading memory;
   port_kind asked_at = port_kind::clients;
+  uint16_t port = 0;                   // of that kind
   std::optional<sentinel_view> roles;  // empty: every node is a master to its clients
   std::vector<std::string> master_names;
 };

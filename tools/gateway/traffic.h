@@ -12,6 +12,8 @@ namespace troupe::tools {
 struct traffic {
   uint64_t connections = 0;       // now
   uint64_t most_connections = 0;  // that may be open
+  uint64_t waiting = 0;           // for elements, now
+  uint64_t tracking = 0;          // clients that track keys, now
   uint64_t accepted = 0;          // since the start, as the rest
   size_t answer_bytes = 0;        // that clients have requested and not taken, at the moment
   kv::memory_gauge::reading memory;

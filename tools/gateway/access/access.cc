@@ -38,11 +38,6 @@ bool access::log_in(std::string_view name, std::string_view password) {
   return true;
 }
 
-std::string access::refusal(words command) const {
-  required_rights needs;
-  return refusal(command, needs);
-}
-
 std::string access::refusal(words command, required_rights& needs) const {
   while (true) {
     const permission* p = find_permission(command);

@@ -49,9 +49,7 @@ class access {
   // Returns whether name and password are right.
   bool log_in(std::string_view name, std::string_view password);
   // Why the client may not run this command, which begins with its name; empty: they may. A command
-  // inside another one is checked too.
-  std::string refusal(words command) const;
-  // The same, and adds what the command needs to `needs`.
+  // inside another one is checked too. Adds what the command needs to `needs`.
   std::string refusal(words command, required_rights& needs) const;
 
  private:

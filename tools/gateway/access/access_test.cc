@@ -5,6 +5,11 @@
 namespace troupe::redis {
 namespace {
 
+std::string refusal_of(const access& rights, words command) {
+  required_rights needs;
+  return rights.refusal(command, needs);
+}
+
 // SHA-256 of `secret`.
 constexpr std::string_view hash =
     "2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b";
@@ -24,7 +29,7 @@ std::string outcome(const std::string& rules, std::vector<std::string_view> comm
   access rights;
   rights.adopt(parsed("user alice on >secret " + rules));
   EXPECT_TRUE(rights.log_in("alice", "secret"));
-  const auto error = rights.refusal(command);
+  const auto error = refusal_of(rights, command);
   if (error.empty()) return "may";
   EXPECT_TRUE(error.starts_with("NOPERM this user has no permissions to ")) << error;
   return error.find("one of the keys") == std::string::npos ? "command" : "key";
@@ -115,8 +120,8 @@ TEST(access, asks_for_a_password) {
   EXPECT_EQ(rights.who(), nullptr);
   const std::string_view ping[] = {"PING"};
   const std::string_view auth[] = {"auth", "x"};
-  EXPECT_EQ(rights.refusal(ping), "NOAUTH Authentication required.");
-  EXPECT_EQ(rights.refusal(auth), "");
+  EXPECT_EQ(refusal_of(rights, ping), "NOAUTH Authentication required.");
+  EXPECT_EQ(refusal_of(rights, auth), "");
   EXPECT_FALSE(rights.log_in("alice", "three"));
   EXPECT_FALSE(rights.log_in("bob", "one"));
   EXPECT_FALSE(rights.log_in("eve", ""));
@@ -134,9 +139,9 @@ TEST(access, follows_new_users) {
   EXPECT_EQ(rights.who()->name(), "default");
   ASSERT_TRUE(rights.log_in("alice", "secret"));
   const std::string_view ping[] = {"PING"};
-  EXPECT_NE(rights.refusal(ping), "");
+  EXPECT_NE(refusal_of(rights, ping), "");
   EXPECT_TRUE(rights.adopt(parsed("user alice on >secret +ping")));
-  EXPECT_EQ(rights.refusal(ping), "");
+  EXPECT_EQ(refusal_of(rights, ping), "");
   access other = rights;
   EXPECT_FALSE(other.adopt(parsed("user alice on >changed +ping")));
   other = rights;

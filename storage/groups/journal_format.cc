@@ -12,25 +12,19 @@ constexpr uint64_t block_magic = 0x424a'4550'554f'5254;    // "TROUPEJB"
 constexpr uint32_t journal_version = 1;
 
 struct raw_journal {
-  uint64_t magic;
-  uint32_t version;
-  uint32_t flags;  // none yet
-  uint64_t host;
-  uint64_t salt;
-  uint64_t page;
-  uint64_t pages;
-  uint64_t checksum;
+  uint64_t magic = 0;
+  uint32_t version = 0;
+  uint32_t flags = 0;  // none yet
+  journal_header header;
+  uint64_t checksum = 0;
 };
 static_assert(sizeof(raw_journal) == journal_header::size);
 
 struct raw_block {
-  uint64_t magic;
-  uint64_t copy;
-  uint64_t sequence;
-  uint64_t oldest;
-  uint64_t length;
-  uint64_t payload_checksum;
-  uint64_t checksum;
+  uint64_t magic = 0;
+  uint64_t copy = 0;
+  block_header header;
+  uint64_t checksum = 0;
 };
 static_assert(sizeof(raw_block) == block_header::size);
 
@@ -49,8 +43,7 @@ uint64_t journal_header::copy_size(uint64_t payload) const {
 }
 
 std::string encode_journal_header(const journal_header& header) {
-  const raw_journal raw{journal_magic, journal_version, 0,           header.host.value,
-                        header.salt,   header.page,     header.pages};
+  const raw_journal raw{journal_magic, journal_version, 0, header};
   return std::string(bytes_of(with_checksum(raw)));
 }
 
@@ -60,7 +53,7 @@ absl::StatusOr<journal_header> decode_journal_header(std::string_view bytes) {
   if (raw.version != journal_version || raw.flags != 0)
     return absl::UnimplementedError(absl::StrCat("unknown version ", raw.version, " (flags ",
                                                  raw.flags, "): a newer Troupe wrote it"));
-  return journal_header{node_id(raw.host), raw.salt, raw.page, raw.pages};
+  return raw.header;
 }
 
 uint64_t payload_checksum(uint64_t salt, std::string_view payload) {
@@ -69,8 +62,7 @@ uint64_t payload_checksum(uint64_t salt, std::string_view payload) {
 
 void encode_block(const journal_header& journal, const block_copy& copy, std::string_view payload,
                   std::string& to) {
-  const auto& h = copy.header;
-  const raw_block raw{block_magic, copy.number, h.sequence, h.oldest, h.length, h.checksum};
+  const raw_block raw{block_magic, copy.number, copy.header};
   const uint64_t end = to.size() + journal.copy_size(payload.size());
   to.append(bytes_of(with_checksum(raw, journal.salt))).append(payload).resize(end);
 }
@@ -78,7 +70,7 @@ void encode_block(const journal_header& journal, const block_copy& copy, std::st
 std::optional<block_copy> decode_block_header(uint64_t salt, std::string_view bytes) {
   const auto raw = raw_from<raw_block>(bytes);
   if (!is_intact(raw, block_magic, salt)) return std::nullopt;
-  return block_copy{{raw.sequence, raw.oldest, raw.length, raw.payload_checksum}, raw.copy};
+  return block_copy{raw.header, raw.copy};
 }
 
 uint64_t journal_record::size() const { return sizeof(raw_record) + path.size() + bytes.size(); }

@@ -14,7 +14,7 @@
 
 namespace troupe::storage {
 
-// What the header of a journal says. It never changes.
+// What the header of a journal says. It never changes. The file contains it as it is.
 struct journal_header {
   static constexpr uint64_t size = 56;
   static constexpr uint64_t second_copy = 4096;
@@ -38,7 +38,7 @@ std::string encode_journal_header(const journal_header& header);
 // kDataLoss when it is corrupt, kUnimplemented when it has an unknown version.
 absl::StatusOr<journal_header> decode_journal_header(std::string_view bytes);
 
-// Begins each of the two copies of a block.
+// Begins each of the two copies of a block. The file contains it as it is.
 struct block_header {
   static constexpr uint64_t size = 56;
 

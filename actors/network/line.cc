@@ -1,5 +1,6 @@
 #include "actors/network/line.h"
 
+#include "absl/strings/str_cat.h"
 #include "actors/network/dialer.h"
 #include "actors/network/versions.h"
 #include "caf/send.hpp"
@@ -8,24 +9,33 @@
 
 namespace troupe {
 
-line::line(peer_link_actor::pointer self, options o)
+line::line(peer_link_actor::pointer self, const link_options& options, bool urgent)
     : self_(self),
-      options_(std::move(o)),
-      random_(options_.seed),
-      backoff_(options_.backoff_min, options_.backoff_max) {
-  if (options_.here->security.plain_too) {
-    auto plain = *options_.here;
-    plain.security = {};
-    plain_ = std::make_shared<const network_identity>(std::move(plain));
-  }
+      options_(options),
+      urgent_(urgent),
+      random_(options.seed + urgent),
+      backoff_(options.backoff_min, options.backoff_max) {
   connect();
 }
 
 line::~line() { caf::anon_send_exit(channel_, caf::exit_reason::user_shutdown); }
 
+std::string line::peer_name() const {
+  const auto id = options_.peer ? absl::StrCat("node ", options_.peer.value, " at ") : "";
+  return id + options_.address;
+}
+
+std::shared_ptr<const network_identity> line::identity() const {
+  return std::make_shared<network_identity>(
+      network_identity{.self = options_.self,
+                       .server = options_.owner,
+                       .security = try_plain_ ? security() : options_.security,
+                       .timeout = connection_timeout(options_.timing)});
+}
+
 void line::connect() {
   if (options_.connect) {
-    if (auto connection = options_.connect()) greet(std::move(connection));
+    if (auto connection = options_.connect(urgent_)) greet(std::move(connection));
     return;
   }
   const auto to = parse_endpoint(options_.address);
@@ -36,8 +46,7 @@ void line::connect() {
       .then(
           [this](const dialed& d) {
             if (d.socket)
-              greet(open_channel(self_->system(), d.socket->take(),
-                                 try_plain_ ? plain_ : options_.here, options_.peer,
+              greet(open_channel(self_->system(), d.socket->take(), identity(), options_.peer,
                                  options_.address));
             else
               retry(d.why);
@@ -47,14 +56,15 @@ void line::connect() {
 
 void line::greet(caf::actor channel) {
   channel_ = std::move(channel);
-  self_->request(channel_, options_.greeting_timeout, caf::connect_atom_v)
+  const auto timeout = options_.greeting_timeout.value_or(options_.timing.rpc_timeout());
+  self_->request(channel_, timeout, caf::connect_atom_v)
       .then([this](const greeting& g) { on_greeting(g); },
             [this](const caf::error&) { retry("no handshake in time"); });
 }
 
 void line::on_greeting(const greeting& g) {
   if (!g.server) {
-    try_plain_ = plain_ != nullptr && !try_plain_;
+    try_plain_ = options_.security.plain_too && !try_plain_;
     return retry(g.why);
   }
   if (g.interface.contains(greeter_signature)) return retry("that node uses CAF's middleman");
@@ -62,7 +72,7 @@ void line::on_greeting(const greeting& g) {
   has_groups_ = options_.connect || g.interface.contains(groups_signature);
   if (unknown_.contains(typeid(core::vote_request)))
     return retry("what is published there is not a Troupe server");
-  if (!options_.name.empty()) TROUPE_EVENT(info) << "connected to " << options_.name;
+  if (is_logged()) TROUPE_EVENT(info) << "connected to " << peer_name();
   remote_ = caf::actor_cast<peer_actor>(g.server);
   // When the proxy is dead already, this fires at once.
   self_->monitor(watched());
@@ -85,8 +95,8 @@ bool line::on_down(const caf::down_msg& m) {
 
 void line::retry(const std::string& why) {
   caf::anon_send_exit(std::exchange(channel_, nullptr), caf::exit_reason::user_shutdown);
-  if (why != last_failure_ && !options_.name.empty())
-    TROUPE_EVENT(warn) << "no connection to " << options_.name << ": " << why;
+  if (why != last_failure_ && is_logged())
+    TROUPE_EVENT(warn) << "no connection to " << peer_name() << ": " << why;
   last_failure_ = why;
   std::uniform_real_distribution<double> jitter(0.5, 1.0);
   const auto wait = std::chrono::duration_cast<duration>(backoff_.next() * jitter(random_));

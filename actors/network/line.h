@@ -26,22 +26,28 @@ namespace troupe {
 
 using peer_link_actor = peer_actor::extend<reacts_to<committed>, reacts_to<tick>>;
 
+struct link_options {
+  server_actor owner;   // the link ends with this server
+  node_id peer;         // 0: any node at this address
+  std::string address;  // host:port
+  core::timing timing;
+  duration client_deadline = std::chrono::seconds(10);
+  byte_count unanswered = MiB(128);
+  duration backoff_min = std::chrono::milliseconds(20);
+  duration backoff_max = std::chrono::milliseconds(1000);
+  uint64_t seed = 0;
+  node_id self = {};  // the owner's
+  troupe::security security = {};
+  // Opens a connection over a transport of the program, or over CAF's middleman; empty: over TCP.
+  // It returns null for a second connection that the network cannot have.
+  std::function<caf::actor(bool urgent)> connect = {};
+  std::optional<duration> greeting_timeout = {};  // of that connection; by default an RPC's
+};
+
 class line {
  public:
-  struct options {
-    std::shared_ptr<const network_identity> here;
-    node_id peer;
-    std::string name;     // of the peer, for the log; empty: this line is not logged
-    std::string address;  // host:port
-    core::timing timing;
-    duration backoff_min;
-    duration backoff_max;
-    uint64_t seed;
-    duration greeting_timeout;
-    std::function<caf::actor()> connect;  // in place of TCP, as in peer_link::options
-  };
-
-  line(peer_link_actor::pointer self, options o);
+  // `options` must outlive it. Only the urgent line of a link writes to the log.
+  line(peer_link_actor::pointer self, const link_options& options, bool urgent);
   ~line();
   line(const line&) = delete;
   line& operator=(const line&) = delete;
@@ -60,13 +66,17 @@ class line {
 
  private:
   void connect();
+  std::shared_ptr<const network_identity> identity() const;
   void greet(caf::actor channel);
   void on_greeting(const greeting& g);
   caf::actor watched() const;
+  std::string peer_name() const;
+  bool is_logged() const { return urgent_ && !peer_name().empty(); }
   void retry(const std::string& why);
 
   peer_link_actor::pointer self_;
-  options options_;
+  const link_options& options_;
+  const bool urgent_;
   std::mt19937_64 random_;
   caf::actor channel_;
   peer_actor remote_;
@@ -74,9 +84,7 @@ class line {
   bool has_groups_ = false;
   core::backoff backoff_;
   std::string last_failure_;
-  // The same without TLS, for a peer that has none yet.
-  std::shared_ptr<const network_identity> plain_;
-  bool try_plain_ = false;
+  bool try_plain_ = false;  // without TLS, for a peer that has none yet
   alarm retry_;
 };
 

@@ -4,7 +4,6 @@
 #include <limits>
 #include <set>
 
-#include "absl/strings/str_cat.h"
 #include "actors/messages/patience.h"
 #include "actors/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -100,13 +99,8 @@ bool is_urgent(const admin_request& m) {
 peer_link::peer_link(handle::pointer self, options o)
     : self_(self),
       options_(std::move(o)),
-      here_(std::make_shared<network_identity>(
-          network_identity{.self = options_.self,
-                           .server = options_.owner,
-                           .security = options_.security,
-                           .timeout = connection_timeout(options_.timing)})),
-      urgent_(self, way(/*urgent=*/true)),
-      bulk_(self, way(/*urgent=*/false)) {
+      urgent_(self, options_, /*urgent=*/true),
+      bulk_(self, options_, /*urgent=*/false) {
   self_->set_exit_handler([this](caf::exit_msg& m) { on_exit(m); });
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
   self_->monitor(options_.owner);
@@ -114,21 +108,6 @@ peer_link::peer_link(handle::pointer self, options o)
 
 peer_link::~peer_link() {
   for (auto& [ticket, f] : flights_) f.fail(raft_errc::outcome_unknown);
-}
-
-line::options peer_link::way(bool urgent) const {
-  const auto id = options_.peer ? absl::StrCat("node ", options_.peer.value, " at ") : "";
-  return {.here = here_,
-          .peer = options_.peer,
-          .name = urgent ? id + options_.address : "",
-          .address = options_.address,
-          .timing = options_.timing,
-          .backoff_min = options_.backoff_min,
-          .backoff_max = options_.backoff_max,
-          .seed = options_.seed + urgent,
-          .greeting_timeout = options_.greeting_timeout.value_or(options_.timing.rpc_timeout()),
-          .connect = options_.connect ? std::bind_front(options_.connect, urgent)
-                                      : std::function<caf::actor()>()};
 }
 
 void peer_link::on_exit(const caf::exit_msg& m) {

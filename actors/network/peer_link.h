@@ -31,23 +31,7 @@ class peer_link {
   static constexpr bool is_quick = true;
   static constexpr raft_errc after_exit = raft_errc::not_leader;
   using handle = peer_link_actor;
-  struct options {
-    server_actor owner;   // the link ends with this server
-    node_id peer;         // 0: any node at this address
-    std::string address;  // host:port
-    core::timing timing;
-    duration client_deadline = std::chrono::seconds(10);
-    byte_count unanswered = MiB(128);
-    duration backoff_min = std::chrono::milliseconds(20);
-    duration backoff_max = std::chrono::milliseconds(1000);
-    uint64_t seed = 0;
-    node_id self = {};  // the owner's
-    troupe::security security = {};
-    // Opens a connection over a transport of the program, or over CAF's middleman; empty: over TCP.
-    // It returns null for a second connection that the network cannot have.
-    std::function<caf::actor(bool urgent)> connect = {};
-    std::optional<duration> greeting_timeout = {};  // of that connection; by default an RPC's
-  };
+  using options = link_options;
 
   peer_link(handle::pointer self, options o);
   // Answers the requests under way.
@@ -72,7 +56,6 @@ class peer_link {
     group_id group;
   };
 
-  line::options way(bool urgent) const;
   template <class Request>
   const line* line_for(const Request& m) const;
   void on_exit(const caf::exit_msg& m);
@@ -87,7 +70,6 @@ class peer_link {
 
   handle::pointer self_;
   options options_;
-  std::shared_ptr<const network_identity> here_;
   line urgent_;
   line bulk_;
   uint64_t tickets_ = 0;

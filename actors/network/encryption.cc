@@ -1,15 +1,9 @@
 #include "actors/network/encryption.h"
 
 #include "actors/network/dialer.h"
+#include "actors/network/tls/caf_module.h"
 
 namespace troupe {
-namespace {
-
-// The first byte of a TLS connection, and of its refusal. No frame of
-// BASP and no command of Redis begins so.
-constexpr char tls_handshake = 0x16, tls_alert = 0x15;
-
-}  // namespace
 
 std::string security::name_at(const std::string& address) const {
   const auto at = parse_endpoint(address);
@@ -32,7 +26,8 @@ encryption encryption::accept(const security& how) {
 absl::StatusOr<std::string_view> encryption::decrypt(std::string_view bytes,
                                                      std::vector<char>& wire) {
   if (!bytes.empty()) {
-    const bool encrypted = bytes.front() == tls_handshake || bytes.front() == tls_alert;
+    // No frame of BASP and no command of Redis begins like a TLS record.
+    const bool encrypted = begins_tls_record(bytes);
     if (std::exchange(optional_, false) && !encrypted) session_ = nullptr;
     if (!session_ && !begun_ && encrypted)
       return absl::FailedPreconditionError("the other side speaks TLS, and this one does not");

@@ -8,7 +8,7 @@ namespace troupe {
 
 // The first bytes of a TLS client. Empty if OpenSSL cannot make them.
 std::string tls_client_hello();
-// Whether these first bytes of an answer are those of a TLS server.
+// Whether these first bytes of a connection begin a TLS handshake, or refuse one.
 bool begins_tls_record(std::string_view bytes);
 
 // CAF leaves the error of a lost connection in the error queue of its thread. OpenSSL then reports

@@ -128,7 +128,7 @@ void put(const purge_now& p, proto::AdminRequest::Purge* out) {
   out->set_upto(p.upto.value);
 }
 
-void put(const admin_command& command, proto::AdminRequest* out) {
+void put_command(const admin_command& command, proto::AdminRequest* out) {
   if (const auto* c = std::get_if<change_members>(&command))
     put(*c, out->mutable_change_members());
   else if (std::holds_alternative<abort_change>(command))
@@ -185,28 +185,24 @@ std::optional<admin_command> command_of(const proto::AdminRequest& in) {
   }
 }
 
-template <>
-parts encode(const admin_request& m) {
-  proto::AdminRequest h;
-  h.set_request(m.id.value);
-  h.set_hops(m.hops);
-  h.set_patience_ms(ms_of(m.patience));
-  h.set_incarnation(m.incarnation);
-  put(m.command, &h);
-  h.set_group(m.group.value);
-  return only(h);
+void put(const admin_request& m, proto::AdminRequest* out) {
+  out->set_request(m.id.value);
+  out->set_hops(m.hops);
+  out->set_patience_ms(ms_of(m.patience));
+  out->set_incarnation(m.incarnation);
+  put_command(m.command, out);
+  out->set_group(m.group.value);
 }
 
-template <>
-bool decode(received bytes, admin_request& m) {
-  proto::AdminRequest h;
-  if (!parse(bytes, 0, h)) return false;
-  auto command = command_of(h);
-  if (!command) return false;
-  m = {request_id(h.request()), std::move(*command), of_ms(h.patience_ms()), h.hops(),
-       h.incarnation(),         group_id(h.group())};
-  return true;
+std::optional<admin_request> get(const proto::AdminRequest& in) {
+  auto command = command_of(in);
+  if (!command) return std::nullopt;
+  return admin_request{request_id(in.request()), std::move(*command),
+                       of_ms(in.patience_ms()),  in.hops(),
+                       in.incarnation(),         group_id(in.group())};
 }
+
+TROUPE_HEADER_ONLY(admin_request, proto::AdminRequest)
 
 void put(const admin_reply& m, proto::AdminReply* out) {
   out->set_code(static_cast<uint32_t>(m.code));
@@ -222,21 +218,18 @@ admin_reply get(const proto::AdminReply& in) {
 
 TROUPE_HEADER_ONLY(admin_reply, proto::AdminReply)
 
-template <>
-parts encode(const initialize& m) {
-  auto h = to_proto(m.members);
-  h.set_group(m.group.value);
-  return only(h);
+void put(const initialize& m, proto::Membership* out) {
+  *out = to_proto(m.members);
+  out->set_group(m.group.value);
 }
 
-template <>
-bool decode(received bytes, initialize& m) {
-  proto::Membership h;
-  if (!parse(bytes, 0, h)) return false;
-  auto members = from_proto(h);
-  if (members) m = {std::move(*members), group_id(h.group())};
-  return members.has_value();
+std::optional<initialize> get(const proto::Membership& in) {
+  auto members = from_proto(in);
+  if (!members) return std::nullopt;
+  return initialize{std::move(*members), group_id(in.group())};
 }
+
+TROUPE_HEADER_ONLY(initialize, proto::Membership)
 
 template <>
 parts encode(const done&) {
@@ -279,94 +272,90 @@ log_hash get(const proto::HashLogReply& in) {
 
 TROUPE_HEADER_ONLY(log_hash, proto::HashLogReply)
 
-template <>
-parts encode(const status& m) {
-  proto::StatusReply h;
-  h.set_id(m.id.value);
-  h.set_role(m.role);
-  put(m.vote, h.mutable_vote());
-  h.set_leader_id(m.leader.value);
-  h.set_last_log_index(m.last.value);
-  h.set_committed_index(m.committed.value);
-  h.set_applied_index(m.applied.value);
-  h.set_snapshot_index(m.snapshot.value);
-  h.set_purged_index(m.purged.value);
-  *h.mutable_membership() = to_proto(m.members);
-  put(m.membership_at, h.mutable_membership_at());
-  h.set_membership_committed(m.membership_committed);
-  *h.mutable_committed_membership() = to_proto(m.committed_members);
+void put(const status& m, proto::StatusReply* out) {
+  out->set_id(m.id.value);
+  out->set_role(m.role);
+  put(m.vote, out->mutable_vote());
+  out->set_leader_id(m.leader.value);
+  out->set_last_log_index(m.last.value);
+  out->set_committed_index(m.committed.value);
+  out->set_applied_index(m.applied.value);
+  out->set_snapshot_index(m.snapshot.value);
+  out->set_purged_index(m.purged.value);
+  *out->mutable_membership() = to_proto(m.members);
+  put(m.membership_at, out->mutable_membership_at());
+  out->set_membership_committed(m.membership_committed);
+  *out->mutable_committed_membership() = to_proto(m.committed_members);
   for (const auto& p : m.replication) {
-    auto* out = h.add_replication();
-    out->set_id(p.id.value);
-    out->set_matched_index(p.matched.value);
-    out->set_state(p.state);
-    out->set_last_ack_ms(p.last_ack_ms);
-    out->set_in_flight_bytes(p.in_flight.value);
-    if (p.snapshot) put(p.snapshot, out->mutable_snapshot());
+    auto* peer = out->add_replication();
+    peer->set_id(p.id.value);
+    peer->set_matched_index(p.matched.value);
+    peer->set_state(p.state);
+    peer->set_last_ack_ms(p.last_ack_ms);
+    peer->set_in_flight_bytes(p.in_flight.value);
+    if (p.snapshot) put(p.snapshot, peer->mutable_snapshot());
   }
-  h.set_version(m.version);
-  if (m.making) put(m.making, h.mutable_making());
-  if (m.receiving) put(m.receiving, h.mutable_receiving());
-  if (m.restoring) put(m.restoring, h.mutable_restoring());
-  h.set_state_lost(m.state_lost);
-  if (m.disk || m.disk.full) put(m.disk, h.mutable_disk());
-  h.mutable_write_times()->Add(m.write_times.begin(), m.write_times.end());
-  h.mutable_sync_times()->Add(m.sync_times.begin(), m.sync_times.end());
-  h.set_incarnation(m.incarnation);
-  h.set_run(m.run);
-  h.set_time_offset(m.time_offset.count());
-  h.set_clock_skew(m.clock_skew.count());
-  if (m.usage) put(*m.usage, h.mutable_usage());
-  put(m.machine, h.mutable_machine());
-  h.set_client_address(m.client_address);
-  h.set_asleep(m.asleep);
-  h.set_obstacle(m.obstacle);
-  return only(h);
+  out->set_version(m.version);
+  if (m.making) put(m.making, out->mutable_making());
+  if (m.receiving) put(m.receiving, out->mutable_receiving());
+  if (m.restoring) put(m.restoring, out->mutable_restoring());
+  out->set_state_lost(m.state_lost);
+  if (m.disk || m.disk.full) put(m.disk, out->mutable_disk());
+  out->mutable_write_times()->Add(m.write_times.begin(), m.write_times.end());
+  out->mutable_sync_times()->Add(m.sync_times.begin(), m.sync_times.end());
+  out->set_incarnation(m.incarnation);
+  out->set_run(m.run);
+  out->set_time_offset(m.time_offset.count());
+  out->set_clock_skew(m.clock_skew.count());
+  if (m.usage) put(*m.usage, out->mutable_usage());
+  put(m.machine, out->mutable_machine());
+  out->set_client_address(m.client_address);
+  out->set_asleep(m.asleep);
+  out->set_obstacle(m.obstacle);
 }
 
-template <>
-bool decode(received bytes, status& m) {
-  proto::StatusReply h;
-  if (!parse(bytes, 0, h)) return false;
-  auto members = from_proto(h.membership());
-  auto committed_members = from_proto(h.committed_membership());
-  if (!members || !committed_members) return false;
-  m = {node_id(h.id()),
-       h.role(),
-       get(h.vote()),
-       node_id(h.leader_id()),
-       log_index(h.last_log_index()),
-       log_index(h.committed_index()),
-       log_index(h.applied_index()),
-       log_index(h.snapshot_index()),
-       log_index(h.purged_index()),
-       std::move(*members),
-       get(h.membership_at()),
-       h.membership_committed(),
-       std::move(*committed_members),
-       {},
-       h.version(),
-       get(h.making()),
-       get(h.receiving()),
-       get(h.restoring()),
-       h.state_lost(),
-       get(h.disk()),
-       {h.write_times().begin(), h.write_times().end()},
-       {h.sync_times().begin(), h.sync_times().end()},
-       h.incarnation(),
-       h.run(),
-       offset_of(h.time_offset()),
-       std::clamp(std::chrono::seconds(h.clock_skew()), -core::max_time_offset,
-                  core::max_time_offset)};
-  if (h.has_usage()) m.usage = get(h.usage());
-  m.machine = get(h.machine());
-  m.client_address = h.client_address();
-  for (const auto& p : h.replication())
+std::optional<status> get(const proto::StatusReply& in) {
+  auto members = from_proto(in.membership());
+  auto committed_members = from_proto(in.committed_membership());
+  if (!members || !committed_members) return std::nullopt;
+  status m{node_id(in.id()),
+           in.role(),
+           get(in.vote()),
+           node_id(in.leader_id()),
+           log_index(in.last_log_index()),
+           log_index(in.committed_index()),
+           log_index(in.applied_index()),
+           log_index(in.snapshot_index()),
+           log_index(in.purged_index()),
+           std::move(*members),
+           get(in.membership_at()),
+           in.membership_committed(),
+           std::move(*committed_members),
+           {},
+           in.version(),
+           get(in.making()),
+           get(in.receiving()),
+           get(in.restoring()),
+           in.state_lost(),
+           get(in.disk()),
+           {in.write_times().begin(), in.write_times().end()},
+           {in.sync_times().begin(), in.sync_times().end()},
+           in.incarnation(),
+           in.run(),
+           offset_of(in.time_offset()),
+           std::clamp(std::chrono::seconds(in.clock_skew()), -core::max_time_offset,
+                      core::max_time_offset)};
+  if (in.has_usage()) m.usage = get(in.usage());
+  m.machine = get(in.machine());
+  m.client_address = in.client_address();
+  for (const auto& p : in.replication())
     m.replication.push_back({node_id(p.id()), log_index(p.matched_index()), p.state(),
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});
-  m.asleep = h.asleep();
-  m.obstacle = h.obstacle();
-  return true;
+  m.asleep = in.asleep();
+  m.obstacle = in.obstacle();
+  return m;
 }
+
+TROUPE_HEADER_ONLY(status, proto::StatusReply)
 
 }  // namespace troupe::wire

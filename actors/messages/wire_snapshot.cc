@@ -55,27 +55,23 @@ bool decode(received bytes, core::snapshot_request& m) {
   return take_chunk(bytes, h.piece_checksum(), m.bytes);
 }
 
-template <>
-parts encode(const core::snapshot_reply& m) {
-  proto::SnapshotReply h;
-  put(m.session, h.mutable_session());
-  h.set_verdict(static_cast<proto::AppendReply::Verdict>(m.verdict));
-  h.set_wanted(m.wanted);
-  h.set_installed(m.installed);
-  put(m.saved, h.mutable_saved());
-  h.set_incarnation(m.incarnation);
-  return only(h);
+void put(const core::snapshot_reply& m, proto::SnapshotReply* out) {
+  put(m.session, out->mutable_session());
+  out->set_verdict(static_cast<proto::AppendReply::Verdict>(m.verdict));
+  out->set_wanted(m.wanted);
+  out->set_installed(m.installed);
+  put(m.saved, out->mutable_saved());
+  out->set_incarnation(m.incarnation);
 }
 
-template <>
-bool decode(received bytes, core::snapshot_reply& m) {
-  proto::SnapshotReply h;
-  if (!parse(bytes, 0, h) || !proto::AppendReply::Verdict_IsValid(h.verdict())) return false;
-  m = {get(h.session()), static_cast<core::verdict>(h.verdict()),
-       h.wanted(),       h.installed(),
-       get(h.saved()),   h.incarnation()};
-  return true;
+std::optional<core::snapshot_reply> get(const proto::SnapshotReply& in) {
+  if (!proto::AppendReply::Verdict_IsValid(in.verdict())) return std::nullopt;
+  return core::snapshot_reply{get(in.session()), static_cast<core::verdict>(in.verdict()),
+                              in.wanted(),       in.installed(),
+                              get(in.saved()),   in.incarnation()};
 }
+
+TROUPE_HEADER_ONLY(core::snapshot_reply, proto::SnapshotReply)
 
 void put(const backup_request& m, proto::BackupRequest* out) {
   put(m.of, out->mutable_of());

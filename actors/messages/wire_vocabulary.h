@@ -1,6 +1,8 @@
 // Helpers for encoding and decoding messages. Only the wire's own files include this one.
 #pragma once
 
+#include <optional>
+
 #include "actors/core/time_offset.h"
 #include "actors/messages/errors.h"
 #include "actors/messages/wire.h"
@@ -64,21 +66,22 @@ bool parse(const received& bytes, size_t payloads, Header& header) {
   return bytes.payloads.size() == payloads && header.ParseFromString(bytes.header);
 }
 
-// Defines encode and decode of a message that has no payload and no invalid values, by its `put`
-// and `get`.
-#define TROUPE_HEADER_ONLY(Message, Header)     \
-  template <>                                   \
-  parts encode(const Message& m) {              \
-    Header header;                              \
-    put(m, &header);                            \
-    return only(header);                        \
-  }                                             \
-  template <>                                   \
-  bool decode(received bytes, Message& m) {     \
-    Header header;                              \
-    if (!parse(bytes, 0, header)) return false; \
-    m = get(header);                            \
-    return true;                                \
+// Defines encode and decode of a message that has no payload, by its `put` and `get`. If a header
+// can be invalid, `get` returns an optional.
+#define TROUPE_HEADER_ONLY(Message, Header)       \
+  template <>                                     \
+  parts encode(const Message& m) {                \
+    Header header;                                \
+    put(m, &header);                              \
+    return only(header);                          \
+  }                                               \
+  template <>                                     \
+  bool decode(received bytes, Message& m) {       \
+    Header header;                                \
+    if (!parse(bytes, 0, header)) return false;   \
+    std::optional<Message> decoded = get(header); \
+    if (decoded) m = *std::move(decoded);         \
+    return decoded.has_value();                   \
   }
 
 // How long a request waits at another node: sent in milliseconds, a day at most.

@@ -10,7 +10,7 @@
 //   not_leader       nothing happened; ask the leader that the answer names, or try again later
 //   quorum_lost      nothing happened: the leader does not reach a write quorum; try again later
 //   busy             nothing happened: a bound was reached, here or at the leader; try again later
-//   read_only        nothing happened: the leader's disk is full; try again when there is space
+//   read_only        nothing happened: too many disks are full; try again when there is space
 //   too_large        nothing happened, and never will: it is more than one call may bring
 //   shutting_down, storage_failed, machine_failed
 //                    this node was stopped, or its disk or machine failed. A command with this

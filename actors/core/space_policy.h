@@ -48,6 +48,12 @@ class space_policy {
   }
   // The leader takes only commands that free space.
   bool is_short() const { return is_short_; }
+  // Whether another leader could write.
+  bool has_space_without(node_id leader, const membership& members) const {
+    return members.satisfied(quorum_kind::write, [&](node_id id) {
+      return id != leader && !full_followers_.contains(id);
+    });
+  }
 
   // Takes the space for commands that it admits. Longer ones must leave a larger margin, so that
   // the shortest, which may clear the whole state, still fit when others have used up the reserve.

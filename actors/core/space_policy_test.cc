@@ -20,6 +20,14 @@ TEST(space_policy_test, a_leader_is_short_of_space_when_no_write_quorum_has_any)
   EXPECT_FALSE(space.is_short());
 }
 
+TEST(space_policy_test, another_leader_could_write_if_a_quorum_without_this_one_has_space) {
+  space_policy space;
+  EXPECT_FALSE(space.has_space_without(node_id(1), majority_of(2)));
+  EXPECT_TRUE(space.has_space_without(node_id(1), majority_of(3)));
+  space.on_follower_disk(node_id(2), true);
+  EXPECT_FALSE(space.has_space_without(node_id(1), majority_of(3)));
+}
+
 TEST(space_policy_test, short_commands_still_fit_when_long_ones_have_used_up_the_reserve) {
   space_policy space;
   ASSERT_TRUE(space.on_own_disk({true, KiB(100), 1}));

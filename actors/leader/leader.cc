@@ -97,7 +97,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   const size_t bytes = m.commands.bytes().size();
   if (state_missing_) return outcome{m.id, raft_errc::not_leader};
   if (space_.is_full()) note_disk();
-  if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, raft_errc::read_only};
+  if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, why_no_space()};
   if (transfer_.is_closed()) return outcome{m.id, raft_errc::busy};
   if (const auto why = refuse_now(bytes); why != raft_errc::none) return outcome{m.id, why};
   if (machines_.is_too_old()) return outcome{m.id, raft_errc::busy};

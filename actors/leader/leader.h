@@ -152,6 +152,7 @@ class leader {
   bool can_serve() const { return !space_.is_full() && !state_missing_; }
   void note_disk();
   void note_space();
+  raft_errc why_no_space() const;
   void on_machine_state(const machine_state& m);
   bool watch_machine();
   void make_way();

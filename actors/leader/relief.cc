@@ -18,9 +18,9 @@ void leader::note_disk() {
   // These commands are not in the log, so nothing happened.
   for (auto& c : gathering_.drop()) {
     work_.remove(work_bound::cost(c.bytes));
-    c.to.deliver(self_, outcome{c.id, raft_errc::read_only});
+    c.to.deliver(self_, outcome{c.id, why_no_space()});
   }
-  evaluations_.refuse(raft_errc::read_only);
+  evaluations_.refuse(why_no_space());
   self_->send(options_.server, make_room{});
   watch();
 }
@@ -29,6 +29,13 @@ void leader::note_space() {
   if (!space_.recount(protocol_.members())) return;
   announce();
   publish();
+}
+
+// Clients retry `busy` but not `read_only`, so the latter waits until no successor is in sight.
+raft_errc leader::why_no_space() const {
+  const bool has_successor =
+      relief_.may_ask(now()) && space_.has_space_without(own_id(), protocol_.members());
+  return has_successor ? raft_errc::busy : raft_errc::read_only;
 }
 
 void leader::on_machine_state(const machine_state& m) {

@@ -17,7 +17,7 @@ enum class raft_errc : uint8_t {
   busy = 2,          // a bound on what is under way was reached
   too_large = 3,     // larger than one batch may be; trying again does not help
   quorum_lost = 10,  // the leader does not reach a write quorum
-  read_only = 18,    // the leader's disk is full; reads are answered
+  read_only = 18,    // too many disks are full; reads are answered
   // -- it was in the log --
   dropped = 4,          // certainly not done: another order replaced it, or it was aborted
   outcome_unknown = 5,  // it may or may not take effect

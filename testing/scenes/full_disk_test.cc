@@ -36,6 +36,15 @@ TEST_F(full_disk_test, a_leader_without_room_makes_way_for_who_has_some) {
   EXPECT_TRUE(s.run_until([&] { return has_all() && !full(before); }, 10s));
 }
 
+TEST_F(full_disk_test, a_full_leader_with_a_successor_lets_clients_try_again) {
+  auto& s = play(3, 3);
+  s.nodes().fill_disk(leader_);
+  auto code = raft_errc::none;
+  for (int i = 0; i < 1000 && code == raft_errc::none && s.leader() == leader_; ++i)
+    code = s.write(leader_, 1s, 2000).code;
+  EXPECT_EQ(code, raft_errc::busy);
+}
+
 TEST_F(full_disk_test, a_follower_without_room_holds_up_nobody_and_catches_up) {
   auto& s = play(3, 3);
   const auto follower = a_follower();
@@ -69,6 +78,7 @@ TEST_F(full_disk_test, where_nobody_has_room_writes_are_refused_and_reads_answer
   auto& s = play(3, 3);
   fill(s.nodes().ids());
   ASSERT_TRUE(s.run_until([&] { return s.leader() != node_id(); }, 5s));
+  s.run_for(s.timing().election_timeout_max);  // until it has heard that the others are full
   const auto leader = s.leader();
   const auto term = s.term_of(leader);
   for (int i = 0; i < 50; ++i) {

@@ -29,7 +29,8 @@ def read_help(program: str) -> Help:
     flags is a command."""
     said = subprocess.run([program, '--help'], check=True, capture_output=True, text=True).stdout
     usage, flags = said.split('\nFlags:\n')
-    commands = re.findall(r'^  ([a-z-]+)', usage, re.MULTILINE)
+    listed = usage.partition('\nExit codes:')[0]
+    commands = re.findall(r'^  ([a-z-]+)', listed, re.MULTILINE)
     found = re.findall(r'^  --(\w+)(?: \((.*)\))?\n      (.*)$', flags, re.MULTILINE)
     return Help(usage.strip('\n').split('\n'), commands, [Flag(*flag) for flag in found])
 

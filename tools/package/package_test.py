@@ -108,6 +108,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(completed('troupe-node', '--client_a'), ['--client_address='])
         self.assertEqual(completed('troupe-ctl', 'mem', 'troupe-ctl'), ['members'])
         self.assertEqual(completed('troupe-ctl', 'mem', '='), [], 'files, after a flag')
+        self.assertEqual(completed('troupe-ctl', 'mos', 'troupe-ctl'), [], 'the exit codes')
         self.assertEqual(completed('troupe-ctl', 'mem', 'restore'), [], 'files, after a command')
         self.assertEqual(completed('troupe-ctl', '--js'), ['--json'], 'a switch has no value')
 

@@ -7,12 +7,20 @@
 set -uo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." || exit 1
 
-# Instrumented tests need more CPU, so fewer of them run at a time.
-all_tests() { tools/bazel test --keep_going --local_test_jobs=HOST_CPUS "$@" //...; }
+# Instrumented tests need more CPU, so fewer of them run at a time. The packages and the fuzzers are
+# built with options of their own.
+run_tests() {
+  tools/bazel test --keep_going --build_tests_only --local_test_jobs=HOST_CPUS "$@" \
+    -//tools/package/... -//testing/fuzz/... -//testing/mutants/...
+}
 
-check_asan() { all_tests --config=asan; }
-check_tsan() { all_tests --config=tsan; }
-check_debug() { all_tests --compilation_mode=dbg; }
+check_asan() { run_tests --config=asan -- //...; }
+check_debug() { run_tests --compilation_mode=dbg -- //...; }
+# Only the tests of code that has threads.
+check_tsan() {
+  run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \
+    //storage/groups:groups_test //testing/host/... //testing/process/... //tools/http/... //tools/node/...
+}
 
 check_seeds() {
   local first=${FIRST_SEED:-$((RANDOM * 32768 + RANDOM))} seeds=${SEEDS:-2000} failed=0 kind

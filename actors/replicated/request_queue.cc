@@ -113,9 +113,11 @@ bool request_queue::settle_oldest(lane l, instant now) {
   if (lanes_[l].size() == 1) return false;
   // A later round closes the session to this one as well, so one that was given up is enough.
   auto& later = *lanes_[l].find(oldest.number + 1);
-  const bool replaced = later.is_finished() || now >= later.deadline;
-  later.may_be_applied |= replaced;
-  return replaced;
+  if (!later.is_finished() && now < later.deadline) return false;
+  later.may_be_applied = true;
+  // It is repeated without items, so it may open an expired session whenever this round could.
+  later.since.reset();
+  return true;
 }
 
 void request_queue::abandon() {

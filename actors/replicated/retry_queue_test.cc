@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/replicated/deduplicator.h"
+#include "actors/replicated/request_queue.h"
 
 namespace troupe {
 namespace {
@@ -208,6 +209,26 @@ TEST(retry_queue_test, no_refusal_is_reported_for_a_write_that_may_have_been_app
     EXPECT_EQ(reported(queue, start + 1s), raft_errc::none);
     EXPECT_EQ(reported(queue, start + 5s), raft_errc::outcome_unknown);
   }
+}
+
+TEST(retry_queue_test, a_round_that_replaces_one_that_was_given_up_closes_a_new_session_to_it) {
+  session_table sessions;
+  sessions.set_evicted_up_to(10);
+  request_queue queue(5s, 7);
+  auto& writes = queue.rounds(request_queue::writes);
+  const auto header = [&](request_queue::round& r) {
+    return header_in(writes.header_for(r, 0)).value_or(run_header());
+  };
+  for (int i = 0; i < 2; ++i) writes.add(retry_kind::run, start + 5s);
+  ASSERT_EQ(header(writes.newest()).since, 0U);
+  // As after `expired`, the first round has a later index than the second. That attempt hangs.
+  writes.note_index(log_index(20));
+  writes.begin_attempt(writes.oldest());
+  const auto delayed = header(writes.oldest());
+  queue.respond(start + 5s);
+  ASSERT_EQ(writes.size(), 1U);
+  EXPECT_TRUE(sessions.admit(header(writes.oldest()), log_index(21)).is_new);
+  EXPECT_FALSE(sessions.admit(delayed, log_index(22)).is_new);
 }
 
 TEST(retry_queue_test, the_pause_doubles_up_to_its_bound) {

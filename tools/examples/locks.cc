@@ -8,7 +8,8 @@
 
 caf::behavior client(caf::event_based_actor* self, const troupe::replicated<locks::service>& all) {
   self->set_error_handler([](const caf::error& e) {
-    std::cout << "all locks are lost: " << troupe::to_text(e) << std::endl;
+    const auto* effect = e == troupe::raft_errc::read_only ? "refused: " : "all locks are lost: ";
+    std::cout << effect << troupe::to_text(e) << std::endl;
   });
   return {[=](const locks::acquire& m) { self->send(all, m); },
           [=](const locks::release& m) { self->send(all, m); },

@@ -74,13 +74,22 @@ caf::behavior dispatcher(caf::event_based_actor* self, const troupe::replicated<
   const auto later = [self](const caf::error&) {
     self->delayed_send(self, 20ms, caf::tick_atom_v);
   };
+  const auto report = [=](const finish& m) {
+    // While the disks are full, the job stays in the queue and must not run again and again.
+    const auto on_error = [=](const caf::error& e) {
+      if (e != troupe::raft_errc::read_only) return later(e);
+      self->delayed_send(self, 200ms, m);
+    };
+    self->request(jobs, caf::infinite, m)
+        .then([self] { self->send(self, caf::tick_atom_v); }, on_error);
+  };
   const auto run = [=](const std::string& job) {
     if (job.empty()) return later({});
     print("run " + job + by);
-    self->request(jobs, caf::infinite, finish{job, token})
-        .then([self] { self->send(self, caf::tick_atom_v); }, later);
+    report({job, token});
   };
-  return {[=](caf::tick_atom) { self->request(jobs, caf::infinite, next_job{}).then(run, later); }};
+  return {[=](caf::tick_atom) { self->request(jobs, caf::infinite, next_job{}).then(run, later); },
+          [=](const finish& m) { report(m); }};
 }
 
 caf::behavior announcer() {

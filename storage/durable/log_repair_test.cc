@@ -42,6 +42,16 @@ TEST_F(log_repair_test, the_promise_ends_with_the_shorter_log_of_a_later_leader)
   EXPECT_FALSE(storage_->lost().has_value()) << "it does not come back with a truncation";
 }
 
+TEST_F(log_repair_test, a_batch_whose_write_lands_behind_the_log_does_not_lower_the_promise) {
+  storage_.reset();
+  const auto segment = *files_.open(path_of(3), open_mode::existing);
+  ASSERT_TRUE(segment->write(start, std::string(batch_size, '\0')).ok());
+  ASSERT_TRUE(segment->write(start + 2 * step, written_[6]->bytes()).ok());
+  flip("data/vote", 8192);  // the note of the log's end, which a power cut may take
+  open();
+  expect_cut_to(6);
+}
+
 TEST_F(log_repair_test, a_flipped_bit_anywhere_loses_no_promise) {
   const uint64_t most = 3 * step;
   for (uint64_t segment = 1; segment <= 3; ++segment)

@@ -108,16 +108,20 @@ absl::StatusOr<scan_result> scan_segment(
 
 log_tail last_readable(std::string_view content, const segment_header& segment, uint64_t from) {
   log_tail last;
+  // A misdirected write may have put an old batch behind newer ones.
+  const auto note = [&](const log_tail& found) {
+    if (last.last < found.last) last = found;
+  };
   for (uint64_t at = from; at < content.size();) {
     // No batch reaches beyond the next mark. This bound keeps bytes from being read many times.
     const auto m = find_mark(segment, content, at);
     const auto until = content.substr(0, m ? m->offset : content.size());
     while (const auto next = batch_at(until.substr(at)).value_or(nullptr)) {
-      last = next->tail();
+      note(next->tail());
       at += next->bytes().size();
     }
     if (!m) break;
-    last = m->tail;
+    note(m->tail);
     at = m->offset + mark::size;
   }
   return last;

@@ -291,6 +291,19 @@ TEST_F(restore_test, what_was_set_aside_and_cannot_be_read_is_not_there) {
   }
 }
 
+// No other node may have these entries.
+TEST_F(restore_test, a_read_error_that_passes_loses_nothing_that_was_set_aside) {
+  damage(3);
+  open();
+  int reads = 0;
+  files_.set_read_fault([&](std::string_view call, const std::string& path) {
+    const bool hit = call == "read" && path.ends_with("-4096.lost") && ++reads == 1;
+    return hit ? absl::UnknownError("Input/output error") : absl::OkStatus();
+  });
+  EXPECT_EQ(restored(), hole_at(3));
+  files_.set_read_fault(nullptr);
+}
+
 TEST_F(restore_test, who_has_purged_it_says_that_it_has_nothing) {
   ASSERT_TRUE(intact().purge(written_[4]->last_index()).ok());
   const auto gone = intact().find(hole_at(4), MiB(1));

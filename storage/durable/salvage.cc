@@ -40,8 +40,10 @@ absl::Status salvage::take_stock() {
   for (const auto& name : names) {
     const auto origin = parse_aside_name(name);
     if (!origin) continue;
-    if (const auto read = look_into(name, *origin, found); !read.ok())
-      TROUPE_EVENT(warn) << "the quarantined data cannot be read: " << read.message();
+    // The stock is taken once, so an error that passes must not hide a file until the next start.
+    auto read = look_into(name, *origin, found);
+    if (!read.ok()) read = look_into(name, *origin, found);
+    if (!read.ok()) TROUPE_EVENT(warn) << "the quarantined data cannot be read: " << read.message();
   }
   uint64_t bytes = 0;
   for (const auto& run : found) bytes += run.end - run.begin;

@@ -173,6 +173,13 @@ std::future<result<log_index>> raft::ensure_linearizable(duration deadline, read
 
 namespace {
 
+// For a call that has no effect unless it is answered. When the node ends, the watchdog may exit
+// before it hears that the call was refused.
+raft_errc why_unanswered(raft_errc why, const observed& board) {
+  if (why != raft_errc::outcome_unknown) return why;
+  return board.ended() ? board.why_ended() : raft_errc::busy;
+}
+
 // A call on the machine: either run or given up, never both.
 struct look_once {
   std::function<void(const machine&)> look;
@@ -204,9 +211,7 @@ std::future<raft_errc> raft::with_state_machine(std::function<void(const machine
       *p_, caf::actor_cast<state_machine_actor>(p_->machine),
       visit{[once](const machine& m) { once->run(m); }}, deadline, [](const done&) {},
       // After the deadline the call is not run any more. CAF's other errors mean that it never was.
-      [once](raft_errc why) {
-        once->give_up(why == raft_errc::outcome_unknown ? raft_errc::busy : why);
-      });
+      [once, board = p_->board](raft_errc why) { once->give_up(why_unanswered(why, *board)); });
   return future;
 }
 
@@ -220,8 +225,8 @@ std::future<entry_slice> subscription::next(duration wait, byte_count most) {
     if (slice.code == raft_errc::none) *position = slice.next;
     return slice;
   };
-  const auto stay = [from](raft_errc why) {
-    return entry_slice{why == raft_errc::outcome_unknown ? raft_errc::busy : why, {}, from};
+  const auto stay = [from, board = node_->board](raft_errc why) {
+    return entry_slice{why_unanswered(why, *board), {}, from};
   };
   return ask_server<entry_slice, entry_slice>(*node_, read_entries{from, wait, most},
                                               bounded(wait) + std::chrono::seconds(1), move_on,

@@ -8,6 +8,7 @@
 #include "actors/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/sec.hpp"
+#include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {
@@ -185,11 +186,39 @@ TEST_F(raft_end_test, a_query_that_reaches_no_machine_is_answered) {
   auto hanging = hang("hang and throw");
   auto query = node().read("", read_mode::stale, 1h);
   auto look = node().with_state_machine([](const machine&) {}, 1h);
-  // The status is behind the query on the same way, so the query is in the machine's mailbox now.
+  // The status follows the look through the watchdog, so the look is in the machine's mailbox now.
+  // The query goes through the edge, and may be anywhere on its way.
   got(node().status(1h));
   gate_.open();
   EXPECT_NE(got(std::move(query)).code, raft_errc::none);
   EXPECT_EQ(got(std::move(look)), raft_errc::machine_failed);
+}
+
+using virtual_end_test = virtual_raft_test;
+
+// CAF 1.x tells the monitors of an actor that exits before it refuses what is in its mailbox. So
+// the watchdog may exit first.
+TEST_F(virtual_end_test, a_look_whose_refusal_comes_too_late_tells_why_the_node_ended) {
+  start_led(1, members_of({1}));
+  run();
+  auto& jobs = time_.jobs();
+  const auto next_actor = [&] {
+    return caf::actor_cast<caf::actor>(dynamic_cast<caf::abstract_actor*>(jobs.front()));
+  };
+  auto look = nodes_[0].with_state_machine([](const machine&) {}, 1h);
+  ASSERT_EQ(jobs.size(), 1u);
+  const auto watchdog = next_actor();
+  time_.run_once();
+  ASSERT_FALSE(jobs.empty());
+  const auto hosted = next_actor();
+  ASSERT_NE(hosted, watchdog);
+  auto* held_back = jobs.front();
+  jobs.pop_front();
+  nodes_[0].stop();
+  caf::anon_send(watchdog, caf::down_msg{hosted.address(), {}});
+  run();
+  jobs.push_back(held_back);
+  EXPECT_EQ(got(std::move(look)), raft_errc::shutting_down);
 }
 
 // -- what errors say ------------------------------------------------------------------------------

@@ -186,7 +186,12 @@ caf::result<backup_reply> snapshot_sink::on_backup(const backup_request& m) {
   }
   copy_is_over_.set(self_, self_->clock().now() + patience_with_copies);
   auto bytes = copied_->raw(m.offset, core::chunk_cursor::longest);
-  if (!bytes.ok()) return make_error(raft_errc::storage_failed);
+  if (!bytes.ok()) {
+    if (const auto whole = copied_->verify(); absl::IsDataLoss(whole))
+      on_quarantine({copied_->name().last, std::string(whole.message())});
+    copied_.reset();
+    return make_error(raft_errc::storage_failed);
+  }
   backup_reply reply{copied_->name(), *std::move(bytes)};
   if (reply.bytes.empty()) copied_.reset();
   return reply;

@@ -12,6 +12,15 @@ absl::StatusOr<std::string> read_file(env& files, const std::string& path) {
   return from->read(0, size);
 }
 
+absl::StatusOr<std::string> read_with_retries(file& from, uint64_t offset, uint64_t length) {
+  constexpr int max_attempts = 3;
+  for (int attempt = 1;; ++attempt) {
+    auto bytes = from.read(offset, length);
+    if (!absl::IsUnknown(bytes.status())) return bytes;
+    if (attempt == max_attempts) return absl::DataLossError(bytes.status().message());
+  }
+}
+
 absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::string& name) {
   TROUPE_TRY_LET(const auto names, files.list(dir));
   return std::ranges::count(names, name) != 0;

@@ -185,13 +185,13 @@ absl::StatusOr<joined_snapshot> join_links(std::unique_ptr<file> own, snapshot_l
   const uint64_t end_at = size - std::min<uint64_t>(size, sizeof end);
   auto corrupt = absl::DataLossError(
       absl::StrCat(own->path(), " at offset ", end_at, ": the table of its links is corrupt"));
-  TROUPE_TRY_LET(const auto last, own->read(end_at, sizeof end));
+  TROUPE_TRY_LET(const auto last, read_with_retries(*own, end_at, sizeof end));
   std::memcpy(&end, last.data(), last.size());
   if (end.rows == 0 || end.rows > std::min(most_links, end_at / sizeof(linked_range)))
     return corrupt;
   std::vector<linked_range> ranges(end.rows);
   const uint64_t rows_size = end.rows * sizeof(linked_range), table_at = end_at - rows_size;
-  TROUPE_TRY_LET(const auto rows, own->read(table_at, rows_size));
+  TROUPE_TRY_LET(const auto rows, read_with_retries(*own, table_at, rows_size));
   std::memcpy(ranges.data(), rows.data(), rows.size());
   if (encode_table(end.set, ranges) != rows + last || !are_valid(ranges)) return corrupt;
   return joined_snapshot{std::make_unique<joined_file>(std::move(own), table_at, std::move(layout),

@@ -7,6 +7,7 @@
 #include <absl/strings/str_cat.h>
 #include <xxhash.h>
 
+#include "storage/env/files.h"
 #include "storage/raw_bytes.h"
 #include "storage/try.h"
 
@@ -209,12 +210,13 @@ absl::Status snapshot_reader::damaged(const char* what) const {
 }
 
 absl::Status snapshot_reader::read_header(uint32_t flags) {
-  TROUPE_TRY_LET(auto header, file_->read(0, sizeof(header_bytes)));
+  TROUPE_TRY_LET(auto header, read_with_retries(*file_, 0, sizeof(header_bytes)));
   const auto h = raw_from<header_bytes>(header);
   if (header.size() < sizeof h) return damaged("the header is truncated");
   if (h.magic != snapshot_magic || h.membership_length > longest_membership)
     return damaged("this is no header of a snapshot");
-  TROUPE_TRY_LET(const auto rest, file_->read(sizeof h, h.membership_length + sizeof seed_));
+  TROUPE_TRY_LET(const auto rest,
+                 read_with_retries(*file_, sizeof h, h.membership_length + sizeof seed_));
   if (rest.size() < h.membership_length + sizeof seed_) return damaged("the header is truncated");
   header.append(rest, 0, h.membership_length);
   std::memcpy(&seed_, rest.data() + h.membership_length, sizeof seed_);
@@ -255,7 +257,7 @@ absl::Status snapshot_reader::join(std::string header) {
 
 absl::Status snapshot_reader::read_end() {
   if (size_ < at_ + sizeof(block_bytes)) return damaged("it is truncated");
-  TROUPE_TRY_LET(const auto last, file_->read(size_ - sizeof end_, sizeof end_));
+  TROUPE_TRY_LET(const auto last, read_with_retries(*file_, size_ - sizeof end_, sizeof end_));
   if (last.size() < sizeof end_) return damaged("it is truncated");
   std::memcpy(&end_, last.data(), sizeof end_);
   return absl::OkStatus();
@@ -286,11 +288,11 @@ absl::StatusOr<std::string> snapshot_reader::next_after_state() {
 }
 
 absl::StatusOr<std::string> snapshot_reader::read_block() {
-  TROUPE_TRY_LET(const auto fields, file_->read(at_, sizeof(block_bytes)));
+  TROUPE_TRY_LET(const auto fields, read_with_retries(*file_, at_, sizeof(block_bytes)));
   const auto b = raw_from<block_bytes>(fields);
   if (fields.size() < sizeof b) return damaged("it is truncated");
   if (b.length > snapshot_writer::block_size) return damaged("a block that is too long");
-  TROUPE_TRY_LET(auto state, file_->read(at_ + sizeof b, b.length));
+  TROUPE_TRY_LET(auto state, read_with_retries(*file_, at_ + sizeof b, b.length));
   if (state.size() < b.length) return damaged("it is truncated");
   state_size_ += b.length;
   if (b.state_size != state_size_ || b.zero != 0 || b.checksum != checksum_of(b, state, chain_))
@@ -300,7 +302,7 @@ absl::StatusOr<std::string> snapshot_reader::read_block() {
   if (b.length == 0) ++sections_;
   if (!ended()) return state;
   if (size_ == 0) {  // a stream
-    TROUPE_TRY_LET(const auto more, file_->read(at_, 1));
+    TROUPE_TRY_LET(const auto more, read_with_retries(*file_, at_, 1));
     size_ = at_ + more.size(), end_ = chain_;
   }
   if (at_ != size_) return damaged("something follows its end");

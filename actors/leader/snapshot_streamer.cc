@@ -100,8 +100,11 @@ void snapshot_streamer::on_reply(uint64_t ticket, const core::snapshot_reply& re
   if (reply.verdict == core::verdict::failed && asked_to_install)
     return begin_anew("it cannot use it");
   if (reply.verdict != core::verdict::matched) return on_failure(ticket, "it refuses it");
+  // If no entry follows the snapshot, no append will tell the leader how far the follower is. The
+  // entries are committed already, so this commits nothing.
+  const auto reached = reply.installed ? from_->name().last : log_id{};
   self_->send(options_.leader,
-              acked{options_.session, options_.peer, {}, *sent, 0, reply.incarnation});
+              acked{options_.session, options_.peer, reached, *sent, 0, reply.incarnation});
   if (reply.installed) {
     TROUPE_EVENT(info) << "node " << options_.peer << " has installed the snapshot up to "
                        << from_->name().last;

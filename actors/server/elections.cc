@@ -73,15 +73,32 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
   save_vote_then(m.wanted, [promise, reply]() mutable { promise.deliver(reply); });
 }
 
+// A node without a state takes over only from a leader that has none either, and whose log begins
+// later. Neither has a snapshot to send, so the longer log may be the only way to bring a node that
+// has a state up to date.
 caf::result<core::transfer_reply> server::on_transfer_request(const core::transfer_request& m) {
   sleep_.wake();
-  const bool is_able = !leader_ && !guard_.holds_back() && !node().facts->disk.space().full &&
-                       !state_repairer_.state_missing();
-  if (!is_able || !core::accepts_transfer(m, voter_, roster_)) return core::transfer_reply{false};
-  TROUPE_EVENT(info) << "node " << node().id << " starts an election: node " << m.leader.leader.node
-                     << " transfers the leadership of term " << m.leader.leader.in;
-  campaign(/*handed_by=*/m.leader);
-  return core::transfer_reply{true};
+  const auto take_over = [this, m] {
+    const bool is_able = !leader_ && !guard_.holds_back() && !node().facts->disk.space().full;
+    if (!is_able || !core::accepts_transfer(m, voter_, roster_)) return false;
+    TROUPE_EVENT(info) << "node " << node().id << " starts an election: node "
+                       << m.leader.leader.node << " transfers the leadership of term "
+                       << m.leader.leader.in;
+    campaign(/*handed_by=*/m.leader);
+    return true;
+  };
+  if (!state_repairer_.state_missing()) return core::transfer_reply{take_over()};
+  const auto from = peers_.find(m.leader.leader.node);
+  if (!from) return core::transfer_reply{false};
+  auto promise = self_->make_response_promise<core::transfer_reply>();
+  self_->request(from, node().config.timing.rpc_timeout(), status_request{})
+      .then(
+          [this, promise, take_over](const status& s) mutable {
+            const bool helps = !s.state_lost.empty() && voter_.log().purged().index < s.purged;
+            promise.deliver(core::transfer_reply{helps && take_over()});
+          },
+          [promise](const caf::error&) mutable { promise.deliver(core::transfer_reply{false}); });
+  return promise;
 }
 
 // -- elections ------------------------------------------------------------------------------------

@@ -9,6 +9,7 @@
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
 #include "proto/trace.h"
+#include "storage/durable/vote_file.h"
 #include "testing/faulty_link.h"
 #include "testing/host_site.h"
 #include "testing/inside.h"
@@ -170,6 +171,40 @@ bool cluster::lose_snapshot(node_id id) {
   return main().rules.on_state_rotted(id), true;
 }
 
+bool cluster::spoil_snapshot_block(node_id id, const group& g) {
+  if (!spoil_block_of_snapshot(at(id).files(), snapshot_dir(id, g), chance_)) return false;
+  TROUPE_EVENT(debug) << "SIM " << snapshot_dir(id, g) << " of n" << id << " has a bad block";
+  return g.rules.on_state_rotted(id), true;
+}
+
+bool cluster::spoil_log_block(node_id id, const group& g) {
+  TROUPE_EVENT(debug) << "SIM " << at(id).dir_of(g) << " of n" << id << " gets a bad block";
+  auto& files = at(id).files();
+  const auto kind = chance_.below(5);
+  if (kind == 0)
+    return spoil_block(files, at(id).dir_of(g) + "/" + storage::vote_file_name, chance_);
+  if (kind == 1 && options_.hosts) return spoil_block(files, at(id).dir() + "/journal", chance_);
+  return spoil_block_of_log(files, log_dir(id, g), chance_);
+}
+
+std::vector<extent> cluster::extents_after_power_cut(node_id id, const group& g) {
+  cut_power(id);
+  return extents_in(at(id).files(), at(id).dir_of(g), chance_);
+}
+
+void cluster::misdirect(node_id id, const group& g, const misdirected_write& write,
+                        const std::vector<extent>& all) {
+  TROUPE_EVENT(debug) << "SIM a write of n" << id << " for " << write.from.path << " at "
+                      << write.from.offset << " has landed in " << write.to.path << " at "
+                      << write.to.offset;
+  write.apply(at(id).files());
+  for (const auto& e : all) {
+    if (!write.hits(e)) continue;
+    if (e.what == extent::kind::batch) g.rules.on_rotted(id, e.entries->first_index());
+    if (e.what == extent::kind::snapshot) g.rules.on_state_rotted(id);
+  }
+}
+
 // -- links ----------------------------------------------------------------------------------------
 
 peer_actor cluster::open_link(const endpoint& from, node_id to, const std::string& address) {
@@ -208,7 +243,7 @@ storage::durable_options cluster::storage_options(node_id id) const {
   o.dir = at(id).dir_of(main());
   o.node = id;
   o.incarnation = id.value << 8 | at(id).disks();
-  o.log = {{options_.segment_size, KiB(1)}, KiB(64)};
+  o.log = {{options_.segment_size, KiB(1)}, options_.log_cache};
   o.cut_damage = true;
   return o;
 }

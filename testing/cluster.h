@@ -20,6 +20,8 @@
 namespace troupe::sim {
 
 class host_site;
+struct extent;
+struct misdirected_write;
 
 struct cluster_options {
   size_t nodes = 3;
@@ -35,6 +37,7 @@ struct cluster_options {
   // A node that lost its disk gets it again. Several such nodes could bootstrap the cluster twice.
   bool genesis_again = true;
   byte_count segment_size = KiB(16);
+  byte_count log_cache = KiB(64);                                   // of plain nodes
   core::compaction compaction{0, byte_count(0), 0, byte_count(0)};  // no snapshot by itself
   size_t state_size = 0;          // the least size of each snapshot, in bytes
   size_t padding = 100'000;       // of some snapshots, see ledger
@@ -135,6 +138,15 @@ class cluster {
   bool lose_snapshot(node_id id);
   // The same for a byte of the newest snapshot, while the node runs on.
   bool rot_snapshot_of_running(node_id id);
+  // A block of the newest snapshot cannot be read any more, whether the node runs or not.
+  bool spoil_snapshot_block(node_id id, const group& g);
+  // The same for a block of the log, the vote or a host's journal.
+  bool spoil_log_block(node_id id, const group& g);
+  // The power fails. Returns the places of the replica that a write can miss or hit (rot.h).
+  std::vector<extent> extents_after_power_cut(node_id id, const group& g);
+  // `all` are those places.
+  void misdirect(node_id id, const group& g, const misdirected_write& write,
+                 const std::vector<extent>& all);
 
   // -- clocks --
 

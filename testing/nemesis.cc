@@ -4,6 +4,7 @@
 
 #include "proto/trace.h"
 #include "testing/losses.h"
+#include "testing/rot.h"
 
 namespace troupe::sim {
 namespace {
@@ -23,6 +24,9 @@ nemesis::nemesis(const scenario& s, cluster& c, const judge& seen, network& net,
   pause_at_ = after(now, s.pauses);
   mistake_at_ = after(now, s.mistakes);
   restart_at_ = after(now, s.mean_downtime);
+  read_error_at_ = after(now, s.read_errors);
+  bad_block_at_ = after(now, s.bad_blocks);
+  misdirection_at_ = after(now, s.misdirections);
 }
 
 instant nemesis::after(instant now, duration mean) {
@@ -30,8 +34,8 @@ instant nemesis::after(instant now, duration mean) {
 }
 
 instant nemesis::due() const {
-  return std::min(
-      {partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, pause_at_, mistake_at_, restart_at_});
+  return std::min({partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, pause_at_, mistake_at_,
+                   restart_at_, read_error_at_, bad_block_at_, misdirection_at_});
 }
 
 void nemesis::act(instant now) {
@@ -63,12 +67,30 @@ void nemesis::act(instant now) {
     mistakes_.make_one();
     mistake_at_ = after(now, scenario_.mistakes);
   }
+  if (now >= read_error_at_) {
+    // A running node reads seldom, and a start takes dozens of calls.
+    auto& victim = cluster_.at(any_node());
+    victim.fail_read(chance_.between(1, victim.is_up() ? 4 : 100));
+    read_error_at_ = after(now, scenario_.read_errors);
+  }
+  if (now >= bad_block_at_) {
+    spoil_a_block();
+    bad_block_at_ = after(now, scenario_.bad_blocks);
+  }
+  if (now >= misdirection_at_) {
+    misdirect_a_write();
+    misdirection_at_ = after(now, scenario_.misdirections);
+  }
   if (now >= restart_at_) restart(now);
 }
 
 void nemesis::stop() {
   partition_at_ = crash_at_ = disk_at_ = wipe_at_ = rot_at_ = pause_at_ = mistake_at_ =
-      restart_at_ = never;
+      restart_at_ = read_error_at_ = bad_block_at_ = misdirection_at_ = never;
+  for (const auto id : cluster_.ids()) {
+    cluster_.at(id).fail_read(0);
+    cluster_.at(id).rescue_bad_blocks();
+  }
   mistakes_.stop();
   net_.heal();
   for (const auto id : cluster_.up()) {
@@ -157,24 +179,36 @@ void nemesis::fault_disk() {
 }
 
 void nemesis::wipe_disk() {
-  const auto all = cluster_.ids();
-  const auto victim = all[chance_.below(all.size())];
+  const auto victim = any_node();
   if (can_lose(cluster_, seen_.seen(), victim)) cluster_.wipe(victim);
+}
+
+node_id nemesis::any_node() {
+  const auto all = cluster_.ids();
+  return chance_.one_of(all);
+}
+
+const group& nemesis::any_group() {
+  const bool is_any = cluster_.options().hosts && chance_.chance(0.5);
+  return is_any ? chance_.one_of(cluster_.groups()) : cluster_.main();
 }
 
 // A node's files become corrupt only once before the node reads them: after two such places it may
 // be unknown where the log begins.
-void nemesis::rot() {
-  const auto all = cluster_.ids();
-  const auto victim = all[chance_.below(all.size())];
-  const bool has_hosts = cluster_.options().hosts;
-  if (has_hosts && chance_.chance(0.2)) return void(cluster_.at(victim).rot_shared_files());
-  const auto& g =
-      has_hosts && chance_.chance(0.5) ? chance_.one_of(cluster_.groups()) : cluster_.main();
-  if (g.rules.seen().disks.at(victim).rotten) return;
+bool nemesis::may_damage(node_id victim, const group& g) const {
+  if (g.rules.seen().disks.at(victim).rotten) return false;
   // Nobody could send the entries to a node that moved and forgot whom to tell.
   const auto& members = g.rules.seen().members;
-  if (members.contains(victim) && !cluster_.finds(members, victim)) return;
+  return !members.contains(victim) || cluster_.finds(members, victim);
+}
+
+void nemesis::rot() {
+  const auto victim = any_node();
+  if (cluster_.at(victim).files().has_bad_sectors()) return;
+  if (cluster_.options().hosts && chance_.chance(0.2))
+    return void(cluster_.at(victim).rot_shared_files());
+  const auto& g = any_group();
+  if (!may_damage(victim, g)) return;
   const auto kind = chance_.below(3);
   if (kind == 0 && g.is_main()) rot_somewhere(victim);
   if (kind == 1) rot_an_entry(victim, g);
@@ -195,6 +229,45 @@ void nemesis::rot_an_entry(node_id victim, const group& g) {
 
 void nemesis::rot_the_state(node_id victim, const group& g) {
   if (can_spoil_state(g.rules.seen(), victim)) cluster_.rot_snapshot(victim, g);
+}
+
+// A disk has one bad block at a time.
+void nemesis::spoil_a_block() {
+  auto& victim = cluster_.at(any_node());
+  if (victim.files().has_bad_sectors()) return victim.rescue_bad_blocks();
+  victim.fail_read(0);  // the search for a block would use it up
+  const auto& g = any_group();
+  const bool may_lose_state =
+      may_damage(victim.id(), g) && can_spoil_state(g.rules.seen(), victim.id());
+  if (may_lose_state && chance_.chance(0.6))
+    cluster_.spoil_snapshot_block(victim.id(), g);
+  else
+    cluster_.spoil_log_block(victim.id(), g);
+}
+
+void nemesis::misdirect_a_write() {
+  const auto victim = any_node();
+  const auto& g = any_group();
+  if (cluster_.at(victim).files().has_bad_sectors() || !may_damage(victim, g)) return;
+  const auto all = cluster_.extents_after_power_cut(victim, g);
+  const auto may_spoil = [&](const extent& e) {
+    if (e.what == extent::kind::batch) return can_spoil(g.rules.seen(), victim, *e.entries);
+    return e.what != extent::kind::snapshot || can_spoil_state(g.rules.seen(), victim);
+  };
+  std::vector<extent> of_batches, others;
+  for (const auto& e : all)
+    if (may_spoil(e)) (e.what == extent::kind::batch ? of_batches : others).push_back(e);
+  if (of_batches.empty() && others.empty()) return;
+  const auto any_extent = [&] {
+    const bool is_batch = others.empty() || (!of_batches.empty() && chance_.chance(0.6));
+    return chance_.one_of(is_batch ? of_batches : others);
+  };
+  const misdirected_write write{any_extent(), any_extent()};
+  const bool misses = write.from.path != write.to.path || write.from.offset != write.to.offset;
+  const auto is_lost = [&](const extent& e) { return write.hits(e) && !may_spoil(e); };
+  if (write.from.size == 0 || !misses || std::ranges::any_of(all, is_lost)) return;
+  cluster_.misdirect(victim, g, write, all);
+  ++misdirected_writes_;
 }
 
 // A process is stopped, or its disk stalls; or all go on.

@@ -16,6 +16,7 @@ class nemesis {
   void act(instant now);
   // All links, disks and clocks work again; nodes that are down stay down.
   void stop();
+  uint64_t misdirected_writes() const { return misdirected_writes_; }
 
  private:
   instant after(instant now, duration mean);
@@ -28,6 +29,11 @@ class nemesis {
   void rot_somewhere(node_id victim);
   void rot_an_entry(node_id victim, const group& g);
   void rot_the_state(node_id victim, const group& g);
+  bool may_damage(node_id victim, const group& g) const;
+  const group& any_group();
+  node_id any_node();
+  void spoil_a_block();
+  void misdirect_a_write();
   void pause();
   void restart(instant now);
 
@@ -38,7 +44,8 @@ class nemesis {
   mistakes& mistakes_;
   dice& chance_;
   instant partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, pause_at_, mistake_at_,
-      restart_at_;
+      restart_at_, read_error_at_, bad_block_at_, misdirection_at_;
+  uint64_t misdirected_writes_ = 0;
 };
 
 }  // namespace troupe::sim

@@ -9,7 +9,9 @@
 #include "proto/check.h"
 #include "storage/durable/segment_format.h"
 #include "storage/durable/segment_scan.h"
-#include "storage/snapshots/snapshot_file.h"
+#include "storage/durable/vote_file.h"
+#include "storage/env/files.h"
+#include "storage/snapshots/snapshot_store.h"
 
 namespace troupe::sim {
 namespace {
@@ -17,7 +19,7 @@ namespace {
 using storage::decode_header;
 using storage::find_mark;
 
-constexpr uint64_t header_size = 88;  // FORMAT.md
+constexpr uint64_t header_size = 88, vote_size = 64, second_vote = 4096;  // FORMAT.md
 
 // How many bytes of the newest segment surely were durable.
 uint64_t durable_bytes(std::string_view content) {
@@ -62,9 +64,27 @@ std::optional<found_snapshot> newest_snapshot(storage::env& files, const std::st
                         (*reader)->size()};
 }
 
+void overwrite(storage::file& file, uint64_t at, std::string_view bytes) {
+  TROUPE_CHECK(file.write(at, bytes).ok() && file.sync().ok(), "the disk works");
+}
+
 void flip(storage::file& file, std::string_view content, uint64_t at, int bit) {
-  const std::string changed(1, static_cast<char>(content[at] ^ (1 << bit)));
-  TROUPE_CHECK(file.write(at, changed).ok() && file.sync().ok(), "the disk works");
+  overwrite(file, at, std::string(1, static_cast<char>(content[at] ^ (1 << bit))));
+}
+
+void add_extents_of_segment(const std::string& path, std::string_view content, bool is_newest,
+                            std::vector<extent>& to) {
+  const auto header = decode_header(content);
+  if (!header.ok()) return;
+  const uint64_t durable = is_newest ? durable_bytes(content) : content.size();
+  storage::visit_readable(
+      content.substr(0, durable), *header, storage::segment_header::block_size,
+      [&](uint64_t offset, const batch_ptr& b) {
+        to.push_back({extent::kind::batch, path, offset, b->bytes().size(), durable - offset, b});
+      });
+  const uint64_t end = durable + storage::mark::size;
+  if (durable != 0 && end < content.size() && storage::all_zero(content.substr(end)))
+    to.push_back({extent::kind::end_of_log, path, end, 0, content.size() - end});
 }
 
 }  // namespace
@@ -133,6 +153,62 @@ bool flip_byte_of_snapshot(storage::env& files, const std::string& snapshots_dir
 bool remove_snapshot(storage::env& files, const std::string& snapshots_dir) {
   const auto found = newest_snapshot(files, snapshots_dir);
   return found && files.remove(found->file->path()).ok() && files.sync_dir(snapshots_dir).ok();
+}
+
+// -- bad blocks -----------------------------------------------------------------------------------
+
+bool spoil_block(storage::memory_env& files, const std::string& path, dice& chance) {
+  const auto file = files.open(path, storage::open_mode::reading);
+  return file.ok() && files.spoil_sector(path, chance.below((*file)->size().value_or(0)));
+}
+
+bool spoil_block_of_log(storage::memory_env& files, const std::string& log_dir, dice& chance) {
+  const auto segments = segments_in(files, log_dir);
+  return !segments.empty() && spoil_block(files, chance.one_of(segments), chance);
+}
+
+bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,
+                             dice& chance) {
+  const auto found = newest_snapshot(files, snapshots_dir);
+  return found && spoil_block(files, found->file->path(), chance);
+}
+
+// -- misdirected writes ---------------------------------------------------------------------------
+
+std::vector<extent> extents_in(storage::env& files, const std::string& dir, dice& chance) {
+  constexpr uint64_t sector = storage::memory_env::sector_size;
+  std::vector<extent> all;
+  const auto segments = segments_in(files, dir + "/log");
+  for (const auto& path : segments)
+    add_extents_of_segment(path, *storage::read_file(files, path), path == segments.back(), all);
+  const auto vote_path = dir + "/" + storage::vote_file_name;
+  const auto votes = storage::read_file(files, vote_path).value_or("");
+  if (votes.size() > second_vote && votes.compare(0, vote_size, votes, second_vote, vote_size) == 0)
+    all.push_back(
+        {extent::kind::vote, vote_path, chance.below(2) * second_vote, vote_size, sector});
+  if (const auto found = newest_snapshot(files, storage::snapshots_of(dir))) {
+    const uint64_t offset = chance.below(found->size) / sector * sector;
+    const uint64_t room = found->size - offset;
+    all.push_back(
+        {extent::kind::snapshot, found->file->path(), offset, std::min(sector, room), room});
+  }
+  return all;
+}
+
+bool misdirected_write::hits(const extent& e) const {
+  const auto overlaps = [&](const extent& place, uint64_t size) {
+    return e.path == place.path && e.offset < place.offset + size &&
+           place.offset < e.offset + e.size;
+  };
+  return overlaps(from, from.size) || overlaps(to, std::min(from.size, to.room));
+}
+
+void misdirected_write::apply(storage::env& files) const {
+  const auto meant = *files.open(from.path, storage::open_mode::existing);
+  const auto bytes = *meant->read(from.offset, from.size);
+  overwrite(*meant, from.offset, std::string(from.size, '\0'));
+  overwrite(**files.open(to.path, storage::open_mode::existing), to.offset,
+            std::string_view(bytes).substr(0, to.room));
 }
 
 }  // namespace troupe::sim

@@ -1,10 +1,12 @@
-// Corruption in the files of a node that is down.
+// Corruption in the files of a node: changed bytes, bad blocks and misdirected writes.
 #pragma once
 
 #include <string>
+#include <vector>
 
+#include "proto/batch.h"
 #include "proto/ids.h"
-#include "storage/env/env.h"
+#include "storage/env/memory_env.h"
 #include "testing/dice.h"
 
 namespace troupe::sim {
@@ -24,5 +26,41 @@ bool flip_byte_of_header(storage::env& files, const std::string& log_dir, dice& 
 bool flip_byte_of_snapshot(storage::env& files, const std::string& snapshots_dir, dice& chance);
 // Removes the whole snapshot.
 bool remove_snapshot(storage::env& files, const std::string& snapshots_dir);
+
+// -- bad blocks -----------------------------------------------------------------------------------
+
+// Any sector of the file cannot be read any more. False when the file is missing or empty.
+bool spoil_block(storage::memory_env& files, const std::string& path, dice& chance);
+// The same for any segment in `log_dir`, and for the newest snapshot.
+bool spoil_block_of_log(storage::memory_env& files, const std::string& log_dir, dice& chance);
+bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,
+                             dice& chance);
+
+// -- misdirected writes ---------------------------------------------------------------------------
+
+// A place in a file that a write was meant for, or may land at.
+struct extent {
+  enum class kind { batch, end_of_log, vote, snapshot };
+
+  kind what = kind::batch;
+  std::string path;
+  uint64_t offset = 0, size = 0;
+  uint64_t room = 0;       // how many bytes from `offset` on a write may overwrite
+  batch_ptr entries = {};  // of a batch
+};
+
+// In the data directory `dir`: each batch that is shown to be durable, the zeros behind the log,
+// one of two equal copies of the vote, and one sector of the newest snapshot.
+std::vector<extent> extents_in(storage::env& files, const std::string& dir, dice& chance);
+
+struct misdirected_write {
+  extent from, to;
+
+  // Whether it changes bytes of `e`.
+  bool hits(const extent& e) const;
+  // Leaves the files as they are after a power cut, if the disk took the write for the other
+  // place: the bytes are at `to`, and `from` has the zeros that it had before.
+  void apply(storage::env& files) const;
+};
 
 }  // namespace troupe::sim

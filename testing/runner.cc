@@ -38,6 +38,9 @@ constexpr uint64_t report::*totals[] = {&report::steps,
                                         &report::placements,
                                         &report::wipes,
                                         &report::rots,
+                                        &report::read_errors,
+                                        &report::bad_block_reads,
+                                        &report::misdirected_writes,
                                         &report::installs,
                                         &report::regained,
                                         &report::clones,
@@ -148,8 +151,10 @@ std::string to_string(const summary& s) {
       << " elections, " << s.sum.crashes << " crashes, " << s.sum.changes
       << " changes of the membership, " << s.sum.transfers << " transfers, " << s.sum.placements
       << " placements, " << s.sum.wipes << " disks lost, " << s.sum.rots << " damaged, "
-      << s.sum.installs << " snapshots installed, " << s.sum.regained << " states regained, "
-      << s.sum.clones << " clones, " << s.sum.rollbacks << " rollbacks, " << s.sum.wiped_founders
+      << s.sum.read_errors << " read errors, " << s.sum.bad_block_reads << " reads of bad blocks, "
+      << s.sum.misdirected_writes << " misdirected writes, " << s.sum.installs
+      << " snapshots installed, " << s.sum.regained << " states regained, " << s.sum.clones
+      << " clones, " << s.sum.rollbacks << " rollbacks, " << s.sum.wiped_founders
       << " wiped founders, " << s.sum.restores << " restores, " << s.sum.refused_directories
       << " directories refused, " << s.sum.given_up << " given up";
   return out.str();

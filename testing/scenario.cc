@@ -199,6 +199,17 @@ void choose_hosts(dice& chance, scenario& s) {
     size = byte_count(size.value * (1 + s.other_groups) + 2 * c.journal.value);
 }
 
+// With a small cache, running nodes read their logs too. Data is destroyed only in the seeds that
+// have corruption.
+void choose_disk_errors(dice& chance, scenario& s) {
+  if (!chance.chance(0.3)) return;
+  s.cluster.log_cache = KiB(1);
+  s.read_errors = any_of<duration>(chance, {milliseconds(100), milliseconds(500)});
+  if (s.rots == duration(0)) return;
+  s.bad_blocks = any_of<duration>(chance, {duration(0), milliseconds(300), milliseconds(1000)});
+  s.misdirections = any_of<duration>(chance, {milliseconds(200), milliseconds(600)});
+}
+
 duration scenario::slowest() const {
   duration slowest{0};
   for (const auto& [id, takes] : slow_disks) slowest = std::max(slowest, takes.second);
@@ -215,12 +226,13 @@ std::string describe(const scenario& s) {
       << s.weather_.long_delay << " up to " << ms(s.weather_.long_delay_max) << " ms, request "
       << s.cluster.limits.replication.request << " B, partitions " << ms(s.partitions)
       << ", crashes " << ms(s.crashes) << ", disk faults " << ms(s.disk_faults) << ", wipes "
-      << ms(s.wipes) << ", rots " << ms(s.rots) << ", pauses " << ms(s.pauses) << ", mistakes "
-      << ms(s.mistakes) << ", snapshots after " << s.cluster.compaction.snapshot_after_entries
-      << ", clocks " << s.cluster.slowest << " to " << s.cluster.fastest << ", "
-      << s.slow_disks.size() << " slow disks up to " << ms(s.slowest()) << " ms, "
-      << (s.disk_hangs ? "one hangs, " : "") << s.small_disks.size() << " small disks, moves "
-      << s.moves << ", for " << ms(s.trouble) << " ms";
+      << ms(s.wipes) << ", rots " << ms(s.rots) << ", read errors " << ms(s.read_errors)
+      << ", bad blocks " << ms(s.bad_blocks) << ", misdirected writes " << ms(s.misdirections)
+      << ", pauses " << ms(s.pauses) << ", mistakes " << ms(s.mistakes) << ", snapshots after "
+      << s.cluster.compaction.snapshot_after_entries << ", clocks " << s.cluster.slowest << " to "
+      << s.cluster.fastest << ", " << s.slow_disks.size() << " slow disks up to " << ms(s.slowest())
+      << " ms, " << (s.disk_hangs ? "one hangs, " : "") << s.small_disks.size()
+      << " small disks, moves " << s.moves << ", for " << ms(s.trouble) << " ms";
   return out.str();
 }
 

@@ -23,6 +23,7 @@ struct scenario {
   duration trouble = std::chrono::seconds(5);  // how long faults happen
   // The mean time between two events of a kind; zero: none.
   duration partitions{0}, crashes{0}, disk_faults{0}, wipes{0}, rots{0}, pauses{0}, mistakes{0};
+  duration read_errors{0}, bad_blocks{0}, misdirections{0};
   size_t other_groups = 0;  // of hosts, beside the main one
   bool removes_groups = true;
   size_t operators = 0;
@@ -53,6 +54,9 @@ void choose_mistakes(dice& chance, scenario& s);
 void choose_pauses(dice& chance, scenario& s);
 // Makes hosts of the nodes.
 void choose_hosts(dice& chance, scenario& s);
+// Reads that fail once or at a bad block, and writes that land elsewhere; or none. With those dice
+// too, and last.
+void choose_disk_errors(dice& chance, scenario& s);
 std::string describe(const scenario& s);
 
 }  // namespace troupe::sim

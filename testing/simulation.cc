@@ -38,6 +38,8 @@ scenario choose(dice& chance, uint64_t seed, const simulation_options& o, guests
   choose_mistakes(more, s);
   choose_pauses(more, s);
   if (o.hosts) choose_hosts(more, s);
+  // Some guests rely on nodes that never start again.
+  if (visitors == nullptr) choose_disk_errors(more, s);
   s.cluster.machines_on_disk = o.machines_on_disk;
   if (visitors == nullptr) return s;
   // A replica that is wrongly found to have diverged halts, so the nodes do not come to one state.
@@ -354,6 +356,11 @@ class simulation {
       r.installs += g.rules.installs();
       r.regained += g.rules.regained();
     }
+    for (const auto id : cluster_.ids()) {
+      r.read_errors += cluster_.at(id).read_errors();
+      r.bad_block_reads += cluster_.at(id).bad_block_reads();
+    }
+    r.misdirected_writes = nemesis_.misdirected_writes();
     const auto& made = mistakes_.count();
     r.clones = made.clones;
     r.rollbacks = made.rollbacks;

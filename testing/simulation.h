@@ -33,6 +33,8 @@ struct report {
   uint64_t placements = 0;  // moves, additions and removals of replicas of further groups
   uint64_t wipes = 0;
   uint64_t rots = 0;
+  uint64_t read_errors = 0, bad_block_reads = 0;  // calls that failed once, and at a bad block
+  uint64_t misdirected_writes = 0;
   uint64_t installs = 0;  // of snapshots
   uint64_t regained = 0;  // states that were loaded again after their snapshot was corrupt
   uint64_t clones = 0, rollbacks = 0, wiped_founders = 0, restores = 0;  // mistakes.h

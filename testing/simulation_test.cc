@@ -23,6 +23,9 @@ summary expect_no_failure(uint64_t nodes, uint64_t seeds, const simulation_optio
   EXPECT_GT(s.sum.ok_writes, 20 * s.seeds);
   EXPECT_GT(s.sum.ok_reads, 20 * s.seeds);
   EXPECT_GT(s.sum.elections, s.seeds);
+  EXPECT_GT(s.sum.read_errors, s.seeds / 4);
+  EXPECT_GT(s.sum.bad_block_reads, 0);
+  EXPECT_GT(s.sum.misdirected_writes, 0);
   return s;
 }
 

@@ -41,11 +41,13 @@ void site::start() {
   *jumps_ = {};
   is_up_ = true;
   cluster_.assign_new_actors({});
+  watch_reads();
+  const auto failed_reads = read_errors_ + bad_block_reads();
   const auto started = launch();
   cluster_.assign_new_actors(id_);
   TROUPE_EVENT(debug) << "SIM n" << id_ << " is started, incarnation " << run_ << ": " << started;
   if (started.ok()) return;
-  if (!files_->power_is_off())
+  if (!files_->power_is_off() && read_errors_ + bad_block_reads() == failed_reads)
     cluster_.complain("n" + std::to_string(id_.value) + " cannot start: " + started.ToString());
   cut_power();
 }
@@ -160,6 +162,7 @@ std::unique_ptr<storage::memory_env> site::abandon_disk() {
 std::shared_ptr<storage::memory_env> site::copy_disk() {
   auto copy = std::make_shared<storage::memory_env>(*files_);
   copy->crash(cluster_.chance().any());
+  copy->mend_sectors([](const std::string&) { return true; });
   return copy;
 }
 
@@ -170,6 +173,31 @@ void site::break_disk(double p) {
     if (!cluster_.chance().chance(p)) return absl::OkStatus();
     return absl::UnavailableError(std::string(call) + " " + path + ": input/output error");
   });
+}
+
+void site::fail_read(uint64_t n) {
+  reads_to_error_ = n;
+  watch_reads();
+}
+
+void site::watch_reads() {
+  files_->set_read_fault([this](std::string_view call, const std::string& path) {
+    if (reads_to_error_ == 0 || --reads_to_error_ != 0) return absl::OkStatus();
+    ++read_errors_;
+    TROUPE_EVENT(debug) << "SIM " << call << " " << path << " fails at n" << id_;
+    return absl::UnknownError(std::string(call) + " " + path + ": Input/output error");
+  });
+}
+
+uint64_t site::bad_block_reads() const {
+  uint64_t sum = files_->bad_reads();
+  for (const auto& lost : lost_disks_) sum += lost->bad_reads();
+  return sum;
+}
+
+void site::rescue_bad_blocks() {
+  files_->mend_sectors(
+      [](const std::string& path) { return path.find("/snapshots/") == std::string::npos; });
 }
 
 void site::stall_disk(bool stalled) {

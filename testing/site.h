@@ -62,6 +62,13 @@ class site {
   virtual std::shared_ptr<storage::memory_env> copy_disk();
   // From now on each writing call fails with probability `p`.
   void break_disk(double p);
+  // The n-th reading call from now fails once, in this process or a later one. 0: none does.
+  void fail_read(uint64_t n);
+  uint64_t read_errors() const { return read_errors_; }  // how many did
+  // How many reads have failed at a bad block.
+  uint64_t bad_block_reads() const;
+  // The operator rescues the bad blocks that a node cannot do without: all but those of snapshots.
+  void rescue_bad_blocks();
   // The disk stops answering, or answers again, at the latest when the process has ended.
   void stall_disk(bool stalled);
   // Whenever a log must become durable, the disk takes a time between these. Other calls cost
@@ -123,12 +130,14 @@ class site {
  private:
   std::unique_ptr<storage::memory_env> replace_disk(std::unique_ptr<storage::memory_env> with);
   void exit_after_disk_failure();
+  void watch_reads();
   void set_paused(caf::actor_id actor, bool is_paused);
   void apply_pauses();
 
   std::unique_ptr<storage::memory_env> files_ = std::make_unique<storage::memory_env>();
   std::vector<std::unique_ptr<storage::memory_env>> lost_disks_;
   uint64_t disks_ = 1;
+  uint64_t reads_to_error_ = 0, read_errors_ = 0;
   byte_count disk_size_ = no_bound;
   std::pair<duration, duration> sync_time_;
   std::shared_ptr<wall_clock::jumps> jumps_ = std::make_shared<wall_clock::jumps>();

@@ -86,6 +86,7 @@ struct memory_env::inode {
   std::string live;
   std::string durable;
   std::vector<change> unsynced;
+  std::set<uint64_t> bad_sectors;  // their offsets
   uint64_t allocated = 0;
   bool is_dir = false;
   bool locked = false;
@@ -103,6 +104,12 @@ struct memory_env::inode {
       });
     }
     unsynced.push_back({true, live.size(), {}});
+  }
+  // The bytes from `begin` to `end` were written or cut off.
+  void renew_sectors(uint64_t begin, uint64_t end) {
+    std::erase_if(bad_sectors, [&](uint64_t at) {
+      return begin <= at && std::min<uint64_t>(at + sector_size, live.size()) <= end;
+    });
   }
   uint64_t cost() const { return std::max<uint64_t>(live.size(), allocated); }
 };
@@ -122,6 +129,7 @@ class memory_file final : public file {
     const bool full = fits < offset + bytes.size();
     if (full) bytes = bytes.substr(0, fits > offset ? fits - offset : 0);
     put(node_->live, bytes.empty() ? 0 : offset, bytes);
+    node_->renew_sectors(offset, offset + bytes.size());
     node_->unsynced.push_back({false, offset, std::string(bytes)});
     if (full) return full_error();
     return env_.power();
@@ -129,7 +137,13 @@ class memory_file final : public file {
 
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t length) override {
     TROUPE_TRY(look("read"));
-    return offset < node_->live.size() ? node_->live.substr(offset, length) : std::string();
+    auto bytes = offset < node_->live.size() ? node_->live.substr(offset, length) : std::string();
+    const auto bad = node_->bad_sectors.lower_bound(offset - offset % memory_env::sector_size);
+    if (bytes.empty() || bad == node_->bad_sectors.end() || *bad >= offset + bytes.size())
+      return bytes;
+    ++env_.bad_reads_;
+    return absl::UnknownError(
+        absl::StrCat("read at ", *bad, " of ", path(), ": Input/output error"));
   }
 
   absl::StatusOr<uint64_t> size() override {
@@ -141,6 +155,7 @@ class memory_file final : public file {
     TROUPE_TRY(enter("truncate"));
     if (room_for(size) < size) return full_error();
     node_->live.resize(size);
+    node_->renew_sectors(size, size);
     node_->allocated = std::min(node_->allocated, size);
     node_->unsynced.push_back({true, size, {}});
     return env_.power();
@@ -229,7 +244,7 @@ class memory_lock final : public dir_lock {
 
 memory_env::memory_env() = default;
 
-memory_env::memory_env(const memory_env& from) : env() {
+memory_env::memory_env(const memory_env& from) : env(), bad_reads_(from.bad_reads_) {
   // A file may have a live name, a durable name and unsynced ones: all must share one copy.
   std::map<const inode*, std::shared_ptr<inode>> copies;
   const auto copy_of = [&](const std::shared_ptr<inode>& node) {
@@ -274,6 +289,25 @@ void memory_env::crash(uint64_t seed) {
 }
 
 void memory_env::power_off_at(uint64_t call) { power_off_call_ = calls_ + call; }
+
+bool memory_env::spoil_sector(const std::string& path, uint64_t offset) {
+  const auto found = live_.find(path);
+  if (found == live_.end() || offset >= found->second->live.size()) return false;
+  found->second->bad_sectors.insert(offset - offset % sector_size);
+  return true;
+}
+
+// A crash may bring back a file whose removal is not durable.
+void memory_env::mend_sectors(const std::function<bool(const std::string&)>& is_chosen) {
+  for (const auto* all : {&live_, &durable_})
+    for (const auto& [path, node] : *all)
+      if (is_chosen(path)) node->bad_sectors.clear();
+}
+
+bool memory_env::has_bad_sectors() const {
+  const auto is_bad = [](const auto& name) { return !name.second->bad_sectors.empty(); };
+  return std::ranges::any_of(live_, is_bad) || std::ranges::any_of(durable_, is_bad);
+}
 
 uint64_t memory_env::used() const {
   uint64_t sum = 0;

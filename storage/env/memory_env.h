@@ -25,7 +25,7 @@ class memory_env final : public env {
 
   memory_env();
   // Copies the disk at this moment, both what is written and what is durable. The copy has no open
-  // files, no locks and no faults.
+  // files, no locks and no faults but its bad sectors.
   memory_env(const memory_env& from);
   ~memory_env() override;
 
@@ -54,6 +54,14 @@ class memory_env final : public env {
   void set_fault(fault f) { fault_ = std::move(f); }
   // The same for calls that only read: read, size, list, and opening an existing file.
   void set_read_fault(fault f) { read_fault_ = std::move(f); }
+  // The sector with this byte cannot be read (kUnknown, as EIO is) until all of it is written again
+  // or cut off. It stays so in a crash and in a copy. False when the file has no such byte.
+  bool spoil_sector(const std::string& path, uint64_t offset);
+  // The bad sectors of the chosen files can be read again, with their old content.
+  void mend_sectors(const std::function<bool(const std::string& path)>& is_chosen);
+  bool has_bad_sectors() const;
+  // The number of reads that have failed at a bad sector.
+  uint64_t bad_reads() const { return bad_reads_; }
   // Limits the size of the disk. A write beyond it writes what fits and fails with
   // kResourceExhausted.
   void set_capacity(uint64_t bytes) { capacity_ = bytes; }
@@ -113,6 +121,7 @@ class memory_env final : public env {
   fault read_fault_;
   uint64_t capacity_ = std::numeric_limits<uint64_t>::max();
   uint64_t calls_ = 0;
+  uint64_t bad_reads_ = 0;
   uint64_t power_off_call_ = 0;  // 0: none is planned
   bool power_off_ = false;
   bool files_in_order_ = false;

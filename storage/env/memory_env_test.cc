@@ -175,6 +175,26 @@ TEST_F(memory_env_test, a_fault_of_reading_takes_the_place_of_each_call_that_rea
   EXPECT_EQ(content("d/f"), "new");
 }
 
+TEST_F(memory_env_test, a_bad_sector_cannot_be_read_until_all_of_it_is_written_again) {
+  make_durable("d/f");
+  auto f = *files_.open("d/f", open_mode::existing);
+  ASSERT_TRUE(f->write(0, std::string(2000, 'x')).ok() && f->sync().ok());
+  EXPECT_FALSE(files_.spoil_sector("d/f", 2000));
+  ASSERT_TRUE(files_.spoil_sector("d/f", 600));
+  files_.crash(1);
+  f = *files_.open("d/f", open_mode::existing);
+  EXPECT_TRUE(f->read(0, 512).ok() && f->read(1024, 5000).ok());
+  EXPECT_TRUE(absl::IsUnknown(f->read(0, 513).status()));
+  ASSERT_TRUE(f->write(512, std::string(511, 'y')).ok());
+  EXPECT_TRUE(absl::IsUnknown(f->read(1023, 1).status()));
+  EXPECT_EQ(files_.bad_reads(), 2u);
+  ASSERT_TRUE(f->write(512, std::string(512, 'y')).ok());
+  EXPECT_TRUE(f->read(0, 2000).ok());
+  ASSERT_TRUE(files_.spoil_sector("d/f", 1999));
+  ASSERT_TRUE(f->truncate(1536).ok() && f->truncate(2000).ok());
+  EXPECT_FALSE(files_.has_bad_sectors());
+}
+
 TEST_F(memory_env_test, a_copy_has_what_is_written_and_what_is_durable_and_a_life_of_its_own) {
   make_durable("d/f");
   auto f = *files_.open("d/f", open_mode::existing);

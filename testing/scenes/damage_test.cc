@@ -1,5 +1,6 @@
 // Logs with corrupt bytes on the disk: the node drops what it cannot read, keeps its promises, and
 // repairs its log from other nodes. Scenario 66 for a whole cluster.
+#include "testing/rot.h"
 #include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
@@ -131,6 +132,19 @@ TEST_P(damage_test, two_nodes_with_damage_at_different_places_make_each_other_wh
     restart(id);
     EXPECT_FALSE(lacks_entries(id));
   }
+}
+
+// The overwritten place has an intact batch, which only does not belong there.
+TEST_P(damage_test, a_write_that_lands_on_another_batch_loses_neither) {
+  auto& s = play_many_writes(3);
+  const auto victim = a_follower();
+  const auto all = s.nodes().extents_after_power_cut(victim, s.nodes().main());
+  ASSERT_GT(all.size(), 28u);
+  const misdirected_write write{all[3 + GetParam() * 2], all[4 + GetParam() * 14 % 22]};
+  s.nodes().misdirect(victim, s.nodes().main(), write, all);
+  up_again(victim);
+  EXPECT_TRUE(s.run_until([&] { return lacks_entries(victim); }, 100ms));
+  expect_whole_again(victim);
 }
 
 // All that a segment's header says can be found out from what is around it.

@@ -45,13 +45,53 @@ class lost_state_test : public members_scene, public testing::WithParamInterface
       if (id != a && id != b) return id;
     return {};
   }
+  // The log of `leader` begins behind the end of that of `behind`, and only the log of `bridge`
+  // connects them. `behind` has the last entry that `bridge` purged, and is down.
+  struct roles {
+    node_id leader, bridge, behind;
+  };
+  roles play_gap(bool behind_knows_commit) {
+    auto& s = write_some(3);
+    const roles r{leader_, a_follower(), third(leader_, a_follower())};
+    if (!behind_knows_commit) s.net().cut(r.leader, r.bridge), s.net().cut(r.behind, r.leader);
+    const auto before = s.of(r.behind).last;
+    // Each batch has a segment of its own, and a purge leaves the newest one.
+    for (int i = 0; i < 2; ++i) s.begin_write(r.leader), s.run_for(10ms);
+    s.run_for(behind_knows_commit ? 2s : 20ms);  // a node saves its commit index with a delay
+    const auto has = s.of(r.behind);
+    EXPECT_GT(has.last, before);
+    EXPECT_EQ(has.applied == has.last, behind_knows_commit);
+    s.nodes().kill(r.behind);
+    s.net().heal();
+    EXPECT_TRUE(s.run_until(
+        [&] { return s.nodes().handle_of(r.bridge).metrics().applied >= has.last; }, 5s));
+    compact(r.bridge);
+    EXPECT_EQ(s.of(r.bridge).purged, has.last);
+    write(20);
+    compact(r.leader);
+    return r;
+  }
+  // Both lose their states, and the old leader leads again.
+  void lose_both_states(const roles& r) {
+    auto& s = *stage_;
+    ASSERT_TRUE(s.nodes().rot_snapshot(r.leader) && s.nodes().rot_snapshot(r.bridge));
+    up_again(r.leader), up_again(r.behind);
+    ASSERT_TRUE(s.run_until([&] { return s.leader() == r.leader; }, 20s));
+    up_again(r.bridge);
+  }
+  void expect_all_whole_again(uint64_t applied) {
+    auto& s = *stage_;
+    const auto is_whole = [&](node_id id) { return s.applied_at(id) >= applied; };
+    EXPECT_TRUE(s.run_until([&] { return std::ranges::all_of(s.nodes().ids(), is_whole); }, 60s));
+    EXPECT_TRUE(s.write_somewhere(10s));
+  }
   bool same_as_leader(node_id id) {
     auto& s = *stage_;
     const auto leader = s.leader();
     return leader && s.nodes().is_up(id) && s.applied_at(id) == s.applied_at(leader);
   }
   void expect_whole_again(node_id id, duration within = 10s) {
-    EXPECT_TRUE(stage_->run_until([&] { return same_as_leader(id); }, within))
+    ASSERT_TRUE(stage_->run_until([&] { return same_as_leader(id); }, within))
         << "n" << id << " has " << stage_->applied_at(id);
     EXPECT_GT(stage_->nodes().handle_of(id).metrics().snapshot, log_index(0));
   }
@@ -206,6 +246,103 @@ TEST_P(lost_state_test, a_leader_whose_snapshot_is_damaged_sends_another_one) {
   ASSERT_TRUE(s.nodes().rot_snapshot_of_running(leader_));
   up_again(away);
   expect_whole_again(away, 30s);
+}
+
+// -- bad blocks -----------------------------------------------------------------------------------
+
+TEST_P(lost_state_test, a_leader_whose_snapshot_has_a_bad_block_sends_another_one) {
+  auto& s = write_some(3);
+  const auto away = a_follower();
+  s.nodes().kill(away);
+  write(60);
+  for (const auto id : s.nodes().up()) compact(id);
+  // A new leader has no batches at hand.
+  ASSERT_EQ(order(transfer{}), raft_errc::none);
+  leader_ = s.await_leader();
+  ASSERT_TRUE(s.nodes().spoil_snapshot_block(leader_, s.nodes().main()));
+  up_again(away);
+  expect_whole_again(away, 30s);
+}
+
+TEST_P(lost_state_test, a_node_whose_snapshot_has_a_bad_block_starts_and_fetches_another_one) {
+  auto& s = play(3);
+  const auto victim = a_follower();
+  s.nodes().kill(victim);
+  ASSERT_TRUE(s.nodes().spoil_snapshot_block(victim, s.nodes().main()));
+  up_again(victim);
+  expect_whole_again(victim);
+}
+
+// A sole member could get no other snapshot.
+TEST_P(lost_state_test, a_read_error_that_passes_costs_no_snapshot) {
+  auto& s = play(1);
+  const auto applied = s.applied_at(leader_);
+  s.nodes().kill(leader_);
+  auto& site = s.nodes().at(leader_);
+  for (uint64_t n = GetParam(); site.read_errors() == (n - 1) / 8; n += 8) {
+    site.fail_read(n);
+    const auto is_whole = [&] {
+      site.start();
+      return site.is_up() && s.applied_at(leader_) == applied;
+    };
+    ASSERT_TRUE(s.run_until(is_whole, 5s)) << "read " << n;
+    site.kill();
+  }
+  EXPECT_GT(site.read_errors(), 2u);
+}
+
+// -- two corrupt snapshots, and a third node that is behind ---------------------------------------
+
+TEST_P(lost_state_test, a_leader_with_its_state_replaces_one_of_two_corrupt_snapshots) {
+  const auto r = play_gap(/*behind_knows_commit=*/false);
+  auto& nodes = stage_->nodes();
+  // A new leader has no batches at hand.
+  for (const auto id : {r.bridge, r.leader}) ASSERT_EQ(order(transfer{id}), raft_errc::none);
+  ASSERT_TRUE(nodes.rot_snapshot_of_running(r.leader) && nodes.rot_snapshot_of_running(r.bridge));
+  up_again(r.behind);
+  order(transfer{r.behind});  // is given up if the new snapshot takes too long
+  expect_whole_again(r.behind, 30s);
+  // The snapshot ends with the log, so the node has acknowledged no entry since.
+  EXPECT_EQ(order(transfer{r.behind}), raft_errc::none) << reply_.why;
+}
+
+TEST_P(lost_state_test, a_follower_with_its_state_replaces_one_of_two_corrupt_snapshots) {
+  const auto r = play_gap(/*behind_knows_commit=*/false);
+  auto& nodes = stage_->nodes();
+  const auto applied = stage_->applied_at(r.leader);
+  ASSERT_TRUE(nodes.rot_snapshot(r.leader) && nodes.rot_snapshot_of_running(r.bridge));
+  up_again(r.leader), up_again(r.behind);
+  expect_all_whole_again(applied);
+}
+
+TEST_P(lost_state_test, the_state_of_a_node_that_is_behind_replaces_two_corrupt_snapshots) {
+  const auto r = play_gap(/*behind_knows_commit=*/true);
+  const auto applied = stage_->applied_at(r.leader);
+  lose_both_states(r);
+  expect_all_whole_again(applied);
+}
+
+// The only state is too old for both logs, and the leader can send its node nothing.
+TEST_P(lost_state_test, a_leader_without_state_hands_over_to_one_whose_log_begins_earlier) {
+  const auto r = play_gap(/*behind_knows_commit=*/false);
+  const auto applied = stage_->applied_at(r.leader);
+  lose_both_states(r);
+  EXPECT_TRUE(stage_->run_until([&] { return stage_->leader() == r.bridge; }, 20s));
+  expect_all_whole_again(applied);
+}
+
+TEST_P(lost_state_test, a_gap_that_no_log_has_is_reported_and_causes_no_elections) {
+  const auto r = play_gap(/*behind_knows_commit=*/true);
+  auto& s = *stage_;
+  compact(r.bridge);
+  lose_both_states(r);
+  s.run_for(10s);
+  const auto term = s.term_of(r.leader);
+  s.run_for(20s);
+  EXPECT_EQ(s.term_of(r.leader), term);
+  for (const auto id : {r.leader, r.bridge}) EXPECT_NE(s.of(id).state_lost, "");
+  EXPECT_NE(s.of(s.leader()).obstacle, "");
+  EXPECT_NE(order(transfer{r.behind}), raft_errc::none);
 }
 
 INSTANTIATE_TEST_SUITE_P(bytes, lost_state_test, testing::Range<uint64_t>(1, 9));

@@ -13,13 +13,13 @@ bool logs_match(const entries& a, const entries& b) {
          std::min(a.end() - in_a, b.end() - in_b);
 }
 
-std::string_view broken_at(const node& n, std::span<const message* const> network,
+std::string_view broken_at(const node& n, std::span<const message* const> history,
                            core::vote_mode mode) {
   const auto applied = static_cast<long>(n.committed().value);
   bool is_committed = applied <= 1;
-  for (const auto* m : network) {
+  for (const auto* m : history) {
     if (const auto* e = std::get_if<was_elected>(m);
-        e && core::exceeds({e->leader, true}, n.saved(), mode) && n.reads_by_lease())
+        e && n.leads() && core::exceeds({e->leader, true}, n.saved(), mode) && n.reads_by_lease())
       return "lease safety: a leader reads by its lease after another one was elected";
     const auto* c = std::get_if<was_committed>(m);
     if (!c) continue;
@@ -36,12 +36,12 @@ std::string_view broken_at(const node& n, std::span<const message* const> networ
 }  // namespace
 
 std::string_view broken_rule(std::span<const node* const> nodes,
-                             std::span<const message* const> network, core::vote_mode mode) {
+                             std::span<const message* const> history, core::vote_mode mode) {
   for (size_t i = 0; i < nodes.size(); ++i) {
     for (size_t j = 0; j < i; ++j)
       if (!logs_match(nodes[i]->log(), nodes[j]->log()))
         return "log matching: two logs have an entry with one id, and differ up to it";
-    if (const auto rule = broken_at(*nodes[i], network, mode); !rule.empty()) return rule;
+    if (const auto rule = broken_at(*nodes[i], history, mode); !rule.empty()) return rule;
   }
   return "";
 }

@@ -10,7 +10,7 @@ namespace troupe::explore {
 
 // The rule that this state breaks; empty if there is none.
 std::string_view broken_rule(std::span<const node* const> nodes,
-                             std::span<const message* const> network, core::vote_mode mode);
+                             std::span<const message* const> history, core::vote_mode mode);
 
 // For a node that is elected while the history has `earlier`.
 std::string_view broken_by(const was_elected& now, const was_elected& earlier,

@@ -18,7 +18,7 @@ struct entry {
 
   bool operator==(const entry& other) const {
     return leader == other.leader && after_restart == other.after_restart &&
-           (members && other.members ? *members == *other.members : members == other.members);
+           (members == other.members || (members && other.members && *members == *other.members));
   }
 };
 // The first one has index 1.
@@ -64,5 +64,18 @@ struct was_committed {
 
 using message = std::variant<vote_requests, vote_answer, appends, acknowledgement, transfer,
                              was_elected, was_committed>;
+
+// In the order of `message`.
+enum class kind : uint8_t {
+  vote_requests,
+  vote_answer,
+  appends,
+  acknowledgement,
+  transfer,
+  was_elected,
+  was_committed
+};
+
+inline bool is_history(kind k) { return k == kind::was_elected || k == kind::was_committed; }
 
 }  // namespace troupe::explore

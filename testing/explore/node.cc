@@ -36,10 +36,10 @@ uint64_t further_entries(const entries& log) {
 
 }  // namespace
 
-node::node(const setup& bounds, node_id id)
+node::node(const setup& bounds, node_id id, const entry& founding)
     : setup_(&bounds),
       now_(beginning),
-      log_{{{}, std::make_shared<core::membership>(bounds.membership_with(bounds.quorum))}},
+      log_{founding},
       voter_({id, {}, view_of(log_), cluster, id.value}, bounds.timing(), bounds.mode, now_, {}) {}
 
 core::roster node::memberships() const {

@@ -22,8 +22,8 @@ struct step;
 
 class node {
  public:
-  // `bounds` outlives it.
-  node(const setup& bounds, node_id id);
+  // `bounds` outlives it. Its log has only the entry `founding`.
+  node(const setup& bounds, node_id id, const entry& founding);
 
   std::vector<step> own_steps() const;
   std::vector<step> steps_for(const message& m) const;

@@ -2,9 +2,8 @@
 
 #include <deque>
 #include <ranges>
-#include <utility>
 
-#include "absl/container/flat_hash_set.h"
+#include "testing/explore/hash_set.h"
 #include "testing/explore/state_graph.h"
 
 namespace troupe::explore {
@@ -15,18 +14,42 @@ struct origin {
   uint32_t from = 0, step = 0;
 };
 
+// The states whose edges are still to be followed, packed one behind the other.
+class state_queue {
+ public:
+  bool empty() const { return numbers_.empty(); }
+  void push(const state& s) {
+    for (const auto n : s.nodes) numbers_.push_back(n);
+    numbers_.push_back(static_cast<uint32_t>(s.network.size()));
+    for (const auto m : s.network) numbers_.push_back(m);
+  }
+  void pop_into(state& s) {
+    for (auto& n : s.nodes) n = pop();
+    s.network.resize(pop());
+    for (auto& m : s.network) m = pop();
+  }
+
+ private:
+  uint32_t pop() {
+    const auto number = numbers_.front();
+    numbers_.pop_front();
+    return number;
+  }
+
+  std::deque<uint32_t> numbers_;
+};
+
 std::vector<std::string> story_of(state_graph& graph, const std::deque<origin>& origins,
                                   origin last) {
   std::vector<uint32_t> steps{last.step};
   for (; last.from != 0; steps.push_back(last.step)) last = origins[last.from];
   std::vector<std::string> story;
   auto at = graph.first();
-  for (uint32_t left : steps | std::views::reverse)
-    graph.for_each_step(state_graph::state(at), [&](const auto& next, auto text, auto) {
-      if (left-- != 0) return;
-      at = next;
-      story.emplace_back(text);
-    });
+  for (const auto step : steps | std::views::reverse) {
+    const auto& e = graph.edges_of(at)[step];
+    story.emplace_back(graph.text_of(e));
+    follow(e, state(at), at);
+  }
   return story;
 }
 
@@ -34,27 +57,33 @@ std::vector<std::string> story_of(state_graph& graph, const std::deque<origin>& 
 
 search_result search(const setup& bounds, uint64_t max_states) {
   state_graph graph(bounds);
-  std::deque<state_graph::state> open{graph.first()};
-  absl::flat_hash_set<uint64_t> seen{graph.hash_of(open.front())};
+  state at = graph.first(), next;
+  state_queue open;
+  open.push(at);
+  hash_set seen;
+  seen.insert(graph.hash_of(at));
   std::deque<origin> origins(1);
   search_result result;
-  origin last;
   for (uint32_t from = 0, level_end = 1; !open.empty() && seen.size() < max_states; ++from) {
     if (from == level_end) ++result.depth, level_end = static_cast<uint32_t>(origins.size());
-    uint32_t step = 0;
-    graph.for_each_step(open.front(), [&](const auto& next, auto, std::string_view broken) {
-      const origin here{from, step++};
-      if (seen.insert(graph.hash_of(next)).second) {
-        origins.push_back(here);
-        open.push_back(next);
+    open.pop_into(at);
+    const auto edges = graph.edges_of(at);
+    for (const auto& e : edges) seen.prefetch(e.hash);
+    for (uint32_t step = 0; step < edges.size(); ++step) {
+      auto broken = edges[step].broken;
+      if (seen.insert(edges[step].hash)) {
+        follow(edges[step], at, next);
+        origins.push_back({from, step});
+        open.push(next);
         if (broken.empty()) broken = graph.broken_rule(next);
       }
-      if (!broken.empty() && result.broken.empty()) result.broken = broken, last = here;
-    });
-    if (!result.broken.empty()) break;
-    open.pop_front();
+      if (broken.empty()) continue;
+      result.states = seen.size();
+      result.broken = broken;
+      result.story = story_of(graph, origins, {from, step});
+      return result;
+    }
   }
-  if (!result.broken.empty()) result.story = story_of(graph, origins, last);
   result.states = seen.size();
   result.is_exhausted = open.empty();
   return result;

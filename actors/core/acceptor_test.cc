@@ -2,6 +2,7 @@
 // and hostile_test.cc what a hostile peer may send.
 #include "actors/core/acceptor.h"
 
+#include <set>
 #include <string>
 
 #include <gtest/gtest.h>
@@ -273,6 +274,12 @@ TEST(acceptor_test, a_saved_vote_never_falls) {
   EXPECT_DEATH(
       voter(asked(3, 2), vote_mode::standard).on_vote_saved(asked(3, 3), lease_over, jitter),
       "never falls");
+}
+
+TEST(acceptor_test, each_reason_for_a_refusal_has_its_own_text) {
+  std::set<std::string> texts{"unknown"};
+  for (int why = 0; why <= static_cast<int>(refusal_reason::nothing_new); ++why)
+    EXPECT_TRUE(texts.insert(to_string(static_cast<refusal_reason>(why))).second) << why;
 }
 
 }  // namespace

@@ -290,5 +290,75 @@ TEST(append_test, who_has_no_room_for_commands_removes_what_they_would_replace) 
   EXPECT_EQ(a.log().last_index(), log_index(3));
 }
 
+TEST(append_test, a_full_follower_takes_entries_without_commands) {
+  auto a = follower(log_of({{one, 3}}), won(3, 3));
+  batch_builder blank;
+  blank.add("");
+  const auto request =
+      from(won(3, 3), at(one, 3), {blank.seal(batch_kind::blank, three, {at(one, 3), 0})});
+  a.on_append_request(request, time_zero, /*full=*/true);
+  EXPECT_EQ(a.log().last(), at(three, 4));
+}
+
+TEST(append_test, commands_that_a_full_follower_has_need_no_room) {
+  auto a = follower(log_of({{one, 3}, {three, 4}}), won(3, 3));
+  auto request = from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)});
+  const auto again = a.on_append_request(request, time_zero, /*full=*/true);
+  EXPECT_EQ(std::get<accepted_append>(again).reply.durable, at(three, 4));
+  request.batches.push_back(batch_of(three, 5, 5));
+  request.use_reserve = true;
+  a.on_append_request(request, time_zero, /*full=*/true, request.batches[1]->size());
+  EXPECT_EQ(a.log().last(), at(three, 5));
+}
+
+// -- data directories -----------------------------------------------------------------------------
+
+// Its directory is 5, and its log ends with entry 3.
+acceptor on_disk(const log_id& promised = {}) {
+  return {{.id = node_id(1),
+           .saved = won(3, 3),
+           .log = log_of({{one, 3}}),
+           .cluster = 7,
+           .incarnation = 5,
+           .promised = promised},
+          usual,
+          vote_mode::advanced,
+          time_zero,
+          ms(200)};
+}
+
+TEST(append_test, an_append_for_another_data_directory_is_refused) {
+  auto a = on_disk();
+  auto request = from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)});
+  request.incarnation = 6;
+  const auto decision = a.on_append_request(request, time_zero);
+  EXPECT_EQ(std::get<append_refusal>(decision).reply.verdict, verdict::replaced);
+  EXPECT_EQ(a.log().last(), at(one, 3));
+  request.incarnation = 5;
+  EXPECT_EQ(accept(a, request).reply.durable, at(three, 4));
+}
+
+TEST(append_test, a_follower_tells_where_it_started_until_a_later_entry_is_registered) {
+  auto a = on_disk();
+  auto request = from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)});
+  EXPECT_EQ(accept(a, request).reply.started, at(one, 3));
+  request.acknowledged = at(three, 4);
+  EXPECT_EQ(accept(a, request).reply.started, log_id{});
+}
+
+TEST(append_test, a_follower_lacks_entries_until_it_has_all_that_it_lost) {
+  auto a = on_disk(at(one, 5));
+  accept(a, from(won(3, 3), at(one, 3), {batch_of(one, 4, 4)}));
+  EXPECT_TRUE(a.lacks_entries());
+  accept(a, from(won(3, 3), at(one, 4), {batch_of(one, 5, 5)}));
+  EXPECT_FALSE(a.lacks_entries());
+}
+
+TEST(append_test, a_node_without_a_cluster_takes_the_entries_of_any) {
+  auto a = on_disk();
+  a.join_cluster(0);
+  EXPECT_EQ(accept(a, from(won(3, 3), at(one, 3), {batch_of(three, 4, 4)})).batches.size(), 1);
+}
+
 }  // namespace
 }  // namespace troupe::core

@@ -170,5 +170,16 @@ TEST(candidacy_test, who_is_no_voter_does_not_count_itself) {
   EXPECT_EQ(c.on_vote_reply(granted_by(2)), result::won);
 }
 
+TEST(candidacy_test, a_grant_from_another_data_directory_does_not_count) {
+  auto nodes = majority_of(3).nodes();
+  nodes[node_id(2)].incarnation = 22;
+  for (const uint64_t incarnation : {22, 23}) {
+    auto reply = granted_by(2);
+    reply.incarnation = incarnation;
+    EXPECT_EQ(node_1({majority_of(3).configs(), nodes}).on_vote_reply(reply) == result::won,
+              incarnation == 22);
+  }
+}
+
 }  // namespace
 }  // namespace troupe::core

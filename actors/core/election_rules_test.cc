@@ -64,5 +64,44 @@ TEST(election_rules_test, a_follower_sleeps_only_when_it_knows_the_whole_log_as_
   EXPECT_FALSE(agrees_to_sleep(request, voter));
 }
 
+TEST(election_rules_test, a_follower_stays_awake_when_the_request_or_its_log_leaves_work) {
+  const auto sleeps = [](uint64_t previous, uint64_t committed, std::vector<batch_ptr> batches = {},
+                         log_id promised = {}) {
+    auto voter = node_2(won(1, 1), promised);
+    voter.on_committed(log_index(committed));
+    return agrees_to_sleep({.previous = at(one, previous),
+                            .committed = log_index(committed),
+                            .batches = std::move(batches),
+                            .sleep = true},
+                           voter);
+  };
+  EXPECT_TRUE(sleeps(5, 5));
+  EXPECT_FALSE(sleeps(4, 4));
+  EXPECT_FALSE(sleeps(5, 4));
+  EXPECT_FALSE(sleeps(5, 5, {batch_of(one, 6, 6)}));
+  EXPECT_FALSE(sleeps(5, 5, {}, at(one, 6)));
+}
+
+TEST(election_rules_test, a_node_campaigns_only_with_a_data_directory_that_the_cluster_knows) {
+  auto nodes = majority_of(3).nodes();
+  nodes[node_id(2)].incarnation = 22;
+  const auto memberships = only({majority_of(3).configs(), nodes});
+  for (const uint64_t incarnation : {22, 23}) {
+    acceptor voter(
+        {.id = node_id(2), .log = log_of({{one, 5}}), .incarnation = incarnation, .joined = true},
+        usual, vote_mode::advanced, time_zero, duration());
+    EXPECT_FALSE(may_campaign(voter, memberships)) << "a newcomer";
+    voter.on_named(true);
+    EXPECT_EQ(may_campaign(voter, memberships), incarnation == 22);
+  }
+}
+
+TEST(election_rules_test, a_node_that_lost_entries_neither_resumes_nor_takes_over) {
+  const auto alone = membership::of_majority({{node_id(2), "host:2"}});
+  EXPECT_FALSE(may_resume_leading(node_2(won(2, 2), at(one, 6)), only(alone)));
+  EXPECT_FALSE(accepts_transfer({node_id(2), won(1, 1), at(one, 5), 7},
+                                node_2(won(1, 1), at(one, 6)), only(majority_of(3))));
+}
+
 }  // namespace
 }  // namespace troupe::core

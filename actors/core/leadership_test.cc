@@ -339,5 +339,107 @@ TEST(leadership_test, a_disk_that_has_finished_nothing_for_a_minute_is_broken) {
   EXPECT_TRUE(l.disk_hangs(time_zero + ms(60'000)));
 }
 
+// -- membership -----------------------------------------------------------------------------------
+
+// The nodes 1 to 5, of which those in `configs` vote.
+membership voting(std::vector<quorum> configs) { return {std::move(configs), addresses_of(5)}; }
+
+void commit(leadership& l, uint64_t last) {
+  for (uint64_t from = 2; from <= 5; ++from) ack(l, from, at(me, last));
+  ASSERT_EQ(l.committed(), log_index(last));
+}
+
+TEST(leadership_test, the_quorums_change_only_after_an_own_entry_is_committed) {
+  auto l = of(majority_of(3));
+  const auto joint = voting({majority({1, 2, 3}), majority({3, 4, 5})});
+  append(l, 6);
+  EXPECT_FALSE(l.settled());
+  EXPECT_FALSE(l.may_propose(joint));
+  EXPECT_TRUE(l.may_propose(voting({majority({1, 2, 3})}))) << "only learners are added";
+  commit(l, 6);
+  EXPECT_TRUE(l.settled());
+  EXPECT_TRUE(l.may_propose(joint));
+}
+
+TEST(leadership_test,
+     a_joint_membership_may_be_taken_back_at_once_but_finished_only_when_committed) {
+  const auto before = voting({majority({1, 2, 3})}), after = voting({majority({3, 4, 5})});
+  auto l = of(before);
+  append(l, 6), commit(l, 6), append(l, 7), append(l, 8);
+  l.on_membership(voting({majority({1, 2, 3}), majority({3, 4, 5})}), at(me, 8));
+  commit(l, 7);
+  EXPECT_FALSE(l.settled());
+  EXPECT_TRUE(l.may_propose(before));
+  EXPECT_FALSE(l.may_propose(after));
+  commit(l, 8);
+  EXPECT_TRUE(l.settled());
+  EXPECT_TRUE(l.may_propose(after));
+}
+
+TEST(leadership_test, a_leader_that_is_no_member_does_not_count_its_own_disk) {
+  auto l = of(membership::of_majority({{node_id(2), "b"}, {node_id(3), "c"}}));
+  append(l, 6);
+  EXPECT_EQ(ack(l, 2, at(me, 6)), std::nullopt);
+  EXPECT_EQ(l.on_flushed(at(me, 6), time_zero), std::nullopt);
+  EXPECT_EQ(ack(l, 3, at(me, 6)), log_index(6));
+}
+
+TEST(leadership_test, nothing_is_known_of_a_node_that_is_no_member) {
+  auto l = of(majority_of(3));
+  const node_id stranger(9);
+  append(l, 6);
+  ack(l, 9, at(me, 6));
+  l.on_woken(stranger, time_zero);
+  EXPECT_FALSE(l.answers(stranger, time_zero));
+  EXPECT_EQ(l.durable(stranger), log_id{});
+  l.forget(stranger, /*replaced=*/true);
+  EXPECT_EQ(l.last_heard(stranger), std::nullopt);
+}
+
+TEST(leadership_test, a_member_was_last_heard_when_its_newest_answered_request_was_sent) {
+  auto l = of(majority_of(3));
+  EXPECT_EQ(l.last_heard(node_id(2)), std::nullopt);
+  ack(l, 2, {}, time_zero + ms(20));
+  ack(l, 2, {}, time_zero + ms(10));
+  EXPECT_EQ(l.last_heard(node_id(2)), time_zero + ms(20));
+}
+
+TEST(leadership_test, a_member_keeps_up_while_it_answers_and_lacks_few_entries) {
+  auto l = of(majority_of(3));
+  append(l, 9);
+  EXPECT_TRUE(l.keeps_up(node_id(1), 0, time_zero)) << "the leader itself";
+  EXPECT_FALSE(l.keeps_up(node_id(2), 100, time_zero)) << "it never answered";
+  ack(l, 2, {});
+  EXPECT_FALSE(l.keeps_up(node_id(2), 100, time_zero)) << "its log is empty";
+  ack(l, 2, at(me, 7));
+  EXPECT_FALSE(l.keeps_up(node_id(2), 1, time_zero));
+  EXPECT_TRUE(l.keeps_up(node_id(2), 2, time_zero));
+  EXPECT_FALSE(l.keeps_up(node_id(2), 2, time_zero + usual.lease()));
+}
+
+TEST(leadership_test, the_successor_answers_and_has_the_greatest_priority_then_the_longest_log) {
+  auto nodes = majority_of(5).nodes();
+  nodes[node_id(5)].priority = 1;
+  auto l = of({majority_of(5).configs(), nodes});
+  append(l, 9);
+  EXPECT_EQ(l.successor(time_zero), node_id());
+  ack(l, 2, at(me, 7)), ack(l, 3, at(me, 9)), ack(l, 4, at(me, 8));
+  EXPECT_EQ(l.successor(time_zero), node_id(3));
+  ack(l, 5, at(me, 6));
+  EXPECT_EQ(l.successor(time_zero), node_id(5));
+  EXPECT_EQ(l.successor(time_zero, {node_id(2), node_id(4)}), node_id(4));
+}
+
+TEST(leadership_test, the_shown_time_is_bounded_by_the_set_clocks_of_a_write_quorum) {
+  auto l = of(majority_of(3));
+  const auto now = time_zero + ms(10);
+  EXPECT_EQ(l.shown_time(now, log_time(5000)).least, log_time());
+  EXPECT_EQ(l.shown_time(now, log_time(5000)).most, log_time(UINT64_MAX));
+  l.on_clock(node_id(2), log_time(1000), time_zero, now, std::chrono::milliseconds(500));
+  EXPECT_EQ(l.shown_time(now, log_time(5000)).least, log_time(1500));
+  EXPECT_EQ(l.shown_time(now, log_time(5000)).most, log_time(5000));
+  EXPECT_EQ(l.shown_time(now, log_time(1)).most, log_time(1510)) << "the answer took 10 ms";
+}
+
 }  // namespace
 }  // namespace troupe::core

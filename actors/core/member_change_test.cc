@@ -9,6 +9,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/core/quorum_text.h"
 #include "testing/core/member_samples.h"
 
 namespace troupe::core {
@@ -227,6 +228,17 @@ TEST(member_change_test, what_makes_no_sense_at_all_is_refused) {
   EXPECT_EQ(outcome(membership(), {{kind::add_voters, known({1}), {}}}),
             "there is no membership yet");
   EXPECT_EQ(outcome(five(), {{kind(9), known({1}), {}}}), "unknown change 9");
+}
+
+TEST(member_change_test, a_goal_can_follow_when_its_ready_nodes_can_both_elect_and_commit) {
+  const auto follows = [](const char* voters, uint64_t ready) {
+    return can_follow({{*parse_quorum(voters)}, addresses_of(4)},
+                      [&](node_id id) { return id.value <= ready; });
+  };
+  for (const char* voters : {"read 3 write 2 of (1,2,3,4)", "read 2 write 3 of (1,2,3,4)"}) {
+    EXPECT_FALSE(follows(voters, 2)) << voters;
+    EXPECT_TRUE(follows(voters, 3)) << voters;
+  }
 }
 
 }  // namespace

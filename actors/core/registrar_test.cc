@@ -73,5 +73,39 @@ TEST(registrar_test, a_sole_member_is_the_founder_at_each_address_where_it_is_fo
   EXPECT_EQ(found.directory_of(first_node).founded, log_time(7));
 }
 
+TEST(registrar_test, only_the_first_directory_of_a_member_without_one_is_registered) {
+  const membership members({quorum::majority({first_node})},
+                           {{first_node, member{"a", 11}}, {second_node, member{"b"}}});
+  registrar r;
+  r.on_incarnation(members, first_node, 12);
+  r.on_incarnation(members, second_node, 0);
+  r.on_incarnation(members, node_id(3), 33);
+  EXPECT_FALSE(r.has_news());
+  r.on_incarnation(members, second_node, 22);
+  r.on_incarnation(members, second_node, 23);
+  EXPECT_TRUE(r.has_news());
+  EXPECT_EQ(r.unregistered(), std::set{second_node});
+  EXPECT_EQ(r.take_incarnations(members).incarnation_of(second_node), 22);
+  EXPECT_FALSE(r.has_news());
+}
+
+TEST(registrar_test, a_directory_does_not_bring_back_a_node_that_was_removed) {
+  registrar r;
+  r.on_incarnation(membership::of_majority({{first_node, "a"}, {second_node, "b"}}), second_node,
+                   22);
+  const auto rest = membership::of_majority({{first_node, "a"}});
+  EXPECT_EQ(r.known(rest), rest);
+}
+
+TEST(registrar_test, a_start_waits_until_its_own_node_has_written) {
+  registrar r;
+  const auto members = pair_with({});
+  EXPECT_FALSE(r.on_start(members, node_id(3), entry_at(7))) << "no member";
+  r.on_start(members, first_node, entry_at(8));
+  r.on_start(members, second_node, entry_at(7));
+  EXPECT_EQ(r.take_starts(members, [](node_id) { return entry_at(8); }), pair_with(entry_at(8)));
+  EXPECT_TRUE(r.has_news());
+}
+
 }  // namespace
 }  // namespace troupe::core

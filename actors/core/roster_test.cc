@@ -73,5 +73,10 @@ TEST_F(roster_test, a_membership_takes_the_place_of_all_that_it_overwrites) {
   EXPECT_EQ(roster_.members(), majority_of(3));
 }
 
+TEST_F(roster_test, a_membership_that_is_not_newer_is_not_adopted) {
+  roster_.adopt(at(one, 4), majority_of(4));
+  EXPECT_EQ(roster_.members(), majority_of(5));
+}
+
 }  // namespace
 }  // namespace troupe::core

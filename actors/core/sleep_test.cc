@@ -75,5 +75,23 @@ TEST_F(sleep_test, a_follower_counts_its_timeout_from_the_last_pulse) {
   EXPECT_FALSE(follower.lease_live(now_ + times.lease() / 2));
 }
 
+TEST_F(sleep_test, only_a_drowsy_leader_falls_asleep) {
+  now_ += times.lease();
+  sleep_.doze(now_);
+  answer(second, true, now_), answer(third, true, now_);
+  ASSERT_TRUE(sleeps());
+  EXPECT_FALSE(sleeps()) << "it sleeps already";
+}
+
+TEST_F(sleep_test, after_a_sleep_a_silent_follower_is_awaited_again) {
+  now_ += times.lease();
+  sleep_.doze(now_);
+  answer(second, true, now_);
+  ASSERT_TRUE(sleeps());
+  sleep_.wake(now_), sleep_.doze(now_);
+  answer(second, true, now_);
+  EXPECT_FALSE(sleeps());
+}
+
 }  // namespace
 }  // namespace troupe::core

@@ -105,5 +105,12 @@ TEST(snapshot_request_test, an_installed_one_is_the_log_and_is_committed) {
   EXPECT_TRUE(a.lacks(at(leader, 10)));
 }
 
+TEST(snapshot_request_test, one_for_this_data_directory_is_taken) {
+  auto request = up_to(at(leader, 9));
+  request.incarnation = 5;
+  EXPECT_TRUE(
+      std::holds_alternative<accepted_piece>(follower().on_snapshot_request(request, time_zero)));
+}
+
 }  // namespace
 }  // namespace troupe::core

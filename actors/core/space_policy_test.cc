@@ -59,5 +59,14 @@ TEST(space_policy_test, a_full_disk_takes_a_limited_number_of_entries_that_tell_
   EXPECT_TRUE(space.may_tell_time());
 }
 
+TEST(space_policy_test, the_shortage_ends_when_a_follower_has_space_again) {
+  space_policy space;
+  space.on_follower_disk(node_id(2), true);
+  ASSERT_TRUE(space.recount(majority_of(2)));
+  space.on_follower_disk(node_id(2), false);
+  EXPECT_TRUE(space.recount(majority_of(2)));
+  EXPECT_FALSE(space.is_short());
+}
+
 }  // namespace
 }  // namespace troupe::core

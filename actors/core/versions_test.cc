@@ -54,5 +54,13 @@ TEST_F(versions_test, one_member_that_wants_an_order_holds_back_all_but_a_new_cl
   EXPECT_EQ(automatic(/*is_new=*/true), machine_version(3));
 }
 
+TEST_F(versions_test, only_a_member_that_answers_and_lacks_a_version_opposes_it) {
+  offers.hear(node_id(2), {{0, 2}}, at);
+  EXPECT_TRUE(offers.is_unopposed(machine_version(2), with_learner, at));
+  EXPECT_FALSE(offers.is_unopposed(machine_version(3), with_learner, at));
+  at += std::chrono::seconds(2);
+  EXPECT_TRUE(offers.is_unopposed(machine_version(3), with_learner, at));
+}
+
 }  // namespace
 }  // namespace troupe::core

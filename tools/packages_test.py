@@ -49,9 +49,10 @@ class PackagesTest(unittest.TestCase):
                          self.installed_by('build //tools:node', _NODE), {'redis-tools'})
         self.assertNotIn('prometheus', self.installed_by('build //a', 'py_test rule //a:a\n'))
 
-    def test_tests_get_all_packages(self):
-        self.assertEqual(self.installed_by('--batch test //...'), _ALL)
-        self.assertEqual(self.installed_by('run //a', 'py_test rule //a:a\n'), _ALL)
+    def test_tests_get_all_packages_but_those_of_manual_commands(self):
+        self.assertEqual(self.installed_by('--batch test //...'), _ALL - {'llvm-19'})
+        self.assertEqual(self.installed_by('run //a', 'py_test rule //a:a\n'), _ALL - {'llvm-19'})
+        self.assertIn('llvm-19', self.installed_by('run --config=coverage //a'))
 
     def test_other_commands_need_only_bazel_and_the_compilers(self):
         for command in 'clean', 'help test', '--batch help test', '--output_base test clean', '':

@@ -1,0 +1,108 @@
+"""`record PROGRAMS OUT.tar.xz` stores data directories that the programs of a release write.
+
+PROGRAMS is a directory with its `node` and `ctl`, and from 0.3.0 on with `ledger`. Each data
+directory has a snapshot and later entries, and its process was killed. `replies.json` has what the
+node replied to QUESTIONS. Commands that the release refuses are left out."""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tarfile
+from typing import Sequence
+
+from testing.process import nodes, resp
+
+Words = tuple[object, ...]
+
+YEAR_2200 = 7258118400
+BEFORE_SNAPSHOT: Sequence[Words] = (
+    ('MSET', 'text', 'a', 'deleted', 'b', 'empty', '', 'runs', 0), ('SET', 'long', 'abc' * 6000),
+    ('SET', 'dated', 'c', 'EXAT', YEAR_2200), ('SET', 'expired', 'd', 'PX', 1),
+    ('HSET', 'hash', 'f', 1, 'g', 2), ('RPUSH', 'list', *range(2000)), ('SADD', 'set', 'x', 'y'),
+    ('ZADD', 'sorted', 1.5, 'x', 2, 'y'), ('EXPIREAT', 'sorted', YEAR_2200),
+    ('XADD', 'stream', '1-1', 'f', 'v'), ('XGROUP', 'CREATE', 'stream', 'readers', 0),
+    ('PFADD', 'distinct', 'x', 'y'), ('GEOADD', 'places', 13.4, 52.5, 'x'),
+    ('SESSION', 'early', 1, 'INCR', 'count'))
+AFTER_SNAPSHOT: Sequence[Words] = (
+    ('APPEND', 'text', 'z'), ('DEL', 'deleted'), ('APPEND', 'long', 'z'), ('SET', 'late', 'e'),
+    ('HINCRBY', 'hash', 'f', 5), ('LPOP', 'list'), ('SADD', 'set', 'z'),
+    ('ZINCRBY', 'sorted', 1, 'x'), ('XADD', 'stream', '2-1', 'f', 'w'),
+    ('XREADGROUP', 'GROUP', 'readers', 'ann', 'COUNT', 1, 'STREAMS', 'stream', '>'),
+    ('EVAL', 'return redis.call("SET", KEYS[1], "f")', 1, 'scripted'),
+    ('SESSION', 'late', 1, 'INCR', 'count'))
+QUESTIONS: Sequence[Words] = (
+    ('SESSION', 'early', 1, 'INCR', 'count'), ('SESSION', 'late', 1, 'INCR', 'count'),
+    ('MGET', 'text', 'deleted', 'empty', 'long', 'dated', 'expired', 'late', 'scripted', 'count'),
+    ('EXPIRETIME', 'dated'), ('EXPIRETIME', 'sorted'), ('HMGET', 'hash', 'f', 'g'),
+    ('LRANGE', 'list', 0, -1), ('SORT', 'set', 'ALPHA'), ('ZRANGE', 'sorted', 0, -1, 'WITHSCORES'),
+    ('XRANGE', 'stream', '-', '+'), ('XPENDING', 'stream', 'readers'), ('PFCOUNT', 'distinct'),
+    ('GEOHASH', 'places', 'x'), ('DBSIZE',))
+
+
+def replies(node: nodes.Node, commands: Sequence[Words]) -> list[tuple[Words, object]]:
+    accepted: list[tuple[Words, object]] = []
+    for words in commands:
+        try:
+            accepted.append((words, node.call(*words)))
+        except resp.Error as error:
+            print(f'left out: {words[0]}: {error}'[:100])
+    return accepted
+
+
+def new_node(programs: str, *flags: str) -> nodes.Node:
+    raft, port = nodes.free_ports(), nodes.free_ports()
+    node = nodes.Node([f'--raft_address=127.0.0.1:{raft}', f'--client_address=127.0.0.1:{port}',
+                       *flags], port)
+    node.program, node.raft_port = f'{programs}/node', raft
+    return node
+
+
+def record_node(programs: str, machine: str, archive: tarfile.TarFile) -> None:
+    node = new_node(programs, f'--machine={machine}')
+    address = f'127.0.0.1:{node.raft_port}'
+    # A node links files into its snapshot only while it has another member.
+    learner = new_node(programs, '--id=2', f'--join={address}', '--voter=false')
+    ctl = [f'{programs}/ctl', f'--node={address}']
+    try:
+        node.start().call('SET', 'text', 'first')
+        learner.start()
+        nodes.await_until('it has joined', lambda: learner.status()['applied_index'] > 0)
+        replies(node, BEFORE_SNAPSHOT)
+        subprocess.run([*ctl, 'snapshot', '1'], check=True)
+        subprocess.run([*ctl, 'remove', '2'], check=True)
+        replies(node, AFTER_SNAPSHOT)
+        answered = replies(node, QUESTIONS)
+        node.kill()
+        pathlib.Path(node.data_dir(), 'replies.json').write_text(json.dumps(answered), 'ascii')
+        archive.add(node.data_dir(), machine, filter=stored)
+    finally:
+        node.discard()
+        learner.discard()
+
+
+def record_ledger(programs: str, name: str, modes: Sequence[str], archive: tarfile.TarFile) -> None:
+    directory, port = nodes.make_dir(), nodes.free_ports()
+    for mode in modes:
+        subprocess.run([f'{programs}/ledger', f'--troupe.data-dir={directory}',
+                        f'--troupe.address=127.0.0.1:{port}', mode], check=True)
+    archive.add(directory, name, filter=stored)
+
+
+def stored(file: tarfile.TarInfo) -> tarfile.TarInfo | None:
+    """Leaves out RocksDB's diagnostic log, which is large and describes the computer."""
+    return None if os.path.basename(file.name).startswith('LOG') else file
+
+
+def record(programs: str, out: str) -> None:
+    with tarfile.open(out, 'w:xz') as archive:
+        for machine in 'memory', 'rocksdb':
+            record_node(programs, machine, archive)
+        if os.path.exists(f'{programs}/ledger'):
+            record_ledger(programs, 'actor', ('begin-actor', 'write-actor'), archive)
+            record_ledger(programs, 'host', ('write-host',), archive)
+
+
+if __name__ == '__main__':
+    record(os.path.abspath(sys.argv[1]), sys.argv[2])

@@ -1,0 +1,105 @@
+"""Programs of the releases run, and the data that the releases stored opens whole (README.md)."""
+
+import json
+import pathlib
+import shutil
+import subprocess
+import tarfile
+import unittest
+
+from testing.process import certificates, nodes
+
+HERE = 'testing/released'
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.directory = nodes.make_dir()
+        self.addCleanup(shutil.rmtree, self.directory)
+
+    def run_program(self, name, *arguments):
+        done = subprocess.run([f'{HERE}/{name}', *map(str, arguments)], capture_output=True,
+                              text=True, timeout=300, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def run_ledger(self, mode, data):
+        self.run_program('ledger', f'--troupe.data-dir={data}',
+                         f'--troupe.address=127.0.0.1:{nodes.free_ports()}', mode)
+
+
+class Programs(Case):
+    def test_time_tls_and_storage_of_0_2_0(self):
+        self.run_program('timed', self.directory, certificates.make('node=127.0.0.1'),
+                         nodes.free_ports(2))
+
+    def test_machines_members_and_transports_of_0_3_0(self):
+        self.run_program('member', self.directory, nodes.free_ports())
+
+    def test_replicated_actors_and_hosts_of_0_3_0(self):
+        self.run_ledger('use', self.directory)
+
+
+class StoredData(Case):
+    def unpack(self, release, name):
+        into = pathlib.Path(self.directory, name)
+        shutil.rmtree(into, ignore_errors=True)
+        with tarfile.open(f'{HERE}/data/{release}.tar.xz') as archive:
+            archive.extractall(self.directory, (f for f in archive if f.name.split('/')[0] == name))
+        return into
+
+    def assert_snapshot_has(self, data, *magics):
+        snapshot, = data.glob('snapshots/*.snapshot')
+        for magic in magics:
+            self.assertIn(magic, snapshot.read_bytes())
+
+    def check_node(self, data, machine):
+        """It replies as the release did, takes a write, and has both after a restart."""
+        node = nodes.one_node(self)
+        node.flags += [f'--data_dir={data}', f'--machine={machine}']
+        for run in 1, 2:
+            node.start()
+            for words, reply in json.loads((data / 'replies.json').read_text()):
+                self.assertEqual(node.call(*words), reply, words)
+            self.assertEqual(node.call('INCR', 'runs'), run)
+            # A state that did not open would be replaced, and give the same replies.
+            self.assertNotIn('rebuilding', node.log())
+            self.assertEqual(node.stop()[0], 0)
+
+    def check_release(self, release, magic):
+        with self.subTest('the snapshot in memory'):
+            data = self.unpack(release, 'memory')
+            self.assert_snapshot_has(data, magic)
+            self.check_node(data, 'memory')
+        with self.subTest('the state in RocksDB'):
+            self.check_node(self.unpack(release, 'rocksdb'), 'rocksdb')
+        with self.subTest('the snapshot of RocksDB'):
+            data = self.unpack(release, 'rocksdb')
+            self.assert_snapshot_has(data, b'TROUPER1')
+            shutil.rmtree(data / 'machine')
+            self.check_node(data, 'rocksdb')
+
+    def test_a_node_of_0_1_0(self):
+        self.check_release('0.1.0', b'TROUPEK1')
+
+    def test_a_node_of_0_2_0(self):
+        self.check_release('0.2.0', b'TROUPEK2')
+
+    def test_a_node_of_0_3_0(self):
+        self.assertTrue(list(self.unpack('0.3.0', 'rocksdb').glob('snapshots/*.link')))
+        self.check_release('0.3.0', b'TROUPEK3')
+
+    def test_a_replicated_actor_of_0_3_0(self):
+        data = self.unpack('0.3.0', 'actor')
+        self.assert_snapshot_has(data, b'TROUPEX1', b'TROUPEX2', b'TROUPEA1', b'TROUPEV1')
+        self.run_ledger('open-actor', data)
+
+    def test_a_killed_host_of_0_3_0(self):
+        data = self.unpack('0.3.0', 'host')
+        with_last_write = [file.name for file in data.rglob('*')
+                           if file.is_file() and b'latecomer' in file.read_bytes()]
+        self.assertEqual(with_last_write, ['journal'])
+        self.run_ledger('open-host', data)
+
+
+if __name__ == '__main__':
+    unittest.main()

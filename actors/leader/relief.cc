@@ -33,8 +33,8 @@ void leader::note_space() {
 
 // Clients retry `busy` but not `read_only`, so the latter waits until no successor is in sight.
 raft_errc leader::why_no_space() const {
-  const bool has_successor =
-      relief_.may_ask(now()) && space_.has_space_without(own_id(), protocol_.members());
+  const bool searches = !change_ && relief_.may_ask(now());
+  const bool has_successor = searches && space_.has_space_without(own_id(), protocol_.members());
   return has_successor ? raft_errc::busy : raft_errc::read_only;
 }
 

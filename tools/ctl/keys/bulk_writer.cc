@@ -17,7 +17,7 @@ absl::Status error_of_write(const retry_state& failed) {
   if (!failed.is_finished())
     return absl::UnavailableError("no leader with a quorum answers in time");
   return absl::AbortedError(failed.code == raft_errc::read_only
-                                ? "the leader's disk is full"
+                                ? "too many disks are full"
                                 : std::string(to_string(failed.code)));
 }
 

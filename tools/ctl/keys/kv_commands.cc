@@ -30,7 +30,7 @@ exit_code explain_code(session& s, raft_errc code) {
     case raft_errc::storage_failed:
       return say(refused, "the leader's disk failed");
     case raft_errc::read_only:
-      return say(refused, "the leader's disk is full, so it is read-only; nothing happened");
+      return say(refused, "too many disks are full; nothing happened");
     default:
       return refuse_without_leader(s);
   }
@@ -57,9 +57,17 @@ frames encoded(kv::op what, words args, uint8_t flags = 0) {
   return one;
 }
 
+// As ask_until_led, and also while the leader is busy: it may be transferring its leadership.
+std::optional<outcome> ask_until_taken(const session& s, const auto& ask) {
+  return ask_until(s, ask, [](const auto& o) {
+    return !o || (o->code != raft_errc::not_leader && o->code != raft_errc::quorum_lost &&
+                  o->code != raft_errc::busy);
+  });
+}
+
 action write(kv::op what, words args) {
   return [command = encoded(what, args)](session& s) {
-    const auto o = ask_until_led(s, [&] {
+    const auto o = ask_until_taken(s, [&] {
       return s.node.ask<outcome>(
           propose{.id = any_request(), .commands = command, .trace = s.chosen.trace},
           s.chosen.patience);
@@ -70,7 +78,7 @@ action write(kv::op what, words args) {
 }
 
 std::optional<outcome> ask_machine(session& s, const frames& queries) {
-  return ask_until_led(s, [&] {
+  return ask_until_taken(s, [&] {
     return s.node.ask<outcome>(read{.id = any_request(),
                                     .queries = queries,
                                     .mode = s.chosen.mode,

@@ -3,6 +3,7 @@
 
 #include "storage/durable/log_repair_scene.h"
 #include "storage/durable/restore_from.h"
+#include "storage/durable/salvage.h"
 #include "storage/memory_storage.h"
 
 namespace troupe::storage {
@@ -289,6 +290,17 @@ TEST_F(restore_test, what_was_set_aside_and_cannot_be_read_is_not_there) {
     files_.set_read_fault(nullptr);
     expect_whole();
   }
+}
+
+// A batch has landed on the one before it, and left stale bytes in its own place.
+TEST_F(restore_test, consecutive_batches_are_found_with_any_gap_between_them) {
+  const auto aside = *files_.open("data/log/" + aside_name({}, {}), open_mode::create);
+  ASSERT_TRUE(aside->write(0, written_[0]->bytes()).ok());
+  ASSERT_TRUE(aside->write(batch_size + 7, written_[1]->bytes()).ok());
+  salvage quarantine(files_, "data/log", {});
+  const auto found = quarantine.find({log_index(0), batch_name::before(*written_[2])}, MiB(1));
+  ASSERT_TRUE(found.ok() && !found->empty());
+  EXPECT_EQ(found->back()->bytes(), written_[1]->bytes());
 }
 
 // No other node may have these entries.

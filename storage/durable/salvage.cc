@@ -17,12 +17,13 @@ namespace {
 // How much is read at once, except for a larger batch.
 constexpr uint64_t run_size = MiB(1).value;
 
-// Adds a batch to the last of `runs`, or begins a new run.
+// Adds a batch to the last of `runs`, or begins a new run. Only marks may be between the batches of
+// a run; a misdirected write can leave a gap of any size between consecutive ones.
 void note_run(std::vector<batch_run>& runs, const std::string& path, uint64_t offset,
               const batch_ptr& b) {
   const uint64_t end = offset + b->bytes().size();
   if (runs.empty() || runs.back().path != path || end - runs.back().begin > run_size ||
-      !check_follows(runs.back().last, *b).ok())
+      (offset - runs.back().end) % mark::size != 0 || !check_follows(runs.back().last, *b).ok())
     runs.push_back({path, offset, 0, batch_name::before(*b), {}});
   runs.back().end = end;
   runs.back().last = b->tail();
@@ -40,7 +41,7 @@ absl::Status salvage::take_stock() {
   for (const auto& name : names) {
     const auto origin = parse_aside_name(name);
     if (!origin) continue;
-    // The stock is taken once, so an error that passes must not hide a file until the next start.
+    // An error that passes must not hide a file: it may not be read again until the next start.
     auto read = look_into(name, *origin, found);
     if (!read.ok()) read = look_into(name, *origin, found);
     if (!read.ok()) TROUPE_EVENT(warn) << "the quarantined data cannot be read: " << read.message();

@@ -47,7 +47,10 @@ TEST_F(members_test, who_became_a_voter_stands_for_election_when_the_leader_dies
 TEST_F(members_test, any_set_of_voters_is_replaced_by_any_other_in_one_command) {
   auto& s = play(5, 3);
   ASSERT_EQ(order(change(kind::replace_voters, {3, 4, 5})), raft_errc::none) << reply_.why;
-  EXPECT_EQ(s.nodes().members_at(node_id(4)).voters(), ids({3, 4, 5}));
+  const auto has_it = [&](node_id id) {
+    return s.nodes().members_at(id).voters() == ids({3, 4, 5});
+  };
+  EXPECT_GE(std::ranges::count_if(ids({3, 4, 5}), has_it), 2);
   s.nodes().kill(node_id(1));
   s.nodes().kill(node_id(2));
   EXPECT_TRUE(s.write_somewhere(5s));

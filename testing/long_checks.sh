@@ -1,5 +1,5 @@
 #!/bin/bash
-# The checks that take too long for CI. Run them before a release.
+# Runs the tests in ways that take too long for CI (tools/docs/evidence.md).
 #
 # usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz]      (default: all of them)
 #

@@ -324,6 +324,21 @@ TEST_F(log_repair_test, a_full_disk_hinders_no_repair) {
   expect_cut_to(3);
 }
 
+TEST_F(log_repair_test, a_full_disk_hinders_no_reset) {
+  const auto end = batch_after(whole_, leader_of(9), 2, 500)->tail();
+  for (const bool is_purged : {false, true}) {
+    memory_env disk(files_);
+    ASSERT_TRUE(disk.remove("data/log/reserve").ok());
+    ASSERT_TRUE(!is_purged || (disk.remove(path_of(1)).ok() && disk.remove(path_of(2)).ok()));
+    disk.set_capacity(disk.used() + (is_purged ? KiB(4).value : 0));
+    auto log = *open_on(disk);
+    ASSERT_FALSE(log->has_room());
+    ASSERT_EQ(log->reset(end), absl::OkStatus()) << is_purged;
+    log.reset();
+    EXPECT_EQ((*open_on(disk))->tail(), end);
+  }
+}
+
 TEST_F(log_repair_test, after_a_repair_there_is_room_for_a_segment) {
   flip(path_of(2), start + 100);
   open();

@@ -41,7 +41,8 @@ absl::StatusOr<std::unique_ptr<segment>> segment::create(env& files, const std::
   if (!from.empty()) TROUPE_TRY(files.rename(dir + "/" + std::string(from), path));
   TROUPE_TRY_LET(auto file,
                  files.open(path, from.empty() ? open_mode::create : open_mode::existing));
-  if (from.empty()) TROUPE_TRY(file->allocate(options.room()));
+  // A segment that starts the log gets its space when the older ones are gone.
+  if (from.empty() && !header.starts_log) TROUPE_TRY(file->allocate(options.room()));
   TROUPE_TRY(file->write(0, encode_header(header)));
   auto made = std::unique_ptr<segment>(new segment(std::move(file), header, options));
   TROUPE_TRY(made->zero_ahead(0));

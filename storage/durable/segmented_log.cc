@@ -228,6 +228,11 @@ log_index segmented_log::purge_within(byte_count most, log_index last) const {
 
 absl::Status segmented_log::reset(const log_tail& to) {
   TROUPE_EVENT(info) << "the log " << dir_ << " restarts after " << to.last;
+  // On a full disk the new segment needs the space of what the snapshot replaces.
+  if (options_.reserve && !reserved_) {
+    TROUPE_TRY(purge(to.last.index));
+    TROUPE_TRY(newest().lend(0).status());
+  }
   TROUPE_TRY(add_segment(to, /*starts_log=*/true));
   // Without a mark, a corrupt header would make this empty segment look unfinished, and the rest of
   // the old log would be taken for the log.
@@ -243,6 +248,7 @@ absl::Status segmented_log::reset(const log_tail& to) {
   memberships_.clear();
   recent_.clear();
   tail_ = purged_ = to;
+  TROUPE_TRY(newest().take_back());
   return make_room();
 }
 

@@ -256,7 +256,7 @@ _MEMBERSHIP = [
         why = "The new quorum decides alone only when the joint membership is committed (thesis 4.3).",
         file = _LEADERSHIP,
         edits = [_swap("coherent(chain)", "true")],
-        checks = {"simulation": "--first=914"},
+        checks = {"core": "leadership_test.a_joint_membership_may_be_taken_back_at_once_but_finished_only_when_committed"},
         in_ci = True,
     ),
     dict(

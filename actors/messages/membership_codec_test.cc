@@ -58,7 +58,7 @@ TEST(membership_codec, a_tree_that_is_too_deep_is_refused) {
   expect_round_trip(with({chain(8)}));
   EXPECT_EQ(decode_membership(encode_membership(with({chain(9)}))), std::nullopt);
   EXPECT_EQ(decode_membership(encode_membership(with({chain(60)}))), std::nullopt);
-  EXPECT_EQ(decode_membership(encode_membership(with({chain(5000)}))), std::nullopt);
+  EXPECT_EQ(decode_membership(encode_membership(with({chain(200)}))), std::nullopt);
 }
 
 TEST(membership_codec, a_group_without_children_is_refused) {

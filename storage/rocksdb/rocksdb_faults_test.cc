@@ -193,11 +193,11 @@ void expect_nothing_lost(rocksdb_on_memory& database, script& node, uint64_t rem
 // as those of a file that it does not need. False when the script has no such call.
 bool run_with_fault(const std::string& kind, uint64_t number) {
   SCOPED_TRACE("replay with TROUPE_FAULT=" + kind + ":" + std::to_string(number));
+  uint64_t calls = 0;  // the database counts on while it closes
+  bool failed = false;
   rocksdb_on_memory database;
   crash_oracle oracle;
   script node([&] { return database.open(); }, oracle, 1 + number % 5);
-  uint64_t calls = 0;
-  bool failed = false;
   database.files().set_fault([&](std::string_view call, const std::string& path) {
     if (call != kind || ++calls != number) return absl::OkStatus();
     failed = true;

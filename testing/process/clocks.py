@@ -9,7 +9,9 @@ from testing.process import nodes
 def wrapper() -> tuple[str, ...]:
     """Returns the command that runs a node with a clock of its own."""
     library, = glob.glob('/usr/lib/*/faketime/libfaketimeMT.so.1')
+    # AddressSanitizer must not read the clock inside malloc, which libfaketime calls to start.
     return ('env', f'LD_PRELOAD={library}', 'FAKETIME_NO_CACHE=1',
+            'ASAN_OPTIONS=allocator_release_to_os_interval_ms=-1',
             'FAKETIME_DONT_FAKE_MONOTONIC=1', 'FAKETIME_FORCE_MONOTONIC_FIX=0')
 
 

@@ -33,6 +33,10 @@ void* operator new(size_t size) {
   peak = std::max(peak, allocated += static_cast<int64_t>(::malloc_usable_size(memory)));
   return memory;
 }
+// A sanitizer has one of its own, which would not call the operator above.
+void* operator new(size_t size, const std::nothrow_t& /*tag*/) noexcept {
+  return operator new(size);
+}
 [[gnu::noinline]] void operator delete(void* memory) noexcept {
   allocated -= static_cast<int64_t>(::malloc_usable_size(memory));
   std::free(memory);

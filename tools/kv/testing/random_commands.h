@@ -98,7 +98,8 @@ class random_commands {
     const auto n = std::to_string(pick(400)), from = std::to_string(pick(20));
     const std::string hash = "hash " + std::to_string(pick(3)), list = "list " + hash.substr(5),
                       set = "set " + hash.substr(5), zset = "zset " + hash.substr(5);
-    const args some[] = {{"hset", hash, n, v, n + "0", v},
+    const auto n0 = n + "0", n1 = n + "1";
+    const args some[] = {{"hset", hash, n, v, n0, v},
                          {"hset", hash, n, v},
                          {"hdel", hash, n},
                          {"rpush", list, v, n},
@@ -106,7 +107,7 @@ class random_commands {
                          {"lpop", list, from},
                          {"lrem", list, "1", n},
                          {"ltrim", list, from, "200"},
-                         {"sadd", set, n, n + "1", v},
+                         {"sadd", set, n, n1, v},
                          {"spop", set, from},
                          {"sunionstore", "set 1", "set 0", "set 2"},
                          {"zadd", zset, n, v, from, n},

@@ -49,6 +49,7 @@ void make_stderr_async() {
   std::cerr.rdbuf(new __gnu_cxx::stdio_sync_filebuf<char>(stream));
   std::clog.rdbuf(std::cerr.rdbuf());
   std::atexit(flush_queue);
+  std::at_quick_exit(flush_queue);
   for (const int number : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE}) flush_on(number);
 }
 

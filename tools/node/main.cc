@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <thread>
 
 #include <glog/logging.h>
@@ -176,5 +177,9 @@ int main(int argc, char** argv) {
   troupe::make_stderr_async();
   google::InitGoogleLogging(argv[0]);
   FLAGS_logtostderr = true;
-  return troupe::tools::run_node(argc, argv);
+  const int code = troupe::tools::run_node(argc, argv);
+  // A detached thread may still read users or certificates, so static objects and OpenSSL must
+  // stay.
+  std::fflush(stdout);
+  std::quick_exit(code);
 }

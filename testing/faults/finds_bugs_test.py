@@ -13,8 +13,8 @@ MUTATED_NODE = os.path.abspath('testing/mutants/node')
 class FindsBugsTest(unittest.TestCase):
 
     def first_violation(self, **options):
-        # On a slow machine a fault may end before any write has overtaken a node.
-        results = (run.run(run.Options(seed, duration=0, **options)) for seed in range(1, 11))
+        # A short run may miss the bug: its faults may end before a node falls behind.
+        results = (run.run(run.Options(seed, duration=0, **options)) for seed in range(1, 31))
         result = next((result for result in results if result.violation), None)
         self.assertIsNotNone(result, 'no run found a violation')
         return result

@@ -112,20 +112,6 @@ TEST_F(leader_test, links_of_a_membership_that_another_one_followed_are_not_used
   EXPECT_GT(*at_new, 0u);
 }
 
-// On another thread the replicator could otherwise ask for the batch before the store has it, and
-// would take the refusal for a purged entry.
-TEST_F(leader_test, the_log_store_gets_a_batch_before_any_replicator) {
-  ASSERT_EQ(order(core::member_change::kind::add_nodes, node_id(2), "two"), raft_errc::none);
-  adopted(node_id(2), spawn(peer, std::make_shared<size_t>(0)));
-  propose write;
-  write.commands = commands(1);
-  caf::anon_send(leader_, std::move(write));
-  while (time_.jobs().size() == 1) time_.run_once();
-  ASSERT_GE(time_.jobs().size(), 2u);
-  const auto* first = dynamic_cast<caf::abstract_actor*>(time_.jobs().front());
-  EXPECT_EQ(first->id(), node_->store.id());
-}
-
 // So that a machine that hangs is seen to be behind.
 TEST_F(leader_test, a_commit_shows_before_the_machine_applies_it) {
   EXPECT_EQ(node_->board->get().committed, log_index(2)) << "the leader's first entry";

@@ -136,6 +136,8 @@ bool replicator::gather(core::progress::step& step, std::vector<batch_ptr>& batc
 
 void replicator::read_older(log_index from) {
   reading_ = true;
+  // The leader tells its replicators of a batch before the log store, so this read may come first.
+  const bool is_written = from <= options_.node->facts->log.durable.load().index;
   self_->request(options_.node->store, caf::infinite, read_log{from, update_bounds()})
       .then(
           [this, from](const log_slice& slice) {
@@ -145,13 +147,15 @@ void replicator::read_older(log_index from) {
             for (const auto& b : slice.batches) recent_.add(b);
             pump();
           },
-          [this](const caf::error& e) {
+          [this, is_written](const caf::error& e) {
             reading_ = false;
-            if (code_of(e, raft_errc::none) == raft_errc::invalid && options_.node->sink) {
+            const bool is_missing = code_of(e, raft_errc::none) == raft_errc::invalid;
+            if (is_missing && is_written && options_.node->sink) {
               progress_.need_snapshot();
               return stream_snapshot();
             }
             paused_ = true;
+            if (is_missing && !is_written) return;
             TROUPE_EVENT(warn) << "cannot read the log: "
                                << to_string(code_of(e, raft_errc::storage_failed));
           });

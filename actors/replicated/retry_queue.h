@@ -1,6 +1,6 @@
 // The requests of one client on their way to the leader, oldest first. It decides which one is sent
 // next, and whether an outcome is final or another attempt follows after a pause. The front actor,
-// the Redis gateway and `ctl import` use it.
+// the Redis gateway and ctl use it.
 //
 // A refusal that no new leader is sure to end is reported at once; `read_only` is one. But a write
 // that an earlier attempt may have applied is never reported as refused: it is repeated until its

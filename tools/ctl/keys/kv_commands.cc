@@ -3,6 +3,7 @@
 #include <random>
 #include <thread>
 
+#include "actors/replicated/retry_queue.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/report/report.h"
@@ -57,34 +58,33 @@ frames encoded(kv::op what, words args, uint8_t flags = 0) {
   return one;
 }
 
-// As ask_until_led, and also while the leader is busy: it may be transferring its leadership.
-std::optional<outcome> ask_until_taken(const session& s, const auto& ask) {
-  return ask_until(s, ask, [](const auto& o) {
-    return !o || (o->code != raft_errc::not_leader && o->code != raft_errc::quorum_lost &&
-                  o->code != raft_errc::busy);
-  });
+// Returns the final outcome, or the last one at the timeout. Nothing when an attempt got no answer.
+std::optional<outcome> ask_with_retries(session& s, retry_kind kind, auto request) {
+  using clock = std::chrono::steady_clock;
+  retry_queue<> queue({.longest_pause = std::chrono::milliseconds(10)});
+  auto& pending = queue.add(kind, clock::now() + s.chosen.patience);
+  for (;;) {
+    queue.begin_attempt(pending);
+    request.id = any_request();
+    auto o = s.node.ask<outcome>(request, s.chosen.patience);
+    if (o) queue.on_outcome(pending, *o, clock::now());
+    if (!o || queue.take_finished(clock::now())) return o;
+    std::this_thread::sleep_until(queue.paused_until().value_or(clock::now()));
+  }
 }
 
 action write(kv::op what, words args) {
   return [command = encoded(what, args)](session& s) {
-    const auto o = ask_until_taken(s, [&] {
-      return s.node.ask<outcome>(
-          propose{.id = any_request(), .commands = command, .trace = s.chosen.trace},
-          s.chosen.patience);
-    });
+    const auto o = ask_with_retries(s, retry_kind::plain_write,
+                                    propose{.commands = command, .trace = s.chosen.trace});
     return o ? print_outcome(s, *o)
              : say(unknown, "timeout: no answer in time; the write may or may not take effect");
   };
 }
 
 std::optional<outcome> ask_machine(session& s, const frames& queries) {
-  return ask_until_taken(s, [&] {
-    return s.node.ask<outcome>(read{.id = any_request(),
-                                    .queries = queries,
-                                    .mode = s.chosen.mode,
-                                    .trace = s.chosen.trace},
-                               s.chosen.patience);
-  });
+  return ask_with_retries(s, retry_kind::read,
+                          read{.queries = queries, .mode = s.chosen.mode, .trace = s.chosen.trace});
 }
 
 absl::StatusOr<action> parse_get(words args) {

@@ -41,9 +41,7 @@ absl::Status salvage::take_stock() {
   for (const auto& name : names) {
     const auto origin = parse_aside_name(name);
     if (!origin) continue;
-    // An error that passes must not hide a file: it may not be read again until the next start.
-    auto read = look_into(name, *origin, found);
-    if (!read.ok()) read = look_into(name, *origin, found);
+    const auto read = look_into(name, *origin, found);
     if (!read.ok()) TROUPE_EVENT(warn) << "the quarantined data cannot be read: " << read.message();
   }
   uint64_t bytes = 0;
@@ -70,7 +68,8 @@ void salvage::index(std::vector<batch_run> more) {
 absl::Status salvage::look_into(const std::string& name, const aside_origin& origin,
                                 std::vector<batch_run>& found) const {
   const auto path = dir_ + "/" + name;
-  TROUPE_TRY_LET(auto content, read_file(files_, path));
+  // An error that passes must not hide a file: it may not be read again until the next start.
+  TROUPE_TRY_LET(auto content, read_with_retries(files_, path));
   content.insert(0, origin.offset, '\0');
   const segment_header segment{.incarnation = owner_.incarnation, .sequence = origin.sequence};
   const bool has_header = origin.sequence != 0 && origin.offset == 0;

@@ -79,6 +79,7 @@ struct leader_progress {
 struct server_status {
   std::atomic<bool> follows = false;  // another node leads
   std::atomic<bool> has_other_members = false;
+  std::atomic<log_index> purged{};  // where the last purge ended
 };
 
 // Written by the snapshot sink, which may be too busy to answer a request when the disk is full.

@@ -15,12 +15,14 @@ bool may_resume_leading(const acceptor& voter, const roster& memberships) {
 }
 
 bool accepts_transfer(const transfer_request& request, const acceptor& voter,
-                      const roster& memberships) {
+                      const roster& memberships, bool has_state) {
   const bool is_from_leader = request.cluster == voter.cluster() && request.leader.committed &&
                               request.leader == voter.saved() &&
                               request.leader.leader.node != request.to;
-  return is_from_leader && request.to == voter.id() && request.last == voter.log().last() &&
-         memberships.members().is_voter(request.to) && may_campaign(voter, memberships);
+  const bool helps = has_state || voter.log().purged().index < request.purged_without_state;
+  return is_from_leader && helps && request.to == voter.id() &&
+         request.last == voter.log().last() && memberships.members().is_voter(request.to) &&
+         may_campaign(voter, memberships);
 }
 
 bool agrees_to_sleep(const append_request& request, const acceptor& voter) {

@@ -17,8 +17,12 @@ bool may_resume_leading(const acceptor& voter, const roster& memberships);
 
 // Whether the node campaigns on this request (thesis 3.10). Only the leader that it follows can
 // ask: the request of an earlier one comes too late. The node must have that leader's whole log.
+//
+// A node without a state takes over only from a leader that has none either, and whose log begins
+// later. Neither has a snapshot to send, so the longer log may be the only way to bring a node that
+// has a state up to date.
 bool accepts_transfer(const transfer_request& request, const acceptor& voter,
-                      const roster& memberships);
+                      const roster& memberships, bool has_state);
 
 // Whether a follower that has accepted this request may sleep (sleep.h). It must know that the
 // leader's whole log is committed, since no further request will tell it.

@@ -47,10 +47,25 @@ TEST(election_rules_test, a_transfer_is_accepted_only_from_the_own_leader_with_i
       for (const log_id& last : {at(one, 4), at(one, 5), at(one, 6), at(two, 5)})
         for (const uint64_t cluster : {0, 7, 8})
           accepted += accepts_transfer({node_id(to), leader, last, cluster}, node_2(won(1, 1)),
-                                       only(majority_of(3)));
+                                       only(majority_of(3)), /*has_state=*/true);
   EXPECT_EQ(accepted, 1);
-  EXPECT_TRUE(accepts_transfer(right, node_2(won(1, 1)), only(majority_of(3))));
-  EXPECT_FALSE(accepts_transfer(right, node_2(won(1, 1)), only(majority_of(1))));
+  EXPECT_TRUE(accepts_transfer(right, node_2(won(1, 1)), only(majority_of(3)), /*has_state=*/true));
+  EXPECT_FALSE(
+      accepts_transfer(right, node_2(won(1, 1)), only(majority_of(1)), /*has_state=*/true));
+}
+
+TEST(election_rules_test, a_node_without_state_takes_over_only_if_its_log_begins_earlier) {
+  auto voter = node_2(won(1, 1));
+  voter.on_purged(at(one, 2));
+  const auto three = only(majority_of(3));
+  transfer_request request{node_id(2), won(1, 1), at(one, 5), 7};
+  for (const uint64_t purged : {0, 1, 2, 3}) {
+    request.purged_without_state = log_index(purged);
+    EXPECT_EQ(accepts_transfer(request, voter, three, /*has_state=*/false), purged == 3) << purged;
+    EXPECT_TRUE(accepts_transfer(request, voter, three, /*has_state=*/true)) << purged;
+  }
+  request.last = at(one, 6);
+  EXPECT_FALSE(accepts_transfer(request, voter, three, /*has_state=*/false));
 }
 
 TEST(election_rules_test, a_follower_sleeps_only_when_it_knows_the_whole_log_as_committed) {
@@ -100,7 +115,8 @@ TEST(election_rules_test, a_node_that_lost_entries_neither_resumes_nor_takes_ove
   const auto alone = membership::of_majority({{node_id(2), "host:2"}});
   EXPECT_FALSE(may_resume_leading(node_2(won(2, 2), at(one, 6)), only(alone)));
   EXPECT_FALSE(accepts_transfer({node_id(2), won(1, 1), at(one, 5), 7},
-                                node_2(won(1, 1), at(one, 6)), only(majority_of(3))));
+                                node_2(won(1, 1), at(one, 6)), only(majority_of(3)),
+                                /*has_state=*/true));
 }
 
 }  // namespace

@@ -140,6 +140,9 @@ struct transfer_request {
   log_id last;  // of the leader's log
   uint64_t cluster = 0;
   group_id group = {};
+  // The last entry purged from the log of a leader that has lost its state. 0 from any other
+  // leader, and from versions without this field.
+  log_index purged_without_state = {};
 };
 struct transfer_reply {
   bool accepted = false;  // `to` has started an election

@@ -19,8 +19,9 @@ void leader::step_transfer() {
   lease_.on_successor_asked();
   publish();
   self_->send(options_.server, handing_over{to});
-  const core::transfer_request request{to, options_.elected, protocol_.last().last,
-                                       options_.cluster};
+  const core::transfer_request request{
+      to,         options_.elected,      protocol_.last().last, options_.cluster,
+      group_id(), purged_without_state()};
   self_->request(followers_.link(to), timing().election_timeout_min, request)
       .then(
           [this, to](const core::transfer_reply& r) {

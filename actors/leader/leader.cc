@@ -30,7 +30,7 @@ leader::leader(handle::pointer self, options o)
       sleep_(
           node(), options_.server.address(), protocol_, followers_, [this] { watch(); }, now()),
       relief_(timing().rpc_timeout(), timing(), node().config.longest_command),
-      state_missing_(options_.state_missing) {
+      state_(options_.state) {
   TROUPE_EVENT(info) << "node " << own_id() << " becomes the leader in term "
                      << options_.elected.leader.in << ", log ends at " << options_.tail.last;
   for (const auto& [id, incarnation] : options_.voted)
@@ -95,7 +95,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_SPAN(debug, "leader.propose", "request=" << m.id << " commands=" << m.commands.size());
   note_work();
   const size_t bytes = m.commands.bytes().size();
-  if (state_missing_) return outcome{m.id, raft_errc::not_leader};
+  if (state_.missing) return outcome{m.id, raft_errc::not_leader};
   if (space_.is_full()) note_disk();
   if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, why_no_space()};
   if (transfer_.is_closed()) return outcome{m.id, raft_errc::busy};

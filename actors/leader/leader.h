@@ -65,7 +65,7 @@ class leader {
     std::optional<std::chrono::seconds> time_offset;  // as this node has heard it last
     core::log_view log;
     std::map<node_id, peer_actor> peers;
-    bool state_missing = false;  // see machine_state
+    machine_state state;
   };
 
   leader(handle::pointer self, options o);
@@ -149,11 +149,12 @@ class leader {
   }
 
   // -- while it cannot serve (relief.cc) --
-  bool can_serve() const { return !space_.is_full() && !state_missing_; }
+  bool can_serve() const { return !space_.is_full() && !state_.missing; }
   void note_disk();
   void note_space();
   raft_errc why_no_space() const;
   void on_machine_state(const machine_state& m);
+  log_index purged_without_state() const;
   bool watch_machine();
   void make_way();
 
@@ -190,7 +191,7 @@ class leader {
   address_check address_{self_, node()};
   sleep_control sleep_;
   relief relief_;
-  bool state_missing_;  // see machine_state
+  machine_state state_;
   alarm watch_;
   instant published_;
   // At the end, the answer to writes that were never appended and to reads that were not answered.

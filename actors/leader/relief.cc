@@ -40,10 +40,16 @@ raft_errc leader::why_no_space() const {
 
 void leader::on_machine_state(const machine_state& m) {
   note_work();
-  state_missing_ = m.missing;
+  state_ = m;
   relief_.begin_anew(now());
-  if (state_missing_) evaluations_.refuse(raft_errc::busy), make_way();
+  if (state_.missing) evaluations_.refuse(raft_errc::busy), make_way();
   watch();
+}
+
+// `log_` begins where the log began at the election.
+log_index leader::purged_without_state() const {
+  if (!state_.missing || state_.because != machine_state::cause::lost) return {};
+  return std::max(log_.purged().index, node().facts->server.purged.load());
 }
 
 // Whether the machine is stalled. The followers then need an entry to show that theirs are not.

@@ -202,10 +202,12 @@ void put(const core::transfer_request& m, proto::TransferRequest* out) {
   put(m.last, out->mutable_last());
   out->set_cluster(m.cluster);
   out->set_group(m.group.value);
+  out->set_purged_without_state(m.purged_without_state.value);
 }
 
 core::transfer_request get(const proto::TransferRequest& in) {
-  return {node_id(in.to()), get(in.leader()), get(in.last()), in.cluster(), group_id(in.group())};
+  return {node_id(in.to()), get(in.leader()),     get(in.last()),
+          in.cluster(),     group_id(in.group()), log_index(in.purged_without_state())};
 }
 
 TROUPE_HEADER_ONLY(core::transfer_request, proto::TransferRequest)

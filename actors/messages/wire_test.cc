@@ -93,6 +93,13 @@ status some_status() {
 
 // -- round trips ----------------------------------------------------------------------------------
 
+TEST(wire, a_transfer_request_tells_where_the_log_of_a_leader_without_state_begins) {
+  core::transfer_request q{node_id(1), {leader_a, true}, at_9, 42};
+  EXPECT_EQ(arrived(q, 0).purged_without_state, log_index(0));
+  q.purged_without_state = log_index(5);
+  EXPECT_EQ(arrived(q, 0).purged_without_state, log_index(5));
+}
+
 TEST(wire, votes_arrive_as_they_were_sent) {
   const core::vote_request q{node_id(1), node_id(2),       5, {leader_a, false},
                              at_11,      {leader_a, true}, 42};

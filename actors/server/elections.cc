@@ -73,32 +73,15 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
   save_vote_then(m.wanted, [promise, reply]() mutable { promise.deliver(reply); });
 }
 
-// A node without a state takes over only from a leader that has none either, and whose log begins
-// later. Neither has a snapshot to send, so the longer log may be the only way to bring a node that
-// has a state up to date.
 caf::result<core::transfer_reply> server::on_transfer_request(const core::transfer_request& m) {
   sleep_.wake();
-  const auto take_over = [this, m] {
-    const bool is_able = !leader_ && !guard_.holds_back() && !node().facts->disk.space().full;
-    if (!is_able || !core::accepts_transfer(m, voter_, roster_)) return false;
-    TROUPE_EVENT(info) << "node " << node().id << " starts an election: node "
-                       << m.leader.leader.node << " transfers the leadership of term "
-                       << m.leader.leader.in;
-    campaign(/*handed_by=*/m.leader);
-    return true;
-  };
-  if (!state_repairer_.state_missing()) return core::transfer_reply{take_over()};
-  const auto from = peers_.find(m.leader.leader.node);
-  if (!from) return core::transfer_reply{false};
-  auto promise = self_->make_response_promise<core::transfer_reply>();
-  self_->request(from, node().config.timing.rpc_timeout(), status_request{})
-      .then(
-          [this, promise, take_over](const status& s) mutable {
-            const bool helps = !s.state_lost.empty() && voter_.log().purged().index < s.purged;
-            promise.deliver(core::transfer_reply{helps && take_over()});
-          },
-          [promise](const caf::error&) mutable { promise.deliver(core::transfer_reply{false}); });
-  return promise;
+  const bool is_able = !leader_ && !guard_.holds_back() && !node().facts->disk.space().full;
+  if (!is_able || !core::accepts_transfer(m, voter_, roster_, !state_repairer_.state_missing()))
+    return core::transfer_reply{false};
+  TROUPE_EVENT(info) << "node " << node().id << " starts an election: node " << m.leader.leader.node
+                     << " transfers the leadership of term " << m.leader.leader.in;
+  campaign(/*handed_by=*/m.leader);
+  return core::transfer_reply{true};
 }
 
 // -- elections ------------------------------------------------------------------------------------
@@ -153,7 +136,7 @@ void server::lead() {
   o.time_offset = news_.time_offset;
   o.log = voter_.log();
   o.peers = peers_.all();
-  o.state_missing = state_repairer_.state_missing();
+  o.state = state_repairer_.state();
   // The leader posts what it knows under this vote.
   node().board->post([&](metrics& m) {
     m.vote = o.elected;

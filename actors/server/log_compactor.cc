@@ -46,6 +46,7 @@ void log_compactor::purge(log_index upto, const route& to) {
       .then(
           [this, to](const log_state& s) {
             node_.board->post([&](metrics& m) { m.purged = s.purged.index; });
+            node_.facts->server.purged = s.purged.index;
             if (!leader_) voter_.on_purged(s.purged);
             to.deliver(self_, admin_reply{{}, node_.id, {{}, s.purged.index}});
           },

@@ -25,6 +25,7 @@ class state_repairer : server_part {
 
   state_repairer(const server_part& base, installer install);
 
+  const machine_state& state() const { return state_; }
   bool state_missing() const { return state_.missing; }
   std::string why_missing() const;
   // Refuses unless the machine has halted.

@@ -132,7 +132,7 @@ std::vector<step> node::steps_for(const message& m) const {
                n.on_commit(n.leader_.value().on_acked(ack->from, durable, ack->sent, 0, now_), out);
              });
   } else if (const auto* t = std::get_if<transfer>(&m)) {
-    if (!leads() && core::accepts_transfer(t->request, voter_, memberships()))
+    if (!leads() && core::accepts_transfer(t->request, voter_, memberships(), /*has_state=*/true))
       add_campaigns(steps, t->request.leader);
   }
   return steps;

@@ -16,77 +16,40 @@ constexpr instant never = instant::max();
 nemesis::nemesis(const scenario& s, cluster& c, const judge& seen, network& net, mistakes& made,
                  dice& chance, instant now)
     : scenario_(s), cluster_(c), seen_(seen), net_(net), mistakes_(made), chance_(chance) {
-  partition_at_ = after(now, s.partitions);
-  crash_at_ = after(now, s.crashes);
-  disk_at_ = after(now, s.disk_faults);
-  wipe_at_ = after(now, s.wipes);
-  rot_at_ = after(now, s.rots);
-  pause_at_ = after(now, s.pauses);
-  mistake_at_ = after(now, s.mistakes);
-  restart_at_ = after(now, s.mean_downtime);
-  read_error_at_ = after(now, s.read_errors);
-  bad_block_at_ = after(now, s.bad_blocks);
-  misdirection_at_ = after(now, s.misdirections);
+  const auto plan = [&](duration scenario::*mean, void (nemesis::*action)()) {
+    return timer{mean, action, after(now, s.*mean)};
+  };
+  // A seed's run depends on the order of the draws: restarts are planned here, but happen last.
+  timers_ = {plan(&scenario::partitions, &nemesis::partition),
+             plan(&scenario::crashes, &nemesis::crash),
+             plan(&scenario::disk_faults, &nemesis::fault_disk),
+             plan(&scenario::wipes, &nemesis::wipe_disk),
+             plan(&scenario::rots, &nemesis::rot),
+             plan(&scenario::pauses, &nemesis::pause),
+             plan(&scenario::mistakes, &nemesis::make_a_mistake)};
+  const auto restarts = plan(&scenario::mean_downtime, &nemesis::restart);
+  timers_.push_back(plan(&scenario::read_errors, &nemesis::fail_a_read));
+  timers_.push_back(plan(&scenario::bad_blocks, &nemesis::spoil_a_block));
+  timers_.push_back(plan(&scenario::misdirections, &nemesis::misdirect_a_write));
+  timers_.push_back(restarts);
 }
 
 instant nemesis::after(instant now, duration mean) {
   return mean == duration::zero() ? never : now + chance_.between(mean / 10, 2 * mean);
 }
 
-instant nemesis::due() const {
-  return std::min({partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, pause_at_, mistake_at_,
-                   restart_at_, read_error_at_, bad_block_at_, misdirection_at_});
-}
+instant nemesis::due() const { return std::ranges::min(timers_, {}, &timer::due).due; }
 
 void nemesis::act(instant now) {
-  if (now >= partition_at_) {
-    partition();
-    partition_at_ = after(now, scenario_.partitions);
+  for (auto& t : timers_) {
+    if (now < t.due) continue;
+    (this->*t.action)();
+    t.due = after(now, scenario_.*t.mean);
   }
-  if (now >= crash_at_) {
-    crash(now);
-    crash_at_ = after(now, scenario_.crashes);
-  }
-  if (now >= disk_at_) {
-    fault_disk();
-    disk_at_ = after(now, scenario_.disk_faults);
-  }
-  if (now >= wipe_at_) {
-    wipe_disk();
-    wipe_at_ = after(now, scenario_.wipes);
-  }
-  if (now >= rot_at_) {
-    rot();
-    rot_at_ = after(now, scenario_.rots);
-  }
-  if (now >= pause_at_) {
-    pause();
-    pause_at_ = after(now, scenario_.pauses);
-  }
-  if (now >= mistake_at_) {
-    mistakes_.make_one();
-    mistake_at_ = after(now, scenario_.mistakes);
-  }
-  if (now >= read_error_at_) {
-    // A running node reads seldom, and a start takes dozens of calls.
-    auto& victim = cluster_.at(any_node());
-    victim.fail_read(chance_.between(1, victim.is_up() ? 4 : 100));
-    read_error_at_ = after(now, scenario_.read_errors);
-  }
-  if (now >= bad_block_at_) {
-    spoil_a_block();
-    bad_block_at_ = after(now, scenario_.bad_blocks);
-  }
-  if (now >= misdirection_at_) {
-    misdirect_a_write();
-    misdirection_at_ = after(now, scenario_.misdirections);
-  }
-  if (now >= restart_at_) restart(now);
 }
 
 void nemesis::stop() {
-  partition_at_ = crash_at_ = disk_at_ = wipe_at_ = rot_at_ = pause_at_ = mistake_at_ =
-      restart_at_ = read_error_at_ = bad_block_at_ = misdirection_at_ = never;
+  for (auto& t : timers_) t.due = never;
   for (const auto id : cluster_.ids()) {
     cluster_.at(id).fail_read(0);
     cluster_.at(id).rescue_bad_blocks();
@@ -146,7 +109,7 @@ void nemesis::cut_links(const std::vector<node_id>& ids, node_id victim) {
 
 // -- processes and disks --------------------------------------------------------------------------
 
-void nemesis::crash(instant) {
+void nemesis::crash() {
   auto up = cluster_.up();
   if (up.empty()) return;
   auto leaders = cluster_.leading();
@@ -231,6 +194,12 @@ void nemesis::rot_the_state(node_id victim, const group& g) {
   if (can_spoil_state(g.rules.seen(), victim)) cluster_.rot_snapshot(victim, g);
 }
 
+// A running node reads seldom, and a start takes dozens of calls.
+void nemesis::fail_a_read() {
+  auto& victim = cluster_.at(any_node());
+  victim.fail_read(chance_.between(1, victim.is_up() ? 4 : 100));
+}
+
 // A disk has one bad block at a time.
 void nemesis::spoil_a_block() {
   auto& victim = cluster_.at(any_node());
@@ -281,7 +250,7 @@ void nemesis::pause() {
   for (const auto id : all) cluster_.stall_disk(id, false), cluster_.freeze(id, false);
 }
 
-void nemesis::restart(instant now) {
+void nemesis::restart() {
   for (const auto id : cluster_.down())
     if (chance_.chance(0.6)) {
       if (chance_.chance(0.05)) cluster_.cut_power_soon(id);
@@ -290,7 +259,6 @@ void nemesis::restart(instant now) {
         cluster_.move(id);
       cluster_.start(id);
     }
-  restart_at_ = after(now, scenario_.mean_downtime);
 }
 
 }  // namespace troupe::sim

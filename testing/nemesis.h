@@ -1,6 +1,8 @@
 // Causes the faults of a simulation, at random times: the same for plain nodes and for hosts.
 #pragma once
 
+#include <vector>
+
 #include "testing/mistakes.h"
 #include "testing/scenario.h"
 
@@ -19,10 +21,17 @@ class nemesis {
   uint64_t misdirected_writes() const { return misdirected_writes_; }
 
  private:
+  // An action that recurs at random intervals.
+  struct timer {
+    duration scenario::*mean = nullptr;
+    void (nemesis::*action)() = nullptr;
+    instant due;
+  };
+
   instant after(instant now, duration mean);
   void partition();
   void cut_links(const std::vector<node_id>& ids, node_id victim);
-  void crash(instant now);
+  void crash();
   void fault_disk();
   void wipe_disk();
   void rot();
@@ -32,10 +41,12 @@ class nemesis {
   bool may_damage(node_id victim, const group& g) const;
   const group& any_group();
   node_id any_node();
+  void make_a_mistake() { mistakes_.make_one(); }
+  void fail_a_read();
   void spoil_a_block();
   void misdirect_a_write();
   void pause();
-  void restart(instant now);
+  void restart();
 
   const scenario& scenario_;
   cluster& cluster_;
@@ -43,8 +54,7 @@ class nemesis {
   network& net_;
   mistakes& mistakes_;
   dice& chance_;
-  instant partition_at_, crash_at_, disk_at_, wipe_at_, rot_at_, pause_at_, mistake_at_,
-      restart_at_, read_error_at_, bad_block_at_, misdirection_at_;
+  std::vector<timer> timers_;
   uint64_t misdirected_writes_ = 0;
 };
 

@@ -123,7 +123,32 @@ class replicated_test : public virtual_raft_test {
     run_until([] { return false; }, time);
   }
 
+  // The member hangs with the first write. It serves everything else, but no write while it is
+  // full.
+  auto start_front_with_hanging_member() {
+    const auto server = nodes_[0].server();
+    const auto member =
+        system_.spawn([this, server](caf::event_based_actor* self) -> caf::behavior {
+          return {[this, server, self](const propose& m) -> caf::result<outcome> {
+                    if (held_ && is_full_) return outcome{m.id, raft_errc::read_only};
+                    if (held_) return self->delegate(server, m);
+                    held_ = m;
+                    return caf::delegated<outcome>();
+                  },
+                  [server, self](const read& m) { return self->delegate(server, m); }};
+        });
+    return front::start(system_, {typed_state<shop::store>::describe().kinds,
+                                  {caf::actor_cast<peer_actor>(member)},
+                                  5s,
+                                  7s});
+  }
+  raft_errc deliver_held_write() {
+    return ask<outcome>(nodes_[0].server(), held_.value_or(propose())).code;
+  }
+
   std::vector<replicated<shop::store>> stores_;
+  std::optional<propose> held_;
+  bool is_full_ = false;
 };
 
 template <class T>
@@ -191,23 +216,10 @@ TEST_F(replicated_test, without_a_quorum_requests_are_bounded_in_bytes_and_in_ti
 TEST_F(replicated_test, a_write_that_was_given_up_cannot_take_effect_after_a_later_read) {
   start_stores();
   ASSERT_EQ(got(send(stores_[0], shop::buy{"tea", 1})), "1");
-  // A member that hangs with the first write, and serves everything else.
-  std::optional<propose> held;
-  const auto server = nodes_[0].server();
-  const auto member = system_.spawn([&](caf::event_based_actor* self) -> caf::behavior {
-    return {[&, self](const propose& m) -> caf::result<outcome> {
-              if (held) return self->delegate(server, m);
-              held = m;
-              return caf::delegated<outcome>();
-            },
-            [&, self](const read& m) { return self->delegate(server, m); }};
-  });
-  const auto client = front::start(
-      system_,
-      {typed_state<shop::store>::describe().kinds, {caf::actor_cast<peer_actor>(member)}, 5s, 7s});
+  const auto client = start_front_with_hanging_member();
   EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "raft: outcome unknown");
   EXPECT_EQ(got(send(client, shop::stock_of{"tea"})), "1");
-  ASSERT_EQ(ask<outcome>(server, held.value_or(propose())).code, raft_errc::none);
+  ASSERT_EQ(deliver_held_write(), raft_errc::none);
   EXPECT_EQ(got(send(client, shop::stock_of{"tea"})), "1");
   EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "2");
 }
@@ -215,27 +227,13 @@ TEST_F(replicated_test, a_write_that_was_given_up_cannot_take_effect_after_a_lat
 TEST_F(replicated_test, a_full_disk_is_reported_and_lets_no_write_that_was_given_up_in_later) {
   start_stores();
   ASSERT_EQ(got(send(stores_[0], shop::buy{"tea", 1})), "1");
-  // A member that hangs with the first write, and refuses the others while its disk is full.
-  std::optional<propose> held;
-  bool is_full = true;
-  const auto server = nodes_[0].server();
-  const auto member = system_.spawn([&](caf::event_based_actor* self) -> caf::behavior {
-    return {[&, self](const propose& m) -> caf::result<outcome> {
-              if (held && is_full) return outcome{m.id, raft_errc::read_only};
-              if (held) return self->delegate(server, m);
-              held = m;
-              return caf::delegated<outcome>();
-            },
-            [&, self](const read& m) { return self->delegate(server, m); }};
-  });
-  const auto client = front::start(
-      system_,
-      {typed_state<shop::store>::describe().kinds, {caf::actor_cast<peer_actor>(member)}, 5s, 7s});
+  is_full_ = true;
+  const auto client = start_front_with_hanging_member();
   EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "raft: outcome unknown");
   EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "raft: the disk is full");
-  is_full = false;
+  is_full_ = false;
   EXPECT_EQ(got(send(client, shop::stock_of{"tea"})), "1");
-  ASSERT_EQ(ask<outcome>(server, held.value_or(propose())).code, raft_errc::none);
+  ASSERT_EQ(deliver_held_write(), raft_errc::none);
   EXPECT_EQ(got(send(client, shop::buy{"tea", 1})), "2");
 }
 

@@ -25,8 +25,8 @@ _CORE_FORBIDDEN = [
      'file I/O'),
 ]
 
-_OWN_HEADER = re.compile(
-    r'^\s*#\s*include\s*"(?:actors|proto|storage|testing|tools)/', re.MULTILINE)
+_INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*"([^"]+)"', re.MULTILINE)
+_OWN_FOLDERS = ('actors/', 'proto/', 'storage/', 'testing/', 'tools/')
 _SLEEP = re.compile(r'\b(?:sleep_for|sleep_until|usleep|nanosleep|SleepFor|sleep)\s*\(')
 # Split, so that this file does not find itself.
 _LEFTOVER = re.compile(r'\b(?:TO' r'DO|FIX' r'ME|XX' r'X)\b')
@@ -69,7 +69,7 @@ def class_members(path: str, text: str) -> Problems:
 def own_headers(path: str, text: str) -> Problems:
     if not is_cpp(path):
         return
-    headers = list(_OWN_HEADER.finditer(text))
+    headers = [found for found in _INCLUDE.finditer(text) if found[1].startswith(_OWN_FOLDERS)]
     if len(headers) > MAX_OWN_HEADERS:
         yield (cpp_text.line_of(text, headers[MAX_OWN_HEADERS].start()),
                f"{len(headers)} of the tree's own headers, at most {MAX_OWN_HEADERS}: "
@@ -153,10 +153,10 @@ def folders_without_readme(paths: Iterable[str]) -> Iterator[str]:
 
 def folder_cycles(texts: dict[str, str]) -> Iterator[str]:
     """Yields the pairs of folders whose product code includes each other, unless one is inside."""
-    uses = {(path.rpartition('/')[0], folder): path
+    uses = {(path.rpartition('/')[0], header.rpartition('/')[0]): path
             for path, text in texts.items()
             if path.endswith(('.h', '.cc')) and not re.search(r'_test\.cc$|fixture|bench', path)
-            for folder in re.findall(r'^#include "(.+)/[^/]+"', text, re.MULTILINE)}
+            for header in _INCLUDE.findall(text) if '/' in header}
     for (a, b), path in sorted(uses.items()):
         if a < b and (b, a) in uses and not b.startswith(a + '/'):
             yield f'{a} and {b} include each other: see {path} and {uses[b, a]}'
@@ -167,7 +167,7 @@ def lone_headers(texts: dict[str, str], older: set[str]) -> set[str]:
     seen: set[str] = set()
     todo = [path for path in texts if path.endswith('.cc') and path not in older]
     while todo:
-        included = set(re.findall(r'^#include "(.+)"', texts.get(todo.pop(), ''), re.MULTILINE))
+        included = set(_INCLUDE.findall(texts.get(todo.pop(), '')))
         todo += included - seen
         seen |= included
     return {path for path in texts if path.endswith('.h')} - older - seen

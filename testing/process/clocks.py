@@ -1,9 +1,15 @@
 """Wall clocks that a test sets, one for each node, by libfaketime. Monotonic clocks stay true."""
 
 import glob
+import os
 import pathlib
 
 from testing.process import nodes
+
+
+def asan_options_with(option: str) -> str:
+    """Returns the argument of `env` that adds an option to those that the test runs with."""
+    return 'ASAN_OPTIONS=' + ':'.join(filter(None, [os.environ.get('ASAN_OPTIONS'), option]))
 
 
 def wrapper() -> tuple[str, ...]:
@@ -11,7 +17,7 @@ def wrapper() -> tuple[str, ...]:
     library, = glob.glob('/usr/lib/*/faketime/libfaketimeMT.so.1')
     # AddressSanitizer must not read the clock inside malloc, which libfaketime calls to start.
     return ('env', f'LD_PRELOAD={library}', 'FAKETIME_NO_CACHE=1',
-            'ASAN_OPTIONS=allocator_release_to_os_interval_ms=-1',
+            asan_options_with('allocator_release_to_os_interval_ms=-1'),
             'FAKETIME_DONT_FAKE_MONOTONIC=1', 'FAKETIME_FORCE_MONOTONIC_FIX=0')
 
 

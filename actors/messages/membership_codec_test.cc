@@ -1,6 +1,7 @@
 // Rules of memberships as bytes, in the log and in status.
 #include "actors/messages/membership_codec.h"
 
+#include <google/protobuf/arena.h>
 #include <gtest/gtest.h>
 
 #include "actors/messages/membership_proto.h"
@@ -21,6 +22,22 @@ core::quorum chain(int depth) {
   auto q = group({{1, node_id(1)}}, 1, 1);
   for (int i = 1; i < depth; ++i) q = group({{1, std::move(q)}}, 1, 1);
   return q;
+}
+
+std::string length_delimited(int field_number, const std::string& content) {
+  std::string head(1, static_cast<char>(field_number << 3 | 2));
+  size_t size = content.size();
+  for (; size >= 128; size >>= 7) head += static_cast<char>(size | 128);
+  return head + static_cast<char>(size) + content;
+}
+
+// A membership with chain(depth), encoded without the recursion of Protobuf's serializer.
+std::string encoded_chain(int depth) {
+  const std::string weight = "\x08\x01", voter = "\x10\x01", thresholds = "\x10\x01\x18\x01";
+  auto q = length_delimited(1, weight + voter) + thresholds;
+  for (int i = 1; i < depth; ++i)
+    q = length_delimited(1, weight + length_delimited(3, q)) + thresholds;
+  return length_delimited(1, q);
 }
 
 core::membership with(std::vector<core::quorum> configs) {
@@ -58,7 +75,16 @@ TEST(membership_codec, a_tree_that_is_too_deep_is_refused) {
   expect_round_trip(with({chain(8)}));
   EXPECT_EQ(decode_membership(encode_membership(with({chain(9)}))), std::nullopt);
   EXPECT_EQ(decode_membership(encode_membership(with({chain(60)}))), std::nullopt);
-  EXPECT_EQ(decode_membership(encode_membership(with({chain(200)}))), std::nullopt);
+  const std::map<node_id, core::member> no_nodes;
+  ASSERT_EQ(encoded_chain(60), encode_membership(core::membership({chain(60)}, no_nodes)));
+  EXPECT_EQ(decode_membership(encoded_chain(5000)), std::nullopt);
+
+  google::protobuf::Arena arena;  // it frees the messages without recursion
+  auto* message = google::protobuf::Arena::CreateMessage<proto::Membership>(&arena);
+  auto* innermost = message->add_configs();
+  for (int i = 1; i < 5000; ++i) innermost = innermost->add_children()->mutable_group();
+  innermost->add_children()->set_voter(1);
+  EXPECT_EQ(from_proto(*message), std::nullopt);
 }
 
 TEST(membership_codec, a_group_without_children_is_refused) {

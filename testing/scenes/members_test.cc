@@ -55,6 +55,7 @@ TEST_F(members_test, any_set_of_voters_is_replaced_by_any_other_in_one_command) 
   s.nodes().kill(node_id(2));
   EXPECT_TRUE(s.write_somewhere(5s));
   EXPECT_EQ(members().nodes().size(), 3u);
+  EXPECT_TRUE(s.run_until([&] { return std::ranges::all_of(ids({3, 4, 5}), has_it); }, 5s));
 }
 
 TEST_F(members_test, voters_that_are_removed_become_learners_where_they_are_retained) {

@@ -98,17 +98,22 @@ void* raft::find_extension(std::type_index type, absl::FunctionRef<std::shared_p
 }
 
 // -- writes ---------------------------------------------------------------------------------------
+//
+// A callback may run, and destroy this handle, before the call that brought it has returned. So
+// each call that takes one works with its own reference to the parts.
 
 std::future<reply> raft::write(std::string_view command, write_options how) {
   auto promise = std::make_shared<std::promise<reply>>();
   auto future = promise->get_future();
-  push(*p_, p_->inputs->writes, command, terms_of(how, true), fulfil(std::move(promise)),
+  const auto p = p_;
+  push(*p, p->inputs->writes, command, terms_of(how, true), fulfil(std::move(promise)),
        std::move(how.on_commit), how.traceparent);
   return future;
 }
 
 void raft::write(std::string_view command, callback done, write_options how) {
-  push(*p_, p_->inputs->writes, command, terms_of(how, false), std::move(done),
+  const auto p = p_;
+  push(*p, p->inputs->writes, command, terms_of(how, false), std::move(done),
        std::move(how.on_commit), how.traceparent);
 }
 
@@ -120,12 +125,14 @@ raft_errc raft::write_and_forget(std::string_view command) {
 std::future<outcome> raft::write_many(frames commands, write_options how) {
   auto promise = std::make_shared<std::promise<outcome>>();
   auto future = promise->get_future();
-  push_many(*p_, std::move(commands), fulfil(std::move(promise)), std::move(how), true);
+  const auto p = p_;
+  push_many(*p, std::move(commands), fulfil(std::move(promise)), std::move(how), true);
   return future;
 }
 
 void raft::write_many(frames commands, outcome_callback done, write_options how) {
-  push_many(*p_, std::move(commands), std::move(done), std::move(how), false);
+  const auto p = p_;
+  push_many(*p, std::move(commands), std::move(done), std::move(how), false);
 }
 
 std::future<outcome> raft::write_blank(duration deadline) {
@@ -145,7 +152,8 @@ std::future<reply> raft::read(std::string_view query, read_mode mode, duration d
 
 void raft::read(std::string_view query, callback done, read_mode mode, duration deadline,
                 std::string_view traceparent) {
-  push(*p_, p_->inputs->reads, query, {{}, mode, deadline}, std::move(done), {}, traceparent);
+  const auto p = p_;  // as for writes
+  push(*p, p->inputs->reads, query, {{}, mode, deadline}, std::move(done), {}, traceparent);
 }
 
 // Sends an empty read. Its outcome names the index that includes every acknowledged write, and this

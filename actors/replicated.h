@@ -2,6 +2,7 @@
 // storage and network, and groups. It also includes all of CAF's core.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -68,11 +69,14 @@ absl::StatusOr<replicated<T>> connect(const group_host& host, const std::string&
   return connect<T>(host, group, host.request_timeout());
 }
 
-// The same after group_host::create, which blocks. Each host may call it at each start.
+// The same after group_host::create, which blocks. Each host may call it at each start. The other
+// hosts may still be starting then, so a short request timeout does not shorten the wait.
 template <class T>
 absl::StatusOr<replicated<T>> spawn_replicated(const group_host& host, const std::string& group,
                                                host_addresses on = {}) {
-  if (auto made = host.create(group, log_name_of<T>(), std::move(on)); !made.ok()) return made;
+  const auto timeout = std::max(host.request_timeout(), default_request_timeout);
+  auto made = host.create(group, log_name_of<T>(), std::move(on), timeout);
+  if (!made.ok()) return made;
   return connect<T>(host, group);
 }
 

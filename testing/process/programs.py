@@ -1,5 +1,6 @@
 """Programs that answer lines on their standard input, such as the examples."""
 
+import pathlib
 import subprocess
 import threading
 import time
@@ -34,10 +35,17 @@ class Program:
             for line in output:
                 self.lines.append(line.strip())
 
+    def _end_of_log(self) -> str:
+        return pathlib.Path(self.directory, 'log').read_text('utf-8', 'replace')[-4000:]
+
     def tell(self, line: str) -> None:
         assert self.process is not None and self.process.stdin is not None
-        self.process.stdin.write(line + '\n')
-        self.process.stdin.flush()
+        try:
+            self.process.stdin.write(line + '\n')
+            self.process.stdin.flush()
+        except BrokenPipeError:
+            raise AssertionError(f'it has exited with {self.process.wait()}:\n'
+                                 f'{self._end_of_log()}') from None
 
     def ask(self, line: str) -> str:
         before = len(self.lines)

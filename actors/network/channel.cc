@@ -49,7 +49,7 @@ std::vector<std::string> applications_of(const caf::actor_system_config& config)
 }  // namespace
 
 channel::channel(caf::actor_config& config, options o)
-    : broker(config),
+    : compat::broker(config),
       options_(std::move(o)),
       accepted_(options_.socket == nullptr),
       encryption_(accepted_ ? encryption::accept(options_.here->security)

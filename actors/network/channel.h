@@ -25,6 +25,7 @@
 #include <string>
 #include <typeindex>
 
+#include "actors/compat/broker.h"
 #include "actors/core/timing.h"
 #include "actors/messages/interfaces.h"
 #include "actors/network/basp.h"
@@ -32,7 +33,6 @@
 #include "actors/network/frame_reader.h"
 #include "actors/network/proxy.h"
 #include "actors/network/refusals.h"
-#include "caf/io/broker.hpp"
 
 namespace troupe {
 
@@ -68,7 +68,7 @@ struct network_identity {
   bool has_groups = false;                    // `server` is the router of a host
 };
 
-class channel final : public caf::io::broker {
+class channel final : public compat::broker {
  public:
   struct options {
     std::shared_ptr<const network_identity> here;

@@ -82,6 +82,26 @@ TEST_F(channel_test, a_request_that_this_version_does_not_know_is_refused_at_onc
   EXPECT_EQ(code_of(reply->message.get_as<caf::error>(0), raft_errc::none), raft_errc::invalid);
 }
 
+TEST_F(channel_test, a_channel_that_has_exited_refuses_requests_and_is_destroyed) {
+  process there;
+  auto held = std::make_shared<std::promise<void>>();
+  const auto destroyed = held->get_future();
+  network_identity self;
+  self.address_of = [held = std::move(held)](node_id) { return std::string(); };
+  ASSERT_TRUE(connect(there.publish(), std::move(self)).server);
+  {
+    const caf::scoped_actor asker{here_.system()};
+    asker->monitor(channel_);
+    caf::anon_send_exit(channel_, caf::exit_reason::user_shutdown);
+    asker->receive([](const caf::down_msg&) {});
+    asker->request(channel_, patience, caf::connect_atom_v)
+        .receive([](const greeting&) { FAIL() << "it has exited"; },
+                 [](const caf::error& e) { EXPECT_EQ(e, caf::sec::request_receiver_down); });
+  }
+  channel_ = nullptr;
+  EXPECT_EQ(destroyed.wait_for(patience), std::future_status::ready);
+}
+
 TEST_F(channel_test, who_holds_a_connection_without_a_word_is_disconnected) {
   process there;
   const auto port = there.publish();

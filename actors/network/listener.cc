@@ -11,7 +11,8 @@
 
 namespace troupe {
 
-listener::listener(caf::actor_config& config, options o) : broker(config), options_(std::move(o)) {}
+listener::listener(caf::actor_config& config, options o)
+    : compat::broker(config), options_(std::move(o)) {}
 
 caf::behavior listener::make_behavior() {
   lifetime::manage(this);

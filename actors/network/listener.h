@@ -8,15 +8,15 @@
 #include <map>
 
 #include "absl/status/statusor.h"
+#include "actors/compat/broker.h"
 #include "actors/network/channel.h"
 #include "actors/network/dialer.h"
 #include "actors/network/refusals.h"
 #include "actors/network_options.h"
-#include "caf/io/broker.hpp"
 
 namespace troupe {
 
-class listener final : public caf::io::broker {
+class listener final : public compat::broker {
  public:
   // A node needs file descriptors for its log and its clients, too.
   static constexpr size_t most_connections = 128;

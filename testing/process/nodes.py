@@ -37,8 +37,6 @@ PATIENT = ('--election_timeout_min=1500ms',
 # variables).
 _SANITIZERS = {k: v for k, v in os.environ.items() if k.endswith('SAN_OPTIONS')}
 ALLOWANCE = 10 if _SANITIZERS else 1
-# Brokers that still have connections when CAF stops are never destroyed, which counts as a leak.
-_SANITIZERS |= {'LSAN_OPTIONS': 'detect_leaks=0'} if _SANITIZERS else {}
 
 _POLL_SECONDS = 0.01
 

@@ -54,7 +54,7 @@ duration attempt_deadline(const gateway_options& o) {
 
 gateway::gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
                  caf::io::doorman_ptr door, caf::io::doorman_ptr sentinel_door)
-    : compat::actor_base<caf::io::broker>(config),
+    : compat::actor_base<compat::broker>(config),
       options_(std::move(o)),
       server_(std::move(server)),
       node_(node),

@@ -19,11 +19,11 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
 #include "actors/compat/actor.h"
+#include "actors/compat/broker.h"
 #include "actors/network/dialer.h"
 #include "actors/network/encryption.h"
 #include "actors/network/refusals.h"
 #include "actors/raft.h"
-#include "caf/io/broker.hpp"
 #include "tools/gateway/about_node.h"
 #include "tools/gateway/client.h"
 #include "tools/gateway/connection/invalidations.h"
@@ -59,7 +59,7 @@ struct gateway_options {
   bool followers_as_replicas = false;  // INFO and HELLO say master only at the leader
 };
 
-class gateway final : public compat::actor_base<caf::io::broker> {
+class gateway final : public compat::actor_base<compat::broker> {
  public:
   gateway(caf::actor_config& config, gateway_options o, server_actor server, node_id node,
           caf::io::doorman_ptr door, caf::io::doorman_ptr sentinel_door = nullptr);

@@ -32,12 +32,17 @@ request_id request_of(const std::vector<batch_ptr>& batches) {
   return batches.empty() ? request_id{} : batches.front()->request();
 }
 
-template <class Reply, class Answer>
-void answer_all(std::vector<caf::typed_response_promise<Reply>>& waiting, const Answer& answer) {
-  for (auto& promise : std::exchange(waiting, {})) promise.deliver(answer);
-}
-
 }  // namespace
+
+void log_store::answer_purges(log_index upto, const auto& answer) {
+  auto& waiting = purging_.waiting;
+  for (auto& [index, promise] : std::exchange(waiting, {})) {
+    if (index <= upto)
+      promise.deliver(answer);
+    else
+      waiting.emplace_back(index, std::move(promise));
+  }
+}
 
 // -- start and end --------------------------------------------------------------------------------
 
@@ -57,7 +62,7 @@ log_store::log_store(handle::pointer self, options o)
 
 // The state machine exits together with this actor, and may not have sent its last note.
 log_store::~log_store() {
-  answer_all(purging_.waiting, make_error(raft_errc::storage_failed));
+  answer_purges(purging_.upto, make_error(raft_errc::storage_failed));
   committed_ = std::max(committed_, facts_->machine.last_applied.load());
   // Appends that wait for their sync are not durable, and may have replaced entries that were.
   const auto durable = facts_->log.durable.load();
@@ -292,20 +297,23 @@ caf::result<log_slice> log_store::on_find(const find_batches& m) {
 caf::result<log_state> log_store::on_purge(const purge_log& m) {
   auto& p = purging_;
   const auto purged = storage_->purged().last.index;
+  const auto left = [&] { return (p.upto - std::min(purged, p.upto).value).value; };
+  // If the last purge is unfinished, the log grows faster than its parts: the next takes the rest.
+  const uint64_t overdue = !p.waiting.empty() && m.upto > p.upto ? left() : 0;
   p.upto = std::max(p.upto, m.upto);
   p.from = purged;
-  p.step = std::max(least_purge, (p.upto - std::min(purged, p.upto).value).value / purge_parts);
+  p.step = std::max({least_purge, left() / purge_parts, overdue});
   auto promise = self_->make_response_promise<log_state>();
-  p.waiting.push_back(promise);
+  p.waiting.emplace_back(m.upto, promise);
   purge_more();
   return promise;
 }
 
 void log_store::purge_more() {
   const auto done = purge_some();
-  if (!done.ok()) return answer_all(purging_.waiting, fail(done.status()));
-  if (!*done) return purging_.next.set(self_, self_->clock().now() + purge_pause);
-  answer_all(purging_.waiting, describe());
+  if (!done.ok()) return answer_purges(purging_.upto, fail(done.status()));
+  if (!*done) purging_.next.set(self_, self_->clock().now() + purge_pause);
+  answer_purges(purging_.from, describe());
 }
 
 // Purges the next part; true when that was the last.

@@ -53,12 +53,12 @@ class log_store {
   handle::behavior_type behavior();
 
  private:
-  // The purge under way, and the requests that wait for its end.
+  // The purge under way, and the requests that wait until it has reached their index.
   struct purge_in_parts {
     log_index from, upto;
     uint64_t step = 0;  // entries in one part
     alarm next;
-    std::vector<caf::typed_response_promise<log_state>> waiting;
+    std::vector<std::pair<log_index, caf::typed_response_promise<log_state>>> waiting;
   };
 
   struct writer {
@@ -107,6 +107,7 @@ class log_store {
   absl::Status look_for_space();
   absl::StatusOr<bool> purge_some();
   void purge_more();
+  void answer_purges(log_index upto, const auto& answer);
   void scrub_later();
 
   handle::pointer self_;

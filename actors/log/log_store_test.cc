@@ -248,6 +248,21 @@ TEST_F(log_store_test, few_large_entries_are_purged_a_segment_at_a_time) {
   EXPECT_EQ(log.use_count(), 1) << "the log store ends before its files";
 }
 
+TEST_F(log_store_test, purges_that_come_faster_than_the_pauses_do_not_pile_up) {
+  const auto batches = batches_after(disk_->tail(), leader_of(1), 40, 500);
+  ASSERT_TRUE(ask<flushed>(append{vote{}, {}, batches}).reply);
+  auto earlier = send<log_state>(purge_log{log_index(5000)});
+  scheduler().run();
+  for (uint64_t upto = 10'000; upto <= 20'000; upto += 5000) {
+    const auto later = send<log_state>(purge_log{log_index(upto)});
+    scheduler().run();
+    EXPECT_TRUE(earlier->reply);
+    EXPECT_GE(disk_->purged().last.index.value, upto - 5000);
+    EXPECT_EQ(later->here(), disk_->purged().last.index.value == upto);
+    earlier = later;
+  }
+}
+
 // -- reads ----------------------------------------------------------------------------------------
 
 TEST_F(log_store_test, a_read_beyond_the_log_is_invalid_and_harms_nobody) {

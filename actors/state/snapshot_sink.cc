@@ -64,6 +64,8 @@ caf::error snapshot_sink::fail(const absl::Status& why) {
 
 // The snapshot that was finished becomes the newest.
 absl::Status snapshot_sink::keep() {
+  // Snapshots may come faster than `free_pause`, and each leaves an open file to free.
+  store_->removed().free_some();
   TROUPE_TRY(store_->keep());
   free_later(free_pause);
   own_.reset();

@@ -108,6 +108,12 @@ TEST_F(snapshot_sink_test, one_of_this_node_is_kept_and_told) {
   caf::anon_send_exit(listener, caf::exit_reason::kill);
 }
 
+TEST_F(snapshot_sink_test, replaced_ones_do_not_pile_up_however_fast_new_ones_come) {
+  for (uint64_t index = 1; index <= 10; ++index) ASSERT_TRUE(make(index, "state"));
+  store_->removed().free_some();
+  EXPECT_TRUE(store_->removed().empty());
+}
+
 TEST_F(snapshot_sink_test, one_that_is_not_newer_is_not_made) {
   ASSERT_TRUE(make(5, "five"));
   EXPECT_EQ(std::get<raft_errc>(ask<done>(begin_snapshot{meta_at(5)})), raft_errc::not_allowed);

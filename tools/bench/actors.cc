@@ -10,8 +10,8 @@ namespace {
 
 using steady = std::chrono::steady_clock;
 
-// One latency of so many is measured, since reading the clock costs a part of a request.
-constexpr uint64_t sample_every = 8;
+// At most one latency of so many is measured, since reading the clock costs a part of a request.
+constexpr uint64_t min_sample_every = 8;
 
 struct caller {
   caf::event_based_actor* self = nullptr;
@@ -19,6 +19,7 @@ struct caller {
   put message;
   size_t batch = 1;
   uint64_t rounds = 0;
+  uint64_t sample_every = 1;
   size_t outstanding = 0;
   steady::time_point sent;
   measured result;
@@ -51,8 +52,12 @@ replicated<put_counter> spawn_unreplicated(caf::actor_system& system) {
 
 measured run(const std::vector<replicated<put_counter>>& targets, const work& w) {
   const auto rounds = std::max<uint64_t>(1, w.operations / w.clients / w.batch);
-  std::vector<caller> callers(w.clients,
-                              {nullptr, {}, {std::string(w.value_bytes, 'x')}, w.batch, rounds});
+  std::vector<caller> callers(w.clients, {nullptr,
+                                          {},
+                                          {std::string(w.value_bytes, 'x')},
+                                          w.batch,
+                                          rounds,
+                                          std::max(min_sample_every, w.sample_every())});
   for (size_t i = 0; i < callers.size(); ++i) callers[i].target = targets[i % targets.size()];
   const caf::scoped_actor self(targets[0].home_system());
   const std::vector<int> process = {::getpid()};

@@ -3,6 +3,8 @@
 #include <string>
 
 #include "absl/flags/flag.h"
+#include "absl/strings/numbers.h"
+#include "storage/try.h"
 #include "tools/bench/cluster.h"
 #include "tools/bench/table.h"
 
@@ -16,12 +18,22 @@ ABSL_FLAG(std::string, handle, "raw",
 ABSL_FLAG(uint64_t, groups, 0,
           "each node is a host of so many groups, which share the clients; 0: plain nodes");
 ABSL_FLAG(std::string, scheduler, "tuned", "tuned, or default: CAF's own, with its own settings");
+ABSL_FLAG(std::string, snapshot_after, "5000",
+          "a snapshot after so many entries, and the log is purged but for 1000, as openraft does; "
+          "0: the whole log is kept; default: the library's own policy");
 
 namespace troupe::bench {
 namespace {
 
-uint64_t usual_operations(size_t clients) {
-  return clients == 1 ? 100'000 : clients < 256 ? 2'000'000 : 5'000'000;
+absl::StatusOr<core::compaction> chosen_compaction() {
+  const auto after = absl::GetFlag(FLAGS_snapshot_after);
+  core::compaction policy;
+  if (after == "default") return policy;
+  if (!absl::SimpleAtoi(after, &policy.snapshot_after_entries))
+    return absl::InvalidArgumentError("--snapshot_after must be a number of entries, or default");
+  policy.snapshot_after_bytes = {};
+  policy.keep_entries = 1000;
+  return policy;
 }
 
 absl::Status measure_handle(cluster_options options, bool disk) {
@@ -30,12 +42,10 @@ absl::Status measure_handle(cluster_options options, bool disk) {
   if (disk && options.typed) options.disk_dir += "/typed";
   const auto c = cluster::start(options);
   if (!c.ok()) return c.status();
-  const uint64_t slower = options.tcp || disk ? 20 : options.typed ? 4 : 1;
-  const auto operations = [&](size_t clients) { return usual_operations(clients) / slower; };
   if (!options.typed)
-    return print_table({"put", [&](const work& w) { return run((*c)->leaders(), w); }, operations});
+    return print_table({"put", [&](const work& w) { return run((*c)->leaders(), w); }});
   const auto measure = [&](const char* unit, const std::vector<replicated<put_counter>>& targets) {
-    return print_table({unit, [&](const work& w) { return run(targets, w); }, operations});
+    return print_table({unit, [&](const work& w) { return run(targets, w); }});
   };
   const auto actors = (*c)->actors();
   if (auto s = measure("request", actors); !s.ok()) return s;
@@ -57,11 +67,14 @@ absl::Status measure_calls(size_t members) {
   const auto scheduler = absl::GetFlag(FLAGS_scheduler);
   if (handle != "raw" && handle != "typed" && handle != "both")
     return absl::InvalidArgumentError("--handle must be raw, typed or both");
+  if (handle != "raw" && is_open_loop())
+    return absl::InvalidArgumentError("--rate needs --handle=raw");
   if (scheduler != "tuned" && scheduler != "default")
     return absl::InvalidArgumentError("--scheduler must be tuned or default");
   cluster_options options{
       members, transport != "in-process", {}, absl::GetFlag(FLAGS_threads), scheduler == "tuned"};
   if (transport == "middleman") options.network.kind = network_kind::middleman;
+  TROUPE_TRY_LET(options.compaction, chosen_compaction());
   options.group_count = absl::GetFlag(FLAGS_groups);
   if (options.group_count > 100'000)
     return absl::InvalidArgumentError("--groups must be at most 100000");

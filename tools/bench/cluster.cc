@@ -1,7 +1,9 @@
 #include "tools/bench/cluster.h"
 
 #include <thread>
+#include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/compat/system.h"
 #include "actors/in_process.h"
@@ -10,11 +12,22 @@
 #include "caf/actor_system.hpp"
 #include "storage/memory_storage.h"
 #include "storage/on_disk.h"
+#include "storage/try.h"
 #include "tools/bench/hosts.h"
+#include "tools/bench/memory_snapshots.h"
 #include "tools/flags/network_flag.h"
 
 namespace troupe::bench {
 namespace {
+
+class one_piece final : public snapshot_source {
+ public:
+  explicit one_piece(std::string bytes) : bytes_(std::move(bytes)) {}
+  absl::StatusOr<std::string> next() override { return std::exchange(bytes_, {}); }
+
+ private:
+  std::string bytes_;
+};
 
 class counter : public machine {
  public:
@@ -23,6 +36,22 @@ class counter : public machine {
     applied_ += commands.size();
   }
   void query(std::string_view, frames& results) override { results.add(std::to_string(applied_)); }
+
+  std::unique_ptr<snapshot_source> begin_snapshot() override {
+    return std::make_unique<one_piece>(std::to_string(applied_));
+  }
+  absl::Status restore(snapshot_source& from) override {
+    std::string text;
+    for (;;) {
+      TROUPE_TRY_LET(const auto piece, from.next());
+      if (piece.empty()) break;
+      text += piece;
+    }
+    uint64_t count = 0;
+    if (!absl::SimpleAtoi(text, &count)) return absl::DataLossError("the snapshot is no number");
+    applied_ = count;
+    return absl::OkStatus();
+  }
 
  private:
   uint64_t applied_ = 0;
@@ -50,9 +79,17 @@ class real_cluster final : public cluster {
   }
 
  private:
-  absl::StatusOr<std::shared_ptr<storage::log_storage>> make_storage(node_id id) {
-    if (options_.disk_dir.empty()) return std::make_shared<storage::memory_storage>();
-    return storage::open_on_disk(absl::StrCat(options_.disk_dir, "/node-", id.value), id);
+  absl::Status open_storage(node_options& o) const {
+    o.storage_blocks = !options_.disk_dir.empty();
+    const auto dir = absl::StrCat(options_.disk_dir, "/node-", o.id.value);
+    if (o.storage_blocks) {
+      TROUPE_TRY_LET(o.storage, storage::open_on_disk(dir, o.id));
+      TROUPE_TRY_LET(o.snapshots, storage::open_snapshots(dir));
+    } else {
+      o.storage = std::make_shared<storage::memory_storage>();
+      TROUPE_TRY_LET(o.snapshots, snapshots_in_memory());
+    }
+    return absl::OkStatus();
   }
 
   absl::StatusOr<raft> start(caf::actor_system& system, node_options o) {
@@ -65,12 +102,10 @@ class real_cluster final : public cluster {
   absl::Status add(node_id id) {
     if (worlds_.empty() || options_.tcp) worlds_.push_back(std::make_unique<world>(options_));
     auto& system = worlds_.back()->system;
-    auto storage = make_storage(id);
-    if (!storage.ok()) return storage.status();
     node_options o;
     o.id = id;
-    o.storage = *storage;
-    o.storage_blocks = !options_.disk_dir.empty();
+    o.compaction = options_.compaction;
+    TROUPE_TRY(open_storage(o));
     o.machine = make_counter();
     o.resolve = options_.tcp ? remote_resolver(system, o.timing, {}, {}, options_.network)
                              : in_process_network::resolver_of(network_);

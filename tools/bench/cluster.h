@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "actors/core/compaction.h"
 #include "actors/network_options.h"
 #include "actors/raft.h"
 #include "tools/bench/actors.h"
@@ -22,6 +23,7 @@ struct cluster_options {
   bool typed = false;      // each node has a replicated actor in place of a plain machine
   size_t group_count = 0;  // each node is a host of so many; 0: plain nodes
   network_options network = {};  // with `tcp`
+  core::compaction compaction = {};
 };
 
 class cluster {

@@ -1,11 +1,13 @@
 #include "tools/bench/hosts.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "actors/in_process.h"
 #include "storage/try.h"
+#include "tools/bench/memory_snapshots.h"
 #include "tools/bench/processes.h"
 
 namespace troupe::bench {
@@ -39,8 +41,12 @@ class host_cluster final : public cluster {
     for (size_t i = 0; i < ports.size(); ++i)
       addresses_[node_id(i + 1)] = absl::StrCat("127.0.0.1:", ports[i]);
     for (size_t i = 0; i < ports.size(); ++i) TROUPE_TRY(add(node_id(i + 1), ports[i]));
+    const auto start = std::chrono::steady_clock::now();
     for (size_t i = 0; i < options_.group_count; ++i)
       TROUPE_TRY(hosts_[0].create(absl::StrCat("group-", i), kind().name));
+    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - start;
+    std::fprintf(stderr, "bench: created %zu groups in %.3f s\n", options_.group_count,
+                 took.count());
     for (int tries = 0; tries < 600; ++tries) {
       if (is_settled()) return absl::OkStatus();
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
@@ -55,7 +61,7 @@ class host_cluster final : public cluster {
   }
 
   absl::StatusOr<std::shared_ptr<storage::group_storage>> storage_of(node_id id) const {
-    if (options_.disk_dir.empty()) return storage::groups_in_memory();
+    if (options_.disk_dir.empty()) return groups_with_snapshots_in_memory();
     return storage::open_groups_on_disk({absl::StrCat(options_.disk_dir, "/host-", id.value), id});
   }
 
@@ -64,8 +70,7 @@ class host_cluster final : public cluster {
     auto& system = worlds_.back()->system;
     group_host_options o;
     o.id = id, o.address = addresses_[id], o.cluster = addresses_, o.kinds = {kind()};
-    // A plain node of this benchmark makes no snapshots either.
-    o.compaction.snapshot_after_entries = 0, o.compaction.snapshot_after_bytes = {};
+    o.compaction = options_.compaction;
     TROUPE_TRY_LET(o.storage, storage_of(id));
     o.resolve = options_.tcp ? remote_resolver(system, o.timing, {}, {}, options_.network)
                              : in_process_network::resolver_of(network_);

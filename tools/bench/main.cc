@@ -19,6 +19,12 @@ ABSL_FLAG(uint64_t, members, 3, "nodes of the cluster");
 namespace troupe::bench {
 namespace {
 
+constexpr char help[] =
+    "Measures how fast a cluster serves its clients. Without flags it does the work of openraft's\n"
+    "minimal benchmark. This program's allocator is jemalloc; the Redis node's is glibc's.\n\n"
+    "A row has the rate, the time and the CPU for a command, the latency of a client's batch, and\n"
+    "the resident memory. CPU and memory are those of all nodes, and of clients in their process.";
+
 absl::Status measure() {
   const auto clients_over = absl::GetFlag(FLAGS_clients_over);
   const auto members = absl::GetFlag(FLAGS_members);
@@ -40,8 +46,8 @@ int main(int argc, char** argv) {
   google::InitGoogleLogging(argv[0]);
   FLAGS_logtostderr = true;
   troupe::trace::verbosity = static_cast<int>(troupe::trace::level::warn);
-  const auto rest = troupe::tools::parse_flags(
-      {"bench", "Measures how fast a cluster serves its clients.", "tools/bench/"}, argc, argv);
+  const auto rest =
+      troupe::tools::parse_flags({"bench", troupe::bench::help, "tools/bench/"}, argc, argv);
   if (!rest.empty()) {
     std::fprintf(stderr, "bench: '%s' is not a flag; --help lists them\n", rest[0].c_str());
     return 2;

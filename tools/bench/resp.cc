@@ -16,9 +16,6 @@ ABSL_FLAG(std::string, command, "set",
           "what the clients do: set, get, or mixed: both in turns within a --batch");
 ABSL_FLAG(uint64_t, keys, 100'000, "how many keys there are; each command takes one at random");
 ABSL_FLAG(uint64_t, prepare, 0, "SETs before the first row, which are not measured");
-ABSL_FLAG(double, rate, 0,
-          "commands a second that are sent when they are due, and a latency counts from then; 0: a "
-          "client sends when it has its answers");
 ABSL_FLAG(bool, through_follower, false, "the clients talk to a follower");
 // Bazel starts this program in the folder of its data.
 ABSL_FLAG(std::string, node, "tools/node/node",
@@ -67,7 +64,7 @@ absl::Status prepare(const target& t, uint64_t keys) {
   if (operations == 0) return absl::OkStatus();
   const work pipelines{
       .operations = operations, .clients = 32, .batch = 64, .value_bytes = value_bytes()};
-  return run_over_sockets(t.server, {pipelines, /*read_every=*/0, keys, /*rate=*/0}).status();
+  return run_over_sockets(t.server, {pipelines, /*read_every=*/0, keys}).status();
 }
 
 absl::StatusOr<measured> run_once(const target& t, const socket_work& w) {
@@ -77,10 +74,6 @@ absl::StatusOr<measured> run_once(const target& t, const socket_work& w) {
   m->used = usage_of(t.pids);
   m->used.cpu_seconds -= before.cpu_seconds;
   return m;
-}
-
-uint64_t usual_operations(size_t clients) {
-  return clients == 1 ? 5'000 : clients < 16 ? 20'000 : 100'000;
 }
 
 }  // namespace
@@ -93,20 +86,15 @@ absl::Status measure_resp(size_t members) {
   if (const auto on = absl::GetFlag(FLAGS_machine); on != "memory" && on != "rocksdb")
     return absl::InvalidArgumentError("--machine must be memory or rocksdb");
   const auto keys = absl::GetFlag(FLAGS_keys);
-  const auto rate = absl::GetFlag(FLAGS_rate);
   if (keys == 0) return absl::InvalidArgumentError("--keys must be at least 1");
-  if (!(rate >= 0)) return absl::InvalidArgumentError("--rate must not be below 0");
   const bool own_nodes = absl::GetFlag(FLAGS_server).empty();
   const scratch_dir dir(own_nodes);
   const auto t = own_nodes ? new_cluster(members, dir.path()) : given_server();
   if (!t.ok()) return t.status();
   if (auto s = prepare(*t, keys); !s.ok()) return s;
-  return print_table({command,
-                      [&](const work& w) {
-                        return run_once(*t, {w, read_every.at(command), keys,
-                                             rate / static_cast<double>(w.batch)});
-                      },
-                      [](size_t clients) { return usual_operations(clients); }});
+  return print_table({command, [&](const work& w) {
+                        return run_once(*t, {w, read_every.at(command), keys});
+                      }});
 }
 
 }  // namespace troupe::bench

@@ -166,9 +166,7 @@ class load {
 
  private:
   clock::time_point next_due() const {
-    if (work_.rate == 0) return clock::now();
-    return start_ + std::chrono::duration_cast<clock::duration>(
-                        std::chrono::duration<double>(static_cast<double>(begun_) / work_.rate));
+    return work_.what.rate == 0 ? clock::now() : start_ + work_.what.due_after(begun_);
   }
 
   absl::Status begin_rounds() {
@@ -186,7 +184,7 @@ class load {
   // Waits for answers, at most until the next round is due.
   absl::Status handle_events() {
     std::array<epoll_event, 1024> events{};
-    const bool more_due = work_.rate != 0 && begun_ < rounds_ && !idle_.empty();
+    const bool more_due = work_.what.rate != 0 && begun_ < rounds_ && !idle_.empty();
     const auto pause = std::max<int64_t>(0, (next_due() - clock::now()).count());
     const timespec until{pause / 1'000'000'000, pause % 1'000'000'000};
     const int n =

@@ -13,9 +13,6 @@ struct socket_work {
   work what;
   size_t read_every = 0;  // every so many commands of a round are GET instead of SET; 0: none
   uint64_t keys = 100'000;
-  // Rounds a second that are due, whether or not the server keeps up: a latency counts from when
-  // the round was due. 0: each client sends its next round when it has all answers to the last.
-  double rate = 0;
 };
 
 // Fails when the server cannot be reached or ends a connection. Leaves `used` as it is.

@@ -13,10 +13,11 @@ namespace troupe::bench {
 struct subject {
   std::string command = "put";  // what the clients do
   std::function<absl::StatusOr<measured>(const work&)> run;
-  std::function<uint64_t(size_t clients)> usual;  // commands that take one to three seconds
 };
 
 uint64_t value_bytes();
+// Whether --rate is set.
+bool is_open_loop();
 // An error when the flags make no sense for any subject.
 absl::Status check_table_flags();
 // Measures the rows that the flags name.

@@ -110,7 +110,7 @@ absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_gi
       known_hosts::load({o.storage, o.address, o.cluster, is_cluster_given, incarnation}, catalog));
   host.last_address = others.last_address();
   host.relocated = others.is_relocated();
-  replicas.start_all();
+  replicas.start_all(host.disk_threads ? o.disk_threads : 0);
   return others;
 }
 

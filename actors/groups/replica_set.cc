@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <exception>
 #include <functional>
+#include <thread>
 
 #include <xxhash.h>
 
@@ -98,7 +99,28 @@ absl::StatusOr<std::vector<proto::Group>> replica_set::load() {
   return records;
 }
 
-void replica_set::start_all() {
+// Opening mostly waits for the disk. Replicas that ran meanwhile would campaign again and again,
+// since no leader reaches the host before it has started.
+void replica_set::open_all(size_t threads) {
+  std::vector<std::packaged_task<absl::StatusOr<storage::group_files>()>> tasks;
+  for (const auto& r : all()) {
+    if (kind_named(r.record.kind()) == nullptr) continue;
+    tasks.emplace_back([this, name = r.record.name(), incarnation = rng_() | 1] {
+      const trace::subject of(name);
+      return options_.storage->open(name, incarnation);
+    });
+    opened_[r.record.name()] = tasks.back().get_future();
+  }
+  std::atomic<size_t> next = 0;
+  std::vector<std::jthread> workers(std::min(threads, tasks.size()));
+  for (auto& worker : workers)
+    worker = std::jthread([&] {
+      for (size_t i = next++; i < tasks.size(); i = next++) tasks[i]();
+    });
+}
+
+void replica_set::start_all(size_t threads) {
+  if (threads > 0) open_all(threads);
   for (const auto& r : catalog()) {
     const trace::subject of(r.record.name());
     if (const auto status = restart(r.record.name()); !status.ok())
@@ -233,7 +255,8 @@ absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool
   const auto* kind = kind_named(record.kind());
   if (kind == nullptr)
     return absl::FailedPreconditionError(absl::StrCat("there is no kind '", record.kind(), "'"));
-  auto files = options_.storage->open(name, rng_() | 1);
+  auto opened = opened_.extract(name);
+  auto files = opened ? opened.mapped().get() : options_.storage->open(name, rng_() | 1);
   if (!files.ok()) return again_if_held(files.status());
   // A restored backup would lead as a second group of this name.
   if (joins && files->log->tail().last)

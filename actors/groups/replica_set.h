@@ -8,6 +8,7 @@
 #pragma once
 
 #include <atomic>
+#include <future>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -50,8 +51,9 @@ class replica_set {
 
   // Reads the catalog, and returns it.
   absl::StatusOr<std::vector<proto::Group>> load();
-  // Starts its replicas. One that cannot start is no error.
-  void start_all();
+  // Starts its replicas. One that cannot start is no error. So many `threads` open their files
+  // first; with 0, each replica's are opened as it starts.
+  void start_all(size_t threads);
   // Idempotent. kAborted: try again.
   absl::Status start(const proto::Group& wanted, const std::set<node_id>& absent = {});
   // Starts a replica again that has failed, or finishes deleting one.
@@ -77,6 +79,7 @@ class replica_set {
   std::vector<raft> nodes() const;
 
  private:
+  void open_all(size_t threads);
   absl::Status check_new(const proto::Group& wanted, const proto::Group* before) const;
   absl::Status check_hash(const std::string& name) const;
   absl::Status start_again(const replica& before, const proto::Group& wanted,
@@ -93,6 +96,8 @@ class replica_set {
   options options_;
   std::mt19937_64 rng_;
   std::set<std::string> changed_;
+  // From open_all() until the replica starts.
+  std::map<std::string, std::future<absl::StatusOr<storage::group_files>>> opened_;
   mutable std::mutex mutex_;
   std::map<group_id, replica> replicas_;
   std::vector<raft> exiting_;

@@ -207,6 +207,7 @@ class host_of_separate_logs final : public host_storage {
 
  private:
   absl::StatusOr<std::shared_ptr<log_storage>> open_log(const std::string& dir, uint64_t) override {
+    const std::lock_guard guard(opening_);  // the caller's function need not be thread safe
     return options_.open_log(dir);
   }
 
@@ -221,7 +222,7 @@ class host_of_separate_logs final : public host_storage {
     return (*to)->sync();
   }
 
-  std::mutex probing_;
+  std::mutex opening_, probing_;
   std::atomic<uint64_t> free_ = files_->free_space(options_.dir);
 };
 

@@ -110,6 +110,9 @@ absl::Status catalog_sync::learn(const proto::HostReply& from) {
 
 absl::Status catalog_sync::learn(node_id from, const proto::HostReply::Replica& theirs) {
   const auto& group = theirs.group();
+  // Most records are no news, and find() copies.
+  if (group.state() == proto::Group::LIVE && options_.replicas.has_live(group))
+    return absl::OkStatus();
   TROUPE_TRY(end_if_removed(from, group));
   const auto own = options_.replicas.find(group.name());
   if (group.state() != proto::Group::LIVE || node_in(group.first(), options_.id) == nullptr) {

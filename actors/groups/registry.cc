@@ -100,10 +100,11 @@ void registry::list(const std::string& name, proto::HostReply& reply) const {
 
 void registry::list_catalog(proto::HostReply& reply) const {
   describe_host(reply);
-  for (const auto& r : options_.replicas->catalog()) {
+  const auto members_of = [](const metrics& m) { return to_proto(m.members); };
+  for (auto& r : options_.replicas->catalog()) {
     auto& out = *reply.add_replicas();
-    *out.mutable_group() = r.record;
-    if (r.node.ok()) *out.mutable_members() = to_proto(r.node->board()->read(&metrics::members));
+    *out.mutable_group() = std::move(r.record);
+    if (r.node.ok()) *out.mutable_members() = r.node->board()->read(members_of);
   }
 }
 

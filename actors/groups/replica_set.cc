@@ -61,6 +61,14 @@ std::optional<replica_set::replica> replica_set::find(const std::string& name) c
   return found->second;
 }
 
+bool replica_set::has_live(const proto::Group& group) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = replicas_.find(id_of_group(group.name()));
+  if (found == replicas_.end()) return false;
+  const auto& own = found->second.record;
+  return is_live(own) && own.name() == group.name() && own.generation() == group.generation();
+}
+
 std::vector<replica_set::replica> replica_set::catalog() const {
   std::vector<replica> records;
   const std::lock_guard lock(mutex_);

@@ -72,6 +72,8 @@ class replica_set {
   uint64_t version() const { return *options_.version; }
 
   std::optional<replica> find(const std::string& name) const;
+  // Whether the record of this group's name is LIVE and of the same generation.
+  bool has_live(const proto::Group& group) const;
   // Those that are LIVE.
   std::vector<replica> all() const;
   std::vector<replica> catalog() const;

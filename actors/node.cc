@@ -53,6 +53,16 @@ uint64_t hash_of_format(const command_format* format) {
   return digest_of(format->description())->next().value_or(state_digest()).value | 1;
 }
 
+// Each write wakes the log store. CAF wakes a detached actor while it holds that actor's mutex, so
+// the thread often sleeps a second time. A pool of one thread does not.
+placement for_log_store(caf::actor_system& system, const node_context& node) {
+  auto where = node.for_disk();
+  if (where.own_thread && !where.pool && compat::has_threads(system))
+    where.pool = std::make_shared<runtime::thread_pool>(
+        system, 1, [&system] { return lifetime::hold(system); });
+  return where;
+}
+
 }  // namespace
 
 void prepare(caf::actor_system_config& config) {
@@ -99,7 +109,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.facts->machine.checked = system.clock().now();
   const auto policy = shared.policy = policy_for(options.replica, options.id, shared.board);
   shared.store = spawn_at<log_store>(
-      system, shared.for_disk(),
+      system, for_log_store(system, shared),
       {options.storage, beginning, shared.board, config.scrub, policy, shared.facts});
   if (options.snapshots)
     shared.sink = spawn_at<snapshot_sink>(

@@ -34,7 +34,7 @@
 
 namespace troupe {
 
-// Blocks in file I/O: spawn it detached, except over memory.
+// Blocks in file I/O: give it a thread of its own or a pool, except over memory.
 class log_store {
  public:
   static constexpr const char* actor_name = "log_store";

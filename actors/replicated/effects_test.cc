@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "actors/replicated/cluster_fixture.h"
+#include "actors/replicated/reply_queue.h"
 
 namespace office {
 
@@ -287,6 +288,26 @@ TEST_F(effects_test, only_a_handle_with_stale_reads_answers_without_a_quorum) {
     if (node.id() != node_of(handle)->id()) node.stop();
   EXPECT_EQ(ask(with_read_mode(handle, read_mode::stale).value(), shipped), "1");
   EXPECT_TRUE(ask(handle, shipped).starts_with("raft: "));
+}
+
+TEST_F(effects_test, replies_that_take_several_turns_come_in_order_and_wait_for_no_timer) {
+  const auto handle = caf::actor_cast<caf::actor>(add_nodes<office::archive>(first_)[0]);
+  std::vector<size_t> sent(5 * reply_queue::replies_per_turn), answered;
+  std::iota(sent.begin(), sent.end(), 0);
+  std::set<instant> times;
+  keep(system_.spawn([&](caf::event_based_actor* self) {
+    for (const auto i : sent)
+      self->request(handle, caf::infinite, office::count{0})
+          .then(
+              [&, i](int64_t) {
+                answered.push_back(i);
+                times.insert(now());
+              },
+              [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+  }));
+  ASSERT_TRUE(run_until([&] { return answered.size() == sent.size(); }));
+  EXPECT_EQ(answered, sent);
+  EXPECT_EQ(times.size(), 1U);
 }
 
 TEST_F(effects_test, a_leader_only_actor_that_fails_is_spawned_again) {

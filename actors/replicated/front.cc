@@ -50,6 +50,19 @@ void front::on_exit() {
   if (options_.owns_partner) caf::anon_send_exit(options_.partner, caf::exit_reason::user_shutdown);
 }
 
+// One turn. With `resume_later` the front goes behind the callers that its replies have woken, and
+// their next requests gather in its mailbox.
+caf::resumable::resume_result front::resume(compat::context* where, size_t max_messages) {
+  if (options_.has_notices) return base::resume(where, max_messages);
+  context(where);
+  queue_.replies().begin_turn(clock().now());
+  const auto result = base::resume(where, max_messages);
+  // Once the mailbox is blocked, a sender may schedule the next turn; then `try_unblock` fails.
+  const bool goes_on =
+      result == awaiting_message && queue_.replies().wants_turn() && mailbox().try_unblock();
+  return goes_on ? resume_later : result;
+}
+
 // The requests that are in the mailbox now come before `wake`, and so share a round.
 bool front::on_request(const compat::content& message) {
   const auto kind =

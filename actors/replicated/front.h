@@ -40,6 +40,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     std::function<std::unique_ptr<round_wrapper>(caf::event_based_actor*, const options&)>
         make_wrapper = {};
     read_mode reads = read_mode::linearizable;
+    bool has_notices = false;  // no reply is delayed, since a notice could overtake it
   };
 
   // A server reports most failures earlier than this.
@@ -56,6 +57,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   const char* name() const override { return "front"; }
   caf::behavior make_behavior() override;
   void on_exit() override;
+  resume_result resume(compat::context* where, size_t max_messages) override;
 
  private:
   using base = troupe::answering<caf::event_based_actor, raft_errc::shutting_down>;

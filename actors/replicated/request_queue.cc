@@ -32,6 +32,7 @@ request_queue::request_queue(duration timeout, uint64_t session)
 
 void request_queue::add(const request_kind& kind, const compat::content& message,
                         caf::response_promise promise, instant now, uint64_t sender_number) {
+  replies_.on_request();
   encoded_.clear();
   std::optional<uint64_t> tag;
   try {
@@ -128,6 +129,7 @@ void request_queue::abandon() {
       respond_to(l, r, r.is_finished() ? r.code : why);
     }
   }
+  replies_.deliver_all();
 }
 
 void request_queue::respond_to(lane l, round& r, raft_errc code) {
@@ -139,7 +141,9 @@ void request_queue::respond_to(lane l, round& r, raft_errc code) {
     const auto sender = senders_.find(c.promise.source().get());
     if (--sender->second.calls == 0) senders_.erase(sender);
     if (l == writes && has_results) index += c.count;
-    compat::deliver(c.promise, c.kind->respond({code, c.tag, index, take_front(rest, c.count)}));
+    const auto results = take_front(rest, c.count);
+    auto response = c.kind->respond({code, c.tag, index, results});
+    replies_.add(std::move(c.promise), std::move(response), results.bytes().size());
   }
 }
 

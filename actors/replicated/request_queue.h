@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "actors/replicated/reply_queue.h"
 #include "actors/replicated/request_kind.h"
 #include "actors/replicated/retry_queue.h"
 #include "caf/response_promise.hpp"
@@ -49,6 +50,7 @@ class request_queue {
            instant now, uint64_t sender_number = 0);
 
   retry_queue<round>& rounds(lane l) { return lanes_[l]; }
+  reply_queue& replies() { return replies_; }
   // The round that is to be sent now, if any.
   round* next(lane l, instant now);
   // Responds for the oldest rounds that have their answer or are late.
@@ -70,6 +72,7 @@ class request_queue {
 
   duration timeout_;
   retry_queue<round> lanes_[2];
+  reply_queue replies_;
   absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
   size_t bytes_ = 0;
   std::string scratch_;

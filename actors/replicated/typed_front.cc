@@ -89,6 +89,7 @@ class typed_rounds final : public round_wrapper {
 
 front::options with_program(const actor_description& program, front::options o) {
   o.kinds = program.kinds;
+  o.has_notices = program.decode_notice != nullptr;
   o.make_wrapper = [&program](caf::event_based_actor* self, const front::options& final) {
     return std::make_unique<typed_rounds>(self, program, final);
   };

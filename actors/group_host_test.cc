@@ -252,7 +252,7 @@ TEST_F(group_host_test, of_two_creators_with_different_hosts_only_one_starts_a_g
   const auto meddle = [&](node_id to, const std::string& /*address*/, const admin_request& m) {
     proto::HostRequest request;
     EXPECT_TRUE(request.ParseFromString(std::get<host_command>(m.command).bytes));
-    if (request.has_start()) {
+    if (request.answer_early()) {  // the first order to start
       EXPECT_TRUE(absl::IsUnavailable(host(2).create("a", log_name_of<tally>(), only(2), 100ms)));
     }
     return call(to, m);
@@ -441,7 +441,7 @@ TEST_F(group_host_test, a_kind_that_throws_fails_only_its_replica_also_at_a_rest
       {"throws", kinds_.back().make_machine, [](const std::string&, const raft&) { throw 1; }});
   start_cluster(1);
   create("a");
-  EXPECT_FALSE(host(1).create("b", "throws").ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(host(1).create("b", "throws")));
   EXPECT_EQ(add(1, "a"), 1);
   restart(1);
   EXPECT_EQ(host(1).find("b").status().message(), "its kind threw");

@@ -247,7 +247,6 @@ absl::Status group_admin::start_founders(const proto::Group& group, host_survey&
                                          const std::set<node_id>& witnesses) {
   const auto first = from_proto(group.first()).value_or(core::membership());
   const bool exists = found.bootstrapped() != nullptr;
-  const auto members = exists ? members_in(*found.bootstrapped()) : first;
   const bool may_go_without =
       first.satisfied(core::quorum_kind::read, [&](node_id id) { return witnesses.contains(id); });
   proto::HostRequest request;
@@ -260,6 +259,21 @@ absl::Status group_admin::start_founders(const proto::Group& group, host_survey&
       return absl::UnavailableError(
           absl::StrCat(last_failure_, "; a majority of the group's hosts must answer"));
   }
+  // The first round decides between rival creators, host by host. Each host goes on to make its
+  // files, which takes most of the time, and the second round waits for that.
+  if (!exists) {
+    request.set_answer_early(true);
+    TROUPE_TRY(order_founders(request, found));
+    request.set_answer_early(false);
+  }
+  return order_founders(request, found);
+}
+
+absl::Status group_admin::order_founders(const proto::HostRequest& request, host_survey& found) {
+  const auto& group = request.start();
+  const auto first = from_proto(group.first()).value_or(core::membership());
+  const bool exists = found.bootstrapped() != nullptr;
+  const auto members = exists ? members_in(*found.bootstrapped()) : first;
   const auto has_left = [&](node_id host) {
     const auto* r = found.at(host);
     return r != nullptr && r->group().state() != proto::Group::LIVE && !r->group().is_name_only();

@@ -120,15 +120,27 @@ absl::Status registry::reserve(const proto::Group& group) {
   return absl::AbortedError("a group of this name is being created on other hosts");
 }
 
+// After an early answer the replica starts even if its creator is gone. Only a new record gets one:
+// a creator that tries again must hear why the replica does not run.
+absl::Status registry::start(proto::HostRequest request) {
+  const auto& group = request.start();
+  if (request.answer_early() && group.has_first() && !options_.replicas->has_live(group)) {
+    TROUPE_TRY(options_.replicas->record(group));
+    request.set_answer_early(false);
+    caf::anon_send(handle(self_), to_admin_request(request, duration()));
+    return absl::OkStatus();
+  }
+  std::set<node_id> absent;
+  for (const auto id : request.absent()) absent.emplace(id);
+  return options_.replicas->start(group, absent);
+}
+
 // The caller repeats `stop` until the files are deleted. If it does not, the next start does that.
 absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostReply& reply) {
   auto& replicas = *options_.replicas;
   switch (request.command_case()) {
-    case proto::HostRequest::kStart: {
-      std::set<node_id> absent;
-      for (const auto id : request.absent()) absent.emplace(id);
-      return replicas.start(request.start(), absent);
-    }
+    case proto::HostRequest::kStart:
+      return start(request);
     case proto::HostRequest::kStop:
       TROUPE_TRY(replicas.stop(request.stop()));
       return replicas.erase(request.stop().name());

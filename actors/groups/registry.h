@@ -32,6 +32,7 @@ class registry {
  private:
   admin_reply answer(const admin_request& m);
   absl::Status carry_out(const proto::HostRequest& request, proto::HostReply& reply);
+  absl::Status start(proto::HostRequest request);
   absl::Status reserve(const proto::Group& group);
   void describe_host(proto::HostReply& reply) const;
   void list(const std::string& name, proto::HostReply& reply) const;

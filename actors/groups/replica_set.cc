@@ -167,12 +167,18 @@ absl::Status replica_set::check_hash(const std::string& name) const {
   return absl::FailedPreconditionError("another group's name has the same hash");
 }
 
-absl::Status replica_set::start(const proto::Group& wanted, const std::set<node_id>& absent) {
+absl::Status replica_set::record(const proto::Group& wanted) {
   const auto before = find(wanted.name());
   TROUPE_TRY(check_new(wanted, before ? &before->record : nullptr));
-  if (before && is_live(before->record)) return start_again(*before, wanted, absent);
+  if (before && is_live(before->record)) return absl::OkStatus();
   if (before) TROUPE_TRY(erase(wanted.name()));
-  TROUPE_TRY(save(wanted));
+  return save(wanted);
+}
+
+absl::Status replica_set::start(const proto::Group& wanted, const std::set<node_id>& absent) {
+  const auto before = find(wanted.name());
+  TROUPE_TRY(record(wanted));
+  if (before && is_live(before->record)) return start_again(*before, wanted, absent);
   set_absent(wanted.name(), absent);
   auto status = run(wanted, /*joins=*/!wanted.has_first());
   if (!absl::IsAlreadyExists(status)) return status;

@@ -56,6 +56,8 @@ class replica_set {
   void start_all(size_t threads);
   // Idempotent. kAborted: try again.
   absl::Status start(const proto::Group& wanted, const std::set<node_id>& absent = {});
+  // The first step of that: saves the record, unless it is there.
+  absl::Status record(const proto::Group& wanted);
   // Starts a replica again that has failed, or finishes deleting one.
   absl::Status restart(const std::string& name);
   // Keeps another host's record, if it is news and the group has no replica here.

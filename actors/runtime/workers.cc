@@ -24,6 +24,17 @@ caf::resumable* job_queue::take(bool head) {
   return job;
 }
 
+// CAF notifies with the mutex held, so the worker wakes only to wait for the mutex.
+void worker_policy::external_enqueue(caf::scheduler::worker<worker_policy>* self,
+                                     caf::resumable* job) {
+  self->data().queue.append(job);
+  auto& wait = self->data().waitdata;
+  std::unique_lock lock(wait.lock);
+  if (!wait.sleeping) return;
+  lock.unlock();
+  wait.cv.notify_one();
+}
+
 // A sleeping worker steals only every 10 ms, so one that has many jobs passes further ones on.
 void worker_policy::internal_enqueue(caf::scheduler::worker<worker_policy>* self,
                                      caf::resumable* job) {

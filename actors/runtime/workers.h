@@ -46,6 +46,7 @@ struct worker_policy : caf::policy::work_stealing {
     job_queue queue;  // hides CAF's
   };
 
+  static void external_enqueue(caf::scheduler::worker<worker_policy>* self, caf::resumable* job);
   static void internal_enqueue(caf::scheduler::worker<worker_policy>* self, caf::resumable* job);
 };
 

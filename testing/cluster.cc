@@ -265,7 +265,8 @@ group& cluster::find(const std::string& name, uint64_t generation) {
 
 judge* cluster::judge_of(node_id id, group_id group) {
   if (!options_.hosts) return &main().rules;
-  const auto* r = has(id) ? at(id).find(group) : nullptr;
+  // The journal may still answer for a replica that has exited.
+  const auto* r = has(id) ? at(id).last_replica(group) : nullptr;
   return r == nullptr ? nullptr : &r->of().rules;
 }
 

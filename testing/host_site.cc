@@ -56,6 +56,7 @@ void host_site::stop() {
   if (handle_) handle_->stop();
   handle_.reset();
   log_stores_.clear();
+  logs_.clear();
   std::erase_if(ended_, [](const auto& disk) { return disk.first.expired(); });
   ended_.emplace_back(storage_, abandon_disk());
 }
@@ -152,12 +153,15 @@ void host_site::on_recorded(std::string_view bytes) {
 
 absl::Status host_site::on_opened(const std::string& name, storage::group_files& files) {
   auto& of = cluster_.find(name, records_.at(name).generation());
+  // Opening a log commits what its last replica wrote.
+  if (auto* last = last_replica(of.id)) last->on_commit();
   drop_replica(of.id);
   if (!directories_.contains(name) && files.log->tail().last)
     of.rules.complain("a new replica has the entries of an old one");
   TROUPE_TRY_LET(auto log, watched_storage::open(files.log, id_, of.rules));
   log->defer_syncs();
-  files.log = log;
+  files.log = {log.get(), [log](storage::log_storage*) { log->close(); }};
+  logs_[name] = log;
   directories_[name] = &of;
   add_replica(of, log);
   return absl::OkStatus();

@@ -58,6 +58,8 @@ class host_site final : public site {
   // Copies of the disk, on which the actors of ended processes fail, while they hold their storage.
   std::vector<std::pair<std::weak_ptr<const void>, std::unique_ptr<storage::memory_env>>> ended_;
   std::set<caf::actor_id> log_stores_;
+  // Also of replicas that have failed: the journal still commits and acknowledges their writes.
+  std::map<std::string, std::shared_ptr<watched_storage>> logs_;
   bool has_failed_ = false, is_rotten_ = false;
   std::map<std::string, proto::Group> records_;
   std::map<std::string, group*> directories_;  // whose data each has

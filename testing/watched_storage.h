@@ -21,6 +21,8 @@ class watched_storage final : public storage::log_storage {
   // For a log behind a journal: what it calls durable is so only at the next on_commit().
   void defer_syncs() { defers_ = true; }
   void on_commit();
+  // Closes the engine. What it has given to the journal is still reported at the next on_commit().
+  void close() { watched_.reset(); }
 
   uint64_t incarnation() const override { return watched_->incarnation(); }
   vote saved_vote() const override { return watched_->saved_vote(); }

@@ -1,6 +1,7 @@
 // Which replicas exist, and whose messages they take.
 #include <stdexcept>
 
+#include "caf/send.hpp"
 #include "testing/groups/scene.h"
 
 namespace troupe::sim {
@@ -139,6 +140,32 @@ TEST_F(identity_test, a_failed_machine_stops_only_its_own_replica) {
 
   ASSERT_TRUE(carry_out(plans_[0]));
   EXPECT_TRUE(all_sleep_within(40s));
+}
+
+// The journal acknowledges the write, and the judge must count it.
+TEST_F(identity_test, a_write_that_waits_for_the_journal_becomes_durable_after_its_replica_failed) {
+  begin();
+  const auto leads = leader();
+  const auto [failing, away] = others(leads);
+  ASSERT_TRUE(write(leads));
+  run_for(20ms);
+  isolate(away);
+  at(failing).stall_disk(true);
+  const auto written = begin_write(leads);
+  run_for(20ms);
+  caf::anon_send_exit(replica_on(failing).handle().server(), caf::exit_reason::kill);
+  run_for(20ms);
+  ASSERT_FALSE(written->came);
+  at(failing).stall_disk(false);
+  ASSERT_TRUE(succeeds(written));
+  ASSERT_EQ(all().replica_of(g(), failing), nullptr);
+
+  const auto last = replica_on(leads).metrics().last;
+  isolate(failing);
+  at(failing).cut_power();
+  restart(failing);
+  run_for(100ms);
+  EXPECT_EQ(replica_on(failing).metrics().last, last);
 }
 
 TEST_F(identity_test, replicas_that_have_failed_do_not_make_their_host_busy) {

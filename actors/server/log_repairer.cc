@@ -65,14 +65,22 @@ void log_repairer::ask_others(search s) {
 }
 
 // Asks one after the other, so that no more is sent than is needed. A request to a member that
-// cannot be reached fails at once.
+// cannot be reached fails at once. That member may be where it said last: without a leader, nobody
+// puts a new address into the membership.
 void log_repairer::ask_next(search s) {
   if (hears_leader()) return again_later();
   const auto from = s.left.back();
   s.left.pop_back();
-  self_->request(peers_.find(from), patience_, fetch_request{voter_.cluster(), s.missing})
-      .then([this, s, from](const fetch_reply& reply) { on_reply(s, from, reply); },
-            [this, s, from](const caf::error& e) { on_no_reply(s, from, e); });
+  const auto ask_at = [this, s, from](const peer_actor& peer, auto on_error) {
+    self_->request(peer, patience_, fetch_request{voter_.cluster(), s.missing})
+        .then([this, s, from](const fetch_reply& reply) { on_reply(s, from, reply); },
+              std::move(on_error));
+  };
+  const auto give_up = [this, s, from](const caf::error& e) { on_no_reply(s, from, e); };
+  ask_at(peers_.find(from), [this, from, ask_at, give_up](const caf::error& e) {
+    const auto elsewhere = peers_.elsewhere(from);
+    elsewhere ? ask_at(elsewhere, give_up) : give_up(e);
+  });
 }
 
 void log_repairer::on_reply(search s, node_id from, const fetch_reply& reply) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "actors/core/roll_call.h"
 #include "actors/messages/membership_codec.h"
@@ -12,6 +13,20 @@ namespace {
 
 // After this time the other nodes are not only starting.
 constexpr duration long_alone = std::chrono::seconds(10);
+
+// A learner never campaigns, so only a roll call tells the voters its address while none of them
+// leads. One of them may need its entries to repair a log, before any can be elected.
+std::vector<core::vote_request> announcements(const node_context& node, const core::acceptor& voter,
+                                              const core::membership& members) {
+  if (members.is_voter(node.id) || voter.cluster() == 0) return {};
+  auto calls = core::roll(members, node.id, voter.log().last(), voter.cluster());
+  for (auto& call : calls) {
+    call.incarnation = voter.incarnation();
+    call.address = node.address;
+    call.voter = {};  // this node may be out of date, so it has no directory refused
+  }
+  return calls;
+}
 
 }  // namespace
 
@@ -87,6 +102,9 @@ bool whereabouts::on_tick(const tick& t, bool leads) {
   if (!leads && !is_found()) {
     if (now() >= alone_since_ + long_alone) warn_of_solitude();
     for (const auto& [id, peer] : peers_.all()) ask(peer, {});
+    if (is_elsewhere() && hears(node_id()))
+      for (const auto& call : announcements(node_, voter_, members()))
+        ask_peer(peers_.find(call.to), call, [](const core::vote_reply&) {});
   } else {
     stranger_since_.reset();
   }

@@ -16,6 +16,23 @@ class damage_test : public members_scene, public testing::WithParamInterface<uin
     stage_->run_for(200ms);
     return *stage_;
   }
+  // Node 1 is the only voter, so no leader sends it what it loses.
+  stage& play_with_a_learner() {
+    stage_ = std::make_unique<stage>(present(2, 1), GetParam());
+    leader_ = stage_->await_leader();
+    EXPECT_EQ(order(change(kind::add_nodes, {2})), raft_errc::none) << reply_.why;
+    stage_->run_for(1s);
+    for (int i = 0; i < 10; ++i) EXPECT_EQ(stage_->write(leader_, 5s, 21).code, raft_errc::none);
+    stage_->run_for(200ms);
+    return *stage_;
+  }
+  // Kills the node. A power cut might take the last mark, which shows where the log ends.
+  std::vector<extent> extents_of(node_id id, extent::kind what) {
+    stage_->nodes().kill(id);
+    auto all = extents_in(stage_->nodes().at(id).files(), "data", stage_->chance());
+    std::erase_if(all, [&](const extent& e) { return e.what != what; });
+    return all;
+  }
   void damage(node_id id) {
     ASSERT_TRUE(stage_->nodes().rot(id));
     up_again(id);
@@ -145,6 +162,63 @@ TEST_P(damage_test, a_write_that_lands_on_another_batch_loses_neither) {
   up_again(victim);
   EXPECT_TRUE(s.run_until([&] { return lacks_entries(victim); }, 100ms));
   expect_whole_again(victim);
+}
+
+// The last batch that can be read is then not the newest one.
+TEST_P(damage_test, a_write_that_lands_behind_the_log_does_not_shorten_what_is_repaired) {
+  auto& s = play_with_a_learner();
+  const auto last = s.of(leader_).last;
+  const auto batches = extents_of(leader_, extent::kind::batch);
+  const auto ends = extents_of(leader_, extent::kind::end_of_log);
+  ASSERT_EQ(ends.size(), 1u);
+  const misdirected_write write{batches.at(batches.size() - 2 - GetParam() % 6), ends[0]};
+  s.nodes().misdirect(leader_, s.nodes().main(), write, batches);
+  // A power cut may also take the vote file's note of the log's end (FORMAT.md).
+  const auto votes = *s.nodes().at(leader_).files().open("data/vote", storage::open_mode::existing);
+  ASSERT_TRUE(votes->write(8192, "lost").ok() && votes->sync().ok());
+  up_again(leader_);
+  expect_whole_again(leader_);
+  EXPECT_GE(s.of(leader_).last, last);
+}
+
+// Its own place is then a gap between two consecutive batches.
+TEST_P(damage_test, a_write_that_lands_on_the_batch_before_it_is_repaired_without_a_leader) {
+  auto& s = play_with_a_learner();
+  const auto batches = extents_of(leader_, extent::kind::batch);
+  const auto moved = batches.size() - 2 - GetParam() % 6;
+  const misdirected_write write{batches.at(moved), batches.at(moved - 1)};
+  s.nodes().misdirect(leader_, s.nodes().main(), write, batches);
+  up_again(leader_);
+  EXPECT_TRUE(s.run_until([&] { return lacks_entries(leader_); }, 100ms));
+  expect_whole_again(leader_);
+}
+
+// No leader can put the learner's new address into the membership.
+TEST_P(damage_test, the_only_voter_is_repaired_from_a_learner_that_has_moved) {
+  auto& s = play_with_a_learner();
+  const auto learner = a_follower();
+  ASSERT_TRUE(s.nodes().rot_entry(leader_, s.of(leader_).last - 2));
+  s.nodes().kill(learner);
+  s.nodes().move(learner);
+  up_again(leader_);
+  EXPECT_FALSE(s.run_until([&] { return s.leader() != node_id(); }, 2s));
+  up_again(learner);
+  expect_whole_again(leader_);
+  EXPECT_EQ(s.write(leader_).code, raft_errc::none);
+  expect_whole_again(learner);
+}
+
+TEST_P(damage_test, a_read_error_that_passes_hides_no_quarantined_entries) {
+  auto& s = play_many_writes(1);
+  ASSERT_TRUE(s.nodes().rot_header(leader_));
+  up_again(leader_);
+  const auto reads = std::make_shared<int>(0);
+  s.nodes().at(leader_).files().set_read_fault([reads](auto call, const std::string& path) {
+    const bool fails = call == "read" && path.ends_with(".lost") && ++*reads == 1;
+    return fails ? absl::UnknownError("Input/output error") : absl::OkStatus();
+  });
+  expect_whole_again(leader_);
+  EXPECT_GT(*reads, 1);
 }
 
 // All that a segment's header says can be found out from what is around it.

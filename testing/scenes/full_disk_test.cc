@@ -60,6 +60,25 @@ TEST_F(full_disk_test, a_follower_without_room_holds_up_nobody_and_catches_up) {
   EXPECT_TRUE(s.run_until(has_all, 10s));
 }
 
+TEST_F(full_disk_test, a_follower_without_room_restarts_its_log_behind_a_small_snapshot) {
+  auto& s = play(3, 3);
+  const auto follower = a_follower();
+  fill({follower});
+  for (const auto id : s.nodes().ids()) s.net().cut(id, follower), s.net().cut(follower, id);
+  for (int i = 0; i < 100; ++i) ASSERT_EQ(s.write(leader_, 1s, 500).code, raft_errc::none) << i;
+  for (const auto id : s.nodes().ids()) {
+    if (id == follower) continue;
+    ASSERT_EQ(order(snapshot_now{id}), raft_errc::none) << reply_.why;
+    ASSERT_EQ(order(purge_now{id, reply_.at.index}), raft_errc::none) << reply_.why;
+  }
+  restart(leader_);  // it still has the entries in memory
+  ASSERT_TRUE(full(follower));
+  s.net().heal();
+  s.run_for(10s);
+  ASSERT_TRUE(s.nodes().is_up(follower));
+  EXPECT_GT(s.of(follower).purged, log_index(100));
+}
+
 TEST_F(full_disk_test, a_follower_that_starts_with_a_full_disk_stays_up_and_refuses) {
   auto& s = play(3, 3);
   const auto follower = a_follower();

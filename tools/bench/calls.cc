@@ -18,15 +18,17 @@ ABSL_FLAG(std::string, handle, "raw",
 ABSL_FLAG(uint64_t, groups, 0,
           "each node is a host of so many groups, which share the clients; 0: plain nodes");
 ABSL_FLAG(std::string, scheduler, "tuned", "tuned, or default: CAF's own, with its own settings");
-ABSL_FLAG(std::string, snapshot_after, "5000",
+ABSL_FLAG(std::string, snapshot_after, "",
           "a snapshot after so many entries, and the log is purged but for 1000, as openraft does; "
-          "0: the whole log is kept; default: the library's own policy");
+          "0: the whole log is kept; default: the library's own policy. Without this flag: 5000 in "
+          "memory, and the library's policy on the disk");
 
 namespace troupe::bench {
 namespace {
 
-absl::StatusOr<core::compaction> chosen_compaction() {
-  const auto after = absl::GetFlag(FLAGS_snapshot_after);
+absl::StatusOr<core::compaction> chosen_compaction(bool disk) {
+  auto after = absl::GetFlag(FLAGS_snapshot_after);
+  if (after.empty()) after = disk ? "default" : "5000";
   core::compaction policy;
   if (after == "default") return policy;
   if (!absl::SimpleAtoi(after, &policy.snapshot_after_entries))
@@ -74,7 +76,7 @@ absl::Status measure_calls(size_t members) {
   cluster_options options{
       members, transport != "in-process", {}, absl::GetFlag(FLAGS_threads), scheduler == "tuned"};
   if (transport == "middleman") options.network.kind = network_kind::middleman;
-  TROUPE_TRY_LET(options.compaction, chosen_compaction());
+  TROUPE_TRY_LET(options.compaction, chosen_compaction(store == "disk"));
   options.group_count = absl::GetFlag(FLAGS_groups);
   if (options.group_count > 100'000)
     return absl::InvalidArgumentError("--groups must be at most 100000");

@@ -9,6 +9,8 @@ from collections.abc import Iterable
 
 BENCH = os.path.abspath('tools/bench/bench')
 MANY = 10_000_000
+# Without a number of operations, trial runs would write first.
+USUAL = {'clients': 50, 'operations': 100_000}
 
 
 def bench(**flags: int) -> list[str]:
@@ -36,11 +38,11 @@ def main() -> None:
         (n, {'clients': 16, 'value_bytes': n, 'operations': min(50_000, 10**9 // (n + 1))})
         for n in (0, 100, 1000, 10_000, 100_000, 1_000_000)))
     print_curve('keys, 50 clients', (
-        (n, {'clients': 50, 'keys': n, 'prepare': 2 * MANY})
+        (n, {**USUAL, 'keys': n, 'prepare': 2 * MANY})
         for n in (1000, 100_000, 1_000_000, MANY)))
     print_curve('commands in the log before, 50 clients', (
-        (n, {'clients': 50, 'keys': 1000, 'prepare': n}) for n in (0, 100_000, MANY)))
-    print_curve('members, 50 clients', ((n, {'clients': 50, 'members': n}) for n in (1, 3, 5, 7)))
+        (n, {**USUAL, 'keys': 1000, 'prepare': n}) for n in (0, 100_000, MANY)))
+    print_curve('members, 50 clients', ((n, {**USUAL, 'members': n}) for n in (1, 3, 5, 7)))
 
 
 if __name__ == '__main__':

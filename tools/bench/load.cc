@@ -111,7 +111,8 @@ class open_loop {
       send(leaders[round % leaders.size()], value, round);
     }
     await_rounds(rounds_);
-    const std::chrono::duration<double> took = clock::now() - start_;
+    const std::chrono::duration<double> took =
+        std::max<std::chrono::nanoseconds>(clock::now() - start_, work_.due_after(rounds_));
     return {took.count(), {}, rounds_ * work_.batch, failures_, std::move(latencies_)};
   }
 
@@ -133,7 +134,7 @@ class open_loop {
     answers_.fetch_add(1, std::memory_order_release);
   }
 
-  // Every write is answered by its deadline.
+  // Every write is answered by its deadline. The sleep adds to the latency of a write that is late.
   void await_rounds(uint64_t rounds) const {
     while (answers_.load(std::memory_order_acquire) < rounds * work_.batch)
       std::this_thread::sleep_for(std::chrono::microseconds(50));

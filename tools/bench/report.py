@@ -16,9 +16,8 @@ from tools.bench.page import Axis, number, plot, replace, table
 
 # Bazel starts this program in the folder of its data.
 BENCH = 'tools/bench/bench'
-DURABLE = ('--transport=tcp', '--store=disk', '--snapshot_after=default')
+DURABLE = ('--transport=tcp', '--store=disk')
 CROWD = 4096
-FAILED = re.compile(r'\d+ commands failed')
 WRITE_SIZES = {'4 KiB': 4 << 10, '256 KiB': 256 << 10, '1 MiB': 1 << 20, '4 MiB': 4 << 20}
 
 
@@ -44,7 +43,7 @@ class Section:
 
 def parse(output: str) -> list[Row]:
     """Returns the rows of all tables. A rate that counts failed commands is refused."""
-    if failed := FAILED.search(output):
+    if failed := re.search(r'\d+ commands failed', output):
         raise ValueError(failed[0])
     rows = [line.split() for line in output.splitlines() if re.fullmatch(r'[\d. ]+', line)]
     if not rows:
@@ -74,12 +73,7 @@ class Machine:
         """Returns what //tools:bench prints for a new cluster."""
         flags = (f'--clients={clients}', *flags, f'--seconds={self.seconds}', '--runs=3')
         if flags not in self._outputs:
-            output = self._run(flags)
-            # On a shared disk a leader may find its writes slow and step aside, which fails some.
-            if failed := FAILED.search(output):
-                print(f'report: {failed[0]}; measuring once more', file=sys.stderr)
-                output = self._run(flags)
-            self._outputs[flags] = output
+            self._outputs[flags] = self._run(flags)
         return self._outputs[flags]
 
     def row(self, clients: int, *flags: str) -> Row:

@@ -89,7 +89,7 @@ std::string help_line(const command& c) {
 
 std::string usage_text() {
   std::string text =
-      "ctl --node=host:port [--json] COMMAND\n"
+      "ctl --node=HOST:PORT [--json] COMMAND\n"
       "Asks any member of a running Troupe cluster, at its raft address. Commands:\n";
   for (const auto& c : all_commands())
     if (std::holds_alternative<parser>(c.run)) text += help_line(c);

@@ -67,9 +67,10 @@ void warn_of_strangers(const node_flags& n) {
 
 void say_hello(const std::vector<node_flags>& nodes, const all_hosts& hosts) {
   for (const auto& n : nodes) {
-    std::fprintf(stderr, "node %lu: data in %s, other nodes at %s:%u, Redis clients at %s:%u\n",
-                 n.id.value, n.data_dir.c_str(), n.raft_address.host.c_str(), n.raft_address.port,
-                 n.client_address.host.c_str(), n.client_address.port);
+    std::fprintf(
+        stderr, "node %lu: data in %s, listens for nodes at %s:%u and for Redis clients at %s:%u\n",
+        n.id.value, n.data_dir.c_str(), n.raft_address.host.c_str(), n.raft_address.port,
+        n.client_address.host.c_str(), n.client_address.port);
     warn_of_strangers(n);
     // Only --check refuses it, since the clock may be what is wrong.
     if (const auto s = check_certificates(n.access, n.raft_text); !s.ok())

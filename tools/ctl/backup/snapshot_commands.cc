@@ -101,7 +101,7 @@ void report_backup(const choices& chosen, const std::string& file, log_index las
   const auto text = chosen.json
                         ? absl::StrCat("{\"snapshot_index\":", last.value, ",\"bytes\":", size,
                                        chosen.stale ? ",\"stale\":true}\n" : "}\n")
-                        : absl::StrCat(piped ? "the backup" : file, " has all up to entry ",
+                        : absl::StrCat(piped ? "the backup" : file, " has the state up to entry ",
                                        last.value, ", ", size, " bytes\n");
   if (piped)
     std::cerr << text;

@@ -101,7 +101,7 @@ absl::StatusOr<action> create_group(words w) {
           on[id] = node.address.empty() ? known[id] : node.address;
           if (on[id].empty())
             return absl::InvalidArgumentError(
-                absl::StrCat("host ", id.value, " is not known; give it as ID=host:port"));
+                absl::StrCat("host ", id.value, " is not known; give it as ID=HOST:PORT"));
         }
         return admin.create(group, kind, on);
       });
@@ -168,11 +168,11 @@ exit_code report_change(const session& s, const absl::Status& status, bool has_c
 std::span<const command> group_commands() {
   static constexpr command all[] = {
       {"groups", just<show_groups>, "lists the asked host's replicas"},
-      {"create-group GROUP KIND ID[=host:port]...", create_group, "creates a group on these hosts"},
+      {"create-group GROUP KIND ID[=HOST:PORT]...", create_group, "creates a group on these hosts"},
       {"remove-group GROUP", remove_group, "deletes a group with all its data"},
-      {"move-replica GROUP FROM_ID TO_ID[=host:port]", move_replica,
+      {"move-replica GROUP FROM_ID TO_ID[=HOST:PORT]", move_replica,
        "moves a voter to another host"},
-      {"add-replica GROUP ID[=host:port]", add_replica, "adds a voter to a group"},
+      {"add-replica GROUP ID[=HOST:PORT]", add_replica, "adds a voter to a group"},
       {"remove-replica GROUP ID", remove_replica, "removes a member and deletes its data"},
   };
   return all;

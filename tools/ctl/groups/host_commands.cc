@@ -140,7 +140,7 @@ absl::StatusOr<action> with_mover(words target,
     const auto to = targets.empty() ? node_id() : targets.begin()->first;
     if (to && !found.hosts.has_answered(to))
       return say(refused, absl::StrCat("host ", to.value,
-                                       " does not answer; start it, or give it as ID=host:port"));
+                                       " does not answer; start it, or give it as ID=HOST:PORT"));
     mover all(s, std::move(found), std::move(named));
     return all.finish(steps(all, to));
   };
@@ -264,9 +264,9 @@ void show_step(size_t number, size_t count, const std::string& group, const std:
 std::span<const command> host_commands() {
   static constexpr command all[] = {
       {"drain ID", drain_host, "moves all replicas away from this host"},
-      {"replace-host OLD_ID NEW_ID[=host:port]", replace_host,
+      {"replace-host OLD_ID NEW_ID[=HOST:PORT]", replace_host,
        "moves all replicas of one host to another"},
-      {"add-host ID[=host:port]", add_host, "makes this host a voter of every group"},
+      {"add-host ID[=HOST:PORT]", add_host, "makes this host a voter of every group"},
       {"forget-host ID", forget_host, "removes a lost host from all groups"},
   };
   return all;

@@ -92,7 +92,18 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
   }
 
  private:
+  // The process and the data directory that took the request.
+  struct receiver {
+    endpoint process;
+    judge* observer;
+    uint64_t directory;
+  };
+
   instant now() const { return self_->clock().now(); }
+  uint64_t directory_seen_by(const judge* observer) const {
+    if (observer == nullptr || !observer->seen().disks.contains(to_)) return 0;  // as of a copy
+    return observer->seen().disks.at(to_).incarnation;
+  }
 
   template <class Message>
   void show(node_id sender, node_id receiver, const Message& m) {
@@ -119,18 +130,21 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
     const auto target = net_.current(to_);
     if (!target.server || !net_.connected(from_.id, to_) || net_.deserted(address_)) return lost();
     if (target.is_impostor && from_.incarnation == 0) return lost();
-    const endpoint there{to_, target.incarnation};
+    auto* observer = net_.observer(to_, group_);
+    const receiver there{{to_, target.incarnation}, observer, directory_seen_by(observer)};
     self_->request(target.server, caf::infinite, m)
         .then([me = this->shared_from_this(), there](const Reply& r) { me->go_back(there, r); },
               [me = this->shared_from_this(), there](caf::error& e) { me->go_back(there, e); });
   }
 
   template <class Answer>
-  void go_back(const endpoint& there, const Answer& answer) {
-    if (!net_.alive(there)) return lost();
+  void go_back(const receiver& there, const Answer& answer) {
+    if (!net_.alive(there.process)) return lost();
     show(to_, from_.id, answer);
-    auto* observer = net_.observer(to_, group_);
-    if (observer != nullptr && !net_.current(to_).is_impostor) observe(*observer, to_, answer);
+    // A host's journal may answer for a replica whose directory has been deleted since.
+    if (there.observer != nullptr && directory_seen_by(there.observer) == there.directory &&
+        !net_.current(to_).is_impostor)
+      observe(*there.observer, to_, answer);
     const auto arrivals = net_.fate(to_, from_.id, false);
     const auto line = net_.pass(to_, from_.id, size_of(answer), now());
     if (arrivals.empty()) return lost();

@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <mutex>
 #include <thread>
 #include <utility>
 
@@ -58,7 +59,7 @@ absl::StatusOr<std::shared_ptr<users_file>> users_file::open(const std::string& 
 }
 
 void users_file::reload(told tell) {
-  const absl::MutexLock lock(&mutex_);
+  const std::lock_guard lock(mutex_);
   waiting_.push_back(std::move(tell));
   if (!std::exchange(reading_, true))
     std::thread([me = shared_from_this()] { me->serve(); }).detach();
@@ -68,7 +69,7 @@ void users_file::serve() {
   for (;;) {
     std::vector<told> now;
     {
-      const absl::MutexLock lock(&mutex_);
+      const std::lock_guard lock(mutex_);
       reading_ = !waiting_.empty();
       if (!reading_) return;
       now.swap(waiting_);

@@ -3,12 +3,11 @@
 
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
-#include "absl/base/thread_annotations.h"
 #include "absl/status/statusor.h"
-#include "absl/synchronization/mutex.h"
 #include "tools/gateway/access/access.h"
 
 namespace troupe::tools {
@@ -37,9 +36,9 @@ class users_file : public std::enable_shared_from_this<users_file> {
 
   const std::string path_;
   redis::current_users users_;
-  absl::Mutex mutex_;
-  std::vector<told> waiting_ ABSL_GUARDED_BY(mutex_);
-  bool reading_ ABSL_GUARDED_BY(mutex_) = false;
+  std::mutex mutex_;  // guards the next two
+  std::vector<told> waiting_;
+  bool reading_ = false;
 };
 
 }  // namespace troupe::tools

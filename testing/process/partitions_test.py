@@ -36,6 +36,7 @@ class PartitionsTest(unittest.TestCase):
         """Partitions a cluster in each of these ways, and the last time with links that flap."""
         router, cluster = partitions.cluster(self, count)
         clients = load.Load('load', cluster)
+        self.addCleanup(clients.finish)  # or after a failure they write to the next test's cluster
         hosts = list(range(1, count + 1))
         for _, kind in itertools.product(range(ROUNDS), (*kinds, None)):
             for _ in range(1 if kind else FLAPS):

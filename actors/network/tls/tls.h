@@ -11,15 +11,14 @@
 
 #include <chrono>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/synchronization/mutex.h"
 #include "actors/network/tls/hello_guard.h"
 
 struct ssl_ctx_st;  // OpenSSL's SSL_CTX
@@ -139,10 +138,10 @@ class tls_settings {
   context current();
 
   const tls_files files_;
-  absl::Mutex refreshing_;
-  std::string stamps_ ABSL_GUARDED_BY(refreshing_);  // of the files that are in use
-  absl::Mutex mutex_;                                // never held while a file is read
-  context context_ ABSL_GUARDED_BY(mutex_);
+  std::mutex refreshing_;  // guards `stamps_`
+  std::string stamps_;     // of the files that are in use
+  std::mutex mutex_;       // guards `context_`; never held while a file is read
+  context context_;
 };
 
 }  // namespace troupe

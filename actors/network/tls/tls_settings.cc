@@ -92,7 +92,7 @@ absl::StatusOr<std::shared_ptr<tls_settings>> tls_settings::load(tls_files files
 }
 
 absl::Status tls_settings::refresh() {
-  const absl::MutexLock refreshing(&refreshing_);
+  const std::lock_guard refreshing(refreshing_);
   // Taken before the files are read: a change in between shows at the next call.
   auto stamps = this->stamps();
   if (stamps == stamps_) return absl::OkStatus();
@@ -100,7 +100,7 @@ absl::Status tls_settings::refresh() {
   if (!fresh.ok()) return fresh.status();
   if (!std::exchange(stamps_, std::move(stamps)).empty())
     TROUPE_EVENT(info) << files_.certificate << ": new certificates are in use";
-  const absl::MutexLock lock(&mutex_);
+  const std::lock_guard lock(mutex_);
   context_ = std::move(*fresh);
   return absl::OkStatus();
 }
@@ -197,7 +197,7 @@ std::string tls_settings::stamps() const {
 }
 
 tls_settings::context tls_settings::current() {
-  const absl::MutexLock lock(&mutex_);
+  const std::lock_guard lock(mutex_);
   return context_;
 }
 

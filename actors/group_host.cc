@@ -5,7 +5,6 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "actors/compat/system.h"
 #include "actors/edge/exits.h"
 #include "actors/groups/coordinator.h"
 #include "actors/groups/group_admin.h"
@@ -65,12 +64,6 @@ absl::Status check_host(const group_host_options& o) {
     if (!kind.make_machine || std::ranges::count(o.kinds, kind.name, &group_kind::name) != 1)
       return bad("kinds: each needs a name of its own, and make_machine");
   return check(config_of(o));
-}
-
-std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t threads) {
-  if (!compat::has_threads(system)) return nullptr;
-  return std::make_shared<runtime::thread_pool>(system, threads,
-                                                [&system] { return lifetime::hold(system); });
 }
 
 std::shared_ptr<host_context> context_for(caf::actor_system& system, const group_host_options& o) {

@@ -57,9 +57,7 @@ uint64_t hash_of_format(const command_format* format) {
 // the thread often sleeps a second time. A pool of one thread does not.
 placement for_log_store(caf::actor_system& system, const node_context& node) {
   auto where = node.for_disk();
-  if (where.own_thread && !where.pool && compat::has_threads(system))
-    where.pool = std::make_shared<runtime::thread_pool>(
-        system, 1, [&system] { return lifetime::hold(system); });
+  if (where.own_thread && !where.pool) where.pool = pool_of(system, 1);
   return where;
 }
 

@@ -10,6 +10,9 @@
 
 namespace troupe {
 
+// A pool whose threads the system waits for when it ends. Null if the system has no threads.
+std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t threads);
+
 template <class Class>
 class pooled_actor final : public basic_actor<Class, runtime::pooled<caf_base<Class>>> {
  public:

@@ -1,0 +1,14 @@
+#include "actors/messages/placement.h"
+
+#include "actors/compat/system.h"
+#include "actors/messages/lifetime.h"
+
+namespace troupe {
+
+std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t threads) {
+  if (!compat::has_threads(system)) return nullptr;
+  return std::make_shared<runtime::thread_pool>(system, threads,
+                                                [&system] { return lifetime::hold(system); });
+}
+
+}  // namespace troupe

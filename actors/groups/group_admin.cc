@@ -263,15 +263,15 @@ absl::Status group_admin::start_founders(const proto::Group& group, host_survey&
   // files, which takes most of the time, and the second round waits for that.
   if (!exists) {
     request.set_answer_early(true);
-    TROUPE_TRY(order_founders(request, found));
+    TROUPE_TRY(order_founders(request, first, found));
     request.set_answer_early(false);
   }
-  return order_founders(request, found);
+  return order_founders(request, first, found);
 }
 
-absl::Status group_admin::order_founders(const proto::HostRequest& request, host_survey& found) {
-  const auto& group = request.start();
-  const auto first = from_proto(group.first()).value_or(core::membership());
+absl::Status group_admin::order_founders(const proto::HostRequest& request,
+                                         const core::membership& first, host_survey& found) {
+  // It may change between the rounds, since a refusal updates the survey.
   const bool exists = found.bootstrapped() != nullptr;
   const auto members = exists ? members_in(*found.bootstrapped()) : first;
   const auto has_left = [&](node_id host) {
@@ -285,7 +285,7 @@ absl::Status group_admin::order_founders(const proto::HostRequest& request, host
     auto started = order_once(founder, request);
     if (started.ok() || (exists && (had_failed || absl::IsUnavailable(started)))) continue;
     // An operator may have moved the replica away since the survey.
-    look_at(founder, group.name(), found);
+    look_at(founder, request.start().name(), found);
     if (!has_left(founder)) return started;
   }
   return absl::OkStatus();

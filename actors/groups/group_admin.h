@@ -60,7 +60,8 @@ class group_admin {
   absl::Status reserve_name(const proto::Group& group, const host_survey& found);
   absl::Status start_founders(const proto::Group& group, host_survey& found,
                               const std::set<node_id>& witnesses);
-  absl::Status order_founders(const proto::HostRequest& request, host_survey& found);
+  absl::Status order_founders(const proto::HostRequest& request, const core::membership& first,
+                              host_survey& found);
   absl::Status take_name(const proto::Group& group, const host_survey& found);
 
   absl::StatusOr<std::pair<node_id, replica_info>> find_leader(const std::string& name);

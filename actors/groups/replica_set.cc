@@ -108,7 +108,8 @@ absl::StatusOr<std::vector<proto::Group>> replica_set::load() {
 }
 
 // Opening mostly waits for the disk. Replicas that ran meanwhile would campaign again and again,
-// since no leader reaches the host before it has started.
+// since no leader reaches the host before it has started. The host's pool cannot do this work: it
+// runs only actors, and it has no thread yet.
 void replica_set::open_all(size_t threads) {
   std::vector<std::packaged_task<absl::StatusOr<storage::group_files>()>> tasks;
   for (const auto& r : all()) {
@@ -168,7 +169,10 @@ absl::Status replica_set::check_hash(const std::string& name) const {
 }
 
 absl::Status replica_set::record(const proto::Group& wanted) {
-  const auto before = find(wanted.name());
+  return record(wanted, find(wanted.name()));
+}
+
+absl::Status replica_set::record(const proto::Group& wanted, const std::optional<replica>& before) {
   TROUPE_TRY(check_new(wanted, before ? &before->record : nullptr));
   if (before && is_live(before->record)) return absl::OkStatus();
   if (before) TROUPE_TRY(erase(wanted.name()));
@@ -177,7 +181,7 @@ absl::Status replica_set::record(const proto::Group& wanted) {
 
 absl::Status replica_set::start(const proto::Group& wanted, const std::set<node_id>& absent) {
   const auto before = find(wanted.name());
-  TROUPE_TRY(record(wanted));
+  TROUPE_TRY(record(wanted, before));
   if (before && is_live(before->record)) return start_again(*before, wanted, absent);
   set_absent(wanted.name(), absent);
   auto status = run(wanted, /*joins=*/!wanted.has_first());

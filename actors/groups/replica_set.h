@@ -84,6 +84,7 @@ class replica_set {
 
  private:
   void open_all(size_t threads);
+  absl::Status record(const proto::Group& wanted, const std::optional<replica>& before);
   absl::Status check_new(const proto::Group& wanted, const proto::Group* before) const;
   absl::Status check_hash(const std::string& name) const;
   absl::Status start_again(const replica& before, const proto::Group& wanted,

@@ -7,6 +7,7 @@
 
 #include "actors/raft_fixture.h"
 #include "actors/restore.h"
+#include "actors/state/bytes_source.h"
 #include "storage/on_disk.h"
 
 namespace troupe {
@@ -29,21 +30,12 @@ class chronicle final : public machine {
     if (std::exchange(members_, (std::ostringstream() << members).str()) != members_) told_ += line;
   }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
-    struct copy final : snapshot_source {
-      absl::StatusOr<std::string> next() override { return std::exchange(text, {}); }
-      std::string text;
-    };
-    auto made = std::make_unique<copy>();
-    made->text = text_;
-    return made;
+    return std::make_unique<bytes_source>(text_);
   }
   absl::Status restore(snapshot_source& from) override {
     nice_ = ::getpriority(PRIO_PROCESS, 0);
-    for (text_.clear();;) {
-      const auto piece = from.next();
-      if (!piece.ok() || piece->empty()) return piece.status();
-      text_ += *piece;
-    }
+    TROUPE_TRY_LET(text_, read_to_end(from));
+    return absl::OkStatus();
   }
 
  private:

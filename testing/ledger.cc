@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "actors/command_format.h"
+#include "actors/state/bytes_source.h"
 
 namespace troupe::sim {
 
@@ -189,13 +190,7 @@ std::unique_ptr<snapshot_source> ledger::begin_snapshot() {
 }
 
 absl::Status ledger::restore(snapshot_source& from) {
-  std::string bytes;
-  for (;;) {
-    auto piece = from.next();
-    if (!piece.ok()) return piece.status();
-    if (piece->empty()) break;
-    bytes += *piece;
-  }
+  TROUPE_TRY_LET(const auto bytes, read_to_end(from));
   constexpr size_t own = sizeof(entry) + sizeof(uint64_t);
   if (bytes.size() < own) return absl::DataLossError("it is no list");
   if (guest_) {

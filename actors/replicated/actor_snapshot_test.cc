@@ -4,6 +4,7 @@
 
 #include "absl/strings/escaping.h"
 #include "actors/replicated_actor.h"
+#include "actors/state/bytes_source.h"
 
 // The program that has written the bytes of release 0.3.0 below.
 namespace stored {
@@ -80,21 +81,12 @@ std::optional<int64_t> add_to(machine& m, const std::string& key, int64_t n) {
   return value_in_result<int64_t>(*results.begin());
 }
 
-class kept_snapshot final : public snapshot_source {
- public:
-  explicit kept_snapshot(std::string bytes) : bytes_(std::move(bytes)) {}
-  absl::StatusOr<std::string> next() override { return std::exchange(bytes_, {}); }
-
- private:
-  std::string bytes_;
-};
-
 TEST(actor_snapshot_test, a_snapshot_of_release_0_3_0_loads_with_its_timer_and_its_output) {
   const auto bytes = absl::HexStringToBytes(
       "54524f55504541311900000000000000882702010207e7d784f00b01610101f02e07e7d784f00b0161"
       "54524f555045563104000000000000000101610e");
   for (const auto& m : {machine_of<stored::small_tally>(), machine_of<stored::large_tally>()}) {
-    kept_snapshot old(bytes);
+    bytes_source old(bytes);
     ASSERT_EQ(m->restore(old), absl::OkStatus());
     EXPECT_EQ(m->due(), log_time(6000));
     m->set_time(m->due());
@@ -145,7 +137,7 @@ TEST(actor_snapshot_test, a_cow_map_is_read_in_small_steps_as_it_was_at_the_star
   auto value = digest->next();
   for (; !value; value = digest->next()) ++steps, add_to(*m, "9998", 1);
   EXPECT_GT(steps, 3);
-  kept_snapshot whole(bytes);
+  bytes_source whole(bytes);
   ASSERT_EQ(copy->restore(whole), absl::OkStatus());
   const auto of_copy = copy->begin_digest()->next().value_or(state_digest());
   EXPECT_EQ(std::pair(of_copy.value, of_copy.scheme), std::pair(value->value, value->scheme));

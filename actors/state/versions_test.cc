@@ -2,6 +2,7 @@
 #include "actors/exactly_once.h"
 #include "actors/raft_fixture.h"
 #include "actors/replicated/run.h"
+#include "actors/state/bytes_source.h"
 #include "storage/env/memory_env.h"
 
 namespace troupe {
@@ -25,10 +26,10 @@ class storyteller final : public machine {
   void skip(log_index last) override { reached = last; }
   void query(std::string_view /*question*/, frames& results) override { results.add(story); }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
-    return std::make_unique<whole>("." + story);
+    return std::make_unique<bytes_source>("." + story);
   }
   absl::Status restore(snapshot_source& from) override {
-    story = from.next().value().substr(1);
+    story = read_to_end(from).value().substr(1);
     reached = from.last();
     return absl::OkStatus();
   }
@@ -49,12 +50,6 @@ class storyteller final : public machine {
   bool on_disk = false;
 
  private:
-  struct whole final : snapshot_source {
-    explicit whole(std::string all) : bytes(std::move(all)) {}
-    absl::StatusOr<std::string> next() override { return std::exchange(bytes, {}); }
-    std::string bytes;
-  };
-
   version_range range_;
   machine_version version_;
 };

@@ -6,19 +6,11 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/state/bytes_source.h"
 #include "testing/seeds.h"
 
 namespace troupe {
 namespace {
-
-class text_snapshot final : public snapshot_source {
- public:
-  explicit text_snapshot(std::string text) : text_(std::move(text)) {}
-  absl::StatusOr<std::string> next() override { return std::exchange(text_, {}); }
-
- private:
-  std::string text_;
-};
 
 // Adds numbers, and counts them. The wrong machines each change one function.
 class adder : public machine {
@@ -32,7 +24,7 @@ class adder : public machine {
   }
   void query(std::string_view /*question*/, frames& results) override { results.add(text()); }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
-    return std::make_unique<text_snapshot>(saved());
+    return std::make_unique<bytes_source>(saved());
   }
   absl::Status restore(snapshot_source& from) override {
     sum_ = count_ = 0;

@@ -9,6 +9,7 @@
 #include "actors/in_process.h"
 #include "actors/node.h"
 #include "actors/remote.h"
+#include "actors/state/bytes_source.h"
 #include "caf/actor_system.hpp"
 #include "storage/memory_storage.h"
 #include "storage/on_disk.h"
@@ -20,15 +21,6 @@
 namespace troupe::bench {
 namespace {
 
-class one_piece final : public snapshot_source {
- public:
-  explicit one_piece(std::string bytes) : bytes_(std::move(bytes)) {}
-  absl::StatusOr<std::string> next() override { return std::exchange(bytes_, {}); }
-
- private:
-  std::string bytes_;
-};
-
 class counter : public machine {
  public:
   void apply(log_index, frames_view commands, frames& results) override {
@@ -38,15 +30,10 @@ class counter : public machine {
   void query(std::string_view, frames& results) override { results.add(std::to_string(applied_)); }
 
   std::unique_ptr<snapshot_source> begin_snapshot() override {
-    return std::make_unique<one_piece>(std::to_string(applied_));
+    return std::make_unique<bytes_source>(std::to_string(applied_));
   }
   absl::Status restore(snapshot_source& from) override {
-    std::string text;
-    for (;;) {
-      TROUPE_TRY_LET(const auto piece, from.next());
-      if (piece.empty()) break;
-      text += piece;
-    }
+    TROUPE_TRY_LET(const auto text, read_to_end(from));
     uint64_t count = 0;
     if (!absl::SimpleAtoi(text, &count)) return absl::DataLossError("the snapshot is no number");
     applied_ = count;

@@ -178,13 +178,9 @@ picture picture_of(store& data, const sessions& known, const lines& waiting) {
 }
 
 std::string read_all(snapshot_source& from) {
-  std::string all;
-  for (;;) {
-    const auto piece = from.next();
-    EXPECT_TRUE(piece.ok()) << piece.status();
-    if (!piece.ok() || piece->empty()) return all;
-    all += *piece;
-  }
+  const auto all = read_to_end(from);
+  EXPECT_TRUE(all.ok()) << all.status();
+  return all.value_or("");
 }
 
 std::string name_of_kind(const testing::TestParamInfo<machine_kind>& info) {

@@ -10,6 +10,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/machine.h"
+#include "actors/state/bytes_source.h"
 #include "tools/kv/engine/context.h"
 #include "tools/kv/engine/state.h"
 #include "tools/kv/format/entry.h"
@@ -113,24 +114,6 @@ picture picture_of(Machine& m) {
   return picture_of(m.data(), m.known_sessions(), m.waiting());
 }
 
-// Gives the bytes of a snapshot, in pieces of `size`.
-class bytes_source final : public snapshot_source {
- public:
-  explicit bytes_source(std::string bytes, size_t size = 5000, log_index last = {})
-      : bytes_(std::move(bytes)), size_(size), last_(last) {}
-  absl::StatusOr<std::string> next() override {
-    const auto piece = bytes_.substr(at_, size_);
-    at_ += piece.size();
-    return piece;
-  }
-  log_index last() const override { return last_; }
-
- private:
-  const std::string bytes_;
-  const size_t size_;
-  const log_index last_;
-  size_t at_ = 0;
-};
 // All bytes that the source gives.
 std::string read_all(snapshot_source& from);
 

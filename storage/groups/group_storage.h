@@ -110,5 +110,8 @@ absl::StatusOr<std::shared_ptr<group_storage>> open_groups_on_disk(
     group_storage_options options, sync_mode sync = sync_mode::always);
 // Logs in memory, which last until they are erased, and no snapshots (null).
 std::shared_ptr<group_storage> groups_in_memory();
+// The same, with a new store of snapshots each time that a group is opened.
+using snapshot_store_maker = std::function<absl::StatusOr<std::shared_ptr<snapshot_store>>()>;
+std::shared_ptr<group_storage> groups_in_memory_with(snapshot_store_maker make_snapshots);
 
 }  // namespace troupe::storage

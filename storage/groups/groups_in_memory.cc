@@ -13,6 +13,9 @@ namespace {
 class memory_groups final : public group_storage,
                             public std::enable_shared_from_this<memory_groups> {
  public:
+  explicit memory_groups(snapshot_store_maker make_snapshots)
+      : make_snapshots_(std::move(make_snapshots)) {}
+
   absl::StatusOr<std::map<std::string, std::string>> catalog() override {
     const std::lock_guard guard(mutex_);
     return records_;
@@ -27,9 +30,11 @@ class memory_groups final : public group_storage,
 
   absl::StatusOr<group_files> open(const std::string& name, uint64_t incarnation) override {
     TROUPE_TRY_LET(auto claim, claims_.take(name));
+    TROUPE_TRY_LET(auto snapshots, make_snapshots_());
     const auto held = std::make_shared<holder>(holder{shared_from_this(), std::move(claim)});
     const std::lock_guard guard(mutex_);
-    return group_files{{held, &logs_.try_emplace(name, incarnation).first->second}, nullptr};
+    return group_files{{held, &logs_.try_emplace(name, incarnation).first->second},
+                       std::move(snapshots)};
   }
 
   absl::Status erase(const std::string& name) override {
@@ -53,6 +58,7 @@ class memory_groups final : public group_storage,
     std::shared_ptr<void> claim;
   };
 
+  const snapshot_store_maker make_snapshots_;
   group_claims claims_;
   std::mutex mutex_;
   std::map<std::string, std::string> records_;
@@ -61,6 +67,12 @@ class memory_groups final : public group_storage,
 
 }  // namespace
 
-std::shared_ptr<group_storage> groups_in_memory() { return std::make_shared<memory_groups>(); }
+std::shared_ptr<group_storage> groups_in_memory() {
+  return groups_in_memory_with([] { return std::shared_ptr<snapshot_store>(); });
+}
+
+std::shared_ptr<group_storage> groups_in_memory_with(snapshot_store_maker make_snapshots) {
+  return std::make_shared<memory_groups>(std::move(make_snapshots));
+}
 
 }  // namespace troupe::storage

@@ -61,7 +61,7 @@ class host_cluster final : public cluster {
   }
 
   absl::StatusOr<std::shared_ptr<storage::group_storage>> storage_of(node_id id) const {
-    if (options_.disk_dir.empty()) return groups_with_snapshots_in_memory();
+    if (options_.disk_dir.empty()) return storage::groups_in_memory_with(snapshots_in_memory);
     return storage::open_groups_on_disk({absl::StrCat(options_.disk_dir, "/host-", id.value), id});
   }
 

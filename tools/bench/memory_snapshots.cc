@@ -90,31 +90,6 @@ class locked_env final : public storage::env {
   locked<storage::env> env_{mutex_, {disk_, &disk_->files}};
 };
 
-class groups_with_snapshots final : public storage::group_storage {
- public:
-  absl::StatusOr<storage::group_files> open(const std::string& name,
-                                            uint64_t incarnation) override {
-    TROUPE_TRY_LET(auto files, logs_->open(name, incarnation));
-    TROUPE_TRY_LET(files.snapshots, snapshots_in_memory());
-    return files;
-  }
-
-  absl::StatusOr<std::map<std::string, std::string>> catalog() override { return logs_->catalog(); }
-  absl::Status put(const std::string& name, std::string_view record) override {
-    return logs_->put(name, record);
-  }
-  absl::Status erase(const std::string& name) override { return logs_->erase(name); }
-  bool defers_syncs() const override { return logs_->defers_syncs(); }
-  absl::Status commit() override { return logs_->commit(); }
-  absl::Status probe() override { return logs_->probe(); }
-  bool wants_checkpoint() const override { return logs_->wants_checkpoint(); }
-  absl::Status checkpoint() override { return logs_->checkpoint(); }
-  usage used() const override { return logs_->used(); }
-
- private:
-  const std::shared_ptr<storage::group_storage> logs_ = storage::groups_in_memory();
-};
-
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<storage::snapshot_store>> snapshots_in_memory() {
@@ -126,10 +101,6 @@ absl::StatusOr<std::shared_ptr<storage::snapshot_store>> snapshots_in_memory() {
   TROUPE_TRY_LET(both->store,
                  storage::snapshot_store::open(both->files, storage::snapshots_of("data")));
   return std::shared_ptr<storage::snapshot_store>(both, both->store.get());
-}
-
-std::shared_ptr<storage::group_storage> groups_with_snapshots_in_memory() {
-  return std::make_shared<groups_with_snapshots>();
 }
 
 }  // namespace troupe::bench

@@ -11,7 +11,6 @@
 #include <cstring>
 
 #include "absl/strings/numbers.h"
-#include "absl/strings/str_cat.h"
 #include "actors/messages/lifetime.h"
 #include "actors/network/tls/caf_module.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -103,20 +102,17 @@ socket_holder::~socket_holder() {
 }
 
 absl::StatusOr<std::unique_ptr<socket_holder>> dial(const endpoint& to, duration patience) {
-  const auto fail = [&](const std::string& why) {
-    return absl::UnavailableError(absl::StrCat(to.host, ":", to.port, ": ", why));
-  };
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int e = ::getaddrinfo(to.host.c_str(), std::to_string(to.port).c_str(), &hints, &found);
       e != 0)
-    return fail(::gai_strerror(e));
+    return absl::UnavailableError(::gai_strerror(e));
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, &::freeaddrinfo);
   std::string why;
   for (const addrinfo* a = found; a != nullptr; a = a->ai_next)
     if (auto socket = connect_to(*a, patience, why)) return socket;
-  return fail(why);
+  return absl::UnavailableError(why);
 }
 
 dialer_actor::behavior_type dialer(dialer_actor::pointer self) {

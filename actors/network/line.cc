@@ -39,7 +39,7 @@ void line::connect() {
     return;
   }
   const auto to = parse_endpoint(options_.address);
-  if (!to) return retry("not a host:port: " + options_.address);
+  if (!to) return retry("the address is not host:port");
   self_
       ->request(self_->spawn<caf::detached>(dialer), caf::infinite,
                 dial_request{*to, options_.timing.rpc_timeout()})

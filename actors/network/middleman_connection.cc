@@ -69,7 +69,7 @@ class middleman_connection final : public caf::event_based_actor {
 
   void probe() {
     const auto at = parse_endpoint(to_.address);
-    if (!at) return fail("not a host:port: " + to_.address);
+    if (!at) return fail("the address is not host:port");
     const dial_request m{*at, to_.probe_timeout, has_tls() ? probe_kind::tls : probe_kind::plain};
     request(spawn<caf::detached>(dialer), caf::infinite, m)
         .then(

@@ -259,8 +259,7 @@ TEST(dialer_test, says_that_there_are_no_descriptors_left) {
   ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
   const auto socket = dial({"127.0.0.1", 1}, std::chrono::seconds(1));
   ::setrlimit(RLIMIT_NOFILE, &before);
-  EXPECT_NE(socket.status().message().find("Too many open files"), absl::string_view::npos)
-      << socket.status();
+  EXPECT_EQ(socket.status().message(), "Too many open files");
 }
 
 }  // namespace

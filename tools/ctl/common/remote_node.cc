@@ -32,7 +32,8 @@ absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
     node.channel_ = connect_over_middleman(system, {address, id, how.network, patience, patience});
   } else {
     auto socket = dial(*at, patience);
-    if (!socket.ok()) return socket.status();
+    if (!socket.ok())
+      return absl::UnavailableError(absl::StrCat(address, ": ", socket.status().message()));
     const auto here = std::make_shared<network_identity>(network_identity{{}, {}, how.tls});
     node.channel_ = open_channel(system, (*socket)->take(), here, id, address);
   }

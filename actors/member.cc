@@ -214,7 +214,9 @@ void add_options(caf::config_option_set& custom_options) {
       .add<std::string>("tls-cert", "PEM file with this node's certificate")
       .add<std::string>("tls-key", "PEM file with the key of that certificate")
       .add<std::string>("tls-ca", "PEM file with the CAs of all nodes, clients and operators")
-      .add<caf::timespan>("election-timeout", "the shortest; the other timeouts follow from it")
+      .add<caf::timespan>(
+          "election-timeout",
+          "the shortest election timeout; the other timeouts follow from it (150ms)")
       .add<bool>("manual-upgrade", "switch to a new machine version only on `ctl upgrade`")
       .add<caf::timespan>("check-interval", "how often the members compare their states (60min)")
       .add<bool>("log-each-entry", "log the index of each entry before it is applied")

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <map>
+#include <optional>
 
 #include "absl/flags/commandlineflag.h"
 #include "absl/flags/reflection.h"
@@ -75,7 +76,8 @@ size_t slips(std::string_view a, std::string_view b, size_t most) {
 const char* kind_of_value(const absl::CommandLineFlag& flag) {
   if (flag.IsOfType<absl::Duration>()) return "a duration such as 5s or 150ms";
   if (flag.IsOfType<bool>()) return "true or false";
-  if (flag.IsOfType<byte_size>()) return "a size such as 64MiB or 4096";
+  if (flag.IsOfType<byte_size>() || flag.IsOfType<std::optional<byte_size>>())
+    return "a size such as 64MiB or 4096";
   if (flag.IsOfType<uint64_t>() || flag.IsOfType<uint32_t>()) return "a whole number";
   if (flag.IsOfType<path>()) return "a path where $HOME is not set";
   return "a number";
@@ -121,7 +123,9 @@ std::map<std::string, std::string, std::less<>>& sources() {
 void apply(const program& p, const setting& s) {
   constexpr size_t shown = 100;
   std::string why;
-  if (!s.flag->ParseFrom(normalize_value(*s.flag, s.value), &why))
+  // Abseil would take this for no value, but it is more likely a variable that was not set.
+  const bool is_empty = s.value.empty() && s.flag->IsOfType<std::optional<byte_size>>();
+  if (is_empty || !s.flag->ParseFrom(normalize_value(*s.flag, s.value), &why))
     mistake(p,
             absl::StrCat(s.given_as, ": '", s.value.substr(0, shown),
                          s.value.size() > shown ? "…" : "", "' is not ", kind_of_value(*s.flag)));

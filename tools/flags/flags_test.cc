@@ -9,7 +9,9 @@
 #include "absl/flags/reflection.h"
 #include "absl/time/time.h"
 #include "tools/flags/path.h"
+#include "tools/flags/values.h"
 
+ABSL_FLAG(std::optional<troupe::tools::byte_size>, quota, std::nullopt, "");
 ABSL_FLAG(troupe::tools::path, config, {}, "");
 ABSL_FLAG(troupe::tools::path, place, {}, "");
 ABSL_FLAG(absl::Duration, patience, absl::Seconds(1), "");
@@ -47,6 +49,7 @@ TEST(Flags, AValueThatIsNoneIsToldWhatWouldBe) {
   EXPECT_EXIT(parse({"--patience=5"}), refused, "--patience: '5' is not a duration such as 5s");
   EXPECT_EXIT(parse({"--members=x"}), refused, "--members: 'x' is not a whole number");
   EXPECT_EXIT(parse({"--loud=maybe"}), refused, "--loud: 'maybe' is not true or false");
+  EXPECT_EXIT(parse({"--quota="}), refused, "--quota: '' is not a size such as 64MiB");
 }
 
 TEST(Flags, ASlipOfTheFingersIsTold) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <vector>
 
 #include "absl/flags/flag.h"
@@ -16,7 +17,7 @@
 #include "tools/flags/values.h"
 #include "tools/kv/engine/context.h"
 
-ABSL_FLAG(troupe::tools::byte_size, maxmemory, {},
+ABSL_FLAG(std::optional<troupe::tools::byte_size>, maxmemory, std::nullopt,
           "limit on the size of the data; above it, writes that add data get OOM; 0: no limit; if "
           "not set: max(0.6 * M - 384MiB, M / 8), where M is the memory that the host, cgroup and "
           "rlimit allow, or no limit with --machine=rocksdb");
@@ -79,7 +80,7 @@ kv::node_limits default_limits(uint64_t memory, bool on_rocksdb) {
 absl::StatusOr<kv::node_limits> read_limits(uint64_t nodes_in_process, bool on_rocksdb) {
   auto limits =
       default_limits(memory_of_process() / std::max<uint64_t>(1, nodes_in_process), on_rocksdb);
-  if (is_given("maxmemory")) limits.maxmemory = absl::GetFlag(FLAGS_maxmemory).bytes.value;
+  if (const auto given = absl::GetFlag(FLAGS_maxmemory)) limits.maxmemory = given->bytes.value;
   if (is_given("command_budget"))
     limits.command_budget = absl::GetFlag(FLAGS_command_budget).bytes.value;
   if (limits.command_budget < kv::node_limits::min_budget ||

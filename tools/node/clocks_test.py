@@ -17,7 +17,7 @@ class ClocksTest(unittest.TestCase):
 
     def with_fake_clock(self, node):
         node.wrapper = ('env', f'LD_PRELOAD={os.path.abspath("tools/node/libfake_clock.so")}',
-                        clocks.asan_options_with('verify_asan_link_order=0'))
+                        clocks.with_option('ASAN_OPTIONS', 'verify_asan_link_order=0'))
         return node
 
     def set_clock(self, suspended=0, wrong_by=0):

@@ -2,14 +2,19 @@
 #include "actors/edge/edge.h"
 
 #include <deque>
+#include <functional>
+#include <optional>
 
 #include <gtest/gtest.h>
 
 #include "actors/board/herald.h"
+#include "actors/compat/proxy.h"
 #include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
 #include "actors/raft_fixture.h"
+#include "caf/actor_config.hpp"
 #include "caf/event_based_actor.hpp"
+#include "caf/make_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 
@@ -153,6 +158,58 @@ TEST_F(edge_test, the_deadline_of_ensure_linearizable_is_for_both_of_its_steps) 
   auto waiting = node.ensure_linearizable(3s);
   board_->post([](metrics& m) { m.applied = log_index(9); });
   EXPECT_EQ(got(std::move(waiting)).value, log_index(9));
+}
+
+// -- the last handle ------------------------------------------------------------------------------
+
+// Works inside the `send` that wakes it. To the caller that is an edge on another thread which is
+// done before the caller goes on.
+class immediate_edge final : public compat::proxy {
+ public:
+  immediate_edge(caf::actor_config& config, std::function<void()> on_wake)
+      : compat::proxy(config), on_wake_(std::move(on_wake)) {}
+
+ private:
+  void forward(caf::strong_actor_ptr, caf::message_id, caf::message, compat::context*) override {
+    on_wake_();
+  }
+
+  std::function<void()> on_wake_;
+};
+
+// Each call gets a callback that drops the only handle. The call uses the handle's parts after it
+// has woken the edge, so they must last until it returns, and no longer.
+TEST_F(edge_test, a_callback_may_drop_the_last_handle_before_its_call_has_returned) {
+  std::optional<raft> node;
+  std::weak_ptr<int> parts;
+  const auto on_wake = [&] {
+    for (intake* in : {&inputs_->writes, &inputs_->reads})
+      if (auto load = in->take())
+        answer_load(*load, {{}, raft_errc::none, {}, log_index(7), commands(1)}, true);
+    EXPECT_FALSE(node) << "the callback has not run";
+    EXPECT_FALSE(parts.expired()) << "the parts were freed under the call";
+  };
+  caf::actor_config settings;
+  const auto to = caf::make_actor<immediate_edge, caf::strong_actor_ptr>(
+      system_.next_actor_id(), system_.node(), &system_, settings, on_wake);
+
+  const auto drop = [&](const auto&) { node.reset(); };
+  const std::pair<const char*, std::function<void()>> calls[] = {
+      {"write", [&] { node->write("x", drop); }},
+      {"write, on_commit", [&] { node->write("x", write_options{.on_commit = drop}); }},
+      {"write_many", [&] { node->write_many(commands(1), drop); }},
+      {"write_many, on_commit",
+       [&] { node->write_many(commands(1), write_options{.on_commit = drop}); }},
+      {"read", [&] { node->read("x", drop); }},
+  };
+  for (const auto& [name, call] : calls) {
+    SCOPED_TRACE(name);
+    node = handle_of({}, caf::actor_cast<edge_actor>(to), {});
+    // An extension lives as long as the parts.
+    parts = node->extension<std::shared_ptr<int>>() = std::make_shared<int>();
+    call();
+    EXPECT_TRUE(parts.expired());
+  }
 }
 
 }  // namespace

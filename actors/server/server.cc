@@ -36,7 +36,7 @@ server::server(handle::pointer self, options o)
                   [this] { arm(); }, [this](log_time t) { clock_.catch_up(t, now()); }}),
       founder_(part(), [this] { refresh_then([this] { settle(); }); }),
       log_repairer_(part(), [this](const log_state& s) { refresh(s), settle(); }),
-      state_repairer_(part(), std::bind_front(&server::install_fetched, this)),
+      state_repairer_(part(), leader_, std::bind_front(&server::install_fetched, this)),
       checker_(part(), options_.machine),
       guard_(part(), options_.seed),
       whereabouts_(part(), [this](const status& s) { return !leader_ && !guard_.on_status(s); }),

@@ -21,9 +21,10 @@ std::string restore_advice(const node_context& node) {
 
 }  // namespace
 
-state_repairer::state_repairer(const server_part& base, installer install)
+state_repairer::state_repairer(const server_part& base, const own_leader& leader, installer install)
     : server_part(base),
       install_(std::move(install)),
+      relay_(base, leader),
       backoff_(timing().election_timeout_max, longest_fetch_pause) {}
 
 void state_repairer::on_machine_state(const machine_state& m) {
@@ -32,6 +33,7 @@ void state_repairer::on_machine_state(const machine_state& m) {
   wanted_ = m.missing && (rebuilds || m.because == machine_state::cause::lost);
   if (wanted_) return fetch_later();
   end_fetcher();
+  relay_.cancel();
   again_.cancel();
   backoff_.reset();
   told_.clear();
@@ -70,7 +72,7 @@ void state_repairer::fetch() {
   if (others.empty() || voter_.cluster() == 0) return end_node();
   snapshot_fetcher::options o;
   o.cluster = voter_.cluster();
-  o.least = voter_.log().purged().index;
+  o.least = std::max(voter_.log().purged().index, node_.facts->server.purged.load());
   if (state_.because != machine_state::cause::lost)
     o.least = std::max({o.least, state_.reached.next(), ordered_at_});
   o.greatest = voter_.saved().leader;
@@ -107,6 +109,7 @@ void state_repairer::on_fetched(const fetched_snapshot& f) {
       "asked all members for a snapshot, and none that answers has one that goes as far as its log "
       "begins; it asks again. Where no node has one any more, " +
       restore_advice(node_));
+  if (state_.because == machine_state::cause::lost) relay_.begin();
   fetch_later();
 }
 

@@ -13,6 +13,7 @@
 
 #include "actors/core/backoff.h"
 #include "actors/messages/alarm.h"
+#include "actors/server/log_relay.h"
 #include "actors/server/server_part.h"
 
 namespace troupe {
@@ -23,7 +24,7 @@ class state_repairer : server_part {
   // worked.
   using installer = std::function<void(const storage::snapshot_meta&, std::function<void(bool)>)>;
 
-  state_repairer(const server_part& base, installer install);
+  state_repairer(const server_part& base, const own_leader& leader, installer install);
 
   const machine_state& state() const { return state_; }
   bool state_missing() const { return state_.missing; }
@@ -50,6 +51,7 @@ class state_repairer : server_part {
   bool wanted_ = false;   // a snapshot is
   snapshot_fetcher_actor fetcher_;
   size_t rounds_ = 0;  // how often all members were asked
+  log_relay relay_;
   alarm again_;
   core::backoff backoff_;
   std::string told_;  // last, for people only

@@ -23,8 +23,9 @@ class lost_state_test : public members_scene, public testing::WithParamInterface
     for (const auto id : s.nodes().up()) compact(id);
     return s;
   }
-  void write(int count) {
-    for (int i = 0; i < count; ++i) ASSERT_EQ(stage_->write(leader_).code, raft_errc::none);
+  void write(int count, size_t bytes = 16) {
+    for (int i = 0; i < count; ++i)
+      ASSERT_EQ(stage_->write(leader_, 5s, bytes).code, raft_errc::none);
   }
   void compact(node_id id) {
     const auto made = stage_->admin(leader_, snapshot_now{id});
@@ -51,9 +52,18 @@ class lost_state_test : public members_scene, public testing::WithParamInterface
     node_id leader, bridge, behind;
   };
   roles play_gap(bool behind_knows_commit) {
-    auto& s = write_some(3);
+    write_some(3);
     const roles r{leader_, a_follower(), third(leader_, a_follower())};
-    if (!behind_knows_commit) s.net().cut(r.leader, r.bridge), s.net().cut(r.behind, r.leader);
+    open_gap(r, behind_knows_commit);
+    return r;
+  }
+  void open_gap(const roles& r, bool behind_knows_commit, size_t bytes = 16) {
+    auto& s = *stage_;
+    if (!behind_knows_commit) {
+      for (const auto id : s.nodes().ids())
+        if (id != r.behind) s.net().cut(r.leader, id);
+      s.net().cut(r.behind, r.leader);
+    }
     const auto before = s.of(r.behind).last;
     // Each batch has a segment of its own, and a purge leaves the newest one.
     for (int i = 0; i < 2; ++i) s.begin_write(r.leader), s.run_for(10ms);
@@ -67,8 +77,26 @@ class lost_state_test : public members_scene, public testing::WithParamInterface
         [&] { return s.nodes().handle_of(r.bridge).metrics().applied >= has.last; }, 5s));
     compact(r.bridge);
     EXPECT_EQ(s.of(r.bridge).purged, has.last);
-    write(20);
+    write(20, bytes);
     compact(r.leader);
+  }
+  // The learners have the ids after those of the voters.
+  stage& play_with_learners(size_t voters, size_t learners) {
+    auto& s = write_some(voters, learners);
+    for (uint64_t id = voters + 1; id <= voters + learners; ++id)
+      EXPECT_EQ(order(change(kind::add_nodes, {id})), raft_errc::none) << reply_.why;
+    s.run_for(1s);
+    write(60);
+    s.run_for(200ms);
+    return s;
+  }
+  // The bridge is a learner, and the third voter is lost: nothing can be committed without
+  // `behind`, so no operator could promote the learner.
+  roles play_gap_at_learner(bool behind_knows_commit, size_t bytes = 16) {
+    auto& s = play_with_learners(3, 1);
+    const roles r{leader_, node_id(4), a_follower()};
+    open_gap(r, behind_knows_commit, bytes);
+    s.nodes().kill(third(r.leader, r.behind));
     return r;
   }
   // Both lose their states, and the old leader leads again.
@@ -81,8 +109,9 @@ class lost_state_test : public members_scene, public testing::WithParamInterface
   }
   void expect_all_whole_again(uint64_t applied) {
     auto& s = *stage_;
+    const auto running = s.nodes().up();
     const auto is_whole = [&](node_id id) { return s.applied_at(id) >= applied; };
-    EXPECT_TRUE(s.run_until([&] { return std::ranges::all_of(s.nodes().ids(), is_whole); }, 60s));
+    EXPECT_TRUE(s.run_until([&] { return std::ranges::all_of(running, is_whole); }, 60s));
     EXPECT_TRUE(s.write_somewhere(10s));
   }
   bool same_as_leader(node_id id) {
@@ -343,6 +372,78 @@ TEST_P(lost_state_test, a_gap_that_no_log_has_is_reported_and_causes_no_election
   for (const auto id : {r.leader, r.bridge}) EXPECT_NE(s.of(id).state_lost, "");
   EXPECT_NE(s.of(s.leader()).obstacle, "");
   EXPECT_NE(order(transfer{r.behind}), raft_errc::none);
+}
+
+// -- learners have what the voters lack -----------------------------------------------------------
+
+TEST_P(lost_state_test, a_leader_without_state_relays_the_log_of_a_learner) {
+  const auto r = play_gap_at_learner(/*behind_knows_commit=*/GetParam() % 2 == 0);
+  const auto applied = stage_->applied_at(r.leader);
+  lose_both_states(r);
+  expect_all_whole_again(applied);
+}
+
+// The node may have all entries by then, and have forgotten that they are committed.
+TEST_P(lost_state_test, a_relay_of_many_pieces_goes_on_after_its_receiver_restarts) {
+  const auto r = play_gap_at_learner(/*behind_knows_commit=*/false, /*bytes=*/30'000);
+  auto& s = *stage_;
+  const auto applied = s.applied_at(r.leader);
+  const auto enough = s.of(r.leader).purged - (GetParam() % 2 == 0 ? 0 : 10);
+  lose_both_states(r);
+  const auto has = [&] { return s.nodes().handle_of(r.behind).metrics().last.index; };
+  ASSERT_TRUE(s.run_until([&] { return has() >= enough; }, 20s));
+  restart(r.behind);
+  expect_all_whole_again(applied);
+}
+
+// The node with the state led before.
+TEST_P(lost_state_test, a_relay_replaces_entries_that_were_never_committed) {
+  auto& s = play_with_learners(3, 1);
+  const auto behind = leader_;
+  const node_id bridge(4);
+  compact(bridge);
+  s.run_for(2s);
+  const auto common = s.of(behind).last;
+  cut_off(behind);
+  for (int i = 0; i < 5; ++i) s.begin_write(behind), s.run_for(10ms);
+  ASSERT_GT(s.of(behind).last, common);
+  s.nodes().kill(behind);
+  s.net().heal();
+  const roles r{leader_ = s.await_leader(), bridge, behind};
+  write(20, /*bytes=*/30'000);
+  compact(r.leader);
+  s.nodes().kill(third(r.leader, r.behind));
+  const auto applied = s.applied_at(r.leader);
+  lose_both_states(r);
+  expect_all_whole_again(applied);
+}
+
+TEST_P(lost_state_test, the_only_voter_relays_from_two_learners_to_one_that_has_the_state) {
+  auto& s = play_with_learners(1, 3);
+  const roles r{leader_, node_id(2), node_id(3)};
+  const node_id earlier(4);
+  compact(earlier);
+  s.nodes().kill(r.behind);
+  write(20, /*bytes=*/1000);
+  compact(r.bridge);
+  ASSERT_TRUE(s.nodes().rot_snapshot(earlier));
+  write(20, /*bytes=*/1000);
+  compact(r.leader);
+  const auto applied = s.applied_at(r.leader);
+  lose_both_states(r);
+  s.run_for(10s);
+  EXPECT_NE(s.of(r.leader).state_lost, "") << "one log is not enough";
+  up_again(earlier);
+  expect_all_whole_again(applied);
+}
+
+TEST_P(lost_state_test, the_snapshot_of_a_learner_replaces_those_of_all_voters) {
+  auto& s = play_with_learners(3, 1);
+  for (const auto id : s.nodes().up()) compact(id);
+  const auto applied = s.applied_at(leader_);
+  for (const auto id : ids({1, 2, 3})) ASSERT_TRUE(s.nodes().rot_snapshot(id));
+  for (const auto id : ids({1, 2, 3})) up_again(id);
+  expect_all_whole_again(applied);
 }
 
 INSTANTIATE_TEST_SUITE_P(bytes, lost_state_test, testing::Range<uint64_t>(1, 9));

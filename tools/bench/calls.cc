@@ -4,6 +4,7 @@
 
 #include "absl/flags/flag.h"
 #include "absl/strings/numbers.h"
+#include "absl/time/time.h"
 #include "storage/try.h"
 #include "tools/bench/cluster.h"
 #include "tools/bench/table.h"
@@ -17,6 +18,8 @@ ABSL_FLAG(std::string, handle, "raw",
           "raw: calls of troupe::raft; typed: actors that ask a replicated actor; or both");
 ABSL_FLAG(uint64_t, groups, 0,
           "each node is a host of so many groups, which share the clients; 0: plain nodes");
+ABSL_FLAG(absl::Duration, election_timeout, absl::Milliseconds(150),
+          "the shortest election timeout; the other timeouts follow from it");
 ABSL_FLAG(std::string, scheduler, "tuned", "tuned, or default: CAF's own, with its own settings");
 ABSL_FLAG(std::string, snapshot_after, "",
           "a snapshot after so many entries, and the log is purged but for 1000, as openraft does; "
@@ -77,6 +80,10 @@ absl::Status measure_calls(size_t members) {
       members, transport != "in-process", {}, absl::GetFlag(FLAGS_threads), scheduler == "tuned"};
   if (transport == "middleman") options.network.kind = network_kind::middleman;
   TROUPE_TRY_LET(options.compaction, chosen_compaction(store == "disk"));
+  const auto timeout = absl::ToChronoNanoseconds(absl::GetFlag(FLAGS_election_timeout));
+  if (timeout < std::chrono::milliseconds(3) || timeout > std::chrono::seconds(10))
+    return absl::InvalidArgumentError("--election_timeout must be from 3ms to 10s");
+  options.timing = {timeout, 2 * timeout, timeout / 3};
   options.group_count = absl::GetFlag(FLAGS_groups);
   if (options.group_count > 100'000)
     return absl::InvalidArgumentError("--groups must be at most 100000");

@@ -92,6 +92,7 @@ class real_cluster final : public cluster {
     node_options o;
     o.id = id;
     o.compaction = options_.compaction;
+    o.timing = options_.timing;
     TROUPE_TRY(open_storage(o));
     o.machine = make_counter();
     o.resolve = options_.tcp ? remote_resolver(system, o.timing, {}, {}, options_.network)

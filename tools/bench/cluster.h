@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/core/compaction.h"
+#include "actors/core/timing.h"
 #include "actors/network_options.h"
 #include "actors/raft.h"
 #include "tools/bench/actors.h"
@@ -24,6 +25,7 @@ struct cluster_options {
   size_t group_count = 0;  // each node is a host of so many; 0: plain nodes
   network_options network = {};  // with `tcp`
   core::compaction compaction = {};
+  core::timing timing = {};
 };
 
 class cluster {

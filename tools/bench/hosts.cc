@@ -71,6 +71,7 @@ class host_cluster final : public cluster {
     group_host_options o;
     o.id = id, o.address = addresses_[id], o.cluster = addresses_, o.kinds = {kind()};
     o.compaction = options_.compaction;
+    o.timing = options_.timing;
     TROUPE_TRY_LET(o.storage, storage_of(id));
     o.resolve = options_.tcp ? remote_resolver(system, o.timing, {}, {}, options_.network)
                              : in_process_network::resolver_of(network_);

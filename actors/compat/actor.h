@@ -13,6 +13,9 @@
 #include <mutex>
 
 #include "caf/detail/behavior_impl.hpp"
+#else
+#include "caf/detail/private_thread.hpp"
+#include "caf/detail/sync_request_bouncer.hpp"
 #endif
 
 namespace troupe::compat {
@@ -31,6 +34,9 @@ using refusal = std::function<caf::message()>;
 using refuser = refusal (*)(const content&);
 
 #if TROUPE_CAF_1
+
+template <class Base>
+using droppable = Base;
 
 // Calls `on_exit` before those who monitor the actor hear of its exit, as CAF 0.17 does. CAF 1.x
 // calls it afterwards, so it must allow a second call. The actor must keep its first behavior.
@@ -164,8 +170,31 @@ class quick : public Base {
 
 #else
 
+// An actor that may exit because its last handle is dropped, on any thread.
+//
+// That may be the thread of the clock, which has a handle for each timer. CAF would then ask the
+// clock to cancel the actor's timeouts, through a queue of 64 that only this thread reads. If it is
+// full, the clock waits for itself, and soon each actor that sets a timer waits too. An actor
+// without handles has no timeouts, so this does the rest of CAF's cleanup and leaves that out.
 template <class Base>
-using actor_base = Base;
+class droppable : public Base {
+ public:
+  using Base::Base;
+
+  void on_destroy() override {
+    if (this->getf(Base::is_cleaned_up_flag)) return;
+    this->on_exit();
+    if (this->private_thread_ != nullptr) this->private_thread_->shutdown();
+    const caf::detail::sync_request_bouncer refuse(caf::exit_reason::unreachable);
+    for (const auto& skipped : this->get_normal_queue().cache()) refuse(skipped);
+    this->unregister_from_system();
+    // NOLINTNEXTLINE(bugprone-parent-virtual-call): the classes in between would call the clock
+    this->caf::monitorable_actor::cleanup(caf::exit_reason::unreachable, nullptr);
+  }
+};
+
+template <class Base>
+using actor_base = droppable<Base>;
 
 // Sends the refusal when it is destroyed. Whoever answers or delegates a message takes its sender.
 class answered_mail final : public caf::mailbox_element {
@@ -189,9 +218,9 @@ class answered_mail final : public caf::mailbox_element {
 };
 
 template <class Base, refuser Refuse>
-class answering : public Base {
+class answering : public droppable<Base> {
  public:
-  using Base::Base;
+  using droppable<Base>::droppable;
   using Base::enqueue;
 
   void enqueue(caf::mailbox_element_ptr mail, context* where) override {
@@ -212,5 +241,7 @@ class quick : public Base, public quick_actor {
 };
 
 #endif
+
+using event_actor = droppable<caf::event_based_actor>;
 
 }  // namespace troupe::compat

@@ -170,7 +170,8 @@ struct join_state {
   std::unique_ptr<join> me;
 };
 
-caf::behavior join_behavior(caf::stateful_actor<join_state>* self, join_options options) {
+caf::behavior join_behavior(caf::stateful_actor<join_state, compat::event_actor>* self,
+                            join_options options) {
   lifetime::manage(self);
   compat::state_of(self).me = std::make_unique<join>(self, std::move(options));
   auto* me = compat::state_of(self).me.get();

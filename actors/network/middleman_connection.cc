@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/compat/actor.h"
 #include "actors/compat/middleman.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/lifetime.h"
@@ -19,10 +20,10 @@
 namespace troupe {
 namespace {
 
-class middleman_connection final : public caf::event_based_actor {
+class middleman_connection final : public compat::event_actor {
  public:
   middleman_connection(caf::actor_config& config, middleman_peer to)
-      : event_based_actor(config), to_(std::move(to)) {}
+      : compat::event_actor(config), to_(std::move(to)) {}
 
   const char* name() const override { return "middleman_connection"; }
   void on_exit() override {

@@ -33,7 +33,7 @@ std::vector<peer_actor> call_targets::servers_of(const std::string& name) const 
 }
 
 call_courier::call_courier(caf::actor_config& config, raft node, const actor_description* program)
-    : event_based_actor(config), node_(std::move(node)), program_(*program) {}
+    : compat::event_actor(config), node_(std::move(node)), program_(*program) {}
 
 caf::behavior call_courier::make_behavior() {
   lifetime::manage(this);

@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 
+#include "actors/compat/actor.h"
 #include "actors/raft.h"
 #include "actors/replicated/actor_description.h"
 #include "actors/replicated/call_table.h"
@@ -39,7 +40,7 @@ class call_targets {
   lookup fallback_;
 };
 
-class call_courier final : public caf::event_based_actor {
+class call_courier final : public compat::event_actor {
  public:
   call_courier(caf::actor_config& config, raft node, const actor_description* program);
 

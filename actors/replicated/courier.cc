@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/compat/actor.h"
 #include "actors/messages/lifetime.h"
 #include "actors/replicated/call_courier.h"
 #include "actors/replicated/own_entries.h"
@@ -18,11 +19,11 @@ namespace {
 constexpr std::chrono::seconds response_timeout(10);
 constexpr std::chrono::milliseconds retry_pause(200);
 
-class courier final : public caf::event_based_actor {
+class courier final : public compat::event_actor {
  public:
   courier(caf::actor_config& config, raft node, const actor_description* program,
           caf::actor receiver)
-      : event_based_actor(config),
+      : compat::event_actor(config),
         node_(std::move(node)),
         program_(*program),
         receiver_(std::move(receiver)) {}
@@ -33,7 +34,11 @@ class courier final : public caf::event_based_actor {
     fetch();
     return {[this](const wake&) { fetch(); }};
   }
-  void on_exit() override { stalls_.end_all(); }
+  void on_exit() override {
+    stalls_.end_all();
+    // A timer may keep this actor, and the clock must not drop the program's (compat::droppable).
+    receiver_ = nullptr;
+  }
 
  private:
   // What this node has applied is committed, so a stale read is enough.

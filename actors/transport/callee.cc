@@ -1,4 +1,5 @@
 // The acceptor, and the callee actors that it spawns: the ends of connections that take requests.
+#include "actors/compat/actor.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/lifetime.h"
 #include "actors/messages/message_name.h"
@@ -12,10 +13,10 @@ namespace {
 
 constexpr size_t max_connections = 1024;
 
-class callee final : public caf::event_based_actor {
+class callee final : public compat::event_actor {
  public:
   callee(caf::actor_config& config, connection_end end, accept_options o)
-      : event_based_actor(config), end_(std::move(end)), options_(std::move(o)) {}
+      : compat::event_actor(config), end_(std::move(end)), options_(std::move(o)) {}
 
   const char* name() const override { return "callee"; }
   void on_exit() override { end_.port = nullptr; }

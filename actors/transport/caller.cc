@@ -1,6 +1,7 @@
 // The caller actor: the end of a connection that sends requests.
 #include <map>
 
+#include "actors/compat/actor.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/lifetime.h"
 #include "actors/messages/message_name.h"
@@ -14,10 +15,10 @@
 namespace troupe {
 namespace {
 
-class caller final : public caf::event_based_actor {
+class caller final : public compat::event_actor {
  public:
   caller(caf::actor_config& config, std::shared_ptr<transport_port> port, connect_options o)
-      : event_based_actor(config),
+      : compat::event_actor(config),
         options_(std::move(o)),
         end_{std::move(port), options_.address, options_.over, connection_end::new_number()} {}
 

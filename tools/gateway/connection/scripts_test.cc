@@ -89,8 +89,10 @@ TEST_F(scripts, no_reply_makes_one_run_again) {
 }
 
 TEST_F(scripts, their_sources_count_for_the_memory_of_a_connection) {
+  // One comment, which compiles within the time limit on any machine.
   const auto loaded = say("*3\r\n$6\r\nscript\r\n$4\r\nload\r\n$1000000\r\n" +
-                          std::string(1'000'000, ' ') + "\r\n");
+                          std::string(1'000'000, '-') + "\r\n");
+  ASSERT_TRUE(loaded.starts_with("$40")) << loaded;
   std::string lines;
   for (int i = 0; i < 100; ++i) lines += "EVALSHA " + loaded.substr(5, 40) + " 0\n";
   connection_.on_bytes(lines);

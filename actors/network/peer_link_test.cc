@@ -36,10 +36,12 @@ class mute_port {
 
 class peer_link_test : public testing::Test {
  protected:
+  ~peer_link_test() override { caf::anon_send_exit(follower_, caf::exit_reason::user_shutdown); }
+
   peer_actor link_to(uint16_t port, duration client_deadline = std::chrono::seconds(2),
                      const server_actor& owner = {}) {
     peer_link::options o;
-    o.owner = owner ? owner : here_.server();
+    o.owner = owner ? owner : follower_;
     o.peer = node_id(2);
     o.address = "127.0.0.1:" + std::to_string(port);
     o.timing = quick;
@@ -64,6 +66,8 @@ class peer_link_test : public testing::Test {
   }
 
   process here_;
+  // It says that the peer leads. Otherwise a link gives up an answer that is a little late.
+  const server_actor follower_ = here_.system().spawn(echo, node_id(2));
   uint64_t requests_ = 0;
 };
 
@@ -156,7 +160,7 @@ TEST_F(peer_link_test, peers_that_say_nothing_or_refuse_hold_up_no_other) {
 
 TEST_F(peer_link_test, clients_of_a_peer_that_leads_no_more_are_answered_soon) {
   process there;
-  const auto link = link_to(there.publish());
+  const auto link = link_to(there.publish(), std::chrono::seconds(2), here_.server());
   ASSERT_TRUE(connects(link));
   const auto before = clock::now();
   EXPECT_EQ(write(link, unanswered).code, raft_errc::outcome_unknown);
@@ -168,8 +172,7 @@ TEST_F(peer_link_test, clients_of_a_peer_that_leads_no_more_are_answered_soon) {
 
 TEST_F(peer_link_test, a_peer_that_still_leads_may_take_its_time) {
   process there;
-  const auto follower = here_.system().spawn(echo, node_id(2));
-  const auto link = link_to(there.publish(), std::chrono::seconds(2), follower);
+  const auto link = link_to(there.publish());
   ASSERT_TRUE(connects(link));
   const auto before = clock::now();
   propose m{request_id(++requests_), {}};
@@ -177,7 +180,6 @@ TEST_F(peer_link_test, a_peer_that_still_leads_may_take_its_time) {
   m.patience = 10 * quick.election_timeout_max;
   EXPECT_EQ(std::get<outcome>(here_.ask<outcome>(link, m)).code, raft_errc::outcome_unknown);
   EXPECT_GE(clock::now() - before, m.patience);
-  caf::anon_send_exit(follower, caf::exit_reason::user_shutdown);
 }
 
 TEST_F(peer_link_test, a_request_while_not_connected_is_answered_at_once) {
@@ -231,7 +233,7 @@ struct watcher {
 TEST_F(peer_link_test, a_link_ends_with_its_owner) {
   const mute_port refusing(false);
   watcher w(here_.system(), link_to(refusing.port()));
-  caf::anon_send_exit(here_.server(), caf::exit_reason::user_shutdown);
+  caf::anon_send_exit(follower_, caf::exit_reason::user_shutdown);
   ASSERT_EQ(w.ended.get_future().wait_for(patience), std::future_status::ready);
 }
 

@@ -47,9 +47,13 @@ class ExamplesTest(unittest.TestCase):
             self.assertEqual(len(glob.glob(f'{data}/snapshots/*.snapshot')), 1)
 
     def _ask(self, node, line):
-        node.stdin.write(line + '\n')
-        node.stdin.flush()
-        return node.stdout.readline().strip()
+        """Asks again while the leader changes. A request that is refused had no effect."""
+        def answer():
+            node.stdin.write(line + '\n')
+            node.stdin.flush()
+            said = node.stdout.readline().strip()
+            return said != 'not the leader' and said
+        return nodes.await_until(f'an answer to {line}', answer)
 
     def test_it_is_shorter_than_60_lines(self):
         self.assertLess(len(_text(_PROGRAM).splitlines()), 60)

@@ -88,8 +88,7 @@ class RecoverTest(unittest.TestCase):
     def an_old_member_is_refused(self):
         """It is refused although the new cluster was told to add it."""
         self.first.launch()
-        nodes.await_until('it runs', lambda: self.first_status())
-        before = self.first_status()
+        before = nodes.await_until('it has replayed its own log', self.status_after_replay)
         ctl.do(self.left, 'add-learner', '1', f'127.0.0.1:{self.first.raft_port}')
         nodes.await_until('it refuses', lambda: (
             'refuses what it is sent' in ctl.do(self.left, 'members')))
@@ -100,6 +99,10 @@ class RecoverTest(unittest.TestCase):
             self.first.call('SET', 'k', 'leaked')
         self.assertEqual(self.left.call('GET', 'k'), None)
         ctl.do(self.left, 'remove', '1')
+
+    def status_after_replay(self):
+        status = self.first_status()
+        return status and status['applied_index'] == status['committed_index'] and status
 
     def first_status(self):
         try:

@@ -245,12 +245,10 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
   o.node.log_each_entry = get_or(config, "troupe.log-each-entry", false);
   TROUPE_TRY_LET(o.node.skip_entries, parse_entries(text("skip-entries")));
   if (const auto given = caf::get_if<caf::timespan>(&config, "troupe.election-timeout")) {
-    if (*given < std::chrono::milliseconds(3))
-      return invalid("election-timeout", "must be at least 3ms");
-    const auto least = std::chrono::ceil<std::chrono::milliseconds>(*given);
-    o.node.timing.election_timeout_min = least;
-    o.node.timing.election_timeout_max = 2 * least;
-    o.node.timing.heartbeat_interval = least / 3;
+    constexpr auto longest = core::timing::longest_election_timeout / core::timing::max_per_min;
+    if (*given < std::chrono::milliseconds(3) || *given > longest)
+      return invalid("election-timeout", "must be at least 3ms and at most 5min");
+    o.node.timing = core::timing::with_election_timeout(*given);
   }
   return o;
 }

@@ -24,7 +24,7 @@ absl::Status check_timing(const core::timing& t) {
                             text(t.heartbeat_interval), ", ", text(t.election_timeout_min), " and ",
                             text(t.election_timeout_max)));
   }
-  if (t.election_timeout_max > std::chrono::minutes(10))
+  if (t.election_timeout_max > core::timing::longest_election_timeout)
     return bad("election_timeout_max", "must be at most 10m");
   return absl::OkStatus();
 }

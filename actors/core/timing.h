@@ -10,6 +10,14 @@ struct timing {
   duration election_timeout_max = std::chrono::milliseconds(300);
   duration heartbeat_interval = std::chrono::milliseconds(50);
 
+  static constexpr duration longest_election_timeout = std::chrono::minutes(10);
+  // The ratios of the defaults.
+  static constexpr int max_per_min = 2, heartbeats_per_min = 3;
+  // The timing with this shortest election timeout, in those ratios.
+  static constexpr timing with_election_timeout(duration min) {
+    return {min, max_per_min * min, min / heartbeats_per_min};
+  }
+
   // A follower learns of a commit from the next request. When none is sent within this time, the
   // leader sends a request for the commit alone. A client that writes one command after another has
   // sent the next one by then.

@@ -83,7 +83,7 @@ absl::Status measure_calls(size_t members) {
   const auto timeout = absl::ToChronoNanoseconds(absl::GetFlag(FLAGS_election_timeout));
   if (timeout < std::chrono::milliseconds(3) || timeout > std::chrono::seconds(10))
     return absl::InvalidArgumentError("--election_timeout must be from 3ms to 10s");
-  options.timing = {timeout, 2 * timeout, timeout / 3};
+  options.timing = core::timing::with_election_timeout(timeout);
   options.group_count = absl::GetFlag(FLAGS_groups);
   if (options.group_count > 100'000)
     return absl::InvalidArgumentError("--groups must be at most 100000");

@@ -153,6 +153,7 @@ class FailoverTest(unittest.TestCase):
                 (file('id=2\ncluster="1=a:1"'), 'does not have node 2'),
                 (file('request_timeout=1s'), 'request_timeout: is no option'),
                 (file('election-timeout=0s'), 'election-timeout: must be'),
+                (file('election-timeout=150000000min'), 'election-timeout: must be'),
                 (file('cluster="1=a:1,2=a:1"'), 'a:1 twice'),
                 ([], 'data-dir: is missing'),
                 (['--troupe.data-dir=d'], 'address: is missing'),

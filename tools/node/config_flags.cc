@@ -79,12 +79,14 @@ namespace {
 
 // A default that contradicts a given election timeout follows it, in the ratio of the defaults.
 core::timing read_timing() {
+  using core::timing;
   auto min = absl::GetFlag(FLAGS_election_timeout_min);
   auto max = absl::GetFlag(FLAGS_election_timeout_max);
   auto heartbeat = absl::GetFlag(FLAGS_heartbeat_interval);
-  if (max <= min && !is_given("election_timeout_max")) max = 2 * min;
-  if (max <= min && !is_given("election_timeout_min")) min = max / 2;
-  if (min <= heartbeat && !is_given("heartbeat_interval")) heartbeat = min / 3;
+  if (max <= min && !is_given("election_timeout_max")) max = min * timing::max_per_min;
+  if (max <= min && !is_given("election_timeout_min")) min = max / timing::max_per_min;
+  if (min <= heartbeat && !is_given("heartbeat_interval"))
+    heartbeat = min / timing::heartbeats_per_min;
   return {absl::ToChronoNanoseconds(min), absl::ToChronoNanoseconds(max),
           absl::ToChronoNanoseconds(heartbeat)};
 }

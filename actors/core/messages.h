@@ -78,6 +78,14 @@ struct append_request {
   bool use_reserve = false;               // the leader takes only commands that free space
   bool sleep = false;                     // no further heartbeat may come (sleep.h)
   group_id group = {};
+
+  // What the sender knows of the follower's data directory.
+  known_directory directory() const { return {incarnation, acknowledged, founded}; }
+  void set_directory(const known_directory& d) {
+    incarnation = d.incarnation;
+    acknowledged = d.acknowledged;
+    founded = d.founded;
+  }
 };
 
 enum class verdict : uint8_t {

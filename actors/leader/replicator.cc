@@ -205,9 +205,8 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.committed = committed_;
   request.round = round_;
   request.cluster = options_.cluster;
-  request.incarnation = incarnation_;
-  request.acknowledged = options_.directory.acknowledged;
-  request.founded = options_.directory.founded;
+  request.set_directory(options_.directory);
+  request.incarnation = incarnation_;  // the membership may not have it yet
   if (const auto* t = options_.node->board->tracing()) request.traces = t->writes_in(batches);
   request.sleep = activity_ != core::activity::awake;
   request.batches = std::move(batches);

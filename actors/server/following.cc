@@ -55,8 +55,8 @@ caf::result<core::append_reply> server::on_append_request(const core::append_req
 }
 
 void server::judge_append(const core::append_request& m, append_promise promise) {
-  const core::known_directory known{m.incarnation, m.acknowledged, m.founded};
-  if (m.to == node().id && guard_.on_addressed(m.cluster, known, static_cast<bool>(leader_))) {
+  if (m.to == node().id &&
+      guard_.on_addressed(m.cluster, m.directory(), static_cast<bool>(leader_))) {
     promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
     return;
   }

@@ -24,7 +24,10 @@ bool is_chain_to(batch_name end, const std::vector<batch_ptr>& batches) {
 }  // namespace
 
 log_relay::log_relay(const server_part& base, const own_leader& leader)
-    : server_part(base), leader_(leader), timeout_(timing().rpc_timeout(log_repairer::piece)) {}
+    : server_part(base),
+      leader_(leader),
+      timeout_(timing().rpc_timeout(log_repairer::piece),
+               timing().rpc_timeout(byte_count(batch::max_size)) + timing().slowest_disk) {}
 
 // While this node leads, only the log store knows where the log begins.
 void log_relay::begin() {
@@ -48,7 +51,7 @@ void log_relay::ask_for_statuses(const log_id& goal) {
 
 void log_relay::cancel() {
   if (attempt_) attempt_->cancelled = true;
-  timeout_ = timing().rpc_timeout(log_repairer::piece);
+  timeout_.reset();
   turn_ = 0;
 }
 
@@ -116,13 +119,15 @@ void log_relay::fetch(size_t source) {
   const auto end = a.ends.back();
   if (end.last.index <= log.purged || log.last < end.last.index) return fetch(source + 1);
   const auto after = a.reached ? a.reached->index : a.receiver().purged;
-  self_->request(peers_.find(log.id), timeout_, fetch_request{voter_.cluster(), {after, end}})
+  self_
+      ->request(peers_.find(log.id), timeout_.value(),
+                fetch_request{voter_.cluster(), {after, end}})
       .then(
           [this, source, end, from = log.id](const fetch_reply& reply) {
             is_chain_to(end, reply.batches) ? on_fetched(from, reply.batches) : fetch(source + 1);
           },
           [this, source](const caf::error& e) {
-            note_error(e);
+            timeout_.on_error(e);
             attempt_->logs[source].last = {};  // or each further piece would wait for it too
             fetch(source + 1);
           });
@@ -160,23 +165,14 @@ void log_relay::append(const log_id& previous, std::vector<batch_ptr> batches, H
   m.previous = previous;
   m.committed = a.goal.index;
   m.cluster = voter_.cluster();
-  const auto directory = members().directory_of(to);
-  m.incarnation = directory.incarnation;
-  m.acknowledged = directory.acknowledged;
-  m.founded = directory.founded;
+  m.set_directory(members().directory_of(to));
   m.batches = std::move(batches);
   m.time_offset.reset();
-  self_->request(peers_.find(to), timeout_, std::move(m))
+  self_->request(peers_.find(to), timeout_.value(), std::move(m))
       .then(std::move(on_reply), [this](const caf::error& e) {
-        note_error(e);
+        timeout_.on_error(e);
         attempt_.reset();
       });
-}
-
-// The timeout doubles, because a large batch takes long on a thin link or a slow disk.
-void log_relay::note_error(const caf::error& e) {
-  const auto longest = timing().rpc_timeout(byte_count(batch::max_size)) + timing().slowest_disk;
-  if (e == caf::sec::request_timeout) timeout_ = std::min(2 * timeout_, longest);
 }
 
 }  // namespace troupe

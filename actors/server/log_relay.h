@@ -14,6 +14,7 @@
 #include <optional>
 #include <vector>
 
+#include "actors/server/growing_timeout.h"
 #include "actors/server/own_leader.h"
 #include "actors/server/server_part.h"
 
@@ -59,12 +60,11 @@ class log_relay : server_part {
   void on_reached(const log_id& last);
   template <class Handler>
   void append(const log_id& previous, std::vector<batch_ptr> batches, Handler on_reply);
-  void note_error(const caf::error& e);
 
   const own_leader& leader_;
   std::optional<attempt> attempt_;
-  size_t turn_ = 0;   // members with a state take turns, since one of them may always refuse
-  duration timeout_;  // of one piece
+  size_t turn_ = 0;  // members with a state take turns, since one of them may always refuse
+  growing_timeout timeout_;
 };
 
 }  // namespace troupe

@@ -17,7 +17,7 @@ log_repairer::log_repairer(const server_part& base, std::function<void(const log
     : server_part(base),
       repaired_(std::move(repaired)),
       backoff_(timing().election_timeout_max, longest_pause),
-      patience_(shortest_patience()) {}
+      timeout_(timing().rpc_timeout(piece), timing().rpc_timeout(byte_count(batch::max_size))) {}
 
 void log_repairer::begin(const storage::lost_entries& missing) {
   TROUPE_EVENT(warn) << "node " << node_.id << " has lost what its log held after "
@@ -72,7 +72,7 @@ void log_repairer::ask_next(search s) {
   const auto from = s.left.back();
   s.left.pop_back();
   const auto ask_at = [this, s, from](const peer_actor& peer, auto on_error) {
-    self_->request(peer, patience_, fetch_request{voter_.cluster(), s.missing})
+    self_->request(peer, timeout_.value(), fetch_request{voter_.cluster(), s.missing})
         .then([this, s, from](const fetch_reply& reply) { on_reply(s, from, reply); },
               std::move(on_error));
   };
@@ -89,7 +89,7 @@ void log_repairer::on_reply(search s, node_id from, const fetch_reply& reply) {
   if (!found.empty() && s.missing.end.names(found.back()->tail())) {
     helper_ = from;
     backoff_.reset();
-    patience_ = shortest_patience();
+    timeout_.reset();
     return repair(found, s.missing);
   }
   ask_next_or_wait(std::move(s));
@@ -97,9 +97,7 @@ void log_repairer::on_reply(search s, node_id from, const fetch_reply& reply) {
 
 void log_repairer::on_no_reply(search s, node_id from, const caf::error& e) {
   s.silent.push_back(from);
-  // A large batch takes long on a thin link.
-  const auto longest = timing().rpc_timeout(byte_count(batch::max_size));
-  if (e == caf::sec::request_timeout) patience_ = std::min(2 * patience_, longest);
+  timeout_.on_error(e);
   ask_next_or_wait(std::move(s));
 }
 
@@ -116,8 +114,6 @@ void log_repairer::ask_next_or_wait(search s) {
                            ", and no member that answers has the last of them", silent));
   again_later();
 }
-
-duration log_repairer::shortest_patience() const { return timing().rpc_timeout(piece); }
 
 void log_repairer::again_later() { again_.set(self_, now() + backoff_.next()); }
 

@@ -11,6 +11,7 @@
 
 #include "actors/core/backoff.h"
 #include "actors/messages/alarm.h"
+#include "actors/server/growing_timeout.h"
 #include "actors/server/server_part.h"
 
 namespace troupe {
@@ -45,13 +46,12 @@ class log_repairer : server_part {
   void ask_others(search s);
   void again_later();
   bool hears_leader() const { return static_cast<bool>(voter_.leader(now())); }
-  duration shortest_patience() const;
   void warn_once(const std::string& what);
 
   std::function<void(const log_state&)> repaired_;
   alarm again_;
   core::backoff backoff_;
-  duration patience_;      // for one answer
+  growing_timeout timeout_;
   node_id helper_;         // the member that sent entries last
   bool listened_ = false;  // for a leader, before it asks others
   std::string told_;       // the last warning

@@ -21,7 +21,11 @@ constexpr duration patience_to_make = std::chrono::seconds(5);
 }  // namespace
 
 snapshot_fetcher::snapshot_fetcher(handle::pointer self, options o)
-    : self_(self), options_(std::move(o)), pace_(options_.rate) {}
+    : self_(self),
+      options_(std::move(o)),
+      timeout_(options_.timing.rpc_timeout(byte_count(core::chunk_cursor::longest)),
+               longest_patience),
+      pace_(options_.rate) {}
 
 snapshot_fetcher::~snapshot_fetcher() {
   if (asked_.pending()) asked_.deliver(make_error(raft_errc::shutting_down));
@@ -40,7 +44,7 @@ void snapshot_fetcher::ask_next_member() {
   options_.members.pop_back();
   snapshot_ = {};
   tries_ = 0;
-  patience_ = options_.timing.rpc_timeout(byte_count(core::chunk_cursor::longest));
+  timeout_.reset();
   link_ ? ask_how_far() : ask_next_member();
 }
 
@@ -68,7 +72,7 @@ void snapshot_fetcher::have_one_made() {
 // -- one piece after the other --------------------------------------------------------------------
 
 void snapshot_fetcher::ask_for_piece(uint64_t offset) {
-  self_->request(link_, patience_, backup_request{snapshot_, offset})
+  self_->request(link_, timeout_.value(), backup_request{snapshot_, offset})
       .then([this, offset](const backup_reply& reply) { on_piece(offset, reply); },
             [this, offset](const caf::error& e) { on_no_piece(offset, e); });
 }
@@ -89,7 +93,7 @@ void snapshot_fetcher::on_piece(uint64_t offset, const backup_reply& reply) {
 
 void snapshot_fetcher::on_no_piece(uint64_t offset, const caf::error& e) {
   if (e != caf::sec::request_timeout || ++tries_ == most_tries) return ask_next_member();
-  patience_ = std::min(2 * patience_, longest_patience);
+  timeout_.on_error(e);
   ask_for_piece(offset);
 }
 

@@ -14,6 +14,7 @@
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
+#include "actors/server/growing_timeout.h"
 
 namespace troupe {
 
@@ -55,8 +56,8 @@ class snapshot_fetcher {
   node_id from_;  // the member that is asked now
   peer_actor link_;
   snapshot_name snapshot_;  // that the member sends; empty: its newest
-  duration patience_{};     // for a piece
-  int tries_ = 0;           // for this piece
+  growing_timeout timeout_;
+  int tries_ = 0;  // for this piece
   core::pace pace_;
   uint64_t next_ = 0;  // the offset to ask for when the pace allows it
   alarm again_;

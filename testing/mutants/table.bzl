@@ -164,7 +164,7 @@ _REPLICATION = [
         file = "actors/leader/replicator.cc",
         edits = [
             _before("return reply.verdict == core::verdict::replaced ||", "return false;"),
-            _skip("request.incarnation = incarnation_;"),
+            _before("request.sleep = activity_", "request.incarnation = 0;"),
         ],
         checks = {"scenes": "members_test.a_wiped_node_is_neither_counted_nor_heard"},
         in_ci = True,

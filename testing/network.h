@@ -114,6 +114,13 @@ class network {
   // Is shown every message when it is sent, also one that will be lost.
   using witness = std::function<void(node_id from, node_id to, const caf::message&)>;
   void watch(witness w) { witness_ = std::move(w); }
+  // The same for the messages of one type.
+  template <class Message, class Witness>
+  void watch_for(Witness w) {
+    watch([w](node_id from, node_id to, const caf::message& m) {
+      if (m.match_elements<Message>()) w(from, to, m.get_as<Message>(0));
+    });
+  }
   const witness& watched_by() const { return witness_; }
 
  private:

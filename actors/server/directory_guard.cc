@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/messages/membership_codec.h"
+#include "actors/server/contact.h"
 #include "caf/send.hpp"
 #include "proto/trace.h"
 
@@ -46,9 +47,7 @@ bool directory_guard::on_tick(const tick& t, bool leads) {
 // directory that this node left behind, which stops by itself. After a move nobody answers there.
 void directory_guard::ask_for_original() {
   ask_peer(original_, status_request{}, [this](const status& s) {
-    // An older version tells only what its membership says.
-    const auto incarnation = s.run != 0 ? s.incarnation : s.members.incarnation_of(s.id);
-    if (s.id == node_.id && incarnation == voter_.incarnation() && s.run != run_ &&
+    if (s.id == node_.id && incarnation_in(s) == voter_.incarnation() && s.run != run_ &&
         s.last >= voter_.log().last_index())
       refuse_copy(absl::StrCat("node ", s.id.value, " runs at ", old_address_));
   });

@@ -39,14 +39,14 @@ void log_relay::begin() {
 }
 
 void log_relay::ask_for_statuses(const log_id& goal) {
-  const auto others = peers_.all();
+  const auto others = peers_.contacts(members());
   if (others.empty()) return attempt_.reset();
   attempt_->goal = goal;
   attempt_->unanswered = others.size();
-  for (const auto& [id, peer] : others)
-    self_->request(peer, timing().rpc_timeout(), status_request{})
-        .then([this, from = id](const status& s) { on_status(from, s); },
-              [this, from = id](const caf::error&) { on_status(from, {}); });
+  for (const auto& from : others)
+    self_->request(from.peer, timing().rpc_timeout(), status_request{})
+        .then([this, from](const status& s) { on_status(from, s); },
+              [this, from](const caf::error&) { on_status(from, {}); });
 }
 
 void log_relay::cancel() {
@@ -55,16 +55,16 @@ void log_relay::cancel() {
   turn_ = 0;
 }
 
-void log_relay::on_status(node_id from, const status& s) {
+void log_relay::on_status(const contact& from, const status& s) {
   auto& a = *attempt_;
   const bool has_state = s.state_lost.empty() && s.machine.halted.empty();
-  if (s.id == from)
+  if (from.is_sender_of(s))
     a.logs.push_back({from, s.purged, std::max(s.purged, s.committed), s.last, has_state});
   if (--a.unanswered > 0) return;
   if (!is_current() || !choose_receiver()) return attempt_.reset();
   if (turn_ == 1)  // attempts that fail are repeated every few seconds
     TROUPE_EVENT(info) << "node " << node_.id << " relays the entries up to " << a.goal
-                       << " to node " << a.receiver().id << ", which has a state";
+                       << " to node " << a.receiver().member.id << ", which has a state";
   a.ends.push_back({a.goal});
   step();
 }
@@ -119,12 +119,10 @@ void log_relay::fetch(size_t source) {
   const auto end = a.ends.back();
   if (end.last.index <= log.purged || log.last < end.last.index) return fetch(source + 1);
   const auto after = a.reached ? a.reached->index : a.receiver().purged;
-  self_
-      ->request(peers_.find(log.id), timeout_.value(),
-                fetch_request{voter_.cluster(), {after, end}})
+  self_->request(log.member.peer, timeout_.value(), fetch_request{voter_.cluster(), {after, end}})
       .then(
-          [this, source, end, from = log.id](const fetch_reply& reply) {
-            is_chain_to(end, reply.batches) ? on_fetched(from, reply.batches) : fetch(source + 1);
+          [this, source, end](const fetch_reply& reply) {
+            is_chain_to(end, reply.batches) ? on_fetched(source, reply.batches) : fetch(source + 1);
           },
           [this, source](const caf::error& e) {
             timeout_.on_error(e);
@@ -133,10 +131,10 @@ void log_relay::fetch(size_t source) {
           });
 }
 
-void log_relay::on_fetched(node_id from, const std::vector<batch_ptr>& batches) {
+void log_relay::on_fetched(size_t source, const std::vector<batch_ptr>& batches) {
   auto& a = *attempt_;
   const auto last = batches.back()->last();
-  if (from == a.receiver().id) return on_reached(last);
+  if (source == 0) return on_reached(last);  // the receiver has the piece
   const auto before = batch_name::before(*batches.front());
   if (!a.reached || before.last.index > a.reached->index) {
     a.ends.push_back(before);
@@ -158,7 +156,7 @@ template <class Handler>
 void log_relay::append(const log_id& previous, std::vector<batch_ptr> batches, Handler on_reply) {
   const auto& a = *attempt_;
   if (!is_current()) return attempt_.reset();
-  const auto to = a.receiver().id;
+  const auto to = a.receiver().member.id;
   core::append_request m;
   m.to = to;
   m.session.leader = a.leader;
@@ -168,7 +166,7 @@ void log_relay::append(const log_id& previous, std::vector<batch_ptr> batches, H
   m.set_directory(members().directory_of(to));
   m.batches = std::move(batches);
   m.time_offset.reset();
-  self_->request(peers_.find(to), timeout_.value(), std::move(m))
+  self_->request(a.receiver().member.peer, timeout_.value(), std::move(m))
       .then(std::move(on_reply), [this](const caf::error& e) {
         timeout_.on_error(e);
         attempt_.reset();

@@ -32,7 +32,7 @@ class log_relay : server_part {
  private:
   // From a member's status.
   struct member_log {
-    node_id id;
+    contact member;
     log_index purged, committed, last;
     bool has_state = false;
   };
@@ -50,13 +50,13 @@ class log_relay : server_part {
   };
 
   void ask_for_statuses(const log_id& goal);
-  void on_status(node_id from, const status& s);
+  void on_status(const contact& from, const status& s);
   bool choose_receiver();
   bool is_current() const;
   void step();
   void ask_for_id(log_index purged);
   void fetch(size_t source);
-  void on_fetched(node_id from, const std::vector<batch_ptr>& batches);
+  void on_fetched(size_t source, const std::vector<batch_ptr>& batches);
   void on_reached(const log_id& last);
   template <class Handler>
   void append(const log_id& previous, std::vector<batch_ptr> batches, Handler on_reply);

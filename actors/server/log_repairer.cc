@@ -54,9 +54,11 @@ void log_repairer::on_repaired(const repaired& r, const missing_batches& asked) 
 }
 
 void log_repairer::ask_others(search s) {
-  for (const auto& [id, peer] : peers_.all()) s.left.push_back(id);
+  s.left = peers_.contacts(members());
+  for (const auto& c : s.left) s.silent.insert(c.id);
   // The member that had entries may have more. The last one is asked first.
-  if (std::erase(s.left, helper_) > 0) s.left.push_back(helper_);
+  if (const auto it = std::ranges::find(s.left, helper_, &contact::peer); it != s.left.end())
+    std::rotate(it, it + 1, s.left.end());
   if (!s.left.empty() && voter_.cluster() != 0) return ask_next(std::move(s));
   warn_once(
       "knows no member that could have its missing entries; if no leader comes, only `ctl recover` "
@@ -65,39 +67,29 @@ void log_repairer::ask_others(search s) {
 }
 
 // Asks one after the other, so that no more is sent than is needed. A request to a member that
-// cannot be reached fails at once. That member may be where it said last: without a leader, nobody
-// puts a new address into the membership.
+// cannot be reached fails at once.
 void log_repairer::ask_next(search s) {
   if (hears_leader()) return again_later();
   const auto from = s.left.back();
   s.left.pop_back();
-  const auto ask_at = [this, s, from](const peer_actor& peer, auto on_error) {
-    self_->request(peer, timeout_.value(), fetch_request{voter_.cluster(), s.missing})
-        .then([this, s, from](const fetch_reply& reply) { on_reply(s, from, reply); },
-              std::move(on_error));
-  };
-  const auto give_up = [this, s, from](const caf::error& e) { on_no_reply(s, from, e); };
-  ask_at(peers_.find(from), [this, from, ask_at, give_up](const caf::error& e) {
-    const auto elsewhere = peers_.elsewhere(from);
-    elsewhere ? ask_at(elsewhere, give_up) : give_up(e);
-  });
+  self_->request(from.peer, timeout_.value(), fetch_request{voter_.cluster(), s.missing})
+      .then([this, s, from](const fetch_reply& reply) { on_reply(s, from, reply); },
+            [this, s](const caf::error& e) {
+              timeout_.on_error(e);
+              ask_next_or_wait(s);
+            });
 }
 
-void log_repairer::on_reply(search s, node_id from, const fetch_reply& reply) {
+void log_repairer::on_reply(search s, const contact& from, const fetch_reply& reply) {
   const auto& found = reply.batches;
   s.answered = true;
+  s.silent.erase(from.id);
   if (!found.empty() && s.missing.end.names(found.back()->tail())) {
-    helper_ = from;
+    helper_ = from.peer;
     backoff_.reset();
     timeout_.reset();
     return repair(found, s.missing);
   }
-  ask_next_or_wait(std::move(s));
-}
-
-void log_repairer::on_no_reply(search s, node_id from, const caf::error& e) {
-  s.silent.push_back(from);
-  timeout_.on_error(e);
   ask_next_or_wait(std::move(s));
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,16 +33,15 @@ class log_repairer : server_part {
   // One round of questions to the other members.
   struct search {
     missing_batches missing;
-    std::vector<node_id> left;  // not asked yet
-    std::vector<node_id> silent;
-    bool answered = false;  // some member answered
+    std::vector<contact> left;  // not asked yet
+    std::set<node_id> silent;   // have answered at no address
+    bool answered = false;      // some member answered
   };
 
   void repair(const std::vector<batch_ptr>& found, const missing_batches& asked);
   void on_repaired(const repaired& r, const missing_batches& asked);
   void ask_next(search s);
-  void on_reply(search s, node_id from, const fetch_reply& reply);
-  void on_no_reply(search s, node_id from, const caf::error& e);
+  void on_reply(search s, const contact& from, const fetch_reply& reply);
   void ask_next_or_wait(search s);
   void ask_others(search s);
   void again_later();
@@ -52,7 +52,7 @@ class log_repairer : server_part {
   alarm again_;
   core::backoff backoff_;
   growing_timeout timeout_;
-  node_id helper_;         // the member that sent entries last
+  peer_actor helper_;      // the member that sent entries last
   bool listened_ = false;  // for a leader, before it asks others
   std::string told_;       // the last warning
 };

@@ -4,15 +4,19 @@
 // as a container does, says so when it asks for votes. The first membership of this node's flags
 // may name other addresses, too. Candidates ask a member there that they do not reach at the known
 // one, and where it answers it is looked for from then on. So several nodes that moved at once can
-// elect a leader, which puts their addresses into the membership.
+// elect a leader, which puts their addresses into the membership. A node that repairs its log or
+// its state asks at both addresses, since the new one may not get into the membership before the
+// repair is done. That ends when the node hears a leader, which keeps the addresses up to date.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/core/membership.h"
+#include "actors/server/contact.h"
 #include "actors/server/resolver.h"
 #include "caf/send.hpp"
 
@@ -68,6 +72,17 @@ class peer_table {
     if (it == peers_.end()) return {};
     const auto& [known, told] = it->second;
     return told.address.empty() || told.address == known.address ? peer_actor{} : handle(id, told);
+  }
+  // Both addresses of each member. The known ones are at the end, where a search begins.
+  std::vector<contact> contacts(const core::membership& members) const {
+    std::vector<contact> found;
+    for (const auto& [id, at_known] : all()) {
+      const auto incarnation = members.incarnation_of(id);
+      found.push_back({id, at_known, incarnation});
+      if (const auto other = elsewhere(id))
+        found.insert(found.begin(), {id, other, incarnation, /*is_elsewhere=*/true});
+    }
+    return found;
   }
   // `id` answered over this handle.
   void on_answer(node_id id, const peer_actor& over) {

@@ -1,7 +1,7 @@
 #include "actors/server/snapshot_fetcher.h"
 
 #include <algorithm>
-#include <tuple>
+#include <utility>
 
 #include "actors/core/chunk_cursor.h"
 #include "caf/sec.hpp"
@@ -40,28 +40,28 @@ void snapshot_fetcher::finish(std::optional<storage::snapshot_meta> meta) {
 
 void snapshot_fetcher::ask_next_member() {
   if (options_.members.empty()) return finish({});
-  std::tie(from_, link_) = std::move(options_.members.back());
+  from_ = std::move(options_.members.back());
   options_.members.pop_back();
   snapshot_ = {};
   tries_ = 0;
   timeout_.reset();
-  link_ ? ask_how_far() : ask_next_member();
+  from_.peer ? ask_how_far() : ask_next_member();
 }
 
 void snapshot_fetcher::ask_how_far() {
-  self_->request(link_, options_.timing.rpc_timeout(), status_request{})
+  self_->request(from_.peer, options_.timing.rpc_timeout(), status_request{})
       .then(
           [this](const status& s) {
             const auto least = std::max(options_.least, log_index(1));
-            if (s.applied < least) return ask_next_member();
+            if (!from_.is_sender_of(s) || s.applied < least) return ask_next_member();
             s.snapshot < least ? have_one_made() : ask_for_piece(0);
           },
           [this](const caf::error&) { ask_next_member(); });
 }
 
 void snapshot_fetcher::have_one_made() {
-  const admin_request order{request_id(), snapshot_now{from_}, patience_to_make, 0};
-  self_->request(link_, patience_to_make + options_.timing.rpc_timeout(), order)
+  const admin_request order{request_id(), snapshot_now{from_.id}, patience_to_make, 0};
+  self_->request(from_.peer, patience_to_make + options_.timing.rpc_timeout(), order)
       .then(
           [this](const admin_reply& r) {
             r.code == raft_errc::none ? ask_for_piece(0) : ask_next_member();
@@ -72,7 +72,7 @@ void snapshot_fetcher::have_one_made() {
 // -- one piece after the other --------------------------------------------------------------------
 
 void snapshot_fetcher::ask_for_piece(uint64_t offset) {
-  self_->request(link_, timeout_.value(), backup_request{snapshot_, offset})
+  self_->request(from_.peer, timeout_.value(), backup_request{snapshot_, offset})
       .then([this, offset](const backup_reply& reply) { on_piece(offset, reply); },
             [this, offset](const caf::error& e) { on_no_piece(offset, e); });
 }
@@ -81,7 +81,7 @@ void snapshot_fetcher::on_piece(uint64_t offset, const backup_reply& reply) {
   if (snapshot_ == snapshot_name{}) {
     snapshot_ = reply.of;
     TROUPE_EVENT(info) << "fetching the snapshot up to " << reply.of.last << ", of "
-                       << reply.of.size << " bytes, from node " << from_;
+                       << reply.of.size << " bytes, from node " << from_.id;
   }
   const auto& last = reply.of.last;
   const bool of_use = last.index >= options_.least && last.leader <= options_.greatest;

@@ -6,7 +6,6 @@
 // when the sink has kept a snapshot or when no member is left.
 #pragma once
 
-#include <utility>
 #include <vector>
 
 #include "actors/core/pace.h"
@@ -14,6 +13,7 @@
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
+#include "actors/server/contact.h"
 #include "actors/server/growing_timeout.h"
 
 namespace troupe {
@@ -29,7 +29,7 @@ class snapshot_fetcher {
     // first.
     leader_id greatest;
     core::timing timing;
-    std::vector<std::pair<node_id, peer_actor>> members;  // the last is asked first
+    std::vector<contact> members;  // the last is asked first
     snapshot_sink_actor sink;
     byte_count rate;  // bytes per second; 0: as fast as the connection
   };
@@ -53,8 +53,7 @@ class snapshot_fetcher {
   handle::pointer self_;
   options options_;
   caf::typed_response_promise<fetched_snapshot> asked_;
-  node_id from_;  // the member that is asked now
-  peer_actor link_;
+  contact from_;            // the member that is asked now
   snapshot_name snapshot_;  // that the member sends; empty: its newest
   growing_timeout timeout_;
   int tries_ = 0;  // for this piece

@@ -68,7 +68,7 @@ void state_repairer::write_then_fetch() {
 
 void state_repairer::fetch() {
   if (!wanted_ || fetcher_) return;
-  auto others = peers_.all();
+  const auto others = peers_.contacts(members());
   if (others.empty() || voter_.cluster() == 0) return end_node();
   snapshot_fetcher::options o;
   o.cluster = voter_.cluster();
@@ -77,8 +77,8 @@ void state_repairer::fetch() {
     o.least = std::max({o.least, state_.reached.next(), ordered_at_});
   o.greatest = voter_.saved().leader;
   o.timing = timing();
-  o.members.assign(others.begin(), others.end());
-  // A member whose snapshot could not be used is not asked first again.
+  o.members = others;
+  // Each round begins at another address, since the snapshot from the last may be of no use.
   std::ranges::rotate(o.members, o.members.begin() + static_cast<long>(rounds_++ % others.size()));
   o.sink = node_.sink;
   o.rate = node_.now->compaction().send_rate;

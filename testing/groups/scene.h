@@ -115,9 +115,7 @@ class scene : public ::testing::Test {
   // Shows each message of this type when it is sent. Replaces the last witness.
   template <class Message, class Witness>
   void watch(Witness witness) {
-    all().net().watch([witness](node_id from, node_id to, const caf::message& m) {
-      if (m.match_elements<Message>()) witness(from, to, m.get_as<Message>(0));
-    });
+    all().net().watch_for<Message>(std::move(witness));
   }
 
   template <class Reply, class Request>

@@ -1,5 +1,6 @@
 // Snapshots with corrupt bytes on the disk: the log continues from a snapshot, so the node fetches
 // another one for its machine.
+#include "testing/impostor.h"
 #include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {
@@ -99,13 +100,60 @@ class lost_state_test : public members_scene, public testing::WithParamInterface
     s.nodes().kill(third(r.leader, r.behind));
     return r;
   }
-  // Both lose their states, and the old leader leads again.
-  void lose_both_states(const roles& r) {
-    auto& s = *stage_;
-    ASSERT_TRUE(s.nodes().rot_snapshot(r.leader) && s.nodes().rot_snapshot(r.bridge));
+  // The same, but `behind` led before, and its log ends with entries that were never committed.
+  roles play_gap_at_old_leader() {
+    auto& s = play_with_learners(3, 1);
+    const auto behind = leader_;
+    const node_id bridge(4);
+    compact(bridge);
+    s.run_for(2s);
+    const auto common = s.of(behind).last;
+    cut_off(behind);
+    for (int i = 0; i < 5; ++i) s.begin_write(behind, 16, /*count=*/10), s.run_for(10ms);
+    EXPECT_GT(s.of(behind).last, common);
+    s.nodes().kill(behind);
+    s.net().heal();
+    s.net().cut(bridge, behind);  // or the learner would fetch that state itself
+    const roles r{leader_ = s.await_leader(), bridge, behind};
+    write(20, /*bytes=*/30'000);
+    compact(r.leader);
+    s.nodes().kill(third(r.leader, r.behind));
+    return r;
+  }
+  // The old leader loses its state, and leads again.
+  void lose_leaders_state(const roles& r) {
+    ASSERT_TRUE(stage_->nodes().rot_snapshot(r.leader));
     up_again(r.leader), up_again(r.behind);
-    ASSERT_TRUE(s.run_until([&] { return s.leader() == r.leader; }, 20s));
+    ASSERT_TRUE(stage_->run_until([&] { return stage_->leader() == r.leader; }, 20s));
+  }
+  void lose_both_states(const roles& r) {
+    ASSERT_TRUE(stage_->nodes().rot_snapshot(r.bridge));
+    lose_leaders_state(r);
     up_again(r.bridge);
+  }
+  // The bridge moves, and is stopped again. The leader appends the new address but cannot commit
+  // it, so it makes no further change.
+  void leave_a_move_uncommitted(const roles& r) {
+    auto& nodes = stage_->nodes();
+    nodes.kill(r.bridge);
+    nodes.move(r.bridge);
+    up_again(r.bridge);
+    EXPECT_TRUE(
+        stage_->run_until([&] { return nodes.finds(nodes.members_at(r.leader), r.bridge); }, 20s));
+    nodes.kill(r.bridge);
+  }
+  // Runs until a node sends such a message, and returns the receiver.
+  template <class Message>
+  node_id await_message(const std::function<bool(const Message&)>& matches = [](const Message&) {
+    return true;
+  }) {
+    node_id receiver;
+    stage_->net().watch_for<Message>([&](node_id /*from*/, node_id to, const Message& m) {
+      if (matches(m)) receiver = to;
+    });
+    EXPECT_TRUE(stage_->run_until([&] { return receiver != node_id(); }, 60s));
+    stage_->net().watch(nullptr);
+    return receiver;
   }
   void expect_all_whole_again(uint64_t applied) {
     auto& s = *stage_;
@@ -396,25 +444,88 @@ TEST_P(lost_state_test, a_relay_of_many_pieces_goes_on_after_its_receiver_restar
   expect_all_whole_again(applied);
 }
 
-// The node with the state led before.
 TEST_P(lost_state_test, a_relay_replaces_entries_that_were_never_committed) {
-  auto& s = play_with_learners(3, 1);
-  const auto behind = leader_;
-  const node_id bridge(4);
-  compact(bridge);
-  s.run_for(2s);
-  const auto common = s.of(behind).last;
-  cut_off(behind);
-  for (int i = 0; i < 5; ++i) s.begin_write(behind), s.run_for(10ms);
-  ASSERT_GT(s.of(behind).last, common);
-  s.nodes().kill(behind);
-  s.net().heal();
-  const roles r{leader_ = s.await_leader(), bridge, behind};
+  const auto r = play_gap_at_old_leader();
+  const auto applied = stage_->applied_at(r.leader);
+  lose_both_states(r);
+  expect_all_whole_again(applied);
+}
+
+// The receiver's status calls the first piece committed, but its disk still has the old entries.
+TEST_P(lost_state_test, a_relay_replaces_entries_that_a_power_cut_brought_back) {
+  const auto r = play_gap_at_old_leader();
+  auto& s = *stage_;
+  const auto applied = s.applied_at(r.leader);
+  const auto common = s.of(r.bridge).purged;
+  lose_both_states(r);
+  const auto stale_end = s.of(r.behind).last;
+  s.net().set_line(r.bridge, r.leader, {.delay = 500ms});  // a restart fits into an attempt
+  await_message<core::append_request>(
+      [&](const auto& m) { return m.to == r.behind && !m.batches.empty(); });
+  s.nodes().at(r.behind).stall_disk(true);
+  await_message<status>([&](const status& m) { return m.id == r.behind && m.committed > common; });
+  await_message<fetch_request>();
+  s.nodes().cut_power(r.behind);
+  up_again(r.behind);
+  EXPECT_EQ(s.of(r.behind).last, stale_end);
+  expect_all_whole_again(applied);
+}
+
+TEST_P(lost_state_test, a_relay_waits_only_once_for_a_learner_whose_disk_hangs) {
+  auto& s = play_with_learners(1, 3);
+  const roles r{leader_, node_id(2), node_id(3)};
+  const node_id other_bridge(4);
+  // The cut keeps the learners from fetching the state themselves.
+  for (const auto id : {r.bridge, other_bridge}) compact(id), s.net().cut(id, r.behind);
+  s.nodes().kill(r.behind);
   write(20, /*bytes=*/30'000);
   compact(r.leader);
-  s.nodes().kill(third(r.leader, r.behind));
   const auto applied = s.applied_at(r.leader);
+  ASSERT_TRUE(s.nodes().rot_snapshot(other_bridge));
+  up_again(other_bridge);
   lose_both_states(r);
+  const auto hangs = await_message<fetch_request>();
+  s.nodes().at(hangs).stall_disk(true);
+  EXPECT_TRUE(s.run_until([&] { return s.applied_at(r.leader) >= applied; }, 30s));
+  s.nodes().at(hangs).stall_disk(false);
+  expect_all_whole_again(applied);
+}
+
+TEST_P(lost_state_test, a_relay_finds_a_learner_at_an_address_that_the_membership_lacks) {
+  const auto r = play_gap_at_learner(/*behind_knows_commit=*/false);
+  const auto applied = stage_->applied_at(r.leader);
+  lose_both_states(r);
+  leave_a_move_uncommitted(r);
+  stage_->nodes().move(r.bridge);
+  up_again(r.bridge);
+  expect_all_whole_again(applied);
+}
+
+// The learner runs as an impostor, since only those can have another place in the network.
+TEST_P(lost_state_test, a_relay_finds_a_learner_whose_old_address_another_node_has) {
+  const auto r = play_gap_at_learner(/*behind_knows_commit=*/false);
+  auto& nodes = stage_->nodes();
+  const auto applied = stage_->applied_at(r.leader);
+  lose_both_states(r);
+  leave_a_move_uncommitted(r);
+  const auto files = nodes.copy_disk(r.bridge);
+  nodes.wipe(r.bridge);
+  const auto learner = impostor::start(nodes, {r.bridge, files, elsewhere(r.bridge)});
+  const auto other =
+      impostor::start(nodes, {r.bridge, std::make_shared<storage::memory_env>(), r.bridge});
+  ASSERT_TRUE(learner.ok() && other.ok());
+  expect_all_whole_again(applied);
+}
+
+TEST_P(lost_state_test, a_snapshot_is_fetched_from_an_address_that_the_membership_lacks) {
+  const auto r = play_gap_at_learner(/*behind_knows_commit=*/false);
+  const auto applied = stage_->applied_at(r.leader);
+  compact(r.bridge);
+  stage_->nodes().kill(r.bridge);
+  lose_leaders_state(r);
+  leave_a_move_uncommitted(r);
+  stage_->nodes().move(r.bridge);
+  up_again(r.bridge);
   expect_all_whole_again(applied);
 }
 

@@ -9,6 +9,7 @@
 
 #include "actors/messages/as_actor.h"
 #include "actors/node.h"
+#include "actors/system_config.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/event_based_actor.hpp"
@@ -40,7 +41,13 @@ caf::behavior idle(Base* /*self*/) {
 
 class droppable_test : public testing::Test {
  protected:
-  droppable_test() : system_((prepare(config_), config_)) {}
+  explicit droppable_test(bool tuned = false) : system_(configured(tuned)) {}
+
+  caf::actor_system_config& configured(bool tuned) {
+    prepare(config_);
+    if (tuned) tune(config_);
+    return config_;
+  }
 
   // A delayed message holds the only handles, so the thread of the clock drops them all at once.
   // They are more than the clock's queue takes.
@@ -85,6 +92,17 @@ TEST_F(droppable_test, the_clock_may_drop_the_last_handles_of_actors_that_answer
 TEST_F(droppable_test, the_clock_may_drop_the_last_handles_of_detached_actors) {
   expect_exits_on_the_clock(
       [this] { return system_.spawn<caf::detached>(idle<compat::event_actor>); });
+}
+
+class tuned_clock_test : public droppable_test {
+ protected:
+  tuned_clock_test() : droppable_test(/*tuned=*/true) {}
+};
+
+// Another thread than CAF's has the delayed messages (runtime/message_clock.h).
+TEST_F(tuned_clock_test, the_clock_may_drop_the_last_handles_of_any_actors) {
+  expect_exits_on_the_clock([this] { return system_.spawn(idle<caf::event_based_actor>); });
+  expect_exits_on_the_clock([this] { return system_.spawn(idle<compat::event_actor>); });
 }
 
 }  // namespace

@@ -17,6 +17,7 @@ void troupe::runtime::run_quick_actors_in_loop(caf::actor_system_config& config)
 #include <vector>
 
 #include "actors/compat/actor.h"
+#include "actors/runtime/message_clock.h"
 #include "actors/runtime/prefetch.h"
 #include "actors/runtime/wakeups.h"
 #include "actors/runtime/workers.h"
@@ -98,7 +99,13 @@ class scheduler final : public workers {
         quick_ = std::make_shared<loop_queue>(*loop);
     }
     workers::start();
+    messages_.start(system());
   }
+  void stop() override {
+    messages_.stop();
+    workers::stop();
+  }
+  message_clock& clock() noexcept override { return messages_; }
 
   void enqueue(caf::resumable* job) override {
     if (quick_ && dynamic_cast<compat::quick_actor*>(job) != nullptr) return quick_->push(job);
@@ -107,6 +114,7 @@ class scheduler final : public workers {
 
  private:
   std::shared_ptr<loop_queue> quick_;  // null: all actors run here
+  message_clock messages_{workers::clock()};
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <future>
 #include <latch>
+#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -15,6 +16,8 @@
 #include "caf/actor_system_config.hpp"
 #include "caf/event_based_actor.hpp"
 #include "caf/scoped_actor.hpp"
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::shared_ptr<int>)
 
 namespace troupe::runtime {
 namespace {
@@ -38,6 +41,25 @@ class tuned_scheduler_test : public testing::Test {
   std::optional<caf::actor_system> system_{config_};
 };
 
+// The clock waits for the distant message when each of the others is sent.
+TEST_F(tuned_scheduler_test, a_delayed_message_arrives_before_a_later_one_and_not_early) {
+  caf::scoped_actor self(*system_);
+  self->delayed_send(self, hours(1), -1);
+  for (int sent = 0; sent < 5; ++sent) {
+    const auto due = self->clock().now() + milliseconds(5);
+    self->scheduled_send(self, due, sent);
+    self->receive([&](int got) { EXPECT_EQ(got, sent); });
+    EXPECT_GE(self->clock().now(), due);
+  }
+}
+
+TEST_F(tuned_scheduler_test, messages_for_one_moment_keep_their_order) {
+  caf::scoped_actor self(*system_);
+  const auto due = self->clock().now() + milliseconds(5);
+  for (int sent = 0; sent < 5; ++sent) self->scheduled_send(self, due, sent);
+  for (int sent = 0; sent < 5; ++sent) self->receive([&](int got) { EXPECT_EQ(got, sent); });
+}
+
 TEST_F(tuned_scheduler_test, requests_and_behaviors_keep_their_timeouts) {
   const caf::scoped_actor silent(*system_);
   std::promise<caf::error> failed;
@@ -50,6 +72,18 @@ TEST_F(tuned_scheduler_test, requests_and_behaviors_keep_their_timeouts) {
   });
   EXPECT_EQ(failed.get_future().get(), caf::sec::request_timeout);
   silent->wait_for(actor);
+}
+
+TEST_F(tuned_scheduler_test, the_system_exits_without_waiting_for_a_delayed_message) {
+  auto payload = std::make_shared<int>();
+  const std::weak_ptr watched = payload;
+  system_->spawn([&](caf::event_based_actor* self) {
+    self->delayed_send(self, hours(1), std::move(payload));
+  });
+  system_->await_all_actors_done();
+  EXPECT_FALSE(watched.expired());
+  system_.reset();
+  EXPECT_TRUE(watched.expired());
 }
 
 // With these settings no worker steals for an hour.

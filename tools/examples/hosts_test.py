@@ -74,10 +74,9 @@ class HostsTest(unittest.TestCase):
         copies = [self.copy(host) for host in self.hosts]
         for host in self.hosts[:2]:
             host.start()
-        staging = [self.host(i + 1, self.port + 4 + i, self.port + 4, copies[i]).start()
-                   for i in range(3)]
+        staging = [self.host(i + 1, self.port + 4 + i, self.port + 4, copies[i]) for i in range(3)]
         for host in staging:
-            host.tell('add a 100')
+            host.start().tell('add a 100')  # at once, since a copy exits when it is refused
         log = pathlib.Path(staging[0].directory, 'log')
         nodes.await_until('the refusal', lambda: b'refused for good' in log.read_bytes(), 60)
         self.assertEqual(self.hosts[2].start().ask('add a 1'), '4')

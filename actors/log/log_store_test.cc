@@ -261,6 +261,8 @@ TEST_F(log_store_test, purges_that_come_faster_than_the_pauses_do_not_pile_up) {
     EXPECT_EQ(later->here(), disk_->purged().last.index.value == upto);
     earlier = later;
   }
+  while (!earlier->here() && scheduler().trigger_timeout()) scheduler().run();
+  EXPECT_TRUE(earlier->reply);
 }
 
 // -- reads ----------------------------------------------------------------------------------------

@@ -248,9 +248,18 @@ class simulation {
     run_until(scheduler_.now() + quiet_time, [] { return false; });
     // The leader registers the start of a node when a slow disk has written an entry.
     const bool agrees = run_until(limit + quiet_time, [&] { return agreed(); });
-    const bool is_deposed = look().leader != leader && !scenario_.cluster.balance_leaders;
-    if (good() && (is_deposed || !agrees))
+    if (good() && (!may_take_over(leader, look().leader) || !agrees))
       complain("the leader is deposed although nothing is wrong");
+  }
+
+  // Without faults, a leader transfers its leadership only for balance, or to a fast disk when its
+  // own has taken longer than a lease. One flush may have to wait for a few syncs.
+  bool may_take_over(leader_id leader, leader_id next) const {
+    if (next == leader || scenario_.cluster.balance_leaders) return true;
+    const auto& slow = scenario_.slow_disks;
+    const auto shortest_lease = scenario_.cluster.timing.lease() / scenario_.cluster.fastest;
+    return slow.contains(leader.node) && !slow.contains(next.node) &&
+           4 * scenario_.slowest() >= shortest_lease;
   }
 
   // Each further group of the hosts falls asleep, stays so, and serves again afterwards.

@@ -54,6 +54,11 @@ class PackagesTest(unittest.TestCase):
         self.assertEqual(self.installed_by('run //a', 'py_test rule //a:a\n'), _ALL - {'llvm-19'})
         self.assertIn('llvm-19', self.installed_by('run --config=coverage //a'))
 
+    def test_tests_under_a_sanitizer_get_its_symbolizer(self):
+        for config in 'asan', 'tsan':
+            self.assertEqual(self.installed_by(f'test --config={config} //...'), _ALL)
+        self.assertEqual(self.installed_by('test --config=lint //...'), _ALL - {'llvm-19'})
+
     def test_other_commands_need_only_bazel_and_the_compilers(self):
         for command in 'clean', 'help test', '--batch help test', '--output_base test clean', '':
             installed = self.installed_by(command)

@@ -18,7 +18,7 @@ inline constexpr bool broker_speaks_basp_3 = !is_caf_1;
 using byte_buffer = std::vector<std::conditional_t<is_caf_1, std::byte, char>>;
 
 inline std::string_view view_of(const byte_buffer& bytes) {
-  return {static_cast<const char*>(static_cast<const void*>(bytes.data())), bytes.size()};
+  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
 // A middleman that the program loads itself wins, before or after this call.

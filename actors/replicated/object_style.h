@@ -92,6 +92,9 @@ struct object_style {
   }
 
  private:
+  friend Inspector;
+  object_style() = default;
+
   Inspector& self() { return static_cast<Inspector&>(*this); }
 };
 

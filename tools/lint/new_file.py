@@ -62,7 +62,12 @@ def _counts(finding: str, new: list[str]) -> bool:
     if _DEFAULT_OF_MEMBER.search(finding) or _HIDES_NO_LOCAL.search(finding):
         return False
     first = finding.partition('\n')[0]
-    return first.endswith('[clang-diagnostic-error]') or first.partition(':')[0] in new
+    return first.endswith('[clang-diagnostic-error]') or _file_of(first) in new
+
+
+def _file_of(finding: str) -> str:
+    """clang names a header as it was found, for example with `./` in front."""
+    return os.path.normpath(finding.partition(':')[0])
 
 
 def main() -> int:

@@ -1,5 +1,6 @@
 """What a new file is refused for, and what not."""
 
+import contextlib
 import os
 import tempfile
 import unittest
@@ -41,6 +42,14 @@ class NewFileTest(unittest.TestCase):
         self.found('b.h', MOVED_TWICE.replace('f(', 'g(').replace('move', 'shift'))
         self.assertIn('a.h:', self.found('a.cc', '#include "a.h"\n'))
         self.assertEqual(self.found('a.cc', '#include "b.h"\n'), '')
+
+    def test_a_header_is_seen_that_is_found_from_the_root_of_the_tree(self):
+        self.found('a.h', MOVED_TWICE)
+        os.mkdir(f'{self.folder}/b')
+        self.found('b/b.cc', '#include "a.h"\n')
+        with contextlib.chdir(self.folder):
+            found, _ = new_file.clang_tidy('b/b.cc', ['a.h'], CONFIG, ['-std=c++20', '-iquote.'])
+        self.assertIn('bugprone-use-after-move', found)
 
     def test_files_that_are_compiled_as_one_are_told_apart(self):
         path = f'{self.folder}/joined.cc'

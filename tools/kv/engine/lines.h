@@ -100,7 +100,7 @@ class lines {
  private:
   struct standing {
     log_index since;
-    uint64_t client;
+    uint64_t client = 0;
 
     auto operator<=>(const standing&) const = default;
   };

@@ -76,10 +76,10 @@ struct gateway_call;  // what a gateway gives the commands that it answers by it
 // Where a command runs. A subcommand of the machine has a row without a function.
 struct handler {
   constexpr handler() = default;
-  constexpr handler(void (*f)(call&))
-      : in_machine(f) {}  // NOLINT(google-explicit-constructor): rows
-  constexpr handler(void (*f)(gateway_call&))
-      : in_gateway(f) {}  // NOLINT(google-explicit-constructor): rows
+  // NOLINTBEGIN(google-explicit-constructor): rows name their function alone
+  constexpr handler(void (*f)(call&)) : in_machine(f) {}
+  constexpr handler(void (*f)(gateway_call&)) : in_gateway(f) {}
+  // NOLINTEND(google-explicit-constructor)
 
   void (*in_machine)(call&) = nullptr;
   void (*in_gateway)(gateway_call&) = nullptr;

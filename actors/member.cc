@@ -153,22 +153,22 @@ absl::StatusOr<security> own_security(const tls_files& files, const std::string&
   return how;
 }
 
-absl::StatusOr<member_place> place_of(const member_options& m) {
-  const node_id id(m.id);
+absl::StatusOr<member_place> place_of(const member_options& options) {
+  const node_id id(options.id);
   if (!id) return invalid("id", "must be at least 1");
-  if (m.data_dir.empty()) return invalid("data-dir", "is missing");
-  if (m.request_timeout <= duration()) return invalid("request-timeout", "must be above 0");
-  TROUPE_TRY(check(m.node));
-  TROUPE_TRY_LET(auto members, cluster_of(m));
-  if (m.address.empty() && !members.contains(id))
+  if (options.data_dir.empty()) return invalid("data-dir", "is missing");
+  if (options.request_timeout <= duration()) return invalid("request-timeout", "must be above 0");
+  TROUPE_TRY(check(options.node));
+  TROUPE_TRY_LET(auto members, cluster_of(options));
+  if (options.address.empty() && !members.contains(id))
     return members.empty() ? invalid("address", "is missing, and so is cluster")
-                           : invalid("cluster", absl::StrCat("does not have node ", m.id));
-  const auto address = m.address.empty() ? members[id] : m.address;
-  TROUPE_TRY(check_addresses("address", {address}, m.network));
-  if (!m.listen.empty() && !m.network.opens_port())
+                           : invalid("cluster", absl::StrCat("does not have node ", options.id));
+  const auto address = options.address.empty() ? members[id] : options.address;
+  TROUPE_TRY(check_addresses("address", {address}, options.network));
+  if (!options.listen.empty() && !options.network.opens_port())
     return invalid("listen", "has no use, since the node opens no port");
-  if (!m.listen.empty()) TROUPE_TRY(check_addresses("listen", {m.listen}));
-  const auto listen = parse_endpoint(m.listen.empty() ? address : m.listen);
+  if (!options.listen.empty()) TROUPE_TRY(check_addresses("listen", {options.listen}));
+  const auto listen = parse_endpoint(options.listen.empty() ? address : options.listen);
   return member_place{std::move(members), address, listen.value_or(endpoint())};
 }
 

@@ -25,7 +25,7 @@ class vote_times {
 
  private:
   struct last_two {
-    duration newest, before;
+    duration newest{0}, before{0};
     instant at;
   };
   bool known(node_id voter, instant now) const;

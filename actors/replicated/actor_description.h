@@ -37,7 +37,7 @@ struct actor_description {
     std::string result;  // the schema that it expects
     // The entry for the handler of the response; nothing if the request cannot be read.
     std::optional<std::string> (*make_response)(uint64_t id, std::string_view request,
-                                                std::string_view result);
+                                                std::string_view result) = nullptr;
   };
   std::map<type_hash, call> calls = {};
 

@@ -41,8 +41,8 @@ class other_groups {
  private:
   struct recurring {
     instant due;
-    duration mean;  // the time between two calls
-    void (other_groups::*call)();
+    duration mean{0};  // the time between two calls
+    void (other_groups::*call)() = nullptr;
   };
 
   void every(duration mean, void (other_groups::*call)());

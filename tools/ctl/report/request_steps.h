@@ -11,7 +11,7 @@
 namespace troupe::tools {
 
 struct request_step {
-  std::chrono::microseconds at;  // since 1970
+  std::chrono::microseconds at{0};  // since 1970
   uint64_t request = 0;
   std::string what;  // as in "log_store.append"
   std::string text;  // all that the line says

@@ -28,11 +28,11 @@ std::string transaction::discard() {
   return std::string(resp::ok_reply);
 }
 
-std::string transaction::spoil(std::string_view reply) {
+std::string transaction::spoil(std::string_view error) {
   spoilt_ = true;
   commands_ = {};
   answers_ = {};
-  return std::string(reply);
+  return std::string(error);
 }
 
 std::string transaction::add(const request& r) {

@@ -52,14 +52,14 @@ bool call::read_flag(size_t i,
   return false;
 }
 
-bool call::read(size_t i, int64_t& n, std::string_view problem, int64_t least) {
+bool call::read(size_t i, int64_t& n, std::string_view error, int64_t least) {
   if (parse_integer(words_[i], n) && n >= least) return true;
-  return reply.error(problem), false;
+  return reply.error(error), false;
 }
 
-bool call::read(size_t i, double& n, std::string_view problem) {
+bool call::read(size_t i, double& n, std::string_view error) {
   if (parse_number(words_[i], n)) return true;
-  return reply.error(problem), false;
+  return reply.error(error), false;
 }
 
 bool call::is_timeout(size_t i) {

@@ -94,9 +94,13 @@ TEST_F(raft_end_test, a_status_tells_of_a_node_whose_machine_hangs) {
 TEST_F(raft_end_test, callers_choose_how_long_they_wait_for_a_machine_that_hangs) {
   start_led();
   auto hanging = hang();
-  EXPECT_EQ(got(node().write("add", {.deadline = 1ms})).code, raft_errc::outcome_unknown);
-  EXPECT_EQ(got(node().read("", read_mode::stale, 1ms)).code, raft_errc::outcome_unknown);
-  EXPECT_EQ(got(node().ensure_linearizable(1ms)).code, raft_errc::outcome_unknown);
+  // The answer is `busy` if the request has not even left the handle by then.
+  const auto timed_out = [](raft_errc code) {
+    return code == raft_errc::outcome_unknown || code == raft_errc::busy;
+  };
+  EXPECT_PRED1(timed_out, got(node().write("add", {.deadline = 1ms})).code);
+  EXPECT_PRED1(timed_out, got(node().read("", read_mode::stale, 1ms)).code);
+  EXPECT_PRED1(timed_out, got(node().ensure_linearizable(1ms)).code);
   EXPECT_TRUE(got(node().status()).ok()) << "it is on the board";
   gate_.open();
   EXPECT_TRUE(got(std::move(hanging)).ok());

@@ -1,22 +1,23 @@
 """Checks a new C++ file with clang-tidy.
 
-new_file.py STAMP UNUSED FILE NEW CLANG_TIDY_CONFIG HEADERS COMPILER_OPTION...
+new_file.py STAMP UNUSED FILE NEW CLANG_TIDY_CONFIG HEADERS PRECOMPILED COMPILER_OPTION...
 
 Bazel runs it for files that are not in older_files.bzl (new_files.bzl). NEW, joined by commas, are
 the files that are held to the rules: FILE, or those that as_one has joined in it, and the new
 headers. STAMP is written when nothing was found; UNUSED then lists those of HEADERS, joined by
-commas, that FILE does not include: Bazel need not look again when they change.
+commas, that FILE does not include: Bazel need not look again when they change. PRECOMPILED,
+joined by commas, are results of system_headers.bzl.
 """
 
 import os
 import re
 import subprocess
 import sys
+from collections.abc import Sequence
 
 _DIAGNOSTIC = re.compile(r'^(?=\S+:\d+:\d+: (?:warning|error): )', re.MULTILINE)
 _PLACE = re.compile(r'(\S+?):(\d+)(?=:\d+: )')
 _PART = re.compile(r'#line 1 "(.*)"')
-_INCLUDED = re.compile(r'^\.+ (\S+)$', re.MULTILINE)
 # `member = {};` keeps compilers from warning where a designated initializer leaves it out.
 _DEFAULT_OF_MEMBER = re.compile(r'\[readability-redundant-member-init\]\n[^\n]*;')
 # Only a local variable that hides another is refused, as by g++'s -Wshadow=local.
@@ -39,15 +40,35 @@ def _places(path: str) -> list[str]:
     return places
 
 
-def clang_tidy(path: str, new: list[str], config: str,
-               options: list[str]) -> tuple[str, set[str]]:
+def _prerequisites(make_rule: str) -> set[str]:
+    return {os.path.normpath(word) for word in make_rule.split()[1:]} - {'\\', '/dev/null'}
+
+
+def precompiled_for(read: set[str], precompiled: Sequence[str]) -> str | None:
+    """The largest precompiled header that has only files of `read`. Any other would hide that an
+    #include is missing altogether."""
+    best, best_size = None, 0
+    for path in precompiled:
+        with open(path.removesuffix('.pch') + '.d', encoding='utf-8') as file:
+            contents = _prerequisites(file.read())
+        if contents <= read and len(contents) > best_size:
+            best, best_size = path, len(contents)
+    return best
+
+
+def clang_tidy(path: str, new: list[str], config: str, options: list[str],
+               precompiled: Sequence[str] = ()) -> tuple[str, set[str]]:
     """What clang-tidy finds in the files `new` when it reads `path`, or nothing; and the files that
     it has read."""
+    code, make_rule, log = _run('clang++-22', '-M', *options, path)
+    if code != 0:
+        return f'{path} cannot be preprocessed:\n{log}', set()
+    read = _prerequisites(make_rule)
+    if best := precompiled_for(read, precompiled):
+        options = [*options, '-include-pch', best]
     headers = '|'.join(re.escape(each) for each in new)
     code, said, log = _run('clang-tidy-22', '--quiet', f'--config-file={config}',
-                           f'--header-filter=(^|/)({headers})$', path, '--', '-H', '-Wshadow',
-                           *options)
-    read = {path} | {os.path.normpath(header) for header in _INCLUDED.findall(log)}
+                           f'--header-filter=(^|/)({headers})$', path, '--', '-Wshadow', *options)
     places = _places(path)
     found = _DIAGNOSTIC.split(_PLACE.sub(
         lambda place: places[int(place[2]) - 1] if place[1] == path else place[0], said))[1:]
@@ -71,8 +92,8 @@ def _file_of(finding: str) -> str:
 
 
 def main() -> int:
-    stamp, unused, path, joined, config, headers, *options = sys.argv[1:]
-    found, used = clang_tidy(path, joined.split(','), config, options)
+    stamp, unused, path, joined, config, headers, precompiled, *options = sys.argv[1:]
+    found, used = clang_tidy(path, joined.split(','), config, options, precompiled.split(','))
     if found:
         print(found)
         return 1

@@ -2,12 +2,15 @@
 
 import contextlib
 import os
+import subprocess
 import tempfile
 import unittest
+from unittest import mock
 
 from tools.lint import new_file
 
 CONFIG = os.path.abspath('tools/lint/clang_tidy.yaml')
+PRECOMPILED = [f'tools/lint/{name}_headers.pch' for name in ('base', 'test')]
 MOVED_TWICE = '''
 namespace std {
 template <class T> T&& move(T& x) { return static_cast<T&&>(x); }
@@ -30,7 +33,7 @@ class NewFileTest(unittest.TestCase):
         with open(path, 'w', encoding='utf-8') as file:
             file.write(text)
         new = [path, f'{self.folder}/a.h']
-        return new_file.clang_tidy(path, new, CONFIG, ['-xc++', '-std=c++20'])[0]
+        return new_file.clang_tidy(path, new, CONFIG, ['-xc++', '-std=c++20'], PRECOMPILED)[0]
 
     def test_cpp_is_held_to_clang_tidy(self):
         self.assertIn('bugprone-use-after-move', self.found('a.cc', MOVED_TWICE))
@@ -79,6 +82,21 @@ class NewFileTest(unittest.TestCase):
 
     def test_a_file_may_not_rely_on_precompiled_headers(self):
         self.assertIn("'set'", self.found('a.cc', '#include <cstddef>\nstd::set<int> f();\n'))
+
+    def test_a_precompiled_header_is_used_only_for_a_file_that_includes_all_of_it(self):
+        def chosen(text):
+            with mock.patch.object(subprocess, 'run', wraps=subprocess.run) as run:
+                found = self.found('a.cc', text)
+            self.assertIn('google-explicit-constructor', found)
+            self.assertNotIn('error', found)
+            return [word for word in run.call_args.args[0] if word.endswith('.pch')]
+
+        base = ''.join(f'#include <{name}>\n' for name in (
+            'absl/status/statusor.h', 'chrono', 'functional', 'map', 'memory', 'span', 'vector'))
+        gtest, code = '#include <gtest/gtest.h>\n', 'struct a { a(int); };\n'
+        self.assertEqual(chosen(gtest + code), [])
+        self.assertEqual(chosen(base + code), PRECOMPILED[:1])
+        self.assertEqual(chosen(gtest + base + code), PRECOMPILED[1:])
 
     def test_files_that_it_has_read_are_known(self):
         self.found('a.h', 'int a();\n')

@@ -31,6 +31,7 @@ def _new_files_impl(_target, ctx):
     files = ctx.rule.attr.srcs + getattr(ctx.rule.attr, "hdrs", [])
     own = [file for target in files for file in target.files.to_list()]
     headers, options = cpp_headers_and_options(ctx, own)
+    precompiled = [file for file in ctx.files._system_headers if file.extension == "pch"]
     stamps = []
     for file, parts in _units(files):
         stamp = ctx.actions.declare_file("%s.new_files/%s" % (ctx.label.name, file.short_path))
@@ -40,11 +41,12 @@ def _new_files_impl(_target, ctx):
         arguments.add_joined(parts + headers.to_list(), join_with = ",", map_each = _path_if_new)
         arguments.add(ctx.file._clang_tidy)
         arguments.add_joined(headers, join_with = ",", omit_if_empty = False)
+        arguments.add_joined(precompiled, join_with = ",")
         arguments.add_all(options)
         ctx.actions.run(
             executable = ctx.executable._new_file,
             arguments = [arguments],
-            inputs = depset([file, ctx.file._clang_tidy], transitive = [headers]),
+            inputs = depset([file, ctx.file._clang_tidy] + ctx.files._system_headers, transitive = [headers]),
             outputs = [stamp, unused],
             unused_inputs_list = unused,
             mnemonic = "Lint",
@@ -66,6 +68,7 @@ new_files = aspect(
             executable = True,
             cfg = "exec",
         ),
+        "_system_headers": attr.label(default = "//tools/lint:system_headers"),
     },
     fragments = ["cpp"],
 )

@@ -1,5 +1,6 @@
 """Nodes and ctl over CAF's middleman: TLS, peers that are stopped or silent, and mistakes."""
 
+import os
 import signal
 import socket
 import unittest
@@ -7,6 +8,14 @@ import unittest
 from testing.process import certificates, ctl, nodes
 
 PLAIN, TLS = '--network=middleman', '--network=middleman-tls'
+
+
+def setUpModule():
+    # CAF hands a TLS session from the thread that connects to its event loop. ThreadSanitizer takes
+    # that for a race, and its stacks end inside OpenSSL, so third_party/caf_tsan.cc does not match.
+    # Only here, because the option also hides races in Troupe's own memcpy and free.
+    if 'TSAN_OPTIONS' in os.environ:
+        os.environ['TSAN_OPTIONS'] += ':ignore_noninstrumented_modules=1'
 
 
 class MiddlemanTest(unittest.TestCase):

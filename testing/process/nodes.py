@@ -35,7 +35,7 @@ PATIENT = ('--election_timeout_min=1500ms',
 
 # Sanitizers cost time and memory, so the limits for both are this much wider (.bazelrc sets these
 # variables).
-_SANITIZERS = {k: v for k, v in os.environ.items() if k.endswith('SAN_OPTIONS')}
+_SANITIZERS = [name for name in os.environ if name.endswith('SAN_OPTIONS')]
 ALLOWANCE = 10 if _SANITIZERS else 1
 
 _POLL_SECONDS = 0.01
@@ -145,11 +145,12 @@ class Node:
         # Many nodes run at a time, and would take each other's default port. An older program knows
         # no such flag.
         no_pages = ['--http_address='] if self.program == NODE else []
+        sanitizers = {name: os.environ[name] for name in _SANITIZERS}
         with open(self._log, 'wb') as log:
             self.process = subprocess.Popen(
                 [*self.wrapper, self.program, *no_pages, *NETWORK, *self.flags],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                env={'HOME': self.directory, **_SANITIZERS}, preexec_fn=_die_with_parent)
+                env={'HOME': self.directory, **sanitizers}, preexec_fn=_die_with_parent)
         return self
 
     def await_ready(self):

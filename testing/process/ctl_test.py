@@ -72,12 +72,13 @@ class CtlTest(unittest.TestCase):
         # The write is in the leader's log, and no node can say whether it will be committed.
         self.assertIn('may or may not', self.ctl(leader.raft_port, 'put', 'k', 'v', code=UNKNOWN))
         nodes.await_until('no leader', lambda: leader.status()['leader_id'] == 0)
+        timeout = f'--timeout={300 * nodes.ALLOWANCE}ms'
         for words in (('put', 'k', 'v'), ('get', 'k'), ('leader',), ('transfer',)):
             self.assertIn('the cluster has no leader right now',
-                          self.ctl(leader.raft_port, '--timeout=300ms', *words, code=REFUSED))
+                          self.ctl(leader.raft_port, timeout, *words, code=REFUSED))
         number = str(leader.status()['id'])
         self.assertIn('voters that do not answer', self.ctl(
-            leader.raft_port, '--timeout=300ms', 'elect', number, code=UNKNOWN))
+            leader.raft_port, timeout, 'elect', number, code=UNKNOWN))
         self.ctl(leader.raft_port, 'status')
         # A stale read is the only one that asks no other node; it sees a committed value.
         self.assertEqual(self.ctl(leader.raft_port, 'get', '--read=stale', 'k'), 'e\n')

@@ -289,6 +289,10 @@ def several_nodes(test, count, *more_flags, program=NODE, tls=None, wrapper=(), 
         test.addCleanup(node.discard)
         node.start()
     await_leader(nodes)
+    # Until the data directories are registered, the cluster may be unable to replace its leader.
+    if program == NODE:
+        await_until('all nodes are registered', lambda: all(
+            len(node.status()['membership']['registered']) == count for node in nodes))
     return nodes
 
 

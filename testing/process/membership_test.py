@@ -147,8 +147,6 @@ class ChangeTest(unittest.TestCase):
         leader = nodes.await_leader(self.nodes)
         write(leader, 'k', 'v')
         lost = self.others(leader)[0]
-        nodes.await_until('all data directories are known', lambda: (
-            ctl.members(leader)['registered'] == [1, 2, 3]))
         lost.kill()
         lost.wipe()
         return leader, lost

@@ -68,12 +68,6 @@ class MiddlemanTest(unittest.TestCase):
 
     def test_a_peer_that_accepts_and_says_nothing_does_not_delay_the_others(self):
         cluster = nodes.three_nodes(self, PLAIN)
-        # Until the cluster has registered their directories, two nodes may elect nobody.
-        for node in cluster:
-            node.call('SET', 'k', 'first')
-        last = nodes.await_leader(cluster).status()['applied_index']
-        nodes.await_until('all have the log',
-                          lambda: all(node.status()['applied_index'] >= last for node in cluster))
         for node in cluster:
             node.kill()
         with socket.create_server(('127.0.0.1', cluster[0].raft_port), backlog=0):

@@ -292,7 +292,7 @@ def several_nodes(test, count, *more_flags, program=NODE, tls=None, wrapper=(), 
     # Until the data directories are registered, the cluster may be unable to replace its leader.
     if program == NODE:
         await_until('all nodes are registered', lambda: all(
-            len(node.status()['membership']['registered']) == count for node in nodes))
+            len(node.status()['committed_membership']['registered']) == count for node in nodes))
     return nodes
 
 

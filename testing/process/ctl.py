@@ -8,11 +8,13 @@ from testing.process import nodes
 DONE, REFUSED, USAGE, UNKNOWN, DEGRADED = 0, 1, 2, 3, 4
 
 
-def run(port, *words, timeout='5s', typed=''):
-    """Returns the exit code, stdout and stderr."""
+def run(port, *words, timeout=5, typed=''):
+    """Returns the exit code, stdout and stderr. `timeout` is in seconds, and is widened for the
+    sanitizers."""
     done = subprocess.run([nodes.CTL, *nodes.NETWORK, f'--node=127.0.0.1:{port}',
-                           f'--timeout={timeout}', *words],
-                          input=typed.encode(), timeout=60, capture_output=True, check=False)
+                           f'--timeout={timeout * nodes.ALLOWANCE:g}s', *words],
+                          input=typed.encode(), timeout=60 * nodes.ALLOWANCE, capture_output=True,
+                          check=False)
     return done.returncode, done.stdout.decode(), done.stderr.decode()
 
 
@@ -32,7 +34,7 @@ def do(node, *words):
         code, out, said = run(node.raft_port, *words)
         return (out,) if code == DONE else None
     try:
-        return nodes.await_until(f'ctl {" ".join(words)}', attempt, seconds=60)[0]
+        return nodes.await_until(f'ctl {" ".join(words)}', attempt, 60 * nodes.ALLOWANCE)[0]
     except AssertionError as error:
         raise AssertionError(f'{error}: {said}') from None
 

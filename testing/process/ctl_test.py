@@ -6,23 +6,20 @@ import socket
 import subprocess
 import unittest
 
-from testing.process import nodes
-
-DONE, REFUSED, USAGE, UNKNOWN = 0, 1, 2, 3
+from testing.process import ctl, nodes
+from testing.process.ctl import DONE, REFUSED, UNKNOWN, USAGE
 
 
 class CtlTest(unittest.TestCase):
 
-    def ctl(self, port, *words, code=DONE):
+    def ctl(self, port, *words, code=DONE, timeout=5):
         """Returns stdout after a success, else the one line on stderr."""
-        run = subprocess.run([nodes.CTL, f'--node=127.0.0.1:{port}', '--timeout=5s', *words],
-                             timeout=30, capture_output=True, check=False)
-        said = run.stderr.decode()
-        self.assertEqual(run.returncode, code, f'{words}: {said}')
+        got, out, said = ctl.run(port, *words, timeout=timeout)
+        self.assertEqual(got, code, f'{words}: {said}')
         if code == DONE:
             self.assertEqual(said, '')
-            return run.stdout.decode()
-        self.assertEqual(run.stdout, b'')
+            return out
+        self.assertEqual(out, '')
         self.assertRegex(said, r'\Actl: .*\n\Z')
         return said
 
@@ -72,13 +69,12 @@ class CtlTest(unittest.TestCase):
         # The write is in the leader's log, and no node can say whether it will be committed.
         self.assertIn('may or may not', self.ctl(leader.raft_port, 'put', 'k', 'v', code=UNKNOWN))
         nodes.await_until('no leader', lambda: leader.status()['leader_id'] == 0)
-        timeout = f'--timeout={300 * nodes.ALLOWANCE}ms'
         for words in (('put', 'k', 'v'), ('get', 'k'), ('leader',), ('transfer',)):
             self.assertIn('the cluster has no leader right now',
-                          self.ctl(leader.raft_port, timeout, *words, code=REFUSED))
+                          self.ctl(leader.raft_port, *words, code=REFUSED, timeout=0.3))
         number = str(leader.status()['id'])
         self.assertIn('voters that do not answer', self.ctl(
-            leader.raft_port, timeout, 'elect', number, code=UNKNOWN))
+            leader.raft_port, 'elect', number, code=UNKNOWN, timeout=0.3))
         self.ctl(leader.raft_port, 'status')
         # A stale read is the only one that asks no other node; it sees a committed value.
         self.assertEqual(self.ctl(leader.raft_port, 'get', '--read=stale', 'k'), 'e\n')

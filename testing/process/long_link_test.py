@@ -52,7 +52,7 @@ class LongLinkTest(unittest.TestCase):
         for node in self.nodes:
             port = node.raft_port
             for words in (('put', 'key', f'value {port}'), ('get', 'key'), ('members',)):
-                code, out, said = ctl.run(port, *words, timeout='10s')
+                code, out, said = ctl.run(port, *words, timeout=10)
                 self.assertEqual(code, ctl.DONE, f'ctl {words}: {said}')
             self.assertEqual(node.call('GET', 'key'), f'value {port}')
             self.assertIn(str(port), out)

@@ -107,7 +107,7 @@ class ChangeTest(unittest.TestCase):
         self.assertIsNot(nodes.await_leader(staying), leader)
         self.assertNotIn(number, ctl.members(staying[0])['addresses'])
         nodes.await_until('it serves no more', lambda: not serves(leader))
-        said = ctl.run(leader.raft_port, 'get', 'k', timeout=f'{300 * nodes.ALLOWANCE}ms')[2]
+        said = ctl.run(leader.raft_port, 'get', 'k', timeout=0.3)[2]
         self.assertRegex(said, f'node {number} is no member of its cluster; ask one .*: 127')
         leader.await_said('was removed from the cluster')
         for node in staying:
@@ -218,8 +218,7 @@ class ChangeTest(unittest.TestCase):
     def test_who_shall_vote_must_run(self):
         leader = nodes.await_leader(self.nodes)
         at = f'127.0.0.1:{nodes.free_ports()}'
-        code, _, said = ctl.run(leader.raft_port, 'promote', f'7={at}',
-                                timeout=f'{nodes.ALLOWANCE}s')
+        code, _, said = ctl.run(leader.raft_port, 'promote', f'7={at}', timeout=1)
         self.assertEqual(code, ctl.REFUSED, said)
         self.assertIn('needs node 7, which is unreachable', said)
         self.assertEqual(voters(leader), 'majority(1,2,3)')

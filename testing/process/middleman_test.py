@@ -31,7 +31,7 @@ class MiddlemanTest(unittest.TestCase):
                          'v\n')
         stranger = certificates.flags(certificates.make('operator'), 'operator')
         for flags in [PLAIN], [TLS, *stranger]:
-            self.assertEqual(ctl.run(survivor.raft_port, *flags, 'members', timeout='2s')[0],
+            self.assertEqual(ctl.run(survivor.raft_port, *flags, 'members', timeout=2)[0],
                              ctl.REFUSED)
 
     def test_with_tls_a_connection_that_ends_does_not_end_the_others(self):

@@ -89,7 +89,7 @@ class PageTest(unittest.TestCase):
         for node in joining:
             node.signal(signal.SIGSTOP)
         # Two of the three new voters do not answer, so the change cannot end.
-        ctl.run(door.raft_port, 'set-voters', door.number, '4', '5', timeout='1s')
+        ctl.run(door.raft_port, 'set-voters', door.number, '4', '5', timeout=1)
         self.await_shown('#quorum', 'Joint consensus')
         self.await_shown('#quorum .group.lost', '1 up, 2 needed')
         self.look('change')

@@ -140,7 +140,7 @@ class StrangerTest(unittest.TestCase):
     def test_handshakes_that_end_in_the_middle(self):
         port, link = self.proxy()
         said = link.line_to(self.leader).copy = bytearray()
-        self.assertEqual(ctl.run(port, *self.tls, 'status', timeout='10s')[0], ctl.DONE)
+        self.assertEqual(ctl.run(port, *self.tls, 'status', timeout=10)[0], ctl.DONE)
         whole = bytes(said)
         self.assertGreater(len(whole), 0)
         ends = sorted({*range(1, min(len(whole), 40)), *range(40, len(whole), 20)})

@@ -21,13 +21,13 @@ class QuorumTest(unittest.TestCase):
         survivor.call('SET', 'k', 'v')
         self.assertIn('3 of 3 members', ctl.do(first, 'health'))
         first.kill()
-        code, out, _ = ctl.run(second.raft_port, '--json', 'health', timeout='20s')
+        code, out, _ = ctl.run(second.raft_port, '--json', 'health', timeout=20)
         self.assertEqual((code, json.loads(out)['problems']),
                          (ctl.DEGRADED, {first.number: 'does not answer'}))
         second.kill()
 
         def refused(*words):
-            code, out, said = ctl.run(survivor.raft_port, *words, timeout='1s')
+            code, out, said = ctl.run(survivor.raft_port, *words, timeout=1)
             self.assertEqual(code, ctl.REFUSED, out + said)
             return out + said
         # At first the survivor still takes itself for the leader.

@@ -100,11 +100,11 @@ class HostsTest(unittest.TestCase):
     def test_a_dead_host_blocks_no_creation_and_is_replaced_and_another_is_drained(self):
         first, _, third = self.hosts
         third.kill()
-        code, out, _ = ctl.run(self.port, 'health', timeout='30s')
+        code, out, _ = ctl.run(self.port, 'health', timeout=30)
         self.assertEqual((code, out.splitlines()[1]), (ctl.DEGRADED, 'host 3 does not answer'))
         ctl.do(first, 'create-group', 'new', 'shard', '1', '2', '3')
         ctl.do(first, '--group=new', 'leader')
-        self.assertEqual(ctl.run(self.port, 'remove-group', 'new', timeout='1s')[0], ctl.UNKNOWN)
+        self.assertEqual(ctl.run(self.port, 'remove-group', 'new', timeout=1)[0], ctl.UNKNOWN)
         fourth = self.host(4).start()
         self.assertEqual(fourth.ask('get a'), '3')
         self.assertEqual(ctl.run(self.port, 'forget-host', '2')[0], ctl.REFUSED)
@@ -132,7 +132,7 @@ class HostsTest(unittest.TestCase):
 
     def test_all_groups_are_backed_up_verified_and_restored(self):
         backup = f'{nodes.make_dir()}/backup'
-        code, out, said = ctl.run(self.port, 'backup', backup, timeout='30s')
+        code, out, said = ctl.run(self.port, 'backup', backup, timeout=30)
         self.assertEqual((code, out), (ctl.DONE, f'{backup} has 16 of 16 groups\n'), said)
         self.assertIn('[16/16] shard-9: saving', said)
         self.assertEqual(ctl.run(self.port, 'backup', backup)[0], ctl.REFUSED)
@@ -155,7 +155,7 @@ class HostsTest(unittest.TestCase):
         first = self.hosts[0]
         for host in self.hosts[1:]:
             host.kill()
-        nodes.await_until('the outage', lambda: ctl.run(self.port, 'health', timeout='200ms')[1]
+        nodes.await_until('the outage', lambda: ctl.run(self.port, 'health', timeout=0.2)[1]
                           .startswith('unavailable: 0 of 16 groups take writes, 1 of 3'), 60)
         self.assertEqual(ctl.run(0, 'recover', self.data(first), '--yes')[0], ctl.REFUSED)
         first.kill()
@@ -173,7 +173,7 @@ class HostsTest(unittest.TestCase):
         self.assertEqual(first.end(), 0)
         ctl.do(first, 'recover', f'{self.data(first)}/groups/shard-1', '--yes')
         first.start().ask('get b')
-        code, _, said = ctl.run(self.port, 'add-replica', 'shard-1', '2', timeout='30s')
+        code, _, said = ctl.run(self.port, 'add-replica', 'shard-1', '2', timeout=30)
         self.assertEqual(code, ctl.REFUSED, said)
         self.assertIn('`ctl remove-replica shard-1 2` deletes it', said)
         ctl.do(first, 'remove-replica', 'shard-1', '2')

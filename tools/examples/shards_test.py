@@ -113,7 +113,7 @@ class ShardsTest(unittest.TestCase):
         said = ctl.do(first, 'restore', backup, f'{third.directory}/data/groups/shard-1',
                       f'3=127.0.0.1:{third.raft_port}')
         self.assertIn('create-group shard-1 KIND 3', said)
-        got, _, said = ctl.run(self.port, 'add-replica', 'shard-1', '3', timeout='30s')
+        got, _, said = ctl.run(self.port, 'add-replica', 'shard-1', '3', timeout=30)
         self.assertEqual(got, ctl.REFUSED, said)
         self.assertIn('has data already', said)
         self.assertNotIn('shard-1', self.groups(third))
@@ -223,7 +223,7 @@ class ShardsTest(unittest.TestCase):
         ctl.do(first, 'create-group', 'one', 'shard', '1')
         nodes.await_until('a leader', lambda: self.groups(first)['one']['role'] == 'leader', 60)
         got, _, said = ctl.run(self.port, 'add-replica', 'one', f'2=127.0.0.1:{third.raft_port}',
-                               timeout='2s')
+                               timeout=2)
         self.assertNotEqual(got, 0, said)
         self.assertNotIn('one', self.groups(third))
         ctl.do(first, 'add-replica', 'one', '2')
@@ -239,7 +239,7 @@ class ShardsTest(unittest.TestCase):
                 (['create-group', 'new', 'shard', '9'], ctl.USAGE, 'host 9 is not known'),
                 (['remove-group', 'none'], ctl.REFUSED, 'there is no group none'),
                 (['move-replica', 'shard-0', '1', '2'], ctl.REFUSED, 'already has a replica')):
-            got, _, said = ctl.run(self.port, *words, timeout='30s')
+            got, _, said = ctl.run(self.port, *words, timeout=30)
             self.assertEqual(got, code, (words, said))
             self.assertIn(why, said)
 

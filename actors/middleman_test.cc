@@ -10,7 +10,7 @@
 
 // ThreadSanitizer takes the copies inside CAF's libraries for races, and third_party/caf_tsan.cc
 // suppresses a report only after it is built. Here that takes so long that connections time out.
-// The option is for this test alone, because it also hides races in Troupe's own memcpy and free.
+// Only the middleman's tests set the option: it also hides races in Troupe's own memcpy and free.
 extern "C" const char* __tsan_default_options() { return "ignore_noninstrumented_modules=1"; }
 
 namespace over_caf {

@@ -13,7 +13,7 @@ PLAIN, TLS = '--network=middleman', '--network=middleman-tls'
 def setUpModule():
     # CAF hands a TLS session from the thread that connects to its event loop. ThreadSanitizer takes
     # that for a race, and its stacks end inside OpenSSL, so third_party/caf_tsan.cc does not match.
-    # Only here, because the option also hides races in Troupe's own memcpy and free.
+    # Only the middleman's tests set the option: it also hides races in Troupe's memcpy and free.
     if 'TSAN_OPTIONS' in os.environ:
         os.environ['TSAN_OPTIONS'] += ':ignore_noninstrumented_modules=1'
 

@@ -115,7 +115,8 @@ void candidate::ask_at(const peer_actor& peer, const core::vote_request& request
             if (saves && reply.granted) note_save(to, now() - asked);
             on_reply(reply);
           },
-          // No answer is no grant; the election timer tries again.
+          // No answer is no grant; the election timer tries again. After a timeout the voter stays
+          // in `called_`, because it may owe the answer to a newer roll call.
           [this, to = request.to, unreachable = std::move(unreachable)](const caf::error& e) {
             if (e != caf::sec::request_timeout) called_.erase(to);
             if (e == raft_errc::unreachable) unreachable();

@@ -16,6 +16,26 @@ class crowd_test : public scene {
 
   bool all_have_leaders() { return led_by({}) == 0; }
 
+  // Kills the leader's host on slow links. Returns the shortest time between two roll calls of one
+  // node to that host, or to the other survivor.
+  duration shortest_roll_call_interval(bool of_the_dead) {
+    begin();
+    const auto dead = leader();
+    all().net().set_weather({.unreachable = 1, .delay_min = 100ms, .delay_max = 100ms});
+    std::map<node_id, instant> last;
+    duration shortest = 1s;
+    watch<core::vote_request>([&](node_id from, node_id to, const core::vote_request& m) {
+      if ((to == dead) != of_the_dead || m.wanted != vote{}) return;
+      if (last.contains(from)) shortest = std::min(shortest, all().now() - last[from]);
+      last[from] = all().now();
+    });
+    at(dead).kill();
+    EXPECT_TRUE(within(5s, [&] { return all_have_leaders(); }));
+    all().net().watch(nullptr);
+    EXPECT_FALSE(last.empty());
+    return shortest;
+  }
+
   // How many groups ask for votes in the first second after a host was killed.
   size_t woken_by_a_failure() {
     std::set<group_id> woken;
@@ -62,21 +82,11 @@ TEST_F(crowd_test, hosts_that_are_only_distant_wake_many_groups_at_once) {
 }
 
 TEST_F(crowd_test, a_voter_that_is_slow_to_answer_is_asked_once_at_a_time_whether_it_has_a_leader) {
-  begin();
-  const auto lost = leader();
-  all().net().set_weather({.delay_min = 100ms, .delay_max = 100ms});
-  std::map<node_id, instant> last;
-  duration shortest = 1s;
-  watch<core::vote_request>([&](node_id from, node_id to, const core::vote_request& m) {
-    if (to == lost || m.wanted != vote{}) return;
-    if (last.contains(from)) shortest = std::min(shortest, all().now() - last[from]);
-    last[from] = all().now();
-  });
-  at(lost).kill();
-  EXPECT_TRUE(within(5s, [&] { return all_have_leaders(); }));
-  all().net().watch(nullptr);
-  EXPECT_FALSE(last.empty());
-  EXPECT_GE(shortest, 200ms);
+  EXPECT_GE(shortest_roll_call_interval(/*of_the_dead=*/false), 200ms);
+}
+
+TEST_F(crowd_test, a_voter_that_was_unreachable_is_asked_again_in_the_next_roll_call) {
+  EXPECT_LT(shortest_roll_call_interval(/*of_the_dead=*/true), options_.timing.lease());
 }
 
 TEST_F(crowd_test, a_host_that_is_cut_off_soon_leads_no_group) {

@@ -18,7 +18,7 @@ acceptor::acceptor(state recovered, const timing& timing, vote_mode mode, instan
       leased_until_(now),
       timer_(timing, now, jitter) {
   committed_ = std::max(state_.log.purged().index, state_.compacted);
-  if (state_.saved.committed) hear_of_leader(now);
+  if (state_.saved.leader.node) hear_of_leader(now);
   heard_ = false;
 }
 

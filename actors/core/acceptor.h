@@ -79,7 +79,8 @@ class acceptor {
   };
 
   // A node that starts acts as if it had just heard from the leader of its saved vote. It forgot
-  // when it last did, and that leader may still hold a lease that counts on this node.
+  // when it last did, and that leader may still hold a lease that counts on this node. That is so
+  // even if the vote is not committed: a late vote request of the leader may have replaced it.
   acceptor(state recovered, const timing& timing, vote_mode mode, instant now, duration jitter);
 
   // -- votes ------------------------------------------------------------------------------------

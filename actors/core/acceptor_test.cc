@@ -153,6 +153,13 @@ TEST(acceptor_test, a_grant_to_the_leader_does_not_end_its_lease_for_others) {
   EXPECT_EQ(refusal_of(a, request_for(asked(4, 3)), lease_over), "");
 }
 
+TEST(acceptor_test, a_restart_after_a_grant_to_the_leader_does_not_end_its_lease) {
+  const auto a = voter(asked(3, 2));
+  EXPECT_NE(refusal_of(a, request_for(asked(4, 3)), lease_over - duration(1)), "");
+  EXPECT_EQ(refusal_of(a, request_for(asked(4, 3)), lease_over), "");
+  EXPECT_EQ(refusal_of(a, request_for(asked(4, 2)), time_zero), "");
+}
+
 // Scenario 15: a transfer passes the lease and no other check.
 TEST(acceptor_test, a_transfer_passes_the_lease_and_no_other_check) {
   const auto transfer = [](vote_request r) { return r.handed_by = won(2, 2), r; };
@@ -228,14 +235,14 @@ TEST(acceptor_test, a_node_that_does_not_know_that_it_is_a_voter_votes) {
 
 TEST(acceptor_test, a_node_stands_for_election_after_the_lease_and_its_own_random_part) {
   EXPECT_EQ(voter({}).election_deadline(), time_zero + jitter);
-  EXPECT_EQ(voter(asked(2, 2)).election_deadline(), time_zero + jitter);
+  EXPECT_EQ(voter(asked(2, 2)).election_deadline(), lease_over + jitter);
   EXPECT_EQ(voter(won(2, 2)).election_deadline(), lease_over + jitter);
 }
 
 TEST(acceptor_test, after_a_restart_the_leader_of_the_saved_vote_has_its_lease) {
   EXPECT_TRUE(voter(won(2, 2)).lease_live(time_zero));
   EXPECT_EQ(voter(won(2, 2)).leader(time_zero), node_id()) << "it may be long gone";
-  EXPECT_FALSE(voter(asked(2, 2)).lease_live(time_zero));
+  EXPECT_FALSE(voter({}).lease_live(time_zero));
   EXPECT_FALSE(voter(won(2, 1)).lease_live(time_zero)) << "nobody leases from itself";
 }
 

@@ -63,7 +63,7 @@ TEST(append_test, the_leader_of_an_older_vote_is_told_the_promise) {
   const auto reply = refuse(a, from(won(2, 2), at(one, 3), {batch_of(two, 4, 4)}));
   EXPECT_EQ(reply.verdict, verdict::rejected);
   EXPECT_EQ(reply.saved, asked(3, 3));
-  EXPECT_FALSE(a.lease_live(time_zero + ms(10)));
+  EXPECT_EQ(a.leased_until(), time_zero + usual.lease()) << "only the lease of its start";
 }
 
 TEST(append_test, every_append_of_the_leader_renews_its_lease) {

@@ -7,7 +7,8 @@
 #include "testing/explore/search.h"
 
 ABSL_FLAG(std::string, only, "", "the name of one configuration");
-ABSL_FLAG(uint32_t, max_states, 100'000'000, "for each configuration; they need about 5 GiB");
+ABSL_FLAG(uint32_t, max_states, 100'000'000, "for each configuration; they need about 4 GB");
+ABSL_FLAG(int, leases, -1, "in place of the configuration's bound");
 ABSL_FLAG(int, terms, -1, "in place of the configuration's bound");
 ABSL_FLAG(int, candidates, -1, "in place of the configuration's bound");
 ABSL_FLAG(int, entries, -1, "in place of the configuration's bound");
@@ -18,6 +19,7 @@ int main(int argc, char** argv) {
   bool has_run = false;
   for (auto [name, small, bounds] : troupe::explore::all_setups()) {
     if (!only.empty() && name != only) continue;
+    if (const int n = absl::GetFlag(FLAGS_leases); n >= 0) bounds.leases = n;
     if (const int n = absl::GetFlag(FLAGS_terms); n >= 0) bounds.terms = n;
     if (const int n = absl::GetFlag(FLAGS_entries); n >= 0) bounds.entries = n;
     if (const int n = absl::GetFlag(FLAGS_candidates); n >= 0) bounds.candidates = n;

@@ -34,6 +34,22 @@ std::vector<named_setup> all_setups() {
       {"corruption",
        {.damage = damage::corruption, .candidates = 2},
        {.damage = damage::corruption, .entries = 1}},
+      // The advanced mode has no symmetry, so it has more states within the same bounds.
+      {"joint_advanced",
+       {.goal = "majority(3)", .mode = advanced, .terms = 1, .entries = 2},
+       {.goal = "majority(3)", .mode = advanced, .candidates = 2, .entries = 2}},
+      {"read_write_advanced",
+       {.nodes = 4, .quorum = four, .mode = advanced, .candidates = 2, .terms = 1},
+       {.nodes = 4, .quorum = four, .mode = advanced, .candidates = 2}},
+      {"transfer_advanced",
+       {.mode = advanced, .candidates = 2, .leases = 1},
+       {.mode = advanced, .candidates = 2, .leases = 2}},
+      {"wipe_advanced",
+       {.mode = advanced, .damage = damage::wipe, .terms = 1},
+       {.mode = advanced, .damage = damage::wipe}},
+      {"corruption_advanced",
+       {.mode = advanced, .damage = damage::corruption, .terms = 1, .entries = 1},
+       {.mode = advanced, .damage = damage::corruption}},
   };
 }
 

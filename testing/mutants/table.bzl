@@ -374,9 +374,20 @@ _READS = [
         name = "forget_the_lease_at_a_restart",
         why = "The node votes for another while the leader still relies on it.",
         file = _ACCEPTOR,
-        edits = [_skip("if (state_.saved.committed) hear_of_leader(now);")],
+        edits = [_before("heard_ = false;", "leased_until_ = now;")],
         checks = {"explore": "all/small_bounds_test.no_state_breaks_a_rule/transfer"},
         in_ci = True,
+    ),
+    dict(
+        name = "keep_the_lease_only_of_a_committed_vote",
+        why = "A late vote request of the leader may have replaced that vote on the disk.",
+        file = _ACCEPTOR,
+        edits = [("if (state_.saved.leader.node)", "if (BUG ? state_.saved.committed : !!state_.saved.leader.node)")],
+        checks = {
+            "core": "acceptor_test.a_restart_after_a_grant_to_the_leader_does_not_end_its_lease",
+            "explore": "all/small_bounds_test.no_state_breaks_a_rule/transfer_advanced",
+            "scenes": "reads_test.a_lease_outlasts_a_late_vote_request_of_the_leader_and_a_restart",
+        },
     ),
     dict(
         name = "ignore_clock_drift",
@@ -698,6 +709,13 @@ _GROUPS = [
         file = _ACCEPTOR,
         edits = [_skip("return refuse(reason::another_cluster);")],
         checks = {"groups": "identity_test.a_message_that_is_delivered_to_the_wrong_group_is_refused"},
+    ),
+    dict(
+        name = "wait_for_an_unreachable_voter",
+        why = "The voter is left out of the next roll calls, which delays the election.",
+        file = "actors/server/candidate.cc",
+        edits = [_swap("e != caf::sec::request_timeout", "false")],
+        checks = {"groups": "crowd_test.a_voter_that_was_unreachable_is_asked_again_in_the_next_roll_call"},
     ),
     dict(
         name = "revive_a_deleted_replica",

@@ -83,6 +83,36 @@ TEST_F(reads_test, a_lease_ends_before_another_leader_can_be_elected) {
   EXPECT_NE(s.read(leader_, read_mode::lease, 1s).code, raft_errc::none);
 }
 
+// A candidate saves no vote, so after a restart it may win a lower one than it had asked for. Its
+// older request can still arrive, and replaces the leader's vote on a follower's disk.
+TEST_F(reads_test, a_lease_outlasts_a_late_vote_request_of_the_leader_and_a_restart) {
+  auto& s = play(3);
+  const auto voter = a_follower();
+  const auto grants = [&](node_id candidate) {
+    const auto& at_voter = s.nodes().voter_of(voter);
+    const core::vote_request m{.from = candidate,
+                               .to = voter,
+                               .wanted = {{at_voter.saved().leader.in.next(), candidate}},
+                               .last = at_voter.log().last(),
+                               .cluster = at_voter.cluster(),
+                               .incarnation = s.nodes().voter_of(candidate).incarnation()};
+    const auto reply = s.ask<core::vote_request, core::vote_reply>(voter, m, 1s);
+    EXPECT_TRUE(s.run_until([&] { return reply->has_value(); }, 1s));
+    return reply->value_or(core::vote_reply{}).granted;
+  };
+  isolate(leader_);
+  ASSERT_TRUE(grants(leader_));
+  s.nodes().kill(voter);
+  s.run_for(10ms);
+  s.nodes().start(voter);
+  s.run_for(10ms);
+  ASSERT_TRUE(s.nodes().is_up(voter));
+  EXPECT_FALSE(grants(a_follower(1)));
+  EXPECT_EQ(seen(s.read(leader_, read_mode::lease, 20ms)), 1u) << "the leader relies on that";
+  s.run_for(s.timing().lease());
+  EXPECT_TRUE(grants(a_follower(1)));
+}
+
 // Scenario 37 within the allowed drift: the followers' clocks run four times as fast as the
 // leader's.
 TEST_F(reads_test, a_lease_is_as_much_shorter_as_clocks_may_drift) {

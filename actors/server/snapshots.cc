@@ -15,20 +15,26 @@ caf::result<core::snapshot_reply> server::on_snapshot_request(const core::snapsh
 
 void server::judge_snapshot(const core::snapshot_request& m, snapshot_promise promise) {
   auto decision = voter_.on_snapshot_request(m, now());
-  if (auto* first = std::get_if<core::save_vote_first>(&decision)) {
-    follow_then(first->wanted, [this, m, promise] { judge_snapshot(m, promise); });
-  } else if (auto* answer = std::get_if<core::answered_snapshot>(&decision)) {
+  if (auto* first = std::get_if<core::save_vote_first>(&decision))
+    return follow_then(first->wanted, [this, m, promise] { judge_snapshot(m, promise); });
+  auto* answer = std::get_if<core::answered_snapshot>(&decision);
+  if (answer && answer->reply.verdict != core::verdict::matched) {
     const bool refused = answer->reply.verdict == core::verdict::failed;
     if (refused && std::exchange(last_refusal_, answer->why) != answer->why)
       TROUPE_EVENT(warn) << "node " << node().id << " refuses a snapshot: " << answer->why;
     promise.deliver(std::move(answer->reply));
+    return;
+  }
+  // The leader counts the reply for its lease, also if this node needs no snapshot.
+  const bool campaigned = candidate_.campaigns();
+  candidate_.on_leader_alive(false);
+  if (answer) {
+    promise.deliver(std::move(answer->reply));
   } else {
-    const bool campaigned = candidate_.campaigns();
-    candidate_.on_leader_alive(false);
     state_repairer_.leave_it_to_leader();
     stage_piece(m, std::get<core::accepted_piece>(decision).reply, std::move(promise));
-    if (campaigned || shown_leader_ != voter_.saved().leader) arm();
   }
+  if (campaigned || shown_leader_ != voter_.saved().leader) arm();
 }
 
 void server::stage_piece(const core::snapshot_request& m, core::snapshot_reply reply,

@@ -390,6 +390,13 @@ _READS = [
         },
     ),
     dict(
+        name = "campaign_on_after_a_snapshot_request",
+        why = "The node is elected with its own vote while the leader relies on its answer.",
+        file = "actors/server/snapshots.cc",
+        edits = [_skip("candidate_.on_leader_alive(false);")],
+        checks = {"scenes": "reads_test.a_candidate_that_answers_for_a_snapshot_that_it_has_gives_up_its_candidacy"},
+    ),
+    dict(
         name = "ignore_clock_drift",
         why = "A follower with a faster clock votes before the leader's lease ends.",
         file = _LEADERSHIP,

@@ -113,6 +113,30 @@ TEST_F(reads_test, a_lease_outlasts_a_late_vote_request_of_the_leader_and_a_rest
   EXPECT_TRUE(grants(a_follower(1)));
 }
 
+// The leader repeats its last request if the reply was lost, and counts the answer for its lease.
+TEST_F(reads_test, a_candidate_that_answers_for_a_snapshot_that_it_has_gives_up_its_candidacy) {
+  auto& s = play(3);
+  s.net().set_line(a_follower(0), a_follower(1), {0, 20ms});
+  s.net().set_line(a_follower(1), a_follower(0), {0, 20ms});
+  node_id candidate;
+  s.net().watch_for<core::vote_request>([&](node_id from, node_id, const auto& m) {
+    if (m.wanted != vote{}) candidate = from;
+  });
+  isolate(leader_);
+  ASSERT_TRUE(s.run_until([&] { return static_cast<bool>(candidate); }, 5s));
+  s.net().watch(nullptr);
+  const auto& voter = s.nodes().voter_of(candidate);
+  const core::snapshot_request m{.to = candidate,
+                                 .session = {voter.saved()},
+                                 .cluster = voter.cluster(),
+                                 .snapshot = {voter.log().last()}};
+  const auto reply = s.ask<core::snapshot_request, core::snapshot_reply>(candidate, m, 1s);
+  ASSERT_TRUE(s.run_until([&] { return reply->has_value(); }, 1s));
+  ASSERT_EQ((*reply)->verdict, core::verdict::matched);
+  const auto leads = [&] { return s.nodes().leadership_of(candidate) != nullptr; };
+  EXPECT_FALSE(s.run_until(leads, s.timing().lease()));
+}
+
 // Scenario 37 within the allowed drift: the followers' clocks run four times as fast as the
 // leader's.
 TEST_F(reads_test, a_lease_is_as_much_shorter_as_clocks_may_drift) {

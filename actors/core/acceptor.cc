@@ -85,6 +85,7 @@ append_reply acceptor::reply_to(const append_request& request, verdict v) const 
   reply.verdict = v;
   reply.saved = state_.saved;
   reply.incarnation = state_.incarnation;
+  reply.lease = std::chrono::floor<std::chrono::milliseconds>(timing_.lease());
   if (request.acknowledged <= started_ && state_.incarnation != 0) reply.started = started_;
   return reply;
 }
@@ -215,6 +216,7 @@ void acceptor::on_committed(log_index committed) {
 snapshot_decision acceptor::on_snapshot_request(const snapshot_request& request, instant now) {
   snapshot_reply reply{request.session, verdict::failed, 0,
                        false,           state_.saved,    state_.incarnation};
+  reply.lease = std::chrono::floor<std::chrono::milliseconds>(timing_.lease());
   const auto answer = [&](verdict v, reason why) -> snapshot_decision {
     TROUPE_EVENT(debug) << "snapshot up to " << request.snapshot.last << ": " << why;
     reply.verdict = v;

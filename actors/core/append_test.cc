@@ -63,6 +63,7 @@ TEST(append_test, the_leader_of_an_older_vote_is_told_the_promise) {
   const auto reply = refuse(a, from(won(2, 2), at(one, 3), {batch_of(two, 4, 4)}));
   EXPECT_EQ(reply.verdict, verdict::rejected);
   EXPECT_EQ(reply.saved, asked(3, 3));
+  EXPECT_EQ(reply.lease, usual.lease());
   EXPECT_EQ(a.leased_until(), time_zero + usual.lease()) << "only the lease of its start";
 }
 

@@ -51,11 +51,15 @@ std::optional<log_index> leadership::on_flushed(const log_id& durable, instant n
 }
 
 std::optional<log_index> leadership::on_acked(node_id from, const log_id& durable, instant sent,
-                                              uint64_t round, instant now) {
+                                              uint64_t round, instant now, duration lease) {
   const auto it = peers_.find(from);
   if (it == peers_.end()) return std::nullopt;
   peer& p = it->second;
-  p.heard = std::max(p.heard, sent);
+  if (sent >= p.heard) {
+    const auto own_lease = options_.timing.lease();
+    p.heard = sent;
+    p.lease = lease > duration(0) ? std::min(lease, own_lease) : own_lease;
+  }
   p.answered = now;
   p.round = std::max(p.round, std::min(round, round_));
   const auto committed = hold(p, durable);
@@ -246,10 +250,12 @@ bool leadership::leased(instant now, double drift) const { return now < lease_en
 
 // A follower measures the lease by its own clock, which may run faster than this one.
 instant leadership::lease_end(double drift) const {
-  const duration safe(
-      static_cast<int64_t>(static_cast<double>(duration(options_.timing.lease()).count()) / drift));
-  const auto heard = reached(&peer::heard, instant::max());
-  return heard == instant::max() ? heard : heard + safe;
+  const auto end = members().held_by(quorum_kind::write, [&](node_id id) {
+    if (id == elected_.leader.node) return ticks(instant::max());
+    const peer& p = peers_.at(id);
+    return ticks(p.heard + std::chrono::duration_cast<duration>(p.lease / drift));
+  });
+  return instant(duration(end));
 }
 
 bool leadership::active(instant now) const { return now < in_touch(now) + options_.timing.lease(); }

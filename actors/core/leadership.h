@@ -44,9 +44,10 @@ class leadership {
   // return the new commit index when it moved.
   std::optional<log_index> on_flushed(const log_id& durable, instant now);
   // A follower answered, now, a request that was sent at `sent` and carried `round`. An empty
-  // `durable` says only that it still follows.
+  // `durable` says only that it still follows. `lease` is the follower's, which is shorter than the
+  // leader's while timeouts are raised one node at a time; 0: the same as the leader's.
   std::optional<log_index> on_acked(node_id from, const log_id& durable, instant sent,
-                                    uint64_t round, instant now);
+                                    uint64_t round, instant now, duration lease = {});
 
   // `id` lost entries: its acknowledgements count again only after it repeats them. `replaced`: it
   // lost its disk, so its earlier answers do not count as signs of life either.
@@ -151,8 +152,9 @@ class leadership {
  private:
   struct peer {
     log_id durable;
-    instant heard;     // when the newest answered request was sent
-    instant answered;  // when the last answer came
+    instant heard;      // when the newest answered request was sent
+    duration lease{0};  // how long the leader may rely on the answer to that request
+    instant answered;   // when the last answer came
     // How long it took to write something that this node's disk does not have yet.
     std::optional<duration> wrote_in;
     uint64_t round = 0;

@@ -238,6 +238,19 @@ TEST(leadership_test, the_lease_counts_from_when_the_request_was_sent) {
   EXPECT_EQ(l.quorum_heard(time_zero + ms(60)), time_zero + ms(50)) << "and takes nothing away";
 }
 
+TEST(leadership_test, a_follower_counts_for_the_shorter_of_its_lease_and_that_of_the_leader) {
+  auto l = of(majority_of(3));
+  const auto end_after = [&](duration sent, duration lease) {
+    l.on_acked(node_id(2), {}, time_zero + sent, 0, time_zero + ms(50), lease);
+    return l.lease_end(1) - time_zero;
+  };
+  EXPECT_EQ(end_after(ms(10), ms(100)), ms(110));
+  EXPECT_EQ(l.lease_end(2), time_zero + ms(60));
+  EXPECT_EQ(end_after(ms(5), ms(200)), ms(110)) << "the answer to an older request";
+  EXPECT_EQ(end_after(ms(20), 2 * usual.lease()), ms(20) + usual.lease());
+  EXPECT_EQ(end_after(ms(30), {}), ms(30) + usual.lease()) << "an older version does not tell";
+}
+
 TEST(leadership_test, a_single_voter_is_always_active) {
   const auto l = of(majority_of(1));
   EXPECT_TRUE(l.active(time_zero + ms(1'000'000)));

@@ -115,6 +115,8 @@ struct append_reply {
   // With `failed`: that is the only reason, and the follower follows the leader all the same.
   bool disk_full = false;
   bool asleep = false;  // the follower expects no heartbeats
+  // How long it refuses other candidates after each request. 0: its version does not tell.
+  std::chrono::milliseconds lease{0};
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has
@@ -138,7 +140,8 @@ struct snapshot_reply {
   uint64_t wanted = 0;                      // the offset of the first byte that the follower lacks
   bool installed = false;  // also true when the follower's log has all that is in the snapshot
   vote saved;
-  uint64_t incarnation = 0;  // of the follower
+  uint64_t incarnation = 0;            // of the follower
+  std::chrono::milliseconds lease{0};  // as in append_reply
 };
 
 // The leader asks `to`, which has its whole log, to become the leader (thesis 3.10).

@@ -326,7 +326,7 @@ void leader::on_acked(const acked& m) {
     tell_time();
     reads_.extend_to_end_of_log();
   }
-  commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at), at);
+  commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at, m.lease), at);
   if (time_.stops_awaiting(/*is_older=*/!m.clock)) on_seal();
   // An idle leader hears from each follower once in a heartbeat; a busy one need not post more
   // often. In a busy process, watch() does it.

@@ -103,8 +103,12 @@ void snapshot_streamer::on_reply(uint64_t ticket, const core::snapshot_reply& re
   // If no entry follows the snapshot, no append will tell the leader how far the follower is. The
   // entries are committed already, so this commits nothing.
   const auto reached = reply.installed ? from_->name().last : log_id{};
-  self_->send(options_.leader,
-              acked{options_.session, options_.peer, reached, *sent, 0, reply.incarnation});
+  self_->send(options_.leader, acked{.session = options_.session,
+                                     .from = options_.peer,
+                                     .durable = reached,
+                                     .sent = *sent,
+                                     .incarnation = reply.incarnation,
+                                     .lease = reply.lease});
   if (reply.installed) {
     TROUPE_EVENT(info) << "node " << options_.peer << " has installed the snapshot up to "
                        << from_->name().last;

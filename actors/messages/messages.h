@@ -328,6 +328,7 @@ struct acked {
   core::version_offer versions = {};
   bool disk_full = false;
   bool asleep = false;
+  std::chrono::milliseconds lease{0};
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.

@@ -171,6 +171,7 @@ parts encode(const core::append_reply& m) {
   h.set_disk_full(m.disk_full);
   if (m.versions != core::version_offer()) put(m.versions, h.mutable_versions());
   h.set_asleep(m.asleep);
+  h.set_lease_ms(static_cast<uint32_t>(m.lease.count()));
   return only(h);
 }
 
@@ -193,6 +194,7 @@ bool decode(received bytes, core::append_reply& m) {
        get(h.versions()),
        h.disk_full()};
   m.asleep = h.asleep();
+  m.lease = std::chrono::milliseconds(h.lease_ms());
   return true;
 }
 

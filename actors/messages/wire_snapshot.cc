@@ -62,13 +62,18 @@ void put(const core::snapshot_reply& m, proto::SnapshotReply* out) {
   out->set_installed(m.installed);
   put(m.saved, out->mutable_saved());
   out->set_incarnation(m.incarnation);
+  out->set_lease_ms(static_cast<uint32_t>(m.lease.count()));
 }
 
 std::optional<core::snapshot_reply> get(const proto::SnapshotReply& in) {
   if (!proto::AppendReply::Verdict_IsValid(in.verdict())) return std::nullopt;
-  return core::snapshot_reply{get(in.session()), static_cast<core::verdict>(in.verdict()),
-                              in.wanted(),       in.installed(),
-                              get(in.saved()),   in.incarnation()};
+  return core::snapshot_reply{get(in.session()),
+                              static_cast<core::verdict>(in.verdict()),
+                              in.wanted(),
+                              in.installed(),
+                              get(in.saved()),
+                              in.incarnation(),
+                              std::chrono::milliseconds(in.lease_ms())};
 }
 
 TROUPE_HEADER_ONLY(core::snapshot_reply, proto::SnapshotReply)

@@ -51,7 +51,8 @@ TEST(wire_snapshot, a_piece_arrives_as_it_was) {
 
 TEST(wire_snapshot, its_answer_arrives_as_it_was) {
   const core::snapshot_reply m{
-      some_piece().session, core::verdict::matched, 88, true, {leader, true}, 6};
+      some_piece().session,   core::verdict::matched, 88, true, {leader, true}, 6,
+      std::chrono::seconds(2)};
   const auto n = arrived(m);
   EXPECT_EQ(n.session, m.session);
   EXPECT_EQ(n.verdict, m.verdict);
@@ -59,6 +60,7 @@ TEST(wire_snapshot, its_answer_arrives_as_it_was) {
   EXPECT_EQ(n.installed, m.installed);
   EXPECT_EQ(n.saved, m.saved);
   EXPECT_EQ(n.incarnation, m.incarnation);
+  EXPECT_EQ(n.lease, m.lease);
 }
 
 TEST(wire_snapshot, a_copy_for_an_operator_arrives_as_it_was) {

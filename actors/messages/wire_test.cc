@@ -390,6 +390,7 @@ TEST(wire_test, what_nodes_know_of_their_clocks_arrives) {
   for (const auto offset : {std::optional<seconds>(), {seconds(0)}, {seconds(7)}})
     EXPECT_EQ(arrived(core::append_request{.time_offset = offset}, 0).time_offset, offset);
   EXPECT_EQ(arrived(core::append_reply{.clock_set_by = seconds(-3)}, 0).clock_set_by, seconds(-3));
+  EXPECT_EQ(arrived(core::append_reply{.lease = seconds(2)}, 0).lease, seconds(2));
   const auto told = arrived(status{.time_offset = seconds(7), .clock_skew = seconds(-8)}, 0);
   EXPECT_EQ(std::pair(told.time_offset, told.clock_skew), std::pair(seconds(7), seconds(-8)));
 }

@@ -397,6 +397,13 @@ _READS = [
         checks = {"scenes": "reads_test.a_candidate_that_answers_for_a_snapshot_that_it_has_gives_up_its_candidacy"},
     ),
     dict(
+        name = "ignore_the_lease_of_a_follower",
+        why = "A follower with shorter timeouts votes before the leader's lease ends.",
+        file = _LEADERSHIP,
+        edits = [_swap("lease > duration(0)", "false")],
+        checks = {"core": "leadership_test.a_follower_counts_for_the_shorter_of_its_lease_and_that_of_the_leader"},
+    ),
+    dict(
         name = "ignore_clock_drift",
         why = "A follower with a faster clock votes before the leader's lease ends.",
         file = _LEADERSHIP,

@@ -29,6 +29,7 @@ struct admin_state {
   admin_options options;
   uint64_t requests = 0;
   raft_errc last = raft_errc::none;
+  instant next_abort;
 };
 
 caf::behavior admin(caf::stateful_actor<admin_state>* self, admin_options options);

@@ -16,7 +16,7 @@ run_tests() {
 
 check_asan() { run_tests --config=asan -- //...; }
 check_debug() { run_tests --compilation_mode=dbg -- //...; }
-# Only the tests of code that has threads.
+# The tests of the library's threads, and of the node's.
 check_tsan() {
   run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \
     //storage/groups:groups_test //testing/host/... //testing/process/... //tools/http/... //tools/node/...

@@ -121,7 +121,8 @@ class ClientLibraryTest(unittest.TestCase):
         self.assertEqual(info['connected_clients'], 1)
         self.assertGreater(info['used_memory_rss'], 1_000_000)
         self.assertEqual(info['used_memory'], sum(map(self.client.memory_usage, 'ab')))
-        self.assertRegex(str(info['run_id']), '^[0-9a-f]{40}$')
+        # The library would turn an id without letters into a number.
+        self.assertRegex(self.node.call('INFO', 'server'), r'\nrun_id:[0-9a-f]{40}\r\n')
         self.assertEqual(info['cluster_enabled'], 0)
         self.assertEqual((info['loading'], info['role']), (0, 'master'))
         self.assertEqual(list(self.client.info('keyspace')), ['db0'])

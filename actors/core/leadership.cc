@@ -1,6 +1,7 @@
 #include "actors/core/leadership.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "actors/core/invariants.h"
 #include "proto/check.h"
@@ -226,11 +227,12 @@ uint64_t leadership::confirmed_round() const {
 
 // -- time -----------------------------------------------------------------------------------------
 
-instant leadership::reached(instant peer::*what, instant now) const {
+template <class TimeOfPeer>
+instant leadership::reached(TimeOfPeer what, instant now) const {
   const auto time = members().held_by(quorum_kind::write, [&](node_id id) {
     if (id == elected_.leader.node) return ticks(now);
     const auto it = peers_.find(id);
-    return it == peers_.end() ? 0 : ticks(it->second.*what);
+    return it == peers_.end() ? 0 : ticks(std::invoke(what, it->second));
   });
   return instant(duration(time));
 }
@@ -250,12 +252,10 @@ bool leadership::leased(instant now, double drift) const { return now < lease_en
 
 // A follower measures the lease by its own clock, which may run faster than this one.
 instant leadership::lease_end(double drift) const {
-  const auto end = members().held_by(quorum_kind::write, [&](node_id id) {
-    if (id == elected_.leader.node) return ticks(instant::max());
-    const peer& p = peers_.at(id);
-    return ticks(p.heard + std::chrono::duration_cast<duration>(p.lease / drift));
-  });
-  return instant(duration(end));
+  const auto end_at = [drift](const peer& p) {
+    return p.heard + std::chrono::duration_cast<duration>(p.lease / drift);
+  };
+  return reached(end_at, instant::max());
 }
 
 bool leadership::active(instant now) const { return now < in_touch(now) + options_.timing.lease(); }

@@ -164,7 +164,8 @@ class leadership {
   std::optional<log_index> hold(peer& p, const log_id& durable);
   std::optional<log_index> advance();
   // The greatest of these times that a write quorum has reached; this node's own is now.
-  instant reached(instant peer::*what, instant now) const;
+  template <class TimeOfPeer>
+  instant reached(TimeOfPeer what, instant now) const;
   instant in_touch(instant now) const;
 
   vote elected_;

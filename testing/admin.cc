@@ -9,8 +9,8 @@ namespace {
 using admin_ptr = caf::stateful_actor<admin_state>*;
 using std::chrono::milliseconds;
 
-// Once the faults are over. On slow disks two operators would else abort each other's repair for
-// ever.
+// When the faults are over, an operator aborts a change at most this often. Otherwise, on slow
+// disks, two operators could abort each other's repair for ever.
 constexpr std::chrono::seconds abort_interval{10};
 
 std::optional<order> think(admin_state& state, instant now) {
@@ -19,8 +19,8 @@ std::optional<order> think(admin_state& state, instant now) {
   if (believed.members.empty()) return std::nullopt;
   if (!*o.calm && o.chance->chance(0.6)) return any_order(*o.chance, believed);
   auto wanted = repair(believed);
-  // A change that is under way cannot finish while a voter's disk is lost.
   const bool may_abort = !*o.calm || now >= state.next_abort;
+  // A change that is under way cannot finish while a voter's disk is lost.
   if (wanted && state.last == raft_errc::change_in_progress && may_abort && o.chance->chance(0.5))
     return order{abort_change{}};
   if (!wanted && !*o.calm) return any_order(*o.chance, believed);

@@ -12,9 +12,9 @@ from testing.process.ctl import DONE, REFUSED, UNKNOWN, USAGE
 
 class CtlTest(unittest.TestCase):
 
-    def ctl(self, port, *words, code=DONE, timeout=5):
+    def ctl(self, port, *words, code=DONE, **options):
         """Returns stdout after a success, else the one line on stderr."""
-        got, out, said = ctl.run(port, *words, timeout=timeout)
+        got, out, said = ctl.run(port, *words, **options)
         self.assertEqual(got, code, f'{words}: {said}')
         if code == DONE:
             self.assertEqual(said, '')

@@ -135,6 +135,14 @@ class log_storage {
   // The last note; 0 in a storage that keeps none. After corruption it may be beyond the tail.
   virtual log_index committed() const { return {}; }
 
+  // -- the lease --------------------------------------------------------------------------------
+
+  // The longest lease that this node may have promised to a leader. A node that restarts with
+  // shorter timeouts still waits that long before it votes. Durable when it returns.
+  virtual absl::Status save_lease(duration /*lease*/) { return absl::OkStatus(); }
+  // The last saved lease; 0 in a storage that keeps none.
+  virtual duration saved_lease() const { return {}; }
+
   // -- data that must not be used again ---------------------------------------------------------
 
   // The node has learnt that this data is a copy, is out of date, or belongs to a cluster that was

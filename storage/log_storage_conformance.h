@@ -75,6 +75,19 @@ TEST_P(log_storage_conformance, a_storage_that_takes_a_commit_index_has_it_after
   EXPECT_EQ(log().committed(), log_index(3));
 }
 
+TEST_P(log_storage_conformance, a_storage_that_takes_a_lease_has_the_last_one_after_a_restart) {
+  EXPECT_EQ(log().saved_lease(), duration(0));
+  for (const duration lease : {std::chrono::seconds(20), std::chrono::seconds(1)}) {
+    ASSERT_TRUE(log().save_lease(lease).ok());
+    if (log().saved_lease() == duration(0)) GTEST_SKIP() << "it keeps none";
+    grow(1, leader_of(1));
+    ASSERT_TRUE(log().sync().ok());
+    ASSERT_TRUE(log().note_committed(log().tail().last.index).ok());
+    reopen();
+    EXPECT_EQ(log().saved_lease(), lease);
+  }
+}
+
 TEST_P(log_storage_conformance, a_new_storage_holds_nothing) {
   EXPECT_EQ(log().saved_vote(), vote());
   EXPECT_EQ(log().tail(), log_tail());

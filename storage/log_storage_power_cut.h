@@ -97,6 +97,22 @@ class log_storage_power_cut
   }
 };
 
+TEST_P(log_storage_power_cut, a_saved_lease_is_not_lost) {
+  const auto host = GetParam()();
+  duration saved{0};
+  for (uint64_t remains = 1; remains <= 10; ++remains) {
+    auto log = host->open();
+    ASSERT_TRUE(log.ok()) << log.status();
+    EXPECT_EQ((*log)->saved_lease(), saved);
+    saved += std::chrono::seconds(1);
+    ASSERT_TRUE((*log)->save_lease(saved).ok());
+    if ((*log)->saved_lease() == duration(0)) GTEST_SKIP() << "it keeps none";
+    host->cut_power_at(1);
+    log->reset();
+    host->restore_power(remains);
+  }
+}
+
 TEST_P(log_storage_power_cut, after_every_call_nothing_durable_is_lost) {
   run_all([&](uint64_t script, uint64_t cut, uint64_t remains) {
     subject s(GetParam()(), script);

@@ -34,6 +34,11 @@ class memory_storage final : public log_storage {
     return absl::OkStatus();
   }
   log_index committed() const override { return committed_; }
+  absl::Status save_lease(duration lease) override {
+    lease_ = lease;
+    return absl::OkStatus();
+  }
+  duration saved_lease() const override { return lease_; }
 
   bool has_room() const override { return true; }
   absl::Status make_room() override { return absl::OkStatus(); }
@@ -48,6 +53,7 @@ class memory_storage final : public log_storage {
   log_tail tail_;
   log_tail purged_;
   log_index committed_;
+  duration lease_{0};
 };
 
 }  // namespace troupe::storage

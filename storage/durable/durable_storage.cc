@@ -232,6 +232,11 @@ absl::Status durable_storage::note_committed(log_index last) {
   return outcome_of(vote_->note_committed(last));
 }
 
+absl::Status durable_storage::save_lease(duration lease) {
+  TROUPE_TRY(failure_);
+  return outcome_of(vote_->save_lease(lease));
+}
+
 absl::Status durable_storage::refuse(std::string_view why) {
   auto to = files_.open(dir_ + "/" + refusal_file, open_mode::create);
   if (absl::IsAlreadyExists(to.status())) return files_.sync_dir(dir_);

@@ -77,6 +77,8 @@ class durable_storage final : public log_storage {
 
   absl::Status note_committed(log_index last) override;
   log_index committed() const override { return vote_->committed(); }
+  absl::Status save_lease(duration lease) override;
+  duration saved_lease() const override { return vote_->saved_lease(); }
 
   absl::Status refuse(std::string_view why) override;
   absl::Status refusal() const override { return refusal_; }

@@ -3,8 +3,8 @@
 #include <absl/strings/str_cat.h>
 
 #include "proto/trace.h"
-#include "storage/commit_note.h"
 #include "storage/env/files.h"
+#include "storage/number_note.h"
 #include "storage/raw_bytes.h"
 #include "storage/try.h"
 
@@ -43,6 +43,7 @@ struct end_bytes {
 static_assert(sizeof(end_bytes) == 72);
 
 constexpr uint64_t commit_offset = end_offset + sizeof(end_bytes);
+constexpr uint64_t lease_offset = commit_offset + note_size;
 
 constexpr uint32_t committed_flag = 1;
 constexpr uint32_t joined_flag = 2;
@@ -75,8 +76,7 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::create(env& files, const s
   TROUPE_TRY(made->write_slot(0));
   TROUPE_TRY(made->write_slot(1));
   // Later the file does not grow any more: votes are saved on a full disk, too.
-  TROUPE_TRY(
-      made->file_->write(end_offset, std::string(sizeof(end_bytes) + commit_note_size, '\0')));
+  TROUPE_TRY(made->file_->write(end_offset, std::string(sizeof(end_bytes) + 2 * note_size, '\0')));
   TROUPE_TRY(made->file_->sync());
   return made;
 }
@@ -112,8 +112,10 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
   TROUPE_TRY(found->write_slot(1 - found->durable_slot_));
   TROUPE_TRY(found->file_->sync());
   TROUPE_TRY_LET(found->note_, read_log_note(files, dir, owner));
-  TROUPE_TRY_LET(const auto committed, found->file_->read(commit_offset, commit_note_size));
-  found->committed_ = decode_commit_note(owner.incarnation, committed);
+  TROUPE_TRY_LET(const auto committed, found->file_->read(commit_offset, note_size));
+  found->committed_ = log_index(decode_note(note_kind::committed, owner.incarnation, committed));
+  TROUPE_TRY_LET(const auto lease, found->file_->read(lease_offset, note_size));
+  found->lease_ = duration(decode_note(note_kind::lease, owner.incarnation, lease));
   return found;
 }
 
@@ -144,7 +146,15 @@ absl::Status vote_file::forget_note() {
 
 absl::Status vote_file::note_committed(log_index last) {
   committed_ = last;
-  return file_->write(commit_offset, encode_commit_note(owner_.incarnation, last));
+  return file_->write(commit_offset,
+                      encode_note(note_kind::committed, owner_.incarnation, last.value));
+}
+
+absl::Status vote_file::save_lease(duration lease) {
+  lease_ = lease;
+  TROUPE_TRY(
+      file_->write(lease_offset, encode_note(note_kind::lease, owner_.incarnation, lease.count())));
+  return file_->sync();
 }
 
 absl::Status vote_file::save(const vote& v, bool joined) {

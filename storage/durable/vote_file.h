@@ -66,6 +66,8 @@ class vote_file {
   // As in log_storage.
   absl::Status note_committed(log_index last);
   log_index committed() const { return committed_; }
+  absl::Status save_lease(duration lease);
+  duration saved_lease() const { return lease_; }
 
  private:
   vote_file(std::unique_ptr<file> file, const identity& owner);
@@ -81,6 +83,7 @@ class vote_file {
   int durable_slot_ = 0;   // the slot that certainly holds saved_
   log_note note_;
   log_index committed_;
+  duration lease_{0};
 };
 
 }  // namespace troupe::storage

@@ -39,6 +39,19 @@ TEST_F(vote_file_test, starts_with_no_vote) {
   EXPECT_EQ(votes_->saved(), vote());
 }
 
+TEST_F(vote_file_test, a_file_of_0_3_0_has_no_lease_and_takes_one) {
+  constexpr uint64_t length_in_0_3_0 = 8264;
+  ASSERT_TRUE(votes_->save(vote_in(3), false).ok());
+  ASSERT_TRUE((*files_.open("d/vote", open_mode::existing))->truncate(length_in_0_3_0).ok());
+  ASSERT_TRUE(open().ok());
+  EXPECT_EQ(votes_->saved_lease(), duration(0));
+  ASSERT_TRUE(votes_->save_lease(std::chrono::seconds(2)).ok());
+  ASSERT_TRUE(open().ok());
+  EXPECT_EQ(votes_->saved_lease(), std::chrono::seconds(2));
+  EXPECT_EQ(votes_->committed(), log_index());
+  EXPECT_EQ(votes_->saved(), vote_in(3));
+}
+
 TEST_F(vote_file_test, one_sync_saves_a_vote) {
   int syncs = 0;
   files_.set_fault([&](std::string_view call, const std::string&) {

@@ -37,6 +37,7 @@ class committing_log final : public log_storage {
       : host_(std::move(host)), log_(std::move(log)) {}
 
   absl::Status save_vote(const vote& v) override { return committed(log_->save_vote(v)); }
+  absl::Status save_lease(duration lease) override { return committed(log_->save_lease(lease)); }
   absl::Status sync() override { return committed(log_->sync()); }
   absl::Status reset(const log_tail& to) override { return committed(log_->reset(to)); }
 
@@ -51,6 +52,7 @@ class committing_log final : public log_storage {
   absl::Status purge(log_index last) override { return log_->purge(last); }
   absl::Status note_committed(log_index last) override { return log_->note_committed(last); }
   log_index committed() const override { return log_->committed(); }
+  duration saved_lease() const override { return log_->saved_lease(); }
   absl::StatusOr<bool> scrub(byte_count most) override { return log_->scrub(most); }
   bool has_room() const override { return log_->has_room(); }
   absl::Status make_room() override { return log_->make_room(); }

@@ -296,6 +296,11 @@ absl::Status rocksdb_storage::note_committed(log_index last) {
   return outcome_of(mark_->note_committed(last));
 }
 
+absl::Status rocksdb_storage::save_lease(duration lease) {
+  TROUPE_TRY(failure_);
+  return outcome_of(mark_->save_lease(lease));
+}
+
 absl::Status rocksdb_storage::truncate_after(log_index last) {
   TROUPE_TRY(failure_);
   TROUPE_TRY_LET(const auto end, end_before(last));

@@ -74,6 +74,8 @@ class rocksdb_storage final : public log_storage {
 
   absl::Status note_committed(log_index last) override;
   log_index committed() const override { return mark_->committed(); }
+  absl::Status save_lease(duration lease) override;
+  duration saved_lease() const override { return mark_->saved_lease(); }
   absl::Status refuse(std::string_view why) override;
   absl::Status refusal() const override { return refusal_; }
 

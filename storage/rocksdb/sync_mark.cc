@@ -2,7 +2,7 @@
 
 #include <absl/strings/str_cat.h>
 
-#include "storage/commit_note.h"
+#include "storage/number_note.h"
 #include "storage/raw_bytes.h"
 #include "storage/rocksdb/rocksdb_records.h"
 #include "storage/try.h"
@@ -20,6 +20,9 @@ struct mark_bytes {
   uint64_t checksum;  // XXH3-64 of all bytes before it
 };
 static_assert(sizeof(mark_bytes) == 40);
+
+constexpr uint64_t commit_offset = sizeof(mark_bytes);
+constexpr uint64_t lease_offset = commit_offset + note_size;
 
 std::string encode_mark(uint64_t incarnation, uint64_t number, log_index tail) {
   const mark_bytes b{mark_magic, incarnation, number, tail.value};
@@ -62,8 +65,12 @@ absl::StatusOr<std::unique_ptr<sync_mark>> sync_mark::open(rocksdb::FileSystem& 
   mark->number_ = b.number;
   mark->tail_ = log_index(b.tail);
   TROUPE_TRY(
-      status_of(mark->file_->Read(sizeof b, commit_note_size, {}, &bytes, room, nullptr), path));
-  mark->committed_ = decode_commit_note(b.incarnation, {bytes.data(), bytes.size()});
+      status_of(mark->file_->Read(commit_offset, note_size, {}, &bytes, room, nullptr), path));
+  mark->committed_ =
+      log_index(decode_note(note_kind::committed, b.incarnation, bytes.ToStringView()));
+  TROUPE_TRY(
+      status_of(mark->file_->Read(lease_offset, note_size, {}, &bytes, room, nullptr), path));
+  mark->lease_ = duration(decode_note(note_kind::lease, b.incarnation, bytes.ToStringView()));
   return mark;
 }
 
@@ -75,8 +82,15 @@ absl::Status sync_mark::move_to(uint64_t number, log_index tail) {
 
 absl::Status sync_mark::note_committed(log_index last) {
   committed_ = last;
-  const auto note = encode_commit_note(incarnation_, last);
-  return status_of(file_->Write(sizeof(mark_bytes), note, {}, nullptr), path_);
+  const auto note = encode_note(note_kind::committed, incarnation_, last.value);
+  return status_of(file_->Write(commit_offset, note, {}, nullptr), path_);
+}
+
+absl::Status sync_mark::save_lease(duration lease) {
+  lease_ = lease;
+  const auto note = encode_note(note_kind::lease, incarnation_, lease.count());
+  TROUPE_TRY(status_of(file_->Write(lease_offset, note, {}, nullptr), path_));
+  return status_of(file_->Sync({}, nullptr), path_);
 }
 
 }  // namespace troupe::storage

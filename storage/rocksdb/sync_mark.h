@@ -39,9 +39,11 @@ class sync_mark {
 
   absl::Status move_to(uint64_t number, log_index tail);
 
-  // As in log_storage. The note follows the mark in its file.
+  // As in log_storage. The notes follow the mark in its file.
   absl::Status note_committed(log_index last);
   log_index committed() const { return committed_; }
+  absl::Status save_lease(duration lease);
+  duration saved_lease() const { return lease_; }
 
  private:
   sync_mark(std::string path, std::unique_ptr<rocksdb::FSRandomRWFile> file);
@@ -51,6 +53,7 @@ class sync_mark {
   uint64_t incarnation_ = 0;
   uint64_t number_ = 0;
   log_index tail_, committed_;
+  duration lease_{0};
 };
 
 }  // namespace troupe::storage

@@ -45,6 +45,7 @@ core::membership first_members(const cluster_options& o) {
 
 cluster::cluster(scheduler& s, network& net, dice& chance, cluster_options options)
     : scheduler_(s), net_(net), chance_(chance), options_(std::move(options)) {
+  if (options_.slowest != options_.fastest) net_.hide_leases();
   for (node_id id(1); id.value <= options_.nodes; id = id.next())
     if (options_.hosts)
       sites_[id] = std::make_unique<host_site>(id, *this);

@@ -155,8 +155,8 @@ class journey : public std::enable_shared_from_this<journey<Request, Reply>> {
   void come_back(Reply reply) {
     if constexpr (std::is_same_v<Reply, core::append_reply>)
       if (net_.is_older(to_)) reply.clock = {};
-    // A node's timeouts stand for the rate of its clock here, which no real node could tell.
-    if constexpr (requires { reply.lease; }) reply.lease = {};
+    if constexpr (requires { reply.lease; })
+      if (net_.hides_leases()) reply.lease = {};
     finish(net_.recodes() ? recoded(reply) : reply);
   }
 

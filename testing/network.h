@@ -96,6 +96,11 @@ class network {
   void upgrade(node_id id) { older_.erase(id); }
   bool is_older(node_id id) const { return older_.contains(id); }
 
+  // Where clocks drift, a node's timeouts stand for the rate of its clock. No real node could
+  // report that rate, so the replies then name no lease.
+  void hide_leases() { hides_leases_ = true; }
+  bool hides_leases() const { return hides_leases_; }
+
   // When the copies of a message will arrive, counted from now; none when it is lost.
   std::vector<duration> fate(node_id from, node_id to, bool may_duplicate);
   // How much later a message of `size` bytes arrives because of the line and the messages before
@@ -140,6 +145,7 @@ class network {
   std::set<std::string> deserted_;
   std::set<std::pair<node_id, node_id>> cut_;
   std::set<node_id> older_;
+  bool hides_leases_ = false;
   std::map<std::pair<node_id, node_id>, line_in_use> lines_;
 };
 

@@ -15,7 +15,7 @@ node_options site::options_at(const endpoint& at) {
   auto& chance = cluster_.chance();
   node_options o;
   o.id = id_;
-  o.timing = on_clock(given.timing, chance.uniform(given.slowest, given.fastest));
+  o.timing = on_clock(timing_.value_or(given.timing), chance.uniform(given.slowest, given.fastest));
   o.mode = given.mode;
   o.leader_restore = given.leader_restore;
   o.limits = given.limits;

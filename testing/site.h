@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -50,6 +51,8 @@ class site {
   uint64_t freezes() const { return freezes_; }  // how many it has had
   // The main group's machine does not return from now on, or does again.
   void hang_machine(bool hangs);
+  // Later processes have these timeouts, in place of the cluster's.
+  void set_timing(const core::timing& t) { timing_ = t; }
   wall_clock::jumps& clock_jumps() { return *jumps_; }
 
   // -- the disk --
@@ -144,6 +147,7 @@ class site {
   std::shared_ptr<ledger> machine_ = std::make_shared<ledger>(nullptr);
   ledger::state left_;  // the state of a machine that keeps it
   bool machine_hangs_ = false;
+  std::optional<core::timing> timing_;
 
   // Of the process.
   uint64_t run_ = 0, freezes_ = 0;

@@ -49,6 +49,10 @@ class watched_storage final : public storage::log_storage {
     return detached_ ? present() : watched_->note_committed(last);
   }
   log_index committed() const override { return watched_->committed(); }
+  absl::Status save_lease(duration lease) override {
+    return detached_ ? present() : watched_->save_lease(lease);
+  }
+  duration saved_lease() const override { return watched_->saved_lease(); }
   absl::Status refuse(std::string_view why) override;
   bool has_room() const override { return watched_->has_room(); }
   absl::Status make_room() override { return watched_->make_room(); }

@@ -1,6 +1,7 @@
 #include "actors/core/acceptor.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/core/invariants.h"
 #include "proto/trace.h"
@@ -18,7 +19,7 @@ acceptor::acceptor(state recovered, const timing& timing, vote_mode mode, instan
       leased_until_(now),
       timer_(timing, now, jitter) {
   committed_ = std::max(state_.log.purged().index, state_.compacted);
-  if (state_.saved.leader.node) hear_of_leader(now);
+  if (state_.saved.leader.node) hear_of_leader(now, state_.lease);
   heard_ = false;
 }
 
@@ -253,10 +254,12 @@ void acceptor::wake(instant alive) {
   leased_until_ = std::max(leased_until_, alive + timing_.lease());
 }
 
-// A node holds no lease of itself.
-void acceptor::hear_of_leader(instant now) {
-  leased_to_ = state_.saved;
-  leased_until_ = leased_to_.leader.node == state_.id ? now : now + timing_.lease();
+// A node holds no lease of itself. A renewal never shortens a lease: the leader may not get the
+// reply, and go on relying on a longer one from before a restart.
+void acceptor::hear_of_leader(instant now, duration at_least) {
+  if (std::exchange(leased_to_, state_.saved) != state_.saved) leased_until_ = now;
+  if (leased_to_.leader.node != state_.id)
+    leased_until_ = std::max(leased_until_, now + std::max(timing_.lease(), at_least));
   heard_ = true;
   timer_.on_leader_heard();
 }

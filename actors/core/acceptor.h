@@ -76,11 +76,13 @@ class acceptor {
     // Until the log reaches it again, the node votes as if it had those entries.
     log_id promised;
     log_index compacted;  // a snapshot covers the log up to here, so it was committed
+    duration lease{0};    // that an earlier process may have promised, with other timeouts
   };
 
   // A node that starts acts as if it had just heard from the leader of its saved vote. It forgot
   // when it last did, and that leader may still hold a lease that counts on this node. That is so
   // even if the vote is not committed: a late vote request of the leader may have replaced it.
+  // This first lease lasts at least `recovered.lease`.
   acceptor(state recovered, const timing& timing, vote_mode mode, instant now, duration jitter);
 
   // -- votes ------------------------------------------------------------------------------------
@@ -185,7 +187,7 @@ class acceptor {
   append_decision accept(const append_request& request);
   std::optional<refusal_reason> malformed(node_id to, const vote& leader, uint64_t cluster) const;
   std::optional<refusal_reason> malformed(const append_request& request) const;
-  void hear_of_leader(instant now);
+  void hear_of_leader(instant now, duration at_least = {});
   void keep_promise();
 
   bool fit(const std::vector<batch_ptr>& batches, byte_count spare) const;

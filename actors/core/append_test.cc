@@ -75,6 +75,16 @@ TEST(append_test, every_append_of_the_leader_renews_its_lease) {
   EXPECT_TRUE(a.lease_live(time_zero + usual.lease() + ms(99))) << "a conflict is a sign of life";
 }
 
+TEST(append_test, a_longer_lease_from_before_a_restart_is_not_shortened_by_a_renewal) {
+  const duration longer = 10 * usual.lease();
+  acceptor a({.id = node_id(1), .saved = won(3, 3), .cluster = 7, .lease = longer}, usual,
+             vote_mode::advanced, time_zero, ms(200));
+  accept(a, from(won(3, 3), {}));
+  EXPECT_EQ(a.leased_until(), time_zero + longer);
+  a.on_vote_saved(won(4, 2), time_zero, ms(200));
+  EXPECT_EQ(a.leased_until(), time_zero + usual.lease()) << "a new leader got no such promise";
+}
+
 // -- the log --------------------------------------------------------------------------------------
 
 TEST(append_test, an_empty_append_claims_nothing_and_waits_for_nothing) {

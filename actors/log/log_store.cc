@@ -106,9 +106,9 @@ log_state log_store::describe() const {
   // A node that lost the first entry, or the snapshot that has it, still belongs to its cluster.
   auto cluster = memberships_.cluster() == 0 && missing ? missing->first : memberships_.cluster();
   if (cluster == 0 && s.purged().last) cluster = s.first();
-  return {s.saved_vote(), s.purged().last, s.tail(),   s.runs(),           memberships_.all(),
-          cluster,        s.incarnation(), s.joined(), std::move(missing), compacted_,
-          time_};
+  return {s.saved_vote(),     s.purged().last, s.tail(),        s.runs(),
+          memberships_.all(), cluster,         s.incarnation(), s.joined(),
+          std::move(missing), compacted_,      time_,           s.saved_lease()};
 }
 
 // Where the end of the log has changed without an append. The storage has made that durable.
@@ -134,6 +134,15 @@ caf::result<log_state> log_store::on_save_vote(const save_vote& m) {
               "wanted=" << m.wanted << " saved=" << storage_->saved_vote());
   if (auto status = storage_->save_vote(m.wanted); !status.ok()) return fail(status);
   return once_durable(describe());
+}
+
+// It saves the same lease again too: an earlier process may have ended before its sync.
+caf::result<done> log_store::on_save_lease(const save_lease& m) {
+  lease_ = m.lease;
+  const auto longest = std::max(lease_, storage_->saved_lease());
+  if (auto status = storage_->save_lease(longest); !status.ok()) return fail(status);
+  if (longest > lease_) earlier_lease_.set(self_, self_->clock().now() + longest);
+  return once_durable(done{});
 }
 
 template <class Reply>
@@ -360,6 +369,10 @@ void log_store::scrub_later() {
 
 void log_store::on_tick(const tick& t) {
   if (purging_.next.on_tick(self_, t)) purge_more();
+  // A full journal may not take the write, which only shortens the wait after the next restart.
+  if (earlier_lease_.on_tick(self_, t) && !full_) {
+    if (auto status = storage_->save_lease(lease_); !status.ok()) static_cast<void>(fail(status));
+  }
   if (space_.on_tick(self_, t)) {
     auto status = look_for_space();
     if (status.ok() && full_ && self_->clock().now() >= appended_ + last_writes)
@@ -382,6 +395,7 @@ log_store_actor::behavior_type log_store::behavior() {
       [this](const append_and_reply& m) { return on_append<core::append_reply>(m.what, m.reply); },
       [this](const describe_log&) { return describe(); },
       [this](const save_vote& m) { return on_save_vote(m); },
+      [this](const save_lease& m) { return on_save_lease(m); },
       [this](const read_log& m) { return on_read(m); },
       [this](const repair_log& m) { return on_repair(m); },
       [this](const find_batches& m) { return on_find(m); },

@@ -79,6 +79,7 @@ class log_store {
   };
 
   caf::result<log_state> on_save_vote(const save_vote& m);
+  caf::result<done> on_save_lease(const save_lease& m);
   template <class Reply>
   caf::result<Reply> on_append(const append& m, std::optional<prepared_reply> reply);
   caf::result<log_slice> on_read(const read_log& m);
@@ -117,6 +118,8 @@ class log_store {
   log_index compacted_;  // a snapshot of this node covers everything up to here
   log_time time_;        // of the last batch
   log_id committed_;     // which the storage may not have been told yet
+  duration lease_{0};    // that this process promises
+  alarm earlier_lease_;  // when a longer one of an earlier process has ended
   sync_round unsynced_;
   purge_in_parts purging_;
   bool full_ = false;  // the disk is full

@@ -51,11 +51,12 @@ using snapshot_fetcher_actor =
 // The only writer of vote and log on its node. As the fence, it refuses outdated writers.
 using log_store_actor = caf::typed_actor<
     replies_to<describe_log>::with<log_state>, replies_to<save_vote>::with<log_state>,
-    replies_to<append>::with<flushed>, replies_to<append_and_reply>::with<core::append_reply>,
-    replies_to<read_log>::with<log_slice>, replies_to<repair_log>::with<repaired>,
-    replies_to<find_batches>::with<log_slice>, replies_to<purge_log>::with<log_state>,
-    replies_to<reset_log>::with<log_state>, replies_to<refuse_directory>::with<done>,
-    reacts_to<note_committed>, reacts_to<sync_now>, reacts_to<tick>>;
+    replies_to<save_lease>::with<done>, replies_to<append>::with<flushed>,
+    replies_to<append_and_reply>::with<core::append_reply>, replies_to<read_log>::with<log_slice>,
+    replies_to<repair_log>::with<repaired>, replies_to<find_batches>::with<log_slice>,
+    replies_to<purge_log>::with<log_state>, replies_to<reset_log>::with<log_state>,
+    replies_to<refuse_directory>::with<done>, reacts_to<note_committed>, reacts_to<sync_now>,
+    reacts_to<tick>>;
 
 // The only writer of snapshots on its node: those of its own machine, and those that another node
 // sends.

@@ -113,6 +113,7 @@ struct log_state {
   std::optional<storage::lost_entries> missing;
   log_index compacted;  // a snapshot of this node covers everything up to here
   log_time time;        // of the last batch
+  duration lease{0};    // see storage::log_storage::saved_lease
 
   core::log_view view() const { return {purged, runs, tail.last.index}; }
 };
@@ -122,6 +123,12 @@ struct describe_log {};
 // vote.
 struct save_vote {
   vote wanted;
+};
+
+// From now on the server promises leases of this length. `done` answers when that is durable. A
+// longer lease of an earlier process stays saved until it must have ended.
+struct save_lease {
+  duration lease;
 };
 
 // Writes under `fence`, the writer's committed vote. The log store answers `fenced` unless that is

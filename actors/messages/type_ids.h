@@ -51,7 +51,9 @@ using message_types = compat::type_list<
     // log
     struct append_and_reply, struct note_committed, struct make_room,
     // leader
-    struct leader_news>;
+    struct leader_news,
+    // log
+    struct save_lease>;
 // clang-format on
 
 }  // namespace troupe

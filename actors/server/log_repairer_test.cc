@@ -21,6 +21,7 @@ struct script {
 caf::behavior store(caf::event_based_actor*, std::shared_ptr<script> s) {
   return {
       [s](const describe_log&) { return s->log; },
+      [](const save_lease&) { return done{}; },
       [s](const repair_log& m) {
         if (!m.found.empty()) s->found.push_back(m.found);
         return repaired{s->log, s->missing};

@@ -81,11 +81,23 @@ server::~server() {
   if (leader_) leader_.end(raft_errc::shutting_down);
 }
 
+// The server handles no request until the lease that its answers promise is durable.
+void server::save_own_lease(duration earlier) {
+  const auto lease = node().config.timing.lease();
+  await_store(save_lease{lease}, [](const done&) {});
+  if (earlier <= lease || voter_.leased_until() <= now()) return;
+  TROUPE_EVENT(info) << "node " << node().id << " had a longer election_timeout_max, and waits "
+                     << std::chrono::ceil<std::chrono::milliseconds>(earlier).count()
+                     << " ms before it helps to elect another leader";
+}
+
 void server::start(const log_state& s) {
   core::acceptor::state recovered{node().id, s.saved, s.view(), s.cluster, s.incarnation, s.joined};
   if (s.missing) recovered.promised = s.missing->last;
   recovered.compacted = s.compacted;
+  recovered.lease = s.lease;
   voter_ = core::acceptor(recovered, node().config.timing, node().config.mode, now(), chance_());
+  save_own_lease(s.lease);
   started_ = true;
   roster_ = core::roster(s.memberships);
   tail_ = s.tail;

@@ -71,6 +71,7 @@ class server {
   using then = std::function<void()>;
 
   // -- the log (server.cc) --
+  void save_own_lease(duration earlier);
   void start(const log_state& s);
   void watch_state();
   void know_others();

@@ -401,7 +401,24 @@ _READS = [
         why = "A follower with shorter timeouts votes before the leader's lease ends.",
         file = _LEADERSHIP,
         edits = [_swap("lease > duration(0)", "false")],
-        checks = {"core": "leadership_test.a_follower_counts_for_the_shorter_of_its_lease_and_that_of_the_leader"},
+        checks = {
+            "core": "leadership_test.a_follower_counts_for_the_shorter_of_its_lease_and_that_of_the_leader",
+            "scenes": "reads_test.a_leader_with_longer_timeouts_relies_only_on_the_lease_of_its_followers",
+        },
+    ),
+    dict(
+        name = "forget_the_longer_lease_at_a_restart",
+        why = "With shorter timeouts, the node votes while the leader relies on its earlier promise.",
+        file = _ACCEPTOR,
+        edits = [_swap("state_.lease", "duration()")],
+        checks = {"scenes": "nodes_and_hosts/lower_timeouts_test.a_node_keeps_the_longer_lease_that_it_promised_before_its_restarts/0"},
+    ),
+    dict(
+        name = "shorten_the_lease_by_a_renewal",
+        why = "The leader may never get the reply that names the shorter lease.",
+        file = _ACCEPTOR,
+        edits = [_before("if (leased_to_.leader.node != state_.id)", "leased_until_ = now;")],
+        checks = {"core": "append_test.a_longer_lease_from_before_a_restart_is_not_shortened_by_a_renewal"},
     ),
     dict(
         name = "ignore_clock_drift",

@@ -8,6 +8,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr auto long_timeouts = core::timing::with_election_timeout(2s);
+
 class reads_test : public testing::Test {
  protected:
   stage& play(size_t nodes, cluster_options o = {}) {
@@ -33,6 +35,26 @@ class reads_test : public testing::Test {
       stage_->net().cut(id, other);
       stage_->net().cut(other, id);
     }
+  }
+  void restart(node_id id, const core::timing& t = {}) {
+    auto& nodes = stage_->nodes();
+    nodes.kill(id);
+    nodes.at(id).set_timing(t);
+    stage_->run_for(10ms);
+    nodes.start(id);
+    stage_->run_for(10ms);
+    ASSERT_TRUE(nodes.is_up(id));
+  }
+  // Waits until the followers of the isolated leader have elected one of them, and written there.
+  void expect_no_stale_lease_read() {
+    auto& s = *stage_;
+    const auto writes = [&](node_id id) { return s.write(id, 50ms).code == raft_errc::none; };
+    const auto limit = s.now() + 20s;
+    while (!writes(a_follower(0)) && !writes(a_follower(1))) {
+      ASSERT_LT(s.now(), limit);
+      s.run_for(50ms);
+    }
+    EXPECT_NE(s.read(leader_, read_mode::lease, 20ms).code, raft_errc::none);
   }
   void TearDown() override {
     if (!stage_) return;
@@ -102,15 +124,52 @@ TEST_F(reads_test, a_lease_outlasts_a_late_vote_request_of_the_leader_and_a_rest
   };
   isolate(leader_);
   ASSERT_TRUE(grants(leader_));
-  s.nodes().kill(voter);
-  s.run_for(10ms);
-  s.nodes().start(voter);
-  s.run_for(10ms);
-  ASSERT_TRUE(s.nodes().is_up(voter));
+  restart(voter);
   EXPECT_FALSE(grants(a_follower(1)));
   EXPECT_EQ(seen(s.read(leader_, read_mode::lease, 20ms)), 1u) << "the leader relies on that";
   s.run_for(s.timing().lease());
   EXPECT_TRUE(grants(a_follower(1)));
+}
+
+TEST_F(reads_test, a_leader_with_longer_timeouts_relies_only_on_the_lease_of_its_followers) {
+  auto& s = play(3);
+  const auto successor = a_follower();
+  restart(successor, long_timeouts);
+  s.run_for(1s);
+  ASSERT_EQ(s.admin(leader_, transfer{successor}).code, raft_errc::none);
+  leader_ = successor;
+  ASSERT_EQ(s.write(leader_).code, raft_errc::none);
+  ASSERT_EQ(s.leader(), leader_);
+  isolate(leader_);
+  EXPECT_EQ(seen(s.read(leader_, read_mode::lease, 20ms)), 2u);
+  expect_no_stale_lease_read();
+}
+
+class lower_timeouts_test : public reads_test, public testing::WithParamInterface<bool> {
+ protected:
+  stage& play_with_long_timeouts() {
+    return play(3, {.timing = long_timeouts, .hosts = GetParam()});
+  }
+};
+INSTANTIATE_TEST_SUITE_P(nodes_and_hosts, lower_timeouts_test, testing::Bool());
+
+TEST_P(lower_timeouts_test, a_node_keeps_the_longer_lease_that_it_promised_before_its_restarts) {
+  auto& s = play_with_long_timeouts();
+  isolate(leader_);
+  for (const size_t which : {0, 1, 0, 1}) restart(a_follower(which));
+  EXPECT_EQ(seen(s.read(leader_, read_mode::lease, 20ms)), 1u);
+  expect_no_stale_lease_read();
+}
+
+TEST_P(lower_timeouts_test, a_restart_after_the_longer_lease_has_ended_does_not_wait_for_it_again) {
+  auto& s = play_with_long_timeouts();
+  const auto follower = a_follower();
+  isolate(follower);
+  restart(follower);
+  s.run_for(long_timeouts.lease() + 1s);
+  restart(follower);
+  s.run_for(core::timing().lease());
+  EXPECT_LE(s.nodes().voter_of(follower).leased_until(), s.now());
 }
 
 // The leader repeats its last request if the reply was lost, and counts the answer for its lease.

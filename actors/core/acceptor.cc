@@ -29,9 +29,10 @@ vote_decision acceptor::on_vote_request(const vote_request& request, std::option
                                         bool leading, instant now,
                                         const membership& members) const {
   TROUPE_SPAN(debug, "acceptor.vote", "n" << state_.id << " wanted=" << request.wanted);
-  vote_reply reply{
-      state_.id,          request.candidacy,         false, state_.saved, acknowledged(),
-      state_.incarnation, leading || lease_live(now)};
+  // After a restart, the lease may be for a candidate that never won.
+  const bool led = leading || (leased_to_.committed && lease_live(now));
+  vote_reply reply{state_.id,      request.candidacy,  false, state_.saved,
+                   acknowledged(), state_.incarnation, led};
   const auto refuse = [&](reason why) -> vote_decision {
     TROUPE_EVENT(debug) << "refused: " << why << ", saved=" << state_.saved;
     return vote_refusal{reply, why};

@@ -321,6 +321,13 @@ _MEMBERSHIP = [
         checks = {"core": "founding_test.who_hears_of_a_leader_waits_whatever_is_told_of_the_log"},
     ),
     dict(
+        name = "report_a_candidate_as_a_leader",
+        why = "Empty nodes wait for a leader that does not exist.",
+        file = _ACCEPTOR,
+        edits = [_swap("leased_to_.committed", "true")],
+        checks = {"scenes": "founding_test.a_voter_that_restarts_after_a_grant_does_not_stop_the_bootstrap"},
+    ),
+    dict(
         name = "elect_by_the_new_voters_alone",
         why = "The old voters can elect a second leader (thesis 4.3).",
         file = _MEMBERSHIP_FILE,

@@ -123,6 +123,23 @@ TEST_F(founding_test, a_grant_of_a_voter_that_lost_its_disk_does_not_arrive_afte
   s.run_for(1s);
 }
 
+// A node that restarts holds a lease for the candidate of its saved vote. That shows no leader, and
+// empty nodes that took it for one would wait for ever.
+TEST_F(founding_test, a_voter_that_restarts_after_a_grant_does_not_stop_the_bootstrap) {
+  play_first_moments(3);
+  auto& s = *stage_;
+  const node_id slow(1), voter(2), candidate(3);
+  for (const auto id : s.nodes().ids()) cut_both(slow, id);
+  elections(voter, false);
+  const auto granted = [&] { return s.nodes().voter_of(voter).saved().leader.node == candidate; };
+  ASSERT_TRUE(s.run_until(granted, 5s));
+  for (const auto id : {slow, candidate}) s.nodes().wipe(id);
+  restart(voter);
+  s.net().heal();
+  for (const auto id : {slow, candidate}) up_again(id);
+  EXPECT_TRUE(s.write_somewhere(5s));
+}
+
 // The first members were 1 and 2. Node 2 was removed properly, erased, and started with its old
 // flags. Then one of the three members loses its disk.
 TEST_F(founding_test, a_wiped_member_and_an_erased_one_that_was_removed_do_not_begin_again) {

@@ -63,6 +63,7 @@ log_store::log_store(handle::pointer self, options o)
 // The state machine exits together with this actor, and may not have sent its last note.
 log_store::~log_store() {
   answer_purges(purging_.upto, make_error(raft_errc::storage_failed));
+  if (has_failed_) return;  // a write that stopped halfway may have left the storage inconsistent
   committed_ = std::max(committed_, facts_->machine.last_applied.load());
   // Appends that wait for their sync are not durable, and may have replaced entries that were.
   const auto durable = facts_->log.durable.load();
@@ -121,6 +122,7 @@ void log_store::show_end() {
 // The node cannot go on: the actors that are linked to this one end too.
 caf::error log_store::fail(const absl::Status& why) {
   TROUPE_EVENT(error) << "log store failed; exiting: " << why.ToString();
+  has_failed_ = true;
   board_->fail(raft_errc::storage_failed, why.ToString());
   const auto error = make_error(raft_errc::storage_failed);
   self_->quit(error);

@@ -123,6 +123,7 @@ class log_store {
   sync_round unsynced_;
   purge_in_parts purging_;
   bool full_ = false;  // the disk is full
+  bool has_failed_ = false;
   alarm space_;
   instant looked_;    // for space
   instant appended_;  // when the last batch was written, blank ones aside

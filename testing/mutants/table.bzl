@@ -546,6 +546,13 @@ _SNAPSHOTS = [
 
 _STORAGE = [
     dict(
+        name = "use_the_storage_after_it_failed",
+        why = "A truncation that stopped halfway breaks an invariant, which aborts the process.",
+        file = "actors/log/log_store.cc",
+        edits = [_skip("if (has_failed_) return;")],
+        checks = {"scenes": "restart_test.a_node_whose_disk_fails_halfway_through_a_truncation_exits_without_an_abort"},
+    ),
+    dict(
         name = "save_the_vote_without_a_sync",
         why = "After a power cut the node votes again in the same term.",
         file = _VOTE_FILE,

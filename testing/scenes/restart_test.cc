@@ -136,5 +136,47 @@ TEST_F(restart_test, a_leader_that_cannot_read_its_log_exits_and_another_feeds_t
   EXPECT_TRUE(s.write_somewhere(5s));
 }
 
+// The log has uncommitted entries of two terms in several segments. An abort would also end the
+// other groups of a host, and the program that embeds the node.
+TEST_F(restart_test, a_node_whose_disk_fails_halfway_through_a_truncation_exits_without_an_abort) {
+  auto& s = play(3, 3);
+  const auto victim = leader_;
+  const auto others_campaign = [&](bool on) {
+    for (const auto id : s.nodes().ids())
+      if (id != victim) raft(s.nodes().handle_of(id)).enable_elections(on);
+  };
+  const auto mute = [&] {
+    for (const auto id : s.nodes().ids()) s.net().cut(victim, id);
+  };
+  others_campaign(false);
+  mute();
+  for (int i = 0; i < 3; ++i) s.write(victim, 10ms, 10'000);
+  restart(victim);
+  s.net().heal();
+  ASSERT_TRUE(s.run_until([&] { return s.nodes().leadership_of(victim) != nullptr; }, 5s));
+  mute();
+  for (const auto id : s.nodes().ids()) s.net().cut(id, victim);
+  others_campaign(true);
+  s.run_for(3s);
+  ASSERT_EQ(s.write(s.await_leader()).code, raft_errc::none);
+
+  const auto failing = s.nodes().handle_of(victim).board();
+  s.nodes().at(victim).files().set_fault([](std::string_view call, const std::string&) {
+    return call == "remove" ? absl::UnavailableError("input/output error") : absl::OkStatus();
+  });
+  s.net().heal();
+  const auto follows = [&] { return s.nodes().voter_of(victim).saved().leader.node != victim; };
+  ASSERT_TRUE(s.run_until(follows, 5s));
+  // Its machine gets ahead of its log, so there is a commit index to save at the exit.
+  s.nodes().stall_disk(victim, true);
+  ASSERT_TRUE(catches_up(victim));
+  s.nodes().stall_disk(victim, false);
+  ASSERT_TRUE(s.run_until([&] { return failing->ended(); }, 10s));
+  EXPECT_EQ(failing->why_ended(), raft_errc::storage_failed);
+  s.run_for(100ms);
+  restart(victim);
+  EXPECT_TRUE(catches_up(victim));
+}
+
 }  // namespace
 }  // namespace troupe::sim

@@ -136,7 +136,11 @@ absl::Status rocksdb_machine::open_state() {
     opened = rocksdb_state::open(o, path("state"));
   }
   if (!opened.ok()) return opened.status();
-  state_ = *std::move(opened);
+  return use_state(*std::move(opened));
+}
+
+absl::Status rocksdb_machine::use_state(std::unique_ptr<rocksdb_state> opened) {
+  state_ = std::move(opened);
   state_->set_incarnation(options_.incarnation);
   state_->rest().waiting.set_gateway(options_.gateway);
   engine_ = std::make_unique<engine>(state_->data(), state_->rest(), options_.gauge, options_.with);
@@ -307,8 +311,9 @@ absl::Status rocksdb_machine::restore_with(snapshot_source& from, const records&
   // `old` is removed first: while it exists, tidy_up() may take `incoming` for complete.
   for (const auto* left : {"old", "incoming"}) TROUPE_TRY(remove_tree(files_, path(left)));
   TROUPE_TRY(receive(from, all));
-  TROUPE_TRY(swap());
-  return open_state();
+  // kDataLoss would tell the caller that the old state is still there.
+  const auto swapped = swap();
+  return absl::IsDataLoss(swapped) ? absl::InternalError(swapped.message()) : swapped;
 }
 
 // Loads the snapshot beside the old state. It is durable, and belongs to this node's log, before
@@ -348,7 +353,10 @@ absl::Status rocksdb_machine::swap() {
   TROUPE_TRY(rename(files_, path("incoming"), path("state")));
   TROUPE_TRY(sync_dir(files_, options_.dir));
   TROUPE_TRY(remove_tree(files_, path("damaged")));
-  return remove_tree(files_, path("old"));
+  TROUPE_TRY(remove_tree(files_, path("old")));
+  // Not open_state(): it would replace a corrupt database by an empty one.
+  TROUPE_TRY_LET(auto opened, rocksdb_state::open(options_.database, path("state")));
+  return use_state(std::move(opened));
 }
 
 }  // namespace troupe::kv

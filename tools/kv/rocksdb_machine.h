@@ -96,6 +96,7 @@ class rocksdb_machine final : public troupe::machine, public session_storage {
   absl::Status remove_damaged();
   absl::Status remove_state();
   absl::Status open_state();
+  absl::Status use_state(std::unique_ptr<rocksdb_state> opened);
   template <class Call>
   void watch_for_damage(Call call);
   template <class Call>

@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "rocksdb/file_system.h"
 #include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
 #include "tools/kv/testing/any_machine.h"
 #include "tools/kv/testing/random_commands.h"
@@ -114,8 +115,10 @@ class rocksdb_directory_test : public testing::Test {
  protected:
   ~rocksdb_directory_test() override { fs::remove_all(dir_); }
 
-  std::unique_ptr<rocksdb_machine> open(uint64_t log) {
+  std::unique_ptr<rocksdb_machine> open(uint64_t log,
+                                        ::rocksdb::Env* env = ::rocksdb::Env::Default()) {
     rocksdb_machine_options o;
+    o.database.env = env;
     o.dir = dir_;
     o.incarnation = log;
     auto opened = rocksdb_machine::open(std::move(o));
@@ -181,6 +184,33 @@ TEST_F(rocksdb_directory_test, it_can_start_anew) {
 }
 
 // -- snapshots ------------------------------------------------------------------------------------
+
+// Corrupts the database of a loaded snapshot as soon as it has replaced the old one.
+struct corrupting_files : ::rocksdb::FileSystemWrapper {
+  corrupting_files() : FileSystemWrapper(FileSystem::Default()) {}
+  const char* Name() const override { return "corrupting_files"; }
+  ::rocksdb::IOStatus RenameFile(const std::string& from, const std::string& to,
+                                 const ::rocksdb::IOOptions& how,
+                                 ::rocksdb::IODebugContext* debug) override {
+    if (from.ends_with("/incoming")) fs::resize_file(from + "/CURRENT", 5);
+    return FileSystemWrapper::RenameFile(from, to, how, debug);
+  }
+};
+
+TEST_F(rocksdb_directory_test, a_loaded_state_that_does_not_open_is_not_replaced_by_an_empty_one) {
+  any_machine other(rocksdb);
+  other.run(op::set, {"k", "v"});
+  const auto snapshot = read_all(*other.get().begin_snapshot());
+  const auto env = ::rocksdb::NewCompositeEnv(std::make_shared<corrupting_files>());
+  bytes_source first(snapshot, 5000, log_index(40)), again(snapshot, 5000, log_index(40));
+  const auto failed = open(1, env.get())->restore(first);
+  EXPECT_FALSE(failed.ok());
+  EXPECT_FALSE(absl::IsDataLoss(failed)) << "that would say that the old state is still there";
+  const auto restarted = open(1);
+  EXPECT_EQ(restarted->applied(), log_index(0));
+  ASSERT_TRUE(restarted->restore(again).ok());
+  EXPECT_EQ(restarted->data().size(), 1u);
+}
 
 TEST(rocksdb_machine_test, it_takes_the_snapshot_of_a_machine_in_memory) {
   random_commands random(5, 300, 40'000);

@@ -47,13 +47,6 @@ class elections_test : public testing::Test {
     EXPECT_TRUE(stage_->run_until(
         [&] { return stage_->nodes().start(id), stage_->nodes().is_up(id); }, 5s));
   }
-  // A deaf node receives nothing; nothing that a mute one sends arrives.
-  void deafen(node_id victim) {
-    for (const auto id : stage_->nodes().ids()) stage_->net().cut(id, victim);
-  }
-  void mute(node_id victim) {
-    for (const auto id : stage_->nodes().ids()) stage_->net().cut(victim, id);
-  }
 
   // Writes one command after another; none may take longer than a heartbeat interval.
   void expect_prompt_writes(duration d) {
@@ -115,7 +108,7 @@ TEST_F(elections_test, a_killed_leader_is_replaced_in_about_half_a_second) {
 
 TEST_F(elections_test, a_node_that_was_cut_off_comes_back_unnoticed) {
   play(3);
-  deafen(follower()), mute(follower());
+  stage_->deafen(follower()), stage_->mute(follower());
   expect_no_trace_of_the_cut();
 }
 
@@ -147,13 +140,13 @@ TEST_F(elections_test, who_does_not_stand_sees_all_the_same_that_the_leader_is_g
 
 TEST_F(elections_test, a_deaf_node_that_asks_for_votes_all_the_time_goes_unnoticed) {
   play(3);
-  deafen(follower());
+  stage_->deafen(follower());
   expect_no_trace_of_the_cut();
 }
 
 TEST_F(elections_test, a_mute_node_goes_unnoticed) {
   play(3);
-  mute(follower());
+  stage_->mute(follower());
   expect_no_trace_of_the_cut();
 }
 
@@ -204,7 +197,7 @@ TEST_F(elections_test, what_an_older_leader_wrote_is_not_committed_by_counting) 
   auto& s = play(o);
   auto& nodes = s.nodes();
   const auto first = leader_, second = follower(0), third = follower(1);
-  mute(first);
+  stage_->mute(first);
   const auto write = s.begin_write(first);
   s.run_for(5ms);
   const auto written = nodes.leadership_of(first)->last().last;
@@ -213,7 +206,7 @@ TEST_F(elections_test, what_an_older_leader_wrote_is_not_committed_by_counting) 
   raft handle = nodes.handle_of(third);
   handle.enable_elections(false);
   ASSERT_EQ(await_winner(), second);
-  mute(second);
+  stage_->mute(second);
   s.run_for(5ms);
   nodes.kill(second);
   s.net().heal();

@@ -26,10 +26,6 @@ class founding_test : public members_scene {
     for (const auto id : s.nodes().ids())
       if (!ids(apart).contains(id) && id != leader_) (a_ ? b_ : a_) = id;
   }
-  void elections(node_id id, bool on) {
-    raft handle = stage_->nodes().handle_of(id);
-    handle.enable_elections(on);
-  }
 
   node_id a_, b_;
 };

@@ -63,6 +63,10 @@ class members_scene : public testing::Test {
     stage_->nodes().kill(id);
     up_again(id);
   }
+  void elections(node_id id, bool on) {
+    raft handle = stage_->nodes().handle_of(id);
+    handle.enable_elections(on);
+  }
   // The answer to `initialize` with the first members; nothing while it waits for other nodes.
   std::optional<raft_errc> initialized(node_id id, duration within = 5s) {
     raft handle = stage_->nodes().handle_of(id);

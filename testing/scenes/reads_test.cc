@@ -31,10 +31,8 @@ class reads_test : public testing::Test {
     return o.results.empty() ? 0 : decode_entry(*o.results.begin()).position;
   }
   void isolate(node_id id) {
-    for (const auto other : stage_->nodes().ids()) {
-      stage_->net().cut(id, other);
-      stage_->net().cut(other, id);
-    }
+    stage_->mute(id);
+    stage_->deafen(id);
   }
   void restart(node_id id, const core::timing& t = {}) {
     auto& nodes = stage_->nodes();
@@ -46,6 +44,7 @@ class reads_test : public testing::Test {
     ASSERT_TRUE(nodes.is_up(id));
   }
   // Waits until the followers of the isolated leader have elected one of them, and written there.
+  // write_somewhere() would also wait at the isolated leader, during which its lease may end.
   void expect_no_stale_lease_read() {
     auto& s = *stage_;
     const auto writes = [&](node_id id) { return s.write(id, 50ms).code == raft_errc::none; };

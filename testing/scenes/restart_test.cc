@@ -143,19 +143,16 @@ TEST_F(restart_test, a_node_whose_disk_fails_halfway_through_a_truncation_exits_
   const auto victim = leader_;
   const auto others_campaign = [&](bool on) {
     for (const auto id : s.nodes().ids())
-      if (id != victim) raft(s.nodes().handle_of(id)).enable_elections(on);
-  };
-  const auto mute = [&] {
-    for (const auto id : s.nodes().ids()) s.net().cut(victim, id);
+      if (id != victim) elections(id, on);
   };
   others_campaign(false);
-  mute();
+  s.mute(victim);
   for (int i = 0; i < 3; ++i) s.write(victim, 10ms, 10'000);
   restart(victim);
   s.net().heal();
   ASSERT_TRUE(s.run_until([&] { return s.nodes().leadership_of(victim) != nullptr; }, 5s));
-  mute();
-  for (const auto id : s.nodes().ids()) s.net().cut(id, victim);
+  s.mute(victim);
+  s.deafen(victim);
   others_campaign(true);
   s.run_for(3s);
   ASSERT_EQ(s.write(s.await_leader()).code, raft_errc::none);

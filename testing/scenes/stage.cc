@@ -44,6 +44,16 @@ stage::~stage() {
   cluster_.reset();
 }
 
+// -- links ----------------------------------------------------------------------------------------
+
+void stage::deafen(node_id victim) {
+  for (const auto id : cluster_->ids()) net_.cut(id, victim);
+}
+
+void stage::mute(node_id victim) {
+  for (const auto id : cluster_->ids()) net_.cut(victim, id);
+}
+
 // -- time -----------------------------------------------------------------------------------------
 
 void stage::step(instant limit) { cluster_->step(limit); }

@@ -34,6 +34,11 @@ class stage {
   // The first rule that the cluster broke; empty in every test.
   const std::string& broken() const { return judge_.failure(); }
 
+  // -- links --
+  // A deaf node receives nothing; nothing that a mute one sends arrives.
+  void deafen(node_id victim);
+  void mute(node_id victim);
+
   // -- time --
   void run_for(duration d);
   // Returns false when `limit` passed first.

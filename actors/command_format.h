@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "proto/frames.h"
-#include "proto/ids.h"
+#include "../proto/frames.h"
+#include "../proto/ids.h"
 
 namespace troupe {
 

@@ -9,9 +9,9 @@
 
 #include <memory>
 
-#include "actors/machine.h"
-#include "actors/raft.h"
-#include "actors/session_storage.h"
+#include "machine.h"
+#include "raft.h"
+#include "session_storage.h"
 
 namespace troupe {
 

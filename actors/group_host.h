@@ -10,10 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
-#include "actors/groups/group_kind.h"
-#include "actors/member.h"
-#include "storage/groups/group_storage.h"
+#include <absl/status/statusor.h>
+
+#include "../storage/groups/group_storage.h"
+#include "groups/group_kind.h"
+#include "member.h"
 
 namespace troupe {
 

@@ -7,9 +7,10 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/raft.h"
-#include "actors/server/resolver.h"
-#include "caf/send.hpp"
+#include <caf/send.hpp>
+
+#include "raft.h"
+#include "server/resolver.h"
 
 namespace troupe {
 

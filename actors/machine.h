@@ -12,11 +12,12 @@
 #include <optional>
 #include <string>
 
-#include "absl/status/status.h"
-#include "absl/status/statusor.h"
-#include "actors/machine_features.h"
-#include "proto/file_place.h"
-#include "proto/state_digest.h"
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include "../proto/file_place.h"
+#include "../proto/state_digest.h"
+#include "machine_features.h"
 
 namespace troupe {
 

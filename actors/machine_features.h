@@ -5,10 +5,10 @@
 #include <memory>
 #include <optional>
 
-#include "actors/wrapper_hooks.h"
-#include "proto/frames.h"
-#include "proto/ids.h"
-#include "proto/machine_entries.h"
+#include "../proto/frames.h"
+#include "../proto/ids.h"
+#include "../proto/machine_entries.h"
+#include "wrapper_hooks.h"
 
 namespace troupe {
 

@@ -7,9 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
-#include "actors/member_options.h"
-#include "actors/remote.h"
+#include <absl/status/statusor.h>
+
+#include "member_options.h"
+#include "remote.h"
 
 namespace troupe {
 

@@ -4,12 +4,13 @@
 #include <cstdint>
 #include <string>
 
-#include "absl/status/statusor.h"
-#include "actors/network/tls/tls.h"
-#include "actors/network_options.h"
-#include "actors/node_config.h"
-#include "actors/system_config.h"
-#include "caf/actor_system_config.hpp"
+#include <absl/status/statusor.h>
+#include <caf/actor_system_config.hpp>
+
+#include "network/tls/tls.h"
+#include "network_options.h"
+#include "node_config.h"
+#include "system_config.h"
 
 namespace troupe {
 

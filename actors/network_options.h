@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "caf/actor.hpp"
+#include <caf/actor.hpp>
 
 namespace troupe {
 

@@ -3,18 +3,19 @@
 
 #include <memory>
 
-#include "absl/status/statusor.h"
-#include "actors/board/replica_context.h"
-#include "actors/board/wall_clock.h"
-#include "actors/machine.h"
-#include "actors/node_config.h"
-#include "actors/raft.h"
-#include "actors/server/resolver.h"
-#include "caf/actor_system_config.hpp"
-#include "caf/scheduled_actor.hpp"
-#include "caf/send.hpp"
-#include "storage/log_storage.h"
-#include "storage/snapshots/snapshot_store.h"
+#include <absl/status/statusor.h>
+#include <caf/actor_system_config.hpp>
+#include <caf/scheduled_actor.hpp>
+#include <caf/send.hpp>
+
+#include "../storage/log_storage.h"
+#include "../storage/snapshots/snapshot_store.h"
+#include "board/replica_context.h"
+#include "board/wall_clock.h"
+#include "machine.h"
+#include "node_config.h"
+#include "raft.h"
+#include "server/resolver.h"
 
 namespace troupe {
 

@@ -3,12 +3,13 @@
 
 #include <set>
 
-#include "absl/status/status.h"
-#include "actors/core/compaction.h"
-#include "actors/core/progress.h"
-#include "actors/core/timing.h"
-#include "actors/core/vote_order.h"
-#include "actors/spans.h"
+#include <absl/status/status.h>
+
+#include "core/compaction.h"
+#include "core/progress.h"
+#include "core/timing.h"
+#include "core/vote_order.h"
+#include "spans.h"
 
 namespace troupe {
 

@@ -42,14 +42,15 @@
 #include <string>
 #include <typeindex>
 
-#include "absl/functional/function_ref.h"
-#include "actors/board/progress_watch.h"
-#include "actors/board/until.h"
-#include "actors/edge/intake.h"
-#include "actors/messages/interfaces.h"
-#include "actors/node_config.h"
-#include "actors/snapshot_stream.h"
-#include "caf/actor_system.hpp"
+#include <absl/functional/function_ref.h>
+#include <caf/actor_system.hpp>
+
+#include "board/progress_watch.h"
+#include "board/until.h"
+#include "edge/intake.h"
+#include "messages/interfaces.h"
+#include "node_config.h"
+#include "snapshot_stream.h"
 
 namespace troupe {
 

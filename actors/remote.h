@@ -6,14 +6,15 @@
 // A stranger at CAF's port can also crash the process.
 #pragma once
 
-#include "absl/status/statusor.h"
-#include "actors/core/timing.h"
-#include "actors/network/dialer.h"
-#include "actors/network/encryption.h"
-#include "actors/network_options.h"
-#include "actors/node.h"
-#include "actors/system_config.h"
-#include "caf/fwd.hpp"
+#include <absl/status/statusor.h>
+#include <caf/fwd.hpp>
+
+#include "core/timing.h"
+#include "network/dialer.h"
+#include "network/encryption.h"
+#include "network_options.h"
+#include "node.h"
+#include "system_config.h"
 
 namespace troupe {
 

@@ -8,12 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
-#include "actors/exactly_once.h"
-#include "actors/group_host.h"
-#include "actors/member.h"
-#include "actors/replicated_actor.h"
-#include "caf/all.hpp"
+#include <absl/status/statusor.h>
+#include <caf/all.hpp>
+
+#include "exactly_once.h"
+#include "group_host.h"
+#include "member.h"
+#include "replicated_actor.h"
 
 namespace troupe {
 

@@ -22,16 +22,17 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/statusor.h"
-#include "actors/compat/type_ids.h"
-#include "actors/cow_map.h"
-#include "actors/member_options.h"
-#include "actors/messages/read_mode.h"
-#include "actors/replicated/typed_state.h"
-#include "caf/actor_cast.hpp"
-#include "caf/actor_system.hpp"
-#include "caf/exec_main.hpp"
-#include "caf/scoped_actor.hpp"
+#include <absl/status/statusor.h>
+#include <caf/actor_cast.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/exec_main.hpp>
+#include <caf/scoped_actor.hpp>
+
+#include "compat/type_ids.h"
+#include "cow_map.h"
+#include "member_options.h"
+#include "messages/read_mode.h"
+#include "replicated/typed_state.h"
 
 namespace troupe {
 

@@ -3,8 +3,9 @@
 
 #include <string>
 
-#include "absl/status/status.h"
-#include "proto/ids.h"
+#include <absl/status/status.h>
+
+#include "../proto/ids.h"
 
 namespace troupe {
 

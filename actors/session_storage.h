@@ -8,7 +8,7 @@
 #include <map>
 #include <string>
 
-#include "actors/machine.h"
+#include "machine.h"
 
 namespace troupe {
 

@@ -7,9 +7,10 @@
 #include <string>
 #include <utility>
 
-#include "absl/status/statusor.h"
-#include "proto/ids.h"
-#include "storage/snapshots/snapshot_file.h"
+#include <absl/status/statusor.h>
+
+#include "../proto/ids.h"
+#include "../storage/snapshots/snapshot_file.h"
 
 namespace troupe {
 

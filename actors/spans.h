@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "proto/trace_context.h"
+#include "../proto/trace_context.h"
 
 namespace troupe {
 

@@ -1,8 +1,9 @@
 // What the config of an actor system needs for nodes that talk over TCP (remote.h).
 #pragma once
 
-#include "actors/core/timing.h"
-#include "caf/fwd.hpp"
+#include <caf/fwd.hpp>
+
+#include "core/timing.h"
 
 namespace troupe {
 

@@ -9,7 +9,7 @@
 #include <functional>
 #include <string>
 
-#include "absl/status/status.h"
+#include <absl/status/status.h>
 
 namespace troupe {
 

@@ -9,9 +9,10 @@
 #include <memory>
 #include <string>
 
-#include "absl/status/statusor.h"
-#include "actors/node.h"
-#include "actors/transport.h"
+#include <absl/status/statusor.h>
+
+#include "node.h"
+#include "transport.h"
 
 namespace troupe {
 

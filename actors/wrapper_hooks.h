@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "proto/ids.h"
+#include "../proto/ids.h"
 
 namespace troupe {
 

@@ -27,9 +27,10 @@
 #include <string>
 #include <string_view>
 
-#include "absl/status/statusor.h"
-#include "proto/frames.h"
-#include "proto/ids.h"
+#include <absl/status/statusor.h>
+
+#include "frames.h"
+#include "ids.h"
 
 namespace troupe {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "proto/batch.h"
-#include "proto/ids.h"
+#include "batch.h"
+#include "ids.h"
 
 namespace troupe {
 

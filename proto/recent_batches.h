@@ -5,7 +5,7 @@
 #include <deque>
 #include <vector>
 
-#include "proto/batch.h"
+#include "batch.h"
 
 namespace troupe {
 

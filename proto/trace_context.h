@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "proto/ids.h"
+#include "ids.h"
 
 namespace troupe {
 

@@ -8,8 +8,8 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
-#include "proto/ids.h"
-#include "storage/env/env.h"
+#include "../proto/ids.h"
+#include "env/env.h"
 
 namespace troupe::storage {
 

@@ -5,7 +5,7 @@
 #include <deque>
 #include <vector>
 
-#include "storage/log_storage.h"
+#include "log_storage.h"
 
 namespace troupe::storage {
 

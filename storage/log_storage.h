@@ -18,8 +18,8 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
-#include "proto/batch.h"
-#include "proto/ids.h"
+#include "../proto/batch.h"
+#include "../proto/ids.h"
 
 namespace troupe::storage {
 

@@ -10,8 +10,8 @@
 
 #include <gtest/gtest.h>
 
-#include "storage/log_storage.h"
-#include "storage/test_batches.h"
+#include "log_storage.h"
+#include "test_batches.h"
 
 namespace troupe::storage {
 

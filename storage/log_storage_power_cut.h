@@ -15,8 +15,8 @@
 
 #include <gtest/gtest.h>
 
-#include "storage/conformance/script.h"
-#include "storage/log_storage.h"
+#include "conformance/script.h"
+#include "log_storage.h"
 
 namespace troupe::storage {
 

@@ -6,8 +6,8 @@
 
 #include <deque>
 
-#include "storage/leader_runs.h"
-#include "storage/log_storage.h"
+#include "leader_runs.h"
+#include "log_storage.h"
 
 namespace troupe::storage {
 

@@ -6,10 +6,10 @@
 
 #include <absl/status/statusor.h>
 
-#include "proto/ids.h"
-#include "storage/env/posix_env.h"
-#include "storage/log_storage.h"
-#include "storage/snapshots/snapshot_store.h"
+#include "../proto/ids.h"
+#include "env/posix_env.h"
+#include "log_storage.h"
+#include "snapshots/snapshot_store.h"
 
 namespace troupe::storage {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "proto/batch.h"
+#include "../proto/batch.h"
 
 namespace troupe::storage {
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "actors/group_host.h"
-#include "proto/host.pb.h"
 #include "testing/site.h"
+#include "troupe/proto/host.pb.h"
 
 namespace troupe::sim {
 

@@ -29,12 +29,15 @@ class PackagesTest(unittest.TestCase):
         (self.clone / name).write_text(f'#!/bin/sh\n{text}\n')
         (self.clone / name).chmod(0o755)
 
+    def stderr_of(self, command):
+        env = {'PATH': f'{self.clone}:{os.environ["PATH"]}', 'TROUPE_BAZEL': 'bazel'}
+        return subprocess.run(['tools/bazel', *command.split()], cwd=self.clone, timeout=60,
+                              check=True, env=env, stderr=subprocess.PIPE, text=True).stderr
+
     def installed_by(self, command, dependencies=''):
         (self.clone / 'answer').write_text(dependencies)
         (self.clone / 'installed').write_text('')
-        subprocess.run(['tools/bazel', *command.split()], cwd=self.clone, timeout=60, check=True,
-                       env={'PATH': f'{self.clone}:{os.environ["PATH"]}', 'TROUPE_BAZEL': 'bazel'},
-                       stderr=subprocess.DEVNULL)
+        self.stderr_of(command)
         return set((self.clone / 'installed').read_text().split()) & _ALL
 
     def test_a_node_gets_its_libraries_and_a_client_but_nothing_of_the_tests(self):
@@ -64,6 +67,11 @@ class PackagesTest(unittest.TestCase):
             installed = self.installed_by(command)
             self.assertIn('bazel-bootstrap', installed)
             self.assertFalse(installed & {'libcaf-dev', 'prometheus'})
+
+    def test_only_a_version_that_neither_debian_has_is_warned_of(self):
+        for version, warns in ('7.8.3-2', False), ('9.10.0-1+b1', False), ('10.1.3-1', True):
+            self.program('dpkg-query', f'echo librocksdb-dev installed {version}')
+            self.assertEqual('warning: librocksdb-dev' in self.stderr_of('clean'), warns, version)
 
     def test_a_config_may_need_a_package(self):
         for config in '--config=asan', '--config asan':

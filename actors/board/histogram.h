@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe {
 

@@ -7,7 +7,7 @@
 #include <atomic>
 #include <mutex>
 
-#include "actors/board/histogram.h"
+#include "histogram.h"
 
 namespace troupe {
 

@@ -6,13 +6,13 @@
 #include <string>
 #include <string_view>
 
-#include "actors/core/membership.h"
-#include "actors/messages/disk_use.h"
-#include "actors/messages/errors.h"
-#include "actors/messages/machine_status.h"
-#include "actors/messages/snapshot_progress.h"
-#include "actors/messages/usage.h"
-#include "proto/ids.h"
+#include "../../proto/ids.h"
+#include "../core/membership.h"
+#include "../messages/disk_use.h"
+#include "../messages/errors.h"
+#include "../messages/machine_status.h"
+#include "../messages/snapshot_progress.h"
+#include "../messages/usage.h"
 
 namespace troupe {
 

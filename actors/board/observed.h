@@ -14,12 +14,13 @@
 #include <mutex>
 #include <vector>
 
-#include "absl/functional/any_invocable.h"
-#include "actors/board/measurements.h"
-#include "actors/board/metrics.h"
-#include "actors/board/tracer.h"
-#include "caf/actor_addr.hpp"
-#include "proto/trace.h"
+#include <absl/functional/any_invocable.h>
+#include <caf/actor_addr.hpp>
+
+#include "../../proto/trace.h"
+#include "measurements.h"
+#include "metrics.h"
+#include "tracer.h"
 
 namespace troupe {
 

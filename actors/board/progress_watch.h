@@ -7,7 +7,7 @@
 #include <future>
 #include <memory>
 
-#include "actors/board/observed.h"
+#include "observed.h"
 
 namespace troupe {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "actors/core/messages.h"
+#include "../core/messages.h"
 
 namespace troupe {
 

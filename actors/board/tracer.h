@@ -8,8 +8,8 @@
 #include <span>
 #include <vector>
 
-#include "actors/spans.h"
-#include "proto/batch.h"
+#include "../../proto/batch.h"
+#include "../spans.h"
 
 namespace troupe {
 

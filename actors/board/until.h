@@ -5,8 +5,8 @@
 
 #include <set>
 
-#include "actors/board/observed.h"
-#include "actors/core/member_change.h"
+#include "../core/member_change.h"
+#include "observed.h"
 
 namespace troupe::until {
 

@@ -8,7 +8,7 @@
 #include <functional>
 #include <utility>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe {
 

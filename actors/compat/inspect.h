@@ -6,18 +6,19 @@
 #include <type_traits>
 #include <utility>
 
-#include "actors/compat/version.h"
-#include "caf/error.hpp"
-#include "caf/sec.hpp"
+#include <caf/error.hpp>
+#include <caf/sec.hpp>
+
+#include "version.h"
 
 #if !TROUPE_CAF_1
 #include <optional>
 #include <variant>
 
-#include "caf/fwd.hpp"
-#include "caf/meta/annotation.hpp"
-#include "caf/meta/load_callback.hpp"
-#include "caf/meta/save_callback.hpp"
+#include <caf/fwd.hpp>
+#include <caf/meta/annotation.hpp>
+#include <caf/meta/load_callback.hpp>
+#include <caf/meta/save_callback.hpp>
 #endif
 
 namespace troupe::compat {

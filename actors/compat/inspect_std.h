@@ -1,7 +1,7 @@
 // Lets CAF 0.17 send and print std::optional and std::variant, as CAF 1.x does by itself.
 #pragma once
 
-#include "actors/compat/version.h"
+#include "version.h"
 
 #if !TROUPE_CAF_1
 
@@ -10,10 +10,11 @@
 #include <optional>
 #include <variant>
 
-#include "actors/compat/inspect.h"
-#include "caf/deserializer.hpp"
-#include "caf/detail/stringification_inspector.hpp"
-#include "caf/serializer.hpp"
+#include <caf/deserializer.hpp>
+#include <caf/detail/stringification_inspector.hpp>
+#include <caf/serializer.hpp>
+
+#include "inspect.h"
 
 namespace troupe::compat {
 

@@ -3,15 +3,16 @@
 
 #include <utility>
 
-#include "actors/compat/version.h"
-#include "caf/actor.hpp"
-#include "caf/actor_control_block.hpp"
-#include "caf/mailbox_element.hpp"
-#include "caf/message.hpp"
-#include "caf/message_id.hpp"
-#include "caf/response_promise.hpp"
-#include "caf/result.hpp"
-#include "caf/sec.hpp"
+#include <caf/actor.hpp>
+#include <caf/actor_control_block.hpp>
+#include <caf/mailbox_element.hpp>
+#include <caf/message.hpp>
+#include <caf/message_id.hpp>
+#include <caf/response_promise.hpp>
+#include <caf/result.hpp>
+#include <caf/sec.hpp>
+
+#include "version.h"
 
 namespace troupe::compat {
 

@@ -5,7 +5,7 @@
 // Here a handler costs one small function, and the matching is compiled once.
 #pragma once
 
-#include "actors/compat/shared_messages.h"
+#include "shared_messages.h"
 
 #if !TROUPE_CAF_1
 
@@ -14,7 +14,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "caf/detail/behavior_impl.hpp"
+#include <caf/detail/behavior_impl.hpp>
 
 namespace troupe::compat {
 

@@ -6,7 +6,7 @@
 // CAF 1.x works that way by itself.
 #pragma once
 
-#include "actors/compat/version.h"
+#include "version.h"
 
 #if !TROUPE_CAF_1
 #include <string>
@@ -14,10 +14,10 @@
 #include <typeinfo>
 #include <utility>
 
-#include "caf/mailbox_element.hpp"
-#include "caf/make_message.hpp"
-#include "caf/replies_to.hpp"
-#include "caf/system_messages.hpp"
+#include <caf/mailbox_element.hpp>
+#include <caf/make_message.hpp>
+#include <caf/replies_to.hpp>
+#include <caf/system_messages.hpp>
 #endif
 
 namespace troupe::compat {

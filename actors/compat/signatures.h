@@ -1,15 +1,16 @@
 // The signatures of typed actors: `replies_to<request>::with<response>` and `reacts_to<message>`.
 #pragma once
 
-#include "actors/compat/version.h"
-#include "caf/typed_actor.hpp"
+#include <caf/typed_actor.hpp>
+
+#include "version.h"
 
 #if TROUPE_CAF_1
 #include <type_traits>
 
-#include "caf/result.hpp"
+#include <caf/result.hpp>
 #else
-#include "caf/replies_to.hpp"
+#include <caf/replies_to.hpp>
 #endif
 
 namespace troupe {

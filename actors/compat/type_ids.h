@@ -5,11 +5,11 @@
 #include <string_view>
 #include <type_traits>
 
-#include "actors/compat/version.h"
+#include "version.h"
 
 #if TROUPE_CAF_1
-#include "caf/detail/make_meta_object.hpp"
-#include "caf/type_id.hpp"
+#include <caf/detail/make_meta_object.hpp>
+#include <caf/type_id.hpp>
 #endif
 
 // Troupe takes `type_id_count` ids from here on. To move them, build the library with

@@ -1,7 +1,7 @@
 // Which CAF this build uses. Only this folder may ask.
 #pragma once
 
-#include "caf/config.hpp"
+#include <caf/config.hpp>
 
 // Not by CAF_VERSION, which lacks the major version in 1.0 and 1.1.
 // NOLINTNEXTLINE(cppcoreguidelines-macro-usage): for the preprocessor

@@ -13,9 +13,9 @@
 #include <deque>
 #include <optional>
 
-#include "actors/core/timing.h"
-#include "actors/core/window.h"
-#include "proto/ids.h"
+#include "../../proto/ids.h"
+#include "timing.h"
+#include "window.h"
 
 namespace troupe::core {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <span>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe::core {
 

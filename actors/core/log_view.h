@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe::core {
 

@@ -20,9 +20,10 @@
 #include <span>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
-#include "absl/status/statusor.h"
-#include "actors/core/membership.h"
+#include <absl/functional/function_ref.h>
+#include <absl/status/statusor.h>
+
+#include "membership.h"
 
 namespace troupe::core {
 

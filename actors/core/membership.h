@@ -9,11 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
-#include "absl/status/status.h"
-#include "actors/core/quorum.h"
-#include "actors/core/vote_order.h"
-#include "proto/ids.h"
+#include <absl/functional/function_ref.h>
+#include <absl/status/status.h>
+
+#include "../../proto/ids.h"
+#include "quorum.h"
+#include "vote_order.h"
 
 namespace troupe::core {
 

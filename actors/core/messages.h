@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/core/membership.h"
-#include "actors/core/versions.h"
-#include "proto/batch.h"
-#include "proto/ids.h"
-#include "proto/trace_context.h"
+#include "../../proto/batch.h"
+#include "../../proto/ids.h"
+#include "../../proto/trace_context.h"
+#include "membership.h"
+#include "versions.h"
 
 namespace troupe {
 

@@ -15,9 +15,9 @@
 #include <deque>
 #include <optional>
 
-#include "actors/core/log_view.h"
-#include "actors/core/messages.h"
-#include "actors/core/window.h"
+#include "log_view.h"
+#include "messages.h"
+#include "window.h"
 
 namespace troupe::core {
 

@@ -14,10 +14,11 @@
 #include <variant>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
-#include "absl/status/status.h"
-#include "actors/core/vote_order.h"
-#include "proto/ids.h"
+#include <absl/functional/function_ref.h>
+#include <absl/status/status.h>
+
+#include "../../proto/ids.h"
+#include "vote_order.h"
 
 namespace troupe::core {
 

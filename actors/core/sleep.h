@@ -13,7 +13,7 @@
 #include <set>
 #include <utility>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe::core {
 

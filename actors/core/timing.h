@@ -1,7 +1,7 @@
 // How long a node waits for each event. Names and defaults are openraft's.
 #pragma once
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe::core {
 

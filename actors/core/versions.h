@@ -4,8 +4,8 @@
 #include <map>
 #include <string>
 
-#include "actors/core/membership.h"
-#include "proto/machine_entries.h"
+#include "../../proto/machine_entries.h"
+#include "membership.h"
 
 namespace troupe::core {
 

@@ -3,7 +3,7 @@
 
 #include <compare>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe::core {
 

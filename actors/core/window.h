@@ -18,7 +18,7 @@
 
 #include <array>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe::core {
 

@@ -10,9 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "absl/functional/any_invocable.h"
-#include "absl/functional/function_ref.h"
-#include "actors/messages/messages.h"
+#include <absl/functional/any_invocable.h>
+#include <absl/functional/function_ref.h>
+
+#include "../messages/messages.h"
 
 namespace troupe {
 

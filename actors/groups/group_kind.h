@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/machine.h"
-#include "actors/raft.h"
+#include "../machine.h"
+#include "../raft.h"
 
 namespace troupe {
 

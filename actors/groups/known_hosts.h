@@ -9,8 +9,8 @@
 
 #include "absl/status/statusor.h"
 #include "actors/groups/host_links.h"
-#include "proto/host.pb.h"
 #include "storage/groups/group_storage.h"
+#include "troupe/proto/host.pb.h"
 
 namespace troupe {
 

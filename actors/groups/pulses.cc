@@ -6,8 +6,8 @@
 
 #include "actors/groups/host_survey.h"
 #include "caf/send.hpp"
-#include "proto/host.pb.h"
 #include "proto/trace.h"
+#include "troupe/proto/host.pb.h"
 
 namespace troupe {
 namespace {

@@ -22,8 +22,8 @@
 #include "actors/groups/group_kind.h"
 #include "actors/groups/host_links.h"
 #include "actors/node.h"
-#include "proto/host.pb.h"
 #include "storage/groups/group_storage.h"
+#include "troupe/proto/host.pb.h"
 
 namespace troupe {
 

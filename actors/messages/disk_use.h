@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "caf/error.hpp"
+#include <caf/error.hpp>
 
 namespace troupe {
 

@@ -8,9 +8,9 @@
 
 #include <type_traits>
 
-#include "actors/compat/signatures.h"
-#include "actors/core/messages.h"
-#include "actors/messages/type_ids.h"
+#include "../compat/signatures.h"
+#include "../core/messages.h"
+#include "type_ids.h"
 
 namespace troupe {
 

@@ -4,10 +4,11 @@
 #include <functional>
 #include <memory>
 
-#include "actors/compat/mail.h"
-#include "actors/core/messages.h"
-#include "actors/core/sleep.h"
-#include "caf/actor_addr.hpp"
+#include <caf/actor_addr.hpp>
+
+#include "../compat/mail.h"
+#include "../core/messages.h"
+#include "../core/sleep.h"
 
 namespace troupe {
 

@@ -7,9 +7,10 @@
 //                                leader, server ──apply──► state_machine ──outcome──► clients
 #pragma once
 
-#include "actors/messages/host_messages.h"
-#include "actors/messages/messages.h"
-#include "caf/typed_actor.hpp"
+#include <caf/typed_actor.hpp>
+
+#include "host_messages.h"
+#include "messages.h"
 
 namespace troupe {
 

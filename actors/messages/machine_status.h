@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "actors/core/versions.h"
-#include "proto/ids.h"
-#include "proto/state_digest.h"
+#include "../../proto/ids.h"
+#include "../../proto/state_digest.h"
+#include "../core/versions.h"
 
 namespace troupe {
 

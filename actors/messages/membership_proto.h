@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/core/membership.h"
-#include "proto/wire.pb.h"
+#include "troupe/proto/wire.pb.h"
 
 namespace troupe {
 

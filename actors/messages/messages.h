@@ -13,25 +13,25 @@
 #include <variant>
 #include <vector>
 
-#include "actors/core/chunk_cursor.h"
-#include "actors/core/compaction.h"
-#include "actors/core/log_view.h"
-#include "actors/core/member_change.h"
-#include "actors/core/membership.h"
-#include "actors/core/messages.h"
-#include "actors/messages/disk_use.h"
-#include "actors/messages/errors.h"
-#include "actors/messages/machine_status.h"
-#include "actors/messages/read_mode.h"
-#include "actors/messages/route.h"
-#include "actors/messages/snapshot_messages.h"
-#include "actors/messages/snapshot_progress.h"
-#include "actors/messages/subscription_messages.h"
-#include "actors/messages/type_ids.h"
-#include "actors/messages/usage.h"
-#include "proto/batch.h"
-#include "storage/log_storage.h"
-#include "storage/snapshots/snapshot_file.h"
+#include "../../proto/batch.h"
+#include "../../storage/log_storage.h"
+#include "../../storage/snapshots/snapshot_file.h"
+#include "../core/chunk_cursor.h"
+#include "../core/compaction.h"
+#include "../core/log_view.h"
+#include "../core/member_change.h"
+#include "../core/membership.h"
+#include "../core/messages.h"
+#include "disk_use.h"
+#include "errors.h"
+#include "machine_status.h"
+#include "read_mode.h"
+#include "route.h"
+#include "snapshot_messages.h"
+#include "snapshot_progress.h"
+#include "subscription_messages.h"
+#include "type_ids.h"
+#include "usage.h"
 
 namespace troupe {
 
@@ -509,4 +509,4 @@ struct status {
 
 }  // namespace troupe
 
-#include "actors/messages/wire.h"
+#include "wire.h"

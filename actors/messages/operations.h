@@ -4,8 +4,8 @@
 
 #include <array>
 
-#include "actors/compat/shared_behavior.h"
-#include "actors/messages/type_ids.h"
+#include "../compat/shared_behavior.h"
+#include "type_ids.h"
 
 namespace troupe {
 

@@ -11,8 +11,9 @@
 #include <memory>
 #include <type_traits>
 
-#include "actors/compat/mail.h"
-#include "caf/actor_cast.hpp"
+#include <caf/actor_cast.hpp>
+
+#include "../compat/mail.h"
 
 namespace troupe {
 

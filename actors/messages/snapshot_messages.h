@@ -5,11 +5,12 @@
 #include <optional>
 #include <string>
 
-#include "actors/core/compaction.h"
-#include "caf/actor_control_block.hpp"
-#include "proto/file_place.h"
-#include "proto/ids.h"
-#include "storage/snapshots/snapshot_file.h"
+#include <caf/actor_control_block.hpp>
+
+#include "../../proto/file_place.h"
+#include "../../proto/ids.h"
+#include "../../storage/snapshots/snapshot_file.h"
+#include "../core/compaction.h"
 
 namespace troupe {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/errors.h"
-#include "proto/ids.h"
+#include "../../proto/ids.h"
+#include "errors.h"
 
 namespace troupe {
 

@@ -5,8 +5,8 @@
 
 #include <memory>
 
-#include "actors/compat/type_ids.h"
-#include "actors/core/messages.h"
+#include "../compat/type_ids.h"
+#include "../core/messages.h"
 
 namespace troupe {
 

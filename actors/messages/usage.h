@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe {
 

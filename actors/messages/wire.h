@@ -9,12 +9,13 @@
 #include <string>
 #include <vector>
 
-#include "actors/compat/inspect.h"
-#include "actors/messages/exchanges.h"
-#include "actors/messages/operations.h"
-#include "caf/allowed_unsafe_message_type.hpp"
-#include "caf/error.hpp"
-#include "caf/sec.hpp"
+#include <caf/allowed_unsafe_message_type.hpp>
+#include <caf/error.hpp>
+#include <caf/sec.hpp>
+
+#include "../compat/inspect.h"
+#include "exchanges.h"
+#include "operations.h"
 
 namespace troupe {
 namespace wire {

@@ -6,7 +6,7 @@
 #include "actors/core/time_offset.h"
 #include "actors/messages/errors.h"
 #include "actors/messages/wire.h"
-#include "proto/wire.pb.h"
+#include "troupe/proto/wire.pb.h"
 
 namespace troupe::wire {
 

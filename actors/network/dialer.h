@@ -5,9 +5,10 @@
 #include <memory>
 #include <string>
 
-#include "absl/status/statusor.h"
-#include "actors/messages/messages.h"
-#include "caf/typed_actor.hpp"
+#include <absl/status/statusor.h>
+#include <caf/typed_actor.hpp>
+
+#include "../messages/messages.h"
 
 namespace troupe {
 

@@ -6,9 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/status.h"
-#include "absl/status/statusor.h"
-#include "actors/network/tls/tls.h"
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include "tls/tls.h"
 
 namespace troupe {
 

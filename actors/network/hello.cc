@@ -1,6 +1,6 @@
 #include "actors/network/hello.h"
 
-#include "proto/wire.pb.h"
+#include "troupe/proto/wire.pb.h"
 
 namespace troupe {
 

@@ -4,8 +4,9 @@
 #include <memory>
 #include <string>
 
-#include "absl/status/statusor.h"
-#include "actors/spans.h"
+#include <absl/status/statusor.h>
+
+#include "../spans.h"
 
 namespace troupe {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/board/histogram.h"
+#include "../board/histogram.h"
 
 namespace troupe {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "actors/group_host.h"
+#include "../group_host.h"
 
 namespace troupe {
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "actors/prometheus/exposition.h"
-#include "actors/raft.h"
+#include "../raft.h"
+#include "exposition.h"
 
 namespace troupe {
 

@@ -7,11 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/status.h"
-#include "actors/machine.h"
-#include "actors/replicated/client.h"
-#include "actors/replicated/program_types.h"
-#include "actors/replicated/request_kind.h"
+#include <absl/status/status.h>
+
+#include "../machine.h"
+#include "client.h"
+#include "program_types.h"
+#include "request_kind.h"
 
 namespace troupe {
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/machine.h"
-#include "actors/replicated/actor_description.h"
-#include "actors/replicated/agenda.h"
-#include "actors/replicated/own_entries.h"
-#include "actors/replicated/snapshot_section.h"
+#include "../machine.h"
+#include "actor_description.h"
+#include "agenda.h"
+#include "own_entries.h"
+#include "snapshot_section.h"
 
 namespace troupe {
 

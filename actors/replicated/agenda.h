@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/replicated/call_table.h"
-#include "actors/replicated/client_table.h"
-#include "proto/ids.h"
+#include "../../proto/ids.h"
+#include "call_table.h"
+#include "client_table.h"
 
 namespace troupe {
 

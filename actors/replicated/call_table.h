@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "actors/replicated/own_entries.h"
-#include "actors/replicated/program_types.h"
+#include "own_entries.h"
+#include "program_types.h"
 
 namespace troupe {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "actors/compat/inspect.h"
+#include "../compat/inspect.h"
 
 namespace troupe {
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/replicated/client.h"
-#include "actors/replicated/program_types.h"
-#include "proto/ids.h"
+#include "../../proto/ids.h"
+#include "client.h"
+#include "program_types.h"
 
 namespace troupe {
 

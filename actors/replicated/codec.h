@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/replicated/reader.h"
-#include "actors/replicated/writer.h"
+#include "reader.h"
+#include "writer.h"
 
 namespace troupe::codec {
 

@@ -5,8 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "absl/status/statusor.h"
-#include "actors/replicated/schema.h"
+#include <absl/status/statusor.h>
+
+#include "schema.h"
 
 namespace troupe::codec {
 

@@ -9,8 +9,8 @@
 #include <typeindex>
 #include <vector>
 
-#include "actors/replicated/codec.h"
-#include "actors/replicated/schema.h"
+#include "codec.h"
+#include "schema.h"
 
 namespace troupe {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/replicated/agenda.h"
-#include "actors/replicated/entries.h"
-#include "actors/replicated/struct_options.h"
+#include "agenda.h"
+#include "entries.h"
+#include "struct_options.h"
 
 namespace troupe {
 

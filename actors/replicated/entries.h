@@ -6,9 +6,10 @@
 #include <string_view>
 #include <typeinfo>
 
-#include "actors/replicated/describe.h"
-#include "caf/error.hpp"
-#include "proto/machine_entries.h"
+#include <caf/error.hpp>
+
+#include "../../proto/machine_entries.h"
+#include "describe.h"
 
 namespace troupe {
 

@@ -6,10 +6,11 @@
 #include <utility>
 #include <variant>
 
-#include "actors/compat/signatures.h"
-#include "actors/replicated/actor_description.h"
-#include "actors/replicated/effects.h"
-#include "caf/expected.hpp"
+#include <caf/expected.hpp>
+
+#include "../compat/signatures.h"
+#include "actor_description.h"
+#include "effects.h"
 
 namespace troupe {
 

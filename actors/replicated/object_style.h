@@ -11,7 +11,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "actors/compat/inspect.h"
+#include "../compat/inspect.h"
 
 namespace troupe::codec {
 

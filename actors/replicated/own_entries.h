@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/replicated/entries.h"
-#include "proto/frames.h"
+#include "../../proto/frames.h"
+#include "entries.h"
 
 namespace troupe {
 

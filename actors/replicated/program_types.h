@@ -8,9 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/statusor.h"
-#include "actors/replicated/conversion.h"
-#include "actors/replicated/entries.h"
+#include <absl/status/statusor.h>
+
+#include "conversion.h"
+#include "entries.h"
 
 namespace troupe {
 

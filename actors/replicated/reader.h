@@ -12,8 +12,8 @@
 #include <string_view>
 #include <variant>
 
-#include "actors/replicated/object_style.h"
-#include "actors/replicated/storable.h"
+#include "object_style.h"
+#include "storable.h"
 
 namespace troupe::codec {
 

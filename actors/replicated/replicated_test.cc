@@ -4,7 +4,7 @@
 #include "actors/raft_fixture.h"
 #include "actors/replicated/front.h"
 #include "actors/replicated/protobuf.h"
-#include "proto/wire.pb.h"
+#include "troupe/proto/wire.pb.h"
 
 namespace shop {
 

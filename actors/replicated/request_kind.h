@@ -4,12 +4,13 @@
 #include <optional>
 #include <string>
 
-#include "actors/compat/mail.h"
-#include "actors/messages/errors.h"
-#include "caf/message.hpp"
-#include "proto/frames.h"
-#include "proto/ids.h"
-#include "proto/trace_context.h"
+#include <caf/message.hpp>
+
+#include "../../proto/frames.h"
+#include "../../proto/ids.h"
+#include "../../proto/trace_context.h"
+#include "../compat/mail.h"
+#include "../messages/errors.h"
 
 namespace troupe {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/machine.h"
+#include "../machine.h"
 
 namespace troupe {
 

@@ -8,8 +8,8 @@
 #include <type_traits>
 #include <variant>
 
-#include "actors/replicated/client.h"
-#include "proto/ids.h"
+#include "../../proto/ids.h"
+#include "client.h"
 
 namespace troupe {
 

@@ -8,10 +8,11 @@
 #include <utility>
 #include <vector>
 
-#include "actors/compat/inspect_std.h"
-#include "actors/replicated/actor_machine.h"
-#include "actors/replicated/handler.h"
-#include "caf/typed_actor.hpp"
+#include <caf/typed_actor.hpp>
+
+#include "../compat/inspect_std.h"
+#include "actor_machine.h"
+#include "handler.h"
 
 namespace troupe {
 

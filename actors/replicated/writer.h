@@ -12,9 +12,9 @@
 #include <variant>
 #include <vector>
 
-#include "actors/replicated/object_style.h"
-#include "actors/replicated/reader.h"
-#include "actors/replicated/storable.h"
+#include "object_style.h"
+#include "reader.h"
+#include "storable.h"
 
 namespace troupe::codec {
 

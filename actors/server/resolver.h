@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "actors/messages/interfaces.h"
+#include "../messages/interfaces.h"
 
 namespace troupe {
 

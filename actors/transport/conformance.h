@@ -14,11 +14,11 @@
 #include <set>
 #include <thread>
 
+#include <caf/actor_system.hpp>
 #include <gtest/gtest.h>
 
-#include "actors/transport_network.h"
-#include "caf/actor_system.hpp"
-#include "storage/memory_storage.h"
+#include "../../storage/memory_storage.h"
+#include "../transport_network.h"
 
 namespace troupe {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "actors/messages/messages.h"
-#include "proto/wire.pb.h"
+#include "troupe/proto/wire.pb.h"
 
 namespace troupe {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/log_storage.h"
+#include "../log_storage.h"
 
 namespace troupe::storage {
 

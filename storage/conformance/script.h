@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "storage/conformance/crash_oracle.h"
-#include "storage/log_storage.h"
+#include "../log_storage.h"
+#include "crash_oracle.h"
 
 namespace troupe::storage {
 

@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-#include "storage/env/env.h"
+#include "env.h"
 
 namespace troupe::storage {
 

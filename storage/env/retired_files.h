@@ -16,7 +16,7 @@
 
 #include <absl/status/status.h>
 
-#include "storage/env/env.h"
+#include "env.h"
 
 namespace troupe::storage {
 

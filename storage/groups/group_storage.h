@@ -21,11 +21,11 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
-#include "proto/ids.h"
-#include "storage/env/env.h"
-#include "storage/env/posix_env.h"
-#include "storage/log_storage.h"
-#include "storage/snapshots/snapshot_store.h"
+#include "../../proto/ids.h"
+#include "../env/env.h"
+#include "../env/posix_env.h"
+#include "../log_storage.h"
+#include "../snapshots/snapshot_store.h"
 
 namespace troupe::storage {
 

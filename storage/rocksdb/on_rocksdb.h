@@ -10,9 +10,9 @@
 #include <absl/status/statusor.h>
 #include <rocksdb/options.h>
 
-#include "proto/ids.h"
-#include "storage/env/posix_env.h"
-#include "storage/log_storage.h"
+#include "../../proto/ids.h"
+#include "../env/posix_env.h"
+#include "../log_storage.h"
 
 namespace troupe::storage {
 

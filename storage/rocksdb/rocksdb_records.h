@@ -17,8 +17,8 @@
 #include <absl/status/statusor.h>
 #include <rocksdb/status.h>
 
-#include "proto/batch.h"
-#include "storage/identity.h"
+#include "../../proto/batch.h"
+#include "../identity.h"
 
 namespace troupe::storage {
 

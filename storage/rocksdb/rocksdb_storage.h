@@ -22,12 +22,12 @@
 #include <absl/status/statusor.h>
 #include <rocksdb/db.h>
 
-#include "proto/recent_batches.h"
-#include "storage/env/posix_env.h"
-#include "storage/leader_runs.h"
-#include "storage/log_storage.h"
-#include "storage/rocksdb/rocksdb_records.h"
-#include "storage/rocksdb/sync_mark.h"
+#include "../../proto/recent_batches.h"
+#include "../env/posix_env.h"
+#include "../leader_runs.h"
+#include "../log_storage.h"
+#include "rocksdb_records.h"
+#include "sync_mark.h"
 
 namespace troupe::storage {
 

@@ -15,7 +15,7 @@
 #include <absl/status/statusor.h>
 #include <rocksdb/file_system.h>
 
-#include "proto/ids.h"
+#include "../../proto/ids.h"
 
 namespace troupe::storage {
 

@@ -13,8 +13,8 @@
 
 #include <absl/status/statusor.h>
 
-#include "proto/file_place.h"
-#include "storage/env/env.h"
+#include "../../proto/file_place.h"
+#include "../env/env.h"
 
 namespace troupe::storage {
 

@@ -20,10 +20,10 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
-#include "proto/ids.h"
-#include "proto/machine_entries.h"
-#include "storage/env/env.h"
-#include "storage/snapshots/links.h"
+#include "../../proto/ids.h"
+#include "../../proto/machine_entries.h"
+#include "../env/env.h"
+#include "links.h"
 
 namespace troupe::storage {
 

@@ -26,9 +26,9 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
-#include "storage/env/env.h"
-#include "storage/env/retired_files.h"
-#include "storage/snapshots/snapshot_file.h"
+#include "../env/env.h"
+#include "../env/retired_files.h"
+#include "snapshot_file.h"
 
 namespace troupe::storage {
 

@@ -9,8 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/status.h"
-#include "actors/machine.h"
+#include <absl/status/status.h>
+
+#include "../../actors/machine.h"
 
 namespace troupe {
 

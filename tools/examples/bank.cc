@@ -2,7 +2,7 @@
 //   bank --troupe.id=1 --troupe.cluster=1=a:7101,2=b:7101,3=c:7101 --troupe.data-dir=DIR
 #include <iostream>
 
-#include "actors/replicated_actor.h"
+#include <troupe/actors/replicated_actor.h>
 
 struct deposit {
   std::string name;

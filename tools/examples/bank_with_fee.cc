@@ -3,7 +3,7 @@
 #include <iostream>
 #include <map>
 
-#include "actors/replicated.h"
+#include <troupe/actors/replicated.h>
 
 struct deposit {
   std::string name;

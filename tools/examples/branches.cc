@@ -6,7 +6,7 @@
 #include <iostream>
 #include <sstream>
 
-#include "actors/replicated.h"
+#include <troupe/actors/replicated.h>
 
 using branches::branch;
 

@@ -2,7 +2,7 @@
 // other. If that refuses it, the money goes back.
 #pragma once
 
-#include "actors/replicated_actor.h"
+#include <troupe/actors/replicated_actor.h>
 
 namespace branches {
 

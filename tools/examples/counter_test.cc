@@ -1,8 +1,7 @@
 // How a program tests its own replicated actor in the simulation.
 #include <gtest/gtest.h>
-
-#include "actors/replicated.h"
-#include "testing/kit/kit.h"
+#include <troupe/actors/replicated.h>
+#include <troupe/testing/kit/kit.h>
 
 struct add {
   int64_t amount = 0;

@@ -4,10 +4,11 @@
 #include <iostream>
 #include <syncstream>
 
-#include "absl/strings/numbers.h"
-#include "actors/replicated.h"
-#include "actors/transport_network.h"
-#include "storage/on_disk.h"
+#include <absl/strings/numbers.h>
+#include <troupe/actors/replicated.h>
+#include <troupe/actors/transport_network.h>
+#include <troupe/storage/on_disk.h>
+
 #include "tools/examples/zeromq_transport.h"
 
 using namespace troupe;

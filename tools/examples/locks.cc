@@ -4,7 +4,7 @@
 
 #include <iostream>
 
-#include "caf/event_based_actor.hpp"
+#include <caf/event_based_actor.hpp>
 
 caf::behavior client(caf::event_based_actor* self, const troupe::replicated<locks::service>& all) {
   self->set_error_handler([](const caf::error& e) {

@@ -1,7 +1,7 @@
 // A lock service. A lock passes to the next client when its holder releases it or is gone.
 #pragma once
 
-#include "actors/replicated_actor.h"
+#include <troupe/actors/replicated_actor.h>
 
 namespace locks {
 

@@ -4,9 +4,9 @@
 //            --troupe.cluster=1=127.0.0.1:7301,2=127.0.0.1:7302,3=127.0.0.1:7303
 #include <iostream>
 
-#include "actors/replicated_actor.h"
-#include "caf/event_based_actor.hpp"
-#include "caf/io/middleman.hpp"
+#include <caf/event_based_actor.hpp>
+#include <caf/io/middleman.hpp>
+#include <troupe/actors/replicated_actor.h>
 
 struct add {
   int64_t amount = 0;

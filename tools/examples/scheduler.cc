@@ -7,7 +7,7 @@
 #include <deque>
 #include <iostream>
 
-#include "actors/replicated.h"
+#include <troupe/actors/replicated.h>
 
 using namespace std::chrono_literals;
 

@@ -6,7 +6,7 @@
 #include <iostream>
 #include <thread>
 
-#include "actors/replicated.h"
+#include <troupe/actors/replicated.h>
 
 struct add {
   std::string key;

@@ -2,10 +2,10 @@
 // and a read.
 #include <iostream>
 
-#include "actors/in_process.h"
-#include "actors/node.h"
-#include "caf/actor_system.hpp"
-#include "storage/memory_storage.h"
+#include <caf/actor_system.hpp>
+#include <troupe/actors/in_process.h>
+#include <troupe/actors/node.h>
+#include <troupe/storage/memory_storage.h>
 
 using namespace troupe;
 using namespace std::chrono_literals;

@@ -9,10 +9,10 @@
 #include <map>
 #include <sstream>
 
-#include "actors/node.h"
-#include "actors/remote.h"
-#include "caf/actor_system.hpp"
-#include "storage/on_disk.h"
+#include <caf/actor_system.hpp>
+#include <troupe/actors/node.h>
+#include <troupe/actors/remote.h>
+#include <troupe/storage/on_disk.h>
 
 using namespace troupe;
 using namespace std::chrono_literals;

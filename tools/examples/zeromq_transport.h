@@ -7,7 +7,7 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/transport.h"
+#include <troupe/actors/transport.h>
 
 class zeromq_transport final : public troupe::transport {
  public:

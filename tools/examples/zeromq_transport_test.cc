@@ -2,7 +2,7 @@
 
 #include <random>
 
-#include "actors/transport/conformance.h"
+#include <troupe/actors/transport/conformance.h>
 
 namespace troupe {
 namespace {

@@ -1,6 +1,7 @@
 """The checks: each takes a file's path from the root and its text, and yields (line, problem)."""
 
 import itertools
+import os
 import re
 from collections.abc import Iterable, Iterator
 
@@ -151,12 +152,31 @@ def folders_without_readme(paths: Iterable[str]) -> Iterator[str]:
                 yield folder or '.'
 
 
+def included_by(path: str, texts: dict[str, str]) -> list[str]:
+    """The paths from the root of what a file includes in quotes. Its own folder is tried first."""
+    names = _INCLUDE.findall(texts.get(path, ''))
+    return [_beside(path, name) if _beside(path, name) in texts else name for name in names]
+
+
+def _beside(path: str, name: str) -> str:
+    return os.path.normpath(os.path.join(os.path.dirname(path), name))
+
+
+def public_includes(texts: dict[str, str], public: set[str]) -> Iterator[tuple[str, int, str]]:
+    """Checks the rule of tools/include/README.md. Yields (path, line, problem)."""
+    for path in sorted(public):
+        for found in _INCLUDE.finditer(texts[path]):
+            if _beside(path, found[1]) not in public:
+                yield (path, cpp_text.line_of(texts[path], found.start()),
+                       f'"{found[1]}" is no relative path of a header in tools/include/headers.bzl')
+
+
 def folder_cycles(texts: dict[str, str]) -> Iterator[str]:
     """Yields the pairs of folders whose product code includes each other, unless one is inside."""
     uses = {(path.rpartition('/')[0], header.rpartition('/')[0]): path
-            for path, text in texts.items()
+            for path in texts
             if path.endswith(('.h', '.cc')) and not re.search(r'_test\.cc$|fixture|bench', path)
-            for header in _INCLUDE.findall(text) if '/' in header}
+            for header in included_by(path, texts) if '/' in header}
     for (a, b), path in sorted(uses.items()):
         if a < b and (b, a) in uses and not b.startswith(a + '/'):
             yield f'{a} and {b} include each other: see {path} and {uses[b, a]}'
@@ -167,7 +187,7 @@ def lone_headers(texts: dict[str, str], older: set[str]) -> set[str]:
     seen: set[str] = set()
     todo = [path for path in texts if path.endswith('.cc') and path not in older]
     while todo:
-        included = set(_INCLUDE.findall(texts.get(todo.pop(), '')))
+        included = set(included_by(todo.pop(), texts))
         todo += included - seen
         seen |= included
     return {path for path in texts if path.endswith('.h')} - older - seen

@@ -56,6 +56,12 @@ class LintTest(unittest.TestCase):
         found = list(checks.folder_cycles({path: read(path) for path in self.files}))
         self.assertFalse(found, '\n' + '\n'.join(found))
 
+    def test_public_headers_include_each_other_by_relative_path(self):
+        texts = {path: read(path) for path in self.files}
+        found = [f'{path}:{line}: {problem}' for path, line, problem
+                 in checks.public_includes(texts, listed_in('tools/include/headers.bzl'))]
+        self.assertFalse(found, '\n' + '\n'.join(found))
+
     def test_clang_tidy_reads_every_new_header(self):
         lone = checks.lone_headers({path: read(path) for path in self.files},
                                    listed_in('tools/lint/older_files.bzl'))

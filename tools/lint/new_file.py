@@ -66,7 +66,8 @@ def clang_tidy(path: str, new: list[str], config: str, options: list[str],
     read = _prerequisites(make_rule)
     if best := precompiled_for(read, precompiled):
         options = [*options, '-include-pch', best]
-    headers = '|'.join(re.escape(each) for each in new)
+    # By name alone, because a relative #include gives a header another path.
+    headers = '|'.join(re.escape(os.path.basename(each)) for each in new)
     code, said, log = _run('clang-tidy-22', '--quiet', f'--config-file={config}',
                            f'--header-filter=(^|/)({headers})$', path, '--', '-Wshadow', *options)
     places = _places(path)

@@ -17,9 +17,10 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/status.h"
-#include "absl/status/statusor.h"
-#include "actors/network/tls/hello_guard.h"
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include "hello_guard.h"
 
 struct ssl_ctx_st;  // OpenSSL's SSL_CTX
 struct ssl_st;      // OpenSSL's SSL

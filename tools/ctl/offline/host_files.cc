@@ -8,7 +8,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/groups/host_survey.h"
-#include "proto/host.pb.h"
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/groups/host_directory.h"
@@ -18,6 +17,7 @@
 #include "tools/ctl/groups/host_commands.h"
 #include "tools/ctl/offline/recover_command.h"
 #include "tools/ctl/offline/volume.h"
+#include "troupe/proto/host.pb.h"
 
 namespace troupe::tools {
 namespace {

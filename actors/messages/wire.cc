@@ -20,7 +20,7 @@ class on_stack {
  private:
   alignas(std::max_align_t) char block_[1024];
   google::protobuf::Arena arena_{block_, sizeof block_};
-  Header* header_ = google::protobuf::Arena::CreateMessage<Header>(&arena_);
+  Header* header_ = Header::default_instance().New(&arena_);
 };
 
 // A client's message has one payload: its frames.

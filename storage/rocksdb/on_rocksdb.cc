@@ -9,6 +9,8 @@
 #include <rocksdb/table.h>
 
 #include "storage/engine_check.h"
+#include "storage/rocksdb/rocksdb_format.h"
+#include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_storage.h"
 #include "storage/try.h"
 
@@ -32,9 +34,9 @@ absl::StatusOr<std::unique_ptr<rocksdb::DB>> open_database(env& files, const std
     return absl::DataLossError(absl::StrCat(path, "/CURRENT: it is missing"));
   auto o = options_for_a_log();
   o.create_if_missing = !used;
-  rocksdb::DB* db = nullptr;
-  TROUPE_TRY(status_of(rocksdb::DB::Open(o, path, &db), path));
-  return std::unique_ptr<rocksdb::DB>(db);
+  std::unique_ptr<rocksdb::DB> db;
+  TROUPE_TRY(status_of(open_rocksdb_database(o, path, db), path));
+  return db;
 }
 
 }  // namespace
@@ -44,11 +46,10 @@ rocksdb::Options options_for_a_log() {
   o.write_buffer_size = 32 << 20;
   o.max_write_buffer_number = 2;
   o.level0_file_num_compaction_trigger = 2;
-  o.compression = rocksdb::kNoCompression;
   rocksdb::BlockBasedTableOptions table;
   table.no_block_cache = true;
   table.block_size = 64 << 10;
-  o.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  pin_rocksdb_format(o, table, rocksdb_compression::none);
   o.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   o.max_bgerror_resume_count = 0;
   o.stats_dump_period_sec = 0;

@@ -10,6 +10,7 @@
 
 #include "storage/rocksdb/on_rocksdb.h"
 #include "storage/rocksdb/rocksdb_on_env.h"
+#include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_storage.h"
 
 namespace troupe::storage {
@@ -43,10 +44,10 @@ class rocksdb_on_memory {
   absl::StatusOr<std::unique_ptr<rocksdb::DB>> open_database() {
     auto with = database;
     with.env = env_.get();
-    rocksdb::DB* db = nullptr;
-    const auto s = rocksdb::DB::Open(with, dir, &db);
+    std::unique_ptr<rocksdb::DB> db;
+    const auto s = open_rocksdb_database(with, dir, db);
     if (!s.ok()) return status_of(s, dir);
-    return std::unique_ptr<rocksdb::DB>(db);
+    return db;
   }
   // The same with several column families, whose handles the caller destroys.
   auto open_families(const std::vector<std::string>& names) {

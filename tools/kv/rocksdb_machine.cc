@@ -10,6 +10,7 @@
 #include "rocksdb/table.h"
 #include "rocksdb/utilities/table_properties_collectors.h"
 #include "storage/env/posix_env.h"
+#include "storage/rocksdb/rocksdb_format.h"
 #include "storage/try.h"
 #include "tools/kv/snapshot/snapshot.h"
 #include "tools/kv/store/rocksdb/rocksdb_digest.h"
@@ -30,7 +31,6 @@ rocksdb::Options options_for_a_machine(const database_memory& memory) {
   o.write_buffer_size = memory.write_buffer;
   o.max_write_buffer_number = 2;
   o.level_compaction_dynamic_level_bytes = true;
-  o.compression = rocksdb::kLZ4Compression;
   o.max_open_files = machine_files;
   o.bytes_per_sync = 1 << 20;
   o.allow_fallocate = false;  // a small table would take the room of a full one
@@ -58,7 +58,7 @@ rocksdb::Options options_for_a_machine(const database_memory& memory) {
   table.cache_index_and_filter_blocks = true;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
   table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
-  o.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  storage::pin_rocksdb_format(o, table, storage::rocksdb_compression::lz4);
   return o;
 }
 

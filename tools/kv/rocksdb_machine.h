@@ -8,8 +8,8 @@
 //   <dir>/damaged      an empty mark: the state was found to be corrupt while it was in use
 //
 // After a crash the state is an earlier one, and the node applies the log from there again. A state
-// that belongs to another log, or that cannot be opened, is deleted. The node then makes a new one
-// from its snapshot and log.
+// that belongs to another log, or that is corrupt, is deleted. The node then makes a new one from
+// its snapshot and log. A state or snapshot in a newer format of RocksDB is kUnimplemented.
 //
 // One thread at a time. Errors of the disk are thrown (rocksdb_error.h), and end the node.
 #pragma once

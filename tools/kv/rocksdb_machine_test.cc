@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "rocksdb/file_system.h"
+#include "storage/rocksdb/table_footers.h"
 #include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
 #include "tools/kv/testing/any_machine.h"
 #include "tools/kv/testing/random_commands.h"
@@ -172,6 +173,42 @@ TEST_F(rocksdb_directory_test, a_state_that_does_not_open_is_thrown_away) {
     EXPECT_EQ(m->applied(), log_index(0));
     EXPECT_EQ(m->data().size(), 0u);
   }
+}
+
+TEST_F(rocksdb_directory_test, a_state_has_table_format_5) {
+  set(*open(1), log_index(7), "k");
+  std::ifstream table(*storage::tables_in(dir_ + "/state").begin());
+  EXPECT_EQ(table.seekg(-12, std::ios::end).get(), 5);
+}
+
+TEST_F(rocksdb_directory_test, a_state_of_a_newer_rocksdb_is_refused_and_kept) {
+  set(*open(1), log_index(7), "k");
+  const auto tables = storage::tables_in(dir_ + "/state");
+  storage::give_newer_format(*tables.begin());
+  const auto opened = rocksdb_machine::open({.dir = dir_, .incarnation = 1}).status();
+  EXPECT_TRUE(absl::IsUnimplemented(opened)) << opened;
+  EXPECT_EQ(storage::tables_in(dir_ + "/state"), tables);
+}
+
+TEST_F(rocksdb_directory_test, a_state_with_a_corrupt_format_version_is_thrown_away) {
+  set(*open(1), log_index(7), "k");
+  storage::corrupt_format_version(*storage::tables_in(dir_ + "/state").begin());
+  EXPECT_EQ(open(1)->applied(), log_index(0));
+}
+
+// After kDataLoss a node would quarantine the snapshot and ask for it again.
+TEST_F(rocksdb_directory_test, a_snapshot_of_a_newer_rocksdb_is_not_corrupt_and_changes_nothing) {
+  const auto receiver = open(1);
+  set(*receiver, log_index(3), "old");
+  rocksdb_machine_options o{.dir = dir_ + "/sender"};
+  o.database.file_checksum_gen_factory = nullptr;  // or the sender would notice the change
+  const auto sender = *rocksdb_machine::open(o);
+  set(*sender, log_index(7), "new");
+  const auto snapshot = sender->begin_snapshot();
+  storage::give_newer_format(*storage::tables_in(o.dir + "/checkpoint").begin());
+  const auto restored = receiver->restore(*snapshot);
+  EXPECT_TRUE(absl::IsUnimplemented(restored)) << restored;
+  EXPECT_EQ(receiver->applied(), log_index(3));
 }
 
 TEST_F(rocksdb_directory_test, it_can_start_anew) {

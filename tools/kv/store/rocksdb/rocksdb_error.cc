@@ -16,6 +16,7 @@ absl::Status status_of(const rocksdb::Status& s, const std::string& path) {
   auto code = absl::StatusCode::kUnknown;
   if (s.IsCorruption()) code = absl::StatusCode::kDataLoss;
   if (s.IsNoSpace()) code = absl::StatusCode::kResourceExhausted;
+  if (s.IsNotSupported()) code = absl::StatusCode::kUnimplemented;
   return {code, text_of(path, s.ToString())};
 }
 

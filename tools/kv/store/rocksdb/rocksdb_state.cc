@@ -2,6 +2,7 @@
 
 #include "proto/trace.h"
 #include "rocksdb/write_batch.h"
+#include "storage/rocksdb/rocksdb_open.h"
 #include "storage/try.h"
 #include "tools/kv/format/big_endian.h"
 #include "tools/kv/format/plain_bytes.h"
@@ -93,12 +94,9 @@ rocksdb_state::rocksdb_state(std::unique_ptr<rocksdb::DB> db, const state_header
 
 absl::StatusOr<std::unique_ptr<rocksdb_state>> rocksdb_state::open(const rocksdb::Options& options,
                                                                    const std::string& path) {
-  rocksdb::DB* raw = nullptr;
-  const auto opened = rocksdb::DB::Open(options, path, &raw);
-  auto db = std::unique_ptr<rocksdb::DB>(raw);
-  // Another version of RocksDB wrote it, or it is not a machine's database.
-  const bool no_database =
-      opened.IsInvalidArgument() || opened.IsNotSupported() || opened.IsPathNotFound();
+  std::unique_ptr<rocksdb::DB> db;
+  const auto opened = storage::open_rocksdb_database(options, path, db);
+  const bool no_database = opened.IsInvalidArgument() || opened.IsPathNotFound();
   if (no_database) return absl::DataLossError("the database " + path + ": " + opened.ToString());
   if (!opened.ok()) return status_of(opened, path);
   TROUPE_TRY_LET(const auto header, read_header(*db));

@@ -29,7 +29,8 @@ namespace troupe::kv {
 class rocksdb_state {
  public:
   // Opens the database at `path`, or creates an empty one if the options say so. kDataLoss where it
-  // is corrupt or not the state of a machine; other errors are those of the disk.
+  // is corrupt or not the state of a machine, kUnimplemented where a newer RocksDB wrote it; other
+  // errors are those of the disk.
   static absl::StatusOr<std::unique_ptr<rocksdb_state>> open(const rocksdb::Options& options,
                                                              const std::string& path);
 

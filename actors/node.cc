@@ -104,7 +104,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
   shared.board->post(
       [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning.committed; });
-  shared.facts->machine.checked = system.clock().now();
+  shared.facts->machine.checked = shared.board->measured().checked = system.clock().now();
   const auto policy = shared.policy = policy_for(options.replica, options.id, shared.board);
   shared.store = spawn_at<log_store>(
       system, for_log_store(system, shared),

@@ -76,6 +76,7 @@ raft_errc raft::on_cluster_leader_change(std::function<void(leader_id, leader_id
 raft_errc raft::while_leading(std::function<void(const leader_lease&)> start,
                               std::function<void(const leader_lease&)> stop) {
   caf::anon_send(p_->server, configure{.uses_lease = true});
+  p_->board->measured().lease_wanted = true;
   return p_->board->follow(
       [start = std::move(start), stop = std::move(stop),
        held = std::optional<leader_lease>()](const troupe::metrics& m) mutable {

@@ -49,6 +49,17 @@ struct measurements {
   }
   // How long the sync has taken so far that runs now; 0: none does.
   duration syncing(instant now) const { return std::max(duration(), now - sync_began.load()); }
+
+  // Copies of the actors' own facts, which only programs read.
+  std::atomic<log_index> applied{};  // the end of the last batch that the machine has finished
+  // How long the last append of this follower took until it was durable; max: there was none.
+  std::atomic<duration> follower_write{duration::max()};
+  std::atomic<instant> checked{};          // when states were last compared, or the node started
+  std::atomic<byte_count> room{no_bound};  // what the disk can still take; 0 while it is full
+  // While the disk is full: what commands may take of the log's reserve, as of the last sync.
+  std::atomic<uint64_t> spare{0};
+  std::atomic<bool> short_of_space{false};  // this node leads, and metrics::short_of_space holds
+  std::atomic<bool> lease_wanted{false};    // the program has called raft::while_leading
 };
 
 }  // namespace troupe

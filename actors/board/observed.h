@@ -102,6 +102,7 @@ class observed {
   const std::string& group_name() const { return group_name_; }  // empty at a plain node
   const measurements& measured() const { return measured_; }
   // Facts of them that are asked for with each request.
+  bool disk_full() const { return read(&metrics::disk_full); }
   std::optional<std::chrono::seconds> time_offset() const;
   caf::actor_addr leader() const;
   // Whether the node has stopped taking requests.

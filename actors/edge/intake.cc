@@ -97,6 +97,11 @@ std::vector<intake::load> intake::take_if(absl::FunctionRef<bool(const load&)> w
   return taken;
 }
 
+bool intake::empty() {
+  std::lock_guard lock(mutex_);
+  return loads_.empty();
+}
+
 bool intake::is_crowded() {
   constexpr size_t many_loads = 16;
   std::lock_guard lock(mutex_);

@@ -77,6 +77,7 @@ class intake {
   void set_deadlines(instant now);
   // Removes the loads for which `wanted` holds.
   std::vector<load> take_if(absl::FunctionRef<bool(const load&)> wanted);
+  bool empty();
   // So many loads wait that a further one would cost throughput.
   bool is_crowded();
   // Returns what waits, and takes nothing from now on.

@@ -370,7 +370,7 @@ void leader::publish() {
     m.lease = lease;
     if (m.asleep) m.woke_at = published_;
     m.asleep = sleep_.is_asleep();
-    m.short_of_space = space_.is_short();
+    m.short_of_space = node().board->measured().short_of_space = space_.is_short();
     m.quorum_acked = acked;
     std::erase_if(m.replication, [&](const auto& p) { return !peers.contains(p.first); });
     for (const auto& [id, actor] : peers) m.replication[id].heard = protocol_.last_heard(id);

@@ -232,7 +232,9 @@ void log_store::sync_round::finish(observed& board, log_progress& progress, comp
   });
   progress.durable.store(last);
   if (!waiting.empty() && waiting.front().reply) {
-    progress.write_time.store(now - waiting.front().reply->since, std::memory_order_relaxed);
+    const duration write_time = now - waiting.front().reply->since;
+    progress.write_time.store(write_time, std::memory_order_relaxed);
+    board.measured().follower_write.store(write_time, std::memory_order_relaxed);
     progress.writes.fetch_add(1, std::memory_order_release);
   }
   for (const auto& asker : waiting) asker.answer(where, last);
@@ -270,9 +272,13 @@ absl::Status log_store::look_for_space() {
   const auto pause = policy_->is_busy() ? 10 * space_pause : space_pause;
   if (full != full_ || now >= looked_ + pause) {
     looked_ = now;
-    facts_->disk.room = full ? byte_count(0) : storage_->free_space();
+    facts_->disk.room = board_->measured().room = full ? byte_count(0) : storage_->free_space();
   }
-  if (full || full_) facts_->disk.set(full, full ? storage_->reserve_left() : byte_count(0));
+  if (full || full_) {
+    const auto reserve = full ? storage_->reserve_left() : byte_count(0);
+    facts_->disk.set(full, reserve);
+    board_->measured().spare = reserve.value / 2;
+  }
   if (full == std::exchange(full_, full)) return absl::OkStatus();
   board_->post([&](metrics& b) { b.disk_full = full; });
   if (full)

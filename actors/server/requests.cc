@@ -77,6 +77,7 @@ void server::publish() {
     if (leader_) return;
     m.asleep = voter_.asleep();
     m.short_of_space = news_.use_reserve;
+    node().board->measured().short_of_space = false;
     m.quorum_acked.reset();
     m.lease.reset();
     m.replication.clear();

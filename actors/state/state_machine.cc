@@ -129,6 +129,7 @@ void state_machine::apply_one(apply_queue::item next) {
   for (auto& c : next.claims) finish(c.span);
   applied_ = b.last_index();
   options_.node->facts->machine.applied.store(applied_, std::memory_order_relaxed);
+  options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
   snapshots_.note(b);
   if (applied_ >= stored_ && !tell_membership()) return;
   if (const auto& skipped = options_.node->config.skip_entries;
@@ -151,7 +152,8 @@ bool state_machine::tell_membership() {
 // A digest that is in progress is finished, or a large state would never get one. Of many entries
 // that ask for one only the last counts, and none that is replayed after a start.
 void state_machine::begin_digest() {
-  options_.node->facts->machine.checked = self_->clock().now();
+  options_.node->facts->machine.checked = options_.node->board->measured().checked =
+      self_->clock().now();
   if (digests_.busy() || waiting_.asks_for_digest()) return;
   const bool can = applied_ >= stored_ && applied_ > options_.beginning.last && !snapshots_.busy();
   digests_.begin(applied_, can ? options_.hosted.get() : nullptr);

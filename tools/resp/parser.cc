@@ -3,16 +3,14 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <utility>
 
-#include <hiredis/read.h>
-
+#include "absl/strings/escaping.h"
 #include "tools/resp/inline_request.h"
 
 namespace troupe::resp {
 namespace {
 
-// Small, because hiredis often moves the rest of its buffer to the front.
-constexpr size_t slice_bytes = 8 << 10;
 // Larger buffers are freed when a command is done.
 constexpr size_t keep_bytes = 64 << 10;
 // No length has more digits, so a longer header is wrong whatever follows.
@@ -29,37 +27,8 @@ bool is_line_end(std::string_view text, size_t at) {
   return at + 2 <= text.size() && text[at] == '\r' && text[at + 1] == '\n';
 }
 
-char type_byte(int type) {
-  switch (type) {
-    case REDIS_REPLY_ARRAY:
-      return '*';
-    case REDIS_REPLY_INTEGER:
-      return ':';
-    case REDIS_REPLY_STATUS:
-      return '+';
-    case REDIS_REPLY_ERROR:
-      return '-';
-    default:
-      return '$';
-  }
-}
-
-std::string expected(char wanted, std::string_view got) {
-  return std::string("expected '") + wanted + "', got " + std::string(got);
-}
-
-std::string quoted(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  if (byte >= 0x20 && byte < 0x7f) return std::string("\"") + c + '"';
-  static constexpr char digits[] = "0123456789abcdef";
-  return std::string("\"\\x") + digits[byte >> 4] + digits[byte & 15] + '"';
-}
-
-// Whether an unfinished header can no longer become a valid one.
-bool hopeless_header(std::string_view unread) {
-  const size_t newline = unread.find('\n');
-  if (newline != std::string_view::npos) return newline == 0 || unread[newline - 1] != '\r';
-  return unread.size() > max_header_bytes;
+std::string expected(char wanted, char got) {
+  return std::string("expected '") + wanted + "', got \"" + absl::CHexEscape({&got, 1}) + '"';
 }
 
 // Takes a line such as `$12` from `text`. Nothing, if it is incomplete or has an unusual form.
@@ -74,122 +43,53 @@ std::optional<size_t> take_length(char type, std::string_view& text) {
   return length;
 }
 
+// The number in a whole header such as "$12\r\n". Nothing, unless it is in its shortest form.
+std::optional<int64_t> number_in(std::string_view header) {
+  header.remove_prefix(1);
+  int64_t number = 0;
+  std::from_chars(header.data(), header.data() + header.size(), number);
+  if (header != std::to_string(number) + "\r\n") return std::nullopt;
+  return number;
+}
+
 }  // namespace
-
-// The functions that hiredis calls while it reads. It stops with an error when one returns null;
-// `refusal_` may say why.
-struct parser::callbacks {
-  static parser* self(const redisReadTask* task) { return static_cast<parser*>(task->privdata); }
-  static void* refuse(parser* p, std::string_view why) {
-    p->refusal_ = why;
-    return nullptr;
-  }
-
-  static void* bulk(const redisReadTask* task, char* bytes, size_t size) {
-    parser* p = self(task);
-    if (task->type != REDIS_REPLY_STRING) return nullptr;
-    if (p->too_long(size)) return refuse(p, p->too_long_text());
-    if (bytes[size] != '\r' || bytes[size + 1] != '\n')
-      return refuse(p, "a bulk does not end with CRLF");
-    p->bytes_.append(bytes, size);
-    p->ends_.push_back(p->bytes_.size());
-    return p;
-  }
-  static void* array(const redisReadTask* task, int count) {
-    parser* p = self(task);
-    if (task->parent != nullptr) return refuse(p, expected('$', quoted('*')));
-    if (count < 0 || static_cast<size_t>(count) > p->limits_.arguments) return refuse(p, bad_array);
-    p->in_command_ = true;
-    return p;
-  }
-  static void* integer(const redisReadTask*, long long) { return nullptr; }  // NOLINT: its type
-  static void* nil(const redisReadTask* task) {
-    return task->parent == nullptr ? self(task) : nullptr;
-  }
-  static void free(void*) {}
-
-  static inline redisReplyObjectFunctions table = {bulk, array, integer, nil, free};
-};
-
-void parser::free_reader::operator()(redisReader* r) const { redisReaderFree(r); }
-
-parser::parser(parser_limits limits) : limits_(limits) { new_reader(); }
-
-parser::~parser() = default;
-
-void parser::new_reader() {
-  reader_.reset(redisReaderCreateWithFunctions(&callbacks::table));
-  reader_->privdata = this;
-  reader_->maxbuf = keep_bytes;
-}
-
-size_t parser::buffered_bytes() const { return bytes_.size() + unread().size(); }
-
-std::string_view parser::unread() const {
-  return {reader_->buf + reader_->pos, reader_->len - reader_->pos};
-}
-
-bool parser::between_commands() const {
-  return reader_->ridx == -1 || (reader_->ridx == 0 && reader_->rstack[0].type < 0);
-}
 
 parser::step parser::next(std::string_view& input) {
   if (!error_.empty()) return step::broken;
   if (!arguments_.empty()) begin();
-  while (true) {
-    if (!starved_) {
-      if (const step s = advance(); s != step::need_more) return s;
-      starved_ = true;
-    }
-    if (input.empty()) return step::need_more;
-    const size_t size = std::min(input.size(), slice_bytes);
-    if (redisReaderFeed(reader_.get(), input.data(), size) != REDIS_OK)
-      return fail("out of memory");
-    input.remove_prefix(size);
-    starved_ = false;
-  }
+  step result = step::need_more;
+  while (result == step::need_more && !input.empty()) result = advance(input);
+  return result;
 }
 
 // Forgets the command that the caller has seen, and frees large buffers.
 void parser::begin() {
   arguments_.clear();
   ends_.clear();
-  if (bytes_.capacity() > keep_bytes) {
-    std::string().swap(bytes_);
-    was_large_ = true;
-  }
-  if (ends_.capacity() > keep_bytes / sizeof(size_t)) {
+  bytes_.clear();
+  if (bytes_.capacity() > keep_bytes) std::string().swap(bytes_);
+  if (arguments_.capacity() > keep_bytes / sizeof(size_t)) {
     std::vector<size_t>().swap(ends_);
     std::vector<std::string_view>().swap(arguments_);
   }
-  bytes_.clear();
-  if (was_large_ && between_commands() && unread().empty()) {
-    new_reader();
-    was_large_ = false;
-  }
 }
 
-parser::step parser::advance() {
-  while (true) {
-    const bool begun = !between_commands();
-    if (!begun && unread().empty()) {
-      // Lets hiredis drop the bytes that were consumed.
-      redisReaderGetReply(reader_.get(), nullptr);
-      return step::need_more;
-    }
-    if (!begun && read_whole_command()) return step::command;
-    const step s = begun || unread().front() == '*' ? read_command() : read_inline();
-    if (s != step::command) return s;
-    in_command_ = false;
-    // As Redis does, this passes over empty lines and arrays.
-    if (!ends_.empty()) return finish();
-  }
+parser::step parser::advance(std::string_view& input) {
+  if (missing_bytes_ > 0) return read_bulk(input);
+  const char first = line_.empty() ? input.front() : line_.front();
+  if (missing_arguments_ > 0)
+    return first == '$' ? read_bulk_header(input) : fail(expected('$', first));
+  if (line_.empty() && read_whole_command(input)) return step::command;
+  if (first == '*') return read_array_header(input);
+  if (is_letter(first) || first == ' ' || first == '\t' || first == '\r' || first == '\n')
+    return read_inline(input);
+  return fail(expected('*', first));
 }
 
-// Most commands are complete and correct, and their arguments can stay where they are. That takes a
-// fraction of hiredis' time. False: nothing was read, and hiredis shall judge the bytes.
-bool parser::read_whole_command() {
-  std::string_view rest = unread();
+// Most commands are complete and correct, and their arguments can stay where they are. False:
+// nothing was read.
+bool parser::read_whole_command(std::string_view& input) {
+  std::string_view rest = input;
   const size_t count = take_length('*', rest).value_or(0);
   if (count == 0 || count > limits_.arguments) return false;
   for (size_t room = limits_.command_bytes; arguments_.size() < count;) {
@@ -199,52 +99,60 @@ bool parser::read_whole_command() {
     rest.remove_prefix(*size + 2);
     room -= *size;
   }
-  reader_->pos = reader_->len - rest.size();
+  input = rest;
   return true;
 }
 
-parser::step parser::read_inline() {
-  const std::string_view text = unread();
-  const char first = text.front();
-  if (!is_letter(first) && first != ' ' && first != '\t' && first != '\r' && first != '\n')
-    return fail(expected('*', quoted(first)));
-  const size_t newline = text.find('\n', searched_);
-  searched_ = text.size();
-  const size_t length = newline == std::string_view::npos ? text.size() : newline;
-  if (length > limits_.inline_bytes) return fail("too big inline request");
-  if (newline == std::string_view::npos) return step::need_more;
-  searched_ = 0;
-  std::string_view line = text.substr(0, newline);
-  if (line.ends_with('\r')) line.remove_suffix(1);
-  if (const auto why = split_inline(line, bytes_, ends_); !why.empty()) return fail(why);
-  reader_->pos += newline + 1;
-  return step::command;
+// Returns the line with its '\n' once that has come, or without as soon as it exceeds `max_bytes`.
+std::optional<std::string> parser::take_line(std::string_view& input, size_t max_bytes) {
+  std::string_view piece = input.substr(0, max_bytes + 1 - std::min(line_.size(), max_bytes));
+  if (const size_t end = piece.find('\n'); end != piece.npos) piece = piece.substr(0, end + 1);
+  line_ += piece;
+  input.remove_prefix(piece.size());
+  if (!line_.ends_with('\n') && line_.size() <= max_bytes) return std::nullopt;
+  return std::exchange(line_, {});
 }
 
-parser::step parser::read_command() {
-  void* reply = nullptr;
-  if (redisReaderGetReply(reader_.get(), &reply) != REDIS_OK) return fail_as_hiredis_did();
-  if (reply != nullptr) return step::command;
-  return check_unfinished();
+parser::step parser::read_inline(std::string_view& input) {
+  auto line = take_line(input, limits_.inline_bytes);
+  if (!line) return step::need_more;
+  if (!line->ends_with('\n')) return fail("too big inline request");
+  line->pop_back();
+  if (line->ends_with('\r')) line->pop_back();
+  if (const auto why = split_inline(*line, bytes_, ends_); !why.empty()) return fail(why);
+  return ends_.empty() ? step::need_more : finish();  // Redis passes over empty lines
 }
 
-// Refuses input as soon as it can only end in an error: hiredis would wait for the rest.
-parser::step parser::check_unfinished() {
-  const int depth = reader_->ridx;
-  const int type = reader_->rstack[depth].type;
-  if (type < 0) return step::need_more;
-  const std::string_view header = unread();
-  const size_t end = header.find("\r\n");
-  if (depth == 0) return hopeless_header(header) ? fail(bad_array) : step::need_more;
-  if (type != REDIS_REPLY_STRING) return fail(expected('$', quoted(type_byte(type))));
-  if (end == std::string_view::npos)
-    return hopeless_header(header) ? fail(bad_bulk) : step::need_more;
-  // hiredis read this number already and waits for that many bytes.
-  size_t size = 0;
-  std::from_chars(header.data(), header.data() + end, size);
-  if (too_long(size)) return fail(too_long_text());
-  was_large_ = was_large_ || size > keep_bytes;
+parser::step parser::read_array_header(std::string_view& input) {
+  const auto line = take_line(input, max_header_bytes);
+  if (!line) return step::need_more;
+  const auto count = number_in(*line);
+  if (!count || *count < -1 || std::cmp_greater(*count, limits_.arguments)) return fail(bad_array);
+  if (*count > 0) missing_arguments_ = *count;  // Redis passes over empty and null arrays
   return step::need_more;
+}
+
+parser::step parser::read_bulk_header(std::string_view& input) {
+  const auto line = take_line(input, max_header_bytes);
+  if (!line) return step::need_more;
+  const auto size = number_in(*line);
+  if (!size || *size < 0) return fail(bad_bulk);
+  if (bytes_.size() + *size > limits_.command_bytes)
+    return fail("a command is longer than " + std::to_string(limits_.command_bytes) + " bytes");
+  missing_bytes_ = static_cast<size_t>(*size) + 2;
+  return step::need_more;
+}
+
+parser::step parser::read_bulk(std::string_view& input) {
+  const std::string_view piece = input.substr(0, missing_bytes_);
+  bytes_ += piece;
+  input.remove_prefix(piece.size());
+  missing_bytes_ -= piece.size();
+  if (missing_bytes_ > 0) return step::need_more;
+  if (!bytes_.ends_with("\r\n")) return fail("a bulk does not end with CRLF");
+  bytes_.resize(bytes_.size() - 2);
+  ends_.push_back(bytes_.size());
+  return --missing_arguments_ > 0 ? step::need_more : finish();
 }
 
 parser::step parser::finish() {
@@ -256,32 +164,11 @@ parser::step parser::finish() {
   return step::command;
 }
 
-// An error has the same text whether hiredis or `check_unfinished` found it first.
-parser::step parser::fail_as_hiredis_did() {
-  if (!refusal_.empty()) return fail(refusal_);
-  if (!in_command_) return fail(bad_array);
-  const int type = reader_->rstack[1].type;
-  if (type == REDIS_REPLY_STRING) return fail(bad_bulk);
-  if (type >= 0) return fail(expected('$', quoted(type_byte(type))));
-  // The type is unknown, and only hiredis' error text says which it was.
-  const std::string_view text = reader_->errstr;
-  const size_t from = text.find(", got ");
-  const size_t to = text.find(" as reply");
-  if (from == std::string_view::npos || to == std::string_view::npos) return fail(bad_bulk);
-  return fail(expected('$', text.substr(from + 6, to - from - 6)));
-}
-
 parser::step parser::fail(std::string_view why) {
   error_ = "Protocol error: " + std::string(why);
   // The buffered bytes are not needed any more, and there may be many.
-  arguments_.clear();
   std::string().swap(bytes_);
-  new_reader();
   return step::broken;
-}
-
-std::string parser::too_long_text() const {
-  return "a command is longer than " + std::to_string(limits_.command_bytes) + " bytes";
 }
 
 }  // namespace troupe::resp

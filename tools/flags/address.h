@@ -1,12 +1,16 @@
-// Network addresses, as people type them.
+// Network addresses, as people type them, and their sockets.
 #pragma once
 
+#include <netdb.h>
+
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "actors/network/dialer.h"
 
 namespace troupe::tools {
 
@@ -20,5 +24,14 @@ absl::StatusOr<std::string> complete_address(absl::string_view text,
 
 // The same for one or more raft addresses, separated by commas or spaces.
 absl::StatusOr<std::vector<std::string>> complete_addresses(absl::string_view list);
+
+using address_list = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
+
+// kNotFound: there is no such name. kUnavailable: the resolver cannot tell at the moment.
+absl::StatusOr<address_list> resolve(const endpoint& at);
+
+// Returns the listening socket. kAlreadyExists: the port is in use. kNotFound: the address is not
+// this host's.
+absl::StatusOr<std::unique_ptr<socket_holder>> listen_on(const endpoint& at);
 
 }  // namespace troupe::tools

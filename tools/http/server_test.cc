@@ -148,7 +148,28 @@ TEST(http_server_test, bounds_the_head_of_a_request) {
               StartsWith(found));
 }
 
-// The library would read the ranges with a recursion that is as deep as the header is long.
+TEST(http_server_test, refuses_a_malformed_request) {
+  const auto s = started(options());
+  for (const std::string head : {"", "GET", "GET /page", "GET /page HTTP/2", "GET / page HTTP/1.1",
+                                 "GET /page HTTP/1.1\r\nHost: localhost\r\nhost: evil.example"})
+    EXPECT_THAT(client(*s).send(head + "\r\n\r\n").read_all(), StartsWith("HTTP/1.1 400")) << head;
+}
+
+TEST(http_server_test, decodes_the_path) {
+  const auto s = started(options());
+  EXPECT_THAT(ask(*s, "GET /%70ag%65"), StartsWith(found));
+  for (const auto* line : {"GET /page%", "GET /pag%6", "GET /page%00", "GET /page%3f"})
+    EXPECT_THAT(ask(*s, line), StartsWith("HTTP/1.1 404")) << line;
+}
+
+TEST(http_server_test, a_page_that_throws_fails_only_its_request) {
+  auto o = options();
+  o.pages["/throws"] = []() -> answer { throw std::bad_alloc(); };
+  const auto s = started(std::move(o));
+  EXPECT_THAT(ask(*s, "GET /throws"), StartsWith("HTTP/1.1 500"));
+  EXPECT_THAT(ask(*s, "GET /page"), StartsWith(found));
+}
+
 TEST(http_server_test, sends_pages_whole_whatever_the_range) {
   const auto s = started(options());
   std::string ranges;

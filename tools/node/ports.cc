@@ -1,14 +1,11 @@
 #include "tools/node/ports.h"
 
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <cstring>
 
 #include "absl/strings/str_cat.h"
 #include "storage/offline/trial.h"
+#include "tools/flags/address.h"
 #include "tools/node/running_node.h"
-#include "tools/node/this_host.h"
 
 namespace troupe::tools {
 namespace {
@@ -26,24 +23,6 @@ std::vector<wanted_port> ports_of(const node_flags& n) {
     all.push_back({"sentinel_port", {n.client_address.host, n.sentinel_port}});
   if (n.http_address && !n.http_may_move) all.push_back({"http_address", *n.http_address});
   return all;
-}
-
-// Returns the listening socket. kAlreadyExists: the port is in use. kNotFound: the address is not
-// this host's.
-absl::StatusOr<std::unique_ptr<socket_holder>> listen_on(const endpoint& at) {
-  const auto addresses = resolve(at);
-  if (!addresses.ok()) return addresses.status();
-  const addrinfo& found = **addresses;
-  auto socket =
-      std::make_unique<socket_holder>(::socket(found.ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const int on = 1;
-  ::setsockopt(socket->get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  if (::bind(socket->get(), found.ai_addr, found.ai_addrlen) == 0 &&
-      ::listen(socket->get(), 1) == 0)
-    return socket;
-  if (errno == EADDRINUSE) return absl::AlreadyExistsError(std::strerror(errno));
-  if (errno == EADDRNOTAVAIL) return absl::NotFoundError(std::strerror(errno));
-  return absl::FailedPreconditionError(std::strerror(errno));
 }
 
 absl::Status cannot_listen(const node_flags& n, const wanted_port& port, const absl::Status& why) {

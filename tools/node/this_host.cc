@@ -7,6 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "tools/flags/address.h"
 
 namespace troupe::tools {
 namespace {
@@ -45,17 +46,6 @@ bool has_own_address(const address_list& addresses) {
 }
 
 }  // namespace
-
-absl::StatusOr<address_list> resolve(const endpoint& at) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const int error = ::getaddrinfo(at.host.c_str(), std::to_string(at.port).c_str(), &hints, &found);
-  if (error == 0) return address_list(found, &::freeaddrinfo);
-  const bool unknown = error == EAI_NONAME || error == EAI_NODATA;
-  return absl::Status(unknown ? absl::StatusCode::kNotFound : absl::StatusCode::kUnavailable,
-                      ::gai_strerror(error));
-}
 
 absl::StatusOr<std::set<node_id>> members_on_this_host(const std::map<node_id, endpoint>& members) {
   std::set<node_id> by_name, by_address;

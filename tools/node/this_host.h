@@ -1,10 +1,7 @@
 // Which addresses are this host's.
 #pragma once
 
-#include <netdb.h>
-
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 
@@ -12,11 +9,6 @@
 #include "actors/network/dialer.h"
 
 namespace troupe::tools {
-
-using address_list = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
-
-// kNotFound: there is no such name. kUnavailable: the resolver cannot tell at the moment.
-absl::StatusOr<address_list> resolve(const endpoint& at);
 
 // The members that are on this host: the one with its host name, else all with one of its IP
 // addresses. kUnavailable: none was found, and the resolver failed for some.

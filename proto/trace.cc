@@ -4,6 +4,7 @@
 
 #include <glog/logging.h>
 
+#include "proto/glog_warning.h"
 #include "proto/trace_subject.h"
 
 namespace troupe::trace {
@@ -27,10 +28,14 @@ google::LogSeverity severity_of(level l) {
 std::atomic<int> verbosity{static_cast<int>(level::info)};
 
 line::~line() {
-  google::LogMessage message(file_, number_, severity_of(level_));
-  if (const auto name = subject::current(); !name.empty()) message.stream() << '[' << name << "] ";
-  for (const auto& span : spans) message.stream() << span << ' ';
-  message.stream() << text_.str();
+  if (severity_of(level_) < FLAGS_minloglevel) return;
+  without_glog_warning([this] {
+    google::LogMessage message(file_, number_, severity_of(level_));
+    if (const auto name = subject::current(); !name.empty())
+      message.stream() << '[' << name << "] ";
+    for (const auto& span : spans) message.stream() << span << ' ';
+    message.stream() << text_.str();
+  });
 }
 
 void span::enter(std::string text) {

@@ -47,6 +47,20 @@ TEST_F(trace_test, info_is_the_first_verbosity) {
   EXPECT_EQ(texts(), (expected{"an error", "an info"}));
 }
 
+// In a new process, since glog warns only once.
+TEST_F(trace_test, glog_need_not_be_initialized_and_may_be_later) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  const auto program = [this] {
+    FLAGS_minloglevel = google::GLOG_WARNING;
+    TROUPE_EVENT(info) << "hidden";
+    TROUPE_EVENT(warn) << "first";
+    TROUPE_EVENT(warn) << "second";
+    google::InitGoogleLogging("program");
+    std::_Exit(texts() == expected{"first", "second"} ? 0 : 1);
+  };
+  EXPECT_EXIT(program(), testing::ExitedWithCode(0), "^W[0-9][^\n]* first\nW[0-9][^\n]* second\n$");
+}
+
 TEST_F(trace_test, verbosity_is_chosen_at_run_time) {
   verbosity = static_cast<int>(level::trace);
   TROUPE_EVENT(trace) << "seen";

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/lifetime.h"
+#include "actors/network/certificate_watcher.h"
 #include "actors/replicated/call_courier.h"
 #include "actors/replicated/courier.h"
 #include "actors/replicated/typed_front.h"
@@ -125,7 +126,7 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
   TROUPE_TRY(check_prepared(system, options.network, options.tls));
   TROUPE_TRY(check_addresses("addresses", addresses, options.network));
   TROUPE_TRY_LET(const auto how, load_security(options.tls));
-  if (how.tls) tls_settings::keep_fresh(how.tls);
+  if (how.tls) spawn_certificate_watcher(system, how.tls);
   const core::timing timing;
   front::options o{.servers = {},
                    .timeout = options.request_timeout,

@@ -1,6 +1,10 @@
-#include "actors/compat/shared_behavior.h"
+#include "actors/compat/version.h"
+
+#if !TROUPE_CAF_1
 
 #include <algorithm>
+
+#include "actors/compat/shared_behavior.h"
 
 namespace troupe::compat {
 
@@ -25,3 +29,5 @@ caf::match_case::result handler_table::invoke(visitor& result, caf::type_erased_
 }
 
 }  // namespace troupe::compat
+
+#endif

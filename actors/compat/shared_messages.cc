@@ -1,7 +1,10 @@
-#include "actors/compat/shared_messages.h"
+#include "actors/compat/version.h"
+
+#if !TROUPE_CAF_1
 
 #include <memory>
 
+#include "actors/compat/shared_messages.h"
 #include "caf/type_erased_value.hpp"
 #include "caf/uniform_type_info_map.hpp"
 
@@ -121,3 +124,5 @@ caf::message single_value_mail::copy_content_to_message() const {
 }
 
 }  // namespace troupe::compat
+
+#endif

@@ -7,9 +7,11 @@
 
 #include <xxhash.h>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/board/host_context.h"
+#include "actors/compat/thread.h"
 #include "actors/groups/host_survey.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/membership_proto.h"
@@ -121,11 +123,15 @@ void replica_set::open_all(size_t threads) {
     opened_[r.record.name()] = tasks.back().get_future();
   }
   std::atomic<size_t> next = 0;
-  std::vector<std::jthread> workers(std::min(threads, tasks.size()));
-  for (auto& worker : workers)
-    worker = std::jthread([&] {
-      for (size_t i = next++; i < tasks.size(); i = next++) tasks[i]();
-    });
+  const auto work = [&] {
+    for (size_t i = next++; i < tasks.size(); i = next++) tasks[i]();
+  };
+  std::vector<std::thread> workers;
+  const absl::Cleanup join = [&] {
+    for (auto& worker : workers) worker.join();
+  };
+  while (workers.size() < std::min(threads, tasks.size()))
+    workers.push_back(compat::launch_thread(system_, "troupe.open", work));
 }
 
 void replica_set::start_all(size_t threads) {

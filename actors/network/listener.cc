@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/messages/lifetime.h"
+#include "actors/network/certificate_watcher.h"
 #include "actors/network/greeter.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
@@ -74,7 +75,7 @@ absl::StatusOr<uint16_t> accept_connections(caf::actor_system& system, const end
                                             network_identity here, const network_options& network) {
   TROUPE_TRY(check_network(system, network, here.security.tls != nullptr));
   if (network.is_middleman()) return publish_on_middleman(system, at, here, network);
-  if (here.security.tls) tls_settings::keep_fresh(here.security.tls);
+  if (here.security.tls) spawn_certificate_watcher(system, here.security.tls);
   return listen(system, at, std::make_shared<network_identity>(std::move(here)));
 }
 

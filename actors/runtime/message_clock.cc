@@ -1,18 +1,16 @@
-#include "actors/runtime/message_clock.h"
+#include "actors/compat/version.h"
 
-#include "caf/detail/set_thread_name.hpp"
+#if !TROUPE_CAF_1
+
+#include "actors/compat/thread.h"
+#include "actors/runtime/message_clock.h"
 
 namespace troupe::runtime {
 
 void message_clock::start(caf::actor_system& system) {
   const std::lock_guard lock(mutex_);
   running_ = true;
-  thread_ = std::thread([this, &system] {
-    caf::detail::set_thread_name("troupe.clock");
-    system.thread_started();
-    run();
-    system.thread_terminates();
-  });
+  thread_ = compat::launch_thread(system, "troupe.clock", [this] { run(); });
 }
 
 void message_clock::stop() {
@@ -69,3 +67,5 @@ message_clock::messages message_clock::await_due() {
 }
 
 }  // namespace troupe::runtime
+
+#endif

@@ -4,6 +4,7 @@
 #include <optional>
 #include <thread>
 
+#include "actors/compat/thread.h"
 #include "actors/runtime/prefetch.h"
 #include "caf/actor_system.hpp"
 #include "caf/scheduled_actor.hpp"
@@ -70,9 +71,14 @@ void thread_pool::relieve() {
 }
 
 void thread_pool::start_thread(void (thread_pool::*run)()) {
-  std::thread([this, run, token = token_(), pool = shared_from_this()] {
-    (this->*run)();
-  }).detach();
+  auto token = token_();
+  // The hooks belong to the system, and an unprepared one may end before the thread does.
+  const bool system_waits = token != nullptr;
+  auto body = [this, run, held = std::move(token), pool = shared_from_this()] { (this->*run)(); };
+  if (system_waits)
+    compat::launch_thread(home_, "troupe.pool", std::move(body)).detach();
+  else
+    std::thread(std::move(body)).detach();
 }
 
 // False: the thread is not needed any more. Any thread that wakes looks at the queue, so it does

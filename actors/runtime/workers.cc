@@ -1,3 +1,7 @@
+#include "actors/compat/version.h"
+
+#if !TROUPE_CAF_1
+
 #include "actors/runtime/workers.h"
 
 namespace troupe::runtime {
@@ -55,3 +59,5 @@ void caf::scheduler::worker<troupe::runtime::worker_policy>::run() {
     result == resumable::resume_later ? data_.queue.append(job) : intrusive_ptr_release(job);
   }
 }
+
+#endif

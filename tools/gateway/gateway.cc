@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/network/certificate_watcher.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/scoped_actor.hpp"
@@ -377,7 +378,7 @@ absl::StatusOr<caf::actor> serve_redis(caf::actor_system& system, const raft& no
   if (options.sentinel_port != 0)
     sentinel_door = open_door(system, {options.at.host, options.sentinel_port});
   if (!sentinel_door.ok()) return sentinel_door.status();
-  if (options.security.tls) tls_settings::keep_fresh(options.security.tls);
+  if (options.security.tls) spawn_certificate_watcher(system, options.security.tls);
   caf::actor_config config{&system.middleman().backend()};
   return system.spawn_class<gateway, caf::no_spawn_options>(
       config, options, node.server(), node.id(), *std::move(door), *std::move(sentinel_door));

@@ -1,5 +1,6 @@
 # A node in a container, from the package (README.md).
-FROM debian:12-slim
+ARG DEBIAN=12
+FROM debian:${DEBIAN}-slim
 COPY troupe.deb /tmp/
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends /tmp/troupe.deb \

@@ -1,5 +1,13 @@
 """installed_library: C++ libraries as other build systems use them, in one tree of files."""
 
+_SCHEMAS = "proto/generated/troupe/"
+
+def _is_installed(header):
+    """Leaves out precompiled headers, and those that forward to or from troupe/…."""
+    if header.basename.endswith(".pb.h"):
+        return header.short_path.startswith(_SCHEMAS)
+    return ".precompiled." not in header.dirname and header.owner.package != "tools/include"
+
 def _impl(ctx):
     tree = ctx.actions.declare_directory(ctx.label.name)
     info = cc_common.merge_cc_infos(cc_infos = [dep[CcInfo] for dep in ctx.attr.deps])
@@ -8,13 +16,13 @@ def _impl(ctx):
     for input in info.linking_context.linker_inputs.to_list():
         archives += [lib.static_library or lib.pic_static_library for lib in input.libraries]
         flags += input.user_link_flags
-    headers = [file for file in info.compilation_context.headers.to_list() if ".precompiled." not in file.dirname]
+    headers = [file for file in info.compilation_context.headers.to_list() if _is_installed(file)]
 
     args = ctx.actions.args()
     args.add(tree.path)
     args.add("--cmake", ctx.file._cmake)
     args.add_all("--archives", archives)
-    args.add_all("--headers", [file.short_path + "=" + file.path for file in headers])
+    args.add_all("--headers", [file.short_path.replace(_SCHEMAS, "") + "=" + file.path for file in headers])
 
     # Each begins with '-'.
     args.add_all(flags, uniquify = True, format_each = "--link=%s")

@@ -44,6 +44,19 @@ auto all = {troupe::machine_of<with<no_inspect>>, troupe::machine_of<with<inheri
             troupe::machine_of<two_by_value>};
 '''
 
+_PLUGIN = {
+    'proto/wire.proto': 'syntax = "proto3"; package shop; message Order {}',
+    'storage/log_storage.h': 'struct audit_log {};',
+    'plugin/plugin.cc': '''
+#include <troupe/storage/on_disk.h>
+#include "proto/wire.pb.cc"
+#include "storage/log_storage.h"
+#include "storage/memory_storage.h"
+audit_log own;
+extern "C" int begin() { return !troupe::storage::open_on_disk("data", troupe::node_id(1)).ok(); }
+''',
+}
+
 
 class LibraryTest(unittest.TestCase):
 
@@ -87,6 +100,29 @@ class LibraryTest(unittest.TestCase):
         for name in 'troupe', 'troupe-core':
             self.run_here('g++', 'sum.o', *self.pkg_config(name), '-o', 'sum')
             self.assert_sum_runs_without_rocksdb()
+
+    def test_a_shared_object_links_it_beside_files_with_the_same_names(self):
+        for name, text in _PLUGIN.items():
+            (self.folder / name).parent.mkdir(exist_ok=True)
+            (self.folder / name).write_text(text)
+        self.run_here('protoc', '--cpp_out=.', 'proto/wire.proto')
+        self.run_here('g++', '-shared', '-fPIC', '-oplugin.so', 'plugin/plugin.cc',
+                      '-Wl,--whole-archive', *glob.glob(f'{self.installed}/lib/*/libtroupe.a'),
+                      '-Wl,--no-whole-archive', *self.pkg_config('troupe'), '-I.')
+        self.run_here('python3', '-c', 'import ctypes; exit(ctypes.CDLL("./plugin.so").begin())')
+
+    def test_another_abseil_protobuf_or_glog_is_refused_with_the_remedy(self):
+        for header, macro, named in (
+                ('absl/base/config.h', 'ABSL_LTS_RELEASE_VERSION', 'Abseil 99'),
+                ('google/protobuf/stubs/common.h', 'GOOGLE_PROTOBUF_VERSION', 'Protobuf 99'),
+                ('glog/flags.h', 'ONLY_IN_GLOG_0_7', 'glog 0.7')):
+            other = self.folder / macro
+            (other / header).parent.mkdir(parents=True)
+            (other / header).write_text(f'#define {macro} 99\n')
+            run = subprocess.run(
+                ['g++', '-fsyntax-only', '-xc++', '-', f'-I{other}', *self.pkg_config('troupe')],
+                input='#include <troupe/proto/ids.h>', capture_output=True, text=True, check=False)
+            self.assertRegex(run.stderr, f'error: .* this program has .*{named}.* from source')
 
     def test_the_test_kit_is_installed(self):
         self.run_here('g++', 'counter_test.cc', *self.pkg_config('troupe'),

@@ -7,14 +7,15 @@ import re
 import shutil
 import subprocess
 
-# It finds the files from where it is itself, so the tree may be anywhere.
+# It finds the files from where it is itself, so the tree may be anywhere. The second include path
+# is for the released form "actors/node.h". As a system path it comes after the program's own.
 _PKG_CONFIG = """\
 prefix=${{pcfiledir}}/../../..
 
 Name: {name}
 Description: Raft on the C++ Actor Framework
 Version: {version}
-Cflags: -std=c++20 -I${{prefix}}/include/troupe {cflags}
+Cflags: -std=c++20 -I${{prefix}}/include -isystem ${{prefix}}/include/troupe {cflags}
 Libs: -L${{pcfiledir}}/.. -ltroupe {libs}
 """
 _ROCKSDB = '-lrocksdb'
@@ -37,6 +38,12 @@ def join(archives: list[str], joined: str) -> None:
     os.makedirs(os.path.dirname(joined))
     script = [f'create {joined}', *(f'addlib {path}' for path in archives), 'save', 'end', '']
     subprocess.run(['ar', '-M'], input='\n'.join(script), text=True, check=True)
+
+
+def add_version_check(archive: str, header: str) -> None:
+    """Appends the two lines of built_with.cc."""
+    lines = re.findall(rb'#define TROUPE_BUILT_WITH .*\n.*\n', pathlib.Path(archive).read_bytes())
+    write(header, read(header) + lines[0].decode())
 
 
 def caf_version(config: str | None) -> tuple[int, int]:
@@ -87,6 +94,7 @@ def main() -> None:
             shutil.copyfile(source, target)
         elif path.endswith('/build_config.hpp'):
             caf_config = source
+    add_version_check(f'{lib}/libtroupe.a', f'{said.tree}/include/troupe/proto/ids.h')
     own = read(f'{said.tree}/include/troupe/actors/messages/version.h')
     describe(said, lib, re.findall(r'version = "(.*)"', own)[0], caf_config)
 

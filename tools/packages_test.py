@@ -10,6 +10,7 @@ import unittest
 _NODE = pathlib.Path('tools/node_dependencies').read_text(encoding='utf-8')
 _LIST = pathlib.Path('third_party/packages.txt').read_text(encoding='utf-8')
 _ALL = {line.partition('=')[0] for line in _LIST.splitlines() if line[:1] not in ('', '#')}
+_FOR_TESTS = _ALL - {'llvm-19', 'g++-aarch64-linux-gnu', 'qemu-user'}
 
 
 class PackagesTest(unittest.TestCase):
@@ -53,14 +54,15 @@ class PackagesTest(unittest.TestCase):
         self.assertNotIn('prometheus', self.installed_by('build //a', 'py_test rule //a:a\n'))
 
     def test_tests_get_all_packages_but_those_of_manual_commands(self):
-        self.assertEqual(self.installed_by('--batch test //...'), _ALL - {'llvm-19'})
-        self.assertEqual(self.installed_by('run //a', 'py_test rule //a:a\n'), _ALL - {'llvm-19'})
+        self.assertEqual(self.installed_by('--batch test //...'), _FOR_TESTS)
+        self.assertEqual(self.installed_by('run //a', 'py_test rule //a:a\n'), _FOR_TESTS)
         self.assertIn('llvm-19', self.installed_by('run --config=coverage //a'))
 
     def test_tests_under_a_sanitizer_get_its_symbolizer(self):
         for config in 'asan', 'tsan':
-            self.assertEqual(self.installed_by(f'test --config={config} //...'), _ALL)
-        self.assertEqual(self.installed_by('test --config=lint //...'), _ALL - {'llvm-19'})
+            self.assertEqual(self.installed_by(f'test --config={config} //...'),
+                             _FOR_TESTS | {'llvm-19'})
+        self.assertEqual(self.installed_by('test --config=lint //...'), _FOR_TESTS)
 
     def test_other_commands_need_only_bazel_and_the_compilers(self):
         for command in 'clean', 'help test', '--batch help test', '--output_base test clean', '':

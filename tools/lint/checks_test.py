@@ -158,6 +158,13 @@ class ChecksTest(unittest.TestCase):
         self.assertEqual(list(checks.folder_cycles(texts)), [])
         self.assertEqual(len(list(checks.folder_cycles({**texts, 'b/y.h': '#include "a/x.h"'}))), 1)
 
+    def test_public_includes(self):
+        def problems(name):
+            texts = {'a/x.h': f'#include "{name}"', 'b/y.h': '', 'a/private.h': ''}
+            return len(list(checks.public_includes(texts, {'a/x.h', 'b/y.h'})))
+
+        self.assertEqual([problems(name) for name in ('../b/y.h', 'b/y.h', 'private.h')], [0, 1, 1])
+
     def test_lone_headers(self):
         texts = {'new.cc': '#include "old.h"', 'old.h': '#include "seen.h"', 'seen.h': '',
                  'old.cc': '#include "lone.h"', 'lone.h': ''}

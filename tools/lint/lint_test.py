@@ -8,6 +8,7 @@ import unittest
 
 from tools.lint import caf_names, checks
 from tools.lint.source_tree import ROOT, listed_in, read, source_files
+from tools.lint.versions import skip_unless_as_in_ci
 
 
 def misformatted(paths):
@@ -88,6 +89,7 @@ class LintTest(unittest.TestCase):
         self.assertFalse(found, '\n' + '\n'.join(found))
 
     def test_cpp_is_formatted(self):
+        skip_unless_as_in_ci('clang-format')
         found = misformatted([path for path in self.files if checks.is_cpp(path)])
         self.assertFalse(found, '\n'.join(['', *found, 'bazel run //tools/lint:fix puts it right']))
 

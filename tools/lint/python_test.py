@@ -9,6 +9,7 @@ import tempfile
 import unittest
 
 from tools.lint.source_tree import ROOT, listed_in, source_files
+from tools.lint.versions import skip_unless_as_in_ci
 
 
 def findings(folder, paths):
@@ -26,6 +27,9 @@ def findings(folder, paths):
 
 class PythonTest(unittest.TestCase):
     longMessage = False
+
+    def setUp(self):
+        skip_unless_as_in_ci('flake8', 'mypy')
 
     def test_new_files_pass(self):
         older = listed_in('tools/lint/older_files.bzl')

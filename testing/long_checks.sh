@@ -1,7 +1,9 @@
 #!/bin/bash
 # Runs the tests in ways that take too long for CI (tools/docs/evidence.md).
 #
-# usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz]      (default: all of them)
+# usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz] [cmake] [conda] [arm64] [debian]
+#
+# The default is all of them, but conda only with a CAF 1.x at $CAF_ROOT. debian asks for root.
 #
 # FIRST_SEED (default: random) and SEEDS (2000) choose the seeds; FUZZ_SECONDS (300) is for each decoder.
 set -uo pipefail
@@ -37,7 +39,26 @@ check_fuzz() {
     --test_env=TROUPE_SEED="${FIRST_SEED:-$RANDOM}" --test_env=FUZZ_SECONDS="${FUZZ_SECONDS:-300}"
 }
 
-(($# > 0)) || set -- asan tsan debug seeds fuzz
+check_cmake() { tools/bazel test //tools/cmake:build_test --test_arg=-kfetched "$@"; }
+
+check_conda() {
+  local prefix=$scratch/conda
+  local options="-DCAF_ROOT=${CAF_ROOT:?must name a CAF 1.x} -DCMAKE_PREFIX_PATH=$prefix"
+  micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
+    cmake glog gxx libabseil libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
+    check_cmake --test_env=PATH="$prefix/bin:/usr/bin" --test_env=CMAKE_OPTIONS="$options"
+}
+
+check_arm64() {
+  tools/cmake/arm64_sysroot.sh "$scratch/arm64" && ARM64_SYSROOT=$scratch/arm64 tools/bazel test --config=qemu
+}
+
+check_debian() { sudo testing/bare_debian.sh 12 && sudo testing/bare_debian.sh 13; }
+
+scratch=$(mktemp -d) || exit 1
+trap 'rm -rf "$scratch"' EXIT
+
+(($# > 0)) || set -- asan tsan debug seeds fuzz cmake ${CAF_ROOT:+conda} arm64 debian
 for name in "$@"; do
   declare -F "check_$name" >/dev/null || { echo "$0: no check is called '$name'" >&2 && exit 2; }
 done

@@ -108,6 +108,10 @@ class DocsTest(unittest.TestCase):
         page = '<!-- from: a.cc -->\n```cpp\nkept;\ngone;\n```'
         self.assertEqual(list(stale_excerpts(page, {'a.cc': '  kept;'})), ['gone;'])
 
+    def test_the_readme_has_the_whole_bank(self):
+        _, include, rest = self.tree['tools/examples/bank.cc'].partition('#include')
+        self.assertIn(f'```cpp\n{include}{rest}```', self.tree['README.md'])
+
     def test_troubleshooting_quotes_messages_of_the_sources(self):
         messages = quoted_messages(self.tree['tools/docs/troubleshooting.md'])
         self.assertIn('NOLEADER', messages)

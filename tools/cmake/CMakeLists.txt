@@ -1,0 +1,100 @@
+# Builds the library and ctl inside a CMake project, or for installation (../docs/installation.md).
+cmake_minimum_required(VERSION 3.21)
+
+get_filename_component(root "${CMAKE_CURRENT_SOURCE_DIR}/../.." ABSOLUTE)
+file(STRINGS "${root}/actors/messages/version.h" version REGEX "version = ")
+string(REGEX MATCH "[0-9.]+" version "${version}")
+project(troupe VERSION ${version} LANGUAGES CXX)
+
+option(TROUPE_WITH_ROCKSDB "Offer storage/on_rocksdb.h" OFF)
+option(TROUPE_INSTALL "Build all of Troupe by default, and install it" ${PROJECT_IS_TOP_LEVEL})
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
+  set(CMAKE_BUILD_TYPE Release)
+endif()
+
+set(troupe_with_rocksdb ${TROUPE_WITH_ROCKSDB})
+include(dependencies.cmake)
+troupe_require(protobuf::protoc "protoc (Debian: protobuf-compiler)")
+if(troupe_missing)
+  message(FATAL_ERROR "Troupe needs these; install them or set CMAKE_PREFIX_PATH:${troupe_missing}")
+endif()
+include(files.cmake)
+
+# -- include/troupe: the headers as programs see them, and the code of the schemas -----------------
+
+set(headers "${PROJECT_BINARY_DIR}/include")
+foreach(header IN LISTS troupe_headers)
+  configure_file("${root}/${header}" "${headers}/troupe/${header}" COPYONLY)
+endforeach()
+foreach(moved IN LISTS troupe_moved_headers)
+  string(REGEX MATCH "(.*)=(.*)" moved "${moved}")
+  file(CONFIGURE OUTPUT "${headers}/troupe/${CMAKE_MATCH_1}" CONTENT "#include <troupe/${CMAKE_MATCH_2}>\n")
+endforeach()
+
+file(GLOB schemas "${root}/proto/*.proto")
+list(TRANSFORM schemas REPLACE "^.*/(.*)proto$" "${headers}/troupe/proto/\\1pb.cc" OUTPUT_VARIABLE schema_sources)
+list(TRANSFORM schema_sources REPLACE "cc$" "h" OUTPUT_VARIABLE schema_headers)
+add_custom_command(
+  OUTPUT ${schema_sources} ${schema_headers}
+  COMMAND protobuf::protoc "--proto_path=troupe=${root}" "--cpp_out=${headers}" ${schemas}
+  DEPENDS protobuf::protoc ${schemas}
+  VERBATIM)
+
+# -- targets ---------------------------------------------------------------------------------------
+
+# The files of a unit are compiled as one, as in the Bazel build.
+function(troupe_add_units target)
+  foreach(unit IN LISTS ARGN)
+    string(REGEX MATCHALL "[^ \n]+" files "${unit}")
+    list(GET files 0 first)
+    string(MAKE_C_IDENTIFIER "${first}" group)
+    list(TRANSFORM files PREPEND "${root}/")
+    set_source_files_properties(${files} PROPERTIES UNITY_GROUP ${group})
+    target_sources(${target} PRIVATE ${files})
+  endforeach()
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP POSITION_INDEPENDENT_CODE ON)
+  # -iquote comes before the project's own include paths, and -w before its -Werror.
+  target_compile_options(${target} PRIVATE "-iquote${root}" -w -fno-semantic-interposition)
+  target_precompile_headers(${target} PRIVATE
+    <absl/status/statusor.h> <absl/strings/str_cat.h> <caf/typed_event_based_actor.hpp> <future> <ranges>)
+endfunction()
+
+add_library(troupe STATIC ${schema_sources})
+add_library(troupe::troupe ALIAS troupe)
+troupe_add_units(troupe ${troupe_library_units})
+target_compile_features(troupe PUBLIC cxx_std_20)
+# The second folder is for the released form of paths, such as "actors/node.h".
+target_include_directories(troupe SYSTEM PUBLIC "$<BUILD_INTERFACE:${headers}>" "$<BUILD_INTERFACE:${headers}/troupe>")
+target_link_libraries(troupe PUBLIC
+  CAF::io CAF::core OpenSSL::SSL Threads::Threads glog::glog protobuf::libprotobuf troupe::zstd xxHash::xxhash
+  absl::any_invocable absl::cleanup absl::flat_hash_map absl::flat_hash_set absl::function_ref
+  absl::inlined_vector absl::status absl::statusor absl::str_format absl::strings absl::time)
+if(TROUPE_WITH_ROCKSDB)
+  troupe_add_units(troupe ${troupe_rocksdb_units})
+  target_link_libraries(troupe PUBLIC troupe::rocksdb)
+endif()
+if(TROUPE_FIRST_TYPE_ID)
+  target_compile_definitions(troupe PUBLIC TROUPE_FIRST_TYPE_ID=${TROUPE_FIRST_TYPE_ID})
+endif()
+
+add_library(troupe-kit STATIC EXCLUDE_FROM_ALL)
+add_library(troupe::kit ALIAS troupe-kit)
+troupe_add_units(troupe-kit ${troupe_kit_units})
+target_link_libraries(troupe-kit PUBLIC troupe)
+
+troupe_find_package(nlohmann_json::nlohmann_json nlohmann_json CONFIG)
+if(TARGET nlohmann_json::nlohmann_json)
+  add_executable(troupe-ctl EXCLUDE_FROM_ALL)
+  troupe_add_units(troupe-ctl ${troupe_ctl_units})
+  target_link_libraries(troupe-ctl PRIVATE
+    $<TARGET_NAME_IF_EXISTS:CAF::openssl> troupe absl::flags absl::flags_reflection nlohmann_json::nlohmann_json)
+  if(NOT CMAKE_RUNTIME_OUTPUT_DIRECTORY)
+    set_target_properties(troupe-ctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}")
+  endif()
+else()
+  message(STATUS "Troupe: no troupe-ctl, which needs nlohmann/json (Debian: nlohmann-json3-dev)")
+endif()
+
+if(TROUPE_INSTALL)
+  include(install.cmake)
+endif()

@@ -1,0 +1,47 @@
+"""What can be checked of the CMake build without compiling the library (build_test.py does)."""
+
+import json
+import subprocess
+import unittest
+
+from tools.cmake.project import Project
+from tools.lint.source_tree import ROOT
+
+_SUBDIRECTORY = f'add_subdirectory("{ROOT}/tools/cmake" troupe)'
+
+
+def compile_commands(project, *options):
+    project.cmake('-B', 'build', '-DCMAKE_EXPORT_COMPILE_COMMANDS=ON', *options)
+    commands = json.loads((project.folder / 'build/compile_commands.json').read_text())
+    return {each['file'].rpartition('/')[2]: each for each in commands}
+
+
+class ConfigureTest(unittest.TestCase):
+
+    def test_program_library_and_ctl_find_their_headers_beside_files_of_the_same_names(self):
+        commands = compile_commands(Project(self, _SUBDIRECTORY))
+        units = 'bank.cc', 'unity_actors_node_cc_cxx.cxx', 'unity_tools_flags_address_cc_cxx.cxx'
+        for unit in map(commands.get, units):
+            done = subprocess.run(unit['command'] + ' -E', cwd=unit['directory'],
+                                  shell=True, capture_output=True, text=True, check=False)
+            self.assertEqual((done.returncode, done.stderr), (0, ''))
+
+    def test_rocksdb_is_compiled_only_on_request(self):
+        project = Project(self, _SUBDIRECTORY)
+        self.assertNotIn('rocksdb', ' '.join(compile_commands(project)))
+        self.assertIn('rocksdb', ' '.join(compile_commands(project, '-DTROUPE_WITH_ROCKSDB=ON')))
+
+    def test_a_target_of_the_project_is_preferred_to_an_installed_library(self):
+        own = ('add_library(glog INTERFACE)\nadd_library(glog::glog ALIAS glog)\n'
+               'target_compile_definitions(glog INTERFACE OWN_GLOG)\n')
+        commands = compile_commands(Project(self, own + _SUBDIRECTORY))
+        self.assertIn('-DOWN_GLOG', commands['unity_proto_trace_cc_cxx.cxx']['command'])
+
+    def test_all_missing_libraries_are_named_at_once(self):
+        hidden = [f'-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON' for name in ('absl', 'glog')]
+        with self.assertRaisesRegex(AssertionError, r'libabsl-dev\)\s+glog'):
+            Project(self, _SUBDIRECTORY).cmake('-B', 'build', *hidden)
+
+
+if __name__ == '__main__':
+    unittest.main()

@@ -1,0 +1,37 @@
+# The rules for `cmake --install`.
+include(CMakePackageConfigHelpers)
+include(GNUInstallDirs)
+
+set_target_properties(troupe-kit PROPERTIES EXCLUDE_FROM_ALL OFF EXPORT_NAME kit)
+install(TARGETS troupe troupe-kit EXPORT troupe-targets
+  INCLUDES DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" "${CMAKE_INSTALL_INCLUDEDIR}/troupe")
+if(TARGET troupe-ctl)
+  set_target_properties(troupe-ctl PROPERTIES EXCLUDE_FROM_ALL OFF INSTALL_RPATH_USE_LINK_PATH ON)
+  install(TARGETS troupe-ctl)
+endif()
+
+# The installed headers refuse other libraries than those of this build: ../package/built_with.cc, whose
+# text link-time optimisation would hide, and actors/compat/version.h.
+set_source_files_properties("${root}/tools/package/built_with.cc" PROPERTIES
+  COMPILE_OPTIONS -fno-lto SKIP_PRECOMPILE_HEADERS ON)
+install(CODE "
+  file(STRINGS \"$<TARGET_FILE:troupe>\" lines REGEX \"^#(define TROUPE_BUILT_WITH |include .*built_with)\")
+  list(JOIN lines \"\\n\" check)
+  file(READ \"${root}/proto/ids.h\" ids)
+  file(WRITE \"${PROJECT_BINARY_DIR}/ids.h\" \"\${ids}\${check}\\n\")")
+install(DIRECTORY "${headers}/" TYPE INCLUDE REGEX "\\.cc$|/proto/ids\\.h$" EXCLUDE)
+install(FILES "${PROJECT_BINARY_DIR}/ids.h" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/troupe/proto")
+if(CAF_VERSION MATCHES "^([0-9]+)\\.([0-9]+)")
+  math(EXPR caf "${CMAKE_MATCH_1} * 100 + ${CMAKE_MATCH_2}")
+  target_compile_definitions(troupe INTERFACE $<INSTALL_INTERFACE:TROUPE_BUILT_WITH_CAF=${caf}>)
+elseif(TROUPE_caf_core_LIBRARY)
+  target_compile_definitions(troupe INTERFACE $<INSTALL_INTERFACE:TROUPE_BUILT_WITH_CAF=17>)
+endif()
+
+set(package "${CMAKE_INSTALL_LIBDIR}/cmake/troupe")
+configure_file(troupe-config.cmake.in troupe-config.cmake @ONLY)
+write_basic_package_version_file(troupe-config-version.cmake COMPATIBILITY AnyNewerVersion)
+install(EXPORT troupe-targets NAMESPACE troupe:: DESTINATION "${package}")
+install(FILES
+  dependencies.cmake "${PROJECT_BINARY_DIR}/troupe-config.cmake" "${PROJECT_BINARY_DIR}/troupe-config-version.cmake"
+  DESTINATION "${package}")

@@ -1,0 +1,41 @@
+"""The CMake project that the README shows, in a temporary folder."""
+
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+from tools.lint import source_tree
+
+_FETCH = re.compile(r'(include\(FetchContent.*MakeAvailable\(troupe\))', re.DOTALL)
+# The project has files named like Troupe's on every include path, and warnings are errors.
+_OWN_SETTINGS = 'include_directories(BEFORE .)\nadd_compile_options(-Wall -Wextra -Werror)\n'
+_OWN_FILES = ('actors/node.h', 'proto/ids.h', 'proto/wire.pb.h', 'storage/log_storage.h')
+
+
+class Project:
+
+    def __init__(self, test: unittest.TestCase, get_troupe: str = '') -> None:
+        """`get_troupe` replaces the README's lines, which here fetch HEAD of this clone."""
+        self.folder = pathlib.Path(test.enterContext(tempfile.TemporaryDirectory()))
+        blocks = dict(re.findall(r'```(cmake|cpp)\n(.*?)```', source_tree.read('README.md'), re.S))
+        start, fetch, rest = _FETCH.split(blocks['cmake'])
+        fetch = fetch.replace('TAG main', 'TAG HEAD').replace('/srv/troupe', source_tree.ROOT)
+        self.append('CMakeLists.txt', start + _OWN_SETTINGS + (get_troupe or fetch) + rest)
+        self.append('bank.cc', blocks['cpp'])
+        for name in _OWN_FILES:
+            self.append(name, '#error "Troupe has included a file of the program"\n')
+
+    def append(self, name: str, text: str) -> None:
+        (self.folder / name).parent.mkdir(exist_ok=True)
+        with open(self.folder / name, 'a', encoding='utf-8') as file:
+            file.write(text)
+
+    def cmake(self, *words: str) -> str:
+        """Returns its output, or raises an AssertionError with it."""
+        done = subprocess.run(['cmake', *words], cwd=self.folder, text=True, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        if done.returncode != 0:
+            raise AssertionError(done.stdout[-20000:])
+        return done.stdout

@@ -259,6 +259,10 @@ class file_system final : public rocksdb::FileSystem {
   IOStatus RenameFile(const std::string& from, const std::string& to, const IOOptions&,
                       IODebugContext*) override {
     const std::lock_guard hold(disk_.lock);
+    // RocksDB 9 renames a checkpoint with unsynced names in it, which memory_env cannot model.
+    if (from.ends_with(".tmp")) {
+      if (auto s = disk_.files.sync_dir(from); !s.ok()) return from_absl(s);
+    }
     return from_absl(disk_.files.rename(from, to));
   }
   IOStatus LockFile(const std::string& path, const IOOptions&, rocksdb::FileLock** result,

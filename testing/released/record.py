@@ -1,6 +1,6 @@
 """`record PROGRAMS OUT.tar.xz` stores data directories that the programs of a release write.
 
-PROGRAMS is a directory with its `node` and `ctl`, and from 0.3.0 on with `ledger`. Each data
+PROGRAMS is a directory with its `node`, `ctl`, `ledger` (from 0.3.0) and `depot` (0.4.0). Each data
 directory has a snapshot and later entries, and its process was killed. `replies.json` has what the
 node replied to QUESTIONS. Commands that the release refuses are left out."""
 
@@ -24,6 +24,9 @@ BEFORE_SNAPSHOT: Sequence[Words] = (
     ('ZADD', 'sorted', 1.5, 'x', 2, 'y'), ('EXPIREAT', 'sorted', YEAR_2200),
     ('XADD', 'stream', '1-1', 'f', 'v'), ('XGROUP', 'CREATE', 'stream', 'readers', 0),
     ('PFADD', 'distinct', 'x', 'y'), ('GEOADD', 'places', 13.4, 52.5, 'x'),
+    ('HSET', 'fields', 'early', 1, 'late', 2, 'expired', 3),
+    ('HEXPIREAT', 'fields', YEAR_2200, 'FIELDS', 1, 'early'),
+    ('HPEXPIRE', 'fields', 1, 'FIELDS', 1, 'expired'),
     ('SESSION', 'early', 1, 'INCR', 'count'))
 AFTER_SNAPSHOT: Sequence[Words] = (
     ('APPEND', 'text', 'z'), ('DEL', 'deleted'), ('APPEND', 'long', 'z'), ('SET', 'late', 'e'),
@@ -31,6 +34,7 @@ AFTER_SNAPSHOT: Sequence[Words] = (
     ('ZINCRBY', 'sorted', 1, 'x'), ('XADD', 'stream', '2-1', 'f', 'w'),
     ('XREADGROUP', 'GROUP', 'readers', 'ann', 'COUNT', 1, 'STREAMS', 'stream', '>'),
     ('EVAL', 'return redis.call("SET", KEYS[1], "f")', 1, 'scripted'),
+    ('HEXPIREAT', 'fields', YEAR_2200 + 1, 'FIELDS', 1, 'late'),
     ('SESSION', 'late', 1, 'INCR', 'count'))
 QUESTIONS: Sequence[Words] = (
     ('SESSION', 'early', 1, 'INCR', 'count'), ('SESSION', 'late', 1, 'INCR', 'count'),
@@ -38,6 +42,7 @@ QUESTIONS: Sequence[Words] = (
     ('EXPIRETIME', 'dated'), ('EXPIRETIME', 'sorted'), ('HMGET', 'hash', 'f', 'g'),
     ('LRANGE', 'list', 0, -1), ('SORT', 'set', 'ALPHA'), ('ZRANGE', 'sorted', 0, -1, 'WITHSCORES'),
     ('XRANGE', 'stream', '-', '+'), ('XPENDING', 'stream', 'readers'), ('PFCOUNT', 'distinct'),
+    ('HEXPIRETIME', 'fields', 'FIELDS', 3, 'early', 'late', 'expired'),
     ('GEOHASH', 'places', 'x'), ('DBSIZE',))
 
 
@@ -82,16 +87,32 @@ def record_node(programs: str, machine: str, archive: tarfile.TarFile) -> None:
         learner.discard()
 
 
-def record_ledger(programs: str, name: str, modes: Sequence[str], archive: tarfile.TarFile) -> None:
+def run(program: str, directory: str, port: int, mode: str) -> None:
+    subprocess.run([program, f'--troupe.data-dir={directory}',
+                    f'--troupe.address=127.0.0.1:{port}', mode], check=True)
+
+
+def record_modes(program: str, name: str, modes: Sequence[str], archive: tarfile.TarFile) -> None:
     directory, port = nodes.make_dir(), nodes.free_ports()
     for mode in modes:
-        subprocess.run([f'{programs}/ledger', f'--troupe.data-dir={directory}',
-                        f'--troupe.address=127.0.0.1:{port}', mode], check=True)
+        run(program, directory, port, mode)
     archive.add(directory, name, filter=stored)
 
 
+def record_torn_host(depot: str, archive: tarfile.TarFile) -> None:
+    """Tears the last write as a power cut does, so that the release marks it in the journal."""
+    directory, port = nodes.make_dir(), nodes.free_ports()
+    run(depot, directory, port, 'write')
+    journal = pathlib.Path(directory, 'journal')
+    journal.write_bytes(journal.read_bytes().replace(b'~' * 4096, bytes(4096)))
+    run(depot, directory, port, 'restart')
+    archive.add(directory, 'depot', filter=stored)
+
+
 def stored(file: tarfile.TarInfo) -> tarfile.TarInfo | None:
-    """Leaves out RocksDB's diagnostic log, which is large and describes the computer."""
+    """Leaves out what describes the computer: owners, and RocksDB's large diagnostic log."""
+    file.uid = file.gid = 0
+    file.uname = file.gname = ''
     return None if os.path.basename(file.name).startswith('LOG') else file
 
 
@@ -99,9 +120,15 @@ def record(programs: str, out: str) -> None:
     with tarfile.open(out, 'w:xz') as archive:
         for machine in 'memory', 'rocksdb':
             record_node(programs, machine, archive)
-        if os.path.exists(f'{programs}/ledger'):
-            record_ledger(programs, 'actor', ('begin-actor', 'write-actor'), archive)
-            record_ledger(programs, 'host', ('write-host',), archive)
+        ledger, depot = f'{programs}/ledger', f'{programs}/depot'
+        if os.path.exists(ledger):
+            record_modes(ledger, 'host', ('write-host',), archive)
+        if os.path.exists(depot):
+            record_modes(depot, 'actor', ('write-actor',), archive)
+            record_torn_host(depot, archive)
+        elif os.path.exists(ledger):
+            # These modes search the log for a round without an envelope, as only 0.3.0 writes it.
+            record_modes(ledger, 'actor', ('begin-actor', 'write-actor'), archive)
 
 
 if __name__ == '__main__':

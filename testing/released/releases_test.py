@@ -22,8 +22,8 @@ class Case(unittest.TestCase):
                               text=True, timeout=300, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
-    def run_ledger(self, mode, data):
-        self.run_program('ledger', f'--troupe.data-dir={data}',
+    def run_mode(self, name, mode, data):
+        self.run_program(name, f'--troupe.data-dir={data}',
                          f'--troupe.address=127.0.0.1:{nodes.free_ports()}', mode)
 
 
@@ -36,7 +36,12 @@ class Programs(Case):
         self.run_program('member', self.directory, nodes.free_ports())
 
     def test_replicated_actors_and_hosts_of_0_3_0(self):
-        self.run_ledger('use', self.directory)
+        self.run_mode('ledger', 'use', self.directory)
+
+    def test_calls_clients_setups_and_backups_of_0_4_0(self):
+        for mode in 'calls', 'setup', 'back-up', 'restore':
+            self.run_mode('depot', mode, f'{self.directory}/node')
+            shutil.rmtree(f'{self.directory}/node')
 
 
 class StoredData(Case):
@@ -91,14 +96,42 @@ class StoredData(Case):
     def test_a_replicated_actor_of_0_3_0(self):
         data = self.unpack('0.3.0', 'actor')
         self.assert_snapshot_has(data, b'TROUPEX1', b'TROUPEX2', b'TROUPEA1', b'TROUPEV1')
-        self.run_ledger('open-actor', data)
+        self.run_mode('ledger', 'open-actor', data)
 
     def test_a_killed_host_of_0_3_0(self):
         data = self.unpack('0.3.0', 'host')
         with_last_write = [file.name for file in data.rglob('*')
                            if file.is_file() and b'latecomer' in file.read_bytes()]
         self.assertEqual(with_last_write, ['journal'])
-        self.run_ledger('open-host', data)
+        self.run_mode('ledger', 'open-host', data)
+
+    def test_a_node_of_0_4_0(self):
+        replies = json.loads((self.unpack('0.4.0', 'memory') / 'replies.json').read_text())
+        # Fields expire only from machine version 2 on.
+        self.assertIn([7258118400, 7258118401, -2], [reply for _, reply in replies])
+        self.check_release('0.4.0', b'TROUPEK3')
+
+    def test_a_replicated_actor_of_0_4_0(self):
+        data = self.unpack('0.4.0', 'actor')
+        self.assert_snapshot_has(data, b'TROUPET1', b'TROUPEV2')
+        for magic in b'TROUPECO', b'TROUPELE':
+            self.assertIn(magic, (data / 'vote').read_bytes())
+        self.run_mode('depot', 'open-actor', data)
+
+    def test_a_killed_host_of_0_4_0(self):
+        data = self.unpack('0.4.0', 'host')
+        self.assert_snapshot_has(data / 'groups/shop', b'TROUPEV1', b'TROUPET1')
+        incarnation = slice(41, 49)  # after the twin file's header and the field's tag
+        before = (data / 'host.record').read_bytes()[incarnation]
+        self.run_mode('ledger', 'open-host', data)
+        self.assertEqual((data / 'host.record').read_bytes()[incarnation], before)
+
+    def test_calls_clients_and_a_torn_journal_of_0_4_0(self):
+        data = self.unpack('0.4.0', 'depot')
+        self.assertTrue(b'TROUPEJX' in (data / 'journal').read_bytes())
+        self.assert_snapshot_has(data / 'groups/central', b'TROUPET1', b'TROUPEV2')
+        self.assert_snapshot_has(data / 'groups/early', b'TROUPET1')
+        self.run_mode('depot', 'open', data)
 
 
 if __name__ == '__main__':

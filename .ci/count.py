@@ -54,7 +54,7 @@ def add_unittest_skips(found: Cases, log_path: str) -> None:
             name = f'{suite}.{method}'
         elif name:
             named.append(f'{name}: {reason}')
-    # The summary has the number; the names are there only with -v (third_party/bazel/python.sh).
+    # The summary has the number; the names are there only with -v (third_party/python/python.sh).
     found.skipped += (named + ['a case that the log does not name'] * skipped)[:skipped]
     # Nothing has passed if all was skipped. unittest counts a skip in setUpClass as no run.
     if ran == sum('.setUpClass: ' not in line for line in found.skipped):

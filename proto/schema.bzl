@@ -3,6 +3,7 @@
 Protobuf allows each file name only once in a process, so protoc sees this folder as troupe/proto.
 """
 
+load("@rules_cc//cc:defs.bzl", "cc_library")
 load("//tools:moved_headers.bzl", "forwarding_headers")
 
 def schema(name, imports = [], **kwargs):
@@ -27,7 +28,7 @@ def schema(name, imports = [], **kwargs):
         tools = ["//third_party:protoc"],
     )
     released = forwarding_headers(name + "_released", {name + ".pb.h": stem + ".pb.h"})
-    native.cc_library(
+    cc_library(
         name = name + "_cc_proto",
         srcs = ["generated/%s.pb.cc" % stem],
         hdrs = ["generated/%s.pb.h" % stem] + released,

@@ -1,5 +1,7 @@
 """deps_test: what a target may never depend on, however indirectly."""
 
+load("//third_party/bazel:optional_rules.bzl", "sh_test")
+
 def deps_test(name, scope_target, forbidden):
     """Fails when a forbidden target is among the dependencies of `scope_target`.
 
@@ -20,7 +22,7 @@ def deps_test(name, scope_target, forbidden):
         # found.
         scope = [scope_target] + labels,
     )
-    native.sh_test(
+    sh_test(
         name = name,
         size = "small",
         srcs = ["//testing:deps_test.sh"],

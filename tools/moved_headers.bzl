@@ -1,5 +1,7 @@
 """Released headers that stand elsewhere now, still found where programs include them."""
 
+load("@rules_cc//cc:defs.bzl", "cc_library")
+
 def forwarding_headers(name, now):
     """Generates headers that each include another one.
 
@@ -22,7 +24,7 @@ def forwarding_headers(name, now):
 
 def moved_headers(name, now, deps, **kwargs):
     """A library of forwarding_headers. `deps` has the headers that they include."""
-    native.cc_library(
+    cc_library(
         name = name,
         hdrs = forwarding_headers(name + "_files", now),
         deps = deps,

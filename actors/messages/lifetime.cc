@@ -26,7 +26,7 @@ struct population {
     for (const auto& root : all) caf::anon_send_exit(root, caf::exit_reason::user_shutdown);
     lock.lock();
     if (!empty.wait_for(lock, exit_timeout, [&] { return running == 0; }))
-      TROUPE_EVENT(error) << running << " actors have not exited; does a machine hang?";
+      TROUPE_EVENT(error) << running << " actors have not exited; does a machine or a disk hang?";
   }
 
   void enter() {

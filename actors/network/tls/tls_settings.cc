@@ -32,6 +32,10 @@ std::shared_ptr<SSL_CTX> new_context() {
   auto* c = made.get();
   SSL_CTX_set_min_proto_version(c, TLS1_2_VERSION);
   ::SSL_CTX_set_options(c, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
+#ifdef SSL_OP_NO_RX_CERTIFICATE_COMPRESSION
+  // From OpenSSL 3.2 on, a short message of a stranger could expand to a long list of certificates.
+  ::SSL_CTX_set_options(c, SSL_OP_NO_RX_CERTIFICATE_COMPRESSION);
+#endif
   // Forward secrecy and authenticated encryption; TLS 1.3 has nothing else.
   ::SSL_CTX_set_cipher_list(c, "ECDHE+AESGCM:ECDHE+CHACHA20");
   // Every session verifies its peer anew.
@@ -105,6 +109,7 @@ absl::Status tls_settings::refresh() {
   return absl::OkStatus();
 }
 
+// For released programs. The library uses ../certificate_watcher.h.
 void tls_settings::keep_fresh(const std::shared_ptr<tls_settings>& settings) {
   std::thread([watched = std::weak_ptr(settings)] {
     std::string told;

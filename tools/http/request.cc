@@ -41,8 +41,9 @@ std::optional<request> parse_request(std::string_view head) {
   std::optional<std::string> host;
   for (const auto& line : std::span(lines).subspan(1)) {
     if (!absl::StartsWithIgnoreCase(line, "host:")) continue;
-    if (host) return std::nullopt;
-    host = without_port(absl::StripAsciiWhitespace(line.substr(line.find(':') + 1)));
+    const auto named = without_port(absl::StripAsciiWhitespace(line.substr(line.find(':') + 1)));
+    if (host && *host != named) return std::nullopt;
+    host = named;
   }
   return request{.method = words[0],
                  .path = percent_decoded(words[1].substr(0, words[1].find_first_of("?#"))),

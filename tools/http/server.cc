@@ -64,9 +64,11 @@ class real_server final : public server {
   }
 
   std::string respond(const std::string& head) const {
+    if (head.empty()) return {};  // a health check that only connects
     const auto asked = parse_request(head);
     const auto said =
-        asked ? answer_to(*asked) : answer{400, "This is no HTTP/1 request of at most 32 KiB.\n"};
+        asked ? answer_to(*asked)
+              : answer{400, "A request is HTTP/1, names one host and has at most 32 KiB.\n"};
     if (asked && asked->method == "HEAD") return response_head(said);
     return response_head(said) + said.body;
   }

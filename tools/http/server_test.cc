@@ -155,6 +155,10 @@ TEST(http_server_test, refuses_a_malformed_request) {
     EXPECT_THAT(client(*s).send(head + "\r\n\r\n").read_all(), StartsWith("HTTP/1.1 400")) << head;
 }
 
+TEST(http_server_test, accepts_the_same_host_twice) {
+  EXPECT_THAT(ask_as(*started(options()), "localhost\r\nHost: localhost"), StartsWith(found));
+}
+
 TEST(http_server_test, decodes_the_path) {
   const auto s = started(options());
   EXPECT_THAT(ask(*s, "GET /%70ag%65"), StartsWith(found));

@@ -9,7 +9,8 @@
 
 namespace troupe::trace {
 
-// Calls `log`, which must have glog write a line. Thread safe.
+// Calls `log`, which must have glog write a line. During the first such line of a process, `stderr`
+// is a filter that passes on all else, also for other threads. It has no fileno().
 void without_glog_warning(const std::function<void()>& log);
 
 }  // namespace troupe::trace

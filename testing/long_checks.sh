@@ -3,7 +3,8 @@
 #
 # usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz] [cmake] [conda] [arm64] [debian]
 #
-# The default is all of them, but conda only with a CAF 1.x at $CAF_ROOT. debian asks for root.
+# The default is the first six. The others download whole systems; conda needs a CAF 1.x at $CAF_ROOT,
+# and debian needs sudo.
 #
 # FIRST_SEED (default: random) and SEEDS (2000) choose the seeds; FUZZ_SECONDS (300) is for each decoder.
 set -uo pipefail
@@ -59,7 +60,7 @@ check_debian() { sudo testing/bare_debian.sh 12 && sudo testing/bare_debian.sh 1
 scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
-(($# > 0)) || set -- asan tsan debug seeds fuzz cmake ${CAF_ROOT:+conda} arm64 debian
+(($# > 0)) || set -- asan tsan debug seeds fuzz cmake
 for name in "$@"; do
   declare -F "check_$name" >/dev/null || { echo "$0: no check is called '$name'" >&2 && exit 2; }
 done

@@ -14,7 +14,11 @@ endif()
 
 set(troupe_with_rocksdb ${TROUPE_WITH_ROCKSDB})
 include(dependencies.cmake)
-troupe_require(protobuf::protoc "protoc (Debian: protobuf-compiler)")
+set(protoc "${Protobuf_PROTOC_EXECUTABLE}")
+if(NOT protoc)
+  set(protoc protobuf::protoc)
+  troupe_require(protobuf::protoc "protoc (Debian: protobuf-compiler)")
+endif()
 if(troupe_missing)
   message(FATAL_ERROR "Troupe needs these; install them or set CMAKE_PREFIX_PATH:${troupe_missing}")
 endif()
@@ -36,8 +40,8 @@ list(TRANSFORM schemas REPLACE "^.*/(.*)proto$" "${headers}/troupe/proto/\\1pb.c
 list(TRANSFORM schema_sources REPLACE "cc$" "h" OUTPUT_VARIABLE schema_headers)
 add_custom_command(
   OUTPUT ${schema_sources} ${schema_headers}
-  COMMAND protobuf::protoc "--proto_path=troupe=${root}" "--cpp_out=${headers}" ${schemas}
-  DEPENDS protobuf::protoc ${schemas}
+  COMMAND "${protoc}" "--proto_path=troupe=${root}" "--cpp_out=${headers}" ${schemas}
+  DEPENDS "${protoc}" ${schemas}
   VERBATIM)
 
 # -- targets ---------------------------------------------------------------------------------------
@@ -69,6 +73,14 @@ target_link_libraries(troupe PUBLIC
   CAF::io CAF::core OpenSSL::SSL Threads::Threads glog::glog protobuf::libprotobuf troupe::zstd xxHash::xxhash
   absl::any_invocable absl::cleanup absl::flat_hash_map absl::flat_hash_set absl::function_ref
   absl::inlined_vector absl::status absl::statusor absl::str_format absl::strings absl::time)
+# The code of a current protoc needs these, which CMake's module for Protobuf does not know.
+if(TARGET absl::absl_check)
+  target_link_libraries(troupe PUBLIC absl::absl_check absl::absl_log)
+endif()
+# The library uses CAF's TLS module if it sees its headers, but leaves it to the program to link it.
+if(TARGET CAF::openssl)
+  target_include_directories(troupe SYSTEM PRIVATE $<TARGET_PROPERTY:CAF::openssl,INTERFACE_INCLUDE_DIRECTORIES>)
+endif()
 if(TROUPE_WITH_ROCKSDB)
   troupe_add_units(troupe ${troupe_rocksdb_units})
   target_link_libraries(troupe PUBLIC troupe::rocksdb)

@@ -37,6 +37,11 @@ class ConfigureTest(unittest.TestCase):
         commands = compile_commands(Project(self, own + _SUBDIRECTORY))
         self.assertIn('-DOWN_GLOG', commands['unity_proto_trace_cc_cxx.cxx']['command'])
 
+    def test_a_wrong_caf_root_is_refused_although_the_system_has_a_caf(self):
+        project = Project(self, _SUBDIRECTORY)
+        with self.assertRaisesRegex(AssertionError, 'at CAF_ROOT'):
+            project.cmake('-B', 'build', f'-DCAF_ROOT={project.folder}')
+
     def test_all_missing_libraries_are_named_at_once(self):
         hidden = [f'-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON' for name in ('absl', 'glog')]
         with self.assertRaisesRegex(AssertionError, r'libabsl-dev\)\s+glog'):

@@ -8,6 +8,10 @@
 #include "caf/actor_system.hpp"
 #include "caf/detail/set_thread_name.hpp"
 
+#if TROUPE_CAF_1
+#include "caf/thread_owner.hpp"
+#endif
+
 namespace troupe::compat {
 
 // Calls `run` in a new thread, between the program's thread hooks. `system` must outlive the

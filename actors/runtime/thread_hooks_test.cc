@@ -70,7 +70,7 @@ std::set<pid_t> run_a_node(caf::actor_system_config& config) {
   o.resolve = remote_resolver(system, o.timing);
   o.genesis = core::membership::of_majority({{o.id, "127.0.0.1:1"}});
   const auto node = start_node(system, std::move(o)).value();
-  EXPECT_EQ(node.wait(until::role(role::leader), std::chrono::minutes(1)).get(), waited::ok);
+  EXPECT_EQ(node.wait(until::leader_known(), std::chrono::minutes(1)).get(), waited::ok);
   return threads_of_process();
 }
 

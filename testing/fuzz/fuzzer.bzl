@@ -22,11 +22,11 @@ def _compile(ctx, file, context):
     arguments = ctx.actions.args()
     arguments.add_all(["-std=c++20", "-fsanitize=fuzzer-no-link," + _SANITIZERS] + _OPTIONS)
     arguments.add_all(search_paths(context))
-    arguments.add_all(["-c", file, "-o", compiled])
+    arguments.add_all(["-include", ctx.file._plain_abseil, "-c", file, "-o", compiled])
     ctx.actions.run(
         executable = _CLANG,
         arguments = [arguments],
-        inputs = depset([file] + ctx.files.srcs, transitive = [context.headers]),
+        inputs = depset([file, ctx.file._plain_abseil] + ctx.files.srcs, transitive = [context.headers]),
         outputs = [compiled],
         mnemonic = "CompileFuzzed",
         use_default_shell_env = True,
@@ -91,6 +91,7 @@ fuzzer = rule(
             aspects = [_sources],
             providers = [CcInfo],
         ),
+        "_plain_abseil": attr.label(default = "//testing/fuzz:plain_abseil.inc", allow_single_file = True),
     },
     executable = True,
 )

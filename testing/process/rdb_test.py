@@ -65,7 +65,7 @@ def stream_at(server, key):
     def fields(words):
         return {name: [fields(each) for each in value] if name in ('groups', 'consumers') else value
                 for name, value in zip(words[::2], words[1::2])
-                if not name.startswith(('radix-', 'seen-', 'lag'))}
+                if not name.startswith(('radix-', 'seen-', 'active-', 'lag'))}
     return fields(server.call('XINFO', 'STREAM', key, 'FULL', 'COUNT', 0))
 
 

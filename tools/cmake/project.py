@@ -23,6 +23,8 @@ class Project:
         start, fetch, rest = _FETCH.split(blocks['cmake'])
         fetch = fetch.replace('TAG main', 'TAG HEAD').replace('/srv/troupe', source_tree.ROOT)
         self.append('CMakeLists.txt', start + _OWN_SETTINGS + (get_troupe or fetch) + rest)
+        # CAF 1.x deprecates `request`, which is all that 0.17 has.
+        self.append('bank.cc', '#pragma GCC diagnostic ignored "-Wdeprecated-declarations"\n')
         self.append('bank.cc', blocks['cpp'])
         for name in _OWN_FILES:
             self.append(name, '#error "Troupe has included a file of the program"\n')

@@ -45,7 +45,7 @@ check_cmake() { tools/bazel test //tools/cmake:build_test --test_arg=-kfetched "
 check_conda() {
   local prefix=$scratch/conda
   local options="-DCAF_ROOT=${CAF_ROOT:?must name a CAF 1.x} -DCMAKE_PREFIX_PATH=$prefix"
-  options+=" -DCMAKE_CXX_COMPILER=x86_64-conda-linux-gnu-g++"
+  options+=" -DCMAKE_CXX_COMPILER=x86_64-conda-linux-gnu-g++ -DCMAKE_EXE_LINKER_FLAGS=-Wl,-rpath-link,$prefix/lib"
   micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
     cmake glog gxx_linux-64 libabseil libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
     check_cmake --test_env=PATH="$prefix/bin:/usr/bin" --test_env=CMAKE_OPTIONS="$options"

@@ -18,7 +18,7 @@ def _files_impl(target, ctx):
         files = source[PartsInfo].files if PartsInfo in source else source.files.to_list()
         if files[0].is_source and files[0].extension == "cc":
             units.append("\n    ".join([file.path for file in files]))
-    deps = [dep[_FilesInfo] for dep in ctx.rule.attr.deps]
+    deps = [dep[_FilesInfo] for dep in getattr(ctx.rule.attr, "deps", [])]
     own = getattr(ctx.rule.files, "hdrs", []) + getattr(ctx.rule.files, "srcs", [])
     return [_FilesInfo(
         units = depset(units, transitive = [dep.units for dep in deps]),

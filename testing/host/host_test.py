@@ -3,7 +3,7 @@
 import time
 import unittest
 
-from testing.process import ctl, nodes, programs
+from testing.process import ctl, formation, nodes, programs
 
 HOST = 'testing/host/host'
 SETTINGS = (
@@ -26,6 +26,7 @@ class HostTest(unittest.TestCase):
         self.hosts = [programs.Member(self, HOST, i + 1, raft + i, f'--troupe.cluster={cluster}',
                                       f'--port={self.own + 3 * i}', *settings).start()
                       for i, settings in enumerate(SETTINGS)]
+        formation.await_registration(self.hosts)
         for total, host in enumerate(self.hosts, 1):
             self.assertEqual(host.ask('add 1'), str(total))
 

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from testing.process import nodes, programs
+from testing.process import formation, nodes, programs
 from tools.cmake.project import Project
 
 _OPTIONS = shlex.split(os.environ.get('CMAKE_OPTIONS', ''))
@@ -41,6 +41,7 @@ class BuildTest(unittest.TestCase):
         for member, command in zip(members, commands):
             member.command[:1] = command
             member.start()
+        formation.await_registration(members)
         self.assertEqual([member.ask('ann 1') for member in members], ['1', '2', '3'])
         for i, victim in enumerate(members):
             victim.kill()

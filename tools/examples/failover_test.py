@@ -8,7 +8,7 @@ import subprocess
 import time
 import unittest
 
-from testing.process import certificates, ctl, links, nodes, programs
+from testing.process import certificates, ctl, formation, links, nodes, programs
 
 SEED = int(os.environ.get('SEED', random.randrange(1 << 32)))
 # Folders with other builds of the examples, such as CMake's or those for another CAF. The members
@@ -33,6 +33,7 @@ class FailoverTest(unittest.TestCase):
         for i, member in enumerate(self.members):
             self.network.add(member, port + i, real + i)
             member.start()
+        formation.await_registration(self.members)
 
     def leader(self):
         def known():

@@ -4,7 +4,7 @@ import os
 import pathlib
 import unittest
 
-from testing.process import ctl, nodes, programs
+from testing.process import ctl, formation, nodes, programs
 
 
 def listening_ports(pid):
@@ -34,6 +34,7 @@ class OnePortTest(unittest.TestCase):
         members = [programs.Member(self, 'tools/examples/one_port', i + 1, port + i,
                                    f'--port={port + i}', f'--troupe.cluster={cluster}',
                                    '--troupe.election-timeout=150ms').start() for i in range(3)]
+        formation.await_registration(members, '--network=middleman')
         total = 0
         for kill in range(20):
             victim = members[kill % 3] if kill % 2 else self.leader(members)

@@ -4,7 +4,7 @@ import json
 import threading
 import unittest
 
-from testing.process import ctl, nodes, programs
+from testing.process import ctl, formation, nodes, programs
 
 OLD, NEW = 'tools/examples/bank', 'tools/examples/bank_with_fee'
 
@@ -47,6 +47,7 @@ class RollingUpgradeTest(unittest.TestCase):
         cluster = ','.join(f'{i + 1}=127.0.0.1:{port + i}' for i in range(3))
         self.members = [programs.Member(self, OLD, i + 1, port + i, f'--troupe.cluster={cluster}',
                                         *flags).start() for i in range(3)]
+        formation.await_registration(self.members)
         self.load = Depositor(self.members[0])
         self.addCleanup(self.load.stop)
         self.load.await_more()

@@ -4,7 +4,7 @@ import pathlib
 import signal
 import unittest
 
-from testing.process import nodes, programs
+from testing.process import formation, nodes, programs
 
 
 class ServicesTest(unittest.TestCase):
@@ -23,6 +23,7 @@ class ServicesTest(unittest.TestCase):
 
     def test_a_lock_passes_on_when_its_holder_releases_it_hangs_or_is_killed(self):
         first, second, third = self.start('locks')
+        formation.await_registration([first, second, third])
         tokens = [self.acquire(first)]
         first.tell('release door')
         tokens.append(self.acquire(second))

@@ -10,7 +10,8 @@ import unittest
 _NODE = pathlib.Path('tools/node_dependencies').read_text(encoding='utf-8')
 _LIST = pathlib.Path('third_party/packages.txt').read_text(encoding='utf-8')
 _ALL = {line.partition('=')[0] for line in _LIST.splitlines() if line[:1] not in ('', '#')}
-_FOR_TESTS = _ALL - {'llvm-19', 'g++-aarch64-linux-gnu', 'qemu-user'}
+_FOR_LINT = {'clang-22', 'clang-tidy-22'}
+_FOR_TESTS = _ALL - _FOR_LINT - {'llvm-19', 'g++-aarch64-linux-gnu', 'qemu-user'}
 
 
 class PackagesTest(unittest.TestCase):
@@ -62,7 +63,7 @@ class PackagesTest(unittest.TestCase):
         for config in 'asan', 'tsan':
             self.assertEqual(self.installed_by(f'test --config={config} //...'),
                              _FOR_TESTS | {'llvm-19'})
-        self.assertEqual(self.installed_by('test --config=lint //...'), _FOR_TESTS)
+        self.assertEqual(self.installed_by('test --config=lint //...'), _FOR_TESTS | _FOR_LINT)
 
     def test_other_commands_need_only_bazel_and_the_compilers(self):
         for command in 'clean', 'help test', '--batch help test', '--output_base test clean', '':

@@ -104,6 +104,8 @@ class RedisAnswersTest(unittest.TestCase):
         node.start()
         ports = node.client_port, redis_server.start(self)
         ours, theirs = (Server(self, port, protocol) for port in ports)
+        if b'redis_version:7.0.' not in theirs.replies([('INFO', 'server')])[0]:
+            self.skipTest('a node replies as Redis 7.0 does, and this Redis has another version')
         commands = Commands(seed)
         done = 0
         while done < COMMANDS:

@@ -43,13 +43,15 @@ test_authority::test_authority(std::string file, const std::string& name)
       key_(EVP_EC_gen("P-256"), &::EVP_PKEY_free),
       own_(nullptr, &::X509_free) {
   own_ = sign(key_.get(), name, {.from = std::chrono::hours(-1000)},
-              {{NID_basic_constraints, "critical,CA:TRUE"}});
+              {{NID_basic_constraints, "critical,CA:TRUE"},
+               {NID_key_usage, "critical,keyCertSign"},
+               {NID_subject_key_identifier, "hash"}});
   replace_file(file_, [&](std::FILE* f) { return ::PEM_write_X509(f, own_.get()); });
 }
 
 tls_files test_authority::issue(const std::string& stem, const wish& w) const {
   const key k(w.rsa ? EVP_RSA_gen(2048) : EVP_EC_gen("P-256"), &::EVP_PKEY_free);
-  std::vector<std::pair<int, std::string>> extensions;
+  std::vector<std::pair<int, std::string>> extensions = {{NID_authority_key_identifier, "keyid"}};
   if (!w.hosts.empty()) extensions.emplace_back(NID_subject_alt_name, alternative_names(w.hosts));
   if (!w.usage.empty()) extensions.emplace_back(NID_ext_key_usage, w.usage);
   const auto name = w.common.empty() && !w.hosts.empty() ? w.hosts.front() : w.common;
@@ -77,8 +79,10 @@ test_authority::certificate test_authority::sign(
                                reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0);
   // An authority signs its own certificate first.
   ::X509_set_issuer_name(c, ::X509_get_subject_name(own_ ? own_.get() : c));
+  X509V3_CTX context{};
+  ::X509V3_set_ctx(&context, own_.get(), made.get(), nullptr, nullptr, 0);
   for (const auto& [kind, value] : extensions) {
-    auto* extension = ::X509V3_EXT_conf_nid(nullptr, nullptr, kind, value.c_str());
+    auto* extension = ::X509V3_EXT_conf_nid(nullptr, &context, kind, value.c_str());
     TROUPE_CHECK(extension != nullptr, "the test's certificate makes sense");
     ::X509_add_ext(c, extension, -1);
     ::X509_EXTENSION_free(extension);

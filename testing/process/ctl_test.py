@@ -24,7 +24,8 @@ class CtlTest(unittest.TestCase):
         return said
 
     def test_asks_every_member(self):
-        cluster = nodes.three_nodes(self)
+        # without_quorum needs ctl to start before the leader steps down, also on a busy machine.
+        cluster = nodes.three_nodes(self, *nodes.PATIENT)
         leader = nodes.await_leader(cluster)
         follower = next(node for node in cluster if node is not leader)
         leader_id = leader.status()['id']

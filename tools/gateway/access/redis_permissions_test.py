@@ -89,6 +89,7 @@ class RedisPermissionsTest(unittest.TestCase):
                         for client in (self.node, self.redis))
         # Of these only the subcommands do anything.
         both = dict(ours).keys() & dict(theirs).keys() - {'object', 'xgroup', 'xinfo'}
+        theirs.discard(('wait', 'blocking'))  # Redis 8 has that, but 7.0 does not
         self.assertGreater(len(both), 150)
         self.assertEqual([pair for pair in ours ^ theirs if pair[0] in both], [])
 

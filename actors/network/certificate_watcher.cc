@@ -6,7 +6,7 @@
 #include "actors/messages/lifetime.h"
 #include "actors/messages/messages.h"
 #include "actors/messages/placement.h"
-#include "caf/actor_system.hpp"
+#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {

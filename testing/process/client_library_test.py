@@ -153,7 +153,8 @@ class WithoutHiredisTest(ClientLibraryTest):
     def setUp(self) -> None:
         super().setUp()
         pool = self.client.connection_pool
-        pool.connection_kwargs['parser_class'] = redis.connection.PythonParser
+        name = 'PythonParser' if redis.VERSION < (5,) else '_RESP2Parser'
+        pool.connection_kwargs['parser_class'] = getattr(redis.connection, name)
 
 
 if __name__ == '__main__':

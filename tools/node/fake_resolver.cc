@@ -12,6 +12,11 @@ extern "C" int gethostname(char* name, size_t len) noexcept {
   return 0;
 }
 
+// With _FORTIFY_SOURCE, the headers of a newer glibc call this in its place.
+extern "C" int __gethostname_chk(char* name, size_t len, size_t /*capacity*/) noexcept {
+  return gethostname(name, len);
+}
+
 extern "C" int getaddrinfo(const char* name, const char* service, const addrinfo* req,
                            addrinfo** pai) {
   const std::string_view host = name == nullptr ? "" : name;

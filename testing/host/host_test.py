@@ -64,6 +64,7 @@ class HostTest(unittest.TestCase):
         client.start().tell('\n'.join(['1'] * 300))
         nodes.await_until('it is at work', lambda: len(client.lines) > 20, 60)
         self.hosts[0].kill()
+        nodes.await_until('all answers', lambda: len(client.lines) > 300, 300)
         self.assertEqual(client.end(), 0)
         self.assertIn('the cluster has no handler for std::', client.lines[0])
         self.assertEqual(client.lines[1:], [str(total) for total in range(4, 304)])

@@ -20,6 +20,12 @@ def example(test, name, number, port, *flags):
     return programs.Member(test, f'{BUILDS[number % len(BUILDS)]}/{name}', number, port, *flags)
 
 
+def await_answers(member, count):
+    """The deadline is for each answer, so that a slow machine is not taken for a stall."""
+    while (seen := len(member.lines)) < count:
+        nodes.await_until('the next answer', lambda: len(member.lines) > seen, 90)
+
+
 class FailoverTest(unittest.TestCase):
 
     def start(self, program):
@@ -71,7 +77,7 @@ class FailoverTest(unittest.TestCase):
             member.tell('\n'.join([f'account{member.number} 1'] * 100))
             sent[member] += 100
             count = sent[member]
-            return lambda: nodes.await_until('all answers', lambda: len(member.lines) >= count, 90)
+            return lambda: await_answers(member, count)
 
         self.faults(deposit)
         for member, count in sent.items():

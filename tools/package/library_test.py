@@ -121,7 +121,7 @@ class LibraryTest(unittest.TestCase):
             (other / header).write_text(f'#define {macro} 99\n')
             run = subprocess.run(
                 ['g++', '-fsyntax-only', '-xc++', '-', f'-I{other}', *self.pkg_config('troupe')],
-                input='#include <troupe/proto/ids.h>', capture_output=True, text=True, check=False)
+                input='', capture_output=True, text=True, check=False)
             self.assertRegex(run.stderr, f'error: .* this program has .*{named}.* from source')
 
     def test_the_test_kit_is_installed(self):

@@ -18,6 +18,8 @@ Version: {version}
 Cflags: -std=c++20 -I${{prefix}}/include -isystem ${{prefix}}/include/troupe {cflags}
 Libs: -L${{pcfiledir}}/.. -ltroupe {libs}
 """
+# pkg-config forces it on a program, which may find the headers of a clone before the installed.
+_VERSION_CHECK = 'include/troupe/proto/version_check.h'
 _ROCKSDB = '-lrocksdb'
 _CAF_FLAGS = ('-lcaf_', '-L', '-Wl,-rpath')
 
@@ -40,10 +42,12 @@ def join(archives: list[str], joined: str) -> None:
     subprocess.run(['ar', '-M'], input='\n'.join(script), text=True, check=True)
 
 
-def add_version_check(archive: str, header: str) -> None:
-    """Appends the two lines of built_with.cc."""
+def add_version_check(archive: str, tree: str) -> None:
+    """Installs the two lines of built_with.cc, in proto/ids.h and as a header of their own."""
     lines = re.findall(rb'#define TROUPE_BUILT_WITH .*\n.*\n', pathlib.Path(archive).read_bytes())
-    write(header, read(header) + lines[0].decode())
+    for header in 'include/troupe/proto/ids.h', _VERSION_CHECK:
+        with open(f'{tree}/{header}', 'ab') as file:
+            file.write(lines[0])
 
 
 def caf_version(config: str | None) -> tuple[int, int]:
@@ -58,7 +62,7 @@ def describe(said: argparse.Namespace, lib: str, version: str, caf_config: str |
     """Writes the files for pkg-config and CMake."""
     major, minor = caf_version(caf_config)
     defines = [*said.define, f'TROUPE_BUILT_WITH_CAF={major * 100 + minor}']
-    cflags = [f'-D{define}' for define in defines]
+    cflags = [f'-D{define}' for define in defines] + [f'-include ${{prefix}}/{_VERSION_CHECK}']
     if caf_config is not None:
         cflags.append(f'-isystem {pathlib.Path(caf_config).resolve().parents[2]}')
     core = [flag for flag in said.link if flag != _ROCKSDB]
@@ -94,7 +98,7 @@ def main() -> None:
             shutil.copyfile(source, target)
         elif path.endswith('/build_config.hpp'):
             caf_config = source
-    add_version_check(f'{lib}/libtroupe.a', f'{said.tree}/include/troupe/proto/ids.h')
+    add_version_check(f'{lib}/libtroupe.a', said.tree)
     own = read(f'{said.tree}/include/troupe/actors/messages/version.h')
     describe(said, lib, re.findall(r'version = "(.*)"', own)[0], caf_config)
 

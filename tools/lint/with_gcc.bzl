@@ -14,7 +14,7 @@ def _with_gcc_impl(_target, ctx):
     headers, options = cpp_headers_and_options(ctx, ctx.rule.files.srcs + ctx.rule.files.hdrs)
     stamps = []
     for file in ctx.rule.files.srcs:
-        if file.extension != "cc":
+        if file.extension != "cc" or file.basename.endswith(".pb.cc"):
             continue
         stamp = ctx.actions.declare_file("%s.with_gcc/%s" % (ctx.label.name, file.short_path))
         ctx.actions.run_shell(

@@ -1,13 +1,11 @@
 #include "actors/network/certificate_watcher.h"
 
-#include <string>
 #include <utility>
 
 #include "actors/messages/lifetime.h"
 #include "actors/messages/messages.h"
 #include "actors/messages/placement.h"
 #include "caf/typed_event_based_actor.hpp"
-#include "proto/trace.h"
 
 namespace troupe {
 namespace {
@@ -30,15 +28,12 @@ class certificate_watcher {
   void on_tick() {
     const auto settings = settings_.lock();
     if (!settings) return self_->quit();
-    const auto status = settings->refresh();
-    if (std::exchange(last_status_, status) != status && !status.ok())
-      TROUPE_EVENT(warn) << "the old certificate stays in use: " << status.message();
+    settings->refresh_or_warn();
     self_->delayed_send(self_, std::chrono::seconds(1), tick{});
   }
 
   handle::pointer self_;
   std::weak_ptr<tls_settings> settings_;
-  absl::Status last_status_;
 };
 
 }  // namespace

@@ -109,8 +109,10 @@ class tls_settings {
   // they cannot be used, the old ones stay in use, the error says why, and the next call tries
   // again.
   absl::Status refresh();
+  // Calls `refresh`, and logs its error unless the last call had the same.
+  void refresh_or_warn();
   // Does so every second, in a thread of its own because the disk may hang, until these settings
-  // are gone. The log tells of new faults.
+  // are gone.
   static void keep_fresh(const std::shared_ptr<tls_settings>& settings);
 
   // Why peers with the same authorities refuse the own certificate, if it is to be for this host;
@@ -141,8 +143,9 @@ class tls_settings {
   const tls_files files_;
   std::mutex refreshing_;  // guards `stamps_`
   std::string stamps_;     // of the files that are in use
-  std::mutex mutex_;       // guards `context_`; never held while a file is read
+  std::mutex mutex_;       // guards the members below; never held while a file is read
   context context_;
+  absl::Status last_refresh_;
 };
 
 }  // namespace troupe

@@ -109,15 +109,20 @@ absl::Status tls_settings::refresh() {
   return absl::OkStatus();
 }
 
+void tls_settings::refresh_or_warn() {
+  const auto status = refresh();
+  std::unique_lock lock(mutex_);
+  const bool is_new = std::exchange(last_refresh_, status) != status;
+  lock.unlock();
+  if (is_new && !status.ok())
+    TROUPE_EVENT(warn) << "the old certificate stays in use: " << status.message();
+}
+
 // For released programs. The library uses ../certificate_watcher.h.
 void tls_settings::keep_fresh(const std::shared_ptr<tls_settings>& settings) {
   std::thread([watched = std::weak_ptr(settings)] {
-    std::string told;
     while (const auto now = watched.lock()) {
-      const auto s = now->refresh();
-      if (!s.ok() && s.message() != told)
-        TROUPE_EVENT(warn) << "the old certificate stays in use: " << s.message();
-      told = std::string(s.message());
+      now->refresh_or_warn();
       std::this_thread::sleep_for(std::chrono::seconds(1));
     }
   }).detach();

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 namespace troupe::http {
@@ -115,9 +116,8 @@ void event_loop::evict() {
 }
 
 void event_loop::dispatch(connection& c) {
-  const auto name = options_.route(c.buffer);
-  c.job = std::make_shared<worker::job>(
-      [this, head = std::move(c.buffer)] { return options_.respond(head); });
+  auto [name, respond] = options_.route(std::exchange(c.buffer, {}));
+  c.job = std::make_shared<worker::job>(std::move(respond));
   c.response = c.job->get_future();
   if (!name) return (*c.job)();
   c.assigned = &workers_.try_emplace(*name, [this] { wake(); }).first->second;

@@ -19,13 +19,17 @@ namespace troupe::http {
 
 class event_loop {
  public:
-  // A head is a request up to the empty line after its headers.
+  struct routed_request {
+    // Names the worker that calls `respond`, one of a few. None: the loop calls it at once.
+    std::optional<std::string> worker_name;
+    std::function<std::string()> respond;
+  };
+
   struct options {
     int listener = -1;   // a bound socket, which outlives the loop
     duration timeout{};  // for a request and its response together
-    std::function<std::string(std::string head)> respond;
-    // Names the worker that calls `respond`, one of a few. None: the loop calls it at once.
-    std::function<std::optional<std::string>(const std::string& head)> route;
+    // A head is a request up to the empty line after its headers.
+    std::function<routed_request(const std::string& head)> route;
   };
 
   explicit event_loop(options o);

@@ -51,21 +51,23 @@ class real_server final : public server {
       : options_(std::move(options)),
         listener_(std::move(listener)),
         loop_({listener_->get(), options_.patience,
-               [this](const std::string& head) { return respond(head); },
                [this](const std::string& head) { return route(head); }}) {}
 
   const endpoint& at() const override { return options_.at; }
 
  private:
-  std::optional<std::string> route(const std::string& head) const {
-    const auto path = parse_request(head).value_or(request{}).path;
+  event_loop::routed_request route(const std::string& head) const {
+    if (head.empty()) return {{}, [] { return std::string(); }};  // a health check only connects
+    const auto asked = parse_request(head);
+    return {worker_for(asked ? asked->path : ""), [this, asked] { return respond(asked); }};
+  }
+
+  std::optional<std::string> worker_for(const std::string& path) const {
     if (options_.probes.contains(path)) return std::nullopt;
     return options_.pages.contains(path) ? path : "other paths";
   }
 
-  std::string respond(const std::string& head) const {
-    if (head.empty()) return {};  // a health check that only connects
-    const auto asked = parse_request(head);
+  std::string respond(const std::optional<request>& asked) const {
     const auto said =
         asked ? answer_to(*asked)
               : answer{400, "A request is HTTP/1, names one host and has at most 32 KiB.\n"};

@@ -7,12 +7,10 @@ from testing.process import ctl, nodes, programs
 
 
 def await_registration(members: Sequence[programs.Member], *ctl_flags: str) -> None:
-    """Call it before the first fault. Until all data directories are registered, the cluster may
-    be unable to replace its leader; on a busy machine that can be well after the first election."""
-    def knows_all(member: programs.Member) -> bool:
+    """Call it before the first fault: on a busy machine, registration can end well after the first
+    election."""
+    def status_of(member: programs.Member) -> object:
         code, output, _ = ctl.run(member.raft_port, *ctl_flags, '--json', 'status')
-        if code != ctl.DONE:
-            return False
-        return len(json.loads(output)['committed_membership']['registered']) == len(members)
+        return json.loads(output) if code == ctl.DONE else None
 
-    nodes.await_until('all nodes are registered', lambda: all(map(knows_all, members)), 60)
+    nodes.await_registration(members, status_of)

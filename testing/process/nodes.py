@@ -289,11 +289,18 @@ def several_nodes(test, count, *more_flags, program=NODE, tls=None, wrapper=(), 
         test.addCleanup(node.discard)
         node.start()
     await_leader(nodes)
-    # Until the data directories are registered, the cluster may be unable to replace its leader.
     if program == NODE:
-        await_until('all nodes are registered', lambda: all(
-            len(node.status()['committed_membership']['registered']) == count for node in nodes))
+        await_registration(nodes, Node.status)
     return nodes
+
+
+def await_registration(members, status_of):
+    """Until all data directories are registered, the cluster may be unable to replace its leader.
+    `status_of` returns a member's status, or None if it has none yet."""
+    def knows_all(member):
+        status = status_of(member)
+        return status and len(status['committed_membership']['registered']) == len(members)
+    await_until('all nodes are registered', lambda: all(map(knows_all, members)), 60)
 
 
 def await_leader(nodes, seconds=20):

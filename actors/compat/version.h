@@ -11,12 +11,6 @@ static_assert(TROUPE_CAF_1 ? CAF_MINOR_VERSION > 0 || CAF_PATCH_VERSION >= 2
                            : CAF_MAJOR_VERSION == 0 && CAF_MINOR_VERSION == 17,
               "Troupe needs CAF 0.17, or 1.x from 1.0.2 on");
 
-// The installed library defines this for its users.
-#ifdef TROUPE_BUILT_WITH_CAF
-static_assert(CAF_MAJOR_VERSION * 100 + CAF_MINOR_VERSION == TROUPE_BUILT_WITH_CAF,
-              "libtroupe was built with another version of CAF than this program");
-#endif
-
 namespace troupe::compat {
 
 inline constexpr bool is_caf_1 = TROUPE_CAF_1;

@@ -59,7 +59,7 @@ class BuildTest(unittest.TestCase):
         shutil.rmtree(built)
         ctl = [f'{prefix}/bin/troupe-ctl', f'--node=127.0.0.1:{port}']
         nodes.await_until('health', lambda: subprocess.call([*ctl, 'health']) == 0)
-        with open(f'{prefix}/include/troupe/proto/ids.h', encoding='utf-8') as header:
+        with open(f'{prefix}/include/troupe/proto/version_check.h', encoding='utf-8') as header:
             self.assertRegex(header.read(), r'TROUPE_BUILT_WITH "Abseil \d+.*\n#include .*\n$')
 
         finding.append('CMakeLists.txt', _PLUGIN_TARGETS)

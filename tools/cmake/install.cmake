@@ -11,22 +11,18 @@ if(TARGET troupe-ctl)
 endif()
 
 # The installed headers refuse other libraries than those of this build: ../package/built_with.cc, whose
-# text link-time optimisation would hide, and actors/compat/version.h.
+# text link-time optimisation would hide.
 set_source_files_properties("${root}/tools/package/built_with.cc" PROPERTIES
   COMPILE_OPTIONS -fno-lto SKIP_PRECOMPILE_HEADERS ON)
 install(CODE "
   file(STRINGS \"$<TARGET_FILE:troupe>\" lines REGEX \"^#(define TROUPE_BUILT_WITH |include .*built_with)\")
   list(JOIN lines \"\\n\" check)
+  file(WRITE \"${PROJECT_BINARY_DIR}/version_check.h\" \"\${check}\\n\")
   file(READ \"${root}/proto/ids.h\" ids)
-  file(WRITE \"${PROJECT_BINARY_DIR}/ids.h\" \"\${ids}\${check}\\n\")")
+  file(WRITE \"${PROJECT_BINARY_DIR}/ids.h\" \"\${ids}#include \\\"version_check.h\\\"\\n\")")
 install(DIRECTORY "${headers}/" TYPE INCLUDE REGEX "\\.cc$|/proto/ids\\.h$" EXCLUDE)
-install(FILES "${PROJECT_BINARY_DIR}/ids.h" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/troupe/proto")
-if(CAF_VERSION MATCHES "^([0-9]+)\\.([0-9]+)")
-  math(EXPR caf "${CMAKE_MATCH_1} * 100 + ${CMAKE_MATCH_2}")
-  target_compile_definitions(troupe INTERFACE $<INSTALL_INTERFACE:TROUPE_BUILT_WITH_CAF=${caf}>)
-elseif(TROUPE_caf_core_LIBRARY)
-  target_compile_definitions(troupe INTERFACE $<INSTALL_INTERFACE:TROUPE_BUILT_WITH_CAF=17>)
-endif()
+install(FILES "${PROJECT_BINARY_DIR}/ids.h" "${PROJECT_BINARY_DIR}/version_check.h"
+  DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/troupe/proto")
 
 set(package "${CMAKE_INSTALL_LIBDIR}/cmake/troupe")
 configure_file(troupe-config.cmake.in troupe-config.cmake @ONLY)

@@ -8,8 +8,9 @@ from tools.lint import cpp_text
 COMMON = 'actors/compat/common_names.txt'
 TYPE_IDS = 'actors/messages/type_ids.h'
 
-# The last two have programs for CAF 0.17 that must keep working as they are.
-_EXEMPT = ('actors/compat/', 'actors/runtime/', 'testing/host/', 'testing/released/')
+# Those in testing/ are programs for CAF 0.17 that must keep working as they are.
+_EXEMPT = ('actors/compat/', 'actors/runtime/', 'tools/package/built_with.h',
+           'testing/host/', 'testing/released/')
 _NAME = re.compile(r'\bcaf(?:::\w+)+|\b(?:TROUPE_)?CAF_[A-Z0-9_]+')
 _HEADER = re.compile(r'^#include ["<](caf/[^">]+)', re.MULTILINE)
 _MEMBER = re.compile(

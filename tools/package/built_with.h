@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include <absl/base/config.h>
+#include <caf/config.hpp>
 #include <google/protobuf/stubs/common.h>
 
 // NOLINTBEGIN(cppcoreguidelines-macro-usage): a static_assert takes only a literal as its message
@@ -18,12 +19,19 @@
 #define TROUPE_GLOG_VERSION "0.6"
 #endif
 
+// CAF keeps its ABI within a minor version. 0.17 has no macro that is just that number.
+#ifdef CAF_VERSION_MAJOR
+#define TROUPE_CAF_VERSION TROUPE_TEXT_OF(CAF_VERSION_MAJOR) "." TROUPE_TEXT_OF(CAF_VERSION_MINOR)
+#else
+#define TROUPE_CAF_VERSION "0.17"
+#endif
+
 #define TROUPE_ABSEIL_VERSION \
   TROUPE_TEXT_OF(ABSL_LTS_RELEASE_VERSION) "/" TROUPE_TEXT_OF(ABSL_OPTION_INLINE_NAMESPACE_NAME)
 #define TROUPE_PROTOBUF_VERSION TROUPE_TEXT_OF(GOOGLE_PROTOBUF_VERSION)
-#define TROUPE_LIBRARY_VERSIONS                                         \
-  "Abseil " TROUPE_ABSEIL_VERSION ", Protobuf " TROUPE_PROTOBUF_VERSION \
-  " and glog " TROUPE_GLOG_VERSION
+#define TROUPE_LIBRARY_VERSIONS                               \
+  "Abseil " TROUPE_ABSEIL_VERSION ", CAF " TROUPE_CAF_VERSION \
+  ", Protobuf " TROUPE_PROTOBUF_VERSION " and glog " TROUPE_GLOG_VERSION
 // NOLINTEND(cppcoreguidelines-macro-usage)
 
 #ifdef TROUPE_BUILT_WITH

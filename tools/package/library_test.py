@@ -111,9 +111,10 @@ class LibraryTest(unittest.TestCase):
                       '-Wl,--no-whole-archive', *self.pkg_config('troupe'), '-I.')
         self.run_here('python3', '-c', 'import ctypes; exit(ctypes.CDLL("./plugin.so").begin())')
 
-    def test_another_abseil_protobuf_or_glog_is_refused_with_the_remedy(self):
+    def test_another_abseil_caf_protobuf_or_glog_is_refused_with_the_remedy(self):
         for header, macro, named in (
                 ('absl/base/config.h', 'ABSL_LTS_RELEASE_VERSION', 'Abseil 99'),
+                ('caf/config.hpp', 'CAF_VERSION_MAJOR', 'CAF 99'),
                 ('google/protobuf/stubs/common.h', 'GOOGLE_PROTOBUF_VERSION', 'Protobuf 99'),
                 ('glog/flags.h', 'ONLY_IN_GLOG_0_7', 'glog 0.7')):
             other = self.folder / macro

@@ -43,11 +43,11 @@ def join(archives: list[str], joined: str) -> None:
 
 
 def add_version_check(archive: str, tree: str) -> None:
-    """Installs the two lines of built_with.cc, in proto/ids.h and as a header of their own."""
+    """Installs the two lines of built_with.cc, as a header that proto/ids.h includes."""
     lines = re.findall(rb'#define TROUPE_BUILT_WITH .*\n.*\n', pathlib.Path(archive).read_bytes())
-    for header in 'include/troupe/proto/ids.h', _VERSION_CHECK:
-        with open(f'{tree}/{header}', 'ab') as file:
-            file.write(lines[0])
+    write(f'{tree}/{_VERSION_CHECK}', lines[0].decode())
+    ids = f'{tree}/include/troupe/proto/ids.h'
+    write(ids, f'{read(ids)}#include "version_check.h"\n')
 
 
 def caf_version(config: str | None) -> tuple[int, int]:
@@ -61,8 +61,7 @@ def caf_version(config: str | None) -> tuple[int, int]:
 def describe(said: argparse.Namespace, lib: str, version: str, caf_config: str | None) -> None:
     """Writes the files for pkg-config and CMake."""
     major, minor = caf_version(caf_config)
-    defines = [*said.define, f'TROUPE_BUILT_WITH_CAF={major * 100 + minor}']
-    cflags = [f'-D{define}' for define in defines] + [f'-include ${{prefix}}/{_VERSION_CHECK}']
+    cflags = [f'-D{define}' for define in said.define] + [f'-include ${{prefix}}/{_VERSION_CHECK}']
     if caf_config is not None:
         cflags.append(f'-isystem {pathlib.Path(caf_config).resolve().parents[2]}')
     core = [flag for flag in said.link if flag != _ROCKSDB]
@@ -70,7 +69,7 @@ def describe(said: argparse.Namespace, lib: str, version: str, caf_config: str |
     for name, libs in ('troupe', [*core, rocksdb]), ('troupe-core', core):
         write(f'{lib}/pkgconfig/{name}.pc', _PKG_CONFIG.format(
             name=name, version=version, cflags=' '.join(cflags), libs=' '.join(libs)))
-    facts = {'version': version, 'caf': f'{major}.{minor}', 'defines': ';'.join(defines),
+    facts = {'version': version, 'caf': f'{major}.{minor}', 'defines': ';'.join(said.define),
              'libraries': ' '.join(flag for flag in core if not flag.startswith(_CAF_FLAGS))}
     write(f'{lib}/cmake/troupe/troupe-config.cmake',
           re.sub(r'@(\w+)@', lambda found: facts[found[1]], read(said.cmake)))

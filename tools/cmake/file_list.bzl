@@ -45,7 +45,7 @@ def _impl(ctx):
     text += _variable("headers", [file.path for file in own if file.is_source])
 
     # Those of moved_headers.bzl. CMake makes the other generated headers itself.
-    moved = sorted([f for f in own if not f.is_source and f.owner.package not in ["proto", "tools/include"]])
+    moved = sorted([f for f in own if not f.is_source and f.owner.package not in ["proto", "proto/include"]])
     ctx.actions.run_shell(
         command = r"""exec >"$1"; printf '%sset(troupe_moved_headers\n' "$2"
             for file in "${@:3}"; do echo "  \"${file#*/bin/}=$(cut -s -d'"' -f2 "$file")\""; done

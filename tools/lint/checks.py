@@ -163,12 +163,12 @@ def _beside(path: str, name: str) -> str:
 
 
 def public_includes(texts: dict[str, str], public: set[str]) -> Iterator[tuple[str, int, str]]:
-    """Checks the rule of tools/include/README.md. Yields (path, line, problem)."""
+    """Checks the rule of proto/include/README.md. Yields (path, line, problem)."""
     for path in sorted(public):
         for found in _INCLUDE.finditer(texts[path]):
             if _beside(path, found[1]) not in public:
                 yield (path, cpp_text.line_of(texts[path], found.start()),
-                       f'"{found[1]}" is no relative path of a header in tools/include/headers.bzl')
+                       f'"{found[1]}" is no relative path of a header in proto/include/headers.bzl')
 
 
 def folder_cycles(texts: dict[str, str]) -> Iterator[str]:

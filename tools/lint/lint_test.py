@@ -60,7 +60,7 @@ class LintTest(unittest.TestCase):
     def test_public_headers_include_each_other_by_relative_path(self):
         texts = {path: read(path) for path in self.files}
         found = [f'{path}:{line}: {problem}' for path, line, problem
-                 in checks.public_includes(texts, listed_in('tools/include/headers.bzl'))]
+                 in checks.public_includes(texts, listed_in('proto/include/headers.bzl'))]
         self.assertFalse(found, '\n' + '\n'.join(found))
 
     def test_clang_tidy_reads_every_new_header(self):

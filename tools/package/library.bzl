@@ -6,7 +6,7 @@ def _is_installed(header):
     """Leaves out precompiled headers, and those that forward to or from troupe/…."""
     if header.basename.endswith(".pb.h"):
         return header.short_path.startswith(_SCHEMAS)
-    return ".precompiled." not in header.dirname and header.owner.package != "tools/include"
+    return ".precompiled." not in header.dirname and header.owner.package != "proto/include"
 
 def _impl(ctx):
     tree = ctx.actions.declare_directory(ctx.label.name)

@@ -97,6 +97,7 @@ bool run_with_fault(const std::string& kind, uint64_t number) {
   const auto* const start = rehearsal_of(1 + number % scripts).before(kind, number);
   if (start == nullptr) return false;
   scripted machine(start->machine);
+  if (kind == "sync" && number / scripts % 2 == 0) machine.files().keep_lost_sectors_unwritten();
   uint64_t calls = start->before.count(kind) != 0 ? start->before.at(kind) : 0;
   std::string where;
   ask_at_each_call(machine.files(), [&](const std::string& call, const std::string& path) {

@@ -32,6 +32,7 @@ class recovery {
         return absl::DataLossError(absl::StrCat(dir_, ": ", segment_name(sequence + 1),
                                                 " is missing between its neighbours"));
       TROUPE_TRY_LET(auto from, files_.open(segment_path(dir_, sequence), open_mode::existing));
+      if (newer == 0) TROUPE_TRY(from->discard_cache());  // older segments were synced
       auto header = header_of(*from, sequence);
       sequences_.pop_back();
       newer = sequence;

@@ -88,6 +88,7 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
   if (absl::IsNotFound(file.status()))
     return absl::DataLossError(absl::StrCat(path, ": the vote is missing"));
   TROUPE_TRY(file.status());
+  TROUPE_TRY((*file)->discard_cache());
   auto found = std::unique_ptr<vote_file>(new vote_file(*std::move(file), owner));
   const absl::StatusOr<slot_bytes> slots[] = {read_slot(*found->file_, 0, owner),
                                               read_slot(*found->file_, 1, owner)};

@@ -21,6 +21,10 @@
 
 namespace troupe::storage {
 
+// The kernel drops only whole folios from its cache, and a folio has up to this size. So
+// file::uncache() extends its range to multiples of it.
+inline constexpr uint64_t uncache_unit = 2 << 20;
+
 // An open file, closed by its destructor. One thread at a time.
 class file {
  public:
@@ -48,9 +52,17 @@ class file {
   virtual absl::Status allocate(uint64_t size) = 0;
   // Makes everything durable that was written and truncated before. After an error nothing counts
   // as durable, whatever a later sync returns: the kernel reports a lost page only once. It keeps
-  // the page in its cache, where even the next process reads it. So recovery must write again what
-  // it cannot prove to be durable (`rewrite` in files.h).
+  // the page in its cache, where even the next process reads it, and later writes to that page may
+  // be lost too. So recovery begins with discard_cache(). Since a kernel may keep the page even
+  // then, it also writes again what it cannot prove to be durable (`rewrite` in files.h).
   virtual absl::Status sync() = 0;
+  // Syncs the file and has the kernel drop its pages, so that reads show what is on the disk.
+  virtual absl::Status discard_cache() {
+    auto synced = sync();
+    const auto length = size();
+    if (length.ok()) uncache(0, *length);
+    return synced.ok() ? length.status() : synced;
+  }
   // Keeps the file from being cut as a removed one (retired_files.h) until this handle is closed,
   // also by another process. kNotFound when that has begun.
   virtual absl::Status hold() { return absl::OkStatus(); }

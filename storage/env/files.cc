@@ -48,10 +48,11 @@ absl::Status remove_if_there(env& files, const std::string& path) {
 }
 
 absl::Status rewrite(file& which, uint64_t offset, uint64_t length) {
-  constexpr uint64_t piece = 1 << 20;
+  constexpr uint64_t piece = uncache_unit;
   for (uint64_t done = 0; done < length; done += piece) {
     TROUPE_TRY_LET(const auto bytes, which.read(offset + done, std::min(piece, length - done)));
     if (bytes.empty()) break;
+    which.uncache(offset + done, bytes.size());
     TROUPE_TRY(which.write(offset + done, bytes));
   }
   return absl::OkStatus();

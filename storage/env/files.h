@@ -21,8 +21,8 @@ absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::str
 absl::StatusOr<bool> has_dir(env& files, const std::string& dir, const std::string& name);
 // OK when there is no such file.
 absl::Status remove_if_there(env& files, const std::string& path);
-// Writes these bytes of the file again, as far as it has them. The next sync then makes them
-// durable even if an earlier one has failed.
+// Writes these bytes of the file again, as far as it has them, into new pages of the cache. The
+// next sync then makes them durable even if an earlier one has failed.
 absl::Status rewrite(file& which, uint64_t offset, uint64_t length);
 
 }  // namespace troupe::storage

@@ -87,6 +87,7 @@ struct memory_env::inode {
   std::string durable;
   std::vector<change> unsynced;
   std::set<uint64_t> bad_sectors;  // their offsets
+  std::set<uint64_t> unwritten;    // the same for sectors whose writes stay in the cache
   uint64_t allocated = 0;
   bool is_dir = false;
   bool locked = false;
@@ -95,15 +96,38 @@ struct memory_env::inode {
   bool claimed = false;
 
   // Some sectors reach the disk, and the others never will. Changes of the size stay pending.
-  void fail_sync(uint64_t seed) {
+  void fail_sync(uint64_t seed, bool lost_stays_unwritten) {
     survival fate(seed);
     for (const auto& c : std::exchange(unsynced, {})) {
       if (c.cuts) unsynced.push_back(c);
       for_each_sector(c, [&](uint64_t at, std::string_view bytes) {
-        if (fate.keeps()) unsynced.push_back({false, at, std::string(bytes)});
+        if (fate.keeps())
+          unsynced.push_back({false, at, std::string(bytes)});
+        else if (lost_stays_unwritten && at < live.size())
+          unwritten.insert(at - at % sector_size);
       });
     }
     unsynced.push_back({true, live.size(), {}});
+  }
+  void add_write(change c) {
+    if (unwritten.empty()) return unsynced.push_back(std::move(c));
+    for_each_sector(c, [&](uint64_t at, std::string_view bytes) {
+      if (!unwritten.contains(at - at % sector_size))
+        unsynced.push_back({false, at, std::string(bytes)});
+    });
+    unsynced.push_back({true, live.size(), {}});
+  }
+  // The unwritten sectors from `begin` to `end` show what the disk has.
+  void drop_unwritten(uint64_t begin, uint64_t end) {
+    if (unwritten.empty()) return;
+    auto on_disk = durable;
+    for (const auto& c : unsynced) apply_all(c, on_disk);
+    on_disk.resize(live.size());
+    std::erase_if(unwritten, [&](uint64_t at) {
+      const bool is_dropped = begin < at + sector_size && at < end;
+      if (is_dropped) put(live, at, std::string_view(on_disk).substr(at, sector_size));
+      return is_dropped;
+    });
   }
   // The bytes from `begin` to `end` were written or cut off.
   void renew_sectors(uint64_t begin, uint64_t end) {
@@ -130,7 +154,7 @@ class memory_file final : public file {
     if (full) bytes = bytes.substr(0, fits > offset ? fits - offset : 0);
     put(node_->live, bytes.empty() ? 0 : offset, bytes);
     node_->renew_sectors(offset, offset + bytes.size());
-    node_->unsynced.push_back({false, offset, std::string(bytes)});
+    node_->add_write({false, offset, std::string(bytes)});
     if (full) return full_error();
     return env_.power();
   }
@@ -151,11 +175,16 @@ class memory_file final : public file {
     return node_->live.size();
   }
 
+  void uncache(uint64_t offset, uint64_t length) override {
+    if (alive().ok()) node_->drop_unwritten(offset, offset + length);
+  }
+
   absl::Status truncate(uint64_t size) override {
     TROUPE_TRY(enter("truncate"));
     if (room_for(size) < size) return full_error();
     node_->live.resize(size);
     node_->renew_sectors(size, size);
+    node_->unwritten.erase(node_->unwritten.lower_bound(size), node_->unwritten.end());
     node_->allocated = std::min(node_->allocated, size);
     node_->unsynced.push_back({true, size, {}});
     return env_.power();
@@ -170,7 +199,7 @@ class memory_file final : public file {
 
   absl::Status sync() override {
     if (auto s = enter("sync"); !s.ok()) {
-      if (alive().ok()) node_->fail_sync(env_.calls_);
+      if (alive().ok()) node_->fail_sync(env_.calls_, env_.lost_stays_unwritten_);
       return s;
     }
     TROUPE_TRY(env_.power());
@@ -276,6 +305,7 @@ void memory_env::crash(uint64_t seed) {
     const auto keeps = [&] { return files_in_order_ ? fate.keeps_after(&ended) : fate.keeps(); };
     for (const auto& c : node->unsynced) apply_survivors(c, node->durable, keeps);
     node->unsynced.clear();
+    node->unwritten.clear();
     node->live = node->durable;
     node->allocated = 0;
     node->locked = node->claimed = false;

@@ -52,7 +52,11 @@ class memory_env final : public env {
   // writes, as Linux does: they can be read until the next crash, and no later sync covers them.
   using fault = std::function<absl::Status(std::string_view call, const std::string& path)>;
   void set_fault(fault f) { fault_ = std::move(f); }
-  // The same for calls that only read: read, size, list, and opening an existing file.
+  // From now on a sector that a sync has lost also loses all later writes, until uncache() drops it
+  // or it is cut off. ext4 of Linux 6.12 does that with new blocks. By default uncache() drops
+  // nothing, since it is only a hint.
+  void keep_lost_sectors_unwritten() { lost_stays_unwritten_ = true; }
+  // As set_fault, for calls that only read: read, size, list, and opening an existing file.
   void set_read_fault(fault f) { read_fault_ = std::move(f); }
   // The sector with this byte cannot be read (kUnknown, as EIO is) until all of it is written again
   // or cut off. It stays so in a crash and in a copy. False when the file has no such byte.
@@ -125,6 +129,7 @@ class memory_env final : public env {
   uint64_t power_off_call_ = 0;  // 0: none is planned
   bool power_off_ = false;
   bool files_in_order_ = false;
+  bool lost_stays_unwritten_ = false;
   uint64_t generation_ = 0;  // counts crashes: files opened before the last one are invalid
 };
 

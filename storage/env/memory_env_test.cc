@@ -272,5 +272,29 @@ TEST(failed_sync_test, its_writes_can_be_read_but_only_a_rewrite_makes_them_dura
   EXPECT_EQ(survivors(true), 8);
 }
 
+TEST(failed_sync_test, an_unwritten_sector_loses_later_writes_until_the_cache_is_discarded) {
+  const std::string bytes(64 * memory_env::sector_size, 'x');
+  const auto survivors = [&](bool discards) {
+    memory_env files;
+    files.keep_lost_sectors_unwritten();
+    EXPECT_TRUE(files.create_dirs("d").ok());
+    int whole = 0;
+    for (const auto* path : {"d/1", "d/2", "d/3", "d/4", "d/5", "d/6", "d/7", "d/8"}) {
+      const auto f = *files.open(path, open_mode::create);
+      EXPECT_TRUE(files.sync_dir("d").ok() && f->write(0, bytes).ok());
+      files.set_fault([](auto, auto) { return absl::UnavailableError("input/output error"); });
+      EXPECT_FALSE(f->sync().ok());
+      files.set_fault(nullptr);
+      EXPECT_TRUE(!discards || f->discard_cache().ok());
+      EXPECT_TRUE(f->write(0, bytes).ok() && f->sync().ok());
+      files.crash(1);
+      whole += *read_file(files, path) == bytes ? 1 : 0;
+    }
+    return whole;
+  };
+  EXPECT_LT(survivors(false), 8);
+  EXPECT_EQ(survivors(true), 8);
+}
+
 }  // namespace
 }  // namespace troupe::storage

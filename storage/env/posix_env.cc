@@ -110,11 +110,9 @@ class posix_file final : public file {
     return absl::OkStatus();
   }
 
-  // The kernel drops only whole folios within the range, and a folio has up to 2 MiB.
   void uncache(uint64_t offset, uint64_t length) override {
-    constexpr uint64_t folio = 2 << 20;
-    const uint64_t begin = offset / folio * folio;
-    const uint64_t end = (offset + length + folio - 1) / folio * folio;
+    const uint64_t begin = offset / uncache_unit * uncache_unit;
+    const uint64_t end = (offset + length + uncache_unit - 1) / uncache_unit * uncache_unit;
     ::posix_fadvise(fd_.get(), static_cast<off_t>(begin), static_cast<off_t>(end - begin),
                     POSIX_FADV_DONTNEED);
   }

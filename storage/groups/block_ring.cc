@@ -108,8 +108,6 @@ absl::Status rewrite_block(ring_file& ring, const found_block& block) {
 }  // namespace
 
 absl::StatusOr<block_ring> block_ring::recover(ring_file from, visitor visit) {
-  // What is read may only be in the kernel's cache.
-  TROUPE_TRY(from.sync());
   TROUPE_TRY_LET(const auto found, find_blocks(from));
   if (found.empty()) return absl::DataLossError(from.path() + ": all its blocks are corrupt");
   // A block is begun when the one before it is durable, so only the last can be torn.

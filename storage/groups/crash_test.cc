@@ -146,6 +146,7 @@ TEST(crash_test, a_power_cut_at_every_call_and_in_recovery_loses_nothing_committ
 // False when there were fewer syncs.
 bool survives_failed_sync(uint64_t seed, uint64_t number) {
   scripted_host host(seed);
+  if (seed % 2 == 0) host.disk().keep_lost_sectors_unwritten();
   uint64_t syncs = 0;
   host.disk().set_fault([&](std::string_view call, const std::string& path) {
     const bool fails = call == "sync" && ++syncs == number;
@@ -164,7 +165,7 @@ bool survives_failed_sync(uint64_t seed, uint64_t number) {
 
 TEST(crash_test, a_restart_after_any_failed_sync_and_a_power_cut_lose_nothing_committed) {
   const auto only = replayed("TROUPE_GROUPS");
-  for (const uint64_t seed : {5, 6}) {
+  for (const uint64_t seed : {5, 6, 7, 8}) {
     uint64_t number = 0;
     for (bool failed = true; failed && !testing::Test::HasFailure();) {
       const auto run = absl::StrCat(seed, ":", ++number);

@@ -70,6 +70,7 @@ absl::Status journal::find_real_files() {
     TROUPE_TRY(real.status());
     TROUPE_TRY_LET(const auto size, (*real)->size());
     f->size = f->active.size_over(size);
+    f->may_have_lost_pages = true;
   }
   // A power cut must not bring a file back without its records.
   for (const auto& dir : dirs)

@@ -92,7 +92,7 @@ class journal {
   absl::Status add(const pending_ptr& to, const journal_record& change);
   absl::Status make_space(uint64_t bytes);
   absl::Status make_space_for_void(std::string_view name);
-  absl::Status write_back(const pending_file& to, const overlay& changes);
+  absl::Status write_back(pending_file& to, const overlay& changes);
   // With checkpointing_.
   absl::Status run_checkpoint();
   absl::Status write_frozen(const std::vector<pending_ptr>& frozen);

@@ -114,12 +114,15 @@ absl::Status journal::write_frozen(const std::vector<pending_ptr>& frozen) {
   return absl::OkStatus();
 }
 
-// After a full disk all is written again, so it does not matter which pages the kernel dropped.
-absl::Status journal::write_back(const pending_file& to, const overlay& changes) {
+// A full disk is not final: the next checkpoint writes all changes again, into new pages.
+absl::Status journal::write_back(pending_file& to, const overlay& changes) {
   if (changes.empty()) return absl::OkStatus();
   const auto real = files_.open(path_of(to), open_mode::existing);
-  auto status = real.ok() ? changes.write_to(**real) : real.status();
+  auto status = real.status();
+  if (status.ok() && to.may_have_lost_pages) status = (*real)->discard_cache();
+  if (status.ok()) status = changes.write_to(**real);
   if (status.ok()) status = (*real)->sync();
+  to.may_have_lost_pages = !status.ok();
   return absl::IsResourceExhausted(status) ? status : outcome_of(status);
 }
 

@@ -402,5 +402,31 @@ TEST_F(journal_test, a_corrupt_segment_is_cut_and_keeps_its_promise) {
   expect_promises();
 }
 
+// A thin volume reports that its pool is full only at the sync.
+TEST_F(journal_test, a_checkpoint_after_one_whose_sync_found_the_disk_full_is_durable) {
+  promise_in_journal();
+  kill();
+  const memory_env before(*disk_);
+  for (uint64_t shift = 0; shift < 10; ++shift) {
+    switch_to(before);
+    disk_->keep_lost_sectors_unwritten();
+    start();
+    // The number of calls so far decides which sectors are lost.
+    for (uint64_t i = 0; i < shift; ++i) ASSERT_TRUE(is_ok(disk_->sync_dir("host")));
+    disk_->set_fault([wrote = false](std::string_view call, const std::string& path) mutable {
+      if (!path.ends_with(".segment")) return absl::OkStatus();
+      wrote |= call == "write";
+      return wrote && call == "sync" ? absl::ResourceExhaustedError("full") : absl::OkStatus();
+    });
+    ASSERT_TRUE(is_ok(host_->checkpoint()));
+    ASSERT_TRUE(host_->used().full);
+    disk_->set_fault(nullptr);
+    ASSERT_TRUE(is_ok(host_->checkpoint()));
+    cut_power(shift);
+    start();
+    expect_promises();
+  }
+}
+
 }  // namespace
 }  // namespace troupe::storage

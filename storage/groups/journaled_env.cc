@@ -36,6 +36,8 @@ class journaled_env::handle final : public file {
   absl::Status truncate(uint64_t size) override { return owner_.journal_.truncate(state_, size); }
   absl::Status allocate(uint64_t) override { return absl::OkStatus(); }
   absl::Status sync() override { return absl::OkStatus(); }
+  // The journal has all that the disk may lack, and discards the cache before it writes that back.
+  absl::Status discard_cache() override { return absl::OkStatus(); }
 
  private:
   journaled_env& owner_;

@@ -26,6 +26,8 @@ struct pending_file {
   std::mutex on_disk;
   overlay frozen;  // what a checkpoint is writing, or could not write
   overlay active;
+  // A sync of the real file may have failed (file::sync in env.h). Guarded by `on_disk`.
+  bool may_have_lost_pages = false;
   uint64_t size = 0;
   int handles = 0;
   bool listed = false;  // among the dirty files

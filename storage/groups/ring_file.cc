@@ -68,6 +68,7 @@ absl::StatusOr<ring_file> ring_file::open(env& files, const std::string& dir) {
   if (absl::IsNotFound(opened.status()))
     return absl::DataLossError(path + ": it is missing, and with it votes and entries of groups");
   TROUPE_TRY(opened.status());
+  TROUPE_TRY((*opened)->discard_cache());
   TROUPE_TRY_LET(const auto header, read_journal_header(**opened));
   TROUPE_TRY_LET(const auto size, (*opened)->size());
   if (size < journal_header::ring + header.capacity())

@@ -54,6 +54,10 @@ class open_file {
     *result = Slice(room, bytes->size());
     return IOStatus::OK();
   }
+  void uncache(uint64_t offset, uint64_t length) const {
+    const std::lock_guard hold(disk_.lock);
+    file_->uncache(offset, length);
+  }
   IOStatus truncate(uint64_t size) {
     const std::lock_guard hold(disk_.lock);
     return from_absl(file_->truncate(size));
@@ -97,6 +101,10 @@ class random_access final : public rocksdb::FSRandomAccessFile {
   IOStatus Read(uint64_t offset, size_t n, const IOOptions&, Slice* result, char* room,
                 IODebugContext*) const override {
     return file_.read(offset, n, result, room);
+  }
+  IOStatus InvalidateCache(size_t offset, size_t length) override {
+    file_.uncache(offset, length);
+    return IOStatus::OK();
   }
 
  private:

@@ -17,14 +17,18 @@
 namespace troupe::storage {
 namespace {
 
+// As `rewrite` in storage/env/files.h, on the file system of the database.
 absl::Status rewrite_log(rocksdb::FileSystem& files, const std::string& path) {
   std::unique_ptr<rocksdb::FSRandomRWFile> log;
   TROUPE_TRY(status_of(files.NewRandomRWFile(path, {}, &log, nullptr), path));
-  std::string room(MiB(1).value, '\0');
+  std::unique_ptr<rocksdb::FSRandomAccessFile> cached;
+  TROUPE_TRY(status_of(files.NewRandomAccessFile(path, {}, &cached, nullptr), path));
+  std::string room(uncache_unit, '\0');
   rocksdb::Slice bytes;
   for (uint64_t at = 0;; at += bytes.size()) {
     TROUPE_TRY(status_of(log->Read(at, room.size(), {}, &bytes, room.data(), nullptr), path));
     if (bytes.empty()) return status_of(log->Sync({}, nullptr), path);
+    cached->InvalidateCache(at, room.size()).PermitUncheckedError();  // only a hint
     TROUPE_TRY(status_of(log->Write(at, bytes, {}, nullptr), path));
   }
 }

@@ -138,6 +138,7 @@ TEST(rocksdb_storage_test, a_write_ahead_log_whose_sync_failed_hides_no_later_on
       work(*db, *families[1], **rocksdb_storage::open(*db, *families[0], database.storage));
       for (auto* family : families) db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
     };
+    if (run % 2 == 0) database.files().keep_lost_sectors_unwritten();
     // The program's own unflushed write keeps the write-ahead log alive.
     session([&](rocksdb::DB& db, auto& program, log_storage& log) {
       ASSERT_TRUE(db.Put({}, &program, "key", std::string(3000, 'v')).ok());

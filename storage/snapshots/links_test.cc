@@ -220,7 +220,8 @@ TEST_F(links_test, a_power_cut_leaves_the_old_one_or_the_new_one_and_no_other_li
 }
 
 TEST_F(links_test, a_file_whose_sync_failed_is_durable_when_a_later_snapshot_links_it) {
-  for (uint64_t index = 100; index <= 500; index += 100) {
+  for (uint64_t index = 100; index <= 1000; index += 100) {
+    if (index > 500) files_.keep_lost_sectors_unwritten();
     const auto parts = make_parts(files_, {10, 20'000}, index);
     files_.set_fault([](std::string_view call, const std::string& path) {
       return call == "sync" && path.ends_with(".link") ? absl::UnavailableError("error")

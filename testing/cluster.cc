@@ -178,14 +178,14 @@ bool cluster::spoil_snapshot_block(node_id id, const group& g) {
   return g.rules.on_state_rotted(id), true;
 }
 
-bool cluster::spoil_log_block(node_id id, const group& g) {
-  TROUPE_EVENT(debug) << "SIM " << at(id).dir_of(g) << " of n" << id << " gets a bad block";
-  auto& files = at(id).files();
-  const auto kind = chance_.below(5);
-  if (kind == 0)
-    return spoil_block(files, at(id).dir_of(g) + "/" + storage::vote_file_name, chance_);
-  if (kind == 1 && options_.hosts) return spoil_block(files, at(id).dir() + "/journal", chance_);
-  return spoil_block_of_log(files, log_dir(id, g), chance_);
+void cluster::spoil_log_block(node_id id, const group& g, const extent& sector,
+                              const std::vector<extent>& all) {
+  if (!at(id).files().spoil_sector(sector.path, sector.offset)) return;
+  TROUPE_EVENT(debug) << "SIM " << sector.path << " of n" << id << " has a bad block at "
+                      << sector.offset;
+  for (const auto& e : all)
+    if (e.what == extent::kind::batch && e.overlaps(sector))
+      g.rules.on_rotted(id, e.entries->first_index());
 }
 
 std::vector<extent> cluster::extents_after_power_cut(node_id id, const group& g) {

@@ -140,10 +140,11 @@ class cluster {
   bool rot_snapshot_of_running(node_id id);
   // A block of the newest snapshot cannot be read any more, whether the node runs or not.
   bool spoil_snapshot_block(node_id id, const group& g);
-  // The same for a block of the log, the vote or a host's journal.
-  bool spoil_log_block(node_id id, const group& g);
   // The power fails. Returns the places of the replica that a write can miss or hit (rot.h).
   std::vector<extent> extents_after_power_cut(node_id id, const group& g);
+  // A sector of the log or the vote cannot be read any more. `all` are those places.
+  void spoil_log_block(node_id id, const group& g, const extent& sector,
+                       const std::vector<extent>& all);
   // `all` are those places.
   void misdirect(node_id id, const group& g, const misdirected_write& write,
                  const std::vector<extent>& all);

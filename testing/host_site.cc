@@ -99,7 +99,7 @@ std::shared_ptr<storage::memory_env> host_site::copy_disk() {
   return copy;
 }
 
-bool host_site::rot_shared_files() {
+bool host_site::rot_shared_files(bool is_unreadable) {
   if (is_rotten_) return false;
   cut_power();
   const auto opened = files().open(dir() + "/journal", storage::open_mode::existing);
@@ -109,7 +109,10 @@ bool host_site::rot_shared_files() {
   auto byte = *file.read(at, 1);
   if (byte.empty()) return false;
   byte[0] = static_cast<char>(~byte[0]);
-  TROUPE_CHECK(file.write(at, byte).ok() && file.sync().ok(), "the disk works");
+  if (is_unreadable)
+    files().spoil_sector(file.path(), at);
+  else
+    TROUPE_CHECK(file.write(at, byte).ok() && file.sync().ok(), "the disk works");
   TROUPE_EVENT(debug) << "SIM the journal of n" << id_ << " is corrupt at " << at;
   return is_rotten_ = true;
 }

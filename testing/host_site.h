@@ -26,7 +26,7 @@ class host_site final : public site {
   std::string dir_of(const group& g) const override { return dir() + "/groups/" + g.name; }
   std::shared_ptr<storage::memory_env> copy_disk() override;
   // Once between two starts, so that each block of the journal keeps an intact copy.
-  bool rot_shared_files() override;
+  bool rot_shared_files(bool is_unreadable) override;
 
   // The last durable one; null if there is none.
   const proto::Group* record_of(const std::string& name) const;

@@ -50,10 +50,7 @@ void nemesis::act(instant now) {
 
 void nemesis::stop() {
   for (auto& t : timers_) t.due = never;
-  for (const auto id : cluster_.ids()) {
-    cluster_.at(id).fail_read(0);
-    cluster_.at(id).rescue_bad_blocks();
-  }
+  for (const auto id : cluster_.ids()) cluster_.at(id).fail_read(0);
   mistakes_.stop();
   net_.heal();
   for (const auto id : cluster_.up()) {
@@ -169,7 +166,7 @@ void nemesis::rot() {
   const auto victim = any_node();
   if (cluster_.at(victim).files().has_bad_sectors()) return;
   if (cluster_.options().hosts && chance_.chance(0.2))
-    return void(cluster_.at(victim).rot_shared_files());
+    return void(cluster_.at(victim).rot_shared_files(/*is_unreadable=*/false));
   const auto& g = any_group();
   if (!may_damage(victim, g)) return;
   const auto kind = chance_.below(3);
@@ -206,12 +203,24 @@ void nemesis::spoil_a_block() {
   if (victim.files().has_bad_sectors()) return victim.rescue_bad_blocks();
   victim.fail_read(0);  // the search for a block would use it up
   const auto& g = any_group();
-  const bool may_lose_state =
-      may_damage(victim.id(), g) && can_spoil_state(g.rules.seen(), victim.id());
-  if (may_lose_state && chance_.chance(0.6))
+  if (cluster_.options().hosts && chance_.chance(0.2))
+    return void(victim.rot_shared_files(/*is_unreadable=*/true));
+  if (!may_damage(victim.id(), g)) return;
+  if (can_spoil_state(g.rules.seen(), victim.id()) && chance_.chance(0.4))
     cluster_.spoil_snapshot_block(victim.id(), g);
   else
-    cluster_.spoil_log_block(victim.id(), g);
+    spoil_a_log_block(victim.id(), g);
+}
+
+void nemesis::spoil_a_log_block(node_id victim, const group& g) {
+  auto all = cluster_.extents_after_power_cut(victim, g);
+  std::erase_if(all, [](const extent& e) { return e.what == extent::kind::snapshot; });
+  const auto sector = all.empty() ? std::nullopt : any_sector_of(chance_.one_of(all), chance_);
+  const auto is_lost = [&](const extent& e) {
+    return e.entries && e.overlaps(*sector) && !can_spoil(g.rules.seen(), victim, *e.entries);
+  };
+  if (sector && std::ranges::none_of(all, is_lost))
+    cluster_.spoil_log_block(victim, g, *sector, all);
 }
 
 void nemesis::misdirect_a_write() {

@@ -44,6 +44,7 @@ class nemesis {
   void make_a_mistake() { mistakes_.make_one(); }
   void fail_a_read();
   void spoil_a_block();
+  void spoil_a_log_block(node_id victim, const group& g);
   void misdirect_a_write();
   void pause();
   void restart();

@@ -157,20 +157,20 @@ bool remove_snapshot(storage::env& files, const std::string& snapshots_dir) {
 
 // -- bad blocks -----------------------------------------------------------------------------------
 
-bool spoil_block(storage::memory_env& files, const std::string& path, dice& chance) {
-  const auto file = files.open(path, storage::open_mode::reading);
-  return file.ok() && files.spoil_sector(path, chance.below((*file)->size().value_or(0)));
-}
-
-bool spoil_block_of_log(storage::memory_env& files, const std::string& log_dir, dice& chance) {
-  const auto segments = segments_in(files, log_dir);
-  return !segments.empty() && spoil_block(files, chance.one_of(segments), chance);
+std::optional<extent> any_sector_of(const extent& place, dice& chance) {
+  constexpr uint64_t size = storage::memory_env::sector_size;
+  const uint64_t first = place.offset / size, end = (place.offset + place.room) / size;
+  const uint64_t chosen = (place.offset + chance.below(place.size + size)) / size;
+  // The last mark shows that a batch was durable, so it must stay readable.
+  const bool has_last_mark = place.what == extent::kind::end_of_log && chosen == first;
+  if (chosen >= end || has_last_mark) return {};
+  return extent{place.what, place.path, chosen * size, size};
 }
 
 bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,
                              dice& chance) {
   const auto found = newest_snapshot(files, snapshots_dir);
-  return found && spoil_block(files, found->file->path(), chance);
+  return found && files.spoil_sector(found->file->path(), chance.below(*found->file->size()));
 }
 
 // -- misdirected writes ---------------------------------------------------------------------------
@@ -195,12 +195,13 @@ std::vector<extent> extents_in(storage::env& files, const std::string& dir, dice
   return all;
 }
 
+bool extent::overlaps(const extent& other) const {
+  return path == other.path && offset < other.offset + other.size && other.offset < offset + size;
+}
+
 bool misdirected_write::hits(const extent& e) const {
-  const auto overlaps = [&](const extent& place, uint64_t size) {
-    return e.path == place.path && e.offset < place.offset + size &&
-           place.offset < e.offset + e.size;
-  };
-  return overlaps(from, from.size) || overlaps(to, std::min(from.size, to.room));
+  return e.overlaps(from) ||
+         e.overlaps({to.what, to.path, to.offset, std::min(from.size, to.room)});
 }
 
 void misdirected_write::apply(storage::env& files) const {

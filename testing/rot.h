@@ -1,6 +1,7 @@
 // Corruption in the files of a node: changed bytes, bad blocks and misdirected writes.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,16 +28,7 @@ bool flip_byte_of_snapshot(storage::env& files, const std::string& snapshots_dir
 // Removes the whole snapshot.
 bool remove_snapshot(storage::env& files, const std::string& snapshots_dir);
 
-// -- bad blocks -----------------------------------------------------------------------------------
-
-// Any sector of the file cannot be read any more. False when the file is missing or empty.
-bool spoil_block(storage::memory_env& files, const std::string& path, dice& chance);
-// The same for any segment in `log_dir`, and for the newest snapshot.
-bool spoil_block_of_log(storage::memory_env& files, const std::string& log_dir, dice& chance);
-bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,
-                             dice& chance);
-
-// -- misdirected writes ---------------------------------------------------------------------------
+// -- bad blocks and misdirected writes ------------------------------------------------------------
 
 // A place in a file that a write was meant for, or may land at.
 struct extent {
@@ -47,11 +39,19 @@ struct extent {
   uint64_t offset = 0, size = 0;
   uint64_t room = 0;       // how many bytes from `offset` on a write may overwrite
   batch_ptr entries = {};  // of a batch
+
+  bool overlaps(const extent& other) const;
 };
 
 // In the data directory `dir`: each batch that is shown to be durable, the zeros behind the log,
 // one of two equal copies of the vote, and one sector of the newest snapshot.
 std::vector<extent> extents_in(storage::env& files, const std::string& dir, dice& chance);
+
+// A sector in `place` or just behind it, unless that would leave the room of the place.
+std::optional<extent> any_sector_of(const extent& place, dice& chance);
+// Any sector of the newest snapshot cannot be read any more. False when there is no snapshot.
+bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,
+                             dice& chance);
 
 struct misdirected_write {
   extent from, to;

@@ -70,7 +70,7 @@ class site {
   uint64_t read_errors() const { return read_errors_; }  // how many did
   // How many reads have failed at a bad block.
   uint64_t bad_block_reads() const;
-  // The operator rescues the bad blocks that a node cannot do without: all but those of snapshots.
+  // Bad blocks can be read again, with their old content. Those of snapshots stay bad.
   void rescue_bad_blocks();
   // The disk stops answering, or answers again, at the latest when the process has ended.
   void stall_disk(bool stalled);
@@ -83,7 +83,7 @@ class site {
   void fill_disk();
   void give_room() { files_->set_capacity(disk_size_.value); }
   // A byte becomes corrupt in the files that all groups share. False when there are none.
-  virtual bool rot_shared_files() { return false; }
+  virtual bool rot_shared_files(bool /*is_unreadable*/) { return false; }
 
   // -- its replicas --
 

@@ -50,7 +50,7 @@ durable_storage::durable_storage(env& files, std::string dir, std::unique_ptr<di
       dir_(std::move(dir)),
       lock_(std::move(lock)),
       owner_(owner),
-      salvage_(files, log_dir_of(dir_), owner) {}
+      salvage_(files_, log_dir_of(dir_), owner) {}
 
 absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::open(
     env& files, const durable_options& options) {
@@ -71,7 +71,7 @@ absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::open(
   // unchanged, so it is opened before the vote. One that may be cut is opened once the vote is
   // known to be good.
   if (!options.cut_damage) TROUPE_TRY(opened->open_log(options));
-  TROUPE_TRY_LET(opened->vote_, vote_file::open(files, options.dir, *owner));
+  TROUPE_TRY_LET(opened->vote_, vote_file::open(opened->files_, options.dir, *owner));
   if (options.cut_damage) TROUPE_TRY(opened->open_log(options));
   opened->refusal_ = read_refusal(files, options.dir);
   if (!absl::IsFailedPrecondition(opened->refusal_)) TROUPE_TRY(opened->refusal_);
@@ -88,10 +88,10 @@ absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::set_up(
   TROUPE_TRY(begin_identity(files, options.dir, owner));
   auto made = std::unique_ptr<durable_storage>(
       new durable_storage(files, options.dir, std::move(lock), owner));
-  TROUPE_TRY_LET(made->vote_, vote_file::create(files, options.dir, owner));
+  TROUPE_TRY_LET(made->vote_, vote_file::create(made->files_, options.dir, owner));
   TROUPE_TRY(files.create_dirs(log_dir_of(options.dir)));
   TROUPE_TRY_LET(made->log_,
-                 segmented_log::create(files, log_dir_of(options.dir), owner, options.log));
+                 segmented_log::create(made->files_, log_dir_of(options.dir), owner, options.log));
   TROUPE_TRY(files.sync_dir(options.dir));
   TROUPE_TRY(finish_identity(files, options.dir));
   TROUPE_EVENT(info) << "set up for node " << owner.node;

@@ -17,7 +17,7 @@
 #include "storage/durable/salvage.h"
 #include "storage/durable/segmented_log.h"
 #include "storage/durable/vote_file.h"
-#include "storage/env/env.h"
+#include "storage/env/bad_block_env.h"
 #include "storage/identity.h"
 #include "storage/log_storage.h"
 
@@ -112,7 +112,7 @@ class durable_storage final : public log_storage {
   // Remembers the first failure of the file system: every later write returns it.
   absl::Status outcome_of(absl::Status write);
 
-  env& files_;
+  bad_block_env files_;
   const std::string dir_;
   const std::unique_ptr<dir_lock> lock_;
   const identity owner_;

@@ -42,6 +42,8 @@ class file {
     return found.status();
   }
   virtual absl::StatusOr<uint64_t> size() = 0;
+  // The unit in which bytes become unreadable, and can be overwritten without being read.
+  virtual uint64_t block_size() const { return 4096; }
   // A hint: the next read of this range should come from the disk, not from the system's cache.
   virtual void uncache(uint64_t /*offset*/, uint64_t /*length*/) {}
   // Cuts the file, or extends it with zeros. Cutting also releases the space that was allocated

@@ -149,6 +149,8 @@ class memory_file final : public file {
 
   absl::Status write(uint64_t offset, std::string_view bytes) override {
     TROUPE_TRY(enter("write"));
+    TROUPE_TRY(read_rest_of_sector(offset));
+    TROUPE_TRY(read_rest_of_sector(offset + bytes.size()));
     const uint64_t fits = room_for(offset + bytes.size());
     const bool full = fits < offset + bytes.size();
     if (full) bytes = bytes.substr(0, fits > offset ? fits - offset : 0);
@@ -174,6 +176,8 @@ class memory_file final : public file {
     TROUPE_TRY(look("size"));
     return node_->live.size();
   }
+
+  uint64_t block_size() const override { return memory_env::sector_size; }
 
   void uncache(uint64_t offset, uint64_t length) override {
     if (alive().ok()) node_->drop_unwritten(offset, offset + length);
@@ -237,6 +241,14 @@ class memory_file final : public file {
   absl::Status look(std::string_view call) const {
     TROUPE_TRY(alive());
     return env_.look(call, path());
+  }
+
+  // A write that begins or ends within a sector needs the sector's other bytes.
+  absl::Status read_rest_of_sector(uint64_t edge) const {
+    const uint64_t sector = edge - edge % memory_env::sector_size;
+    if (sector == edge || !node_->bad_sectors.contains(sector)) return absl::OkStatus();
+    return absl::UnknownError(
+        absl::StrCat("write at ", edge, " of ", path(), ": Input/output error"));
   }
 
   // The size that this file can have on the disk, at most `wanted`.

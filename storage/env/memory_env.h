@@ -59,7 +59,8 @@ class memory_env final : public env {
   // As set_fault, for calls that only read: read, size, list, and opening an existing file.
   void set_read_fault(fault f) { read_fault_ = std::move(f); }
   // The sector with this byte cannot be read (kUnknown, as EIO is) until all of it is written again
-  // or cut off. It stays so in a crash and in a copy. False when the file has no such byte.
+  // or cut off; a write to a part of it fails. It stays so in a crash and in a copy. False when the
+  // file has no such byte.
   bool spoil_sector(const std::string& path, uint64_t offset);
   // The bad sectors of the chosen files can be read again, with their old content.
   void mend_sectors(const std::function<bool(const std::string& path)>& is_chosen);

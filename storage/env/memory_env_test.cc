@@ -185,7 +185,7 @@ TEST_F(memory_env_test, a_bad_sector_cannot_be_read_until_all_of_it_is_written_a
   f = *files_.open("d/f", open_mode::existing);
   EXPECT_TRUE(f->read(0, 512).ok() && f->read(1024, 5000).ok());
   EXPECT_TRUE(absl::IsUnknown(f->read(0, 513).status()));
-  ASSERT_TRUE(f->write(512, std::string(511, 'y')).ok());
+  EXPECT_TRUE(absl::IsUnknown(f->write(512, std::string(511, 'y'))));
   EXPECT_TRUE(absl::IsUnknown(f->read(1023, 1).status()));
   EXPECT_EQ(files_.bad_reads(), 2u);
   ASSERT_TRUE(f->write(512, std::string(512, 'y')).ok());

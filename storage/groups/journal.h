@@ -22,7 +22,7 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
-#include "storage/env/env.h"
+#include "storage/env/bad_block_env.h"
 #include "storage/groups/block_ring.h"
 #include "storage/groups/pending_files.h"
 
@@ -104,7 +104,7 @@ class journal {
   uint64_t margin() const;
   uint64_t disk_needed() const;
 
-  env& files_;
+  bad_block_env files_;
   const std::string root_;
   const journal_header shape_;
   std::atomic<uint64_t> disk_free_ = 0;

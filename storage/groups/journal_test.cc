@@ -428,5 +428,25 @@ TEST_F(journal_test, a_checkpoint_after_one_whose_sync_found_the_disk_full_is_du
   }
 }
 
+TEST_F(journal_test, a_host_loses_nothing_to_any_bad_sector_of_its_journal_identity_or_a_vote) {
+  promise_in_journal();
+  kill();
+  const memory_env before(*disk_);
+  for (const char* path : {journal_path, "host/host.identity", "host/groups/a/vote"}) {
+    for (uint64_t at = 0;; at += memory_env::sector_size) {
+      SCOPED_TRACE(absl::StrCat(path, " at ", at));
+      switch_to(before);
+      if (!disk_->spoil_sector(path, at)) break;
+      ASSERT_TRUE(is_ok(try_start()));
+      expect_promises();
+      ASSERT_TRUE(is_ok(host_->probe()));
+      ASSERT_TRUE(is_ok(host_->checkpoint()));
+      cut_power(at);
+      start();
+      expect_promises();
+    }
+  }
+}
+
 }  // namespace
 }  // namespace troupe::storage

@@ -7,6 +7,7 @@
 
 #include "proto/trace.h"
 #include "storage/engine_check.h"
+#include "storage/env/bad_block_env.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
 
@@ -64,7 +65,7 @@ absl::Status ring_file::create(env& files, const std::string& dir, const journal
 
 absl::StatusOr<ring_file> ring_file::open(env& files, const std::string& dir) {
   const auto path = absl::StrCat(dir, "/", journal_file);
-  auto opened = files.open(path, open_mode::existing);
+  auto opened = bad_block_env(files).open(path, open_mode::existing);
   if (absl::IsNotFound(opened.status()))
     return absl::DataLossError(path + ": it is missing, and with it votes and entries of groups");
   TROUPE_TRY(opened.status());

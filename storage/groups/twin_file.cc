@@ -3,6 +3,7 @@
 #include <absl/strings/str_cat.h>
 
 #include "proto/trace.h"
+#include "storage/env/bad_block_env.h"
 #include "storage/env/files.h"
 #include "storage/raw_bytes.h"
 #include "storage/try.h"
@@ -60,7 +61,7 @@ absl::Status write_new_file(env& files, const std::string& path, std::string_vie
 // the second is corrupt, the first must not be at risk, so that order is reversed.
 absl::Status overwrite_twin(env& files, const std::string& path, const std::string& name,
                             std::string_view copy) {
-  TROUPE_TRY_LET(const auto to, files.open(path, open_mode::existing));
+  TROUPE_TRY_LET(const auto to, bad_block_env(files).open(path, open_mode::existing));
   TROUPE_TRY_LET(const auto size, to->size());
   if (size != 2 * copy.size()) return absl::ResourceExhaustedError(path + ": it would grow");
   TROUPE_TRY_LET(const auto second, to->read(copy.size(), copy.size()));
@@ -91,7 +92,8 @@ absl::Status write_twin_file(env& files, const std::string& dir, const std::stri
 absl::StatusOr<std::string> read_twin_file(env& files, const std::string& dir,
                                            const std::string& name) {
   const auto path = absl::StrCat(dir, "/", name);
-  TROUPE_TRY_LET(const auto bytes, read_file(files, path));
+  bad_block_env tolerant(files);
+  TROUPE_TRY_LET(const auto bytes, read_file(tolerant, path));
   const std::string_view all = bytes, second = all.substr(all.size() / 2);
   auto content = decode_twin(path, name, all);
   if (absl::IsDataLoss(content.status())) content = decode_twin(path, name, second);

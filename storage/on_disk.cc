@@ -4,6 +4,7 @@
 
 #include "storage/durable/durable_storage.h"
 #include "storage/engine_check.h"
+#include "storage/env/file_system.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -44,6 +45,7 @@ absl::StatusOr<std::shared_ptr<log_storage>> open_on_shared_disk(const std::stri
   o.cut_damage = true;
   o.incarnation = draw_incarnation();
   TROUPE_TRY_LET(d->engine, durable_storage::open(*d->files, o));
+  warn_of_file_system(dir + "/" + vote_file_name);
   return std::shared_ptr<log_storage>(d, d->engine.get());
 }
 

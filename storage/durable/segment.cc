@@ -42,7 +42,8 @@ absl::StatusOr<std::unique_ptr<segment>> segment::create(env& files, const std::
   TROUPE_TRY_LET(auto file,
                  files.open(path, from.empty() ? open_mode::create : open_mode::existing));
   // A segment that starts the log gets its space when the older ones are gone.
-  if (from.empty() && !header.starts_log) TROUPE_TRY(file->allocate(options.room()));
+  const uint64_t room = header.starts_log ? segment_header::block_size : options.room();
+  if (from.empty()) TROUPE_TRY(file->allocate(room));
   TROUPE_TRY(file->write(0, encode_header(header)));
   auto made = std::unique_ptr<segment>(new segment(std::move(file), header, options));
   TROUPE_TRY(made->zero_ahead(0));

@@ -72,6 +72,7 @@ vote_file::vote_file(std::unique_ptr<file> file, const identity& owner)
 absl::StatusOr<std::unique_ptr<vote_file>> vote_file::create(env& files, const std::string& dir,
                                                              const identity& owner) {
   TROUPE_TRY_LET(auto file, files.open(dir + "/" + vote_file_name, open_mode::create));
+  TROUPE_TRY(file->allocate(lease_offset + note_size));
   auto made = std::unique_ptr<vote_file>(new vote_file(std::move(file), owner));
   TROUPE_TRY(made->write_slot(0));
   TROUPE_TRY(made->write_slot(1));

@@ -51,6 +51,7 @@ class file {
   virtual absl::Status truncate(uint64_t size) = 0;
   // Reserves space for `size` bytes, so that writes below that size do not meet a full disk.
   // Changes neither the size nor the content. Does nothing on a file system that cannot allocate.
+  // On btrfs the reservation covers overwrites only if the first call finds the file empty.
   virtual absl::Status allocate(uint64_t size) = 0;
   // Makes everything durable that was written and truncated before. After an error nothing counts
   // as durable, whatever a later sync returns: the kernel reports a lost page only once. It keeps

@@ -17,6 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
+#include "storage/env/file_system.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -131,6 +132,7 @@ class posix_file final : public file {
   }
 
   absl::Status allocate(uint64_t size) override {
+    disable_copy_on_write(fd_.get());
     const auto done = uninterrupted(
         [&] { return ::fallocate(fd_.get(), FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(size)); });
     if (done < 0 && errno != EOPNOTSUPP && errno != ENOSYS)

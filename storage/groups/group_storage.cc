@@ -13,6 +13,7 @@
 #include "proto/trace.h"
 #include "storage/durable/durable_storage.h"
 #include "storage/engine_check.h"
+#include "storage/env/file_system.h"
 #include "storage/env/files.h"
 #include "storage/groups/group_claims.h"
 #include "storage/groups/host_directory.h"
@@ -276,7 +277,9 @@ absl::StatusOr<std::shared_ptr<group_storage>> open_groups(env& files,
 absl::StatusOr<std::shared_ptr<group_storage>> open_groups_on_disk(group_storage_options options,
                                                                    sync_mode sync) {
   options.salt = draw_incarnation();
-  return start_host(make_posix_env(sync), options);
+  TROUPE_TRY_LET(auto host, start_host(make_posix_env(sync), options));
+  warn_of_file_system(absl::StrCat(options.dir, "/", journal_file));
+  return host;
 }
 
 }  // namespace troupe::storage

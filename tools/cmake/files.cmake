@@ -221,7 +221,9 @@ set(troupe_library_units
     storage/durable/segment_walk.cc
     storage/durable/segmented_log.cc
     storage/durable/sparse_index.cc"
-  "storage/env/errors.cc
+  "storage/env/bad_block_env.cc
+    storage/env/errors.cc
+    storage/env/file_system.cc
     storage/env/files.cc
     storage/env/posix_env.cc
     storage/env/retired_files.cc"
@@ -677,8 +679,10 @@ set(troupe_headers
   "storage/durable/sparse_index.h"
   "storage/durable/vote_file.h"
   "storage/engine_check.h"
+  "storage/env/bad_block_env.h"
   "storage/env/env.h"
   "storage/env/errors.h"
+  "storage/env/file_system.h"
   "storage/env/files.h"
   "storage/env/memory_env.h"
   "storage/env/name_tree.h"

@@ -1,0 +1,20 @@
+// What differs between the file systems of Linux (tools/docs/sizing.md#file-systems).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace troupe::storage {
+
+// Asks btrfs to overwrite the blocks of this file in place. Otherwise each write takes a new block,
+// and allocated space is good for one write only. Does nothing elsewhere, or unless it is empty.
+void disable_copy_on_write(int fd);
+
+// What does not hold on a file system, by its type as statfs reports it; empty if all does.
+std::string_view file_system_fault(uint32_t type, bool has_nocow_flag);
+
+// Logs that fault for `path`, a file that the node overwrites.
+void warn_of_file_system(const std::string& path);
+
+}  // namespace troupe::storage

@@ -16,7 +16,8 @@ inline constexpr std::chrono::seconds shortage_timeout{30};
 bool lacks_descriptors();
 
 // Whether the same attempt will fail again until an operator acts: the data is corrupt, refused,
-// another node's or a newer version's. A full or failing disk and a shortage may pass.
+// another node's or a newer version's. A full, failing, read-only or missing disk and a shortage
+// may pass. The node's exit code and a host's restarts of its replicas both follow from this.
 bool is_final(const absl::Status& error);
 
 }  // namespace troupe::storage

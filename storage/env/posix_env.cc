@@ -24,7 +24,9 @@ namespace troupe::storage {
 namespace {
 
 absl::Status error(const std::string& doing, const std::string& path, int code) {
-  return absl::ErrnoToStatus(code, absl::StrCat(doing, " ", path));
+  const auto status = absl::ErrnoToStatus(code, absl::StrCat(doing, " ", path));
+  // Abseil takes a busy device and a FUSE mount without its server for final (errors.h).
+  return code == EBUSY || code == ENOTCONN ? absl::UnavailableError(status.message()) : status;
 }
 
 // Repeats a system call for as long as a signal interrupts it.

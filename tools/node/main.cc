@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "proto/logging/async_stderr.h"
 #include "proto/trace.h"
+#include "storage/env/errors.h"
 #include "storage/offline/trial.h"
 #include "tools/flags/flags.h"
 #include "tools/node/expiry_warnings.h"
@@ -29,16 +30,9 @@ using all_hosts = std::vector<std::unique_ptr<host>>;
 
 constexpr int ended = 0, failed = 1, refused = 2;
 
-// Whether the node failed, and may start another time: it had begun to run, the network is not up,
-// or its disk fails or is full. (The errors of a disk have no code of their own.)
-bool is_failure(const absl::Status& why) {
-  return absl::IsAborted(why) || absl::IsUnavailable(why) || absl::IsUnknown(why) ||
-         absl::IsResourceExhausted(why);
-}
-
 int not_started(const absl::Status& why) {
   print_mistake("node", as_given(std::string(why.message())));
-  return is_failure(why) ? failed : refused;
+  return storage::is_final(why) ? refused : failed;
 }
 
 void warn(const node_flags& n, const std::string& text) {

@@ -27,8 +27,8 @@ std::vector<wanted_port> ports_of(const node_flags& n) {
 
 absl::Status cannot_listen(const node_flags& n, const wanted_port& port, const absl::Status& why) {
   // At a first start an unknown address is a typo. Later, DHCP or DNS is probably not up yet.
-  const bool early = absl::IsNotFound(why) && storage::node_of(n.data_dir);
-  return {early ? absl::StatusCode::kUnavailable : why.code(),
+  const bool is_typo = absl::IsNotFound(why) && !storage::node_of(n.data_dir);
+  return {is_typo ? absl::StatusCode::kInvalidArgument : why.code(),
           absl::StrCat("--", port.flag, ": cannot listen on ", address_text(port.at), ": ",
                        why.message())};
 }

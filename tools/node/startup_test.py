@@ -61,6 +61,11 @@ class StartupTest(unittest.TestCase):
         node.start().stop()
         self.expect_exit(1, 'cannot listen on db1:7101', node, '--raft_address=db1')
 
+    def test_a_volume_that_is_not_mounted_yet_is_worth_a_restart(self):
+        node = nodes.one_node(self)
+        os.symlink(f'{node.directory}/volume/data', f'{node.directory}/link')
+        self.expect_exit(1, 'No such file', node, f'--data_dir={node.directory}/link')
+
     def test_a_node_joins_through_any_member_of_its_list(self):
         first = nodes.one_node(self).start()
         first.call('SET', 'k', 'v')

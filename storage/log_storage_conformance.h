@@ -106,6 +106,35 @@ TEST_P(log_storage_conformance, the_last_saved_vote_is_kept) {
   }
 }
 
+TEST_P(log_storage_conformance, no_change_of_the_log_touches_vote_lease_or_incarnation) {
+  const vote saved{leader_of(7, 3), true};
+  ASSERT_TRUE(log().save_vote(saved).ok());
+  ASSERT_TRUE(log().save_lease(std::chrono::seconds(3)).ok());
+  const auto lease = log().saved_lease();
+  const auto incarnation = log().incarnation();
+  const auto expect_kept = [&](const char* change, const absl::Status& status) {
+    SCOPED_TRACE(change);
+    ASSERT_TRUE(status.ok()) << status;
+    for (const bool reopens : {false, true}) {
+      if (reopens) reopen();
+      EXPECT_EQ(log().saved_vote(), saved);
+      EXPECT_TRUE(log().joined());
+      EXPECT_EQ(log().saved_lease(), lease);
+      EXPECT_EQ(log().incarnation(), incarnation);
+    }
+  };
+  const auto append_some = [&] {
+    return log().append(batches_after(log().tail(), leader_of(1), 80));
+  };
+  expect_kept("an append", append_some());
+  expect_kept("a truncation", log().truncate_after(log_index(40)));
+  expect_kept("a truncation of all entries", log().truncate_after(log_index(0)));
+  expect_kept("another append", append_some());
+  expect_kept("a purge", log().purge(log_index(60)));
+  expect_kept("a purge of all entries", log().purge(log_index(80)));
+  expect_kept("a reset", log().reset({{leader_of(4, 2), log_index(1000)}, 0x1234}));
+}
+
 TEST_P(log_storage_conformance, who_votes_before_there_is_an_entry_has_joined_the_log_of_another) {
   EXPECT_FALSE(log().joined());
   ASSERT_TRUE(log().save_vote({leader_of(1, 3), true}).ok());

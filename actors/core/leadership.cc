@@ -59,7 +59,9 @@ std::optional<log_index> leadership::on_acked(node_id from, const log_id& durabl
   if (sent >= p.heard) {
     const auto own_lease = options_.timing.lease();
     p.heard = sent;
-    p.lease = lease > duration(0) ? std::min(lease, own_lease) : own_lease;
+    // A reply without a lease does not take back a shorter one that the follower has reported.
+    if (lease > duration(0)) p.lease = std::min(lease, own_lease);
+    if (p.lease == duration(0)) p.lease = own_lease;
   }
   p.answered = now;
   p.round = std::max(p.round, std::min(round, round_));

@@ -249,6 +249,8 @@ TEST(leadership_test, a_follower_counts_for_the_shorter_of_its_lease_and_that_of
   EXPECT_EQ(end_after(ms(5), ms(200)), ms(110)) << "the answer to an older request";
   EXPECT_EQ(end_after(ms(20), 2 * usual.lease()), ms(20) + usual.lease());
   EXPECT_EQ(end_after(ms(30), {}), ms(30) + usual.lease()) << "an older version does not tell";
+  EXPECT_EQ(end_after(ms(40), ms(100)), ms(140));
+  EXPECT_EQ(end_after(ms(45), {}), ms(145)) << "what it has told last still holds";
 }
 
 TEST(leadership_test, a_single_voter_is_always_active) {

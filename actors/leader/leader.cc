@@ -311,35 +311,40 @@ void leader::on_acked(const acked& m) {
   if (!followers_.current(m.from, m.session)) return;
   const auto at = now();
   directories_.set_replaced(m.from, false);
-  relief_.machine().on_follower(m.from, m.applied);
-  space_.on_follower_disk(m.from, m.disk_full);
-  note_space();
   directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
-  protocol_.on_clock(m.from, m.clock, m.sent, at, m.clock_set_by);
-  machines_.on_offer(m.from, m.versions, at);
-  switch_if_agreed();
-  const auto agreed = time_.agreed(at);
-  if (time_.learn(agreed)) on_seal();
-  if (time_.has_early_time() && !time_.runs() && time_.due()) tell_time();
-  formats_.hear(m.from, m.versions.format, [&] { return followers_.link(m.from); });
-  if (time_.is_behind(at, agreed)) {
-    tell_time();
-    reads_.extend_to_end_of_log();
-  }
+  if (m.report) on_report(m.from, *m.report, m.sent, at);
   commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at, m.lease), at);
-  if (time_.stops_awaiting(/*is_older=*/!m.clock)) on_seal();
+  if (m.report && time_.stops_awaiting(/*is_older=*/!m.report->clock)) on_seal();
   // An idle leader hears from each follower once in a heartbeat; a busy one need not post more
   // often. In a busy process, watch() does it.
   const auto heartbeat = timing().heartbeat_interval;
   if (m.sent >= published_ + (node().saves_heartbeats() ? 3 * heartbeat : heartbeat / 2)) publish();
   if (reads_.has_unconfirmed()) confirm_reads();
   // In an idle cluster, a node that has started needs an entry that it can write.
-  if (directories_.on_start(protocol_.members(), m.from, m.started) &&
-      protocol_.last().last <= m.started)
+  if (m.report && directories_.on_start(protocol_.members(), m.from, m.report->started) &&
+      protocol_.last().last <= m.report->started)
     tell_time();
   if (change_ || directories_.has_news()) tend_members();
   if (transfer_) step_transfer();
   sleep_.on_acked(m, at);
+}
+
+void leader::on_report(node_id from, const acked::follower_report& report, instant sent,
+                       instant at) {
+  relief_.machine().on_follower(from, report.applied);
+  space_.on_follower_disk(from, report.disk_full);
+  note_space();
+  protocol_.on_clock(from, report.clock, sent, at, report.clock_set_by);
+  machines_.on_offer(from, report.versions, at);
+  switch_if_agreed();
+  const auto agreed = time_.agreed(at);
+  if (time_.learn(agreed)) on_seal();
+  if (time_.has_early_time() && !time_.runs() && time_.due()) tell_time();
+  formats_.hear(from, report.versions.format, [&] { return followers_.link(from); });
+  if (time_.is_behind(at, agreed)) {
+    tell_time();
+    reads_.extend_to_end_of_log();
+  }
 }
 
 void leader::on_forgot(const forgot& m) {

@@ -108,6 +108,7 @@ class leader {
 
   // -- followers (leader.cc) --
   void on_acked(const acked& m);
+  void on_report(node_id from, const acked::follower_report& report, instant sent, instant at);
   void on_forgot(const forgot& m);
   purge_log on_snapshot_kept(const snapshot_kept& m) const;
   void compare_clocks() { time_.compare_clocks(now()), announce(); }

@@ -45,19 +45,30 @@ caf::behavior peer(caf::event_based_actor* self, std::shared_ptr<size_t> appends
   }};
 }
 
+// The same, but it shows the session of the leader's requests.
+caf::behavior watched_peer(caf::event_based_actor* self, std::shared_ptr<core::session> session) {
+  return {[=](const core::append_request& m) {
+    *session = m.session;
+    return self->make_response_promise();
+  }};
+}
+
 // Node 1 is the only member of its cluster, and leads.
 class leader_test : public virtual_raft_test {
  protected:
-  leader_test() {
+  explicit leader_test(core::version_offer versions = {}, bool is_new = true) {
     const log_id first{{}, log_index(1)};
     leader::options o;
-    node_ = share({.id = node_id(1), .store = caf::actor_cast<log_store_actor>(spawn(store))});
+    node_context node{.id = node_id(1), .store = caf::actor_cast<log_store_actor>(spawn(store))};
+    node.versions = versions;
+    node_ = share(std::move(node));
     o.node = node_;
-    o.elected = {{term(1), node_id(1)}, true};
+    o.elected = {{term(2), node_id(1)}, true};
     o.members = members_of({1});
     o.membership_at = first;
-    o.tail = {first, 0};
     o.log = core::log_view({}, {{log_index(1), {}}}, log_index(1));
+    if (!is_new) o.log.append({term(1), node_id(1)}, log_index(2));
+    o.tail = {o.log.last(), 0};
     o.machine = caf::actor_cast<state_machine_actor>(spawn(idle_machine));
     server_ = spawn(server);
     o.server = caf::actor_cast<server_actor>(server_);
@@ -76,6 +87,9 @@ class leader_test : public virtual_raft_test {
   raft_errc order(core::member_change::kind what, node_id id, const std::string& address) {
     change_members c;
     c.changes.push_back({what, {{id, {address, 0, 0}}}, {}});
+    return order(c);
+  }
+  raft_errc order(const admin_command& c) {
     raft_errc heard = raft_errc::outcome_unknown;
     system_.spawn([&](caf::event_based_actor* self) {
       self->request(leader_, caf::infinite, admin_request{{}, c})
@@ -116,6 +130,32 @@ TEST_F(leader_test, links_of_a_membership_that_another_one_followed_are_not_used
 TEST_F(leader_test, a_commit_shows_before_the_machine_applies_it) {
   EXPECT_EQ(node_->board->get().committed, log_index(2)) << "the leader's first entry";
   EXPECT_EQ(node_->board->get().applied, log_index(0));
+}
+
+// The cluster is not new, and may switch to machine version 1 on an order.
+class leader_reports_test : public leader_test {
+ protected:
+  static constexpr core::version_offer offer{{0, 1}, true};
+
+  leader_reports_test() : leader_test(offer, /*is_new=*/false) {}
+};
+
+TEST_F(leader_reports_test, a_follower_that_takes_a_snapshot_does_not_count_as_an_old_release) {
+  const node_id two(2);
+  const auto session = std::make_shared<core::session>();
+  ASSERT_EQ(order(core::member_change::kind::add_nodes, two, "two"), raft_errc::none);
+  adopted(two, spawn(watched_peer, session));
+  caf::anon_send(leader_, applied{log_index(3)});
+  const acked of_snapshot{*session, two, {}, system_.clock().now()};
+  auto of_append = of_snapshot;
+  of_append.report = acked::follower_report{.clock = log_time(1)};
+  caf::anon_send(leader_, of_append);
+  EXPECT_EQ(order(switch_version{machine_version(1)}), raft_errc::not_ready) << "an old release";
+
+  of_append.report->versions = offer;
+  caf::anon_send(leader_, of_append);
+  caf::anon_send(leader_, of_snapshot);
+  EXPECT_EQ(order(switch_version{machine_version(1)}), raft_errc::none);
 }
 
 }  // namespace

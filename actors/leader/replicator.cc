@@ -282,10 +282,10 @@ void replicator::tell_leader(const core::append_reply& reply, instant sent) {
   const bool matched = reply.verdict == core::verdict::matched;
   const auto durable = matched ? reply.durable : log_id{};
   const auto started = matched ? reply.started : log_id{};
-  self_->send(options_.leader,
-              acked{options_.session, options_.peer, durable, sent, reply.round, incarnation_,
-                    reply.clock, started, reply.clock_set_by, reply.applied, reply.versions,
-                    reply.disk_full, reply.asleep, reply.lease});
+  const acked::follower_report report{reply.clock,   reply.clock_set_by, started,
+                                      reply.applied, reply.versions,     reply.disk_full};
+  self_->send(options_.leader, acked{options_.session, options_.peer, durable, sent, reply.round,
+                                     incarnation_, reply.lease, reply.asleep, report});
 }
 
 // The follower is the node with the registered data directory or, without one, with the first that

@@ -322,20 +322,26 @@ struct leader_news {
 };
 // The follower answered a request of this session, which was sent at `sent`.
 struct acked {
+  // What a follower says about itself, as in append_reply.
+  struct follower_report {
+    log_time clock;
+    std::chrono::milliseconds clock_set_by{0};
+    log_id started = {};
+    log_index applied = {};
+    core::version_offer versions = {};
+    bool disk_full = false;
+  };
+
   core::session session;
   node_id from;
   log_id durable;  // empty: the follower follows, and claims nothing else
   instant sent;
   uint64_t round = 0;
-  uint64_t incarnation = 0;  // of the follower
-  log_time clock;            // the rest as in append_reply
-  log_id started = {};
-  std::chrono::milliseconds clock_set_by{0};
-  log_index applied = {};
-  core::version_offer versions = {};
-  bool disk_full = false;
+  uint64_t incarnation = 0;            // of the follower
+  std::chrono::milliseconds lease{0};  // these two as in append_reply
   bool asleep = false;
-  std::chrono::milliseconds lease{0};
+  // The reply to a piece of a snapshot has none. The follower's last report holds then.
+  std::optional<follower_report> report = {};
 };
 // The follower of this session has lost entries, so the leader counts nothing that it acknowledged
 // before.

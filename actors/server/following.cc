@@ -119,6 +119,7 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
                            append_promise promise) {
   describe(node(), now(), refusal.reply);
   const auto verdict = refusal.reply.verdict;
+  if (verdict == core::verdict::conflict) refusal.reply.disk_full = space_.is_full();
   // The leader sent this request, which renewed its lease. The lease binds this node's own vote
   // too.
   if (verdict == core::verdict::conflict || refusal.why == core::refusal_reason::no_room) {

@@ -56,9 +56,7 @@ uint64_t hash_of_format(const command_format* format) {
 // Each write wakes the log store. CAF wakes a detached actor while it holds that actor's mutex, so
 // the thread often sleeps a second time. A pool of one thread does not.
 placement for_log_store(caf::actor_system& system, const node_context& node) {
-  auto where = node.for_disk();
-  if (where.own_thread && !where.pool) where.pool = pool_of(system, 1);
-  return where;
+  return as_pool(system, node.for_disk());
 }
 
 }  // namespace

@@ -168,7 +168,8 @@ void replicator::stream_snapshot() {
   const snapshot_streamer::options o{options_.node,    options_.leader, self_,
                                      options_.peer,    options_.link,   options_.session,
                                      options_.cluster, incarnation_};
-  streamer_ = spawn_at<snapshot_streamer, caf::linked>(*self_, options_.node->for_disk(), o);
+  const auto where = as_pool(self_->home_system(), options_.node->for_disk());
+  streamer_ = spawn_at<snapshot_streamer, caf::linked>(*self_, where, o);
 }
 
 void replicator::on_streamed(const streamed& m) {

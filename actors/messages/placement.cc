@@ -11,4 +11,9 @@ std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t 
                                                 [&system] { return lifetime::hold(system); });
 }
 
+placement as_pool(caf::actor_system& system, placement where) {
+  if (where.own_thread && !where.pool) where.pool = pool_of(system, 1);
+  return where;
+}
+
 }  // namespace troupe

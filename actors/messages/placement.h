@@ -13,6 +13,10 @@ namespace troupe {
 // A pool whose threads the system waits for when it ends. Null if the system has no threads.
 std::shared_ptr<runtime::thread_pool> pool_of(caf::actor_system& system, size_t threads);
 
+// Gives a thread of its own as a pool of one. Actors that start while the node runs need that: at
+// the limit of threads a pool waits, while CAF throws, and then never lets its system end.
+placement as_pool(caf::actor_system& system, placement where);
+
 template <class Class>
 class pooled_actor final : public basic_actor<Class, runtime::pooled<caf_base<Class>>> {
  public:

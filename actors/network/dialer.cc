@@ -11,7 +11,7 @@
 #include <cstring>
 
 #include "absl/strings/numbers.h"
-#include "actors/messages/lifetime.h"
+#include "actors/messages/placement.h"
 #include "actors/network/tls/caf_module.h"
 #include "caf/typed_event_based_actor.hpp"
 
@@ -76,6 +76,28 @@ dialed probe_process(int fd, probe_kind kind, duration timeout) {
   return {nullptr, {}, host};
 }
 
+class dialer {
+ public:
+  static constexpr const char* actor_name = "dialer";
+  using handle = dialer_actor;
+  struct options {};
+
+  dialer(handle::pointer self, options) : self_(self) {}
+
+  handle::behavior_type behavior() {
+    return {[this](const dial_request& m) -> dialed {
+      self_->quit();
+      auto socket = dial(m.to, m.patience);
+      if (!socket.ok()) return {nullptr, std::string(socket.status().message())};
+      if (m.probe != probe_kind::none) return probe_process((*socket)->get(), m.probe, m.patience);
+      return {std::move(*socket), {}};
+    }};
+  }
+
+ private:
+  handle::pointer self_;
+};
+
 }  // namespace
 
 std::optional<endpoint> parse_endpoint(const std::string& text) {
@@ -115,15 +137,8 @@ absl::StatusOr<std::unique_ptr<socket_holder>> dial(const endpoint& to, duration
   return absl::UnavailableError(why);
 }
 
-dialer_actor::behavior_type dialer(dialer_actor::pointer self) {
-  lifetime::manage(self);
-  return {[self](const dial_request& m) -> dialed {
-    self->quit();
-    auto socket = dial(m.to, m.patience);
-    if (!socket.ok()) return {nullptr, std::string(socket.status().message())};
-    if (m.probe != probe_kind::none) return probe_process((*socket)->get(), m.probe, m.patience);
-    return {std::move(*socket), {}};
-  }};
+dialer_actor spawn_dialer(caf::actor_system& system) {
+  return spawn_at<dialer>(system, as_pool(system, {.own_thread = true}), {});
 }
 
 }  // namespace troupe

@@ -61,8 +61,8 @@ struct dialed {
   std::string numeric_host = {};  // that has answered a probe
 };
 
-// Answers one request and ends. Spawn it detached.
+// Answers one request on a thread of its own, and ends.
 using dialer_actor = caf::typed_actor<replies_to<dial_request>::with<dialed>>;
-dialer_actor::behavior_type dialer(dialer_actor::pointer self);
+dialer_actor spawn_dialer(caf::actor_system& system);
 
 }  // namespace troupe

@@ -41,7 +41,7 @@ void line::connect() {
   const auto to = parse_endpoint(options_.address);
   if (!to) return retry("the address is not host:port");
   self_
-      ->request(self_->spawn<caf::detached>(dialer), caf::infinite,
+      ->request(spawn_dialer(self_->home_system()), caf::infinite,
                 dial_request{*to, options_.timing.rpc_timeout()})
       .then(
           [this](const dialed& d) {

@@ -72,7 +72,7 @@ class middleman_connection final : public compat::event_actor {
     const auto at = parse_endpoint(to_.address);
     if (!at) return fail("the address is not host:port");
     const dial_request m{*at, to_.probe_timeout, has_tls() ? probe_kind::tls : probe_kind::plain};
-    request(spawn<caf::detached>(dialer), caf::infinite, m)
+    request(spawn_dialer(system()), caf::infinite, m)
         .then(
             [this, port = at->port](const dialed& d) {
               if (!d.why.empty()) return fail(d.why);

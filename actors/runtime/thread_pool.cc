@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <optional>
+#include <system_error>
 #include <thread>
 
 #include "actors/compat/thread.h"
 #include "actors/runtime/prefetch.h"
 #include "caf/actor_system.hpp"
+#include "caf/event_based_actor.hpp"
 #include "caf/scheduled_actor.hpp"
+#include "proto/trace.h"
 
 #if !TROUPE_CAF_1
 #include "caf/scoped_execution_unit.hpp"
@@ -19,6 +22,7 @@ namespace {
 constexpr size_t messages_per_turn = 64;
 constexpr size_t jobs_per_flush = 64;
 constexpr std::chrono::milliseconds monitor_period(10);
+constexpr std::chrono::milliseconds retry_period(100);
 constexpr std::chrono::seconds idle_timeout(10);
 
 }  // namespace
@@ -56,8 +60,8 @@ void thread_pool::push(caf::resumable* job) {
 void thread_pool::wake() {
   std::unique_lock lock(mutex_);
   if (!needs_thread() || (idle_ == 0 && threads_ >= size_)) return;
+  if (idle_ == 0) return add_worker();
   ++woken_;
-  if (idle_ == 0) return ++threads_, start_thread(&thread_pool::work);
   lock.unlock();
   work_.notify_one();
 }
@@ -67,10 +71,17 @@ void thread_pool::relieve() {
   const bool waiting = !jobs_.empty() && idle_ == 0;
   if (!std::exchange(stuck_, waiting) || !waiting) return;
   for (auto more = std::min({threads_, jobs_.size(), max_threads - threads_}); more > 0; --more)
-    ++threads_, ++woken_, start_thread(&thread_pool::work);
+    add_worker();
 }
 
-void thread_pool::start_thread(void (thread_pool::*run)()) {
+void thread_pool::add_worker() {
+  if (!start_thread(&thread_pool::work)) return;
+  ++threads_;
+  ++woken_;
+}
+
+bool thread_pool::start_thread(void (thread_pool::*run)()) try {
+  if (retries_) return false;
   auto token = token_();
   // The hooks belong to the system, and an unprepared one may end before the thread does.
   const bool system_waits = token != nullptr;
@@ -79,6 +90,32 @@ void thread_pool::start_thread(void (thread_pool::*run)()) {
     compat::launch_thread(home_, "troupe.pool", std::move(body)).detach();
   else
     std::thread(std::move(body)).detach();
+  lacks_thread_ = false;
+  return true;
+} catch (const std::system_error& e) {
+  if (!std::exchange(lacks_thread_, true))
+    TROUPE_EVENT(warn) << "cannot start a thread, and waits until it can: " << e.what();
+  retry_later();
+  return false;
+}
+
+// The timer is an actor of CAF's scheduler, which has its threads already.
+void thread_pool::retry_later() {
+  if (std::exchange(retries_, true)) return;
+  const auto retry = [this, held = token_(), pool = shared_from_this()] {
+    std::unique_lock lock(mutex_);
+    retries_ = false;
+    if (idle_ < threads_) watch();
+    lock.unlock();
+    wake();
+  };
+  home_.spawn<caf::hidden>([retry](caf::event_based_actor* self) -> caf::behavior {
+    self->delayed_send(self, retry_period, caf::tick_atom_v);
+    return {[self, retry](caf::tick_atom) {
+      self->quit();
+      retry();
+    }};
+  });
 }
 
 // False: the thread is not needed any more. Any thread that wakes looks at the queue, so it does
@@ -134,8 +171,8 @@ void thread_pool::work() {
 
 void thread_pool::watch() {
   if (size_ == 1 || std::exchange(watched_, true)) return;
-  if (std::exchange(has_monitor_, true)) return busy_.notify_one();
-  start_thread(&thread_pool::monitor);
+  if (has_monitor_) return busy_.notify_one();
+  has_monitor_ = watched_ = start_thread(&thread_pool::monitor);
 }
 
 // It goes on while any thread is at a job, which may yet request a wake-up and block again.

@@ -4,6 +4,8 @@
 // (wakeups.h). It may block at any time, so a monitor thread looks at a busy pool every 10 ms: it
 // makes those wake-ups, and lets a further thread take what waits. A pool of one thread has no
 // monitor, and defers nothing.
+//
+// While the process can start no thread, the actors wait, and the pool tries again every 100 ms.
 #pragma once
 
 #include <condition_variable>
@@ -57,7 +59,10 @@ class thread_pool final : public context, public sleeper {
 
   void push(caf::resumable* job);
   bool needs_thread() const { return !jobs_.empty() && attentive_ == 0 && woken_ == 0; }
-  void start_thread(void (thread_pool::*run)());
+  void add_worker();
+  // False when the process is at its limit of threads; then the pool tries again later.
+  bool start_thread(void (thread_pool::*run)());
+  void retry_later();
   void work();
   bool await_job(std::unique_lock<std::mutex>& lock);
   void watch();
@@ -75,8 +80,10 @@ class thread_pool final : public context, public sleeper {
   uint64_t period_ = 1;   // of the monitor
   size_t attentive_ = 0;  // threads that run a job which they took in this period
   bool has_monitor_ = false;
-  bool watched_ = false;  // a job was taken in this period
-  bool stuck_ = false;    // jobs waited at the last relieve(), and none was taken since
+  bool lacks_thread_ = false;  // the last attempt to start one has failed
+  bool retries_ = false;       // the next attempt is scheduled
+  bool watched_ = false;       // a job was taken in this period
+  bool stuck_ = false;         // jobs waited at the last relieve(), and none was taken since
 };
 
 // An actor that runs only in its pool.

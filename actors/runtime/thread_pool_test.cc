@@ -1,5 +1,7 @@
 #include "actors/runtime/thread_pool.h"
 
+#include <pthread.h>
+
 #include <atomic>
 #include <functional>
 #include <future>
@@ -113,6 +115,38 @@ TEST_F(thread_pool_test, no_job_is_left_waiting_when_threads_come_and_go) {
     done->wait();
     ASSERT_TRUE(done->try_wait());
   }
+}
+
+// While it lives, new threads ask for more stack than the address space has.
+class no_new_threads {
+ public:
+  no_new_threads() {
+    ::pthread_getattr_default_np(&usual_);
+    pthread_attr_t huge;
+    ::pthread_attr_init(&huge);
+    ::pthread_attr_setstacksize(&huge, size_t{1} << 60);
+    ::pthread_setattr_default_np(&huge);
+    ::pthread_attr_destroy(&huge);
+  }
+  ~no_new_threads() {
+    ::pthread_setattr_default_np(&usual_);
+    ::pthread_attr_destroy(&usual_);
+  }
+
+ private:
+  pthread_attr_t usual_{};
+};
+
+TEST_F(thread_pool_test, a_job_waits_while_no_thread_can_be_started_and_runs_afterwards) {
+  start(2);
+  const auto done = std::make_shared<std::promise<void>>();
+  const auto has_run = done->get_future();
+  {
+    const no_new_threads limit;
+    run([done] { done->set_value(); });
+    EXPECT_EQ(has_run.wait_for(std::chrono::milliseconds(250)), std::future_status::timeout);
+  }
+  has_run.wait();
 }
 
 }  // namespace

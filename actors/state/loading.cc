@@ -93,8 +93,8 @@ void state_machine::load(const opened_snapshot& o) {
   const bool own_thread = options_.node->storage_blocks || options_.hosted->blocks();
   const snapshot_loader::options how{options_.hosted, o.from, stop_loading_, options_.node,
                                      own_thread};
-  const auto loader =
-      spawn_at<snapshot_loader, caf::linked>(*self_, options_.node->for_program(own_thread), how);
+  const auto where = as_pool(self_->home_system(), options_.node->for_program(own_thread));
+  const auto loader = spawn_at<snapshot_loader, caf::linked>(*self_, where, how);
   self_->request(loader, caf::infinite, load_machine{})
       .then([this, from = o.from](const loaded_machine& r) { on_loaded(r, *from); },
             [this](const caf::error& e) { self_->quit(e); });

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -119,9 +120,15 @@ void event_loop::dispatch(connection& c) {
   auto [name, respond] = options_.route(std::exchange(c.buffer, {}));
   c.job = std::make_shared<worker::job>(std::move(respond));
   c.response = c.job->get_future();
-  if (!name) return (*c.job)();
-  c.assigned = &workers_.try_emplace(*name, [this] { wake(); }).first->second;
+  c.assigned = name ? find_or_start_worker(*name) : nullptr;
+  if (c.assigned == nullptr) return (*c.job)();
   c.assigned->add(c.job);
+}
+
+worker* event_loop::find_or_start_worker(const std::string& name) try {
+  return &workers_.try_emplace(name, [this] { wake(); }).first->second;
+} catch (const std::system_error&) {
+  return nullptr;
 }
 
 bool event_loop::advance(connection& c) {

@@ -43,6 +43,8 @@ class event_loop {
   void accept_next();
   void evict();
   void dispatch(connection& c);
+  // Null while the process can start no thread. The loop then makes the response itself.
+  worker* find_or_start_worker(const std::string& name);
   // Goes as far as it can without waiting. False: the connection is finished.
   bool advance(connection& c);
   void wake() const;

@@ -41,11 +41,15 @@ void exporter::tidy_up() const {
   std::filesystem::remove_all(scratch_, ignored);
 }
 
-std::future<absl::StatusOr<std::ifstream>> exporter::begin() {
+std::future<absl::StatusOr<std::ifstream>> exporter::begin() try {
   std::packaged_task<absl::StatusOr<std::ifstream>()> task([this] { return write(); });
   auto written = task.get_future();
   thread_ = std::jthread(std::move(task));
   return written;
+} catch (const std::system_error& e) {
+  std::promise<absl::StatusOr<std::ifstream>> refused;
+  refused.set_value(absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));
+  return refused.get_future();
 }
 
 absl::StatusOr<std::ifstream> exporter::write() {

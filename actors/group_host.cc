@@ -137,6 +137,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
       {o.id, p->replicas, p->links, host, journal, loaded.value_or(known_hosts())}));
   router::of(p->router).open(caf::actor_cast<caf::strong_actor_ptr>(host->coordinator),
                              caf::actor_cast<caf::strong_actor_ptr>(root));
+  lifetime::escalate(caf::actor_cast<caf::actor>(host->coordinator), root.address());
+  lifetime::escalate(caf::actor_cast<caf::actor>(checkpoints), root.address());
   lifetime::stop_at_exit(root);
   p->root = root.address();
   p->exits =

@@ -135,13 +135,17 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   node->board->watch_timeout = [address = watchdog.address()](wait_timeout t) {
     caf::anon_send(caf::actor_cast<watchdog_actor>(address), std::move(t));
   };
-  if (!options.data_dir.empty())
-    spawn_at<disk_watch>(system, node->for_disk(),
-                         {std::move(options.data_dir), node->board, company});
+  const std::vector<caf::actor> helpers{caf::actor_cast<caf::actor>(edge),
+                                        caf::actor_cast<caf::actor>(herald),
+                                        caf::actor_cast<caf::actor>(watchdog)};
+  for (const auto& helper : helpers) lifetime::escalate(helper, server.address());
+  if (!options.data_dir.empty()) {
+    const auto watch = spawn_at<disk_watch>(system, node->for_disk(),
+                                            {std::move(options.data_dir), node->board, company});
+    lifetime::escalate(caf::actor_cast<caf::actor>(watch), server.address());
+  }
   lifetime::stop_at_exit(caf::actor_cast<caf::actor>(server));
-  company.insert(company.end(),
-                 {caf::actor_cast<caf::actor>(edge), caf::actor_cast<caf::actor>(herald),
-                  caf::actor_cast<caf::actor>(watchdog)});
+  company.insert(company.end(), helpers.begin(), helpers.end());
   return make_handle(std::unique_ptr<node_parts>(
       new node_parts{&system, node->id, config, server, edge, machine.address(), watchdog.address(),
                      inputs, node->board, exits(company)}));

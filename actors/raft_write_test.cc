@@ -7,6 +7,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/messages/lifetime.h"
 #include "actors/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/typed_event_based_actor.hpp"
@@ -270,6 +271,21 @@ TEST_F(raft_test, a_machine_that_throws_ends_its_node_in_order_and_says_why) {
   EXPECT_TRUE(got(std::move(before)).ok());
   EXPECT_FALSE(got(std::move(after)).ok());
   expect_failed(nodes_[0], "cannot bear it");
+}
+
+TEST_F(raft_test, an_actor_of_the_node_that_throws_fails_the_node_and_says_why) {
+  start_cluster(1, members_of({1}));
+  ASSERT_TRUE(got(nodes_[0].write("add")).ok());
+  const auto exited = std::make_shared<std::promise<bool>>();
+  nodes_[0].server()->attach_functor([exited] { exited->set_value(true); });
+  system_.spawn([server = nodes_[0].server().address()](caf::event_based_actor* self) {
+    lifetime::manage(self);
+    lifetime::escalate(self, server);
+    throw std::runtime_error("no luck");
+  });
+  EXPECT_TRUE(got(exited->get_future()));
+  EXPECT_EQ(nodes_[0].metrics().life, node_life::failed);
+  EXPECT_NE(nodes_[0].metrics().failure_text.find("threw: no luck"), std::string::npos);
 }
 
 TEST_F(raft_test, a_machine_that_owes_a_result_ends_its_node) {

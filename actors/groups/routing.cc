@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "actors/messages/addressing.h"
+#include "actors/messages/lifetime.h"
 #include "caf/actor_cast.hpp"
 #include "caf/actor_config.hpp"
 #include "caf/actor_system.hpp"
@@ -105,6 +106,12 @@ caf::strong_actor_ptr router::receiver_of(const Request& m) {
 void router::forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
                      compat::context* where) {
   caf::strong_actor_ptr receiver;
+  // A link or the listener has failed (lifetime::escalate), and the host exits with its registry.
+  if (m.match_elements<caf::exit_msg>() &&
+      lifetime::is_exception(m.get_as<caf::exit_msg>(0).reason)) {
+    const std::lock_guard lock(mutex_);
+    receiver = registry_;
+  }
   visit_request(m, exchanges(), [&](const auto& request) {
     receiver = receiver_of(request);
     if (receiver || !sender) return;

@@ -1,14 +1,18 @@
 #include "actors/messages/lifetime.h"
 
 #include <condition_variable>
+#include <exception>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <set>
+#include <string>
 
 #include "actors/compat/system.h"
+#include "actors/messages/errors.h"
 #include "caf/actor_system.hpp"
-#include "caf/local_actor.hpp"
+#include "caf/scheduled_actor.hpp"
+#include "caf/sec.hpp"
 #include "caf/send.hpp"
 #include "proto/trace.h"
 
@@ -61,9 +65,33 @@ std::shared_ptr<population> population_of(caf::actor_system& system) {
   return compat::at_exit(system, stop) ? by_system[&system] = actors : nullptr;
 }
 
+std::string text_of_exception(const std::exception_ptr& thrown) try {
+  std::rethrow_exception(thrown);
+} catch (const std::exception& e) {
+  return e.what();
+} catch (...) {
+  return "an exception that is no std::exception";
+}
+
 }  // namespace
 
-void manage(caf::local_actor* self) {
+bool is_exception(const caf::error& reason) {
+  return reason == caf::sec::runtime_error && !is_raft_error(reason);
+}
+
+void escalate(const caf::actor& part, caf::actor_addr owner) {
+  part->attach_functor([owner = std::move(owner)](const caf::error& reason) {
+    const auto to = caf::actor_cast<caf::actor>(owner);
+    if (to && is_exception(reason)) caf::anon_send(to, caf::exit_msg{nullptr, reason});
+  });
+}
+
+void manage(caf::scheduled_actor* self) {
+  self->set_exception_handler([self](std::exception_ptr& thrown) {
+    const auto text = std::string(self->name()) + " threw: " + text_of_exception(thrown);
+    TROUPE_EVENT(error) << text;
+    return caf::make_error(caf::sec::runtime_error, text);
+  });
   const auto actors = population_of(self->home_system());
   if (!actors) return;
   actors->enter();

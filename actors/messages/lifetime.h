@@ -13,8 +13,14 @@
 
 namespace troupe::lifetime {
 
-// Each of Troupe's actors calls this when it starts.
-void manage(caf::local_actor* self);
+// Each of Troupe's actors calls this when it starts. An exception that ends it is logged.
+void manage(caf::scheduled_actor* self);
+
+// Whether an actor has exited because of an exception.
+bool is_exception(const caf::error& reason);
+// If an exception ends `part`, its owner exits with the same reason. A server then fails its node.
+// Unlike a link, this passes on no other exit, and nothing from the owner to the part.
+void escalate(const caf::actor& part, caf::actor_addr owner);
 
 // The system waits for the end of the result, as for that of an actor.
 std::shared_ptr<void> hold(caf::actor_system& system);

@@ -1,11 +1,13 @@
 #include "actors/network/certificate_watcher.h"
 
+#include <exception>
 #include <utility>
 
 #include "actors/messages/lifetime.h"
 #include "actors/messages/messages.h"
 #include "actors/messages/placement.h"
 #include "caf/typed_event_based_actor.hpp"
+#include "proto/trace.h"
 
 namespace troupe {
 namespace {
@@ -28,7 +30,11 @@ class certificate_watcher {
   void on_tick() {
     const auto settings = settings_.lock();
     if (!settings) return self_->quit();
-    settings->refresh_or_warn();
+    try {
+      settings->refresh_or_warn();
+    } catch (const std::exception& e) {
+      TROUPE_EVENT(warn) << "the old certificate stays in use: " << e.what();
+    }
     self_->delayed_send(self_, std::chrono::seconds(1), tick{});
   }
 

@@ -25,6 +25,7 @@ constexpr std::chrono::seconds publish_timeout(30);
 
 caf::behavior greeter(caf::event_based_actor* self, const network_identity& here) {
   lifetime::manage(self);
+  lifetime::escalate(self, here.server.address());
   self->monitor(here.server);
   self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
   auto interface = own_interface();

@@ -17,6 +17,7 @@ listener::listener(caf::actor_config& config, options o)
 
 caf::behavior listener::make_behavior() {
   lifetime::manage(this);
+  lifetime::escalate(caf::actor_cast<caf::actor>(this), options_.here->server.address());
   add_doorman(std::exchange(options_.door, nullptr));
   monitor(options_.here->server);
   set_down_handler([this](const caf::down_msg& m) {

@@ -104,6 +104,7 @@ peer_link::peer_link(handle::pointer self, options o)
   self_->set_exit_handler([this](caf::exit_msg& m) { on_exit(m); });
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
   self_->monitor(options_.owner);
+  lifetime::escalate(caf::actor_cast<caf::actor>(self_), options_.owner.address());
 }
 
 peer_link::~peer_link() {

@@ -5,6 +5,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <future>
+
 #include "actors/network/network_fixture.h"
 #include "actors/server/peer_table.h"
 
@@ -70,6 +72,19 @@ class peer_link_test : public testing::Test {
   const server_actor follower_ = here_.system().spawn(echo, node_id(2));
   uint64_t requests_ = 0;
 };
+
+TEST_F(peer_link_test, a_link_that_throws_takes_its_server_with_it) {
+  const auto reason = std::make_shared<std::promise<std::string>>();
+  follower_->attach_functor([reason](const caf::error& e) { reason->set_value(to_text(e)); });
+  peer_link::options o{follower_, node_id(2), "anywhere", quick};
+  // The greeting fails, since an echo is no connection.
+  o.connect = [this, attempts = 0](bool urgent) mutable {
+    if (urgent && ++attempts > 1) throw std::runtime_error("no luck");
+    return caf::actor_cast<caf::actor>(here_.system().spawn(echo, node_id(2)));
+  };
+  const auto link = here_.system().spawn(as_actor<peer_link>, std::move(o));
+  EXPECT_NE(reason->get_future().get().find("peer_link threw: no luck"), std::string::npos);
+}
 
 TEST_F(peer_link_test, a_request_is_passed_on_and_its_reply_back) {
   process there;

@@ -75,6 +75,8 @@ void server::watch_state() {
 }
 
 server::~server() {
+  if (lifetime::is_exception(self_->fail_state()))
+    node().board->fail(raft_errc::storage_failed, to_text(self_->fail_state()));
   node().board->post([](metrics& m) {
     if (m.life != node_life::failed) m.life = node_life::stopping;
   });

@@ -96,6 +96,7 @@ class callee final : public compat::event_actor {
 caf::behavior acceptor(caf::event_based_actor* self, const std::shared_ptr<transport_port>& port,
                        const accept_options& o) {
   lifetime::manage(self);
+  lifetime::escalate(self, o.server.address());
   port->inbox->add(transport_inbox::acceptor, self);
   self->monitor(o.server);
   const auto open = std::make_shared<size_t>(0);

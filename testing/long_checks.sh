@@ -40,7 +40,10 @@ check_fuzz() {
     --test_env=TROUPE_SEED="${FIRST_SEED:-$RANDOM}" --test_env=FUZZ_SECONDS="${FUZZ_SECONDS:-300}"
 }
 
-check_cmake() { tools/bazel test //tools/cmake:build_test --test_arg=-kfetched "$@"; }
+check_cmake() {
+  tools/bazel test //tools/cmake:build_test --test_arg=-kfetched \
+    --test_env=CMAKE_OPTIONS=-DCMAKE_BUILD_TYPE=Release "$@"
+}
 
 check_conda() {
   local prefix=$scratch/conda

@@ -24,6 +24,25 @@ if(troupe_missing)
 endif()
 include(files.cmake)
 
+# A library that Troupe has found is visible only here. If the project builds its own afterwards, the program
+# would have two, and neither compiler nor linker would notice.
+function(troupe_refuse_later_target target)
+  if(TARGET ${target})
+    get_target_property(is_imported ${target} IMPORTED)
+    if(NOT is_imported)
+      message(FATAL_ERROR "Troupe has taken ${target} from the system, and the project defines its own later. "
+                          "Add that library before Troupe.")
+    endif()
+  endif()
+endfunction()
+foreach(target absl::status protobuf::libprotobuf glog::glog CAF::core)
+  get_target_property(is_imported ${target} IMPORTED)
+  if(is_imported)
+    cmake_language(EVAL CODE
+      "cmake_language(DEFER DIRECTORY [[${CMAKE_SOURCE_DIR}]] CALL troupe_refuse_later_target ${target})")
+  endif()
+endforeach()
+
 # -- include/troupe: the headers as programs see them, and the code of the schemas -----------------
 
 set(headers "${PROJECT_BINARY_DIR}/include")

@@ -37,6 +37,22 @@ class ConfigureTest(unittest.TestCase):
         commands = compile_commands(Project(self, own + _SUBDIRECTORY))
         self.assertIn('-DOWN_GLOG', commands['unity_proto_trace_cc_cxx.cxx']['command'])
 
+    def test_a_library_that_the_project_adds_after_troupe_is_refused(self):
+        own = '\nadd_library(status INTERFACE)\nadd_library(absl::status ALIAS status)\n'
+        with self.assertRaisesRegex(AssertionError, r'absl::status from\s+the\s+system'):
+            Project(self, _SUBDIRECTORY + own).cmake('-B', 'build')
+
+    def test_the_very_file_of_caf_that_the_project_has_chosen_is_linked(self):
+        project = Project(self, _SUBDIRECTORY)
+        for module in 'core', 'io':
+            project.append(f'libcaf_{module}.so', '')
+            project.append(f'libcaf_{module}_static.a', '')
+        project.cmake('-B', 'build', '-DCAF_INCLUDE_DIRS=/usr/include',
+                      *(f'-DCAF_LIBRARY_{module.upper()}={project.folder}/libcaf_{module}_static.a'
+                        for module in ('core', 'io')))
+        link = (project.folder / 'build/CMakeFiles/bank.dir/link.txt').read_text()
+        self.assertIn('libcaf_core_static.a', link)
+
     def test_a_wrong_caf_root_is_refused_although_the_system_has_a_caf(self):
         project = Project(self, _SUBDIRECTORY)
         with self.assertRaisesRegex(AssertionError, 'at CAF_ROOT'):

@@ -20,6 +20,15 @@ Libs: -L${{pcfiledir}}/.. -ltroupe {libs}
 """
 # pkg-config forces it on a program, which may find the headers of a clone before the installed.
 _VERSION_CHECK = 'include/troupe/proto/version_check.h'
+_CMAKE_VERSION = """\
+set(PACKAGE_VERSION {version})
+if(PACKAGE_VERSION VERSION_GREATER_EQUAL PACKAGE_FIND_VERSION)
+  set(PACKAGE_VERSION_COMPATIBLE TRUE)
+endif()
+if(PACKAGE_VERSION VERSION_EQUAL PACKAGE_FIND_VERSION)
+  set(PACKAGE_VERSION_EXACT TRUE)
+endif()
+"""
 _ROCKSDB = '-lrocksdb'
 _CAF_FLAGS = ('-lcaf_', '-L', '-Wl,-rpath')
 
@@ -73,6 +82,7 @@ def describe(said: argparse.Namespace, lib: str, version: str, caf_config: str |
              'libraries': ' '.join(flag for flag in core if not flag.startswith(_CAF_FLAGS))}
     write(f'{lib}/cmake/troupe/troupe-config.cmake',
           re.sub(r'@(\w+)@', lambda found: facts[found[1]], read(said.cmake)))
+    write(f'{lib}/cmake/troupe/troupe-config-version.cmake', _CMAKE_VERSION.format(version=version))
 
 
 def main() -> None:

@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 3.25)
 project(sum CXX)
-find_package(troupe REQUIRED)
+find_package(troupe 0.5 REQUIRED)
 add_executable(sum sum.cc)
 target_link_libraries(sum troupe::troupe)
 add_executable(bank bank.cc)

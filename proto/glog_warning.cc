@@ -4,6 +4,7 @@
 #include <mutex>
 #include <string_view>
 
+#include <absl/cleanup/cleanup.h>
 #include <glog/logging.h>
 
 namespace troupe::trace {
@@ -18,12 +19,14 @@ ssize_t write_unless_warning(void* stream, const char* text, size_t size) {
 // The filter is never closed, because another thread may have read `stderr` meanwhile.
 void log_through_filter(const std::function<void()>& log) {
   FILE* const original = stderr;
-  if (FILE* const filter = ::fopencookie(original, "w", {.write = write_unless_warning})) {
-    std::setvbuf(filter, nullptr, _IONBF, 0);
-    stderr = filter;
-  }
+  FILE* const filter = ::fopencookie(original, "w", {.write = write_unless_warning});
+  if (filter == nullptr) return log();
+  std::setvbuf(filter, nullptr, _IONBF, 0);
+  stderr = filter;
+  const absl::Cleanup restore = [&] {
+    if (stderr == filter) stderr = original;  // unless the program has replaced it meanwhile
+  };
   log();
-  stderr = original;
 }
 
 }  // namespace

@@ -85,8 +85,7 @@ class real_server final : public server {
     // Browsers always name a host. Simple health checks do not.
     if (!host.empty() && !is_own(host) && !options_.any_name.contains(request.path))
       return {421,
-              absl::StrCat("This server has other names than the one in the request. Use its IP "
-                           "address.\n")};
+              "This server has other names than the one in the request. Use its IP address.\n"};
     if (request.method != "GET" && request.method != "HEAD")
       return {405, "Only GET and HEAD: nothing can be changed here.\n"};
     const auto page = options_.pages.find(request.path);

@@ -49,6 +49,12 @@ core::roster node::memberships() const {
   return all;
 }
 
+core::log_view node::view() const {
+  auto all = view_of(log_);
+  if (purged_ > 0) all.purge(id_at(log_, purged_));
+  return all;
+}
+
 // -- which steps there are ------------------------------------------------------------------------
 
 template <class Change>
@@ -64,6 +70,14 @@ std::vector<step> node::own_steps() const {
   std::vector<step> steps;
   if (leads()) add_leader_steps(steps);
   if (!leads() && !voter_.lease_live(now_)) add_campaigns(steps, {});
+  if (!leads() && flushed_ < log_.size())
+    try_step(steps, "flushes", [](node& n, outbox& out) { n.flush_as_follower(out); });
+  if (const auto last = std::min<size_t>(committed().value, flushed_);
+      setup_->has_snapshots && last > purged_)
+    try_step(steps, text_of("takes a snapshot and purges up to ", last), [&](node& n, outbox&) {
+      n.purged_ = last;
+      n.voter_.on_purged(id_at(log_, last));
+    });
   try_step(steps, "crashes and restarts", [](node& n, outbox& out) { n.start(n.crash(), out); });
   if (setup_->damage == damage::none || is_damaged_) return steps;
   const bool wipes = setup_->damage == damage::wipe;
@@ -124,6 +138,7 @@ std::vector<step> node::steps_for(const message& m) const {
     });
   } else if (const auto* all = std::get_if<appends>(&m); all && all->leader.leader.node != id()) {
     add_appends(steps, *all);
+    if (setup_->has_snapshots) add_snapshots(steps, *all);
   } else if (const auto* ack = std::get_if<acknowledgement>(&m)) {
     if (!leads() || ack->reply.session.leader != saved()) return steps;
     const auto& durable = ack->reply.durable;
@@ -166,6 +181,13 @@ void node::add_appends(std::vector<step>& steps, const appends& all) const {
   }
 }
 
+// A leader may have a snapshot of anything that it has committed.
+void node::add_snapshots(std::vector<step>& steps, const appends& all) const {
+  for (size_t last = 2; last <= all.committed.value; ++last)
+    try_step(steps, text_of("gets the snapshot of ", all.leader.leader, " up to ", last),
+             [&](node& n, outbox& out) { n.on_snapshot(all, last, out); });
+}
+
 // The saved vote and the end of the log never fall.
 bool node::refuses_for_good(const message& m) const {
   using core::refusal_reason;
@@ -198,8 +220,10 @@ std::optional<step> node::after_a_lease() const {
 // -- what the steps do ----------------------------------------------------------------------------
 
 core::acceptor::state node::crash() {
-  if (leads()) log_.resize(flushed_);
-  const auto acknowledged = leads() ? id_at(log_, flushed_) : voter_.acknowledged();
+  const bool loses_entries = flushed_ < log_.size();
+  const auto acknowledged = loses_entries ? id_at(log_, flushed_) : voter_.acknowledged();
+  log_.resize(flushed_);
+  owed_.reset();
   leader_.reset();
   candidacy_.reset();
   return {.id = id(),
@@ -210,7 +234,8 @@ core::acceptor::state node::crash() {
 }
 
 void node::start(core::acceptor::state on_disk, outbox& out) {
-  on_disk.log = view_of(log_);
+  flushed_ = log_.size();
+  on_disk.log = view();
   if (on_disk.promised <= on_disk.log.last()) on_disk.promised = {};
   voter_ = {on_disk, setup_->timing(), setup_->mode, now_, {}};
   leased_to_ = saved();
@@ -242,8 +267,7 @@ void node::on_vote_request(core::vote_request request, outbox& out) {
   const auto decision =
       voter_.on_vote_request(request, floor, leads(), now_, memberships().members());
   if (std::holds_alternative<core::grant>(decision)) {
-    candidacy_.reset();
-    voter_.on_vote_saved(request.wanted, now_, {});
+    save_vote(request.wanted);
   }
   out.emplace_back(
       vote_answer{request, std::visit([](const auto& d) { return d.reply; }, decision)});
@@ -251,8 +275,7 @@ void node::on_vote_request(core::vote_request request, outbox& out) {
 
 void node::lead_if_elected(outbox& out) {
   if (candidacy_.value().outcome() != core::candidacy::result::won) return;
-  candidacy_.reset();
-  voter_.on_vote_saved({asked_.wanted.leader, true}, now_, {});
+  save_vote({asked_.wanted.leader, true});
   out.emplace_back(was_elected{saved().leader});
   has_resumed_ = false;
   lead(out);
@@ -262,7 +285,6 @@ void node::lead(outbox& out) {
   const auto all = memberships();
   leader_.emplace(saved(), all.members(), all.at(), log_tail{voter_.log().last()},
                   core::leadership::options{setup_->timing()}, now_);
-  flushed_ = log_.size();
   has_asked_successor_ = false;
   write({}, out);
 }
@@ -272,7 +294,7 @@ void node::write(std::optional<core::membership> members, outbox& out) {
   log_.push_back({saved().leader, members ? std::make_shared<core::membership>(*members) : nullptr,
                   has_resumed_});
   leader.on_appended({id_at(log_, log_.size())}, now_);
-  voter_.on_log_written(view_of(log_));
+  voter_.on_log_written(view());
   if (members) leader.on_membership(*members, leader.last().last);
   out.emplace_back(appends{saved(), log_, leader.committed(), now_});
 }
@@ -286,27 +308,79 @@ void node::on_commit(std::optional<log_index> committed, outbox& out) {
 }
 
 // The log store writes what it has got.
-void node::step_down() { leader_.reset(); }
+void node::step_down() {
+  if (leader_) flushed_ = log_.size();
+  leader_.reset();
+}
+
+// A vote is durable together with all entries before it. The acknowledgement of those is left out,
+// since a flush just before this step sends it.
+void node::save_vote(const vote& wanted) {
+  candidacy_.reset();
+  flushed_ = log_.size();
+  owed_.reset();
+  voter_.on_vote_saved(wanted, now_, {});
+}
+
+void node::follow(const vote& leader) {
+  step_down();
+  save_vote(leader);
+  leased_to_ = leader;
+}
+
+// One entry at a time, since a crash may keep any prefix.
+void node::flush_as_follower(outbox& out) {
+  if (++flushed_ == log_.size() && owed_) out.emplace_back(*std::exchange(owed_, std::nullopt));
+}
+
+// The snapshot arrives in one piece.
+void node::on_snapshot(const appends& all, size_t last, outbox& out) {
+  const core::snapshot_request request{
+      .to = id(), .session = {all.leader}, .cluster = cluster, .snapshot = {id_at(all.log, last)}};
+  const auto decision = voter_.on_snapshot_request(request, now_);
+  if (const auto* first = std::get_if<core::save_vote_first>(&decision))
+    return follow(first->wanted);
+  const auto* answer = std::get_if<core::answered_snapshot>(&decision);
+  if (answer && !answer->reply.installed) return;
+  leased_to_ = saved();
+  candidacy_.reset();
+  if (!answer) {
+    log_.assign(all.log.begin(), all.log.begin() + static_cast<long>(last));
+    purged_ = flushed_ = last;
+    owed_.reset();
+    voter_.on_log_written(view());
+  }
+  const core::append_reply reply{.session = request.session, .durable = request.snapshot.last};
+  out.emplace_back(acknowledgement{id(), reply, all.sent});
+}
 
 void node::on_append(const appends& all, const core::append_request& request, outbox& out) {
   auto decision = voter_.on_append_request(request, now_);
-  if (const auto* first = std::get_if<core::save_vote_first>(&decision)) {
-    step_down();
-    candidacy_.reset();
-    voter_.on_vote_saved(leased_to_ = first->wanted, now_, {});
-    return;
-  }
+  if (const auto* first = std::get_if<core::save_vote_first>(&decision))
+    return follow(first->wanted);
   const auto* accepted = std::get_if<core::accepted_append>(&decision);
   if (!accepted &&
       std::get<core::append_refusal>(decision).reply.verdict != core::verdict::conflict)
     return;
   leased_to_ = saved();
   if (!asked_.handed_by.committed || (accepted && !accepted->batches.empty())) candidacy_.reset();
-  if (accepted && accepted->truncate_after) log_.resize(accepted->truncate_after->value);
-  if (accepted)
-    for (const auto& b : accepted->batches) log_.push_back(all.log[b->first_index().value - 1]);
-  const auto& reply = accepted ? accepted->reply : std::get<core::append_refusal>(decision).reply;
-  out.emplace_back(acknowledgement{id(), reply, all.sent});
+  if (accepted) return write_as_follower(all, *accepted, out);
+  out.emplace_back(acknowledgement{id(), std::get<core::append_refusal>(decision).reply, all.sent});
+}
+
+// Of the acknowledgements that wait for a flush it keeps the last. The network can bring the
+// requests of the others again.
+void node::write_as_follower(const appends& all, const core::accepted_append& accepted,
+                             outbox& out) {
+  if (accepted.truncate_after) log_.resize(accepted.truncate_after->value);
+  flushed_ = std::min(flushed_, log_.size());
+  for (const auto& b : accepted.batches) log_.push_back(all.log[b->first_index().value - 1]);
+  if (!setup_->followers_flush_later) flushed_ = log_.size();
+  const acknowledgement ack{id(), accepted.reply, all.sent};
+  if (accepted.wait_for_flush && flushed_ < log_.size())
+    owed_ = ack;
+  else
+    out.emplace_back(ack);
 }
 
 // -- what it shows --------------------------------------------------------------------------------
@@ -321,14 +395,15 @@ bool node::reads_by_lease() const {
 void node::add_to(fingerprint& f) const {
   f.add(id(), now_, log_, saved(), voter_.acknowledged(), committed().value, is_damaged_,
         voter_.lease_live(now_), candidacy_.has_value(), leads());
+  f.add(purged_, flushed_, owed_.has_value());
+  if (owed_) f.add(message(*owed_));
   if (voter_.lease_live(now_)) f.add(leased_to_);
   if (candidacy_) {
     f.add(message(vote_requests{asked_}));
     f.add_for_each_node([&](node_id n) { f.add(candidacy_->granted().contains(n)); });
   }
   if (!leader_) return;
-  f.add(flushed_, leader_->first_own().value, leader_->committed().value, has_resumed_,
-        has_asked_successor_);
+  f.add(leader_->first_own().value, leader_->committed().value, has_resumed_, has_asked_successor_);
   f.add_for_each_node([&](node_id n) {
     f.add(leader_->durable(n), setup_->leases > 0 && leader_->last_heard(n) == now_);
   });

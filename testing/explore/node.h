@@ -48,6 +48,7 @@ class node {
   void try_step(std::vector<step>& steps, const std::string& text, Change change) const;
   void add_leader_steps(std::vector<step>& steps) const;
   void add_campaigns(std::vector<step>& steps, const vote& handed_by) const;
+  void add_snapshots(std::vector<step>& steps, const appends& all) const;
   void add_appends(std::vector<step>& steps, const appends& all) const;
 
   void start(core::acceptor::state on_disk, outbox& out);
@@ -59,13 +60,21 @@ class node {
   void write(std::optional<core::membership> members, outbox& out);
   void on_commit(std::optional<log_index> committed, outbox& out);
   void step_down();
+  void save_vote(const vote& wanted);
+  void follow(const vote& leader);
+  void flush_as_follower(outbox& out);
+  void on_snapshot(const appends& all, size_t last, outbox& out);
   void on_append(const appends& all, const core::append_request& request, outbox& out);
+  void write_as_follower(const appends& all, const core::accepted_append& accepted, outbox& out);
   core::append_request request_of(const appends& all, size_t from, size_t to) const;
   core::roster memberships() const;
+  core::log_view view() const;
 
   const setup* setup_;
   instant now_;
-  entries log_;
+  entries log_;                          // with the purged entries, which stand for the snapshot
+  size_t purged_ = 0, flushed_ = 1;      // numbers of entries
+  std::optional<acknowledgement> owed_;  // by a follower, after its flush
   core::acceptor voter_;
   vote leased_to_;  // the acceptor does not show it
   bool is_damaged_ = false;
@@ -74,7 +83,6 @@ class node {
   core::vote_request asked_;
 
   std::optional<core::leadership> leader_;
-  size_t flushed_ = 0;  // entries of the leader's log
   bool has_resumed_ = false, has_asked_successor_ = false;
 };
 

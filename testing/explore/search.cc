@@ -81,6 +81,8 @@ search_result search(const setup& bounds, uint64_t max_states) {
       result.states = seen.size();
       result.broken = broken;
       result.story = story_of(graph, origins, {from, step});
+      result.story.insert(result.story.begin(), bounds.first_steps.begin(),
+                          bounds.first_steps.end());
       return result;
     }
   }

@@ -5,6 +5,16 @@
 #include "actors/core/quorum_text.h"
 
 namespace troupe::explore {
+namespace {
+
+using story = std::vector<std::string>;
+
+story continued(story begun, const story& more) {
+  begun.insert(begun.end(), more.begin(), more.end());
+  return begun;
+}
+
+}  // namespace
 
 core::membership setup::membership_with(const std::string& voters) const {
   std::map<node_id, core::member> members;
@@ -20,6 +30,18 @@ core::timing setup::timing() const {
 std::vector<named_setup> all_setups() {
   constexpr auto advanced = core::vote_mode::advanced;
   const std::string four = "read 3 write 2 of (1,2,3,4)";
+  const story node_1_leads = {"node 1 campaigns in term 1", "node 3 is asked for the vote T1.N1?",
+                              "node 1 gets the answer of node 3, and leads"};
+  // Nodes 1 and 2 each have another entry at index 2, as in (b) of Figure 8 of the Raft paper.
+  const auto two_have_led =
+      continued(node_1_leads, {"node 1 steps down", "node 2 campaigns in term 2",
+                               "node 3 is asked for the vote T2.N2?",
+                               "node 2 gets the answer of node 3, and leads", "node 2 steps down"});
+  const auto node_1_has_committed =
+      continued(node_1_leads, {"node 1 flushes entry 2",
+                               "node 3 hears from leader T1.N1 with 0 entries behind T0.N0/1",
+                               "node 3 hears from leader T1.N1 with 1 entries behind T0.N0/1",
+                               "node 1 hears that node 3 has T1.N1/2, and commits 2"});
   return {
       {"standard", {}, {.terms = 3}},
       {"advanced", {.mode = advanced, .candidates = 2}, {.mode = advanced, .entries = 1}},
@@ -34,6 +56,18 @@ std::vector<named_setup> all_setups() {
       {"corruption",
        {.damage = damage::corruption, .candidates = 2},
        {.damage = damage::corruption, .entries = 1}},
+      {"figure_8",
+       {.candidates = 2, .terms = 4, .first_steps = two_have_led},
+       {.terms = 4, .first_steps = two_have_led}},
+      {"joint_failover",
+       {.goal = "majority(3)", .candidates = 2, .entries = 2, .first_steps = node_1_has_committed},
+       {.goal = "majority(3)", .entries = 2, .first_steps = node_1_has_committed}},
+      {"late_flush",
+       {.candidates = 2, .followers_flush_later = true, .first_steps = node_1_leads},
+       {.entries = 1, .followers_flush_later = true}},
+      {"snapshots",
+       {.candidates = 2, .entries = 1, .has_snapshots = true, .first_steps = node_1_has_committed},
+       {.entries = 1, .has_snapshots = true, .first_steps = node_1_leads}},
       // The advanced mode has no symmetry, so it has more states within the same bounds.
       {"joint_advanced",
        {.goal = "majority(3)", .mode = advanced, .terms = 1, .entries = 2},

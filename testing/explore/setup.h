@@ -30,6 +30,11 @@ struct setup {
   uint64_t leases = 0;   // the time ends after so many; 0: there are no leases and no transfers
   bool uses_symmetry = true;
 
+  bool followers_flush_later = false;  // else what a follower appends is durable at once
+  bool has_snapshots = false;          // nodes purge their logs, and leaders send snapshots
+  // The search begins after these steps, given by their texts.
+  std::vector<std::string> first_steps = {};
+
   // Node N has incarnation N.
   core::membership membership_with(const std::string& voters) const;
   core::timing timing() const;

@@ -58,6 +58,13 @@ state state_graph::first() {
                        std::make_shared<core::membership>(setup_.membership_with(setup_.quorum))};
   for (size_t i = 0; i < setup_.nodes; ++i)
     s.nodes[i] = catalog_.number_of(node(setup_, node_id(i + 1), founding));
+  for (const auto& text : setup_.first_steps) {
+    const auto edges = edges_of(s);
+    const auto taken = std::ranges::find(
+        edges, text, [this](const edge& e) { return catalog_.text_of_move(e.move); });
+    TROUPE_CHECK(taken != edges.end(), "each of the first steps is possible");
+    follow(*taken, state(s), s);
+  }
   return s;
 }
 

@@ -45,6 +45,7 @@ class state_graph {
   state_graph(const state_graph&) = delete;
   state_graph& operator=(const state_graph&) = delete;
 
+  // Where the first steps of the setup lead.
   state first();
   // Always in the same order. They are valid until the next call.
   std::span<const edge> edges_of(const state& s);

@@ -130,7 +130,10 @@ _REPLICATION = [
             # The leader's own assertion as well, so that the harm is done.
             _skip("check_commit("),
         ],
-        checks = {"scenes": "elections_test.what_an_older_leader_wrote_is_not_committed_by_counting"},
+        checks = {
+            "explore": "all/small_bounds_test.no_state_breaks_a_rule/figure_8",
+            "scenes": "elections_test.what_an_older_leader_wrote_is_not_committed_by_counting",
+        },
         in_ci = True,
     ),
     dict(
@@ -222,7 +225,11 @@ _REPLICATION = [
         why = "The first copy may not be on the disk yet.",
         file = _ACCEPTOR,
         edits = [("wait_for_flush = true;", "wait_for_flush = !BUG || !decision.batches.empty();")],
-        checks = {"core": "append_test.an_old_request_that_comes_again_deletes_nothing"},
+        checks = {
+            "core": "append_test.an_old_request_that_comes_again_deletes_nothing",
+            "explore": "all/small_bounds_test.no_state_breaks_a_rule/late_flush",
+        },
+        in_ci = True,
     ),
     dict(
         name = "count_the_leader_before_its_flush",
@@ -256,7 +263,10 @@ _MEMBERSHIP = [
         why = "The new quorum decides alone only when the joint membership is committed (thesis 4.3).",
         file = _LEADERSHIP,
         edits = [_swap("coherent(chain)", "true")],
-        checks = {"core": "leadership_test.a_joint_membership_may_be_taken_back_at_once_but_finished_only_when_committed"},
+        checks = {
+            "core": "leadership_test.a_joint_membership_may_be_taken_back_at_once_but_finished_only_when_committed",
+            "explore": "all/small_bounds_test.no_state_breaks_a_rule/joint_failover",
+        },
         in_ci = True,
     ),
     dict(
@@ -484,7 +494,11 @@ _SNAPSHOTS = [
         why = "It replaces a log that has later, acknowledged entries.",
         file = _ACCEPTOR,
         edits = [_before("const bool known = last.index", "return accepted_piece{reply};")],
-        checks = {"core": "snapshot_request_test.one_that_brings_nothing_is_as_good_as_installed"},
+        checks = {
+            "core": "snapshot_request_test.one_that_brings_nothing_is_as_good_as_installed",
+            "explore": "all/small_bounds_test.no_state_breaks_a_rule/snapshots",
+        },
+        in_ci = True,
     ),
     dict(
         name = "forget_that_a_snapshot_is_committed",

@@ -1,6 +1,8 @@
 #include "storage/env/bad_block_env.h"
 
 #include <algorithm>
+#include <optional>
+#include <set>
 #include <utility>
 
 #include "proto/trace.h"
@@ -30,7 +32,6 @@ class bad_block_file final : public file {
     auto status = real_->read_into(bytes, offset, length);
     if (!absl::IsUnknown(status)) return status;
     TROUPE_TRY_LET(const auto file_size, real_->size());
-    if (!has_readable_end(file_size)) return status;
     TROUPE_TRY_LET(bytes, read_blocks(offset, std::min(offset + length, file_size)));
     return absl::OkStatus();
   }
@@ -67,25 +68,35 @@ class bad_block_file final : public file {
  private:
   uint64_t block_of(uint64_t offset) const { return offset - (offset % block_size()); }
 
-  bool has_readable_end(uint64_t file_size) {
-    return real_->read(0, 1).ok() || real_->read(file_size - 1, 1).ok();
+  // Whether the disk itself, not the cache, gives the first or the last byte of the file.
+  bool is_disk_alive() {
+    const auto is_readable = [this](uint64_t offset) {
+      real_->uncache(offset, 1);
+      return real_->read(offset, 1).ok();
+    };
+    const auto file_size = real_->size().value_or(0);
+    return file_size > 0 && (is_readable(0) || is_readable(file_size - 1));
+  }
+
+  // Reads within one block. Nothing: the block is bad.
+  absl::StatusOr<std::optional<std::string>> read_block(uint64_t offset, uint64_t length) {
+    auto bytes = read_with_retries(*real_, offset, length);
+    if (!absl::IsDataLoss(bytes.status())) return bytes;
+    if (!is_disk_alive()) return absl::UnknownError(bytes.status().message());
+    bytes = real_->read(offset, length);  // an outage may have ended just now
+    if (!absl::IsUnknown(bytes.status())) return bytes;
+    if (bad_blocks_.insert(block_of(offset)).second)
+      TROUPE_EVENT(warn) << "taken for corrupt: " << bytes.status().message();
+    if (bad_blocks_.size() * block_size() > max_bad_bytes) return bytes.status();
+    return std::nullopt;
   }
 
   absl::StatusOr<std::string> read_blocks(uint64_t begin, uint64_t end) {
     std::string bytes;
-    uint64_t bad_bytes = 0;
     for (uint64_t at = begin; at < end; at = block_of(at) + block_size()) {
       const uint64_t length = std::min(end, block_of(at) + block_size()) - at;
-      const auto block = read_with_retries(*real_, at, length);
-      if (!absl::IsDataLoss(block.status())) {
-        TROUPE_TRY(block.status());
-        bytes += *block;
-        continue;
-      }
-      if (bad_bytes == 0) TROUPE_EVENT(warn) << "taken for corrupt: " << block.status().message();
-      bad_bytes += length;
-      if (bad_bytes > max_bad_bytes) return absl::UnknownError(block.status().message());
-      bytes.append(length, bad_block_byte);
+      TROUPE_TRY_LET(const auto block, read_block(at, length));
+      bytes += block.value_or(std::string(length, bad_block_byte));
     }
     return bytes;
   }
@@ -93,16 +104,16 @@ class bad_block_file final : public file {
   // If the block with this byte is bad, writes what it reads as. Returns whether it was.
   absl::StatusOr<bool> replace_if_bad(uint64_t offset) {
     const uint64_t block = block_of(offset);
-    if (!absl::IsDataLoss(read_with_retries(*real_, block, block_size()).status())) return false;
+    TROUPE_TRY_LET(const auto bytes, read_block(block, block_size()));
+    if (bytes) return false;
     TROUPE_TRY_LET(const auto file_size, real_->size());
-    if (!has_readable_end(file_size)) return false;
-    TROUPE_EVENT(warn) << "overwriting the unreadable block at " << block << " of " << path();
     TROUPE_TRY(real_->write(block, std::string(block_size(), bad_block_byte)));
     if (file_size < block + block_size()) TROUPE_TRY(real_->truncate(file_size));
     return true;
   }
 
   const std::unique_ptr<file> real_;
+  std::set<uint64_t> bad_blocks_;  // the offsets of those that were met
 };
 
 }  // namespace

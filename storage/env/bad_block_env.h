@@ -1,12 +1,13 @@
 // An env in which a block that cannot be read looks like a corrupt one, so that the checksums and
-// repairs of its caller cover both. On btrfs and ZFS every flipped bit makes a block unreadable.
+// repairs of its caller cover both. Where the file system has checksums, a flipped bit looks so
+// too.
 //
-// A block is bad when three reads fail with an input/output error (kUnknown). It then reads as
+// A block is bad when repeated reads fail with an input/output error (kUnknown). It then reads as
 // bytes of 0xff. A write to a part of it replaces the whole block, since the kernel would have to
 // read the rest.
 //
 // The error is passed on if the disk seems to fail as a whole: when neither the first nor the last
-// byte of the file can be read, or when one read meets more than 1 MiB of bad blocks.
+// byte of the file can be read, or when one handle has met more than 1 MiB of bad blocks.
 #pragma once
 
 #include <memory>
@@ -17,7 +18,7 @@
 
 namespace troupe::storage {
 
-// Has no state. `real` must outlive it, but its files need only `real`.
+// `real` must outlive it. The files that it opens need only `real`.
 class bad_block_env final : public env {
  public:
   explicit bad_block_env(env& real) : real_(real) {}

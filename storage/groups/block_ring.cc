@@ -105,6 +105,19 @@ absl::Status rewrite_block(ring_file& ring, const found_block& block) {
   return ring.write(block.position, bytes);
 }
 
+// A block that was durable looks torn, or is not found at all, if each of its copies has a page
+// that cannot be read. Unlike corruption, that is known not to be a torn write. `begin` and
+// `length` are the place where such a block could be.
+absl::Status check_no_block_is_hidden(ring_file& ring, uint64_t begin, uint64_t length) {
+  TROUPE_TRY_LET(const auto pages, ring.unreadable_pages(begin, length));
+  if (pages.size() > 1)
+    return absl::UnknownError(absl::StrCat(ring.path(), ": Input/output error in ", pages.size(),
+                                           " pages that may hold the newest votes and entries"));
+  // If the page became readable again, it could show a header whose sequence was used again.
+  if (!pages.empty()) return ring.write(pages.front(), std::string(ring.header().page, '\0'));
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<block_ring> block_ring::recover(ring_file from, visitor visit) {
@@ -128,6 +141,11 @@ absl::StatusOr<block_ring> block_ring::recover(ring_file from, visitor visit) {
     ring.sizes_.push_back(ring.header().block_size(payload.size()));
     ring.used_ += ring.sizes_.back();
     ring.head_ = block->second.position + ring.sizes_.back();
+  }
+  TROUPE_TRY_LET(const auto at_head, ring.file_.unreadable_pages(ring.head_, ring.header().page));
+  if (torn || !at_head.empty()) {
+    const auto length = torn ? ring.header().block_size(last.header.length) : ring.free();
+    TROUPE_TRY(check_no_block_is_hidden(ring.file_, ring.head_, length));
   }
   TROUPE_TRY(torn ? wipe_block(ring.file_, last) : rewrite_block(ring.file_, last));
   TROUPE_TRY(ring.file_.sync());

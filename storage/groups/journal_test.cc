@@ -448,5 +448,20 @@ TEST_F(journal_test, a_host_loses_nothing_to_any_bad_sector_of_its_journal_ident
   }
 }
 
+TEST_F(journal_test, a_host_does_not_start_while_both_copies_of_its_newest_block_are_unreadable) {
+  promise_in_journal();
+  append("a", 3000);
+  commit();
+  kill();
+  const auto copies = copies_of_block(0);
+  for (const uint64_t within : {uint64_t{0}, options_.page}) {
+    for (const uint64_t at : copies) ASSERT_TRUE(disk_->spoil_sector(journal_path, at + within));
+    EXPECT_TRUE(is_error(try_start(), absl::StatusCode::kUnknown, "the newest votes"));
+    disk_->mend_sectors([](const std::string&) { return true; });
+  }
+  start();
+  expect_group("a", vote_in(3), 4);
+}
+
 }  // namespace
 }  // namespace troupe::storage

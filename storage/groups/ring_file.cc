@@ -94,6 +94,19 @@ absl::StatusOr<std::string> ring_file::read(uint64_t position, uint64_t length) 
   return bytes + rest;
 }
 
+absl::StatusOr<std::vector<uint64_t>> ring_file::unreadable_pages(uint64_t position,
+                                                                  uint64_t length) {
+  TROUPE_TRY_LET(const auto plain, file_->open_beside(journal_file));
+  std::vector<uint64_t> found;
+  for (uint64_t at = position; at < position + length; at += header_.page) {
+    const auto offset = journal_header::ring + (at % header_.capacity());
+    const auto status = read_with_retries(*plain, offset, header_.page).status();
+    if (!absl::IsDataLoss(status)) TROUPE_TRY(status);
+    if (!status.ok()) found.push_back(at);
+  }
+  return found;
+}
+
 absl::Status ring_file::probe() {
   TROUPE_TRY(file_->write(journal_header::scratch, "probe"));
   return file_->sync();

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -29,6 +30,8 @@ class ring_file {
   // Positions count modulo the capacity.
   absl::Status write(uint64_t position, std::string_view bytes);
   absl::StatusOr<std::string> read(uint64_t position, uint64_t length);
+  // Which of the pages from `position` on cannot be read. read() shows those as corrupt bytes.
+  absl::StatusOr<std::vector<uint64_t>> unreadable_pages(uint64_t position, uint64_t length);
   absl::Status sync() { return file_->sync(); }
   // Writes outside of the ring and syncs.
   absl::Status probe();

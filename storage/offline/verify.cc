@@ -6,6 +6,7 @@
 
 #include "storage/durable/segment_scan.h"
 #include "storage/engine_check.h"
+#include "storage/env/bad_block_env.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
 
@@ -38,8 +39,9 @@ absl::Status visit_intact(env& files, const std::string& dir,
   const auto owner = read_identity(files, dir);
   const auto log_dir = dir + "/log";
   TROUPE_TRY_LET(const auto sequences, list_segments(files, log_dir));
+  bad_block_env tolerant(files);
   for (const uint64_t sequence : sequences) {
-    TROUPE_TRY_LET(const auto content, read_file(files, segment_path(log_dir, sequence)));
+    TROUPE_TRY_LET(const auto content, read_file(tolerant, segment_path(log_dir, sequence)));
     segment_header segment{.sequence = sequence};
     if (owner.ok() && *owner) segment.incarnation = (*owner)->incarnation;
     visit_readable(content, segment, segment_header::block_size,

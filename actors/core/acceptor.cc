@@ -132,8 +132,10 @@ append_decision acceptor::on_append_request(const append_request& request, insta
   hear_of_leader(now);
   cluster_committed_ = std::max(cluster_committed_, request.committed);
   // Purged entries were applied, so they were committed and are the same on every node.
-  const bool known =
-      state_.log.contains(request.previous) || request.previous.index < state_.log.purged().index;
+  const bool is_purged = request.previous.index < state_.log.purged().index;
+  if (is_purged && state_.log.purged().leader < request.previous.leader)
+    return append_refusal{reply_to(request, verdict::failed), reason::contradicts_commit};
+  const bool known = state_.log.contains(request.previous) || is_purged;
   if (!known) {
     auto reply = reply_to(request, verdict::conflict);
     reply.hint = state_.log.floor(request.previous);
@@ -194,6 +196,8 @@ append_decision acceptor::accept(const append_request& request) {
     decision.reply.durable = verified;
     decision.wait_for_flush = true;
   }
+  // Nothing shows that purged entries were these. The acknowledgement of a later one covers them.
+  if (verified.index < state_.log.purged().index) decision.reply.durable = {};
   on_committed(std::min(request.committed, verified.index));
   return decision;
 }

@@ -145,6 +145,18 @@ TEST(append_test, a_previous_entry_that_was_purged_is_no_conflict) {
   EXPECT_EQ(a.committed(), log_index(6)) << "what was purged was committed";
 }
 
+// The purged entries may be those of an earlier cluster with the same first membership.
+TEST(append_test, entries_before_the_end_of_the_purge_are_never_acknowledged) {
+  auto log = log_of({{two, 9}});
+  log.purge(at(two, 9));
+  auto a = follower(log, won(3, 3));
+  EXPECT_EQ(accept(a, from(won(3, 3), at(two, 2), {batch_of(two, 3, 4)})).reply.durable, log_id{});
+  EXPECT_EQ(accept(a, from(won(3, 3), at(two, 4), {batch_of(two, 5, 9)})).reply.durable,
+            at(two, 9));
+  EXPECT_EQ(refuse(a, from(won(3, 3), at(three, 5))).verdict, verdict::failed)
+      << "no log has a later leader before an earlier one";
+}
+
 TEST(append_test, a_previous_entry_beyond_the_log_is_a_conflict_at_its_end) {
   auto a = follower(log_of({{one, 3}, {two, 5}}), won(3, 3));
   const auto reply = refuse(a, from(won(3, 3), at(three, 8), {batch_of(three, 9, 9)}));

@@ -158,6 +158,8 @@ caf::result<Reply> log_store::on_append(const append& m, std::optional<prepared_
   }
   if (const auto* t = board_->tracing()) t->begin_each("raft.fsync", m.batches, unsynced_.spans);
   if (auto status = write(m); !status.ok()) return fail(status);
+  if (reply && reply->repeated.last)
+    if (auto status = verify_repeated(*reply); !status.ok()) return fail(status);
   TROUPE_EVENT(trace) << "written up to " << storage_->tail().last;
   unsynced_.waiting.push_back(
       {route::of_current(self_, raft_errc::storage_failed), std::move(reply)});
@@ -182,6 +184,25 @@ absl::Status log_store::write(const append& m) {
   if (std::ranges::any_of(m.batches, [](const auto& b) { return b->kind() != batch_kind::blank; }))
     appended_ = self_->clock().now();
   return memberships_.note(m.batches) ? absl::OkStatus() : undecodable();
+}
+
+// Two clusters with the same first membership write other entries under the same log ids. A batch's
+// checksum covers all batches before it, so it tells them apart. For new batches the storage checks
+// that.
+absl::Status log_store::verify_repeated(prepared_reply& reply) {
+  const auto index = reply.repeated.last.index;
+  auto own = storage_->purged();
+  if (index < own.last.index) {
+    reply.what.durable = {};  // it was purged just now
+    return absl::OkStatus();
+  }
+  if (index > own.last.index) {
+    TROUPE_TRY_LET(const auto found, storage_->read(index, byte_count(1)));
+    own = found.front()->tail();
+  }
+  if (own == reply.repeated) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      "the leader continues another log: it has another batch at index ", index.value));
 }
 
 void log_store::on_sync() {

@@ -104,6 +104,7 @@ class log_store {
   void show_end();
   caf::error fail(const absl::Status& why);
   absl::Status write(const append& m);
+  absl::Status verify_repeated(prepared_reply& reply);
   absl::Status save_commit_index();
   absl::Status look_for_space();
   absl::StatusOr<bool> purge_some();

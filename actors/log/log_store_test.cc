@@ -88,6 +88,23 @@ TEST_F(log_store_test, a_followers_reply_goes_out_only_if_its_batches_are_durabl
   EXPECT_EQ(follow(vote_1).error, raft_errc::storage_failed);
 }
 
+TEST_F(log_store_test, a_repeated_batch_is_acknowledged_only_if_the_log_has_its_bytes) {
+  save(vote_1);
+  const auto batches = batches_after({}, leader_of(1), 4);
+  ASSERT_TRUE(ask<flushed>(append{vote_1, {}, batches}).reply);
+  ASSERT_TRUE(disk_->purge(log_index(2)).ok());
+  const auto repeat = [&](const log_tail& tail) {
+    return ask<core::append_reply>(
+        append_and_reply{{vote_1, {}, {}}, {{.durable = tail.last}, {}, tail}});
+  };
+  EXPECT_EQ(repeat(batches[0]->tail()).reply.value().durable, log_id{}) << "it cannot tell";
+  for (size_t i = 1; i < 4; ++i)
+    EXPECT_EQ(repeat(batches[i]->tail()).reply.value().durable, batches[i]->last());
+  EXPECT_EQ(repeat({batches[2]->last(), batches[2]->checksum() + 1}).error,
+            raft_errc::storage_failed);
+  EXPECT_NE(board_->get().failure_text.find("continues another log"), std::string::npos);
+}
+
 TEST_F(log_store_test, appends_among_other_requests_are_all_answered) {
   save(vote_1);
   auto sent = send_three();

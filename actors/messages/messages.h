@@ -145,6 +145,9 @@ struct flushed {
 struct prepared_reply {
   core::append_reply what;
   instant since;  // elections allow for the time that a write takes
+  // Not empty: the reply acknowledges this batch without appending it, because the log has its log
+  // id. The log store compares the checksums first.
+  log_tail repeated = {};
 };
 // A follower's append. The server delegates the leader's request with it, and the log store sends
 // `reply` when the batches are durable.

@@ -110,7 +110,7 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
   const bool may_wait = !accepted.batches.empty() &&
                         voter_.committed() < voter_.log().last().index &&
                         feed_.is_recent(at, node().apply_step()) && !feed_.is_awaited();
-  write(std::move(accepted), std::move(promise));
+  write(m, std::move(accepted), std::move(promise));
   if (!may_wait) hand_committed_over();
   if (campaigned || shown_leader_ != voter_.saved().leader) arm();
 }
@@ -153,16 +153,19 @@ void server::follow_then(const vote& wanted, then next) {
 }
 
 // The reply is sent when everything that it claims is durable.
-void server::write(core::accepted_append decision, append_promise promise) {
+void server::write(const core::append_request& m, core::accepted_append decision,
+                   append_promise promise) {
   if (!decision.wait_for_flush) {
     promise.deliver(std::move(decision.reply));
     return;
   }
   feed_.add(decision);
   note_membership(decision);
+  const bool is_repeated = decision.batches.empty() && decision.reply.durable;
+  const auto repeated = is_repeated ? m.batches.back()->tail() : log_tail();
   append entries{voter_.saved(), decision.truncate_after, std::move(decision.batches)};
-  promise.delegate(node().store,
-                   append_and_reply{std::move(entries), {std::move(decision.reply), now()}});
+  promise.delegate(node().store, append_and_reply{std::move(entries),
+                                                  {std::move(decision.reply), now(), repeated}});
 }
 
 void server::hand_committed_over() {

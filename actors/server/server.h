@@ -118,7 +118,7 @@ class server {
                      append_promise promise, instant at);
   void refuse_append(const core::append_request& m, core::append_refusal refusal,
                      append_promise promise);
-  void write(core::accepted_append decision, append_promise promise);
+  void write(const core::append_request& m, core::accepted_append decision, append_promise promise);
   void follow_then(const vote& wanted, then next);
   void watch_clock(const core::append_request& m);
   void hand_committed_over();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_cat.h"
 #include "actors/core/pace.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"

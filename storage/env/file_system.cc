@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <linux/fs.h>
-#include <linux/magic.h>
 #include <sys/ioctl.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -12,9 +11,17 @@
 namespace troupe::storage {
 namespace {
 
-// Not in the kernel's headers of Debian 12.
-constexpr uint32_t zfs_magic = 0x2fc12fc1;
+// The values of statfs::f_type. Which of them <linux/magic.h> has depends on its version.
 constexpr uint32_t bcachefs_magic = 0xca451a4e;
+constexpr uint32_t btrfs_magic = 0x9123683e;
+constexpr uint32_t cifs_magic = 0xff534d42;
+constexpr uint32_t f2fs_magic = 0xf2f52010;
+constexpr uint32_t fuse_magic = 0x65735546;
+constexpr uint32_t nfs_magic = 0x6969;
+constexpr uint32_t nilfs_magic = 0x3434;
+constexpr uint32_t smb2_magic = 0xfe534d42;
+constexpr uint32_t v9fs_magic = 0x01021997;
+constexpr uint32_t zfs_magic = 0x2fc12fc1;
 
 uint32_t file_system_type(int fd) {
   struct statfs facts {};
@@ -29,26 +36,26 @@ int inode_flags(int fd) {
 }  // namespace
 
 void disable_copy_on_write(int fd) {
-  if (file_system_type(fd) != BTRFS_SUPER_MAGIC) return;
+  if (file_system_type(fd) != btrfs_magic) return;
   int flags = inode_flags(fd) | FS_NOCOW_FL;
   ::ioctl(fd, FS_IOC_SETFLAGS, &flags);  // warn_of_file_system reports a failure
 }
 
 std::string_view file_system_fault(uint32_t type, bool has_nocow_flag) {
   switch (type) {
-    case NFS_SUPER_MAGIC:
-    case CIFS_SUPER_MAGIC:
-    case SMB2_SUPER_MAGIC:
-    case V9FS_MAGIC:
-    case FUSE_SUPER_MAGIC:
+    case nfs_magic:
+    case cifs_magic:
+    case smb2_magic:
+    case v9fs_magic:
+    case fuse_magic:
       return "a lock on this file system may not keep out a node on another machine";
-    case BTRFS_SUPER_MAGIC:
+    case btrfs_magic:
       if (has_nocow_flag) return {};
       [[fallthrough]];
     case zfs_magic:
     case bcachefs_magic:
-    case F2FS_SUPER_MAGIC:
-    case NILFS_SUPER_MAGIC:
+    case f2fs_magic:
+    case nilfs_magic:
       return "an overwrite of this file needs free space, so a full disk stops the node";
     default:
       return {};

@@ -8,6 +8,7 @@
 #include "actors/compat/middleman.h"
 #include "actors/compat/system.h"
 #include "actors/network/listener.h"
+#include "actors/network/middleman_certificates.h"
 #include "actors/network/middleman_connection.h"
 #include "actors/network/peer_link.h"
 #include "actors/runtime/tuned_scheduler.h"
@@ -24,6 +25,13 @@ void prepare_remote(caf::actor_system_config& config, const core::timing&) {
   prepare(config);
   compat::load_middleman(config);
   compat::add_node_lookup(config);
+  pin_openssl_files(config, [](const caf::actor_system_config& parsed) {
+    return parse_network(get_or(parsed, "troupe.network", "")) == network_kind::middleman_tls;
+  });
+}
+
+void allow_openssl_renewal(caf::actor_system_config& config) {
+  pin_openssl_files(config, [](const caf::actor_system_config&) { return true; });
 }
 
 void tune(caf::actor_system_config& config) {

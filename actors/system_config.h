@@ -11,6 +11,11 @@ namespace troupe {
 // or after this call. It changes no setting. `timing` is unused: each node has its own.
 void prepare_remote(caf::actor_system_config& config, const core::timing& timing = {});
 
+// For the network middleman-tls. CAF's OpenSSL module aborts the process if it reads its files
+// while they are renewed. After this call it gets checked copies, which follow the files from the
+// start of a node or client on. The option `--troupe.network=middleman-tls` implies it.
+void allow_openssl_renewal(caf::actor_system_config& config);
+
 // For a program whose main work is its nodes. Runs their quick actors in the thread of the
 // sockets (runtime/tuned_scheduler.h), and sets CAF's threads, throughput and polling for low
 // latency. Later settings override these.

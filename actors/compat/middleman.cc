@@ -35,6 +35,30 @@ caf::actor middleman_actor_of(caf::actor_system& system, bool tls) {
   return nullptr;
 }
 
+openssl_settings openssl_settings_of(const caf::actor_system_config& config) {
+#if TROUPE_CAF_1
+  const auto get = [&](const char* name) { return caf::get_or(config, setting(name), ""); };
+  return {get("openssl.certificate"), get("openssl.key"), get("openssl.cafile"),
+          get("openssl.passphrase")};
+#else
+  return {config.openssl_certificate, config.openssl_key, config.openssl_cafile,
+          config.openssl_passphrase};
+#endif
+}
+
+void set_openssl_files(caf::actor_system_config& config, const std::string& certificate,
+                       const std::string& key, const std::string& authorities) {
+#if TROUPE_CAF_1
+  put(config.content, "caf.openssl.certificate", certificate);
+  put(config.content, "caf.openssl.key", key);
+  put(config.content, "caf.openssl.cafile", authorities);
+#else
+  config.openssl_certificate = certificate;
+  config.openssl_key = key;
+  config.openssl_cafile = authorities;
+#endif
+}
+
 bool closes_silent_connections(const caf::actor_system_config& config) {
   namespace defaults = caf::defaults::middleman;
   const auto is_on = [&](const char* name, caf::timespan by_default) {

@@ -1,6 +1,8 @@
 // CAF's own middleman, for nodes that talk over it (network/middleman_connection.h).
 #pragma once
 
+#include <string>
+
 #include "caf/actor.hpp"
 #include "caf/fwd.hpp"
 
@@ -9,6 +11,14 @@ namespace troupe::compat {
 // The actor that connects and publishes. With `tls` that of CAF's OpenSSL module, or null if the
 // program has not loaded it.
 caf::actor middleman_actor_of(caf::actor_system& system, bool tls);
+
+// The settings of CAF's OpenSSL module. The first three are paths of PEM files.
+struct openssl_settings {
+  std::string certificate, key, authorities, passphrase;
+};
+openssl_settings openssl_settings_of(const caf::actor_system_config& config);
+void set_openssl_files(caf::actor_system_config& config, const std::string& certificate,
+                       const std::string& key, const std::string& authorities);
 
 // Whether the middleman closes a connection on which nothing arrives.
 bool closes_silent_connections(const caf::actor_system_config& config);

@@ -1,5 +1,6 @@
 #include "actors/compat/openssl.h"
 
+#include "actors/compat/middleman.h"
 #include "actors/compat/version.h"
 #include "caf/actor_system_config.hpp"
 
@@ -13,15 +14,7 @@ bool has_openssl_module() { return true; }
 void load_openssl_module(caf::actor_system_config& config, const std::string& certificate,
                          const std::string& key, const std::string& authorities) {
   config.load<caf::openssl::manager>();
-#if TROUPE_CAF_1
-  config.set("caf.openssl.certificate", certificate);
-  config.set("caf.openssl.key", key);
-  config.set("caf.openssl.cafile", authorities);
-#else
-  config.openssl_certificate = certificate;
-  config.openssl_key = key;
-  config.openssl_cafile = authorities;
-#endif
+  set_openssl_files(config, certificate, key, authorities);
 }
 
 }  // namespace troupe::compat

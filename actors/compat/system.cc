@@ -6,6 +6,7 @@
 #include "actors/compat/actor.h"
 #include "actors/compat/type_ids.h"
 #include "caf/actor_system.hpp"
+#include "caf/thread_hook.hpp"
 
 #if TROUPE_CAF_1
 #include "caf/detail/actor_system_access.hpp"
@@ -22,10 +23,35 @@
 #include "caf/group_module.hpp"
 #include "caf/make_config_option.hpp"
 #include "caf/scheduler/abstract_coordinator.hpp"
-#include "caf/thread_hook.hpp"
 #endif
 
 namespace troupe::compat {
+namespace {
+
+class start_hook final : public caf::thread_hook {
+ public:
+  explicit start_hook(start_function start) : start_(std::move(start)) {}
+
+  // The system's constructor was given a mutable config.
+  void init(caf::actor_system& system) override {
+    start_(const_cast<caf::actor_system_config&>(system.config()));
+  }
+#if TROUPE_CAF_1
+  void thread_started(caf::thread_owner /*owner*/) override {}
+#else
+  void thread_started() override {}
+#endif
+  void thread_terminates() override {}
+
+ private:
+  start_function start_;
+};
+
+}  // namespace
+
+void at_start(caf::actor_system_config& config, start_function start) {
+  config.add_thread_hook<start_hook>(std::move(start));
+}
 
 #if TROUPE_CAF_1
 

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/compat/middleman.h"
 #include "actors/messages/lifetime.h"
-#include "actors/network/tls/caf_module.h"
+#include "actors/network/middleman_connection.h"
 #include "actors/network/versions.h"
 #include "caf/actor_system.hpp"
 #include "caf/event_based_actor.hpp"
@@ -92,7 +92,7 @@ absl::StatusOr<uint16_t> publish_on_middleman(caf::actor_system& system, const e
                                               const network_identity& here,
                                               const network_options& network) {
   const bool has_tls = network.kind == network_kind::middleman_tls;
-  if (has_tls) system.middleman().run_later(clear_tls_errors_with_each_session);
+  if (has_tls) prepare_openssl_module(system);
   const auto greets = system.spawn(greeter, here);
   if (network.opens_port())
     return publish_until_exit(compat::middleman_actor_of(system, has_tls), greets, here.server, at);

@@ -10,6 +10,7 @@
 #include "actors/messages/lifetime.h"
 #include "actors/network/channel.h"
 #include "actors/network/dialer.h"
+#include "actors/network/middleman_certificates.h"
 #include "actors/network/tls/caf_module.h"
 #include "actors/network/versions.h"
 #include "caf/actor_system.hpp"
@@ -146,9 +147,13 @@ class middleman_connection final : public compat::event_actor {
 
 }  // namespace
 
+void prepare_openssl_module(caf::actor_system& system) {
+  system.middleman().run_later(clear_tls_errors_with_each_session);
+  watch_openssl_files(system);
+}
+
 caf::actor connect_over_middleman(caf::actor_system& system, middleman_peer to) {
-  if (to.network.kind == network_kind::middleman_tls)
-    system.middleman().run_later(clear_tls_errors_with_each_session);
+  if (to.network.kind == network_kind::middleman_tls) prepare_openssl_module(system);
   return system.spawn<middleman_connection>(std::move(to));
 }
 

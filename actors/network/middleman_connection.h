@@ -27,6 +27,9 @@ struct middleman_peer {
   duration silence_timeout;
 };
 
+// Works around the faults of CAF's OpenSSL module. It may be called any number of times.
+void prepare_openssl_module(caf::actor_system& system);
+
 // The actor answers caf::connect_atom with a `greeting` (channel.h).
 caf::actor connect_over_middleman(caf::actor_system& system, middleman_peer to);
 

@@ -45,6 +45,18 @@ class MiddlemanTest(unittest.TestCase):
         # One may be lost if its bytes come in the same round of the event loop.
         self.assertLess(sum(node.log().count('connection was lost') for node in cluster), lost + 10)
 
+    def test_with_tls_nodes_survive_a_renewal_and_then_use_the_new_files(self):
+        files, renewed = (certificates.make('node=127.0.0.1', 'operator') for _ in range(2))
+        node = nodes.one_node(self)
+        node.flags += [TLS, *certificates.flags(files)]
+        node.start()
+        certificates.replace(files, renewed, 'node.crt')
+        node.await_said('the old certificate stays in use')
+        ctl.do(node, TLS, *certificates.flags(files, 'operator'), 'members')
+        certificates.replace(files, renewed, 'authority.crt', 'node.key')
+        node.await_said("new certificates are in use on CAF's middleman")
+        ctl.do(node, TLS, *certificates.flags(renewed, 'operator'), 'members')
+
     def test_a_leader_exits_though_a_follower_leaves_bytes_unread(self):
         cluster = nodes.three_nodes(self, PLAIN, *nodes.PATIENT)
         leader = nodes.await_leader(cluster)

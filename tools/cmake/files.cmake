@@ -102,6 +102,7 @@ set(troupe_library_units
     actors/network/greeter.cc
     actors/network/line.cc
     actors/network/listener.cc
+    actors/network/middleman_certificates.cc
     actors/network/middleman_connection.cc
     actors/network/peer_link.cc
     actors/network/refusals.cc
@@ -113,6 +114,7 @@ set(troupe_library_units
   "actors/network/tls/caf_module.cc
     actors/network/tls/certificates.cc
     actors/network/tls/faults.cc
+    actors/network/tls/pinned_files.cc
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
   "actors/network/tls/hello_guard.cc"
@@ -534,6 +536,7 @@ set(troupe_headers
   "actors/network/hello.h"
   "actors/network/line.h"
   "actors/network/listener.h"
+  "actors/network/middleman_certificates.h"
   "actors/network/middleman_connection.h"
   "actors/network/peer_link.h"
   "actors/network/proxy.h"
@@ -542,6 +545,7 @@ set(troupe_headers
   "actors/network/tls/certificates.h"
   "actors/network/tls/faults.h"
   "actors/network/tls/hello_guard.h"
+  "actors/network/tls/pinned_files.h"
   "actors/network/tls/tls.h"
   "actors/network/versions.h"
   "actors/network_options.h"

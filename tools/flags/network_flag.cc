@@ -2,6 +2,7 @@
 
 #include "actors/compat/openssl.h"
 #include "actors/compat/system.h"
+#include "actors/system_config.h"
 
 namespace troupe::tools {
 
@@ -12,8 +13,9 @@ void chosen_network::configure(caf::actor_system_config& config) const {
   put(config.content, compat::setting("middleman.connection-timeout"), caf::timespan(5s));
   // To pass a message to another thread costs more than to decode it.
   put(config.content, compat::setting("middleman.workers"), size_t{0});
-  if (options.kind == network_kind::middleman_tls)
-    compat::load_openssl_module(config, files.certificate, files.key, files.authorities);
+  if (options.kind != network_kind::middleman_tls) return;
+  compat::load_openssl_module(config, files.certificate, files.key, files.authorities);
+  allow_openssl_renewal(config);
 }
 
 absl::StatusOr<chosen_network> read_network(const std::string& name, const tls_files& files,

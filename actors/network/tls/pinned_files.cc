@@ -1,0 +1,184 @@
+#include "actors/network/tls/pinned_files.h"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <fstream>
+#include <utility>
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/ssl.h>
+
+#include "absl/strings/str_cat.h"
+#include "actors/network/tls/faults.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+constexpr size_t max_pem_file_size = 16 << 20;
+
+absl::StatusOr<std::string> read_pem_file(const std::string& path) {
+  std::string content;
+  if (path.empty()) return content;
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return absl::ErrnoToStatus(errno, path);
+  for (char piece[4096]; file.read(piece, sizeof piece).gcount() > 0;) {
+    content.append(piece, file.gcount());
+    if (content.size() > max_pem_file_size)
+      return absl::InvalidArgumentError(path + ": it is larger than 16 MiB");
+  }
+  return content;
+}
+
+// Empty if OpenSSL lacks the algorithm.
+std::string generate_key(const char* algorithm, const char* curve) {
+  const std::unique_ptr<EVP_PKEY, decltype(&::EVP_PKEY_free)> key(
+      ::EVP_PKEY_Q_keygen(nullptr, nullptr, algorithm, curve), ::EVP_PKEY_free);
+  const std::unique_ptr<BIO, decltype(&::BIO_free)> pem(::BIO_new(::BIO_s_mem()), ::BIO_free);
+  if (!key || !pem ||
+      ::PEM_write_bio_PrivateKey(pem.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) != 1)
+    return {};
+  char* bytes = nullptr;
+  const auto size = BIO_get_mem_data(pem.get(), &bytes);
+  return {bytes, static_cast<size_t>(size)};
+}
+
+}  // namespace
+
+class pinned_files::memory_file {
+ public:
+  memory_file() = default;
+  ~memory_file() {
+    if (fd_ >= 0) ::close(fd_);
+  }
+  memory_file(const memory_file&) = delete;
+  memory_file& operator=(const memory_file&) = delete;
+
+  absl::Status create(std::string content) {
+    content_ = std::move(content);
+    fd_ = ::memfd_create("troupe-tls", MFD_CLOEXEC);
+    if (fd_ < 0 || ::write(fd_, content_.data(), content_.size()) != std::ssize(content_))
+      return absl::ErrnoToStatus(errno, "cannot copy a TLS file to memory");
+    return absl::OkStatus();
+  }
+  // Atomic. A reader that has opened the path already gets the old content.
+  void replace_with(const memory_file& other) {
+    ::dup3(other.fd_, fd_, O_CLOEXEC);
+    content_ = other.content_;
+  }
+  std::string path() const { return absl::StrCat("/proc/self/fd/", fd_); }
+  const std::string& content() const { return content_; }
+
+ private:
+  int fd_ = -1;
+  std::string content_;
+};
+
+struct pinned_files::copies {
+  memory_file certificate, key, authorities;
+};
+
+pinned_files::pinned_files(tls_files originals, std::string passphrase)
+    : originals_(std::move(originals)), passphrase_(std::move(passphrase)) {}
+
+pinned_files::~pinned_files() = default;
+
+absl::StatusOr<std::unique_ptr<pinned_files>> pinned_files::load(tls_files originals,
+                                                                 std::string passphrase) {
+  std::unique_ptr<pinned_files> made(new pinned_files(std::move(originals), std::move(passphrase)));
+  TROUPE_TRY_LET(made->in_use_, made->copy_originals());
+  TROUPE_TRY(made->check(made->paths(), /*must_match=*/true));
+  return made;
+}
+
+tls_files pinned_files::paths_of(const copies& c) const {
+  return {c.certificate.path(), c.key.path(),
+          originals_.authorities.empty() ? "" : c.authorities.path()};
+}
+
+absl::StatusOr<std::unique_ptr<pinned_files::copies>> pinned_files::copy_originals() const {
+  auto made = std::make_unique<copies>();
+  for (const auto& [path, copy] : {std::pair(&originals_.certificate, &made->certificate),
+                                   std::pair(&originals_.key, &made->key),
+                                   std::pair(&originals_.authorities, &made->authorities)}) {
+    TROUPE_TRY_LET(auto content, read_pem_file(*path));
+    TROUPE_TRY(copy->create(std::move(content)));
+  }
+  return made;
+}
+
+// Loads the files as CAF does.
+absl::Status pinned_files::check(const tls_files& files, bool must_match) {
+  const auto fault_of = [](const std::string& file, const std::string& why) {
+    ::ERR_clear_error();
+    return absl::InvalidArgumentError(absl::StrCat(file, ": ", why));
+  };
+  ::ERR_clear_error();
+  const std::unique_ptr<SSL_CTX, decltype(&::SSL_CTX_free)> context(::SSL_CTX_new(::TLS_method()),
+                                                                    ::SSL_CTX_free);
+  if (!context) return absl::ResourceExhaustedError("no memory for TLS");
+  ::SSL_CTX_set_default_passwd_cb_userdata(context.get(), passphrase_.data());
+  if (::SSL_CTX_use_certificate_chain_file(context.get(), files.certificate.c_str()) != 1)
+    return fault_of(originals_.certificate, file_fault("certificate"));
+  if (::SSL_CTX_use_PrivateKey_file(context.get(), files.key.c_str(), SSL_FILETYPE_PEM) != 1 ||
+      (must_match && ::SSL_CTX_check_private_key(context.get()) != 1))
+    return fault_of(originals_.key, "it has no usable key for " + originals_.certificate);
+  if (!files.authorities.empty() &&
+      ::SSL_CTX_load_verify_file(context.get(), files.authorities.c_str()) != 1)
+    return fault_of(originals_.authorities, file_fault("certificate"));
+  return absl::OkStatus();
+}
+
+// OpenSSL compares a key only with a certificate of the same algorithm. So one of three algorithms
+// loads beside both certificates.
+absl::StatusOr<std::unique_ptr<pinned_files::memory_file>> pinned_files::make_placeholder_key(
+    const copies& next) {
+  for (const char* algorithm : {"ED448", "ED25519", "EC"}) {
+    auto key = std::make_unique<memory_file>();
+    TROUPE_TRY(key->create(generate_key(algorithm, "P-256")));
+    const auto loads_beside = [&](const copies& c) {
+      return check({c.certificate.path(), key->path(), ""}, /*must_match=*/false).ok();
+    };
+    if (loads_beside(*in_use_) && loads_beside(next)) return key;
+  }
+  return absl::FailedPreconditionError("OpenSSL cannot generate a key of another algorithm");
+}
+
+bool pinned_files::are_originals_unchanged() const {
+  const auto is_like = [](const std::string& path, const memory_file& copy) {
+    const auto content = read_pem_file(path);
+    return content.ok() && *content == copy.content();
+  };
+  return is_like(originals_.certificate, in_use_->certificate) &&
+         is_like(originals_.key, in_use_->key) &&
+         is_like(originals_.authorities, in_use_->authorities);
+}
+
+absl::StatusOr<bool> pinned_files::prepare_renewal() {
+  if (are_originals_unchanged()) return false;
+  TROUPE_TRY_LET(auto next, copy_originals());
+  TROUPE_TRY(check(paths_of(*next), /*must_match=*/true));
+  if (next->key.content() != in_use_->key.content()) {
+    TROUPE_TRY_LET(placeholder_key_, make_placeholder_key(*next));
+  }
+  renewed_ = std::move(next);
+  return true;
+}
+
+void pinned_files::begin_renewal() {
+  if (placeholder_key_) in_use_->key.replace_with(*placeholder_key_);
+  in_use_->certificate.replace_with(renewed_->certificate);
+  in_use_->authorities.replace_with(renewed_->authorities);
+}
+
+void pinned_files::finish_renewal() {
+  in_use_->key.replace_with(renewed_->key);
+  renewed_.reset();
+  placeholder_key_.reset();
+}
+
+}  // namespace troupe

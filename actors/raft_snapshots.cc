@@ -46,11 +46,14 @@ absl::StatusOr<snapshot_stream> raft::get_snapshot(duration deadline) {
     return await_server<backup_reply>(*p, backup_request{of, offset}, deadline, why_not_given);
   };
   TROUPE_TRY_LET(const auto first, fetch({}, 0));
-  return snapshot_stream(metrics().cluster, first.of,
-                         [fetch, name = first.of](uint64_t offset) -> absl::StatusOr<std::string> {
-                           TROUPE_TRY_LET(auto piece, fetch(name, offset));
-                           return std::move(piece.bytes);
-                         });
+  const auto own = metrics();
+  return snapshot_stream(
+      own.cluster, first.of,
+      [fetch, name = first.of](uint64_t offset) -> absl::StatusOr<std::string> {
+        TROUPE_TRY_LET(auto piece, fetch(name, offset));
+        return std::move(piece.bytes);
+      },
+      own.founding);
 }
 
 // The empty piece at the end asks for the installation.
@@ -61,10 +64,11 @@ absl::Status raft::install_snapshot(snapshot_stream from, duration deadline) {
     TROUPE_TRY_LET(auto bytes, from.next());
     const auto end = offset + bytes.size();
     const bool is_last = bytes.empty();
-    TROUPE_TRY_LET(const auto reply,
-                   await_server<staged>(
-                       *p_, stage{from.cluster(), from.name(), offset, std::move(bytes)},
-                       is_last ? std::max(deadline, time_to_verify) : deadline, why_not_installed));
+    TROUPE_TRY_LET(
+        const auto reply,
+        await_server<staged>(
+            *p_, stage{from.cluster(), from.name(), offset, std::move(bytes), 0, from.founding()},
+            is_last ? std::max(deadline, time_to_verify) : deadline, why_not_installed));
     if (reply.whole) return absl::OkStatus();
     if (is_last || reply.wanted < end)
       return absl::AbortedError("another snapshot has taken its place");

@@ -127,6 +127,26 @@ TEST_F(raft_snapshots_test, a_leader_another_cluster_and_corrupt_bytes_are_refus
   EXPECT_EQ(ask_at(empty, first.metrics().snapshot, ""), "1000");
 }
 
+TEST_F(raft_snapshots_test, the_backup_of_an_earlier_cluster_at_the_same_address_is_refused) {
+  auto earlier = with_snapshot(1, 1);
+  for (int i = 0; i < 20; ++i) got(earlier.write("x"));
+  ASSERT_EQ(got(earlier.order(snapshot_now{earlier.id()})).code, raft_errc::none);
+  ASSERT_EQ(earlier.get_snapshot().value().save(file_), absl::OkStatus());
+  ASSERT_TRUE(earlier.shutdown(patience));
+  std::filesystem::remove_all(dir_of(1));
+  auto leader = with_snapshot(1, 5), learner = start_on_disk(2);
+  add(leader, core::member_change::kind::add_nodes, 2);
+  ask_at(learner, got(leader.write("y")).index, "");
+  auto backup = snapshot_stream::open(file_).value();
+  ASSERT_EQ(backup.cluster(), learner.metrics().cluster);
+  EXPECT_EQ(learner.metrics().founding, leader.metrics().founding);
+  EXPECT_EQ(learner.install_snapshot(backup).message(), "the snapshot is of another cluster");
+  const snapshot_stream by_program(backup.cluster(), backup.name(),
+                                   [&](uint64_t /*offset*/) { return backup.next(); });
+  EXPECT_EQ(learner.install_snapshot(by_program).message(), "the snapshot is of another cluster");
+  EXPECT_EQ(ask_at(learner, got(leader.write("z")).index, ""), "7");
+}
+
 TEST_F(raft_snapshots_test, a_machine_sees_the_memberships_in_log_order_and_after_a_restart) {
   auto leader = with_snapshot(1, 1), learner = start_on_disk(2);
   add(leader, core::member_change::kind::add_nodes, 2);

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "actors/messages/membership_codec.h"
 #include "storage/env/files.h"
 #include "storage/env/posix_env.h"
 #include "storage/try.h"
@@ -29,8 +30,10 @@ absl::StatusOr<snapshot_stream> snapshot_stream::open(const std::string& path) {
   const std::shared_ptr<storage::env> files = storage::make_posix_env();
   TROUPE_TRY_LET(const std::shared_ptr<storage::snapshot_reader> file,
                  storage::snapshot_reader::open(*files, path, files));
-  return snapshot_stream(file->meta().cluster, file->name(),
-                         [file](uint64_t offset) { return file->raw(offset, MiB(1).value); });
+  return snapshot_stream(
+      file->meta().cluster, file->name(),
+      [file](uint64_t offset) { return file->raw(offset, MiB(1).value); },
+      founding_in(file->meta().membership));
 }
 
 absl::StatusOr<std::string> snapshot_stream::next() {

@@ -11,6 +11,7 @@
 
 #include "../proto/ids.h"
 #include "../storage/snapshots/snapshot_file.h"
+#include "core/membership.h"
 
 namespace troupe {
 
@@ -19,14 +20,16 @@ class snapshot_stream {
   // Gives some bytes from an offset on.
   using reader = std::function<absl::StatusOr<std::string>(uint64_t offset)>;
 
-  snapshot_stream(uint64_t cluster, snapshot_name name, reader read)
-      : cluster_(cluster), name_(name), read_(std::move(read)) {}
+  snapshot_stream(uint64_t cluster, snapshot_name name, reader read,
+                  core::founding_id founding = {})
+      : cluster_(cluster), founding_(founding), name_(name), read_(std::move(read)) {}
   // Of a file with the bytes of a stream, or from `ctl backup`. kDataLoss if it is no snapshot.
   static absl::StatusOr<snapshot_stream> open(const std::string& path);
 
   // Has the id of its last entry, and its size.
   const snapshot_name& name() const { return name_; }
-  uint64_t cluster() const { return cluster_; }  // as in metrics
+  uint64_t cluster() const { return cluster_; }             // as in metrics
+  core::founding_id founding() const { return founding_; }  // 0 if it is not known
 
   // The next piece; empty after the last one. It blocks. The checksums are not verified yet.
   absl::StatusOr<std::string> next();
@@ -36,6 +39,7 @@ class snapshot_stream {
 
  private:
   uint64_t cluster_;
+  core::founding_id founding_;
   snapshot_name name_;
   reader read_;
   uint64_t offset_ = 0;

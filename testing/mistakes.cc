@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "proto/trace.h"
+#include "testing/earlier_cluster.h"
 #include "testing/losses.h"
 
 namespace troupe::sim {
@@ -44,6 +45,7 @@ void mistakes::make_one() {
   const auto kind = chance_.below(16);
   if (kind == 0 && chance_.chance(0.3)) return restore(id);
   if (kind == 1) return wipe_founder();
+  if (kind == 3) return chance_.chance(0.3) ? start_earlier_directory(id) : give_earlier_backup(id);
   const auto old = copies_.find(id);
   if (old == copies_.end() || kind == 2) return take_copy(id);
   if (!is_known_as_old(id, old->second)) return;
@@ -115,6 +117,25 @@ void mistakes::restore(node_id id) {
   TROUPE_EVENT(debug) << "SIM a restored cluster takes the address of n" << id;
   cluster_.wipe(id);
   if (start({id, old.files, id, {}}, last, /*is_separate=*/true)) ++counts_.restores;
+}
+
+void mistakes::start_earlier_directory(node_id id) {
+  if (!copies_.contains(id) || !may_replace(id)) return;
+  const auto old = copies_.extract(id).mapped();
+  const auto last = end_of(id, old);
+  if (!make_earlier_directory(cluster_, id, *old.files).ok()) return;
+  TROUPE_EVENT(debug) << "SIM n" << id << " starts with the directory of an earlier cluster";
+  cluster_.wipe(id);
+  if (start({id, old.files, id, {}}, last, /*is_separate=*/true)) ++counts_.earlier_clusters;
+}
+
+// The invariants break if the node installs it.
+void mistakes::give_earlier_backup(node_id id) {
+  const auto* replica = cluster_.replica_of(cluster_.main(), id);
+  if (replica == nullptr || !replica->metrics().founding) return;
+  TROUPE_EVENT(debug) << "SIM n" << id << " is given the backup of an earlier cluster";
+  install_earlier_backup(cluster_, id, /*stream_has_founding=*/chance_.chance(0.5));
+  ++counts_.earlier_clusters;
 }
 
 bool mistakes::start(const impostor::options& o, log_index last, bool is_separate) {

@@ -3,7 +3,9 @@
 // - a clone: an old copy of a node's directory runs at another address, beside the node;
 // - a rollback: such a copy takes the place of the node's directory;
 // - a wiped founder: the node that bootstrapped the cluster alone does so again on an empty disk;
-// - a restore: a cluster that was recovered from a copy runs at the address of a member.
+// - a restore: a cluster that was recovered from a copy runs at the address of a member;
+// - an earlier cluster at the same addresses: its directory takes the place of a member's. Its
+//   backup, given to a member, is a mistake without an impostor.
 //
 // Only what the cluster can detect happens here. tools/docs/membership.md says what it cannot.
 // That is known of the main group alone, so an impostor of a host runs no other.
@@ -20,7 +22,7 @@ namespace troupe::sim {
 class mistakes {
  public:
   struct counts {
-    uint64_t clones = 0, rollbacks = 0, founders = 0, restores = 0;
+    uint64_t clones = 0, rollbacks = 0, founders = 0, restores = 0, earlier_clusters = 0;
     uint64_t refused = 0;  // impostors that stopped by themselves
   };
 
@@ -50,6 +52,8 @@ class mistakes {
   void start_copy(node_id id, bool in_place);
   void wipe_founder();
   void restore(node_id id);
+  void start_earlier_directory(node_id id);
+  void give_earlier_backup(node_id id);
   bool start(const impostor::options& o, log_index last, bool is_separate = false);
 
   const scenario& scenario_;

@@ -47,6 +47,7 @@ constexpr uint64_t report::*totals[] = {&report::steps,
                                         &report::rollbacks,
                                         &report::wiped_founders,
                                         &report::restores,
+                                        &report::earlier_clusters,
                                         &report::refused_directories,
                                         &report::given_up};
 
@@ -155,8 +156,9 @@ std::string to_string(const summary& s) {
       << s.sum.misdirected_writes << " misdirected writes, " << s.sum.installs
       << " snapshots installed, " << s.sum.regained << " states regained, " << s.sum.clones
       << " clones, " << s.sum.rollbacks << " rollbacks, " << s.sum.wiped_founders
-      << " wiped founders, " << s.sum.restores << " restores, " << s.sum.refused_directories
-      << " directories refused, " << s.sum.given_up << " given up";
+      << " wiped founders, " << s.sum.restores << " restores, " << s.sum.earlier_clusters
+      << " earlier clusters, " << s.sum.refused_directories << " directories refused, "
+      << s.sum.given_up << " given up";
   return out.str();
 }
 

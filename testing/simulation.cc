@@ -375,6 +375,7 @@ class simulation {
     r.rollbacks = made.rollbacks;
     r.wiped_founders = made.founders;
     r.restores = made.restores;
+    r.earlier_clusters = made.earlier_clusters;
     r.refused_directories = made.refused;
     r.given_up = given_up_ ? 1 : 0;
     return r;

@@ -38,6 +38,7 @@ struct report {
   uint64_t installs = 0;  // of snapshots
   uint64_t regained = 0;  // states that were loaded again after their snapshot was corrupt
   uint64_t clones = 0, rollbacks = 0, wiped_founders = 0, restores = 0;  // mistakes.h
+  uint64_t earlier_clusters = 0;
   uint64_t refused_directories = 0;
   uint64_t given_up = 0;  // a membership came to need a disk at the moment of its loss
 };

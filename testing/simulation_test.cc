@@ -49,6 +49,7 @@ TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
   EXPECT_GT(s.sum.regained, s.seeds / 10);
   EXPECT_GT(s.sum.refused_directories, s.seeds / 10);
   EXPECT_GT(s.sum.rollbacks + s.sum.wiped_founders + s.sum.restores, s.seeds / 50);
+  EXPECT_GT(s.sum.earlier_clusters, s.seeds / 50);
 }
 
 // The same faults and mistakes, while further groups sleep, move, and are removed and created.

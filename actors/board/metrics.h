@@ -115,6 +115,9 @@ struct metrics {
   // Its leader takes only commands that free space: its disk is full, or those of a quorum are.
   bool short_of_space = false;
   log_id last_applied = {};  // `applied` with its leader
+  // Tells the cluster from an earlier one at the same addresses, which had the same `cluster`.
+  // 0 until the node knows that one is committed.
+  core::founding_id founding = {};
 
   bool members_committed() const { return members_at.index <= committed; }
   // Empty while no membership is known to be committed, for example right after a restart.

@@ -50,6 +50,7 @@ status status_of(const metrics& m, instant now) {
   s.usage = m.usage;
   s.machine = m.machine;
   s.asleep = m.asleep;
+  s.founding = m.founding;
   return s;
 }
 

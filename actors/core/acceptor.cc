@@ -39,6 +39,7 @@ vote_decision acceptor::on_vote_request(const vote_request& request, std::option
   };
   if (request.to != state_.id) return refuse(reason::misaddressed);
   if (request.cluster != state_.cluster) return refuse(reason::another_cluster);
+  if (is_foreign(request.founding)) return refuse(reason::another_founding);
   // `removed` is for people only: the candidate may have been removed while it was down.
   reply.removed = (leading || request.last < state_.log.last()) && !members.empty() &&
                   !members.contains(request.from);
@@ -124,6 +125,8 @@ append_decision acceptor::on_append_request(const append_request& request, insta
     return append_refusal{reply_to(request, verdict::failed), *why};
   if (request.incarnation != 0 && request.incarnation != state_.incarnation)
     return append_refusal{reply_to(request, verdict::replaced), reason::replaced};
+  if (is_foreign(request.founding))
+    return append_refusal{reply_to(request, verdict::failed), reason::another_founding};
   if (!may_follow(state_.saved, leader, mode_)) {
     TROUPE_EVENT(debug) << "rejected: " << leader << " is below " << state_.saved;
     return append_refusal{reply_to(request, verdict::rejected), reason::lower_vote};
@@ -236,6 +239,7 @@ snapshot_decision acceptor::on_snapshot_request(const snapshot_request& request,
     return answer(verdict::failed, reason::impossible_snapshot);
   if (request.incarnation != 0 && request.incarnation != state_.incarnation)
     return answer(verdict::replaced, reason::replaced);
+  if (is_foreign(request.founding)) return answer(verdict::failed, reason::another_founding);
   if (!may_follow(state_.saved, leader, mode_))
     return answer(verdict::rejected, reason::lower_vote);
   if (leader != state_.saved) return save_vote_first{leader};

@@ -151,6 +151,10 @@ class acceptor {
   log_index cluster_committed() const { return std::max(cluster_committed_, committed_); }
   node_id id() const { return state_.id; }
   uint64_t cluster() const { return state_.cluster; }
+  // 0 until the node knows that a membership with one is committed.
+  founding_id founding() const { return founding_; }
+  // Whether a node or a snapshot with this founding id is of another cluster.
+  bool is_foreign(founding_id other) const { return are_different_foundings(founding_, other); }
   uint64_t incarnation() const { return state_.incarnation; }
   // True when another node bootstrapped this log and no membership in it names this node's data
   // directory. This node may have been a voter before it lost its disk, and now reads old entries
@@ -181,6 +185,10 @@ class acceptor {
   void on_named(bool named) { named_ = named; }
   void join_cluster(uint64_t cluster) { state_.cluster = cluster; }
   void on_committed(log_index committed);
+  // A committed membership has this id. 0 changes nothing.
+  void on_founding(founding_id committed) {
+    if (committed) founding_ = committed;
+  }
 
  private:
   append_reply reply_to(const append_request& request, verdict v) const;
@@ -197,6 +205,7 @@ class acceptor {
   vote_mode mode_;
   log_id started_;
   bool named_ = false;
+  founding_id founding_;
   log_index committed_;
   log_index cluster_committed_;
   vote leased_to_;

@@ -67,6 +67,36 @@ TEST(append_test, the_leader_of_an_older_vote_is_told_the_promise) {
   EXPECT_EQ(a.leased_until(), time_zero + usual.lease()) << "only the lease of its start";
 }
 
+TEST(append_test, a_node_of_another_founding_is_refused_before_its_vote_counts) {
+  auto a = follower(log_of({{one, 3}}), won(1, 2));
+  auto append = from(won(3, 3), at(one, 3));
+  append.founding = founding_id(12);
+  EXPECT_TRUE(std::holds_alternative<save_vote_first>(a.on_append_request(append, time_zero)))
+      << "the node has no committed id yet";
+  a.on_founding(founding_id(11));
+  EXPECT_EQ(refuse(a, append).verdict, verdict::failed);
+  const snapshot_request snapshot{.to = node_id(1),
+                                  .session = append.session,
+                                  .cluster = 7,
+                                  .snapshot = {at(three, 9), 1000, 1},
+                                  .founding = append.founding};
+  EXPECT_EQ(std::get<answered_snapshot>(a.on_snapshot_request(snapshot, time_zero)).why,
+            refusal_reason::another_founding);
+  const vote_request candidate{.from = node_id(3),
+                               .to = node_id(1),
+                               .wanted = asked(4, 3),
+                               .last = at(three, 9),
+                               .cluster = 7,
+                               .founding = append.founding};
+  EXPECT_EQ(
+      std::get<vote_refusal>(a.on_vote_request(candidate, {}, false, time_zero + ms(9000))).why,
+      refusal_reason::another_founding);
+  for (const uint64_t own_or_older_release : {11, 0}) {
+    append.founding = founding_id(own_or_older_release);
+    EXPECT_TRUE(std::holds_alternative<save_vote_first>(a.on_append_request(append, time_zero)));
+  }
+}
+
 TEST(append_test, every_append_of_the_leader_renews_its_lease) {
   auto a = follower(log_of({{one, 3}}), won(3, 3));
   accept(a, from(won(3, 3), at(one, 3)));

@@ -18,6 +18,13 @@
 
 namespace troupe::core {
 
+// A random number that tells a cluster from an earlier one at the same addresses, whose first
+// membership and cluster id are the same. Leaders keep it in the membership (founding_choice.h).
+// 0: not known.
+using founding_id = strong<struct founding_id_tag>;
+
+constexpr bool are_different_foundings(founding_id a, founding_id b) { return a && b && a != b; }
+
 // What the cluster knows of one node.
 struct member {
   std::string address;  // host:port of its raft port
@@ -87,11 +94,18 @@ class membership {
   // kInvalidArgument with the reason.
   absl::Status check(vote_mode mode) const;
 
-  bool operator==(const membership&) const = default;
+  // 0 unless the membership comes from the log. Comparisons ignore it.
+  founding_id founding() const { return founding_; }
+  void set_founding(founding_id id) { founding_ = id; }
+
+  bool operator==(const membership& other) const {
+    return configs_ == other.configs_ && nodes_ == other.nodes_;
+  }
 
  private:
   std::vector<quorum> configs_;
   std::map<node_id, member> nodes_;
+  founding_id founding_;
 };
 
 // majority(1,2,3) + majority(3,4,5) learners {6}

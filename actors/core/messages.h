@@ -46,6 +46,7 @@ struct vote_request {
   std::string address;         // where the candidate is; empty: where the membership says
   known_directory voter = {};  // what the candidate's membership says about `to`
   group_id group = {};
+  founding_id founding = {};  // the committed one; requests of another founding are refused
 };
 
 struct vote_reply {
@@ -78,6 +79,7 @@ struct append_request {
   bool use_reserve = false;               // the leader takes only commands that free space
   bool sleep = false;                     // no further heartbeat may come (sleep.h)
   group_id group = {};
+  founding_id founding = {};  // as in vote_request
 
   // What the sender knows of the follower's data directory.
   known_directory directory() const { return {incarnation, acknowledged, founded}; }
@@ -117,6 +119,9 @@ struct append_reply {
   bool asleep = false;  // the follower expects no heartbeats
   // How long it refuses other candidates after each request. 0: its version does not tell.
   std::chrono::milliseconds lease{0};
+  // The founding id in its log, or 0. Empty: it is not known to be committed, or the follower's
+  // version does not tell.
+  std::optional<founding_id> founding = {};
 };
 
 // A piece of a snapshot, for a follower that needs entries which the leader's log no longer has
@@ -132,6 +137,7 @@ struct snapshot_request {
   std::string bytes;
   uint64_t length = 0;  // of `bytes` before zstd compressed them; 0: they are not compressed
   group_id group = {};
+  founding_id founding = {};  // as in vote_request
 };
 
 struct snapshot_reply {

@@ -9,6 +9,7 @@ namespace troupe::core {
 enum class refusal_reason : uint8_t {
   misaddressed,
   another_cluster,
+  another_founding,
   from_self,
   lower_vote,
   committed_vote,
@@ -39,6 +40,8 @@ constexpr const char* to_string(refusal_reason why) {
       return "it is addressed to another node";
     case another_cluster:
       return "it belongs to another cluster";
+    case another_founding:
+      return "it belongs to another cluster that was set up with the same addresses";
     case from_self:
       return "it claims to come from ourselves";
     case lower_vote:

@@ -17,6 +17,14 @@ const std::pair<log_id, membership>& roster::newest_up_to(log_index index) const
                                [&](const auto& one) { return one.first.index <= index; });
 }
 
+founding_id roster::founding_up_to(log_index index) const {
+  const auto has_id = [&](const auto& one) {
+    return one.first.index <= index && one.second.founding();
+  };
+  return std::ranges::find_if(in_force_.rbegin(), std::prev(in_force_.rend()), has_id)
+      ->second.founding();
+}
+
 bool roster::was_alone(node_id id, leader_id leader) const {
   for (auto it = in_force_.rbegin(); it != in_force_.rend(); ++it) {
     const auto& [at, members] = *it;

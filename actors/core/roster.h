@@ -34,6 +34,10 @@ class roster {
   const log_id& at() const { return in_force_.back().first; }
   // The last membership that is in the log at `index` or before; an empty one if there is none.
   const std::pair<log_id, membership>& newest_up_to(log_index index) const;
+  // The last founding id in the memberships up to `index`; 0 if none has one.
+  founding_id founding_up_to(log_index index) const;
+  // The same for the whole log.
+  founding_id founding() const { return founding_up_to(at().index); }
   // Whether `id` was the only member, learners counted, all the time that `leader` led.
   bool was_alone(node_id id, leader_id leader) const;
 

@@ -61,7 +61,10 @@ bool is_replaced(const replica_info& leader, node_id id) {
 }
 
 bool is_unrelated(const replica_info& r, const replica_info& leader) {
-  return r.cluster() != 0 && leader.cluster() != 0 && r.cluster() != leader.cluster();
+  if (r.cluster() == 0 || leader.cluster() == 0) return false;
+  return r.cluster() != leader.cluster() ||
+         core::are_different_foundings(core::founding_id(r.founding()),
+                                       core::founding_id(leader.founding()));
 }
 
 // -- the group ------------------------------------------------------------------------------------
@@ -113,16 +116,19 @@ node_id host_survey::leader() const {
 
 size_t host_survey::count_quorums() const {
   const auto generation = newest().value_or(proto::Group()).generation();
-  std::set<uint64_t> clusters;
+  std::vector<const replica_info*> quorums;  // a replica of each
   for (const auto& [host, reply] : replies) {
     const auto* r = at(host);
     if (r == nullptr || r->group().generation() != generation || r->cluster() == 0) continue;
     const auto is_peer = [&](node_id id) {
-      return at(id) != nullptr && at(id)->cluster() == r->cluster();
+      return at(id) != nullptr && at(id)->cluster() != 0 && !is_unrelated(*at(id), *r);
     };
-    if (members_in(*r).satisfied(core::quorum_kind::read, is_peer)) clusters.insert(r->cluster());
+    const auto is_other = [&](const replica_info* counted) { return is_unrelated(*counted, *r); };
+    if (members_in(*r).satisfied(core::quorum_kind::read, is_peer) &&
+        std::ranges::all_of(quorums, is_other))
+      quorums.push_back(r);
   }
-  return clusters.size();
+  return quorums.size();
 }
 
 // -- the hosts ------------------------------------------------------------------------------------

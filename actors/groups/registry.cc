@@ -25,6 +25,7 @@ void describe(const replica_set::replica& r, instant now, proto::HostReply::Repl
   wire::put(m.members_at, out.mutable_members_at());
   out.set_members_committed(m.members_committed());
   out.set_cluster(m.cluster);
+  out.set_founding(m.founding.value);
   out.set_problem(m.machine.problem);
   out.set_obstacle(write_obstacle(m, now, r.node->config().timing));
   for (const auto& [id, follower] : m.replication) {

@@ -69,10 +69,11 @@ void leader::end(raft_errc why) {
 // Entries of an older leader are not committed by counting; this entry commits everything before it
 // (thesis 3.6.2). It names the data directories of the nodes that voted, if the cluster does not
 // know them. So before anything else is committed, none of these nodes can come back empty and vote
-// again. It also has the addresses of members that were found elsewhere.
+// again. It also has the addresses of members that were found elsewhere, and the founding id.
 void leader::write_first_entry() {
   if (directories_.knows_incarnations()) return tend_members();
   if (options_.moved) return write_membership(options_.members);
+  if (can_add_founding()) return append_membership(options_.members);
   write_entry(batch_kind::blank, {});
 }
 
@@ -324,7 +325,9 @@ void leader::on_acked(const acked& m) {
   if (m.report && directories_.on_start(protocol_.members(), m.from, m.report->started) &&
       protocol_.last().last <= m.report->started)
     tell_time();
-  if (change_ || directories_.has_news()) tend_members();
+  if (m.report && lacks_founding() && protocol_.durable(m.from).index >= protocol_.first_own())
+    founding_.on_report(m.from, m.report->founding);
+  if (change_ || directories_.has_news() || lacks_founding()) tend_members();
   if (transfer_) step_transfer();
   sleep_.on_acked(m, at);
 }

@@ -17,6 +17,7 @@
 #include <map>
 #include <optional>
 
+#include "actors/core/founding_choice.h"
 #include "actors/core/lease_rules.h"
 #include "actors/core/space_policy.h"
 #include "actors/leader/address_check.h"
@@ -66,6 +67,10 @@ class leader {
     core::log_view log;
     std::map<node_id, peer_actor> peers;
     machine_state state;
+    // Founding ids: the one in the log, the committed one, and one for a cluster that needs one.
+    struct {
+      core::founding_id in_log, committed, unused;
+    } founding;
   };
 
   leader(handle::pointer self, options o);
@@ -112,7 +117,9 @@ class leader {
   void on_forgot(const forgot& m);
   purge_log on_snapshot_kept(const snapshot_kept& m) const;
   void compare_clocks() { time_.compare_clocks(now()), announce(); }
-  void announce() { followers_.announce({time_.known_offset(), space_.is_short()}); }
+  void announce() {
+    followers_.announce({time_.known_offset(), space_.is_short(), committed_founding_});
+  }
   void publish();
   void end(raft_errc why);
 
@@ -128,10 +135,14 @@ class leader {
   void start_change() { step_change(), watch(); }
   void step_change();
   void write_membership(const core::membership& wanted);
+  void append_membership(core::membership next);
   void follow(const std::map<node_id, peer_actor>& peers);
   void tend_members();
   void register_incarnations();
   void register_starts();
+  bool lacks_founding() const { return !protocol_.members().founding(); }
+  bool can_add_founding();
+  void announce_founding();
 
   // -- the timer and the end (handover.cc) --
   void start_transfer() { step_transfer(), watch(); }
@@ -171,6 +182,8 @@ class leader {
   core::leadership protocol_;
   core::log_view log_;
   core::registrar directories_;
+  core::founding_choice founding_{own_id(), options_.founding.in_log, options_.founding.unused};
+  core::founding_id committed_founding_ = options_.founding.committed;
   core::space_policy space_;
   timekeeper time_;
   core::lease_rules lease_;

@@ -50,7 +50,11 @@ void leader::step_change() {
 }
 
 void leader::write_membership(const core::membership& wanted) {
-  const auto next = core::with_founder(protocol_.members(), wanted, node().clock(now()));
+  append_membership(core::with_founder(protocol_.members(), wanted, node().clock(now())));
+}
+
+void leader::append_membership(core::membership next) {
+  next.set_founding(founding_.choose(protocol_.members(), protocol_.members_at().index));
   if (gathering_.has_entries()) seal(batch_kind::commands);
   // A copy from the time when this node was alone would serve alone, so growth counts as a start.
   if (protocol_.members().nodes().size() == 1 && next.nodes().size() > 1)
@@ -88,6 +92,7 @@ void leader::follow(const std::map<node_id, peer_actor>& peers) {
 // Called after each commit. Registers new data directories, takes the next step of a change,
 // finishes one that an earlier leader began, and leaves when this node is no voter any more.
 void leader::tend_members() {
+  announce_founding();
   register_incarnations();
   step_change();
   if (transfer_ || change_ || !protocol_.settled()) return;
@@ -97,7 +102,20 @@ void leader::tend_members() {
     leave();
   } else {
     register_starts();
+    if (!space_.is_full() && can_add_founding()) append_membership(protocol_.members());
   }
+}
+
+bool leader::can_add_founding() {
+  return lacks_founding() && founding_.choose(protocol_.members(), protocol_.members_at().index);
+}
+
+// An id that is not committed may be replaced by another leader's, so no node may rely on it.
+void leader::announce_founding() {
+  if (committed_founding_ || lacks_founding() || !protocol_.settled()) return;
+  committed_founding_ = protocol_.members().founding();
+  self_->send(options_.server, founding_committed{committed_founding_});
+  announce();
 }
 
 void leader::register_incarnations() {

@@ -167,7 +167,7 @@ void replicator::stream_snapshot() {
   recent_.clear();
   const snapshot_streamer::options o{options_.node,    options_.leader, self_,
                                      options_.peer,    options_.link,   options_.session,
-                                     options_.cluster, incarnation_};
+                                     options_.cluster, incarnation_,    options_.news.founding};
   const auto where = as_pool(self_->home_system(), options_.node->for_disk());
   streamer_ = spawn_at<snapshot_streamer, caf::linked>(*self_, where, o);
 }
@@ -206,6 +206,7 @@ void replicator::send(const core::progress::step& step, std::vector<batch_ptr> b
   request.committed = committed_;
   request.round = round_;
   request.cluster = options_.cluster;
+  request.founding = options_.news.founding;
   request.set_directory(options_.directory);
   request.incarnation = incarnation_;  // the membership may not have it yet
   if (const auto* t = options_.node->board->tracing()) request.traces = t->writes_in(batches);
@@ -284,7 +285,8 @@ void replicator::tell_leader(const core::append_reply& reply, instant sent) {
   const auto durable = matched ? reply.durable : log_id{};
   const auto started = matched ? reply.started : log_id{};
   const acked::follower_report report{reply.clock,   reply.clock_set_by, started,
-                                      reply.applied, reply.versions,     reply.disk_full};
+                                      reply.applied, reply.versions,     reply.disk_full,
+                                      reply.founding};
   self_->send(options_.leader, acked{options_.session, options_.peer, durable, sent, reply.round,
                                      incarnation_, reply.lease, reply.asleep, report});
 }

@@ -61,6 +61,7 @@ void snapshot_streamer::send(const core::chunk_cursor::piece& p) {
   m.to = options_.peer;
   m.session = options_.session;
   m.cluster = options_.cluster;
+  m.founding = options_.founding;
   m.incarnation = options_.incarnation;
   m.snapshot = from_->name();
   m.offset = p.offset;

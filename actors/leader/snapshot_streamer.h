@@ -39,6 +39,7 @@ class snapshot_streamer {
     core::session session;
     uint64_t cluster = 0;
     uint64_t incarnation = 0;  // of the peer
+    core::founding_id founding = {};
   };
 
   snapshot_streamer(handle::pointer self, options o);

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/core/log_view.h"
+#include "actors/messages/membership_codec.h"
 #include "proto/trace.h"
 #include "storage/try.h"
 
@@ -16,10 +17,38 @@ uint64_t cluster_of(storage::log_storage& log) {
   return first.ok() ? first->front()->checksum() : 0;
 }
 
+// The founding id of the log's committed memberships; 0 when they have none, or are purged.
+core::founding_id founding_of(storage::log_storage& log) {
+  core::founding_id found;
+  const auto memberships = log.memberships(log.purged().last.index.next());
+  if (!memberships.ok()) return found;
+  for (const auto& b : *memberships) {
+    const auto id = founding_in(*b->entries().begin());
+    if (id && b->last_index() <= log.committed()) found = id;
+  }
+  return found;
+}
+
+// The checksum of the log's batch that ends with `id`; 0 if it has none, or cannot read it.
+uint64_t checksum_at(storage::log_storage& log, const log_id& id) {
+  if (id == log.purged().last) return log.purged().checksum;
+  if (!holds(log, id)) return 0;
+  const auto found = log.read(id.index, byte_count(0));
+  return found.ok() && found->front()->last() == id ? found->front()->checksum() : 0;
+}
+
+// A checksum covers all entries before it, so it decides where the log has one.
+bool is_of_another_founding(storage::log_storage& log, const storage::snapshot_meta& snapshot) {
+  if (const auto own = checksum_at(log, snapshot.last.last)) return own != snapshot.last.checksum;
+  return core::are_different_foundings(founding_in(snapshot.membership), founding_of(log));
+}
+
 absl::Status check_cluster(storage::log_storage& log,
                            const std::optional<storage::snapshot_meta>& snapshot) {
   const auto cluster = cluster_of(log);
-  if (!snapshot || cluster == 0 || snapshot->cluster == cluster) return absl::OkStatus();
+  if (!snapshot) return absl::OkStatus();
+  if ((cluster == 0 || snapshot->cluster == cluster) && !is_of_another_founding(log, *snapshot))
+    return absl::OkStatus();
   return absl::FailedPreconditionError(
       absl::StrCat("the snapshot up to entry ", snapshot->last.last.index.value,
                    " (or the file snapshots/beginning, which names it) is of another cluster than "

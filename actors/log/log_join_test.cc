@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/messages/membership_codec.h"
 #include "storage/durable/durable_storage.h"
 #include "storage/env/memory_env.h"
 #include "storage/memory_storage.h"
@@ -129,6 +130,15 @@ TEST_F(log_join_test,
   EXPECT_TRUE(absl::IsDataLoss(find_beginning(log_, nullptr).status())) << "where nobody can help";
 }
 
+TEST_F(log_join_test, a_snapshot_that_ends_with_the_same_id_in_another_history_is_refused) {
+  ASSERT_TRUE(log_.purge(log_index(4)).ok());
+  for (const uint64_t end : {4, 7}) {
+    auto foreign = up_to(end);
+    foreign.last.checksum += 1;
+    EXPECT_TRUE(absl::IsFailedPrecondition(join(log_, foreign))) << end;
+  }
+}
+
 TEST_F(log_join_test, a_damaged_snapshot_of_another_cluster_is_refused_as_well) {
   storage::memory_env files;
   auto foreign = up_to(9);
@@ -138,6 +148,27 @@ TEST_F(log_join_test, a_damaged_snapshot_of_another_cluster_is_refused_as_well) 
   ASSERT_TRUE(snapshots->keep().ok());
   ASSERT_TRUE(snapshots->set_aside("it is damaged").ok());
   EXPECT_TRUE(absl::IsFailedPrecondition(find_beginning(log_, snapshots.get()).status()));
+}
+
+TEST(log_join_cluster_test, a_snapshot_of_another_founding_does_not_replace_a_committed_log) {
+  storage::memory_env files;
+  auto log =
+      *storage::durable_storage::open(files, {.dir = "data", .node = node_id(1), .incarnation = 5});
+  auto members = core::membership::of_majority({{node_id(1), "a"}});
+  const auto first = first_batch(members);
+  members.set_founding(core::founding_id(11));
+  batch_builder second;
+  second.add(encode_membership(members));
+  ASSERT_TRUE(log->append({{first, second.seal(batch_kind::membership, one, first->tail())}}).ok());
+  ASSERT_TRUE(log->sync().ok());
+  snapshot_meta ahead{{{one, log_index(9)}, 1}, {}, encode_membership(members), first->checksum()};
+  const auto own = ahead;
+  members.set_founding(core::founding_id(12));
+  ahead.membership = encode_membership(members);
+  EXPECT_TRUE(check_joint(*log, ahead).ok()) << "another leader may have replaced the second entry";
+  ASSERT_TRUE(log->note_committed(log_index(2)).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(check_joint(*log, ahead)));
+  EXPECT_TRUE(check_joint(*log, own).ok());
 }
 
 TEST(log_join_cluster_test, who_joined_by_a_snapshot_knows_its_cluster_without_it) {

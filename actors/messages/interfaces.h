@@ -26,7 +26,8 @@ using server_actor =
                        replies_to<configure>::with<done>, reacts_to<handing_over>,
                        reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
                        replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
-                       replies_to<stage>::with<staged>, reacts_to<make_room>, reacts_to<tick>>;
+                       replies_to<stage>::with<staged>, reacts_to<make_room>,
+                       reacts_to<founding_committed>, reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =

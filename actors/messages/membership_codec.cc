@@ -64,6 +64,7 @@ proto::Membership to_proto(const core::membership& members) {
   proto::Membership out;
   for (const auto& config : members.configs()) to_proto(config, out.add_configs());
   for (const auto& [id, member] : members.nodes()) to_proto(id, member, out.add_nodes());
+  out.set_founding(members.founding().value);
   return out;
 }
 
@@ -76,7 +77,9 @@ std::optional<core::membership> from_proto(const proto::Membership& message) {
   }
   std::map<node_id, core::member> nodes;
   for (const auto& node : message.nodes()) nodes.insert(from_proto(node));
-  return core::membership(std::move(configs), std::move(nodes));
+  core::membership members(std::move(configs), std::move(nodes));
+  members.set_founding(core::founding_id(message.founding()));
+  return members;
 }
 
 std::string encode_membership(const core::membership& members) {
@@ -89,9 +92,14 @@ std::optional<core::membership> decode_membership(std::string_view bytes) {
   return from_proto(message);
 }
 
+core::founding_id founding_in(std::string_view membership) {
+  return decode_membership(membership).value_or(core::membership()).founding();
+}
+
 batch_ptr first_batch(const core::membership& members, uint64_t group) {
   auto entry = to_proto(members);
   entry.set_group(group);
+  entry.clear_founding();  // the members may have been copied from another cluster
   batch_builder builder;
   builder.add(entry.SerializeAsString());
   return builder.seal(batch_kind::membership, leader_id{}, log_tail{});

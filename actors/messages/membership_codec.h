@@ -12,6 +12,8 @@ namespace troupe {
 
 std::string encode_membership(const core::membership& members);
 std::optional<core::membership> decode_membership(std::string_view bytes);
+// Of an encoded membership; 0 also if it cannot be decoded.
+core::founding_id founding_in(std::string_view membership);
 
 // The first batch of a cluster's log. It names no leader, so every node that is given the same
 // membership makes the same bytes. Its checksum is the cluster's id.

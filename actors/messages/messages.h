@@ -207,6 +207,7 @@ struct fetch_request {
   uint64_t cluster = 0;
   storage::missing_batches wanted;
   group_id group = {};
+  core::founding_id founding = {};  // as in vote_request
 };
 // The batches are those of storage::log_storage::find. Another cluster's member answers
 // not_allowed.
@@ -320,6 +321,7 @@ struct confirm {
 struct leader_news {
   std::optional<std::chrono::seconds> time_offset;
   bool use_reserve = false;
+  core::founding_id founding = {};
 
   bool operator==(const leader_news&) const = default;
 };
@@ -333,6 +335,7 @@ struct acked {
     log_index applied = {};
     core::version_offer versions = {};
     bool disk_full = false;
+    std::optional<core::founding_id> founding = {};
   };
 
   core::session session;
@@ -361,6 +364,11 @@ struct outvoted {
 struct led {
   log_index committed;
   std::optional<std::chrono::seconds> time_offset = {};  // as in append_request
+};
+// The leader has committed the first membership with this id. Its server does not follow the
+// commit index while the node leads.
+struct founding_committed {
+  core::founding_id id;
 };
 // The disk is full. The server purges the log up to the snapshot, and the machine makes a new one.
 struct make_room {};
@@ -513,7 +521,8 @@ struct status {
   machine_status machine = {};
   std::string client_address = {};  // node_config::client_address
   bool asleep = false;
-  std::string obstacle = {};  // why it would not take a write (board/health.h)
+  std::string obstacle = {};        // why it would not take a write (board/health.h)
+  core::founding_id founding = {};  // as in metrics
 };
 
 }  // namespace troupe

@@ -40,6 +40,9 @@ struct stage {
   uint64_t offset = 0;
   std::string bytes;
   uint64_t length = 0;  // as in core::snapshot_request
+  // To the sink, the node's own, which the snapshot must not contradict. To the server, the
+  // snapshot's.
+  core::founding_id founding = {};
 };
 struct staged {
   uint64_t wanted = 0;                          // the sink lacks the bytes from this offset on

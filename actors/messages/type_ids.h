@@ -53,7 +53,9 @@ using message_types = compat::type_list<
     // leader
     struct leader_news,
     // log
-    struct save_lease>;
+    struct save_lease,
+    // leader
+    struct founding_committed>;
 // clang-format on
 
 }  // namespace troupe

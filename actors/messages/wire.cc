@@ -66,6 +66,7 @@ void put(const core::vote_request& m, proto::VoteRequest* out) {
   if (m.voter.acknowledged) put(m.voter.acknowledged, out->mutable_voter_acknowledged());
   out->set_voter_founded(m.voter.founded.value);
   out->set_group(m.group.value);
+  out->set_founding(m.founding.value);
 }
 
 core::vote_request get(const proto::VoteRequest& in) {
@@ -74,6 +75,7 @@ core::vote_request get(const proto::VoteRequest& in) {
                        in.cluster(),       in.incarnation(), in.address()};
   m.voter = {in.voter_incarnation(), get(in.voter_acknowledged()), log_time(in.voter_founded())};
   m.group = group_id(in.group());
+  m.founding = core::founding_id(in.founding());
   return m;
 }
 
@@ -124,6 +126,7 @@ parts encode(const core::append_request& m) {
   h.set_use_reserve(m.use_reserve);
   h.set_group(m.group.value);
   h.set_sleep(m.sleep);
+  h.set_founding(m.founding.value);
   return with_batches(h, m.batches);
 }
 
@@ -150,6 +153,7 @@ bool decode(received bytes, core::append_request& m) {
     m.traces.push_back({get(write.batch()), get(write.context())});
   m.group = group_id(h.group());
   m.sleep = h.sleep();
+  m.founding = core::founding_id(h.founding());
   return take_batches(bytes, m.batches);
 }
 
@@ -172,6 +176,7 @@ parts encode(const core::append_reply& m) {
   if (m.versions != core::version_offer()) put(m.versions, h.mutable_versions());
   h.set_asleep(m.asleep);
   h.set_lease_ms(static_cast<uint32_t>(m.lease.count()));
+  if (m.founding) h.set_founding(m.founding->value);
   return only(h);
 }
 
@@ -195,6 +200,7 @@ bool decode(received bytes, core::append_reply& m) {
        h.disk_full()};
   m.asleep = h.asleep();
   m.lease = std::chrono::milliseconds(h.lease_ms());
+  if (h.has_founding()) m.founding = core::founding_id(h.founding());
   return true;
 }
 
@@ -228,11 +234,14 @@ void put(const fetch_request& m, proto::FetchRequest* out) {
   put(m.wanted.end.last, out->mutable_last());
   out->set_checksum(m.wanted.end.checksum);
   out->set_group(m.group.value);
+  out->set_founding(m.founding.value);
 }
 
 fetch_request get(const proto::FetchRequest& in) {
-  return {
-      in.cluster(), {log_index(in.after()), {get(in.last()), in.checksum()}}, group_id(in.group())};
+  return {in.cluster(),
+          {log_index(in.after()), {get(in.last()), in.checksum()}},
+          group_id(in.group()),
+          core::founding_id(in.founding())};
 }
 
 TROUPE_HEADER_ONLY(fetch_request, proto::FetchRequest)

@@ -312,6 +312,7 @@ void put(const status& m, proto::StatusReply* out) {
   out->set_client_address(m.client_address);
   out->set_asleep(m.asleep);
   out->set_obstacle(m.obstacle);
+  out->set_founding(m.founding.value);
 }
 
 std::optional<status> get(const proto::StatusReply& in) {
@@ -353,6 +354,7 @@ std::optional<status> get(const proto::StatusReply& in) {
                              p.last_ack_ms(), byte_count(p.in_flight_bytes()), get(p.snapshot())});
   m.asleep = in.asleep();
   m.obstacle = in.obstacle();
+  m.founding = core::founding_id(in.founding());
   return m;
 }
 

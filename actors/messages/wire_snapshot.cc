@@ -41,6 +41,7 @@ parts encode(const core::snapshot_request& m) {
   h.set_offset(m.offset);
   h.set_piece_checksum(checksum_of(m.bytes));
   h.set_length(m.length);
+  h.set_founding(m.founding.value);
   h.set_group(m.group.value);
   return {h.SerializeAsString(), {&m.bytes}};
 }
@@ -52,6 +53,7 @@ bool decode(received bytes, core::snapshot_request& m) {
   m = {node_id(h.to()),   get(h.session()), h.cluster(), h.incarnation(),
        get(h.snapshot()), h.offset(),       {},          h.length()};
   m.group = group_id(h.group());
+  m.founding = core::founding_id(h.founding());
   return take_chunk(bytes, h.piece_checksum(), m.bytes);
 }
 

@@ -124,6 +124,20 @@ TEST(wire, votes_arrive_as_they_were_sent) {
   EXPECT_EQ(b.time, a.time);
 }
 
+TEST(wire, the_founding_id_arrives_and_a_report_of_none_differs_from_no_report) {
+  const core::founding_id id(UINT64_MAX - 1);
+  auto append = some_append();
+  append.founding = id;
+  EXPECT_EQ(arrived(append, 2).founding, id);
+  EXPECT_EQ(arrived(core::vote_request{.founding = id}, 0).founding, id);
+  EXPECT_EQ(arrived(core::snapshot_request{.founding = id}, 1).founding, id);
+  EXPECT_EQ(arrived(fetch_request{.founding = id}, 0).founding, id);
+  EXPECT_EQ(arrived(status{.founding = id}, 0).founding, id);
+  for (const auto& report :
+       std::vector<std::optional<core::founding_id>>{{}, core::founding_id(), id})
+    EXPECT_EQ(arrived(core::append_reply{.founding = report}, 0).founding, report);
+}
+
 TEST(wire, an_append_arrives_with_the_bytes_of_its_batches) {
   auto q = some_append();
   q.time = log_time(12);

@@ -67,6 +67,7 @@ inline server_actor::behavior_type echo(server_actor::pointer self, node_id lead
       [](const outvoted&) {},
       [](const machine_state&) {},
       [](const make_room&) {},
+      [](const founding_committed&) {},
       [](const led&) {},
       [](const adopt&) { return peer_handles{}; },
       [](const handing_over&) {},

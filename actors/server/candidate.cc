@@ -84,6 +84,7 @@ void candidate::ask_anew() {
 // A voter that is not where this node looks for it may be where it said last.
 void candidate::ask(core::vote_request request) {
   request.address = node_.address;
+  request.founding = voter_.founding();
   // This value switches the founder guard off: the node may be out of date, so it stops no founder
   // before it has asked (whereabouts.h).
   request.voter.founded = core::member::moved;

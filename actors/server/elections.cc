@@ -33,7 +33,8 @@ caf::result<core::vote_reply> server::on_vote_request(const core::vote_request& 
     if (!leader_) sleep_.wake_leader(peers_);
     wake_group();
   }
-  if (m.cluster == voter_.cluster() && roster_.members().admits(m.from, m.incarnation, m.last))
+  if (m.cluster == voter_.cluster() && !voter_.is_foreign(m.founding) &&
+      roster_.members().admits(m.from, m.incarnation, m.last))
     peers_.hear(m.from, m.address);
   // A node that may not campaign asks nobody by itself. It finds a member that moved in this way,
   // and may need it to repair its log.
@@ -129,7 +130,11 @@ void server::lead() {
   o.cluster = voter_.cluster();
   o.stream = leader_.leaderships() + 1;
   o.members = peers_.located(located_members());
+  o.members.set_founding(roster_.members().founding());
   o.moved = o.members != roster_.members();
+  o.founding.committed = voter_.founding();
+  o.founding.in_log = founding_in_log();
+  o.founding.unused = core::founding_id((guard_.run() ^ voter_.incarnation()) | 1);
   o.membership_at = members_at_;
   o.tail = tail_;
   o.clock = clock_;

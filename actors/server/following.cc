@@ -20,6 +20,12 @@ std::string way_forward(const node_context& node, const core::append_request& m,
         "as if nothing had happened. ",
         node.policy->advice(node_policy::problem::replaced, plain));
   }
+  if (refusal.why == core::refusal_reason::another_founding) {
+    const auto plain = absl::StrCat(
+        "If this node's data is the outdated one: stop it, `ctl remove ", id,
+        "`, empty its directory, and start it with --join. Otherwise stop the other cluster");
+    return ". " + node.policy->advice(node_policy::problem::replaced, plain);
+  }
   if (refusal.why != core::refusal_reason::another_cluster) return "";
   const auto plain = absl::StrCat(
       "These are two clusters. Was one made by `ctl recover` (its data directory holds "
@@ -44,6 +50,13 @@ void describe(const node_context& node, instant now, core::append_reply& reply) 
   reply.versions = node.versions;
   reply.clock = clock.time;
   reply.clock_set_by = clock.since_start.set;
+}
+
+// As in append_reply.
+std::optional<core::founding_id> founding_report(const core::acceptor& voter,
+                                                 const core::roster& memberships) {
+  if (!voter.founding() && memberships.founding()) return std::nullopt;
+  return voter.founding();
 }
 
 }  // namespace
@@ -89,6 +102,7 @@ void server::show_news(const core::append_request& m, bool is_accepted) {
 void server::accept_append(const core::append_request& m, core::accepted_append accepted,
                            append_promise promise, instant at) {
   describe(node(), at, accepted.reply);
+  accepted.reply.founding = founding_report(voter_, roster_);
   accepted.reply.disk_full |= space_.is_full();
   if (space_.is_full())
     for (const auto& b : accepted.batches) space_.take(b->size());
@@ -111,6 +125,7 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
                         voter_.committed() < voter_.log().last().index &&
                         feed_.is_recent(at, node().apply_step()) && !feed_.is_awaited();
   write(m, std::move(accepted), std::move(promise));
+  learn_founding();
   if (!may_wait) hand_committed_over();
   if (campaigned || shown_leader_ != voter_.saved().leader) arm();
 }

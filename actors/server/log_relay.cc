@@ -119,7 +119,9 @@ void log_relay::fetch(size_t source) {
   const auto end = a.ends.back();
   if (end.last.index <= log.purged || log.last < end.last.index) return fetch(source + 1);
   const auto after = a.reached ? a.reached->index : a.receiver().purged;
-  self_->request(log.member.peer, timeout_.value(), fetch_request{voter_.cluster(), {after, end}})
+  self_
+      ->request(log.member.peer, timeout_.value(),
+                fetch_request{voter_.cluster(), {after, end}, {}, voter_.founding()})
       .then(
           [this, source, end](const fetch_reply& reply) {
             is_chain_to(end, reply.batches) ? on_fetched(source, reply.batches) : fetch(source + 1);
@@ -163,6 +165,7 @@ void log_relay::append(const log_id& previous, std::vector<batch_ptr> batches, H
   m.previous = previous;
   m.committed = a.goal.index;
   m.cluster = voter_.cluster();
+  m.founding = voter_.founding();
   m.set_directory(members().directory_of(to));
   m.batches = std::move(batches);
   m.time_offset.reset();

@@ -72,7 +72,9 @@ void log_repairer::ask_next(search s) {
   if (hears_leader()) return again_later();
   const auto from = s.left.back();
   s.left.pop_back();
-  self_->request(from.peer, timeout_.value(), fetch_request{voter_.cluster(), s.missing})
+  self_
+      ->request(from.peer, timeout_.value(),
+                fetch_request{voter_.cluster(), s.missing, {}, voter_.founding()})
       .then([this, s, from](const fetch_reply& reply) { on_reply(s, from, reply); },
             [this, s](const caf::error& e) {
               timeout_.on_error(e);

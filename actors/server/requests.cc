@@ -29,7 +29,8 @@ caf::result<outcome> server::on_read(const read& m) {
 // -- other nodes ----------------------------------------------------------------------------------
 
 caf::result<fetch_reply> server::on_fetch_request(const fetch_request& m) {
-  if (m.cluster == 0 || m.cluster != voter_.cluster()) return make_error(raft_errc::not_allowed);
+  if (m.cluster == 0 || m.cluster != voter_.cluster() || voter_.is_foreign(m.founding))
+    return make_error(raft_errc::not_allowed);
   auto promise = self_->make_response_promise<fetch_reply>();
   self_->request(node().store, caf::infinite, find_batches{m.wanted, log_repairer::piece})
       .then(

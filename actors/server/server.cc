@@ -120,6 +120,7 @@ void server::start(const log_state& s) {
     voter_.on_committed(saved);
     self_->send(options_.machine, apply{saved, feed_.take_until(saved, now()), {}, false});
   }
+  learn_founding();
   if (s.missing) {
     know_others();
     settle();
@@ -170,6 +171,23 @@ void server::refresh(const log_state& s) {
   voter_.on_joined(s.joined);
   roster_ = core::roster(s.memberships);
   adopt_membership();
+  learn_founding();
+}
+
+// Call it when the commit index has grown.
+void server::learn_founding() {
+  if (!voter_.founding()) on_founding(roster_.founding_up_to(voter_.committed()));
+}
+
+// Committed or not. After a restart the node may not know of the commit yet.
+core::founding_id server::founding_in_log() const {
+  return voter_.founding() ? voter_.founding() : roster_.founding();
+}
+
+void server::on_founding(core::founding_id committed) {
+  if (!committed) return;
+  voter_.on_founding(committed);
+  node().board->post([&](metrics& m) { m.founding = committed; });
 }
 
 void server::note_membership(const core::accepted_append& written) {
@@ -296,6 +314,7 @@ server_actor::behavior_type server::behavior() {
       [this](const handing_over& m) { leader_.transfer_to(m.to); },
       [this](const outvoted& m) { on_outvoted(m); },
       [this](const led& m) { on_led(m); },
+      [this](const founding_committed& m) { on_founding(m.id); },
       [this](const snapshot_kept& m) { compactor_.on_snapshot_kept(m); },
       [this](const make_room&) { compactor_.free_space(); },
       [this](const machine_state& m) { on_machine_state(m); },

@@ -86,6 +86,9 @@ class server {
   void settle();
   void note_membership(const core::accepted_append& written);
   void adopt_membership();
+  void learn_founding();
+  core::founding_id founding_in_log() const;
+  void on_founding(core::founding_id committed);
   peer_table::finder finder();
   core::membership located_members() const { return whereabouts_.relocated(roster_.members()); }
   caf::result<peer_handles> on_adopt(const adopt& m);
@@ -131,7 +134,7 @@ class server {
   void install(const storage::snapshot_meta& meta, core::snapshot_reply reply,
                snapshot_promise promise);
   caf::result<staged> on_stage(const stage& m);
-  void stage_for_program(const stage& m, caf::typed_response_promise<staged> promise);
+  void stage_for_program(stage m, caf::typed_response_promise<staged> promise);
   void install_fetched(const storage::snapshot_meta& meta, std::function<void(bool)> next);
   void begin_behind(const storage::snapshot_meta& meta, std::function<void(bool)> next);
   void on_machine_state(const machine_state& m);

@@ -100,7 +100,7 @@ void snapshot_fetcher::on_no_piece(uint64_t offset, const caf::error& e) {
 void snapshot_fetcher::keep(uint64_t offset, std::string bytes) {
   self_
       ->request(options_.sink, caf::infinite,
-                stage{options_.cluster, snapshot_, offset, std::move(bytes), 0})
+                stage{options_.cluster, snapshot_, offset, std::move(bytes), 0, options_.founding})
       .then([this, offset](const staged& s) { on_staged(s, offset); },
             [this](const caf::error&) { ask_next_member(); });
 }

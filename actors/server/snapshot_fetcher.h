@@ -23,8 +23,9 @@ class snapshot_fetcher {
   static constexpr const char* actor_name = "snapshot_fetcher";
   using handle = snapshot_fetcher_actor;
   struct options {
-    uint64_t cluster = 0;  // the snapshot must be of this cluster
-    log_index least;       // a snapshot that ends before this entry is of no use
+    uint64_t cluster = 0;        // the snapshot must be of this cluster
+    core::founding_id founding;  // and not of another founding
+    log_index least;             // a snapshot that ends before this entry is of no use
     // Nor is one that a greater leader wrote: this node would have to save that leader's vote
     // first.
     leader_id greatest;

@@ -45,7 +45,7 @@ void server::stage_piece(const core::snapshot_request& m, core::snapshot_reply r
   }
   self_
       ->request(node().sink, caf::infinite,
-                stage{m.cluster, m.snapshot, m.offset, m.bytes, m.length})
+                stage{m.cluster, m.snapshot, m.offset, m.bytes, m.length, voter_.founding()})
       .then(
           [this, reply, promise](const staged& s) mutable {
             reply.verdict = core::verdict::matched;
@@ -83,6 +83,7 @@ void server::begin_behind(const storage::snapshot_meta& meta, std::function<void
             if (!leader_) {
               refresh(s);
               voter_.on_committed(upto);
+              learn_founding();
               feed_.clear();
             }
             self_->send(options_.machine, load_snapshot{});
@@ -123,6 +124,8 @@ caf::result<staged> server::on_stage(const stage& m) {
   if (!node().sink) return make_error(raft_errc::not_allowed);
   if (leader_ || founder_.at_work()) return make_error(raft_errc::not_ready);
   if (voter_.cluster() != 0 && voter_.cluster() != m.cluster) return make_error(raft_errc::invalid);
+  if (core::are_different_foundings(founding_in_log(), m.founding))
+    return make_error(raft_errc::invalid);
   sleep_.wake();
   auto promise = self_->make_response_promise<staged>();
   const auto& writer = m.snapshot.last.leader;
@@ -135,7 +138,7 @@ caf::result<staged> server::on_stage(const stage& m) {
   return promise;
 }
 
-void server::stage_for_program(const stage& m, caf::typed_response_promise<staged> promise) {
+void server::stage_for_program(stage m, caf::typed_response_promise<staged> promise) {
   const auto on_staged = [this, promise](const staged& s) mutable {
     if (!s.whole) return static_cast<void>(promise.deliver(s));
     if (voter_.cluster() != 0 && voter_.cluster() != s.whole->cluster)
@@ -147,9 +150,9 @@ void server::stage_for_program(const stage& m, caf::typed_response_promise<stage
         promise.deliver(make_error(raft_errc::busy));
     });
   };
-  self_->request(node().sink, caf::infinite, m).then(on_staged, [promise](caf::error& e) mutable {
-    promise.deliver(std::move(e));
-  });
+  m.founding = founding_in_log();  // the sender may not have known the snapshot's
+  self_->request(node().sink, caf::infinite, std::move(m))
+      .then(on_staged, [promise](caf::error& e) mutable { promise.deliver(std::move(e)); });
 }
 
 }  // namespace troupe

@@ -72,6 +72,7 @@ void state_repairer::fetch() {
   if (others.empty() || voter_.cluster() == 0) return end_node();
   snapshot_fetcher::options o;
   o.cluster = voter_.cluster();
+  o.founding = voter_.founding();
   o.least = std::max(voter_.log().purged().index, node_.facts->server.purged.load());
   if (state_.because != machine_state::cause::lost)
     o.least = std::max({o.least, state_.reached.next(), ordered_at_});

@@ -23,6 +23,7 @@ std::vector<core::vote_request> announcements(const node_context& node, const co
   for (auto& call : calls) {
     call.incarnation = voter.incarnation();
     call.address = node.address;
+    call.founding = voter.founding();
     call.voter = {};  // this node may be out of date, so it has no directory refused
   }
   return calls;

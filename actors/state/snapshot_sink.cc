@@ -2,6 +2,7 @@
 
 #include "actors/core/pace.h"
 #include "actors/messages/compression.h"
+#include "actors/messages/membership_codec.h"
 #include "actors/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
@@ -139,13 +140,16 @@ absl::Status snapshot_sink::add(const stage& m) {
 }
 
 // All bytes are there.
-caf::result<staged> snapshot_sink::conclude(uint64_t cluster) {
+caf::result<staged> snapshot_sink::conclude(const stage& m) {
   const auto name = received_->name;
   if (auto s = received_->part->finish(); !s.ok()) return fail(s);
   const auto meta = store_->verify(name);
   if (!meta.ok()) return fail(meta.status());
-  if (meta->cluster != cluster)
-    return fail(absl::FailedPreconditionError("it is of another cluster"));
+  if (meta->cluster != m.cluster ||
+      core::are_different_foundings(founding_in(meta->membership), m.founding)) {
+    fail(absl::FailedPreconditionError("it is of another cluster"));
+    return make_error(raft_errc::invalid);
+  }
   if (auto s = keep(); !s.ok()) return fail(s);
   return staged{name.size, *meta};
 }
@@ -158,7 +162,7 @@ caf::result<staged> snapshot_sink::on_stage(const stage& m) {
   if (auto s = add(m); !s.ok()) return fail(s);
   const auto& part = *received_->part;
   const bool asks_to_install = m.bytes.empty() && m.offset == m.snapshot.size;
-  if (asks_to_install && part.size() == m.snapshot.size) return conclude(m.cluster);
+  if (asks_to_install && part.size() == m.snapshot.size) return conclude(m);
   return staged{part.size(), {}};
 }
 

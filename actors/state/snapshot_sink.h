@@ -60,7 +60,7 @@ class snapshot_sink {
   caf::result<staged> on_stage(const stage& m);
   absl::Status begin_to_receive(const snapshot_name& name);
   absl::Status add(const stage& m);
-  caf::result<staged> conclude(uint64_t cluster);
+  caf::result<staged> conclude(const stage& m);
 
   // -- reading --
   caf::result<opened_snapshot> on_open();

@@ -103,12 +103,20 @@ class UpgradeTest(unittest.TestCase):
         self.assertTrue(said.startswith('equal' if complete else 'incomplete'), (code, said))
         self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 2'), upgraded)
 
+    def await_founding_id(self) -> str:
+        nodes.await_until('all have a founding id',
+                          lambda: all('founding_id' in node.status() for node in self.cluster))
+        founding_id, = {node.status()['founding_id'] for node in self.cluster}
+        return str(founding_id)
+
     def check_switch(self) -> None:
         """Until the switch a node can go back to the older program; after it, no more."""
         first, last = self.cluster[0], self.cluster[-1]
         if self.older_has_expiry:  # 6c8345e does not read batches with a time
             self.replace(last, f'{OLDER}/node')
             self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
+            self.lead(last)  # it registers the next start in a membership without the founding id
+            self.replace(first)
             self.replace(last)
         gated: list[tuple[str | int, ...]] = [('HSETEX', 'fields', 'EX', 100, 'FIELDS', 1, 'f', 1)]
         if not self.older_has_versions:
@@ -146,7 +154,9 @@ class UpgradeTest(unittest.TestCase):
             self.assertEqual(ctl.run(node.raft_port, 'members')[0], ctl.DONE)
             self.check_states(count)
             print(f'{count} of 3 nodes are upgraded', flush=True)
+        founding_id = self.await_founding_id()
         self.check_switch()
+        self.assertEqual(self.await_founding_id(), founding_id)
         stop.set()
         running.finish()
         load.check_writes(self, self.cluster, running.writers)

@@ -61,14 +61,18 @@ class StoredData(Case):
         """It replies as the release did, takes a write, and has both after a restart."""
         node = nodes.one_node(self)
         node.flags += [f'--data_dir={data}', f'--machine={machine}']
+        founding_ids = set()
         for run in 1, 2:
             node.start()
             for words, reply in json.loads((data / 'replies.json').read_text()):
                 self.assertEqual(node.call(*words), reply, words)
             self.assertEqual(node.call('INCR', 'runs'), run)
+            nodes.await_until('the cluster has an id', lambda: 'founding_id' in node.status())
+            founding_ids.add(node.status()['founding_id'])
             # A state that did not open would be replaced, and give the same replies.
             self.assertNotIn('rebuilding', node.log())
             self.assertEqual(node.stop()[0], 0)
+        self.assertEqual(len(founding_ids), 1)
 
     def check_release(self, release, magic):
         with self.subTest('the snapshot in memory'):

@@ -1,5 +1,6 @@
 // Data directories that operators copy, roll back, lose or restore. A copy and its original never
 // both act as one member, and only a node's own cluster can stop it.
+#include "testing/earlier_cluster.h"
 #include "testing/impostor.h"
 #include "testing/scenes/members_scene.h"
 
@@ -364,6 +365,50 @@ TEST_F(copies_test, a_refused_copy_becomes_a_separate_cluster_that_nothing_stops
   s.run_for(10s);
   EXPECT_EQ(write_at(separate), raft_errc::none) << separate.failure();
   EXPECT_TRUE(s.write_somewhere(5s));
+}
+
+// -- an earlier cluster at the same addresses -----------------------------------------------------
+
+TEST_F(copies_test,
+       the_directory_of_an_earlier_cluster_stays_refused_when_its_node_is_added_again) {
+  auto& s = play(3, 3);
+  const auto id = a_follower();
+  const auto files = copy_of(id);
+  ASSERT_EQ(make_earlier_directory(s.nodes(), id, *files), absl::OkStatus());
+  auto& earlier = launch_in_place(id, files);
+  ASSERT_EQ(order(change(kind::remove_voters, {id.value})), raft_errc::none) << reply_.why;
+  const auto term = s.term_of(leader_);
+  ASSERT_EQ(order(change(kind::add_nodes, {id.value})), raft_errc::none) << reply_.why;
+  s.run_for(2s);
+  ASSERT_EQ(earlier.handle().metrics().cluster, s.nodes().voter_of(leader_).cluster());
+  const auto peers = s.of(leader_).replication;
+  EXPECT_EQ(std::ranges::find(peers, id, &status::peer::id)->state, "refuses");
+  EXPECT_EQ(s.term_of(leader_), term);
+  EXPECT_EQ(earlier.failure(), "");
+}
+
+TEST_F(copies_test, the_backup_of_an_earlier_cluster_changes_no_member) {
+  auto& s = play(3, 3);
+  s.run_for(1s);
+  for (const bool stream_has_founding : {true, false}) {
+    install_earlier_backup(s.nodes(), a_follower(), stream_has_founding);
+    s.run_for(1s);
+    EXPECT_EQ(s.of(a_follower()).snapshot, log_index());
+  }
+}
+
+TEST_F(copies_test, a_node_repairs_its_log_only_from_its_own_founding) {
+  auto& s = play(3, 3);
+  s.run_for(1s);
+  const auto& voter = s.nodes().voter_of(a_follower());
+  const auto batches_for = [&](core::founding_id founding) {
+    const fetch_request all{voter.cluster(), {{}, {voter.log().last()}}, {}, founding};
+    const auto reply = s.ask<fetch_request, fetch_reply>(leader_, all, 1s);
+    s.run_for(2s);
+    return reply->value().batches.size();
+  };
+  EXPECT_GT(batches_for(voter.founding()), 0u);
+  EXPECT_EQ(batches_for(voter.founding().next()), 0u);
 }
 
 }  // namespace

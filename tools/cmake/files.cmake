@@ -25,6 +25,7 @@ set(troupe_library_units
     actors/core/disjoint.cc
     actors/core/election_rules.cc
     actors/core/election_timer.cc
+    actors/core/founding_choice.cc
     actors/core/invariants.cc
     actors/core/log_view.cc
     actors/core/member_change.cc
@@ -292,6 +293,7 @@ set(troupe_kit_units
     testing/watched_storage.cc
     testing/world.cc"
   "testing/cluster.cc
+    testing/earlier_cluster.cc
     testing/host_site.cc
     testing/impostor.cc
     testing/node_site.cc
@@ -408,6 +410,7 @@ set(troupe_headers
   "actors/core/election_rules.h"
   "actors/core/election_timer.h"
   "actors/core/founding.h"
+  "actors/core/founding_choice.h"
   "actors/core/invariants.h"
   "actors/core/leadership.h"
   "actors/core/lease_rules.h"
@@ -734,6 +737,7 @@ set(troupe_headers
   "testing/client.h"
   "testing/cluster.h"
   "testing/dice.h"
+  "testing/earlier_cluster.h"
   "testing/faulty_link.h"
   "testing/group.h"
   "testing/groups/other_groups.h"

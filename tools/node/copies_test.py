@@ -74,6 +74,30 @@ class CopiesTest(unittest.TestCase):
         first.flags.append(f'--join={join}')
         self.assertEqual(first.start().call('GET', 'lock'), 'held')
 
+    def test_a_directory_of_an_earlier_cluster_at_the_same_addresses_is_refused(self):
+        cluster = nodes.three_nodes(self)
+        first, _, third = cluster
+        self.assertEqual(third.call('SET', 'cluster', 'earlier'), 'OK')
+        for node in cluster:
+            node.stop()
+        earlier = copy_of(self, third)
+        for node in cluster:
+            node.wipe()
+            node.launch()
+        for node in cluster:
+            node.await_ready()
+        self.assertEqual(first.call('SET', 'cluster', 'later'), 'OK')
+        ctl.do(first, 'remove', '3')
+        third.stop()
+        third.wipe()
+        shutil.copytree(f'{earlier.directory}/.local', f'{third.directory}/.local',
+                        dirs_exist_ok=True)
+        third.launch()
+        ctl.run(first.raft_port, 'add-learner', '3', f'127.0.0.1:{third.raft_port}', timeout=2)
+        third.await_said('another cluster that was set up with the same addresses')
+        self.assertNotEqual(ctl.run(first.raft_port, 'health')[0], ctl.DONE)
+        self.assertEqual(first.call('GET', 'cluster'), 'later')
+
     def test_no_node_of_a_cluster_from_ctl_init_bootstraps_on_an_empty_disk(self):
         cluster = [nodes.member(self, number) for number in (1, 2)]
         first, second = cluster

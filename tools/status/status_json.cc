@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_cat.h"
 #include "actors/board/metrics.h"
 #include "actors/core/quorum_text.h"
 #include "proto/text_of.h"
@@ -114,6 +115,7 @@ std::string status_json(const status& s, const std::string& machine) {
               {"version", s.version}};
   if (s.time_offset.count() != 0) out["time_offset_s"] = s.time_offset.count();
   if (is_wrong_clock(s.clock_skew)) out["clock_skew_s"] = s.clock_skew.count();
+  if (s.founding) out["founding_id"] = absl::StrCat(absl::Hex(s.founding.value, absl::kZeroPad16));
   if (s.usage) out["usage"] = usage_json(*s.usage);
   if (s.disk) out["disk"] = disk(s.disk);
   if (!s.obstacle.empty()) out["write_obstacle"] = s.obstacle;

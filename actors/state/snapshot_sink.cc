@@ -147,7 +147,7 @@ caf::result<staged> snapshot_sink::conclude(const stage& m) {
   if (!meta.ok()) return fail(meta.status());
   if (meta->cluster != m.cluster ||
       core::are_different_foundings(founding_in(meta->membership), m.founding)) {
-    fail(absl::FailedPreconditionError("it is of another cluster"));
+    static_cast<void>(fail(absl::FailedPreconditionError("it is of another cluster")));
     return make_error(raft_errc::invalid);
   }
   if (auto s = keep(); !s.ok()) return fail(s);

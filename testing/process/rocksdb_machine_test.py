@@ -77,7 +77,8 @@ class RocksdbMachineTest(unittest.TestCase):
     def test_a_node_that_was_stopped_has_nothing_to_apply(self):
         node = self.alone()
         write(node, 'key', 100)
-        applied = node.status()['applied_index']
+        # `applied_index` may be updated after the reply to the last write.
+        applied = node.status()['committed_index']
         node.stop()
         node.start()
         self.assertEqual(held_at_start(node), applied)

@@ -42,6 +42,7 @@ class UpgradeTest(unittest.TestCase):
         self.cluster = nodes.several_nodes(self, 3, *FLAGS, program=f'{OLDER}/node')
         self.older_has_expiry = self.expire_with(nodes.await_leader(self.cluster)) == 'OK'
         self.older_has_versions = 'supports versions' in ctl.do(self.cluster[0], 'versions')
+        self.older_has_version_2 = 'versions 0 to 2' in ctl.do(self.cluster[0], 'versions')
 
     def lead(self, node: nodes.Node) -> None:
         """Makes this node the leader, by either version of ctl."""
@@ -101,7 +102,8 @@ class UpgradeTest(unittest.TestCase):
         code, said, *_ = ctl.run(port, 'check')
         complete = upgraded == 3 or self.older_has_versions
         self.assertTrue(said.startswith('equal' if complete else 'incomplete'), (code, said))
-        self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 2'), upgraded)
+        self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 2'),
+                         3 if self.older_has_version_2 else upgraded)
 
     def await_founding_id(self) -> str:
         nodes.await_until('all have a founding id',
@@ -114,10 +116,13 @@ class UpgradeTest(unittest.TestCase):
         first, last = self.cluster[0], self.cluster[-1]
         if self.older_has_expiry:  # 6c8345e does not read batches with a time
             self.replace(last, f'{OLDER}/node')
-            self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
+            if not self.older_has_version_2:
+                self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
             self.lead(last)  # it registers the next start in a membership without the founding id
             self.replace(first)
             self.replace(last)
+        if self.older_has_version_2:
+            return  # there is no version to switch to
         gated: list[tuple[str | int, ...]] = [('HSETEX', 'fields', 'EX', 100, 'FIELDS', 1, 'f', 1)]
         if not self.older_has_versions:
             gated += [('EVAL', 'return 1', 0), ('XADD', 'stream', '*', 'f', 'v')]

@@ -51,7 +51,8 @@ class Commands:
         every_key = [f'key{i}' for i in range(12)] + [f'list{i}' for i in range(4)]
         watched = c.one_of(every_key, [c.key(), c.key()])
         change = c.one_of(self.one(), self.one(), self.one(), ('UNWATCH',))
-        # In Redis these fail a transaction only if a watched key exists (tools/docs/commands.md).
+        # In Redis these fail a transaction only if a watched key exists
+        # (tools/docs/redis-differences.md).
         create = [('SET', watched[0], 1)] if change[0] in ('FLUSHDB', 'SWAPDB') else []
         return [*create, ('WATCH', *watched), ('TYPE', c.key()), change,
                 ('MULTI',), self.one(), self.one(), c.one_of(('EXEC',), ('DISCARD',))]

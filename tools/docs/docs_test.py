@@ -136,8 +136,8 @@ class DocsTest(unittest.TestCase):
         self.assertIn('troupe_info', exported)
         self.assertEqual(exported, listed)
 
-    def test_the_differences_name_tests_and_mutants_that_exist(self):
-        page = self.tree['tools/docs/differences.md']
+    def test_the_safety_arguments_name_tests_and_mutants_that_exist(self):
+        page = self.tree['tools/docs/differences.md'] + self.tree['actors/core/README.md']
         code = re.sub(r'\s', '', ''.join(text for path, text in self.tree.items()
                                          if path.endswith('_test.cc')))
         tests = [f'({suite},{name})' for suite, name in re.findall(r'`(\w+_test)\.(\w+)`', page)]

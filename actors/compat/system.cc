@@ -32,10 +32,7 @@ class start_hook final : public caf::thread_hook {
  public:
   explicit start_hook(start_function start) : start_(std::move(start)) {}
 
-  // The system's constructor was given a mutable config.
-  void init(caf::actor_system& system) override {
-    start_(const_cast<caf::actor_system_config&>(system.config()));
-  }
+  void init(caf::actor_system& system) override { start_(system); }
 #if TROUPE_CAF_1
   void thread_started(caf::thread_owner /*owner*/) override {}
 #else
@@ -117,24 +114,12 @@ class exit_hook final : public caf::group_module {
   bool stopped_ = false;
 };
 
-// The factory of a group module is not told its system. A thread hook is, and earlier.
-class system_finder final : public caf::thread_hook {
- public:
-  explicit system_finder(std::shared_ptr<caf::actor_system*> found) : found_(std::move(found)) {}
-
-  void init(caf::actor_system& system) override { *found_ = &system; }
-  void thread_started() override {}
-  void thread_terminates() override {}
-
- private:
-  std::shared_ptr<caf::actor_system*> found_;
-};
-
 }  // namespace
 
+// The factory of a group module is not told its system, so it learns that at the start.
 void prepare(caf::actor_system_config& config) {
   const auto system = std::make_shared<caf::actor_system*>();
-  config.add_thread_hook<system_finder>(system);
+  at_start(config, [system](caf::actor_system& started) { *system = &started; });
   config.group_module_factories.emplace_back([system] { return new exit_hook(**system); });
 }
 

@@ -34,9 +34,8 @@ inline constexpr char quick_actors_setting[] = "caf.scheduler.troupe-quick-actor
 // False for the system of a simulation (virtual_system.h).
 bool has_threads(caf::actor_system& system);
 
-// Each system with this config calls `start` before it loads its modules. The config owns `start`,
-// and is passed to it because it may have been moved since.
-using start_function = std::function<void(caf::actor_system_config&)>;
+// Each system with this config calls `start` before it loads its modules. The config owns `start`.
+using start_function = std::function<void(caf::actor_system&)>;
 void at_start(caf::actor_system_config& config, start_function start);
 
 // The system's destructor calls `stop` when the program's actors have exited, and before scheduler

@@ -1,5 +1,6 @@
 #include "actors/network/middleman_certificates.h"
 
+#include <exception>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -73,7 +74,7 @@ class openssl_file_watcher {
  private:
   // Handshakes fail during a renewal, so it begins only when the middleman is not blocked.
   void on_tick() {
-    const auto is_due = files_->prepare_renewal();
+    const auto is_due = prepare_renewal();
     const bool is_news = std::exchange(last_status_, is_due.status()) != is_due.status();
     if (is_news && !is_due.ok())
       TROUPE_EVENT(warn) << "the old certificate stays in use: " << is_due.status().message();
@@ -81,6 +82,14 @@ class openssl_file_watcher {
       after_readers(&openssl_file_watcher::begin_renewal);
     else
       check_later();
+  }
+
+  absl::StatusOr<bool> prepare_renewal() {
+    try {
+      return files_->prepare_renewal();
+    } catch (const std::exception& e) {
+      return absl::InternalError(e.what());
+    }
   }
 
   void begin_renewal() {
@@ -117,7 +126,9 @@ class openssl_file_watcher {
 void pin_openssl_files(caf::actor_system_config& config,
                        bool (*is_wanted)(const caf::actor_system_config&)) {
   std::shared_ptr<pinned_files> files;
-  compat::at_start(config, [is_wanted, files](caf::actor_system_config& started) mutable {
+  compat::at_start(config, [is_wanted, files](caf::actor_system& system) mutable {
+    // The system's constructor was given a mutable config, which may have been moved since this call.
+    auto& started = const_cast<caf::actor_system_config&>(system.config());
     if (!files && is_wanted(started)) files = pin(started);
     // Another system with this config may have the watcher.
     if (files.use_count() == 1) unwatched_copies::instance().put(started, files);

@@ -115,6 +115,7 @@ set(troupe_library_units
   "actors/network/tls/caf_module.cc
     actors/network/tls/certificates.cc
     actors/network/tls/faults.cc
+    actors/network/tls/pem_files.cc
     actors/network/tls/pinned_files.cc
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"

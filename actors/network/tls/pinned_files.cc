@@ -13,7 +13,7 @@
 #include <openssl/ssl.h>
 
 #include "absl/strings/str_cat.h"
-#include "actors/network/tls/faults.h"
+#include "actors/network/tls/pem_files.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -32,6 +32,20 @@ absl::StatusOr<std::string> read_pem_file(const std::string& path) {
       return absl::InvalidArgumentError(path + ": it is larger than 16 MiB");
   }
   return content;
+}
+
+std::unique_ptr<SSL_CTX, decltype(&::SSL_CTX_free)> empty_context() {
+  return {::SSL_CTX_new(::TLS_method()), ::SSL_CTX_free};
+}
+
+// Whether CAF can load these files. It does not check that the key belongs to the certificate.
+bool loads_beside(const std::string& key, const std::string& certificate) {
+  const auto context = empty_context();
+  const bool loads =
+      context && ::SSL_CTX_use_certificate_chain_file(context.get(), certificate.c_str()) == 1 &&
+      ::SSL_CTX_use_PrivateKey_file(context.get(), key.c_str(), SSL_FILETYPE_PEM) == 1;
+  ::ERR_clear_error();
+  return loads;
 }
 
 // Empty if OpenSSL lacks the algorithm.
@@ -91,7 +105,7 @@ absl::StatusOr<std::unique_ptr<pinned_files>> pinned_files::load(tls_files origi
                                                                  std::string passphrase) {
   std::unique_ptr<pinned_files> made(new pinned_files(std::move(originals), std::move(passphrase)));
   TROUPE_TRY_LET(made->in_use_, made->copy_originals());
-  TROUPE_TRY(made->check(made->paths(), /*must_match=*/true));
+  TROUPE_TRY(made->check(*made->in_use_));
   return made;
 }
 
@@ -111,26 +125,11 @@ absl::StatusOr<std::unique_ptr<pinned_files::copies>> pinned_files::copy_origina
   return made;
 }
 
-// Loads the files as CAF does.
-absl::Status pinned_files::check(const tls_files& files, bool must_match) {
-  const auto fault_of = [](const std::string& file, const std::string& why) {
-    ::ERR_clear_error();
-    return absl::InvalidArgumentError(absl::StrCat(file, ": ", why));
-  };
-  ::ERR_clear_error();
-  const std::unique_ptr<SSL_CTX, decltype(&::SSL_CTX_free)> context(::SSL_CTX_new(::TLS_method()),
-                                                                    ::SSL_CTX_free);
+absl::Status pinned_files::check(const copies& c) {
+  const auto context = empty_context();
   if (!context) return absl::ResourceExhaustedError("no memory for TLS");
   ::SSL_CTX_set_default_passwd_cb_userdata(context.get(), passphrase_.data());
-  if (::SSL_CTX_use_certificate_chain_file(context.get(), files.certificate.c_str()) != 1)
-    return fault_of(originals_.certificate, file_fault("certificate"));
-  if (::SSL_CTX_use_PrivateKey_file(context.get(), files.key.c_str(), SSL_FILETYPE_PEM) != 1 ||
-      (must_match && ::SSL_CTX_check_private_key(context.get()) != 1))
-    return fault_of(originals_.key, "it has no usable key for " + originals_.certificate);
-  if (!files.authorities.empty() &&
-      ::SSL_CTX_load_verify_file(context.get(), files.authorities.c_str()) != 1)
-    return fault_of(originals_.authorities, file_fault("certificate"));
-  return absl::OkStatus();
+  return load_pem_files(context.get(), paths_of(c), originals_);
 }
 
 // OpenSSL compares a key only with a certificate of the same algorithm. So one of three algorithms
@@ -140,14 +139,14 @@ absl::StatusOr<std::unique_ptr<pinned_files::memory_file>> pinned_files::make_pl
   for (const char* algorithm : {"ED448", "ED25519", "EC"}) {
     auto key = std::make_unique<memory_file>();
     TROUPE_TRY(key->create(generate_key(algorithm, "P-256")));
-    const auto loads_beside = [&](const copies& c) {
-      return check({c.certificate.path(), key->path(), ""}, /*must_match=*/false).ok();
-    };
-    if (loads_beside(*in_use_) && loads_beside(next)) return key;
+    if (loads_beside(key->path(), in_use_->certificate.path()) &&
+        loads_beside(key->path(), next.certificate.path()))
+      return key;
   }
   return absl::FailedPreconditionError("OpenSSL cannot generate a key of another algorithm");
 }
 
+// Compares contents and not times: a renewal fails handshakes, so a touched file must not cause one.
 bool pinned_files::are_originals_unchanged() const {
   const auto is_like = [](const std::string& path, const memory_file& copy) {
     const auto content = read_pem_file(path);
@@ -161,7 +160,7 @@ bool pinned_files::are_originals_unchanged() const {
 absl::StatusOr<bool> pinned_files::prepare_renewal() {
   if (are_originals_unchanged()) return false;
   TROUPE_TRY_LET(auto next, copy_originals());
-  TROUPE_TRY(check(paths_of(*next), /*must_match=*/true));
+  TROUPE_TRY(check(*next));
   if (next->key.content() != in_use_->key.content()) {
     TROUPE_TRY_LET(placeholder_key_, make_placeholder_key(*next));
   }

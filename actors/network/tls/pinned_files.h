@@ -39,7 +39,7 @@ class pinned_files {
   pinned_files(tls_files originals, std::string passphrase);
   absl::StatusOr<std::unique_ptr<copies>> copy_originals() const;
   tls_files paths_of(const copies& c) const;
-  absl::Status check(const tls_files& files, bool must_match);
+  absl::Status check(const copies& c);
   absl::StatusOr<std::unique_ptr<memory_file>> make_placeholder_key(const copies& next);
   bool are_originals_unchanged() const;
 

@@ -4,14 +4,13 @@
 #include <thread>
 #include <utility>
 
-#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "actors/network/tls/certificates.h"
-#include "actors/network/tls/faults.h"
+#include "actors/network/tls/pem_files.h"
 #include "actors/network/tls/tls.h"
 #include "proto/trace.h"
 
@@ -20,10 +19,6 @@ namespace {
 
 // The most bytes that a peer's certificates may have. OpenSSL has a buffer of this size anyway.
 constexpr long most_certificate_bytes = 20'000;
-
-absl::Status unusable(const std::string& file, const std::string& why) {
-  return absl::InvalidArgumentError(absl::StrCat(file, ": ", why));
-}
 
 // Null when there is no memory.
 std::shared_ptr<SSL_CTX> new_context() {
@@ -47,20 +42,6 @@ std::shared_ptr<SSL_CTX> new_context() {
   // OpenSSL would ask for the passphrase of a key on the terminal.
   ::SSL_CTX_set_default_passwd_cb(c, [](char*, int, int, void*) { return -1; });
   return made;
-}
-
-absl::Status use_certificate(SSL_CTX* context, const tls_files& files) {
-  if (::SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1)
-    return unusable(files.certificate, file_fault("certificate"));
-  // A key of the same kind is compared with the certificate at once, one of another kind
-  // afterwards.
-  const bool read =
-      ::SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) == 1;
-  if (!read && ERR_GET_REASON(::ERR_peek_error()) != X509_R_KEY_VALUES_MISMATCH)
-    return unusable(files.key, file_fault("private key"));
-  if (!read || ::SSL_CTX_check_private_key(context) != 1)
-    return unusable(files.key, "the key does not match the certificate " + files.certificate);
-  return absl::OkStatus();
 }
 
 void warn_of_dates(const SSL_CTX* context, const std::string& file) {
@@ -179,16 +160,10 @@ std::unique_ptr<tls_session> tls_settings::accept() {
 }
 
 absl::StatusOr<tls_settings::context> tls_settings::read(const tls_files& files) {
-  ::ERR_clear_error();
   auto context = new_context();
   if (context == nullptr) return absl::ResourceExhaustedError("no memory for TLS");
-  if (!files.certificate.empty()) {
-    if (auto used = use_certificate(context.get(), files); !used.ok()) return used;
-    warn_of_dates(context.get(), files.certificate);
-  }
-  if (!files.authorities.empty() &&
-      ::SSL_CTX_load_verify_file(context.get(), files.authorities.c_str()) != 1)
-    return unusable(files.authorities, file_fault("certificate"));
+  if (auto loaded = load_pem_files(context.get(), files, files); !loaded.ok()) return loaded;
+  if (!files.certificate.empty()) warn_of_dates(context.get(), files.certificate);
   return context;
 }
 

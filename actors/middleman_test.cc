@@ -4,7 +4,11 @@
 
 #include <deque>
 #include <filesystem>
+#include <fstream>
+#include <thread>
 
+#include "actors/compat/openssl.h"
+#include "actors/network/tls/test_certificates.h"
 #include "actors/raft_fixture.h"
 #include "actors/replicated.h"
 
@@ -49,6 +53,14 @@ struct program {
   caf::actor_system system{config};
   caf::actor own = system.spawn([]() -> caf::behavior { return {[](int n) { return n; }}; });
   uint16_t port = *system.middleman().publish(own, 0, "127.0.0.1");
+};
+
+// The config of a program that chooses middleman-tls in its code.
+struct tls_config : host_config {
+  explicit tls_config(const tls_files& files) {
+    compat::load_openssl_module(*this, files.certificate, files.key, files.authorities);
+    allow_openssl_renewal(*this);
+  }
 };
 
 class middleman_test : public testing::Test {
@@ -148,6 +160,44 @@ TEST_F(middleman_test, a_node_has_its_own_port_again_right_after_a_shutdown) {
     EXPECT_EQ(add(alone.value(), 1), starts);
     ASSERT_TRUE(node_of(alone.value()).value().shutdown(patience));
   }
+}
+
+TEST_F(middleman_test, a_program_survives_a_renewal_and_then_uses_the_new_certificate) {
+  if (!compat::has_openssl_module()) GTEST_SKIP() << "this CAF has no OpenSSL module";
+  auto& unused = programs_.emplace_back();
+  ASSERT_TRUE(unused.system.middleman().unpublish(unused.own, unused.port));
+  const network_options tls{network_kind::middleman_tls};
+  const auto is_served = [&](const tls_files& files) {
+    tls_config config(files);
+    caf::actor_system client(config);
+    return connect<sum>(client, {unused.address()},
+                        {.connect_timeout = std::chrono::seconds(2), .network = tls})
+        .ok();
+  };
+  const auto is_served_in_time = [&](const tls_files& files) {
+    const auto deadline = std::chrono::steady_clock::now() + 3 * patience;
+    while (std::chrono::steady_clock::now() < deadline) {
+      if (is_served(files)) return true;
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
+    return false;
+  };
+  const auto stem = testing::TempDir() + "/renewal-";
+  const test_authority old_ca(stem + "old-ca.crt"), new_ca(stem + "new-ca.crt");
+  auto files = old_ca.issue(stem + "node");
+  files.authorities = stem + "node-ca.crt";
+  std::filesystem::copy(stem + "old-ca.crt", files.authorities);
+  tls_config config(files);
+  caf::actor_system system(config);
+  const auto replica = spawn_replicated<sum>(system, member(1, "1=" + unused.address(), tls));
+  ASSERT_TRUE(replica.ok()) << replica.status();
+
+  std::ofstream(files.certificate) << "-----BEGIN CERT";
+  EXPECT_TRUE(is_served_in_time(old_ca.issue(stem + "old-client")));
+  std::filesystem::copy(stem + "new-ca.crt", files.authorities,
+                        std::filesystem::copy_options::overwrite_existing);
+  new_ca.issue(stem + "node");
+  EXPECT_TRUE(is_served_in_time(new_ca.issue(stem + "new-client")));
 }
 
 TEST_F(middleman_test, options_that_do_not_fit_are_refused_at_the_start) {

@@ -1,7 +1,6 @@
 #include "testing/earlier_cluster.h"
 
-#include <xxhash.h>
-
+#include "actors/groups/routing.h"
 #include "actors/messages/membership_codec.h"
 #include "caf/send.hpp"
 #include "storage/offline/refound.h"
@@ -14,9 +13,7 @@ constexpr core::founding_id earlier_founding(2);  // those of leaders are odd
 constexpr uint64_t earlier_incarnations = uint64_t{1} << 41;
 
 batch_ptr first_batch_of(const group& g) {
-  const auto identity =
-      g.name.empty() ? 0 : XXH3_64bits_withSeed(g.name.data(), g.name.size(), g.generation);
-  return first_batch(g.first, identity);
+  return first_batch(g.first, g.name.empty() ? 0 : identity_of_group(g.name, g.generation));
 }
 
 std::string earlier_membership(const core::membership& like) {

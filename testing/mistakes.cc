@@ -109,24 +109,29 @@ void mistakes::wipe_founder() {
   if (start({id, std::make_shared<storage::memory_env>(), id, first}, {})) ++counts_.founders;
 }
 
-void mistakes::restore(node_id id) {
-  if (!copies_.contains(id) || !may_replace(id)) return;
+// Replaces the member with one of another cluster, whose directory `prepare` makes from a copy.
+bool mistakes::start_other_cluster(node_id id, std::string_view what, const preparation& prepare) {
+  if (!copies_.contains(id) || !may_replace(id)) return false;
   const auto old = copies_.extract(id).mapped();
   const auto last = end_of(id, old);
-  if (!recover(cluster_, id, *old.files, cluster_.address(id)).ok()) return;
-  TROUPE_EVENT(debug) << "SIM a restored cluster takes the address of n" << id;
+  if (!prepare(*old.files)) return false;
+  TROUPE_EVENT(debug) << "SIM " << what << " takes the address of n" << id;
   cluster_.wipe(id);
-  if (start({id, old.files, id, {}}, last, /*is_separate=*/true)) ++counts_.restores;
+  return start({id, old.files, id, {}}, last, /*is_separate=*/true);
+}
+
+void mistakes::restore(node_id id) {
+  const auto prepare = [&](storage::memory_env& files) {
+    return recover(cluster_, id, files, cluster_.address(id)).ok();
+  };
+  if (start_other_cluster(id, "a restored cluster", prepare)) ++counts_.restores;
 }
 
 void mistakes::start_earlier_directory(node_id id) {
-  if (!copies_.contains(id) || !may_replace(id)) return;
-  const auto old = copies_.extract(id).mapped();
-  const auto last = end_of(id, old);
-  if (!make_earlier_directory(cluster_, id, *old.files).ok()) return;
-  TROUPE_EVENT(debug) << "SIM n" << id << " starts with the directory of an earlier cluster";
-  cluster_.wipe(id);
-  if (start({id, old.files, id, {}}, last, /*is_separate=*/true)) ++counts_.earlier_clusters;
+  const auto prepare = [&](storage::memory_env& files) {
+    return make_earlier_directory(cluster_, id, files).ok();
+  };
+  if (start_other_cluster(id, "an earlier cluster", prepare)) ++counts_.earlier_clusters;
 }
 
 // The invariants break if the node installs it.

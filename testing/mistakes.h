@@ -11,6 +11,7 @@
 // That is known of the main group alone, so an impostor of a host runs no other.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 
@@ -51,6 +52,8 @@ class mistakes {
   bool may_replace(node_id id) const;
   void start_copy(node_id id, bool in_place);
   void wipe_founder();
+  using preparation = std::function<bool(storage::memory_env&)>;
+  bool start_other_cluster(node_id id, std::string_view what, const preparation& prepare);
   void restore(node_id id);
   void start_earlier_directory(node_id id);
   void give_earlier_backup(node_id id);

@@ -185,10 +185,8 @@ class acceptor {
   void on_named(bool named) { named_ = named; }
   void join_cluster(uint64_t cluster) { state_.cluster = cluster; }
   void on_committed(log_index committed);
-  // A committed membership has this id. 0 changes nothing.
-  void on_founding(founding_id committed) {
-    if (committed) founding_ = committed;
-  }
+  // A committed membership has this id.
+  void on_founding(founding_id committed) { founding_ = committed; }
 
  private:
   append_reply reply_to(const append_request& request, verdict v) const;

@@ -40,6 +40,12 @@ known_directory membership::directory_of(node_id id) const {
   return {it->second.incarnation, it->second.acknowledged, it->second.founded};
 }
 
+membership membership::with_nodes(std::map<node_id, member> nodes) const {
+  auto changed = *this;
+  changed.nodes_ = std::move(nodes);
+  return changed;
+}
+
 bool membership::is_voter(node_id id) const {
   return std::ranges::any_of(configs_, [id](const quorum& q) { return q.contains(id); });
 }

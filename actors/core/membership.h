@@ -97,6 +97,8 @@ class membership {
   // 0 unless the membership comes from the log. Comparisons ignore it.
   founding_id founding() const { return founding_; }
   void set_founding(founding_id id) { founding_ = id; }
+  // The same configs and founding id, with other facts about the nodes.
+  membership with_nodes(std::map<node_id, member> nodes) const;
 
   bool operator==(const membership& other) const {
     return configs_ == other.configs_ && nodes_ == other.nodes_;

@@ -119,8 +119,8 @@ struct append_reply {
   bool asleep = false;  // the follower expects no heartbeats
   // How long it refuses other candidates after each request. 0: its version does not tell.
   std::chrono::milliseconds lease{0};
-  // The founding id in its log, or 0. Empty: it is not known to be committed, or the follower's
-  // version does not tell.
+  // The follower's committed founding id; 0 if its log has no id at all. Empty if the log has an id
+  // that is not committed yet, or if the follower's version does not tell.
   std::optional<founding_id> founding = {};
 };
 

@@ -27,7 +27,7 @@ membership registrar::known(const membership& members) const {
   auto nodes = members.nodes();
   for (const auto& [id, incarnation] : incarnations_)
     if (nodes.contains(id)) nodes[id].incarnation = incarnation;
-  return {members.configs(), std::move(nodes)};
+  return members.with_nodes(std::move(nodes));
 }
 
 membership registrar::take_incarnations(const membership& members) {
@@ -47,7 +47,7 @@ std::optional<membership> registrar::take_starts(const membership& members,
   for (const auto& start : starts_)
     if (has_written(start)) nodes.at(start.first).acknowledged = held(start.first);
   std::erase_if(starts_, has_written);
-  return membership(members.configs(), std::move(nodes));
+  return members.with_nodes(std::move(nodes));
 }
 
 membership with_founder(const membership& current, const membership& next, log_time now) {
@@ -65,7 +65,7 @@ membership with_founder(const membership& current, const membership& next, log_t
     else if (found && (!old.founded || old.founded == member::moved))
       node.founded = now;
   }
-  return {next.configs(), std::move(nodes)};
+  return next.with_nodes(std::move(nodes));
 }
 
 }  // namespace troupe::core

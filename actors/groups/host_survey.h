@@ -45,7 +45,7 @@ struct host_survey {
   const replica_info* bootstrapped() const;
   // The host that leads the newest generation in the greatest term; 0 if there is none.
   node_id leader() const;
-  // How many cluster ids have enough replicas of the newest generation to elect a leader.
+  // How many unrelated groups have enough replicas of the newest generation to elect a leader.
   size_t count_quorums() const;
 
   // The hosts of `cluster`, as those that answered have it.

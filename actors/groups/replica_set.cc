@@ -5,8 +5,6 @@
 #include <functional>
 #include <thread>
 
-#include <xxhash.h>
-
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -296,7 +294,7 @@ absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool
   o.replica.name = name;
   o.replica.absent = find(name).value_or(replica()).absent;
   o.replica.group = id_of_group(name);
-  o.replica.identity = XXH3_64bits_withSeed(name.data(), name.size(), record.generation());
+  o.replica.identity = identity_of_group(name, record.generation());
   o.resolve = [links = options_.links, group = o.replica.group](const server_actor&, node_id id,
                                                                 const std::string& address) {
     return links->to(id, address, group);

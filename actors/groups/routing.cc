@@ -57,6 +57,10 @@ group_id id_of_group(std::string_view name) {
   return group_id(std::max<uint64_t>(XXH3_64bits(name.data(), name.size()), 1));
 }
 
+uint64_t identity_of_group(std::string_view name, uint64_t generation) {
+  return XXH3_64bits_withSeed(name.data(), name.size(), generation);
+}
+
 peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep) {
   const auto target = caf::actor_cast<caf::strong_actor_ptr>(host);
   return caf::actor_cast<peer_actor>(

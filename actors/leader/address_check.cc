@@ -45,7 +45,7 @@ core::membership address_check::corrected(const core::membership& members) const
   TROUPE_EVENT(warn) << "node " << node_.id << ": no other node finds this one at " << own
                      << ", so the membership gets its current address, " << node_.address;
   own = node_.address;
-  return {members.configs(), std::move(nodes)};
+  return members.with_nodes(std::move(nodes));
 }
 
 }  // namespace troupe

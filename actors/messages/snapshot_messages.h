@@ -40,8 +40,8 @@ struct stage {
   uint64_t offset = 0;
   std::string bytes;
   uint64_t length = 0;  // as in core::snapshot_request
-  // To the sink, the node's own, which the snapshot must not contradict. To the server, the
-  // snapshot's.
+  // The founding that the snapshot must be of; 0 if it is not known. The server refuses another
+  // than its own, and names its own to the sink.
   core::founding_id founding = {};
 };
 struct staged {

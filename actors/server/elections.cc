@@ -130,7 +130,6 @@ void server::lead() {
   o.cluster = voter_.cluster();
   o.stream = leader_.leaderships() + 1;
   o.members = peers_.located(located_members());
-  o.members.set_founding(roster_.members().founding());
   o.moved = o.members != roster_.members();
   o.founding.committed = voter_.founding();
   o.founding.in_log = founding_in_log();

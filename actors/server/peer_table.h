@@ -101,7 +101,7 @@ class peer_table {
     for (const auto& [id, peer] : peers_)
       if (const auto node = nodes.find(id); node != nodes.end())
         node->second.address = peer.known.address;
-    return {members.configs(), std::move(nodes)};
+    return members.with_nodes(std::move(nodes));
   }
 
  private:

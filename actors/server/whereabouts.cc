@@ -81,7 +81,7 @@ core::membership whereabouts::relocated(const core::membership& members) const {
   // A member that is not listed may be an original. A leader writes the placeholder into the log.
   for (auto& [id, node] : nodes)
     node.address = relocation_.contains(id) ? relocation_.at(id).address : unknown_address(id);
-  return {members.configs(), std::move(nodes)};
+  return members.with_nodes(std::move(nodes));
 }
 
 // Whether the membership has another address than this node's, at which no leader has found it.

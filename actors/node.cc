@@ -102,7 +102,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.board = std::make_shared<observed>(options.id, config.tracing, options.replica.name);
   shared.board->post(
       [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning.committed; });
-  shared.facts->machine.checked = shared.board->measured().checked = system.clock().now();
+  shared.board->measured().checked = system.clock().now();
   const auto policy = shared.policy = policy_for(options.replica, options.id, shared.board);
   shared.store = spawn_at<log_store>(
       system, for_log_store(system, shared),
@@ -110,7 +110,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   if (options.snapshots)
     shared.sink = spawn_at<snapshot_sink>(
         system, shared.for_disk(),
-        {options.snapshots, shared.board, config.scrub, policy, shared.facts});
+        {options.snapshots, shared.board, config.scrub, policy});
   const auto node = share(std::move(shared));
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
                                                {node, options.machine, beginning});

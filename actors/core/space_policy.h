@@ -10,7 +10,7 @@
 #include <set>
 #include <utility>
 
-#include "actors/core/membership.h"
+#include "membership.h"
 
 namespace troupe::core {
 

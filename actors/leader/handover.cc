@@ -101,7 +101,6 @@ void leader::on_tick(const tick& t) {
     TROUPE_EVENT(error) << "node " << own_id() << ": other members run another program";
     leave();
   }
-  if (space_.is_full()) note_disk();
   // A snapshot may have been under way the last time.
   if (space_.is_full()) self_->send(options_.server, make_room{});
   make_way();

@@ -37,6 +37,8 @@ leader::leader(handle::pointer self, options o)
     directories_.on_incarnation(options_.members, id, incarnation);
   directories_.on_incarnation(options_.members, own_id(), options_.incarnation);
   directories_.on_start(options_.members, own_id(), options_.started);
+  machines_.on_news(options_.news);
+  self_->send(node().store, watch_news{});
   announce();
   follow(options_.peers);
   write_first_entry();
@@ -97,7 +99,6 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   note_work();
   const size_t bytes = m.commands.bytes().size();
   if (state_.missing) return outcome{m.id, raft_errc::not_leader};
-  if (space_.is_full()) note_disk();
   if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, why_no_space()};
   if (transfer_.is_closed()) return outcome{m.id, raft_errc::busy};
   if (const auto why = refuse_now(bytes); why != raft_errc::none) return outcome{m.id, why};
@@ -255,7 +256,6 @@ void leader::write(const batch_ptr& b) {
   self_->request(node().store, caf::infinite, append{options_.elected, {}, {b}})
       .then(
           [this, last = b->last()](const flushed&) {
-            note_disk();
             const auto at = now();
             times_.reach(write_stage::durable, last.index, at);
             work_.on_flushed(last.index);
@@ -398,6 +398,9 @@ leader_actor::behavior_type leader::behavior() {
       [this](const handing_over& m) { transfer_.on_elected(m.to); },
       [this](const snapshot_kept& m) { return on_snapshot_kept(m); },
       [this](const machine_state& m) { on_machine_state(m); },
+      [this](const machine_news& m) { machines_.on_news(m); },
+      [this](const disk_news& m) { on_disk_news(m); },
+      [this](const purge_news& m) { purged_ = std::max(purged_, m.purged); },
       [this](const wake_up& m) { on_wake_up(m); },
       [this](const tick& t) { on_tick(t); },
   };

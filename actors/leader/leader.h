@@ -67,6 +67,7 @@ class leader {
     core::log_view log;
     std::map<node_id, peer_actor> peers;
     machine_state state;
+    machine_news news;
     // Founding ids: the one in the log, the committed one, and one for a cluster that needs one.
     struct {
       core::founding_id in_log, committed, unused;
@@ -162,7 +163,7 @@ class leader {
 
   // -- while it cannot serve (relief.cc) --
   bool can_serve() const { return !space_.is_full() && !state_.missing; }
-  void note_disk();
+  void on_disk_news(const disk_news& m);
   void note_space();
   raft_errc why_no_space() const;
   void on_machine_state(const machine_state& m);
@@ -206,6 +207,7 @@ class leader {
   sleep_control sleep_;
   relief relief_;
   machine_state state_;
+  log_index purged_ = log_.purged().index;  // `log_` begins where the log began at the election
   alarm watch_;
   instant published_;
   // At the end, the answer to writes that were never appended and to reads that were not answered.

@@ -13,10 +13,14 @@ machine_orders::machine_orders(const node_context& node, const core::leadership&
       protocol_(protocol),
       write_(std::move(write)),
       offers_(node.id, node.versions, node.config.timing.lease()),
-      version_(node.facts->machine.version),
       is_new_(protocol.last().last.index == log_index(1)),
       is_known_(is_new_),
       elected_at_(now) {}
+
+void machine_orders::on_news(const machine_news& m) {
+  version_ = std::max(version_, m.version);
+  checked_at_ = std::max(checked_at_, m.checked);
+}
 
 void machine_orders::on_applied(machine_version version) {
   version_ = std::max(version_, version);
@@ -37,8 +41,7 @@ void machine_orders::switch_if_agreed(instant now) {
 
 void machine_orders::check_if_due(instant now) {
   const auto interval = node_.config.check_interval;
-  const auto last = std::max(checked_at_, node_.facts->machine.checked.load());
-  if (interval > duration() && now >= last + bounded(interval) &&
+  if (interval > duration() && now >= checked_at_ + bounded(interval) &&
       protocol_.members().nodes().size() > 1)
     write_check(now);
 }

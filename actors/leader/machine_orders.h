@@ -31,6 +31,7 @@ class machine_orders {
   bool is_new() const { return is_new_; }
 
   void on_commands() { is_new_ = false; }
+  void on_news(const machine_news& m);
   // The machine has applied the entries of all earlier leaders.
   void on_applied(machine_version version);
   void on_offer(node_id from, const core::version_offer& offer, instant now) {

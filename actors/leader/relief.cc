@@ -10,8 +10,8 @@
 
 namespace troupe {
 
-void leader::note_disk() {
-  if (!space_.on_own_disk(node().facts->disk.space())) return;
+void leader::on_disk_news(const disk_news& m) {
+  if (!space_.on_own_disk(m.space)) return;
   note_space();
   relief_.begin_anew(now());
   if (!space_.is_full()) return;
@@ -46,10 +46,9 @@ void leader::on_machine_state(const machine_state& m) {
   watch();
 }
 
-// `log_` begins where the log began at the election.
 log_index leader::purged_without_state() const {
   if (!state_.missing || state_.because != machine_state::cause::lost) return {};
-  return std::max(log_.purged().index, node().facts->server.purged.load());
+  return purged_;
 }
 
 // Whether the machine is stalled. The followers then need an entry to show that theirs are not.

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/core/pace.h"
 #include "caf/typed_event_based_actor.hpp"
+#include "actors/messages/tell.h"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
 #include "storage/try.h"
@@ -110,7 +111,7 @@ log_state log_store::describe() const {
   if (cluster == 0 && s.purged().last) cluster = s.first();
   return {s.saved_vote(),     s.purged().last, s.tail(),        s.runs(),
           memberships_.all(), cluster,         s.incarnation(), s.joined(),
-          std::move(missing), compacted_,      time_,           s.saved_lease()};
+          std::move(missing), compacted_,      time_,           s.saved_lease(), disk_};
 }
 
 // Where the end of the log has changed without an append. The storage has made that durable.
@@ -283,6 +284,7 @@ caf::result<Reply> log_store::once_durable(Reply reply) {
 
 // Called after each sync and, while the disk is full, from time to time.
 absl::Status log_store::look_for_space() {
+  const bool was_full = disk_.full;
   bool full = !storage_->has_room();
   if (full) {
     TROUPE_TRY(storage_->make_room());
@@ -292,22 +294,35 @@ absl::Status log_store::look_for_space() {
   if (full) space_.set(self_, now + space_pause);
   // Other programs' files need not be noticed at each sync, nor by each of many groups.
   const auto pause = policy_->is_busy() ? 10 * space_pause : space_pause;
-  if (full != full_ || now >= looked_ + pause) {
+  if (full != was_full || now >= looked_ + pause) {
     looked_ = now;
-    facts_->disk.room = board_->measured().room = full ? byte_count(0) : storage_->free_space();
+    facts_->log.room = board_->measured().room = full ? byte_count(0) : storage_->free_space();
   }
-  if (full || full_) {
+  if (full || was_full) {
     const auto reserve = full ? storage_->reserve_left() : byte_count(0);
-    facts_->disk.set(full, reserve);
+    disk_ = {full, reserve, disk_.reading + 1};
+    for (const auto& watcher : watchers_) tell_news(watcher);
     board_->measured().spare = reserve.value / 2;
   }
-  if (full == std::exchange(full_, full)) return absl::OkStatus();
+  if (full == was_full) return absl::OkStatus();
   board_->post([&](metrics& b) { b.disk_full = full; });
   if (full)
     TROUPE_EVENT(warn) << "the disk is full: commands are refused until there is space";
   else
     TROUPE_EVENT(info) << "there is space on the disk again";
   return absl::OkStatus();
+}
+
+// Each leadership of this node adds a watcher, so those that have exited are dropped.
+void log_store::on_watch_news() {
+  std::erase_if(watchers_, [](const caf::actor_addr& watcher) {
+    return !caf::actor_cast<caf::strong_actor_ptr>(watcher);
+  });
+  tell_news(watchers_.emplace_back(caf::actor_cast<caf::actor_addr>(self_->current_sender())));
+}
+
+void log_store::tell_news(const caf::actor_addr& watcher) {
+  tell(self_, caf::actor_cast<caf::strong_actor_ptr>(watcher), disk_news{disk_});
 }
 
 caf::result<done> log_store::on_refuse(const refuse_directory& m) {
@@ -400,12 +415,12 @@ void log_store::scrub_later() {
 void log_store::on_tick(const tick& t) {
   if (purging_.next.on_tick(self_, t)) purge_more();
   // A full journal may not take the write, which only shortens the wait after the next restart.
-  if (earlier_lease_.on_tick(self_, t) && !full_) {
+  if (earlier_lease_.on_tick(self_, t) && !disk_.full) {
     if (auto status = storage_->save_lease(lease_); !status.ok()) static_cast<void>(fail(status));
   }
   if (space_.on_tick(self_, t)) {
     auto status = look_for_space();
-    if (status.ok() && full_ && self_->clock().now() >= appended_ + last_writes)
+    if (status.ok() && disk_.full && self_->clock().now() >= appended_ + last_writes)
       status = storage_->lend_room();
     if (status.ok()) status = look_for_space();
     if (!status.ok()) static_cast<void>(fail(status));
@@ -433,6 +448,7 @@ log_store_actor::behavior_type log_store::behavior() {
       [this](const reset_log& m) { return on_reset(m); },
       [this](const refuse_directory& m) { return on_refuse(m); },
       [this](const note_committed& m) { on_note(m); },
+      [this](const watch_news&) { on_watch_news(); },
       [this](const sync_now&) { on_sync(); },
       [this](const tick& t) { on_tick(t); },
   };

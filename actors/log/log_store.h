@@ -107,6 +107,8 @@ class log_store {
   absl::Status verify_repeated(prepared_reply& reply);
   absl::Status save_commit_index();
   absl::Status look_for_space();
+  void on_watch_news();
+  void tell_news(const caf::actor_addr& watcher);
   absl::StatusOr<bool> purge_some();
   void purge_more();
   void answer_purges(log_index upto, const auto& answer);
@@ -123,7 +125,8 @@ class log_store {
   alarm earlier_lease_;  // when a longer one of an earlier process has ended
   sync_round unsynced_;
   purge_in_parts purging_;
-  bool full_ = false;  // the disk is full
+  core::disk_space disk_;
+  std::vector<caf::actor_addr> watchers_;  // get disk_news
   bool has_failed_ = false;
   alarm space_;
   instant looked_;    // for space

@@ -27,7 +27,7 @@ using server_actor =
                        reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
                        replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
                        replies_to<stage>::with<staged>, reacts_to<make_room>,
-                       reacts_to<founding_committed>, reacts_to<tick>>;
+                       reacts_to<founding_committed>, reacts_to<disk_news>, reacts_to<snapshot_news>, reacts_to<machine_news>, reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =
@@ -35,7 +35,7 @@ using leader_actor =
                      replies_to<admin_request>::with<admin_reply>, reacts_to<acked>,
                      reacts_to<forgot>, reacts_to<outvoted>, reacts_to<applied>,
                      reacts_to<seal_now>, reacts_to<handing_over>, reacts_to<machine_state>,
-                     replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>,
+                     replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>, reacts_to<disk_news>, reacts_to<machine_news>, reacts_to<purge_news>,
                      reacts_to<tick>>;
 
 // One for each follower and replication session.
@@ -57,7 +57,7 @@ using log_store_actor = caf::typed_actor<
     replies_to<append_and_reply>::with<core::append_reply>, replies_to<read_log>::with<log_slice>,
     replies_to<repair_log>::with<repaired>, replies_to<find_batches>::with<log_slice>,
     replies_to<purge_log>::with<log_state>, replies_to<reset_log>::with<log_state>,
-    replies_to<refuse_directory>::with<done>, reacts_to<note_committed>, reacts_to<sync_now>,
+    replies_to<refuse_directory>::with<done>, reacts_to<note_committed>, reacts_to<watch_news>, reacts_to<sync_now>,
     reacts_to<tick>>;
 
 // The only writer of snapshots on its node: those of its own machine, and those that another node
@@ -66,7 +66,7 @@ using snapshot_sink_actor = caf::typed_actor<
     replies_to<begin_snapshot>::with<done>, replies_to<add_to_snapshot>::with<added_to_snapshot>,
     replies_to<stage>::with<staged>, replies_to<open_snapshot>::with<opened_snapshot>,
     replies_to<backup_request>::with<backup_reply>, replies_to<quarantine>::with<done>,
-    reacts_to<watch_snapshots>, reacts_to<diverged>, reacts_to<tick>>;
+    reacts_to<watch_snapshots>, reacts_to<watch_news>, reacts_to<diverged>, reacts_to<tick>>;
 
 // Hosts the user's machine.
 using state_machine_actor = caf::typed_actor<
@@ -75,7 +75,7 @@ using state_machine_actor = caf::typed_actor<
     reacts_to<load_snapshot>, reacts_to<snapshot_quarantined>,
     replies_to<watch_machine>::with<machine_state>, reacts_to<configure>, reacts_to<snapshot_more>,
     reacts_to<answer_more>, reacts_to<digest_more>, replies_to<read_entries>::with<entry_slice>,
-    reacts_to<make_room>, reacts_to<diverged>, reacts_to<tick>>;
+    reacts_to<make_room>, reacts_to<diverged>, reacts_to<server_news>, reacts_to<tick>>;
 
 // Brings what ordinary threads want to their node.
 using edge_actor = caf::typed_actor<reacts_to<wake>, reacts_to<committed>, reacts_to<tick>>;

@@ -25,6 +25,7 @@
 #include "disk_use.h"
 #include "errors.h"
 #include "machine_status.h"
+#include "news_messages.h"
 #include "read_mode.h"
 #include "route.h"
 #include "snapshot_messages.h"
@@ -114,6 +115,7 @@ struct log_state {
   log_index compacted;  // a snapshot of this node covers everything up to here
   log_time time;        // of the last batch
   duration lease{0};    // see storage::log_storage::saved_lease
+  core::disk_space space = {};
 
   core::log_view view() const { return {purged, runs, tail.last.index}; }
 };

@@ -55,7 +55,10 @@ using message_types = compat::type_list<
     // log
     struct save_lease,
     // leader
-    struct founding_committed>;
+    struct founding_committed,
+    // news
+    struct watch_news, struct disk_news, struct snapshot_news, struct machine_news,
+    struct server_news, struct purge_news>;
 // clang-format on
 
 }  // namespace troupe

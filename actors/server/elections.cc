@@ -76,7 +76,7 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
 
 caf::result<core::transfer_reply> server::on_transfer_request(const core::transfer_request& m) {
   sleep_.wake();
-  const bool is_able = !leader_ && !guard_.holds_back() && !node().facts->disk.space().full;
+  const bool is_able = !leader_ && !guard_.holds_back() && !space_.is_full();
   if (!is_able || !core::accepts_transfer(m, voter_, roster_, !state_repairer_.state_missing()))
     return core::transfer_reply{false};
   TROUPE_EVENT(info) << "node " << node().id << " starts an election: node " << m.leader.leader.node
@@ -141,6 +141,7 @@ void server::lead() {
   o.log = voter_.log();
   o.peers = peers_.all();
   o.state = state_repairer_.state();
+  o.news = machine_news_;
   // The leader posts what it knows under this vote.
   node().board->post([&](metrics& m) {
     m.vote = o.elected;

@@ -74,7 +74,6 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     return;
   }
   if (!m.sleep || m.session.leader.leader != shown_leader_) sleep_.wake();
-  space_.on_own_disk(node().facts->disk.space());
   candidate_.note_writes(node().facts->log);
   const auto at = now();
   auto decision = voter_.on_append_request(m, at, space_.is_full(), space_.spare());

@@ -19,7 +19,7 @@ std::string why_no_snapshot(raft_errc code) {
 
 log_compactor::log_compactor(server_actor::pointer self, const node_context& node,
                              core::acceptor& voter, const own_leader& leader,
-                             const state_repairer& state, state_machine_actor machine)
+                             state_repairer& state, state_machine_actor machine)
     : self_(self),
       node_(node),
       voter_(voter),
@@ -36,7 +36,7 @@ void log_compactor::on_snapshot_kept(const snapshot_kept& m) {
 }
 
 void log_compactor::free_space() {
-  purge(node_.facts->snapshot.end);
+  purge(snapshot_end_);
   self_->send(machine_, make_room{});
 }
 
@@ -46,8 +46,11 @@ void log_compactor::purge(log_index upto, const route& to) {
       .then(
           [this, to](const log_state& s) {
             node_.board->post([&](metrics& m) { m.purged = s.purged.index; });
-            node_.facts->server.purged = s.purged.index;
-            if (!leader_) voter_.on_purged(s.purged);
+            state_.on_purged(s.purged.index);
+            if (leader_)
+              self_->send(leader_.actor(), purge_news{s.purged.index});
+            else
+              voter_.on_purged(s.purged);
             to.deliver(self_, admin_reply{{}, node_.id, {{}, s.purged.index}});
           },
           [this, to](const caf::error& e) {
@@ -60,7 +63,7 @@ route log_compactor::route_to_operator() {
 }
 
 caf::result<admin_reply> log_compactor::on_purge_order(log_index upto) {
-  if (const log_index end = node_.facts->snapshot.end; upto > end) {
+  if (const log_index end = snapshot_end_; upto > end) {
     const auto why =
         absl::StrCat(end ? absl::StrCat("its snapshot ends at ", end.value) : "it has no snapshot",
                      "; `ctl snapshot ", node_.id.value, "` makes ", end ? "a newer one" : "one");

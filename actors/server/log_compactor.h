@@ -13,8 +13,9 @@ namespace troupe {
 class log_compactor {
  public:
   log_compactor(server_actor::pointer self, const node_context& node, core::acceptor& voter,
-                const own_leader& leader, const state_repairer& state, state_machine_actor machine);
+                const own_leader& leader, state_repairer& state, state_machine_actor machine);
 
+  void on_snapshot_news(const snapshot_news& m) { snapshot_end_ = m.end; }
   void on_snapshot_kept(const snapshot_kept& m);
   // The log gives up all that it keeps behind the newest snapshot, and another one is due.
   void free_space();
@@ -32,8 +33,9 @@ class log_compactor {
   const node_context& node_;
   core::acceptor& voter_;
   const own_leader& leader_;
-  const state_repairer& state_;
+  state_repairer& state_;
   state_machine_actor machine_;
+  log_index snapshot_end_;
 };
 
 }  // namespace troupe

@@ -21,6 +21,7 @@ struct script {
 caf::behavior store(caf::event_based_actor*, std::shared_ptr<script> s) {
   return {
       [s](const describe_log&) { return s->log; },
+      [](const watch_news&) {},
       [](const save_lease&) { return done{}; },
       [s](const repair_log& m) {
         if (!m.found.empty()) s->found.push_back(m.found);
@@ -46,7 +47,7 @@ caf::behavior store(caf::event_based_actor*, std::shared_ptr<script> s) {
 }
 
 caf::behavior machine_of_nothing() {
-  return {[](const watch_machine&) { return machine_state{}; }, [](const apply&) {},
+  return {[](const watch_machine&) { return machine_state{}; }, [](const apply&) {}, [](const server_news&) {},
           [](const tick&) {}};
 }
 

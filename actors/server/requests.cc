@@ -58,8 +58,7 @@ node_role server::role() const {
 void server::publish() {
   const bool follows = !leader_ && known_leader() && known_leader() != node().id;
   shown_leader_ = leader_ || follows ? voter_.saved().leader : leader_id{};
-  node().facts->server.follows = follows;
-  node().facts->server.has_other_members = roster_.members().nodes().size() > 1;
+  tell_machine({follows, roster_.members().nodes().size() > 1, told_machine_.uses_reserve});
   node().board->post([&](metrics& m) {
     m.role = role();
     m.vote = voter_.saved();

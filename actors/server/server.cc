@@ -47,7 +47,10 @@ server::server(handle::pointer self, options o)
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
   self_->link_to(node().store);
   self_->link_to(options_.machine);
-  if (node().sink) self_->link_to(node().sink);
+  if (node().sink) {
+    self_->link_to(node().sink);
+    self_->send(node().sink, watch_news{});
+  }
   await_store(describe_log{}, [this](const log_state& s) { start(s); });
   watch_state();
 }
@@ -101,6 +104,8 @@ void server::start(const log_state& s) {
   voter_ = core::acceptor(recovered, node().config.timing, node().config.mode, now(), chance_());
   save_own_lease(s.lease);
   started_ = true;
+  on_disk_news(s.space);
+  self_->send(node().store, watch_news{});
   roster_ = core::roster(s.memberships);
   tail_ = s.tail;
   clock_ = core::log_clock(s.time);
@@ -148,10 +153,28 @@ void server::settle() {
   const auto only_me = [this](node_id id) { return id == node().id; };
   const bool alone = node().now->elections() && !guard_.holds_back() &&
                      roster_.members().satisfied(core::quorum_kind::read, only_me);
-  if (alone && !leader_ && !voter_.lease_live(now()) && !node().facts->disk.space().full)
+  if (alone && !leader_ && !voter_.lease_live(now()) && !space_.is_full())
     campaign();
   else
     arm();
+}
+
+// -- news from and to the other actors ------------------------------------------------------------
+
+void server::on_disk_news(const core::disk_space& space) {
+  space_.on_own_disk(space);
+  auto news = told_machine_;
+  news.uses_reserve = static_cast<bool>(space.reserve);
+  tell_machine(news);
+}
+
+void server::on_machine_news(const machine_news& m) {
+  machine_news_ = m;
+  if (leader_) self_->send(leader_.actor(), m);
+}
+
+void server::tell_machine(const server_news& news) {
+  if (std::exchange(told_machine_, news) != news) self_->send(options_.machine, news);
 }
 
 // -- the log --------------------------------------------------------------------------------------
@@ -316,6 +339,9 @@ server_actor::behavior_type server::behavior() {
       [this](const led& m) { on_led(m); },
       [this](const founding_committed& m) { on_founding(m.id); },
       [this](const snapshot_kept& m) { compactor_.on_snapshot_kept(m); },
+      [this](const snapshot_news& m) { compactor_.on_snapshot_news(m); },
+      [this](const disk_news& m) { on_disk_news(m.space); },
+      [this](const machine_news& m) { on_machine_news(m); },
       [this](const make_room&) { compactor_.free_space(); },
       [this](const machine_state& m) { on_machine_state(m); },
       [this](const digested& m) { checker_.begin(m); },

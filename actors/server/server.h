@@ -97,6 +97,11 @@ class server {
   auto for_own_group(caf::result<Reply> (server::*handler)(const Request&));
   void on_tick(const tick& t);
 
+  // -- news from and to the other actors (server.cc) --
+  void on_disk_news(const core::disk_space& space);
+  void on_machine_news(const machine_news& m);
+  void tell_machine(const server_news& news);
+
   // -- votes and elections (elections.cc) --
   caf::result<core::vote_reply> on_vote_request(const core::vote_request& m);
   void judge_vote(const core::vote_request& m, vote_promise promise);
@@ -171,6 +176,8 @@ class server {
   clock_watch clock_watch_;
   leader_news news_;  // as heard last
   core::space_policy space_;
+  machine_news machine_news_{{}, now()};
+  server_news told_machine_;
 
   core::roster roster_;
   peer_table peers_;

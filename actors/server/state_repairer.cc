@@ -73,7 +73,7 @@ void state_repairer::fetch() {
   snapshot_fetcher::options o;
   o.cluster = voter_.cluster();
   o.founding = voter_.founding();
-  o.least = std::max(voter_.log().purged().index, node_.facts->server.purged.load());
+  o.least = std::max(voter_.log().purged().index, purged_);
   if (state_.because != machine_state::cause::lost)
     o.least = std::max({o.least, state_.reached.next(), ordered_at_});
   o.greatest = voter_.saved().leader;

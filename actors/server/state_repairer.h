@@ -32,6 +32,7 @@ class state_repairer : server_part {
   // Refuses unless the machine has halted.
   admin_reply on_rebuild_order();
   void on_machine_state(const machine_state& m);
+  void on_purged(log_index upto) { purged_ = upto; }
   // A leader sends a snapshot by itself. If that one is not completed, the repairer goes on.
   void leave_it_to_leader();
   void on_tick(const tick& t);
@@ -48,6 +49,7 @@ class state_repairer : server_part {
   installer install_;
   machine_state state_;
   log_index ordered_at_;  // the commit index at the order to rebuild
+  log_index purged_;  // the voter does not learn of a purge while this node leads
   bool wanted_ = false;   // a snapshot is
   snapshot_fetcher_actor fetcher_;
   size_t rounds_ = 0;  // how often all members were asked

@@ -17,22 +17,18 @@ constexpr duration longest_pause = std::chrono::milliseconds(10);
 // A piece of a linked file is only read, for its checksum, so the rate allows so many times more.
 constexpr size_t faster_if_linked = 16;
 
-// One bad sector in a linked file takes the state and its snapshot. Only another member could
-// replace them then.
-bool may_link(const node_context& node) { return node.facts->server.has_other_members; }
-
 }  // namespace
 
 snapshot_build::snapshot_build(self_ptr self, context_ptr node,
                                std::unique_ptr<snapshot_source> from, storage::snapshot_meta meta,
-                               core::growth since, on_end ended)
+                               core::growth since, bool may_link, on_end ended)
     : self_(self),
       node_(std::move(node)),
       from_(std::move(from)),
       meta_(std::move(meta)),
       since_(since),
       ended_(std::move(ended)),
-      may_link_(may_link(*node_)),
+      may_link_(may_link),
       began_(self->clock().now()),
       pace_(node_->now->compaction().snapshot_rate),
       log_("taking a snapshot", began_) {}

@@ -27,7 +27,7 @@ class snapshot_build : public std::enable_shared_from_this<snapshot_build> {
   // one. `ended` is called once,
   // unless the build is destroyed first.
   snapshot_build(self_ptr self, context_ptr node, std::unique_ptr<snapshot_source> from,
-                 storage::snapshot_meta meta, core::growth since, on_end ended);
+                 storage::snapshot_meta meta, core::growth since, bool may_link, on_end ended);
   ~snapshot_build();
 
   void begin();

@@ -17,7 +17,7 @@ namespace {
 // the normal priority.
 void give_way(const snapshot_loader::options& o) {
   constexpr int a_tenth_of_a_busy_core = 10;
-  if (o.own_thread && o.node->facts->server.follows)
+  if (o.own_thread && *o.follows)
     ::setpriority(PRIO_PROCESS, static_cast<id_t>(::syscall(SYS_gettid)), a_tenth_of_a_busy_core);
 }
 

@@ -36,6 +36,8 @@ class snapshot_loader {
     std::shared_ptr<std::atomic<bool>> stop;  // set when the node ends
     context_ptr node;
     bool own_thread = false;
+    // Another node leads. It is no message, since the loader handles none while it loads.
+    std::shared_ptr<const std::atomic<bool>> follows;
   };
 
   snapshot_loader(handle::pointer self, options o);

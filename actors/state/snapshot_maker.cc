@@ -22,7 +22,7 @@ void snapshot_maker::note(const batch& b) {
   since_.entries += b.last_index().next().value - b.first_index().value;
   since_.bytes += b.size().value;
   // These commands free space, which only a smaller snapshot gives back.
-  if (b.kind() == batch_kind::commands && node_->facts->disk.space().reserve &&
+  if (b.kind() == batch_kind::commands && server_.uses_reserve &&
       core::is_automatic(node_->now->compaction())) {
     wanted_ = true;
     backoff_.reset();
@@ -52,7 +52,7 @@ void snapshot_maker::on_quarantined(log_id snapshot) {
 
 void snapshot_maker::make_if_due() {
   // While a snapshot is written, the disk has less room than it will have.
-  if (!build_) since_.room = node_->facts->disk.room;
+  if (!build_) since_.room = node_->facts->log.room;
   begin_if_due();
 }
 
@@ -100,7 +100,10 @@ raft_errc snapshot_maker::begin() {
   }
   before_ = since_;
   since_ = {0, byte_count(0), before_.size};
-  build_ = std::make_shared<snapshot_build>(self_, node_, std::move(from), now_, before_,
+  // One bad sector in a linked file takes the state and its snapshot. Only another member could
+  // replace them then.
+  const bool may_link = server_.has_other_members;
+  build_ = std::make_shared<snapshot_build>(self_, node_, std::move(from), now_, before_, may_link,
                                             [this](raft_errc how) { on_end(how); });
   build_->begin();
   return raft_errc::none;

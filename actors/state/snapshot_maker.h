@@ -45,6 +45,7 @@ class snapshot_maker {
   void on_newest(log_index last);
   // The newest snapshot was quarantined. The machine still has its state, so it makes another one.
   void on_quarantined(log_id snapshot);
+  void on_server_news(const server_news& m) { server_ = m; }
   void want_another() { wanted_ = true; }
 
  private:
@@ -60,6 +61,7 @@ class snapshot_maker {
   machine& machine_;
   std::function<bool()> ready_;
   storage::snapshot_meta now_;  // the metadata of a snapshot that begins now
+  server_news server_;
   log_index newest_;
   core::growth since_;   // since the newest snapshot
   core::growth before_;  // up to the snapshot that is being made

@@ -47,7 +47,7 @@ class snapshot_links_test : public state_machine_fixture {
   duration make_with(const std::map<node_id, std::string>& members, const std::string& file) {
     const std::string text(100, 'x');
     start({0, byte_count(0), 0, byte_count(10)});
-    facts_->server.has_other_members = members.size() > 1;
+    caf::anon_send(machine_, server_news{.has_other_members = members.size() > 1});
     EXPECT_TRUE(files_.create_dirs("machine").ok());
     EXPECT_TRUE(
         files_.open("machine/text", storage::open_mode::create).value()->write(0, text).ok());
@@ -78,10 +78,10 @@ TEST_F(snapshot_links_test, a_node_that_is_alone_keeps_a_second_copy) {
 
 TEST_F(snapshot_maker_test, one_is_made_before_the_log_takes_its_room) {
   start({1'000'000, byte_count(0), 0, byte_count(0)});
-  facts_->disk.room = KiB(100);
+  facts_->log.room = KiB(100);
   give("abc");
   EXPECT_EQ(newest(), log_index(0));
-  facts_->disk.room = byte_count(100);
+  facts_->log.room = byte_count(100);
   give("d");
   EXPECT_EQ(newest(), log_index(4));
 }
@@ -89,7 +89,7 @@ TEST_F(snapshot_maker_test, one_is_made_before_the_log_takes_its_room) {
 TEST_F(snapshot_maker_test, one_is_made_when_the_disk_is_full_and_nothing_is_written) {
   start({1'000'000, byte_count(0), 0, byte_count(0)});
   give("abc");
-  facts_->disk.room = byte_count(0);
+  facts_->log.room = byte_count(0);
   caf::anon_send(machine_, make_room{});
   run();
   EXPECT_EQ(newest(), log_index(3));

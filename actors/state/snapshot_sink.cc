@@ -25,15 +25,24 @@ snapshot_sink::snapshot_sink(handle::pointer self, options o)
       store_(std::move(o.store)),
       board_(std::move(o.board)),
       scrub_(o.scrub),
-      policy_(std::move(o.policy)),
-      facts_(std::move(o.facts)) {
+      policy_(std::move(o.policy)) {
   scrub_later();
   show(newest());
 }
 
 void snapshot_sink::show(log_index usable) {
-  facts_->snapshot.end = usable;
+  tell_news(usable);
   board_->post([&](metrics& m) { m.snapshot = usable; });
+}
+
+void snapshot_sink::tell_news(log_index usable) {
+  news_.end = usable;
+  tell(self_, caf::actor_cast<caf::strong_actor_ptr>(news_watcher_), news_);
+}
+
+void snapshot_sink::on_watch_news() {
+  news_watcher_ = caf::actor_cast<caf::actor_addr>(self_->current_sender());
+  tell_news(news_.end);
 }
 
 log_index snapshot_sink::newest() const {
@@ -72,7 +81,7 @@ absl::Status snapshot_sink::keep() {
   own_.reset();
   received_.reset();
   verified_.reset();
-  facts_->snapshot.end = newest();
+  tell_news(newest());
   board_->post([&](metrics& m) { m.snapshot = newest(), m.receiving = {}; });
   return absl::OkStatus();
 }
@@ -280,6 +289,7 @@ snapshot_sink_actor::behavior_type snapshot_sink::behavior() {
       [this](const quarantine& m) { return on_quarantine(m); },
       [this](const diverged& m) { on_diverged(m); },
       [this](const watch_snapshots& m) { on_watch(m); },
+      [this](const watch_news&) { on_watch_news(); },
       [this](const tick& t) { on_tick(t); },
   };
 }

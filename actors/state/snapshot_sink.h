@@ -20,7 +20,6 @@
 #include "actors/board/node_policy.h"
 #include "actors/board/observed.h"
 #include "actors/board/progress_log.h"
-#include "actors/board/shared_facts.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
@@ -38,7 +37,6 @@ class snapshot_sink {
     std::shared_ptr<observed> board;
     byte_count scrub;  // bytes that are verified each second; 0: none
     policy_ptr policy = std::make_shared<node_policy>();
-    std::shared_ptr<shared_facts> facts = std::make_shared<shared_facts>();
   };
 
   snapshot_sink(handle::pointer self, options o);
@@ -70,6 +68,8 @@ class snapshot_sink {
   done on_quarantine(const quarantine& m);
   void on_diverged(const diverged& m);
   void on_watch(const watch_snapshots& m);
+  void on_watch_news();
+  void tell_news(log_index usable);
   absl::Status verify_some();
   void on_unreadable(const absl::Status& how);
   void scrub_later();
@@ -86,6 +86,8 @@ class snapshot_sink {
   std::shared_ptr<storage::snapshot_store> store_;
   std::shared_ptr<observed> board_;
   watch_snapshots watchers_;
+  snapshot_news news_;
+  caf::actor_addr news_watcher_;
   std::unique_ptr<storage::snapshot_writer> own_;
   core::growth since_;  // as in begin_snapshot
   std::optional<incoming> received_;
@@ -97,7 +99,6 @@ class snapshot_sink {
 
   const byte_count scrub_;
   const policy_ptr policy_;
-  const std::shared_ptr<shared_facts> facts_;
   alarm scrub_again_;
   std::unique_ptr<storage::snapshot_reader> verified_;  // read as far as it is verified
   std::string unreadable_;                              // why, as reported last

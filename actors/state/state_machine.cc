@@ -96,11 +96,19 @@ void state_machine::advance() {
   if (applied_ < committed_) read_gap();
 }
 
+void state_machine::tell_news(const machine_news& news) {
+  if (std::exchange(news_, news) != news) tell(self_, watcher_, news);
+}
+
+void state_machine::on_server_news(const server_news& m) {
+  *follows_ = m.follows;
+  snapshots_.on_server_news(m);
+}
+
 void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
-  auto& progress = options_.node->facts->machine;
-  progress.last_applied.store(snapshots_.position().last.last);
-  progress.version.store(rules_.version(), std::memory_order_relaxed);
+  options_.node->facts->machine.last_applied.store(snapshots_.position().last.last);
+  tell_news({rules_.version(), news_.checked});
   options_.node->board->post([&](metrics& m) {
     m.applied = applied_;
     m.last_applied = snapshots_.position().last.last;
@@ -152,8 +160,9 @@ bool state_machine::tell_membership() {
 // A digest that is in progress is finished, or a large state would never get one. Of many entries
 // that ask for one only the last counts, and none that is replayed after a start.
 void state_machine::begin_digest() {
-  options_.node->facts->machine.checked = options_.node->board->measured().checked =
-      self_->clock().now();
+  const auto now = self_->clock().now();
+  options_.node->board->measured().checked = now;
+  tell_news({news_.version, now});
   if (digests_.busy() || waiting_.asks_for_digest()) return;
   const bool can = applied_ >= stored_ && applied_ > options_.beginning.last && !snapshots_.busy();
   digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
@@ -393,6 +402,7 @@ state_machine_actor::behavior_type state_machine::behavior() {
       [this](const load_snapshot&) { on_load_snapshot(); },
       [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
       [this](const watch_machine&) { return on_watch_machine(); },
+      [this](const server_news& m) { on_server_news(m); },
       [this](const configure&) { snapshots_.make_if_due(); },
       [this](const make_room&) { digests_.give_up(), snapshots_.make_if_due(); },
       [this](const digest_more&) { digests_.on_more(); },

@@ -74,6 +74,8 @@ class state_machine {
   void advance();
   void report();
   void publish();
+  void tell_news(const machine_news& news);
+  void on_server_news(const server_news& m);
   void apply_one(apply_queue::item next);
   bool apply_new(const batch& b, std::vector<claim>& claims);
   bool apply_and_count(const batch& b, std::vector<claim>& claims);
@@ -143,8 +145,10 @@ class state_machine {
   state state_ = state::usable;
   bool load_again_ = false;
   machine_state shown_;            // a missing state counts as missing until a snapshot is loaded
-  caf::strong_actor_ptr watcher_;  // gets machine_state
+  caf::strong_actor_ptr watcher_;  // gets machine_state and machine_news
+  machine_news news_{{}, self_->clock().now()};
   std::shared_ptr<std::atomic<bool>> stop_loading_ = std::make_shared<std::atomic<bool>>();
+  std::shared_ptr<std::atomic<bool>> follows_ = std::make_shared<std::atomic<bool>>();
 };
 
 }  // namespace troupe

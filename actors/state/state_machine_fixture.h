@@ -144,7 +144,7 @@ class state_machine_fixture : public virtual_raft_test {
       self->request(machine_, caf::infinite, watch_machine{}).then(note, [](const caf::error&) {
         ADD_FAILURE();
       });
-      return {note};
+      return {note, [](const machine_news&) {}};
     });
     run();
     return states_;

@@ -51,7 +51,7 @@ struct node_context {
   }
   // Timers at the same moments share wake-ups and packets.
   instant shared_moment(instant about) const {
-    if (!policy->aligns_timers) return about;
+    if (!policy->is_hosted) return about;
     const auto latest = about + config.timing.heartbeat_interval / 2;
     return latest - latest.time_since_epoch() % config.timing.heartbeat_interval;
   }

@@ -28,9 +28,11 @@ struct node_policy {
   virtual ~node_policy() = default;
 
   // -- who the node is --
+  // The node is a replica on a host of groups. So an earlier group may have had its name and
+  // members, it shares wake-ups and links with other replicas, and it may sleep.
+  bool is_hosted = false;
   group_id group;
   uint64_t identity = 0;              // goes into the cluster's id
-  bool reuses_name = false;           // an earlier cluster may have had the same name and members
   std::set<node_id> absent_founders;  // the bootstrap does not wait for them
   std::optional<address_book> book;
   // `usual` is the advice for a plain node.
@@ -46,21 +48,18 @@ struct node_policy {
   virtual bool is_disk_full() const { return false; }
 
   // -- how often it sends --
-  bool aligns_timers = false;      // to multiples of the heartbeat interval, to share wake-ups
-  bool limits_roll_calls = false;  // it does not ask a voter again that still owes an answer
   // Disk and network are busy with other work, so messages that no client waits for may be late.
   virtual bool is_busy() const { return false; }
   // How far the saved commit index may be behind while writes follow each other.
   virtual duration commit_note_interval() const { return std::chrono::milliseconds(10); }
 
   // -- sleep (core/sleep.h) --
-  // Somebody else watches the other processes, and wakes the node when it must act.
-  bool may_sleep = false;
+  // The host watches the other processes, and wakes the node when it must act.
   virtual instant last_alive(node_id /*id*/) const { return instant::min(); }
   virtual bool may_reach_quorum(const core::membership& /*members*/, instant /*now*/) const {
     return true;
   }
-  // That watcher is told of each change. It fills in `of`, except for the server.
+  // The host is told of each change. It fills in `of`, except for the server.
   virtual void report(leader_state /*state*/) const {}
   virtual void report(follower_state /*state*/) const {}
   virtual void count_awake_server(bool /*is_awake*/) const {}

@@ -21,7 +21,7 @@ class replica_policy final : public node_policy {
     program_threads = host_->program_threads;
     deadline_thread = host_->deadline_thread;
     journal = host_->journal;
-    reuses_name = aligns_timers = limits_roll_calls = may_sleep = true;
+    is_hosted = true;
   }
 
   // Emptying the host's directory, or restoring an older copy of it, would harm its other groups.

@@ -138,7 +138,7 @@ void leader::watch() {
   // While the disk writes, another voter's may turn out to be far quicker.
   const bool writing = protocol_.durable(own_id()) != protocol_.last().last;
   // The sooner groups sleep, the more of them can wake in a second.
-  const auto idle = node().policy->may_sleep ? 2 * timing().heartbeat_interval : timing().lease();
+  const auto idle = node().policy->is_hosted ? 2 * timing().heartbeat_interval : timing().lease();
   const auto look = node().policy->is_busy()
                         ? node().shared_moment(time + idle)
                         : time + (writing ? timing().heartbeat_interval : idle);

@@ -265,8 +265,8 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   }
   last_answer_ = now();
   auto news = reply;
-  // Followers that may sleep repeat what is durable. The leader would take that for quick writes.
-  if (options_.node->policy->may_sleep && reply.durable <= progress_.matched()) news.durable = {};
+  // A reply to a heartbeat repeats what is durable. The leader would take that for a quick write.
+  if (reply.durable <= progress_.matched()) news.durable = {};
   if (reply.verdict == core::verdict::matched) {
     progress_.on_matched(ticket, reply.durable, last_answer_);
     recent_.drop_until(progress_.matched().index);

@@ -24,7 +24,7 @@ class sleep_control {
   void on_work() { sleep_.on_work(); }
   void wake(instant now);
   // Call it at intervals. Whether the node may sleep, and has had no work since the last call.
-  bool was_quiet() { return node_.policy->may_sleep && !sleep_.take_work(); }
+  bool was_quiet() { return node_.policy->is_hosted && !sleep_.take_work(); }
   // Asks the followers to sleep, and falls asleep when they have agreed.
   void doze(instant now);
   void on_acked(const acked& m, instant now);

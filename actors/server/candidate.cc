@@ -64,9 +64,10 @@ void candidate::call_roll() {
   roll_.on_called(now());
   std::erase_if(called_,
                 [&](const auto& c) { return now() >= c.second + node_.config.timing.lease(); });
+  // A host's groups share its links, so a replica does not ask a voter that still owes an answer.
   for (const auto& request :
        core::roll(members_.members(), node_.id, voter_.log().last(), voter_.cluster()))
-    if (!node_.policy->limits_roll_calls || called_.emplace(request.to, now()).second) ask(request);
+    if (!node_.policy->is_hosted || called_.emplace(request.to, now()).second) ask(request);
 }
 
 duration candidate::slowest_voter() const {

@@ -38,11 +38,11 @@ void follower_sleep::wake_from_sleep() {
 }
 
 void follower_sleep::await_turn() {
-  if (node_.policy->may_sleep && memberships_.members().voters().size() > 1) fall_asleep({});
+  if (node_.policy->is_hosted && memberships_.members().voters().size() > 1) fall_asleep({});
 }
 
 bool follower_sleep::skips_election(bool was_removed) {
-  if (!node_.policy->may_sleep || voter_.lease_live(now())) return false;
+  if (!node_.policy->is_hosted || voter_.lease_live(now())) return false;
   if (was_removed) {
     // Without a report it gets no turn, and sleeps until a leader or a client comes.
     voter_.fall_asleep(/*has_leader=*/false);
@@ -57,7 +57,7 @@ bool follower_sleep::skips_election(bool was_removed) {
 
 void follower_sleep::wake_leader(const peer_table& peers) {
   const auto id = voter_.leader(now());
-  const auto leader = node_.policy->may_sleep ? peers.find(id) : peer_actor{};
+  const auto leader = node_.policy->is_hosted ? peers.find(id) : peer_actor{};
   if (!leader) return;
   for (const auto& call :
        core::roll(memberships_.members(), node_.id, voter_.log().last(), voter_.cluster()))

@@ -39,7 +39,7 @@ std::string way_forward(const node_context& node, const core::append_request& m,
 // Whether a heartbeat ends where the log on the disk does. After a snapshot or a lost answer the
 // leader may not know that, and one that sleeps has no further append that would tell it.
 bool is_on_disk(const node_context& node, const core::append_request& m) {
-  return node.policy->may_sleep && m.batches.empty() && m.committed == m.previous.index &&
+  return m.batches.empty() && m.committed == m.previous.index &&
          node.facts->log.durable.load() == m.previous;
 }
 
@@ -105,7 +105,7 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
   accepted.reply.disk_full |= space_.is_full();
   if (space_.is_full())
     for (const auto& b : accepted.batches) space_.take(b->size());
-  const bool sleeps = m.sleep && node().policy->may_sleep && core::agrees_to_sleep(m, voter_) &&
+  const bool sleeps = m.sleep && node().policy->is_hosted && core::agrees_to_sleep(m, voter_) &&
                       !state_repairer_.state_missing();
   if (!sleeps) sleep_.wake();
   const bool campaigned = candidate_.campaigns();

@@ -117,7 +117,7 @@ caf::result<done> server::on_initialize(const initialize& m) {
 }
 
 void server::wake_group(const wake_up& m) {
-  if (leader_ && node().policy->may_sleep) self_->send(leader_.actor(), m);
+  if (leader_ && node().policy->is_hosted) self_->send(leader_.actor(), m);
   sleep_.wake();
 }
 

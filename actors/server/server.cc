@@ -17,7 +17,7 @@ core::acceptor nobody(const node_context& node) {
 // the founders of a group know its id.
 bool is_of_earlier_group(const server::options& o, uint64_t cluster) {
   const auto& policy = *o.node->policy;
-  return policy.reuses_name && !o.genesis.empty() &&
+  return policy.is_hosted && !o.genesis.empty() &&
          first_batch(o.genesis, policy.identity)->checksum() != cluster;
 }
 

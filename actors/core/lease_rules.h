@@ -17,32 +17,18 @@ class lease_rules {
   };
 
   // Make it at the election, before `of` has an entry of its own. `drift` as in leadership::leased.
-  lease_rules(const leadership& of, const timing& timing, double drift, instant now)
-      : of_(of), drift_(drift), exclusive_from_(now) {
-    const auto before = of.last().last.leader.node;
-    const bool was_alone =
-        of.members().nodes().size() == 1 && (!before || before == of.elected().leader.node);
-    if (!was_alone) exclusive_from_ += std::chrono::duration_cast<duration>(timing.lease() * drift);
-  }
+  lease_rules(const leadership& of, const timing& timing, double drift, instant now);
 
   // True when the machine has just got everything of earlier leaders.
-  bool on_applied(log_index upto) {
-    if (is_applied_ || upto < of_.first_own()) return false;
-    return is_applied_ = true;
-  }
+  bool on_applied(log_index upto);
   // A successor was asked to campaign. It may be elected at any time, and this leader may learn of
   // that late. So no read relies on the lease again, even if the transfer is given up.
   void on_successor_asked() { is_void_ = true; }
 
-  bool allows_read(instant now, instant resumed) const {
-    return !is_void_ && of_.quorum_heard(now) >= resumed && of_.leased(now, drift_);
-  }
+  bool allows_read(instant now, instant resumed) const;
   // The time in which no other leader shows a lease. Each leader first waits until that of the one
   // before must have ended. So a transfer suspends this lease only while it refuses writes.
-  std::optional<interval> shown(instant now, instant resumed, bool is_transferring) const {
-    if (!is_applied_ || is_transferring || of_.quorum_heard(now) < resumed) return std::nullopt;
-    return interval{exclusive_from_, of_.lease_end(drift_)};
-  }
+  std::optional<interval> shown(instant now, instant resumed, bool is_transferring) const;
 
  private:
   const leadership& of_;

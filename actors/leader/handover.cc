@@ -73,8 +73,7 @@ void leader::leave() {
 
 void leader::on_tick(const tick& t) {
   if (notice_.on_tick(self_, t)) tell_commit();
-  if (time_.on_tick(self_, t)) tell_time();
-  if (time_.gives_up_members(self_, t)) on_seal();
+  on_time_tick(t);
   formats_.on_tick(t);
   const auto due = watch_.deadline();
   if (!watch_.on_tick(self_, t)) return;

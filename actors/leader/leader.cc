@@ -14,8 +14,9 @@ leader::leader(handle::pointer self, options o)
       protocol_(options_.elected, options_.members, options_.membership_at, options_.tail,
                 {timing(), limits().rounds, options_.election}, self->clock().now()),
       log_(options_.log),
-      time_(node(), protocol_, options_.clock, options_.time_offset,
-            static_cast<bool>(log_.purged()), now()),
+      time_(protocol_,
+            {options_.clock, options_.time_offset, static_cast<bool>(log_.purged()), node().format != nullptr},
+            read_clock(now())),
       lease_(protocol_, timing(), limits().clock_drift, now()),
       followers_(self, options_.node, {options_.elected, {}, options_.stream}, options_.cluster),
       work_(limits().under_way),
@@ -42,10 +43,7 @@ leader::leader(handle::pointer self, options o)
   announce();
   follow(options_.peers);
   write_first_entry();
-  if (!time_.runs()) {
-    time_.await_members(self_, now() + timing().election_timeout_max);
-    formats_.await_founders(now() + timing().election_timeout_max);
-  }
+  if (!time_.runs()) await_members();
   switch_if_agreed();
   watch();
 }
@@ -75,7 +73,7 @@ void leader::end(raft_errc why) {
 void leader::write_first_entry() {
   if (directories_.knows_incarnations()) return tend_members();
   if (options_.moved) return write_membership(options_.members);
-  if (can_add_founding()) return append_membership(options_.members);
+  if (lacks_founding() && choose_founding()) return append_membership(options_.members);
   write_entry(batch_kind::blank, {});
 }
 
@@ -144,7 +142,7 @@ void leader::gather_unfiltered(const propose& m, route to) {
 void leader::evaluate_held() {
   if (!evaluations_.may_begin() || !formats_.is_ready(protocol_.members())) return;
   if (!gathering_.empty() || !time_.is_right()) return;
-  const machine::moment at{time_.read(now()), time_.offset()};
+  const machine::moment at{time_.read(read_clock(now())), time_.offset()};
   const auto commands =
       std::make_shared<frames>(evaluations_.begin({at.time, now()}, limits().batch));
   const auto result = std::make_shared<std::optional<frames>>();
@@ -194,7 +192,7 @@ void leader::seal(batch_kind kind) {
   note_work();
   const auto at = now();
   const auto& evaluation = evaluations_.running();
-  const auto time = evaluation ? time_.seal_at(evaluation->time) : time_.seal(at);
+  const auto time = evaluation ? time_.seal_at(evaluation->time) : time_.seal(read_clock(at));
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
   if (kind == batch_kind::commands) machines_.on_commands();
   if (!time)
@@ -214,21 +212,6 @@ void leader::seal(batch_kind kind) {
   write(b);
 }
 
-// Why the leader cannot write an entry of its own now.
-raft_errc leader::why_no_time() const {
-  if (transfer_.is_closed()) return raft_errc::busy;
-  return space_.may_tell_time() ? raft_errc::none : raft_errc::read_only;
-}
-
-// Lets the machine know the time, with whatever was proposed by now. A leader that can write
-// nothing now does so later.
-void leader::tell_time() {
-  if (why_no_time() != raft_errc::none) return time_.on_due(self_, time_.due());
-  gathering_.empty() ? write_entry(batch_kind::blank, {}) : seal(batch_kind::commands);
-  time_.on_told(protocol_.read_index());
-  space_.on_time_told();
-}
-
 void leader::on_applied(const applied& m) {
   work_.on_applied(m.upto);
   times_.reach(write_stage::applied, m.upto, now());
@@ -240,7 +223,8 @@ void leader::on_applied(const applied& m) {
     time_.on_state(m.time, now());
     compare_clocks();
   }
-  time_.on_due(self_, m.due);
+  time_.on_due(m.due);
+  watch_due();
   if (lease_.on_applied(m.upto)) publish();
   evaluations_.on_applied(m.upto);
   evaluate_held();
@@ -311,43 +295,21 @@ void leader::tell_proposers(const claimed_batch& b) {
 void leader::on_acked(const acked& m) {
   if (!followers_.current(m.from, m.session)) return;
   const auto at = now();
-  directories_.set_replaced(m.from, false);
-  directories_.on_incarnation(protocol_.members(), m.from, m.incarnation);
-  if (m.report) on_report(m.from, *m.report, m.sent, at);
+  on_report(m, at);
   commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at, m.lease), at);
-  if (m.report && time_.stops_awaiting(/*is_older=*/!m.report->clock)) on_seal();
-  // An idle leader hears from each follower once in a heartbeat; a busy one need not post more
-  // often. In a busy process, watch() does it.
+  resume_waiting(m, at);
+}
+
+// Continues what waits for the answers of followers, whether they commit anything or not.
+void leader::resume_waiting(const acked& m, instant at) {
+  // The board shows the lease. An idle leader hears from each follower once in a heartbeat; a busy
+  // one need not post more often. In a busy process, watch() does it.
   const auto heartbeat = timing().heartbeat_interval;
   if (m.sent >= published_ + (node().saves_heartbeats() ? 3 * heartbeat : heartbeat / 2)) publish();
   if (reads_.has_unconfirmed()) confirm_reads();
-  // In an idle cluster, a node that has started needs an entry that it can write.
-  if (m.report && directories_.on_start(protocol_.members(), m.from, m.report->started) &&
-      protocol_.last().last <= m.report->started)
-    tell_time();
-  if (m.report && lacks_founding() && protocol_.durable(m.from).index >= protocol_.first_own())
-    founding_.on_report(m.from, m.report->founding);
   if (change_ || directories_.has_news() || lacks_founding()) tend_members();
   if (transfer_) step_transfer();
   sleep_.on_acked(m, at);
-}
-
-void leader::on_report(node_id from, const acked::follower_report& report, instant sent,
-                       instant at) {
-  relief_.machine().on_follower(from, report.applied);
-  space_.on_follower_disk(from, report.disk_full);
-  note_space();
-  protocol_.on_clock(from, report.clock, sent, at, report.clock_set_by);
-  machines_.on_offer(from, report.versions, at);
-  switch_if_agreed();
-  const auto agreed = time_.agreed(at);
-  if (time_.learn(agreed)) on_seal();
-  if (time_.has_early_time() && !time_.runs() && time_.due()) tell_time();
-  formats_.hear(from, report.versions.format, [&] { return followers_.link(from); });
-  if (time_.is_behind(at, agreed)) {
-    tell_time();
-    reads_.extend_to_end_of_log();
-  }
 }
 
 void leader::on_forgot(const forgot& m) {

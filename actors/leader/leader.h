@@ -9,17 +9,20 @@
 // machine answers them.
 //
 // Each task with a state of its own is an object: see the data members. The leader connects them
-// to the log and to other actors: reads in reads.cc, orders and memberships in members.cc, its
-// timer and its end in handover.cc, and the search for a better leader in relief.cc.
+// to the log and to other actors: what followers say about themselves in reports.cc, the time in
+// time.cc, reads in reads.cc, orders and memberships in members.cc, its timer and its end in
+// handover.cc, and the search for a better leader in relief.cc.
 #pragma once
 
 #include <deque>
 #include <map>
 #include <optional>
 
+#include "actors/board/clock_watch.h"
 #include "actors/core/founding_choice.h"
 #include "actors/core/lease_rules.h"
 #include "actors/core/space_policy.h"
+#include "actors/core/timekeeper.h"
 #include "actors/leader/address_check.h"
 #include "actors/leader/commit_notice.h"
 #include "actors/leader/evaluation_queue.h"
@@ -32,7 +35,6 @@
 #include "actors/leader/read_queue.h"
 #include "actors/leader/relief.h"
 #include "actors/leader/sleep_control.h"
-#include "actors/leader/timekeeper.h"
 #include "actors/leader/work_bound.h"
 #include "actors/leader/write_times.h"
 #include "actors/messages/alarm.h"
@@ -106,23 +108,35 @@ class leader {
   // -- its own entries (leader.cc) --
   void write_first_entry();
   void write_entry(batch_kind kind, std::string_view entry);
-  raft_errc why_no_time() const;
-  void tell_time();
   void switch_if_agreed() {
     if (why_no_time() == raft_errc::none) machines_.switch_if_agreed(now());
   }
 
   // -- followers (leader.cc) --
   void on_acked(const acked& m);
-  void on_report(node_id from, const acked::follower_report& report, instant sent, instant at);
+  void resume_waiting(const acked& m, instant at);
   void on_forgot(const forgot& m);
   purge_log on_snapshot_kept(const snapshot_kept& m) const;
-  void compare_clocks() { time_.compare_clocks(now()), announce(); }
   void announce() {
     followers_.announce({time_.known_offset(), space_.is_short(), committed_founding_});
   }
   void publish();
   void end(raft_errc why);
+
+  // -- what followers say about themselves (reports.cc) --
+  void on_report(const acked& m, instant at);
+  void on_machine_report(node_id from, const acked::follower_report& report, instant at);
+  void on_directory_report(const acked& m, const acked::follower_report& report);
+
+  // -- the time (time.cc) --
+  core::clock_reading read_clock(instant at) const;
+  void await_members();
+  void learn_time(node_id from, bool is_older);
+  void compare_clocks();
+  raft_errc why_no_time() const;
+  void tell_time();
+  void watch_due();
+  void on_time_tick(const tick& t);
 
   // -- reads (reads.cc) --
   caf::result<outcome> on_read(const read& m);
@@ -133,7 +147,10 @@ class leader {
 
   // -- orders and memberships (members.cc) --
   caf::result<admin_reply> on_admin(const admin_request& m);
-  void start_change() { step_change(), watch(); }
+  void start_change() {
+    step_change();
+    watch();
+  }
   void step_change();
   void write_membership(const core::membership& wanted);
   void append_membership(core::membership next);
@@ -142,11 +159,14 @@ class leader {
   void register_incarnations();
   void register_starts();
   bool lacks_founding() const { return !protocol_.members().founding(); }
-  bool can_add_founding();
+  core::founding_id choose_founding();
   void announce_founding();
 
   // -- the timer and the end (handover.cc) --
-  void start_transfer() { step_transfer(), watch(); }
+  void start_transfer() {
+    step_transfer();
+    watch();
+  }
   void step_transfer();
   void abort_transfer_for(const admin_answer& answer);
   void abandon_transfer(raft_errc code, std::string why);
@@ -186,7 +206,9 @@ class leader {
   core::founding_choice founding_{own_id(), options_.founding.in_log, options_.founding.unused};
   core::founding_id committed_founding_ = options_.founding.committed;
   core::space_policy space_;
-  timekeeper time_;
+  core::timekeeper time_;
+  clock_watch clock_watch_;
+  alarm due_alarm_, members_alarm_;
   core::lease_rules lease_;
   followers followers_;
   commit_notice notice_{node()};

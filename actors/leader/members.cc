@@ -54,7 +54,7 @@ void leader::write_membership(const core::membership& wanted) {
 }
 
 void leader::append_membership(core::membership next) {
-  next.set_founding(founding_.choose(protocol_.members(), protocol_.members_at().index));
+  next.set_founding(choose_founding());
   if (gathering_.has_entries()) seal(batch_kind::commands);
   // A copy from the time when this node was alone would serve alone, so growth counts as a start.
   if (protocol_.members().nodes().size() == 1 && next.nodes().size() > 1)
@@ -102,12 +102,13 @@ void leader::tend_members() {
     leave();
   } else {
     register_starts();
-    if (!space_.is_full() && can_add_founding()) append_membership(protocol_.members());
+    if (!space_.is_full() && lacks_founding() && choose_founding()) append_membership(protocol_.members());
   }
 }
 
-bool leader::can_add_founding() {
-  return lacks_founding() && founding_.choose(protocol_.members(), protocol_.members_at().index);
+// 0 while the leader can choose none yet. A choice is final.
+core::founding_id leader::choose_founding() {
+  return founding_.choose(protocol_.members(), protocol_.members_at().index);
 }
 
 // An id that is not committed may be replaced by another leader's, so no node may rely on it.

@@ -12,7 +12,7 @@ caf::result<outcome> leader::on_read(const read& m) {
   note_work();
   query q{{}, {}, m.id, m.queries, now() + bounded(m.patience), m.most};
   if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return outcome{m.id, why};
-  time_.read_clock(now());
+  time_.on_reading(read_clock(now()));
   // It would see what should have ended by now.
   if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
     return outcome{m.id, why};

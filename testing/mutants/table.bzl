@@ -17,10 +17,12 @@ _CANDIDACY = "actors/core/candidacy.cc"
 _DEDUPLICATOR = "actors/replicated/deduplicator.cc"
 _FOUNDING = "actors/core/founding.cc"
 _LEADERSHIP = "actors/core/leadership.cc"
+_LEASE_RULES = "actors/core/lease_rules.cc"
 _MEMBERSHIP_FILE = "actors/core/membership.cc"
 _SEGMENT = "storage/durable/segment.cc"
 _SESSION_TABLE = "actors/replicated/session_table.cc"
 _SLEEP = "actors/core/sleep.cc"
+_TIMEKEEPER = "actors/core/timekeeper.cc"
 _VOTE_FILE = "storage/durable/vote_file.cc"
 
 _ELECTIONS = [
@@ -372,6 +374,41 @@ _MEMBERSHIP = [
 
 _READS = [
     dict(
+        name = "read_by_a_void_lease",
+        why = "A successor that was asked to campaign may have been elected.",
+        file = _LEASE_RULES,
+        edits = [_swap("!is_void_", "true")],
+        checks = {"core": "lease_rules_test.no_read_relies_on_the_lease_once_a_successor_was_asked"},
+    ),
+    dict(
+        name = "read_by_a_lease_from_before_a_pause",
+        why = "The lease may have ended while the steady clock stood still.",
+        file = _LEASE_RULES,
+        edits = [_swap("of_.quorum_heard(now) >= resumed", "true")],
+        checks = {"core": "lease_rules_test.a_read_needs_a_quorum_that_has_answered_since_the_clock_stood_still"},
+    ),
+    dict(
+        name = "show_a_lease_within_the_earlier_one",
+        why = "Two programs believe that their node alone leads.",
+        file = _LEASE_RULES,
+        edits = [_swap("!was_alone", "false")],
+        checks = {"core": "lease_rules_test.it_is_shown_from_the_end_of_the_earlier_one_once_the_first_entry_is_applied"},
+    ),
+    dict(
+        name = "show_a_lease_before_the_first_entry_is_applied",
+        why = "The program's state lacks writes of earlier leaders.",
+        file = _LEASE_RULES,
+        edits = [_swap("upto < of_.first_own()", "false")],
+        checks = {"core": "lease_rules_test.it_is_shown_from_the_end_of_the_earlier_one_once_the_first_entry_is_applied"},
+    ),
+    dict(
+        name = "show_a_lease_from_before_a_pause",
+        why = "Another node may have been elected during the pause.",
+        file = _LEASE_RULES,
+        edits = [_swap("of_.quorum_heard(now) < resumed", "false")],
+        checks = {"core": "lease_rules_test.it_is_shown_from_the_end_of_the_earlier_one_once_the_first_entry_is_applied"},
+    ),
+    dict(
         name = "trust_the_lease_during_a_transfer",
         why = "The successor may be elected within the lease.",
         file = "actors/leader/handover.cc",
@@ -478,6 +515,58 @@ _READS = [
         file = _LEADERSHIP,
         edits = [_before("return now < in_touch(now)", "return true;")],
         checks = {"scenes": "reads_test.a_leader_that_reaches_no_quorum_says_so_and_does_nothing"},
+    ),
+]
+
+_TIME = [
+    dict(
+        name = "seal_before_a_quorums_clocks_are_known",
+        why = "The time jumps later, and what was just written expires early.",
+        file = _TIMEKEEPER,
+        edits = [("return knows_quorum_clocks_;", "return BUG || knows_quorum_clocks_;")],
+        checks = {"core": "timekeeper_test.no_command_is_sealed_until_the_clocks_of_a_quorum_are_known"},
+    ),
+    dict(
+        name = "write_a_time_beside_an_older_member",
+        why = "That member cannot read the batch.",
+        file = _TIMEKEEPER,
+        edits = [_swap("protocol_.older_member()", "node_id()")],
+        checks = {"core": "timekeeper_test.a_log_gets_no_time_while_a_member_may_be_too_old_to_read_one"},
+    ),
+    dict(
+        name = "lose_the_time_of_a_suspension",
+        why = "Keys outlive their expiry by that time.",
+        file = _TIMEKEEPER,
+        edits = [_swap("was_suspended && runs()", "false")],
+        checks = {"core": "timekeeper_test.the_time_of_a_suspension_passes_in_the_log_and_must_be_told"},
+    ),
+    dict(
+        name = "overlook_a_paused_virtual_machine",
+        why = "The leader answers reads by a lease that ended during the pause.",
+        file = _TIMEKEEPER,
+        edits = [_swap("reading.set - before.set > noise", "false")],
+        checks = {"core": "timekeeper_test.a_clock_that_is_set_forward_voids_older_answers_but_moves_no_expiry"},
+    ),
+    dict(
+        name = "compare_clocks_before_a_restored_state_is_known",
+        why = "The offset is wrong by the time that the state is ahead.",
+        file = _TIMEKEEPER,
+        edits = [("|| awaits_state_ ||", "|| (!BUG && awaits_state_) ||")],
+        checks = {"core": "timekeeper_test.the_offset_waits_for_a_commit_and_for_the_time_in_a_restored_state"},
+    ),
+    dict(
+        name = "compare_clocks_from_before_a_suspension",
+        why = "The suspension becomes an offset, and dates are converted wrongly.",
+        file = _TIMEKEEPER,
+        edits = [_swap("protocol_.quorum_heard(now) < resumed_", "false")],
+        checks = {"core": "timekeeper_test.clocks_that_were_reported_before_a_suspension_change_no_offset"},
+    ),
+    dict(
+        name = "take_nothing_for_due_after_an_election",
+        why = "A read sees a key that has expired under an earlier leader.",
+        file = _TIMEKEEPER,
+        edits = [_swap("o.clock.runs()", "false")],
+        checks = {"core": "timekeeper_test.anything_may_be_due_until_the_machine_has_said_what_is"},
     ),
 ]
 
@@ -800,6 +889,7 @@ _AREAS = {
     "replication": _REPLICATION,
     "membership": _MEMBERSHIP,
     "reads": _READS,
+    "time": _TIME,
     "snapshots": _SNAPSHOTS,
     "storage": _STORAGE,
     "sessions": _SESSIONS,

@@ -1,0 +1,119 @@
+#include "actors/core/timekeeper.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/time_offset.h"
+
+namespace troupe::core {
+
+// Until the machine says otherwise, something of earlier leaders may be due at any moment.
+timekeeper::timekeeper(const leadership& protocol, const options& o, const clock_reading& reading)
+    : protocol_(protocol),
+      clock_(o.clock),
+      last_reading_(reading),
+      machine_has_format_(o.machine_has_format),
+      offset_(o.offset),
+      awaits_state_(o.is_behind_snapshot),
+      due_(o.clock.runs() ? 1 : 0) {}
+
+// -- the time in batches --------------------------------------------------------------------------
+
+bool timekeeper::is_right() const {
+  if (runs()) return knows_quorum_clocks_;
+  return !awaits_members_;
+}
+
+bool timekeeper::on_member_answered(node_id from, bool is_older) {
+  if (!awaits_members_) return false;
+  const auto has_answered = [&](const auto& member) {
+    const node_id id = member.first;
+    return id == from || id == protocol_.elected().leader.node || protocol_.last_heard(id);
+  };
+  awaits_members_ = !is_older && !has_early_time() &&
+                    !std::ranges::all_of(protocol_.members().nodes(), has_answered);
+  return !awaits_members_;
+}
+
+log_time timekeeper::agreed(const clock_reading& reading) {
+  on_reading(reading);
+  return protocol_.agreed_time(reading.now, reading.time);
+}
+
+bool timekeeper::learn(log_time agreed) {
+  return agreed && !std::exchange(knows_quorum_clocks_, true);
+}
+
+bool timekeeper::is_behind(instant now, log_time agreed) const {
+  constexpr uint64_t usual_lag_ms = 20;
+  return runs() && agreed > clock_.at(now) + usual_lag_ms;
+}
+
+log_time timekeeper::seal(const clock_reading& reading) {
+  const auto time = read(reading);
+  is_untold_ = false;
+  return seal_at(time);
+}
+
+log_time timekeeper::read(const clock_reading& reading) {
+  if (!runs() && protocol_.older_member() && !has_early_time()) return {};
+  const auto time = agreed(reading);
+  learn(time);
+  return clock_.now(reading.now, time, offset());
+}
+
+// Until the machine has said what is due after this batch, something may be due at any moment.
+log_time timekeeper::seal_at(log_time time) {
+  if (due_ && due_ <= time) due_ = time.next();
+  return time;
+}
+
+// -- this node's own clock ------------------------------------------------------------------------
+
+void timekeeper::on_reading(const clock_reading& reading) {
+  constexpr std::chrono::milliseconds noise(2);
+  const auto before = std::exchange(last_reading_, reading);
+  const auto suspended = reading.suspended - before.suspended;
+  const bool was_suspended = suspended > noise;
+  if (was_suspended && runs()) {
+    clock_.catch_up(clock_.at(reading.now) + suspended.count(), reading.now);
+    is_untold_ = true;
+  }
+  // A virtual machine that was paused may show that only by a clock that is set forward.
+  const bool was_set_forward = reading.set - before.set > noise;
+  if (was_suspended || was_set_forward) resumed_ = reading.now;
+}
+
+// -- the offset -----------------------------------------------------------------------------------
+
+void timekeeper::on_state(log_time time, instant now) {
+  awaits_state_ = false;
+  clock_.catch_up(time, now);
+}
+
+// With the first commit, a quorum has told its clocks.
+bool timekeeper::compare_clocks(const clock_reading& reading) {
+  on_reading(reading);
+  const auto now = reading.now;
+  if (!protocol_.committed() || awaits_state_ || protocol_.quorum_heard(now) < resumed_)
+    return false;
+  const auto shown = reading.time + static_cast<uint64_t>(reading.set.count());
+  offset_ = next_offset(offset(), clock_.at(now), protocol_.shown_time(now, shown));
+  return true;
+}
+
+// -- what is due ----------------------------------------------------------------------------------
+
+bool timekeeper::is_due(instant now) const { return due_ && due_ <= clock_.at(now); }
+
+// The shortest wait keeps a leader from spinning that can write nothing now. The longest keeps far
+// dates from overflowing an instant.
+std::optional<instant> timekeeper::next_look(instant now) const {
+  if (!due_) return std::nullopt;
+  constexpr uint64_t shortest_wait_ms = 10, longest_wait_ms = 86'400'000;
+  const auto time = clock_.at(now);
+  const uint64_t left = due_ > time ? due_.value - time.value : 0;
+  return now + std::chrono::milliseconds(std::clamp(left, shortest_wait_ms, longest_wait_ms));
+}
+
+}  // namespace troupe::core

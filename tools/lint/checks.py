@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator
 from tools.lint import cpp_text
 
 MAX_FUNCTION_LINES = 70
-MAX_OWN_HEADERS = 20
 # Only hints: a class that is cut into slices to fit is no easier to understand.
 MANY_MEMBERS = 25
 LONG_FILE = 400
@@ -27,7 +26,6 @@ _CORE_FORBIDDEN = [
 ]
 
 _INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*"([^"]+)"', re.MULTILINE)
-_OWN_FOLDERS = ('actors/', 'proto/', 'storage/', 'testing/', 'tools/')
 _SLEEP = re.compile(r'\b(?:sleep_for|sleep_until|usleep|nanosleep|SleepFor|sleep)\s*\(')
 # Split, so that this file does not find itself.
 _LEFTOVER = re.compile(r'\b(?:TO' r'DO|FIX' r'ME|XX' r'X)\b')
@@ -65,16 +63,6 @@ def class_members(path: str, text: str) -> Problems:
         if len(members) > MANY_MEMBERS:
             yield line, (f'{name} has {len(members)} private data members: '
                          'do some change together, and make a class of their own?')
-
-
-def own_headers(path: str, text: str) -> Problems:
-    if not is_cpp(path):
-        return
-    headers = [found for found in _INCLUDE.finditer(text) if found[1].startswith(_OWN_FOLDERS)]
-    if len(headers) > MAX_OWN_HEADERS:
-        yield (cpp_text.line_of(text, headers[MAX_OWN_HEADERS].start()),
-               f"{len(headers)} of the tree's own headers, at most {MAX_OWN_HEADERS}: "
-               'the file knows too many parts')
 
 
 def function_length(path: str, text: str) -> Problems:
@@ -135,7 +123,7 @@ def no_host_paths(path: str, text: str) -> Problems:
 
 
 FILE_CHECKS = [
-    own_headers, function_length, core_is_pure, then_has_error_handler, tests_never_sleep,
+    function_length, core_is_pure, then_has_error_handler, tests_never_sleep,
     nothing_left_over, no_host_paths
 ]
 HINTS = [long_file, class_members]

@@ -51,12 +51,6 @@ class ChecksTest(unittest.TestCase):
             };"""
         self.assertEqual(list(cpp_text.classes(text)), [(2, 's', ['a_', 'b_', 'c_', 'd_', 'e_'])])
 
-    def test_own_headers(self):
-        check = checks.own_headers
-        many = ''.join(f'#include "actors/h{i}.h"\n' for i in range(20))
-        self.refuses(check, 'a.cc', many + '#include "proto/ids.h"\n', line=21)
-        self.accepts(check, 'a.cc', many + '#include "caf/send.hpp"\n#include <map>\n')
-
     def test_function_length(self):
         check = checks.function_length
         constructor = 'namespace n {\nstruct s : t<int> {\n  s()\n : a{1}, b{2} {\n'

@@ -5,6 +5,8 @@
 #include <utility>
 #include <variant>
 
+#include <nlohmann/json.hpp>
+
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "storage/try.h"
@@ -98,9 +100,9 @@ absl::StatusOr<log_index> required_end(session& s, const status& node) {
 void report_backup(const choices& chosen, const std::string& file, log_index last, uint64_t size) {
   if (chosen.quiet) return;
   const bool piped = file == standard_stream;
-  const auto text = chosen.json
-                        ? absl::StrCat("{\"snapshot_index\":", last.value, ",\"bytes\":", size,
-                                       chosen.stale ? ",\"stale\":true}\n" : "}\n")
+  nlohmann::ordered_json fields{{"snapshot_index", last.value}, {"bytes", size}};
+  if (chosen.stale) fields["stale"] = true;
+  const auto text = chosen.json ? fields.dump() + "\n"
                         : absl::StrCat(piped ? "the backup" : file, " has the state up to entry ",
                                        last.value, ", ", size, " bytes\n");
   if (piped)

@@ -8,6 +8,8 @@
 #include <chrono>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -56,19 +58,18 @@ absl::StatusOr<kv::rdb::extensions> read_with_progress(const char* what, std::st
 
 std::string summary(const choices& chosen, uint64_t keys, uint64_t expired,
                     const kv::rdb::extensions& skipped) {
-  std::string text = chosen.json ? absl::StrCat("{\"keys\":", keys, ",\"expired\":", expired)
-                                 : absl::StrCat("keys imported: ", keys,
-                                                "; left out because they have expired: ", expired);
+  nlohmann::ordered_json fields{{"keys", keys}, {"expired", expired}};
+  auto text = absl::StrCat("keys imported: ", keys, "; left out because they have expired: ", expired);
   const auto add = [&](const char* field, const char* label, uint64_t count) {
-    text += chosen.json ? absl::StrCat(",\"", field, "\":", count)
-                        : absl::StrCat("; ", label, " skipped: ", count);
+    fields[field] = count;
+    absl::StrAppend(&text, "; ", label, " skipped: ", count);
   };
   if (chosen.skip_functions_and_modules) {
     add("skipped_function_libraries", "function libraries", skipped.function_libraries);
     add("skipped_module_keys", "keys of modules", skipped.module_keys);
     add("skipped_module_records", "other records of modules", skipped.module_records);
   }
-  return text + (chosen.json ? "}\n" : "\n");
+  return (chosen.json ? fields.dump() : text) + "\n";
 }
 
 // In milliseconds. It decides which keys have expired: the clock of this machine may be wrong.

@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/board/disk_watch.h"
 #include "actors/board/herald.h"
-#include "actors/board/replica_policy.h"
+#include "actors/context/replica_policy.h"
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/edge/edge.h"

@@ -10,8 +10,8 @@
 
 #include "../storage/log_storage.h"
 #include "../storage/snapshots/snapshot_store.h"
-#include "board/replica_context.h"
-#include "board/wall_clock.h"
+#include "context/replica_context.h"
+#include "context/wall_clock.h"
 #include "machine.h"
 #include "node_config.h"
 #include "raft.h"

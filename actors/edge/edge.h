@@ -8,7 +8,7 @@
 
 #include <memory>
 
-#include "actors/board/node_policy.h"
+#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
 #include "actors/edge/intake.h"
 #include "actors/messages/as_actor.h"

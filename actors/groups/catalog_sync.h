@@ -11,7 +11,7 @@
 #include <map>
 #include <memory>
 
-#include "actors/board/host_context.h"
+#include "actors/context/host_context.h"
 #include "actors/groups/known_hosts.h"
 #include "actors/groups/replica_set.h"
 #include "actors/messages/alarm.h"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-#include "actors/board/host_context.h"
+#include "actors/context/host_context.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
 #include "actors/runtime/wakeups.h"

@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "absl/container/flat_hash_set.h"
-#include "actors/board/host_context.h"
+#include "actors/context/host_context.h"
 #include "actors/groups/host_links.h"
 #include "caf/typed_event_based_actor.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "actors/board/host_context.h"
+#include "actors/context/host_context.h"
 #include "actors/groups/catalog_sync.h"
 #include "actors/groups/name_reservations.h"
 #include "actors/groups/replica_restarts.h"

@@ -8,7 +8,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/board/host_context.h"
+#include "actors/context/host_context.h"
 #include "actors/compat/thread.h"
 #include "actors/groups/host_survey.h"
 #include "actors/groups/routing.h"

@@ -8,7 +8,7 @@
 // Part of the leader actor.
 #pragma once
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/leader/followers.h"
 
 namespace troupe {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/messages/alarm.h"
 
 namespace troupe {

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/leadership.h"
 #include "actors/leader/replicator.h"
 #include "caf/typed_event_based_actor.hpp"

@@ -18,7 +18,7 @@
 #include <map>
 #include <optional>
 
-#include "actors/board/clock_watch.h"
+#include "actors/context/clock_watch.h"
 #include "actors/core/founding_choice.h"
 #include "actors/core/lease_rules.h"
 #include "actors/core/space_policy.h"

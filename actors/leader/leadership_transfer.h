@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/leadership.h"
 #include "actors/core/registrar.h"
 #include "actors/leader/admin_answer.h"

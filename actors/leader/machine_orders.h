@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/leadership.h"
 #include "actors/core/versions.h"
 #include "actors/leader/admin_answer.h"

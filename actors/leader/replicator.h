@@ -7,7 +7,7 @@
 // snapshot from a streamer, and heartbeats meanwhile. The replicator ends with its leader.
 #pragma once
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/log_clock.h"
 #include "actors/core/progress.h"
 #include "actors/messages/alarm.h"

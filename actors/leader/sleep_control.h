@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/sleep.h"
 #include "actors/leader/followers.h"
 

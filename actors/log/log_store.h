@@ -23,9 +23,9 @@
 #include <optional>
 
 #include "absl/container/inlined_vector.h"
-#include "actors/board/node_policy.h"
+#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
-#include "actors/board/shared_facts.h"
+#include "actors/context/shared_facts.h"
 #include "actors/log/log_join.h"
 #include "actors/log/membership_log.h"
 #include "actors/messages/alarm.h"

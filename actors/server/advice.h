@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "proto/trace.h"
 
 namespace troupe {

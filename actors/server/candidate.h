@@ -9,7 +9,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/acceptor.h"
 #include "actors/core/candidacy.h"
 #include "actors/core/roll_call.h"

@@ -7,7 +7,7 @@
 
 #include <functional>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/acceptor.h"
 #include "actors/core/roster.h"
 #include "actors/server/peer_table.h"

@@ -4,7 +4,7 @@
 // Part of the server actor.
 #pragma once
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/server/own_leader.h"
 #include "actors/server/state_repairer.h"
 

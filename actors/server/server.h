@@ -12,7 +12,7 @@
 
 #include <functional>
 
-#include "actors/board/clock_watch.h"
+#include "actors/context/clock_watch.h"
 #include "actors/core/log_clock.h"
 #include "actors/core/space_policy.h"
 #include "actors/messages/alarm.h"

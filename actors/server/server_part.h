@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/acceptor.h"
 #include "actors/core/roster.h"
 #include "actors/server/peer_table.h"

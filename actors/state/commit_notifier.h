@@ -4,7 +4,7 @@
 // Part of the state_machine actor.
 #pragma once
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/messages/alarm.h"
 #include "caf/typed_event_based_actor.hpp"
 

@@ -7,7 +7,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/machine.h"
 
 namespace troupe {

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "absl/status/status.h"
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/machine.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/messages.h"

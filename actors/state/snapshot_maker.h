@@ -11,7 +11,7 @@
 #include <memory>
 #include <vector>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/backoff.h"
 #include "actors/core/compaction.h"
 #include "actors/machine.h"

@@ -17,7 +17,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/board/node_policy.h"
+#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
 #include "actors/board/progress_log.h"
 #include "actors/messages/alarm.h"

@@ -27,7 +27,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/core/log_clock.h"
 #include "actors/log/log_join.h"
 #include "actors/machine.h"

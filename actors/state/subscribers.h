@@ -6,7 +6,7 @@
 #include <functional>
 #include <map>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 #include "actors/machine.h"
 #include "actors/messages/alarm.h"
 

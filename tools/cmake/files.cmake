@@ -1,6 +1,6 @@
 # Generated from the Bazel build: tools/bazel run //tools/cmake:update
 set(troupe_library_units
-  "actors/board/clock_watch.cc
+  "actors/context/clock_watch.cc
     actors/board/disk_watch.cc
     actors/board/health.cc
     actors/board/herald.cc
@@ -8,8 +8,8 @@ set(troupe_library_units
     actors/board/observed.cc
     actors/board/status.cc
     actors/board/tracer.cc
-    actors/board/wall_clock.cc"
-  "actors/board/replica_policy.cc"
+    actors/context/wall_clock.cc"
+  "actors/context/replica_policy.cc"
   "actors/compat/errors.cc
     actors/compat/system.cc
     actors/compat/type_ids.cc"
@@ -361,27 +361,27 @@ set(troupe_ctl_units
   "tools/status/status_json.cc"
 )
 set(troupe_headers
-  "actors/board/clock_watch.h"
+  "actors/context/clock_watch.h"
   "actors/board/disk_watch.h"
   "actors/board/health.h"
   "actors/board/herald.h"
   "actors/board/histogram.h"
-  "actors/board/host_context.h"
+  "actors/context/host_context.h"
   "actors/board/measurements.h"
   "actors/board/metrics.h"
-  "actors/board/node_context.h"
-  "actors/board/node_policy.h"
+  "actors/context/node_context.h"
+  "actors/context/node_policy.h"
   "actors/board/observed.h"
   "actors/board/progress_log.h"
   "actors/board/progress_watch.h"
-  "actors/board/replica_context.h"
-  "actors/board/replica_policy.h"
-  "actors/board/settings.h"
-  "actors/board/shared_facts.h"
+  "actors/context/replica_context.h"
+  "actors/context/replica_policy.h"
+  "actors/context/settings.h"
+  "actors/context/shared_facts.h"
   "actors/board/status.h"
   "actors/board/tracer.h"
   "actors/board/until.h"
-  "actors/board/wall_clock.h"
+  "actors/context/wall_clock.h"
   "actors/command_format.h"
   "actors/compat/actor.h"
   "actors/compat/broker.h"

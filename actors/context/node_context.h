@@ -5,11 +5,11 @@
 #include <memory>
 #include <string>
 
-#include "actors/board/node_policy.h"
+#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
-#include "actors/board/settings.h"
-#include "actors/board/shared_facts.h"
-#include "actors/board/wall_clock.h"
+#include "actors/context/settings.h"
+#include "actors/context/shared_facts.h"
+#include "actors/context/wall_clock.h"
 #include "actors/messages/interfaces.h"
 #include "actors/node_config.h"
 

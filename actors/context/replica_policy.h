@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "actors/board/host_context.h"
-#include "actors/board/node_policy.h"
+#include "actors/context/host_context.h"
+#include "actors/context/node_policy.h"
 
 namespace troupe {
 

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <optional>
 
-#include "actors/board/node_context.h"
+#include "actors/context/node_context.h"
 
 namespace troupe {
 

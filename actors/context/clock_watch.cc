@@ -1,4 +1,4 @@
-#include "actors/board/clock_watch.h"
+#include "actors/context/clock_watch.h"
 
 #include <algorithm>
 #include <utility>

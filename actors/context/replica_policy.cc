@@ -1,4 +1,4 @@
-#include "actors/board/replica_policy.h"
+#include "actors/context/replica_policy.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "actors/board/wall_clock.h"
+#include "actors/context/wall_clock.h"
 
 #include <time.h>
 

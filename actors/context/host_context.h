@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "actors/board/replica_context.h"
+#include "actors/context/replica_context.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
 #include "actors/node_config.h"

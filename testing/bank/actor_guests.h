@@ -10,8 +10,8 @@
 
 #include "actors/raft.h"
 #include "actors/replicated/actor_description.h"
-#include "testing/cluster.h"
-#include "testing/guests.h"
+#include "testing/simulator/cluster.h"
+#include "testing/simulator/guests.h"
 #include "testing/redis/later.h"
 
 namespace troupe::sim {

@@ -5,7 +5,7 @@
 #include "testing/bank/customers.h"
 #include "testing/bank/lock_users.h"
 #include "testing/bank/transfers.h"
-#include "testing/runner.h"
+#include "testing/simulator/runner.h"
 #include "testing/seeds.h"
 
 namespace troupe::sim {

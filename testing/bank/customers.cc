@@ -6,7 +6,7 @@
 #include "actors/replicated/courier.h"
 #include "actors/replicated_actor.h"
 #include "testing/bank/actor_guests.h"
-#include "testing/scenario.h"
+#include "testing/simulator/scenario.h"
 
 namespace troupe::sim {
 namespace banking {

@@ -7,7 +7,7 @@
 
 #include <memory>
 
-#include "testing/guests.h"
+#include "testing/simulator/guests.h"
 
 namespace troupe::sim {
 

@@ -5,7 +5,7 @@
 #include "actors/replicated/call_courier.h"
 #include "actors/replicated/courier.h"
 #include "testing/bank/actor_guests.h"
-#include "testing/scenario.h"
+#include "testing/simulator/scenario.h"
 #include "tools/examples/branches.h"
 
 namespace troupe::sim {

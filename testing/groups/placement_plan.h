@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "testing/cluster.h"
-#include "testing/host_site.h"
+#include "testing/simulator/cluster.h"
+#include "testing/simulator/host_site.h"
 
 namespace troupe::sim {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "testing/redis/visitors.h"
-#include "testing/runner.h"
+#include "testing/simulator/runner.h"
 
 namespace {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <memory>
 
-#include "testing/cluster.h"
+#include "testing/simulator/cluster.h"
 #include "testing/redis/connections.h"
 #include "tools/kv/engine/invitations.h"
 #include "tools/kv/engine/message_feed.h"

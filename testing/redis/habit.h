@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "testing/judge.h"
+#include "testing/simulator/judge.h"
 #include "testing/redis/redis_client.h"
 
 namespace troupe::sim {

@@ -5,7 +5,7 @@
 // would show.
 #pragma once
 
-#include "testing/oracle.h"
+#include "testing/simulator/oracle.h"
 #include "testing/redis/habit.h"
 
 namespace troupe::sim {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "testing/redis/visitors.h"
-#include "testing/runner.h"
+#include "testing/simulator/runner.h"
 #include "testing/seeds.h"
 
 namespace troupe::sim {

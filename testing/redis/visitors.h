@@ -2,7 +2,7 @@
 // the guest in that of the simulation.
 #pragma once
 
-#include "testing/guests.h"
+#include "testing/simulator/guests.h"
 
 namespace troupe::sim {
 

@@ -1,6 +1,6 @@
 // Logs with corrupt bytes on the disk: the node drops what it cannot read, keeps its promises, and
 // repairs its log from other nodes. Scenario 66 for a whole cluster.
-#include "testing/rot.h"
+#include "testing/simulator/rot.h"
 #include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {

@@ -1,6 +1,6 @@
 // Snapshots with corrupt bytes on the disk: the log continues from a snapshot, so the node fetches
 // another one for its machine.
-#include "testing/impostor.h"
+#include "testing/simulator/impostor.h"
 #include "testing/scenes/members_scene.h"
 
 namespace troupe::sim {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "testing/orders.h"
+#include "testing/simulator/orders.h"
 #include "testing/scenes/stage.h"
 
 namespace troupe::sim {

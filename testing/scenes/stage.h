@@ -8,9 +8,9 @@
 #include <string>
 
 #include "caf/event_based_actor.hpp"
-#include "testing/client.h"
-#include "testing/cluster.h"
-#include "testing/judge.h"
+#include "testing/simulator/client.h"
+#include "testing/simulator/cluster.h"
+#include "testing/simulator/judge.h"
 
 namespace troupe::sim {
 

@@ -271,45 +271,45 @@ set(troupe_rocksdb_units
 set(troupe_kit_units
   "actors/compat/virtual_system.cc"
   "storage/env/memory_env.cc"
-  "testing/admin.cc
-    testing/client.cc
-    testing/faulty_link.cc
-    testing/invariants/acked_is_durable.cc
-    testing/invariants/committed_immutable.cc
-    testing/invariants/elected_by_quorum.cc
-    testing/invariants/election_safety.cc
-    testing/invariants/leader_completeness.cc
-    testing/invariants/log_matching.cc
-    testing/invariants/log_within_vote.cc
-    testing/invariants/positions_in_order.cc
-    testing/invariants/state_machine_safety.cc
-    testing/invariants/vote_never_falls.cc
-    testing/judge.cc
-    testing/ledger.cc
-    testing/network.cc
-    testing/oracle.cc
-    testing/orders.cc
-    testing/rot.cc
-    testing/scheduler.cc
-    testing/watched_storage.cc
-    testing/world.cc"
-  "testing/cluster.cc
-    testing/earlier_cluster.cc
-    testing/host_site.cc
-    testing/impostor.cc
-    testing/node_site.cc
-    testing/replica.cc
-    testing/scenario.cc
-    testing/site.cc"
+  "testing/simulator/admin.cc
+    testing/simulator/client.cc
+    testing/simulator/faulty_link.cc
+    testing/simulator/invariants/acked_is_durable.cc
+    testing/simulator/invariants/committed_immutable.cc
+    testing/simulator/invariants/elected_by_quorum.cc
+    testing/simulator/invariants/election_safety.cc
+    testing/simulator/invariants/leader_completeness.cc
+    testing/simulator/invariants/log_matching.cc
+    testing/simulator/invariants/log_within_vote.cc
+    testing/simulator/invariants/positions_in_order.cc
+    testing/simulator/invariants/state_machine_safety.cc
+    testing/simulator/invariants/vote_never_falls.cc
+    testing/simulator/judge.cc
+    testing/simulator/ledger.cc
+    testing/simulator/network.cc
+    testing/simulator/oracle.cc
+    testing/simulator/orders.cc
+    testing/simulator/rot.cc
+    testing/simulator/scheduler.cc
+    testing/simulator/watched_storage.cc
+    testing/simulator/world.cc"
+  "testing/simulator/cluster.cc
+    testing/simulator/earlier_cluster.cc
+    testing/simulator/host_site.cc
+    testing/simulator/impostor.cc
+    testing/simulator/node_site.cc
+    testing/simulator/replica.cc
+    testing/simulator/scenario.cc
+    testing/simulator/site.cc"
   "testing/groups/other_groups.cc
     testing/groups/placement_plan.cc"
   "testing/kit/compared_machine.cc
     testing/kit/kit.cc"
-  "testing/losses.cc
-    testing/mistakes.cc
-    testing/nemesis.cc
-    testing/runner.cc
-    testing/simulation.cc"
+  "testing/simulator/losses.cc
+    testing/simulator/mistakes.cc
+    testing/simulator/nemesis.cc
+    testing/simulator/runner.cc
+    testing/simulator/simulation.cc"
 )
 set(troupe_ctl_units
   "actors/compat/openssl.cc"
@@ -734,52 +734,52 @@ set(troupe_headers
   "storage/snapshots/snapshot_file.h"
   "storage/snapshots/snapshot_store.h"
   "storage/try.h"
-  "testing/admin.h"
-  "testing/client.h"
-  "testing/cluster.h"
-  "testing/dice.h"
-  "testing/earlier_cluster.h"
-  "testing/faulty_link.h"
-  "testing/group.h"
+  "testing/simulator/admin.h"
+  "testing/simulator/client.h"
+  "testing/simulator/cluster.h"
+  "testing/simulator/dice.h"
+  "testing/simulator/earlier_cluster.h"
+  "testing/simulator/faulty_link.h"
+  "testing/simulator/group.h"
   "testing/groups/other_groups.h"
   "testing/groups/placement_plan.h"
-  "testing/guests.h"
-  "testing/host_site.h"
-  "testing/impostor.h"
-  "testing/inside.h"
-  "testing/invariants/acked_is_durable.h"
-  "testing/invariants/committed_immutable.h"
-  "testing/invariants/elected_by_quorum.h"
-  "testing/invariants/election_safety.h"
-  "testing/invariants/invariant.h"
-  "testing/invariants/leader_completeness.h"
-  "testing/invariants/log_matching.h"
-  "testing/invariants/log_within_vote.h"
-  "testing/invariants/positions_in_order.h"
-  "testing/invariants/state_machine_safety.h"
-  "testing/invariants/vote_never_falls.h"
-  "testing/judge.h"
+  "testing/simulator/guests.h"
+  "testing/simulator/host_site.h"
+  "testing/simulator/impostor.h"
+  "testing/simulator/inside.h"
+  "testing/simulator/invariants/acked_is_durable.h"
+  "testing/simulator/invariants/committed_immutable.h"
+  "testing/simulator/invariants/elected_by_quorum.h"
+  "testing/simulator/invariants/election_safety.h"
+  "testing/simulator/invariants/invariant.h"
+  "testing/simulator/invariants/leader_completeness.h"
+  "testing/simulator/invariants/log_matching.h"
+  "testing/simulator/invariants/log_within_vote.h"
+  "testing/simulator/invariants/positions_in_order.h"
+  "testing/simulator/invariants/state_machine_safety.h"
+  "testing/simulator/invariants/vote_never_falls.h"
+  "testing/simulator/judge.h"
   "testing/kit/compared_machine.h"
   "testing/kit/kit.h"
-  "testing/ledger.h"
-  "testing/losses.h"
-  "testing/mistakes.h"
-  "testing/nemesis.h"
-  "testing/network.h"
-  "testing/node_site.h"
-  "testing/oracle.h"
-  "testing/orders.h"
-  "testing/replica.h"
-  "testing/rot.h"
-  "testing/runner.h"
-  "testing/scenario.h"
-  "testing/scheduler.h"
-  "testing/simulation.h"
-  "testing/site.h"
-  "testing/type_ids.h"
-  "testing/watched_groups.h"
-  "testing/watched_storage.h"
-  "testing/world.h"
+  "testing/simulator/ledger.h"
+  "testing/simulator/losses.h"
+  "testing/simulator/mistakes.h"
+  "testing/simulator/nemesis.h"
+  "testing/simulator/network.h"
+  "testing/simulator/node_site.h"
+  "testing/simulator/oracle.h"
+  "testing/simulator/orders.h"
+  "testing/simulator/replica.h"
+  "testing/simulator/rot.h"
+  "testing/simulator/runner.h"
+  "testing/simulator/scenario.h"
+  "testing/simulator/scheduler.h"
+  "testing/simulator/simulation.h"
+  "testing/simulator/site.h"
+  "testing/simulator/type_ids.h"
+  "testing/simulator/watched_groups.h"
+  "testing/simulator/watched_storage.h"
+  "testing/simulator/world.h"
   "tools/package/built_with.h"
 )
 set(troupe_moved_headers

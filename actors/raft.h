@@ -26,7 +26,7 @@
 // Beside <unistd.h>, `using namespace troupe` makes the name `read` ambiguous: write ::read.
 //
 // Callbacks must not throw, block, or wait for a future of this handle. Callbacks of writes and
-// reads run one at a time (intake.h), and so do those of waits and listeners (observed.h). When a
+// reads run one at a time, and so do those of waits and listeners (observed.h). When a
 // call is refused at once, its callback runs on the caller's thread, before the call returns. A
 // callback that blocks anyway delays other callbacks, but not the deadline of any future.
 //
@@ -47,7 +47,7 @@
 
 #include "board/progress_watch.h"
 #include "board/until.h"
-#include "edge/intake.h"
+#include "edge/callbacks.h"
 #include "messages/interfaces.h"
 #include "node_config.h"
 #include "snapshot_stream.h"
@@ -104,7 +104,7 @@ class raft {
  public:
   // How many calls of with_state_machine and of the functions under "the node" may be under way at
   // once. Further ones are answered with `busy`. So are waits beyond observed::most_waits, and
-  // writes and reads beyond intake::bound.
+  // writes and reads beyond 32 MiB each.
   static constexpr size_t most_asked = 1024;
 
   // -- writes -----------------------------------------------------------------------------------

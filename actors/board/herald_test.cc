@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/edge/node_parts.h"
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/edge/extensions.h"
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 
 namespace troupe {
 namespace {

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/messages/as_actor.h"
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 #include "actors/replicated.h"
 #include "caf/io/all.hpp"
 

@@ -11,7 +11,7 @@
 #include "actors/compat/proxy.h"
 #include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 #include "caf/actor_config.hpp"
 #include "caf/event_based_actor.hpp"
 #include "caf/make_actor.hpp"

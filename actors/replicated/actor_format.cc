@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/own_entries.h"
+#include "actors/replicated/types/own_entries.h"
 #include "storage/try.h"
 
 namespace troupe {

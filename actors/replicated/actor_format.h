@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/command_format.h"
-#include "actors/replicated/actor_description.h"
+#include "actors/replicated/types/actor_description.h"
 
 namespace troupe {
 

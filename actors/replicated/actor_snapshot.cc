@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/snapshot_section.h"
+#include "actors/replicated/sessions/snapshot_section.h"
 #include "storage/try.h"
 
 namespace troupe {

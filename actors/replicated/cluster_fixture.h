@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 #include "actors/replicated.h"
 
 namespace troupe {

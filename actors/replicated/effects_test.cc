@@ -1,10 +1,10 @@
 // Time, outputs, calls and clients. testing/bank has them under faults.
-#include "actors/replicated/effects.h"
+#include "actors/replicated/effects/effects.h"
 
 #include <numeric>
 
 #include "actors/replicated/cluster_fixture.h"
-#include "actors/replicated/reply_queue.h"
+#include "actors/replicated/sessions/reply_queue.h"
 
 namespace office {
 

@@ -9,8 +9,8 @@
 #include <caf/expected.hpp>
 
 #include "../compat/signatures.h"
-#include "actor_description.h"
-#include "effects.h"
+#include "types/actor_description.h"
+#include "effects/effects.h"
 
 namespace troupe {
 

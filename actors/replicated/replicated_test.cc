@@ -1,8 +1,8 @@
 // Replicated actors in virtual time. testing/bank has them under faults.
 #include "actors/replicated.h"
 
-#include "actors/raft_fixture.h"
-#include "actors/replicated/front.h"
+#include "actors/handle/raft_fixture.h"
+#include "actors/replicated/sessions/front.h"
 #include "actors/replicated/protobuf.h"
 #include "troupe/proto/wire.pb.h"
 

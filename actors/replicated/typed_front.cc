@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/client_agent.h"
-#include "actors/replicated/own_entries.h"
+#include "actors/replicated/effects/client_agent.h"
+#include "actors/replicated/types/own_entries.h"
 
 namespace troupe {
 namespace {

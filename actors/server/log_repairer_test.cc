@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/messages/membership_codec.h"
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 #include "actors/server/server.h"
 #include "caf/event_based_actor.hpp"
 

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/log/log_store.h"
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 #include "actors/state/snapshot_sink.h"
 #include "actors/state/state_machine.h"
 #include "caf/event_based_actor.hpp"

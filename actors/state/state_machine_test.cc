@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"

@@ -1,7 +1,7 @@
 // Machine versions and digests in whole nodes, in virtual time.
 #include "actors/exactly_once.h"
-#include "actors/raft_fixture.h"
-#include "actors/replicated/run.h"
+#include "actors/handle/raft_fixture.h"
+#include "actors/replicated/sessions/round.h"
 #include "actors/state/bytes_source.h"
 #include "storage/env/memory_env.h"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/raft.h"
-#include "actors/replicated/actor_description.h"
+#include "actors/replicated/types/actor_description.h"
 #include "testing/simulator/cluster.h"
 #include "testing/simulator/guests.h"
 #include "testing/redis/later.h"

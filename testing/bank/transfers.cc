@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "actors/replicated/call_courier.h"
-#include "actors/replicated/courier.h"
+#include "actors/replicated/effects/call_courier.h"
+#include "actors/replicated/effects/couriers.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/simulator/scenario.h"
 #include "tools/examples/branches.h"

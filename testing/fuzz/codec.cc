@@ -1,11 +1,11 @@
 // The messages, descriptions and snapshots of replicated actors, which clients and nodes send.
-#include "actors/replicated/codec.h"
+#include "actors/replicated/types/codec.h"
 
 #include <map>
 #include <set>
 
-#include "actors/replicated/conversion.h"
-#include "actors/replicated/describe.h"
+#include "actors/replicated/types/conversion.h"
+#include "actors/replicated/types/describe.h"
 #include "testing/fuzz/fuzz.h"
 
 namespace troupe::fuzz {

@@ -14,13 +14,14 @@ def _swap(expression, wrong):
 
 _ACCEPTOR = "actors/core/acceptor.cc"
 _CANDIDACY = "actors/core/candidacy.cc"
-_DEDUPLICATOR = "actors/replicated/deduplicator.cc"
+_DEDUPLICATOR = "actors/replicated/sessions/deduplicator.cc"
 _FOUNDING = "actors/core/founding.cc"
 _LEADERSHIP = "actors/core/leadership.cc"
 _LEASE_RULES = "actors/core/lease_rules.cc"
 _MEMBERSHIP_FILE = "actors/core/membership.cc"
+_RETRY_RULES = "actors/replicated/sessions/retry_rules.cc"
 _SEGMENT = "storage/durable/segment.cc"
-_SESSION_TABLE = "actors/replicated/session_table.cc"
+_SESSION_TABLE = "actors/replicated/sessions/session_table.cc"
 _SLEEP = "actors/core/sleep.cc"
 _TIMEKEEPER = "actors/core/timekeeper.cc"
 _VOTE_FILE = "storage/durable/vote_file.cc"
@@ -744,15 +745,15 @@ _SESSIONS = [
         name = "apply_a_retry_again",
         why = "A command takes effect twice (thesis 6.3).",
         file = _DEDUPLICATOR,
-        edits = [("if (!run_.is_new) {", "if (!BUG && !run_.is_new) {")],
-        checks = {"sessions": "deduplicator_test.a_repeated_run_gets_its_first_results_also_after_a_snapshot"},
+        edits = [("if (!round_.is_new) {", "if (!BUG && !round_.is_new) {")],
+        checks = {"sessions": "deduplicator_test.a_repeated_round_gets_its_first_results_also_after_a_snapshot"},
     ),
     dict(
         name = "restore_a_snapshot_without_its_sessions",
         why = "A retry takes effect twice, and only on this node.",
         file = _DEDUPLICATOR,
         edits = [_skip("table_ = *std::move(table);")],
-        checks = {"sessions": "deduplicator_test.a_repeated_run_gets_its_first_results_also_after_a_snapshot"},
+        checks = {"sessions": "deduplicator_test.a_repeated_round_gets_its_first_results_also_after_a_snapshot"},
     ),
     dict(
         name = "never_store_a_session",
@@ -776,32 +777,67 @@ _SESSIONS = [
         checks = {"sessions": "deduplicator_test.a_machine_with_its_own_disk_gets_no_command_twice_after_a_restart"},
     ),
     dict(
-        name = "snapshot_within_a_run",
-        why = "A node that loads it takes the rest of a repeated run for new commands.",
+        name = "snapshot_within_a_round",
+        why = "A node that loads it takes the rest of a repeated round for new commands.",
         file = _DEDUPLICATOR,
-        edits = [("run_.left > 0) return nullptr;", "(!BUG && run_.left > 0)) return nullptr;")],
-        checks = {"sessions": "deduplicator_test.no_snapshot_is_made_within_a_run"},
+        edits = [("round_.left > 0) return nullptr;", "(!BUG && round_.left > 0)) return nullptr;")],
+        checks = {"sessions": "deduplicator_test.no_snapshot_is_made_within_a_round"},
     ),
     dict(
-        name = "apply_runs_out_of_order",
+        name = "apply_rounds_out_of_order",
         why = "A client's command overtakes its earlier one, which is then dropped.",
         file = _SESSION_TABLE,
         edits = [_before("if (h.number > s.last + 1)", "s.last = std::max(s.last, h.number - 1);")],
-        checks = {"sessions": "deduplicator_test.a_run_waits_for_the_one_before_unless_that_was_given_up"},
+        checks = {"sessions": "deduplicator_test.a_round_waits_for_the_one_before_unless_that_was_given_up"},
     ),
     dict(
         name = "reopen_an_evicted_session",
         why = "Its retry takes effect twice (thesis 6.3).",
         file = _SESSION_TABLE,
-        edits = [_skip("return {{run_status::expired}};")],
-        checks = {"sessions": "deduplicator_test.an_evicted_session_cannot_repeat_a_run_and_can_go_on"},
+        edits = [_skip("return {{round_status::expired}};")],
+        checks = {"sessions": "deduplicator_test.an_evicted_session_cannot_repeat_a_round_and_can_go_on"},
     ),
     dict(
         name = "keep_all_results",
         why = "Clients can fill the memory of every node.",
         file = _SESSION_TABLE,
         edits = [_skip("while (result_bytes_ > max_result_bytes)")],
-        checks = {"sessions": "deduplicator_test.results_beyond_the_bound_are_dropped_and_their_run_is_not_repeated"},
+        checks = {"sessions": "deduplicator_test.results_beyond_the_bound_are_dropped_and_their_round_is_not_repeated"},
+    ),
+    dict(
+        name = "report_a_refusal_after_an_unknown_outcome",
+        why = "The client believes that nothing happened, but an earlier attempt was applied.",
+        file = _RETRY_RULES,
+        edits = [_skip("if (r.may_be_applied) return")],
+        checks = {"sessions": "retry_queue_test.no_refusal_is_reported_for_a_write_that_may_have_been_applied"},
+    ),
+    dict(
+        name = "repeat_a_plain_write",
+        why = "Without a session it takes effect twice.",
+        file = _RETRY_RULES,
+        edits = [_swap("r.kind == retry_kind::plain_write", "false")],
+        checks = {"sessions": "retry_queue_test.without_sessions_no_write_is_doubled_or_overtaken"},
+    ),
+    dict(
+        name = "take_a_dropped_write_for_refused",
+        why = "Another leader may still commit it, and then it takes effect twice.",
+        file = _RETRY_RULES,
+        edits = [_swap("r.code == raft_errc::dropped", "false")],
+        checks = {"sessions": "retry_queue_test.a_plain_write_that_a_leader_has_dropped_is_not_repeated"},
+    ),
+    dict(
+        name = "reopen_a_session_for_an_uncertain_round",
+        why = "The evicted session may have applied it already.",
+        file = _RETRY_RULES,
+        edits = [_swap("!r.may_be_applied", "true")],
+        checks = {"sessions": "retry_queue_test.an_expired_session_is_opened_anew_only_for_a_round_that_was_never_applied"},
+    ),
+    dict(
+        name = "give_up_a_round_that_came_early",
+        why = "A write fails although it only had to wait for the one before.",
+        file = _RETRY_RULES,
+        edits = [_swap("status == round_status::out_of_order", "false")],
+        checks = {"sessions": "retry_queue_test.a_round_that_came_before_its_predecessor_is_sent_again"},
     ),
 ]
 

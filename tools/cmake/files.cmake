@@ -47,8 +47,8 @@ set(troupe_library_units
     actors/edge/intake.cc
     actors/edge/supervised_worker.cc
     actors/edge/watchdog.cc"
-  "actors/exactly_once.cc"
-  "actors/group_host.cc"
+  "actors/replicated/sessions/exactly_once.cc"
+  "actors/groups/group_host.cc"
   "actors/groups/catalog_sync.cc
     actors/groups/registry.cc
     actors/groups/replica_restarts.cc
@@ -82,8 +82,8 @@ set(troupe_library_units
   "actors/log/log_join.cc
     actors/log/membership_log.cc"
   "actors/log/log_store.cc"
-  "actors/machine.cc"
-  "actors/member.cc"
+  "actors/state/machine.cc"
+  "actors/start/member.cc"
   "actors/messages/compression.cc
     actors/messages/disk_use.cc
     actors/messages/errors.cc
@@ -120,42 +120,42 @@ set(troupe_library_units
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
   "actors/network/tls/hello_guard.cc"
-  "actors/node.cc
-    actors/raft.cc
-    actors/raft_admin.cc
-    actors/raft_observe.cc
-    actors/raft_snapshots.cc
-    actors/snapshot_stream.cc"
-  "actors/node_config.cc"
+  "actors/start/node.cc
+    actors/handle/raft.cc
+    actors/handle/raft_admin.cc
+    actors/handle/raft_observe.cc
+    actors/handle/raft_snapshots.cc
+    actors/handle/snapshot_stream.cc"
+  "actors/start/node_config.cc"
   "actors/prometheus/exposition.cc
     actors/prometheus/raft_metrics.cc"
   "actors/prometheus/host_metrics.cc"
-  "actors/remote.cc"
-  "actors/replicated.cc"
+  "actors/network/remote.cc"
+  "actors/replicated/replicated.cc"
   "actors/replicated/actor_format.cc
     actors/replicated/actor_machine.cc
     actors/replicated/actor_snapshot.cc
-    actors/replicated/agenda.cc
-    actors/replicated/call_table.cc
-    actors/replicated/client_table.cc
-    actors/replicated/entries.cc
-    actors/replicated/own_entries.cc
-    actors/replicated/program_types.cc
-    actors/replicated/call_courier.cc
-    actors/replicated/client_agent.cc
-    actors/replicated/courier.cc
+    actors/replicated/effects/agenda.cc
+    actors/replicated/effects/call_table.cc
+    actors/replicated/effects/client_table.cc
+    actors/replicated/types/entries.cc
+    actors/replicated/types/own_entries.cc
+    actors/replicated/types/program_types.cc
+    actors/replicated/effects/call_courier.cc
+    actors/replicated/effects/client_agent.cc
+    actors/replicated/effects/courier.cc
     actors/replicated/typed_front.cc"
-  "actors/replicated/codec.cc
-    actors/replicated/deduplicator.cc
-    actors/replicated/front.cc
-    actors/replicated/reply_queue.cc
-    actors/replicated/request_queue.cc
-    actors/replicated/session_table.cc
-    actors/replicated/snapshot_section.cc"
-  "actors/replicated/conversion.cc
-    actors/replicated/describe.cc
-    actors/replicated/schema.cc"
-  "actors/restore.cc"
+  "actors/replicated/types/codec.cc
+    actors/replicated/sessions/deduplicator.cc
+    actors/replicated/sessions/front.cc
+    actors/replicated/sessions/reply_queue.cc
+    actors/replicated/sessions/request_queue.cc
+    actors/replicated/sessions/session_table.cc
+    actors/replicated/sessions/snapshot_section.cc"
+  "actors/replicated/types/conversion.cc
+    actors/replicated/types/describe.cc
+    actors/replicated/types/schema.cc"
+  "actors/start/restore.cc"
   "actors/runtime/prefetch.cc
     actors/runtime/thread_pool.cc
     actors/runtime/wakeups.cc"
@@ -194,7 +194,7 @@ set(troupe_library_units
     actors/transport/caller.cc
     actors/transport/envelope.cc
     actors/transport/inbox.cc"
-  "actors/transport_network.cc"
+  "actors/transport/transport_network.cc"
   "proto/batch.cc"
   "proto/check.cc"
   "proto/frames.cc"
@@ -561,47 +561,47 @@ set(troupe_headers
   "actors/raft.h"
   "actors/remote.h"
   "actors/replicated.h"
-  "actors/replicated/actor_description.h"
+  "actors/replicated/types/actor_description.h"
   "actors/replicated/actor_format.h"
   "actors/replicated/actor_machine.h"
   "actors/replicated/actor_snapshot.h"
-  "actors/replicated/agenda.h"
-  "actors/replicated/call_courier.h"
-  "actors/replicated/call_table.h"
-  "actors/replicated/client.h"
-  "actors/replicated/client_agent.h"
-  "actors/replicated/client_table.h"
-  "actors/replicated/codec.h"
-  "actors/replicated/conversion.h"
-  "actors/replicated/courier.h"
-  "actors/replicated/deduplicator.h"
-  "actors/replicated/describe.h"
-  "actors/replicated/effects.h"
-  "actors/replicated/entries.h"
-  "actors/replicated/front.h"
+  "actors/replicated/effects/agenda.h"
+  "actors/replicated/effects/call_courier.h"
+  "actors/replicated/effects/call_table.h"
+  "actors/replicated/types/client.h"
+  "actors/replicated/effects/client_agent.h"
+  "actors/replicated/effects/client_table.h"
+  "actors/replicated/types/codec.h"
+  "actors/replicated/types/conversion.h"
+  "actors/replicated/effects/courier.h"
+  "actors/replicated/sessions/deduplicator.h"
+  "actors/replicated/types/describe.h"
+  "actors/replicated/effects/effects.h"
+  "actors/replicated/types/entries.h"
+  "actors/replicated/sessions/front.h"
   "actors/replicated/handler.h"
-  "actors/replicated/object_style.h"
-  "actors/replicated/own_entries.h"
-  "actors/replicated/program_types.h"
+  "actors/replicated/types/object_style.h"
+  "actors/replicated/types/own_entries.h"
+  "actors/replicated/types/program_types.h"
   "actors/replicated/protobuf.h"
-  "actors/replicated/reader.h"
-  "actors/replicated/repeat_log.h"
-  "actors/replicated/reply_queue.h"
-  "actors/replicated/request_kind.h"
-  "actors/replicated/request_queue.h"
-  "actors/replicated/retry_queue.h"
-  "actors/replicated/round_wrapper.h"
-  "actors/replicated/run.h"
-  "actors/replicated/schema.h"
-  "actors/replicated/server_rotation.h"
-  "actors/replicated/session_table.h"
-  "actors/replicated/snapshot_section.h"
-  "actors/replicated/stall_report.h"
-  "actors/replicated/storable.h"
-  "actors/replicated/struct_options.h"
+  "actors/replicated/types/reader.h"
+  "actors/replicated/sessions/repeat_log.h"
+  "actors/replicated/sessions/reply_queue.h"
+  "actors/replicated/types/request_kind.h"
+  "actors/replicated/sessions/request_queue.h"
+  "actors/replicated/sessions/retry_queue.h"
+  "actors/replicated/sessions/round_wrapper.h"
+  "actors/replicated/sessions/round.h"
+  "actors/replicated/types/schema.h"
+  "actors/replicated/sessions/server_rotation.h"
+  "actors/replicated/sessions/session_table.h"
+  "actors/replicated/sessions/snapshot_section.h"
+  "actors/replicated/effects/stall_report.h"
+  "actors/replicated/types/storable.h"
+  "actors/replicated/types/struct_options.h"
   "actors/replicated/typed_front.h"
   "actors/replicated/typed_state.h"
-  "actors/replicated/writer.h"
+  "actors/replicated/types/writer.h"
   "actors/replicated_actor.h"
   "actors/restore.h"
   "actors/runtime/message_clock.h"

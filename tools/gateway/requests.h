@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "actors/messages/interfaces.h"
-#include "actors/replicated/retry_queue.h"
+#include "actors/replicated/sessions/retry_queue.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/client.h"
 

@@ -1,6 +1,6 @@
 #include "tools/http/stall_detector.h"
 
-#include "actors/raft_fixture.h"
+#include "actors/handle/raft_fixture.h"
 
 namespace troupe::http {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/replicated/deduplicator.h"
+#include "actors/replicated/sessions/deduplicator.h"
 #include "proto/trace.h"
 #include "tools/kv/machine.h"
 #include "tools/kv/rocksdb_machine.h"

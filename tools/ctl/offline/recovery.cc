@@ -6,7 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "actors/join/new_cluster.h"
 #include "actors/messages/membership_codec.h"
-#include "actors/replicated/run.h"
+#include "actors/replicated/sessions/round.h"
 #include "proto/text_of.h"
 
 namespace troupe::tools {

@@ -1,0 +1,224 @@
+// Nodes, hosts and clients over CAF's middleman, each in its own actor system, on real sockets.
+// testing/process has kills, pauses, partitions and TLS.
+#include "caf/io/middleman.hpp"
+
+#include <deque>
+#include <filesystem>
+#include <fstream>
+#include <thread>
+
+#include "actors/compat/openssl.h"
+#include "actors/network/tls/test_certificates.h"
+#include "actors/handle/raft_fixture.h"
+#include "actors/replicated.h"
+
+// ThreadSanitizer takes the copies inside CAF's libraries for races, and third_party/caf_tsan.cc
+// suppresses a report only after it is built. Here that takes so long that connections time out.
+// Only the middleman's tests set the option: it also hides races in Troupe's own memcpy and free.
+extern "C" const char* __tsan_default_options() { return "ignore_noninstrumented_modules=1"; }
+
+namespace over_caf {
+
+struct add {
+  int64_t n = 0;
+};
+struct sum {
+  using messages = troupe::types<add>;
+  int64_t total = 0;
+
+  int64_t on(const add& m) { return total += m.n; }
+};
+auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.n); }
+auto inspect(auto& f, sum& s) { return TROUPE_FIELDS(f, s.total); }
+
+}  // namespace over_caf
+
+TROUPE_MESSAGE_TYPES(200, over_caf::add);
+
+namespace troupe {
+namespace {
+
+using over_caf::sum;
+
+// A CAF program with one published actor.
+struct program {
+  program() = default;
+  program(const program&) = delete;
+  program& operator=(const program&) = delete;
+  ~program() { caf::anon_send_exit(own, caf::exit_reason::user_shutdown); }
+
+  std::string address() const { return "127.0.0.1:" + std::to_string(port); }
+
+  host_config config;
+  caf::actor_system system{config};
+  caf::actor own = system.spawn([]() -> caf::behavior { return {[](int n) { return n; }}; });
+  uint16_t port = *system.middleman().publish(own, 0, "127.0.0.1");
+};
+
+// The config of a program that chooses middleman-tls in its code.
+struct tls_config : host_config {
+  explicit tls_config(const tls_files& files) {
+    compat::load_openssl_module(*this, files.certificate, files.key, files.authorities);
+    allow_openssl_renewal(*this);
+  }
+};
+
+class middleman_test : public testing::Test {
+ protected:
+  static constexpr auto middleman = network_kind::middleman;
+
+  void TearDown() override {
+    programs_.clear();
+    std::filesystem::remove_all(dir_);
+  }
+
+  member_options member(uint64_t id, const std::string& cluster, network_options network) const {
+    return {.id = id,
+            .cluster = cluster,
+            .data_dir = dir_ + "/" + std::to_string(id),
+            .network = std::move(network)};
+  }
+  std::string shared_ports() {
+    programs_.resize(4);
+    return "1=" + programs_[0].address() + ",2=" + programs_[1].address() +
+           ",3=" + programs_[2].address();
+  }
+  // The program connects to the first three by itself, and names them a, b and c.
+  network_options by_handles(program& from) {
+    std::map<std::string, caf::actor> handles;
+    for (const char name : {'a', 'b', 'c'})
+      handles[{name}] =
+          *from.system.middleman().remote_actor("127.0.0.1", programs_[name - 'a'].port);
+    return {.kind = middleman, .find_peer = [handles](const std::string& name) {
+              return handles.contains(name) ? handles.at(name) : nullptr;
+            }};
+  }
+  static int64_t add(const replicated<sum>& to, int64_t n) {
+    int64_t total = -1;
+    caf::scoped_actor(to.home_system())
+        ->request(to, caf::infinite, over_caf::add{n})
+        .receive([&](int64_t got) { total = got; },
+                 [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+    return total;
+  }
+
+  std::string dir_ = testing::TempDir() + "/middleman";
+  std::deque<program> programs_;
+};
+
+TEST_F(middleman_test, a_program_may_give_handles_in_place_of_addresses) {
+  programs_.resize(4);
+  std::vector<replicated<sum>> replicas;
+  for (const uint64_t id : {1, 2, 3}) {
+    auto& p = programs_[id - 1];
+    replicas.push_back(
+        spawn_replicated<sum>(p.system, member(id, "1=a,2=b,3=c", by_handles(p))).value());
+  }
+  EXPECT_EQ(add(replicas[0], 1), 1);
+  EXPECT_EQ(add(replicas[2], 1), 2);
+  const auto client =
+      connect<sum>(programs_[3].system, {"unknown", "b"},
+                   {.connect_timeout = patience, .network = by_handles(programs_[3])});
+  EXPECT_EQ(add(client.value(), 1), 3);
+}
+
+TEST_F(middleman_test, hosts_of_groups_share_the_ports_of_their_programs) {
+  const auto cluster = shared_ports();
+  std::vector<group_host> hosts;
+  for (const uint64_t id : {1, 2, 3})
+    hosts.push_back(start_group_host(programs_[id - 1].system,
+                                     member(id, cluster, {middleman, true}), {kind_of<sum>()})
+                        .value());
+  EXPECT_EQ(add(spawn_replicated<sum>(hosts[0], "a").value(), 5), 5);
+  EXPECT_EQ(add(spawn_replicated<sum>(hosts[1], "b").value(), 1), 1);
+  const auto client =
+      connect<sum>(programs_[3].system, {programs_[2].address()},
+                   {.connect_timeout = patience, .group = "a", .network = {middleman}});
+  ASSERT_TRUE(hosts[0].shutdown(patience));
+  EXPECT_EQ(add(client.value(), 1), 6);
+}
+
+TEST_F(middleman_test, a_node_comes_back_in_a_process_whose_connections_have_stayed) {
+  const auto cluster = shared_ports();
+  const auto start = [&](uint64_t id) {
+    return spawn_replicated<sum>(programs_[id - 1].system, member(id, cluster, {middleman, true}));
+  };
+  const auto first = start(1).value(), second = start(2).value();
+  auto third = start(3).value();
+  EXPECT_EQ(add(third, 1), 1);
+  ASSERT_TRUE(node_of(third).value().shutdown(patience));
+  third = start(3).value();
+  ASSERT_TRUE(node_of(second).value().shutdown(patience));
+  EXPECT_EQ(add(first, 1), 2);
+}
+
+TEST_F(middleman_test, a_node_has_its_own_port_again_right_after_a_shutdown) {
+  auto& p = programs_.emplace_back();
+  ASSERT_TRUE(p.system.middleman().unpublish(p.own, p.port));
+  for (int64_t starts = 1; starts <= 3; ++starts) {
+    const auto alone = spawn_replicated<sum>(p.system, member(1, "1=" + p.address(), {middleman}));
+    EXPECT_EQ(add(alone.value(), 1), starts);
+    ASSERT_TRUE(node_of(alone.value()).value().shutdown(patience));
+  }
+}
+
+TEST_F(middleman_test, a_program_survives_a_renewal_and_then_uses_the_new_certificate) {
+  if (!compat::has_openssl_module()) GTEST_SKIP() << "this CAF has no OpenSSL module";
+  auto& unused = programs_.emplace_back();
+  ASSERT_TRUE(unused.system.middleman().unpublish(unused.own, unused.port));
+  const network_options tls{network_kind::middleman_tls};
+  const auto is_served = [&](const tls_files& files) {
+    tls_config config(files);
+    caf::actor_system client(config);
+    return connect<sum>(client, {unused.address()},
+                        {.connect_timeout = std::chrono::seconds(2), .network = tls})
+        .ok();
+  };
+  const auto is_served_in_time = [&](const tls_files& files) {
+    const auto deadline = std::chrono::steady_clock::now() + 3 * patience;
+    while (std::chrono::steady_clock::now() < deadline) {
+      if (is_served(files)) return true;
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
+    return false;
+  };
+  const auto stem = testing::TempDir() + "/renewal-";
+  const test_authority old_ca(stem + "old-ca.crt"), new_ca(stem + "new-ca.crt");
+  auto files = old_ca.issue(stem + "node");
+  files.authorities = stem + "node-ca.crt";
+  std::filesystem::copy(stem + "old-ca.crt", files.authorities);
+  tls_config config(files);
+  caf::actor_system system(config);
+  const auto replica = spawn_replicated<sum>(system, member(1, "1=" + unused.address(), tls));
+  ASSERT_TRUE(replica.ok()) << replica.status();
+
+  std::ofstream(files.certificate) << "-----BEGIN CERT";
+  EXPECT_TRUE(is_served_in_time(old_ca.issue(stem + "old-client")));
+  std::filesystem::copy(stem + "new-ca.crt", files.authorities,
+                        std::filesystem::copy_options::overwrite_existing);
+  new_ca.issue(stem + "node");
+  EXPECT_TRUE(is_served_in_time(new_ca.issue(stem + "new-client")));
+}
+
+TEST_F(middleman_test, options_that_do_not_fit_are_refused_at_the_start) {
+  auto& p = programs_.emplace_back();
+  const auto refusal = [&](const member_options& o) {
+    return std::string(spawn_replicated<sum>(p.system, o).status().message());
+  };
+  const auto cluster = "1=" + p.address() + ",2=a:1";
+  EXPECT_TRUE(refusal(member(1, cluster, {.shares_port = true})).ends_with("need CAF's middleman"));
+  EXPECT_TRUE(refusal(member(1, cluster, {network_kind::middleman_tls}))
+                  .starts_with("network: middleman-tls needs"));
+  auto with_tls = member(1, cluster, {middleman});
+  with_tls.tls.key = "key.pem";
+  EXPECT_TRUE(refusal(with_tls).starts_with("tls: "));
+  EXPECT_NE(refusal(member(1, cluster, {middleman})).find("cannot listen"), std::string::npos);
+  const auto running = spawn_replicated<sum>(p.system, member(1, cluster, {middleman, true}));
+  ASSERT_TRUE(running.ok()) << running.status();
+  EXPECT_TRUE(refusal(member(2, cluster, {middleman, true})).starts_with("network: another node"));
+  EXPECT_NE(refusal(member(1, cluster, {middleman, true})).find("start_group_host"),
+            std::string::npos);
+}
+
+}  // namespace
+}  // namespace troupe

@@ -1,0 +1,148 @@
+#include "actors/replicated/effects/agenda.h"
+
+#include <tuple>
+
+#include "actors/replicated/types/codec.h"
+#include "actors/replicated/types/entries.h"
+#include "storage/try.h"
+
+namespace troupe {
+
+uint64_t agenda::add_output(std::string entry) {
+  output_bytes_ += cost_of(entry);
+  outputs_.emplace_hint(outputs_.end(), ++last_id_, std::move(entry));
+  return last_id_;
+}
+
+std::vector<agenda::output> agenda::outputs_after(uint64_t id) const {
+  constexpr size_t enough = 64 << 10;
+  std::vector<output> some;
+  size_t bytes = 0;
+  for (auto it = outputs_.upper_bound(id); it != outputs_.end() && bytes < enough; ++it) {
+    some.emplace_back(*it);
+    bytes += cost_of(it->second);
+  }
+  return some;
+}
+
+void agenda::acknowledge(uint64_t up_to) {
+  while (!outputs_.empty() && outputs_.begin()->first <= up_to)
+    output_bytes_ -= cost_of(outputs_.extract(outputs_.begin()).mapped());
+}
+
+uint64_t agenda::add_call(const std::string& target, std::string entry) {
+  calls_.add(target, ++last_id_, std::move(entry));
+  return last_id_;
+}
+
+void agenda::raise_ids(uint64_t last) {
+  last_id_ = last_id_ < least_spread_id ? std::max(last_id_, last) : last_id_ + last;
+  clients_.raise_version(last);
+}
+
+// Below 2^63, since programs may keep ids in signed numbers.
+void agenda::spread_ids(uint64_t random) {
+  if (last_id_ < least_spread_id) last_id_ = least_spread_id + (random >> 2);
+}
+
+// At least a millisecond from now, so that a timer that sets itself again cannot loop.
+uint64_t agenda::add_timer(duration delay, std::string entry) {
+  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(delay).count();
+  const auto due = now_ + static_cast<uint64_t>(std::max<int64_t>(ms, 1));
+  timer_bytes_ += cost_of(entry);
+  timers_.emplace_hint(timers_.end(), ++last_id_, timer{due, std::move(entry)});
+  by_time_.emplace(due, last_id_);
+  return last_id_;
+}
+
+bool agenda::cancel_timer(uint64_t id) {
+  const auto cancelled = timers_.extract(id);
+  if (!cancelled) return false;
+  by_time_.erase({cancelled.mapped().first, id});
+  timer_bytes_ -= cost_of(cancelled.mapped().second);
+  return true;
+}
+
+// Under release 0.3.0, a log may begin without a time. Earlier timers count from the first.
+void agenda::set_time(log_time now) {
+  if (now_ == 0) {
+    for (auto& [id, t] : timers_) t.first += now.value;
+    index();
+  }
+  now_ = std::max(now_, now.value);
+}
+
+log_time agenda::timer_due() const {
+  return log_time(by_time_.empty() || holds_timers_back() ? 0 : by_time_.begin()->first);
+}
+
+log_time agenda::due() const {
+  const auto of_timer = timer_due(), of_session = clients_.due();
+  return of_timer && of_session ? std::min(of_timer, of_session) : std::max(of_timer, of_session);
+}
+
+std::optional<std::string> agenda::take_due() {
+  if (!timer_due() || timer_due() > now()) return std::nullopt;
+  const auto id = by_time_.begin()->second;
+  auto entry = timers_.at(id).second;
+  cancel_timer(id);
+  return entry;
+}
+
+void agenda::index() {
+  by_time_.clear();
+  output_bytes_ = timer_bytes_ = 0;
+  for (const auto& [id, entry] : outputs_) output_bytes_ += cost_of(entry);
+  for (const auto& [id, t] : timers_) {
+    by_time_.emplace(t.first, id);
+    timer_bytes_ += cost_of(t.second);
+  }
+}
+
+std::string agenda::outline() const {
+  const auto type_of = [](const std::string& entry) {
+    return parse_entry(entry).value_or(message_entry{}).id;
+  };
+  auto bytes = codec::encode(std::tie(now_, last_id_));
+  for (const auto& [id, entry] : outputs_) codec::append(bytes, std::pair(id, type_of(entry)));
+  for (const auto& [id, t] : timers_)
+    codec::append(bytes, std::tuple(id, t.first, type_of(t.second)));
+  if (!calls_.empty() || !clients_.empty()) bytes += calls_.outline() + clients_.outline();
+  return bytes;
+}
+
+std::string agenda::save() const {
+  return codec::encode(std::tie(now_, last_id_, outputs_, timers_));
+}
+
+std::optional<agenda> agenda::load(std::string_view bytes) {
+  agenda a;
+  auto parts = std::tie(a.now_, a.last_id_, a.outputs_, a.timers_);
+  if (!codec::reader(bytes).get_all(parts)) return std::nullopt;
+  a.index();
+  return a;
+}
+
+std::string agenda::save_more() const {
+  return codec::encode(std::tie(is_upgraded_, calls_, clients_));
+}
+
+absl::Status agenda::adopt(std::string_view more, const program_types& written,
+                           const program_types& own) {
+  auto parts = std::tie(is_upgraded_, calls_, clients_);
+  if (!codec::reader(more).get_all(parts))
+    return absl::FailedPreconditionError("its calls and clients cannot be read");
+  using part = translator::part;
+  const translator messages(all_types_of(written, part::message), own);
+  for (auto& [id, entry] : outputs_) {
+    TROUPE_TRY_LET(entry, messages.convert_entry(entry));
+  }
+  for (auto& [id, t] : timers_) {
+    TROUPE_TRY_LET(t.second, messages.convert_entry(t.second));
+  }
+  index();
+  TROUPE_TRY(clients_.adopt(messages));
+  return calls_.adopt(messages, {all_types_of(written, part::result), own, part::result});
+}
+
+}  // namespace troupe

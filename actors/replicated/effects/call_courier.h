@@ -1,0 +1,62 @@
+// The call_courier actor: carries the calls of a replicated actor to their targets, and the
+// responses back, while this node leads.
+//
+//   this actor's state ─oldest calls─► target's log ─results─► this actor's log
+//
+// Each target has one batch under way. Any step may be repeated, also by an earlier leader: a
+// target knows the last call of each caller (call_table.h), and only the oldest call takes a
+// response.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "actors/replicated/effects/call_table.h"
+#include "actors/replicated/effects/courier.h"
+#include "actors/replicated/sessions/server_rotation.h"
+
+namespace troupe {
+
+// An extension of a node's handle: where its actor's targets are. Thread safe.
+class call_targets {
+ public:
+  using lookup = std::function<std::vector<peer_actor>(const std::string& name)>;
+
+  void add(const std::string& name, server_rotation::finder find);
+  // For all other names.
+  void set_fallback(lookup find);
+  // None for an unknown name.
+  std::vector<peer_actor> servers_of(const std::string& name) const;
+
+ private:
+  mutable std::mutex mutex_;
+  std::map<std::string, server_rotation::finder> named_;
+  lookup fallback_;
+};
+
+class call_courier final : public courier {
+ public:
+  call_courier(caf::actor_config& config, raft node, const actor_description* program);
+
+  const char* name() const override { return "call_courier"; }
+  void on_exit() override;
+
+ private:
+  std::optional<frames> query() const override;
+  bool deliver(std::string_view result) override;
+  std::string describe(const std::string& target) const override;
+  void on_failed(const std::string& target) override;
+
+  void store_identity(const std::string& target, uint64_t now);
+  void send_calls(uint64_t identity, const std::string& target, numbered_entries calls);
+  void send_responses(const std::string& target, const numbered_entries& calls,
+                      const types_envelope& results);
+  std::string types_of(const numbered_entries& messages) const;
+  void write_envelope(const peer_actor& server, const std::string& target, own_request::kind what,
+                      const types_envelope& content, on_result then);
+
+  std::map<std::string, server_rotation> servers_;  // by target
+};
+
+}  // namespace troupe

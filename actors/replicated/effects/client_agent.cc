@@ -1,0 +1,171 @@
+#include "actors/replicated/effects/client_agent.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/replicated/types/own_entries.h"
+#include "caf/send.hpp"
+
+namespace troupe {
+namespace {
+
+constexpr char the_clients[] = "clients";  // the only destination
+
+}  // namespace
+
+client_agent::client_agent(caf::event_based_actor* self, const actor_description& program,
+                           uint64_t session, server_rotation servers, duration attempt_timeout)
+    : self_(self),
+      program_(program),
+      servers_(std::move(servers)),
+      attempt_timeout_(std::min(attempt_timeout, program.client_timeout / 5)),
+      // A longer timeout would let the lease end before a report is repeated.
+      loop_({.pause_after_items = std::chrono::milliseconds(2),
+             .pause_without_items = std::chrono::milliseconds(20),
+             .pause_after_failure = std::chrono::milliseconds(20),
+             .min_timeout = attempt_timeout_,
+             .max_timeout = attempt_timeout_}),
+      next_{session} {}
+
+uint64_t client_agent::number_of(const caf::strong_actor_ptr& sender) {
+  if (!sender) return 0;
+  const auto address = caf::actor_cast<caf::actor_addr>(sender);
+  const auto [known, is_new] = numbers_.emplace(address, last_number_ + 1);
+  if (!is_new) return known->second;
+  alive_[++last_number_] = address;
+  self_->monitor(caf::actor_cast<caf::actor>(sender));
+  advance();
+  return last_number_;
+}
+
+void client_agent::on_down(const caf::actor_addr& sender) {
+  if (const auto known = numbers_.find(sender); known != numbers_.end()) forget(known->second);
+  advance();
+}
+
+void client_agent::on_written(log_index at) {
+  written_ = std::max(written_, at);
+  advance();
+}
+
+void client_agent::on_tick(const tick& t) {
+  if (alarm_.on_tick(self_, t)) advance();
+}
+
+void client_agent::forget(uint64_t number) {
+  if (const auto client = alive_.extract(number)) numbers_.erase(client.mapped());
+  if (monitored_.contains(number)) next_.gone.insert(number);
+}
+
+// If it sends again, it is a new client.
+void client_agent::give_up(uint64_t number) {
+  if (const auto client = alive_.find(number); client != alive_.end())
+    caf::anon_send(caf::actor_cast<caf::actor>(client->second),
+                   make_error(raft_errc::unreachable, "the cluster counts this client as gone"));
+  forget(number);
+}
+
+void client_agent::advance() {
+  watch_lease();
+  loop_.end_pauses(now());
+  if (const auto at = loop_.next_end_of_pause()) alarm_.set_by(self_, *at);
+
+  const bool needs_renewal = !monitored_.empty() && now() >= renew_at_;
+  if (has_to_report_ || !next_.gone.empty() || needs_renewal) {
+    if (loop_.begin_delivery(the_clients)) report();
+  } else if (!monitored_.empty()) {
+    alarm_.set_by(self_, renew_at_);
+  }
+
+  if (alive_.empty() && loop_.polled() >= written_) return;
+  if (const auto p = loop_.begin_poll(now())) poll(*p);
+  if (const auto at = loop_.next_poll()) alarm_.set_by(self_, *at);
+}
+
+void client_agent::watch_lease() {
+  const bool has_clients = monitored_.size() > next_.gone.size();
+  if (!has_clients) return;
+  if (now() < lease_until_) return alarm_.set_by(self_, lease_until_);
+  for (const auto number : monitored_) give_up(number);
+}
+
+template <class Request, class Then>
+void client_agent::ask(Request m, Then then) {
+  m.patience = attempt_timeout_;
+  const auto on_outcome = [this, then, server = servers_.position()](const outcome& o) {
+    const auto news =
+        o.results.empty() ? std::nullopt : value_in_result<client_news>(*o.results.begin());
+    if (!news) servers_.on_failure(server);
+    then(news, o.index);
+    advance();
+  };
+  self_->request(servers_.current(), attempt_timeout_, std::move(m))
+      .then(on_outcome, [on_outcome](const caf::error&) { on_outcome({}); });
+}
+
+// What any member has applied is committed, and the versions keep the news in order.
+void client_agent::poll(const delivery_loop::poll& p) {
+  const client_report asking{next_.session, next_.seen, next_.delivered};
+  read m{{}, only({{own_request::kind::client_news}, codec::encode(asking)}), read_mode::stale};
+  m.min_applied = std::max(p.min_applied, written_);
+  ask(std::move(m), [this, p](const std::optional<client_news>& news, log_index at) {
+    if (!news) return loop_.on_poll_failed(p);
+    const bool concerns_us = !news->monitored.empty() || !news->notices.empty();
+    loop_.on_polled(p, at, concerns_us, now());
+    if (now() < lease_until_) return take(*news);
+    has_to_report_ |= concerns_us;
+    // A loss needs no lease, and no report may ever succeed.
+    for (const auto& [id, n] : news->notices)
+      if (n.entry.empty()) give_up(n.to);
+  });
+}
+
+// The session lasts for the timeout from a later moment, by a clock that may be a little faster.
+void client_agent::report() {
+  has_to_report_ = false;
+  const propose m{{}, only({{own_request::kind::client_report}, codec::encode(next_)})};
+  ask(m, [this, sent = now()](const std::optional<client_news>& news, log_index /*at*/) {
+    // A lease that has ended meanwhile is not continued.
+    watch_lease();
+    if (!news) {
+      has_to_report_ = true;
+      loop_.on_failure(the_clients, "the report was not applied", now());
+      return;
+    }
+    loop_.on_acknowledged(the_clients);
+    lease_until_ = sent + program_.client_timeout * 3 / 4;
+    renew_at_ = sent + program_.client_timeout / 5;
+    take(*news);
+  });
+}
+
+void client_agent::take(const client_news& news) {
+  if (news.version < next_.seen || !news.has_changed) return;
+  next_.seen = news.version;
+  monitored_ = news.monitored;
+  next_.gone.clear();
+  for (const auto number : monitored_)
+    if (!alive_.contains(number)) next_.gone.insert(number);
+  const translator to_own(news.types, program_.types);
+  for (const auto& [id, n] : news.notices) {
+    if (id <= next_.delivered) continue;
+    next_.delivered = id;
+    has_to_report_ = true;
+    deliver(n, to_own);
+  }
+}
+
+void client_agent::deliver(const notice& n, const translator& to_own) {
+  if (n.entry.empty()) return give_up(n.to);
+  if (!alive_.contains(n.to)) return;
+  const auto bytes = to_own.convert_entry(n.entry);
+  const auto entry = bytes.ok() ? parse_entry(*bytes) : std::nullopt;
+  auto message = entry ? program_.decode_notice(*entry) : caf::message();
+  if (message.empty())
+    message = caf::make_message(
+        make_error(raft_errc::invalid, bytes.ok() ? "a notice of an unknown type"
+                                                  : std::string(bytes.status().message())));
+  caf::anon_send(caf::actor_cast<caf::actor>(alive_.at(n.to)), std::move(message));
+}
+
+}  // namespace troupe

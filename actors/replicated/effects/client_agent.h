@@ -1,0 +1,65 @@
+// Stands for the senders of a front's requests at a replicated actor that deals with its clients
+// (client_table.h): it reports who has exited, keeps the session alive, and delivers notices.
+//
+// Each report gives it a lease that ends before the session could expire. It delivers notices only
+// under a lease, and when one ends it tells the monitored clients. So a client that a notice has
+// given something hears of its loss before the handlers do.
+//
+// It is part of the front actor, and runs a delivery_loop in which a report acknowledges notices.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "actors/messages/alarm.h"
+#include "actors/replicated/types/actor_description.h"
+#include "actors/replicated/effects/client_table.h"
+#include "actors/replicated/effects/delivery_loop.h"
+#include "actors/replicated/sessions/server_rotation.h"
+#include "caf/event_based_actor.hpp"
+
+namespace troupe {
+
+class client_agent {
+ public:
+  client_agent(caf::event_based_actor* self, const actor_description& program, uint64_t session,
+               server_rotation servers, duration attempt_timeout);
+
+  // As client::number. It monitors a new sender.
+  uint64_t number_of(const caf::strong_actor_ptr& sender);
+  void on_down(const caf::actor_addr& sender);
+  // A write of the front was applied at this index. It may have caused notices.
+  void on_written(log_index at);
+  void on_tick(const tick& t);
+
+ private:
+  instant now() const { return self_->clock().now(); }
+  void advance();
+  void watch_lease();
+  void poll(const delivery_loop::poll& p);
+  void report();
+  template <class Request, class Then>
+  void ask(Request m, Then then);
+  void take(const client_news& news);
+  void deliver(const notice& n, const translator& to_own);
+  void give_up(uint64_t number);
+  void forget(uint64_t number);
+
+  caf::event_based_actor* self_;
+  const actor_description& program_;
+  server_rotation servers_;
+  const duration attempt_timeout_;
+  delivery_loop loop_;
+  std::map<caf::actor_addr, uint64_t> numbers_;
+  std::map<uint64_t, caf::actor_addr> alive_;
+  uint64_t last_number_ = 0;
+
+  client_report next_;  // `gone`: those that are monitored and not alive
+  std::set<uint64_t> monitored_;
+  bool has_to_report_ = false;
+  instant lease_until_ = instant::min(), renew_at_ = instant::min();
+  log_index written_;
+  alarm alarm_;
+};
+
+}  // namespace troupe

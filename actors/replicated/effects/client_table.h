@@ -1,0 +1,98 @@
+// The clients that handlers monitor, and the notices that wait for clients. Replicated state.
+//
+// A session is the clients of one handle. Its client_agent fetches the news, and reports who has
+// exited. When it has not reported for a timeout, all its clients count as gone.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "../../../proto/ids.h"
+#include "../types/client.h"
+#include "../types/program_types.h"
+
+namespace troupe {
+
+struct notice {
+  uint64_t to = 0;    // a client's number
+  std::string entry;  // empty: the client counts as gone
+
+  friend auto inspect(auto& f, notice& n) { return f(n.to, n.entry); }
+};
+
+struct client_report {
+  uint64_t session = 0;
+  uint64_t seen = 0;       // the version of the last news
+  uint64_t delivered = 0;  // the id of the last notice
+  std::set<uint64_t> gone = {};
+
+  friend auto inspect(auto& f, client_report& r) {
+    return f(r.session, r.seen, r.delivered, r.gone);
+  }
+};
+
+struct client_news {
+  uint64_t version = 0;      // of the whole table
+  bool has_changed = false;  // since `seen`. If not, the rest is empty
+  std::set<uint64_t> monitored = {};
+  std::map<uint64_t, notice> notices = {};  // the oldest
+  std::string types = {};                   // of the notices, as in an envelope
+
+  friend auto inspect(auto& f, client_news& n) {
+    return f(n.version, n.has_changed, n.monitored, n.notices, n.types);
+  }
+};
+
+class client_table {
+ public:
+  void monitor(client who, log_time now);
+  bool demonitor(client who);
+  void add_notice(client to, std::string entry, log_time now);
+  // These two return the monitored clients that are gone. `expire` takes the next session.
+  std::vector<client> on_report(const client_report& report, log_time now);
+  std::vector<client> expire(log_time now);
+
+  client_news news_for(const client_report& asking) const;
+  // Of the next session; 0: there is none.
+  log_time due() const { return log_time(by_deadline_.empty() ? 0 : by_deadline_.begin()->first); }
+  size_t bytes() const { return bytes_; }
+  // A restored cluster must not repeat the versions and ids of the old one.
+  void raise_version(uint64_t by) { version_ += version_ != 0 ? by : 0; }
+
+  bool empty() const { return version_ == 0; }
+  std::string outline() const;
+  // After loading: converts what an earlier program has stored.
+  absl::Status adopt(const translator& messages);
+
+  friend auto inspect(auto& f, client_table& t) { return f(t.version_, t.sessions_); }
+
+ private:
+  struct session {
+    uint32_t timeout_ms = 0;
+    uint64_t deadline = 0;
+    uint64_t version = 0;      // of its last change
+    bool has_expired = false;  // it stays for a while, so that its clients can learn that
+    std::set<uint64_t> monitored;
+    std::map<uint64_t, notice> notices;  // by the version that added them
+
+    friend auto inspect(auto& f, session& s) {
+      return f(s.timeout_ms, s.deadline, s.version, s.has_expired, s.monitored, s.notices);
+    }
+  };
+
+  session& change(client of, log_time now);
+  void set_deadline(uint64_t id, log_time deadline);
+  void drop_notices(session& s, const std::function<bool(uint64_t id, const notice&)>& which);
+  void erase(uint64_t id);
+
+  uint64_t version_ = 0;
+  std::map<uint64_t, session> sessions_;
+  // These follow from the above.
+  std::set<std::pair<uint64_t, uint64_t>> by_deadline_;
+  size_t bytes_ = 0;
+};
+
+}  // namespace troupe

@@ -1,0 +1,61 @@
+// The base of the actors that deliver a replicated actor's outputs and calls while this node leads.
+// It runs a delivery_loop: it polls this node's state, and shows stalls in the node's health.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "actors/compat/actor.h"
+#include "actors/messages/alarm.h"
+#include "actors/raft.h"
+#include "actors/replicated/effects/delivery_loop.h"
+#include "actors/replicated/types/actor_description.h"
+#include "caf/event_based_actor.hpp"
+
+namespace troupe {
+
+class courier : public compat::event_actor {
+ public:
+  caf::behavior make_behavior() override;
+  void on_exit() override;
+
+ protected:
+  using on_result = std::function<void(std::string_view result)>;
+
+  // `program` must outlive the actor.
+  courier(caf::actor_config& config, raft node, const actor_description& program,
+          duration pause_between_polls, duration pause_after_failure);
+
+  // The query for the items of all destinations that are not busy; empty if all are busy.
+  virtual std::optional<frames> query() const = 0;
+  // Begins to deliver the items in the query's result. False if the result cannot be read.
+  virtual bool deliver(std::string_view result) = 0;
+  // What goes to this destination, for people: "outputs", "calls to bank".
+  virtual std::string describe(const std::string& to) const = 0;
+  virtual void on_failed(const std::string& /*to*/) {}
+
+  // Proposes a command as one attempt of the delivery to `to`, which fails unless it is applied.
+  void write(const peer_actor& server, const std::string& to, frames command, on_result then);
+  void on_progress(const std::string& to);
+  // Each delivery ends with one of these two.
+  void finish(const std::string& to);
+  void fail(const std::string& to, const std::string& why);
+
+  raft node_;
+  const actor_description& program_;
+  delivery_loop loop_;
+
+ private:
+  void advance();
+  void poll(const delivery_loop::poll& p, frames queries);
+  void show_stall();
+  std::string text_of(const delivery_loop::stall& s) const;
+
+  alarm alarm_;
+  bool shows_stall_ = false;
+};
+
+}  // namespace troupe

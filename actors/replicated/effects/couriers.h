@@ -1,0 +1,14 @@
+// Starts and ends the couriers of a replicated actor with the leaderships of its node.
+#pragma once
+
+#include "actors/raft.h"
+#include "actors/replicated/types/actor_description.h"
+
+namespace troupe {
+
+// Keeps the couriers that `program` needs at the node whenever it leads. They need no lease: two at
+// once only repeat. `program` must outlive the node.
+void attach_couriers(caf::actor_system& system, raft node, const actor_description& program,
+                     const caf::actor& receiver);
+
+}  // namespace troupe

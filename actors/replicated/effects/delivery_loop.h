@@ -1,0 +1,99 @@
+// The loop that delivers what a replicated actor's handlers have asked for. Outputs, calls and
+// notices all go through it:
+//
+//   poll the replicated state ─► deliver a batch to its destination ─► acknowledge it in the log
+//
+// The loop decides when to poll, which destinations are free, when and with which timeout a failed
+// delivery is repeated, and when failures count as a stall. Its owner sends the messages. It has no
+// actor, clock or I/O.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "proto/ids.h"
+
+namespace troupe {
+
+class delivery_loop {
+ public:
+  struct options {
+    // Between two polls. Under load, each applied batch would answer a poll.
+    duration pause_after_items{}, pause_without_items{};
+    duration pause_after_failure{};  // of a poll or a delivery
+    // Of an attempt. It doubles with each timeout, so that a slow destination gets through at last.
+    duration min_timeout{}, max_timeout{};
+  };
+  // An election or a restart ends sooner.
+  static constexpr std::chrono::seconds stall_time{2};
+
+  explicit delivery_loop(const options& o) : options_(o) {}
+
+  // -- polls --
+
+  // Usually a poll waits at the server for the next applied entry. But a destination that has
+  // become free may have more items already, so a poll that does not wait follows each delivery.
+  struct poll {
+    log_index min_applied;  // 0: it does not wait
+    instant began;
+    uint64_t deliveries = 0;  // that had ended before it began
+  };
+  // The poll to send now, if any. Call on_polled or on_poll_failed for it.
+  std::optional<poll> begin_poll(instant now);
+  // The state after the entry `at` has answered.
+  void on_polled(const poll& p, log_index at, bool has_items, instant now);
+  // That includes a poll that has waited in vain.
+  void on_poll_failed(const poll& p);
+  // When begin_poll has the next poll; empty if that depends on an answer.
+  std::optional<instant> next_poll() const;
+  log_index polled() const { return polled_; }
+
+  // -- deliveries --
+
+  // False if the destination is busy: it has a delivery under way, or pauses after a failure.
+  bool begin_delivery(const std::string& to);
+  bool is_busy(const std::string& to) const;
+  std::set<std::string> busy() const;
+  // Call it for each request of a delivery. Returns the request's timeout.
+  duration begin_attempt(const std::string& to, instant now);
+  // The destination has taken some items. That ends its stall.
+  void on_progress(const std::string& to);
+  // The batch was delivered, and its acknowledgement is in the log.
+  void on_acknowledged(const std::string& to);
+  // Ends the delivery. True if the destination has stalled with this failure.
+  bool on_failure(const std::string& to, std::string why, instant now);
+  // Frees the destinations whose pause is over.
+  void end_pauses(instant now);
+  std::optional<instant> next_end_of_pause() const;
+
+  struct stall {
+    std::string to, why;
+  };
+  // One of the destinations that have only failed for `stall_time`, with its last failure.
+  std::optional<stall> any_stall() const;
+
+ private:
+  struct destination {
+    bool is_busy = false;
+    std::optional<instant> pauses_until;
+    duration timeout{};
+    std::optional<instant> attempt_began;
+    std::optional<instant> fails_since;
+    std::optional<std::string> stalled_by;
+  };
+
+  void end_delivery(destination& d);
+
+  const options options_;
+  std::map<std::string, destination> destinations_;  // those that are busy, slow or failing
+  log_index polled_;
+  uint64_t deliveries_ = 0;
+  bool owes_poll_ = false;  // one that does not wait
+  bool has_waiting_poll_ = false, has_immediate_poll_ = false;
+  instant pause_until_ = instant::min(), retry_at_ = instant::min();
+};
+
+}  // namespace troupe

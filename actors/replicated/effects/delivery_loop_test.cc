@@ -1,0 +1,134 @@
+#include "actors/replicated/effects/delivery_loop.h"
+
+#include <gtest/gtest.h>
+
+namespace troupe {
+namespace {
+
+using namespace std::chrono_literals;
+
+class delivery_loop_test : public testing::Test {
+ protected:
+  delivery_loop::poll poll() { return loop_.begin_poll(now_).value(); }
+  // An attempt of a new delivery fails after `took`, and the pause passes. Returns its timeout.
+  duration fail_after(duration took, const std::string& to = "a") {
+    EXPECT_TRUE(loop_.begin_delivery(to));
+    const auto timeout = loop_.begin_attempt(to, now_);
+    now_ += took;
+    new_stalls_ += loop_.on_failure(to, to + " is down", now_) ? 1 : 0;
+    now_ += 50ms;
+    loop_.end_pauses(now_);
+    return timeout;
+  }
+  void succeed(const std::string& to = "a") {
+    EXPECT_TRUE(loop_.begin_delivery(to));
+    loop_.on_acknowledged(to);
+  }
+
+  delivery_loop loop_{{.pause_after_items = 2ms,
+                       .pause_without_items = 20ms,
+                       .pause_after_failure = 50ms,
+                       .min_timeout = 2s,
+                       .max_timeout = 8s}};
+  instant now_{1h};
+  int new_stalls_ = 0;
+};
+
+TEST_F(delivery_loop_test, one_poll_waits_for_the_next_entry_after_a_pause) {
+  const auto first = poll();
+  EXPECT_EQ(first.min_applied, log_index(1));
+  EXPECT_FALSE(loop_.begin_poll(now_ + 1h));
+  loop_.on_polled(first, log_index(7), /*has_items=*/false, now_);
+  EXPECT_FALSE(loop_.begin_poll(now_ + 19ms));
+  now_ += 20ms;
+  const auto second = poll();
+  EXPECT_EQ(second.min_applied, log_index(8));
+  loop_.on_polled(second, log_index(9), /*has_items=*/true, now_);
+  EXPECT_EQ(loop_.next_poll(), now_ + 2ms);
+}
+
+TEST_F(delivery_loop_test, only_a_poll_that_fails_quickly_is_followed_by_a_pause) {
+  loop_.on_poll_failed(poll());
+  EXPECT_FALSE(loop_.begin_poll(now_ + 49ms));
+  now_ += 50ms;
+  const auto in_vain = poll();
+  now_ += 5s;
+  loop_.on_poll_failed(in_vain);
+  EXPECT_EQ(poll().min_applied, log_index(1));
+}
+
+TEST_F(delivery_loop_test, a_poll_that_does_not_wait_follows_each_delivery_until_one_is_answered) {
+  poll();
+  succeed();
+  const auto immediate = poll();
+  EXPECT_FALSE(immediate.min_applied);
+  EXPECT_FALSE(loop_.next_poll());
+  loop_.on_poll_failed(immediate);
+  now_ += 50ms;
+  const auto again = poll();
+  EXPECT_FALSE(again.min_applied);
+  loop_.on_polled(again, log_index(7), false, now_);
+  EXPECT_FALSE(loop_.next_poll()) << "the first poll still waits";
+}
+
+TEST_F(delivery_loop_test, an_entry_is_polled_again_if_its_poll_left_out_a_free_destination) {
+  loop_.begin_delivery("a");
+  const auto without_a = poll();
+  loop_.on_acknowledged("a");
+  loop_.on_polled(poll(), log_index(7), false, now_);
+  loop_.on_polled(without_a, log_index(8), false, now_);
+  now_ += 20ms;
+  EXPECT_EQ(poll().min_applied, log_index(8));
+}
+
+TEST_F(delivery_loop_test, a_destination_is_busy_until_its_pause_is_over_and_holds_up_no_other) {
+  EXPECT_TRUE(loop_.begin_delivery("a"));
+  EXPECT_FALSE(loop_.begin_delivery("a"));
+  loop_.on_failure("a", "down", now_);
+  succeed("b");
+  EXPECT_EQ(loop_.next_end_of_pause(), now_ + 50ms);
+  loop_.end_pauses(now_ + 49ms);
+  EXPECT_EQ(loop_.busy(), std::set<std::string>{"a"});
+  loop_.end_pauses(now_ + 50ms);
+  EXPECT_FALSE(loop_.is_busy("a"));
+  EXPECT_FALSE(loop_.next_end_of_pause());
+}
+
+TEST_F(delivery_loop_test, a_timeout_doubles_the_next_up_to_the_bound_and_a_success_halves_it) {
+  EXPECT_EQ(fail_after(1ms), 2s);
+  EXPECT_EQ(fail_after(2s), 2s) << "a quick refusal changes nothing";
+  EXPECT_EQ(fail_after(4s), 4s);
+  EXPECT_EQ(fail_after(8s), 8s);
+  EXPECT_EQ(fail_after(1ms), 8s);
+  EXPECT_EQ(fail_after(1ms, "b"), 2s);
+  succeed();
+  EXPECT_EQ(fail_after(1ms), 4s);
+  succeed();
+  succeed();
+  EXPECT_EQ(fail_after(1ms), 2s);
+}
+
+TEST_F(delivery_loop_test, failures_are_a_stall_when_they_have_lasted_without_progress) {
+  fail_after(0ms);
+  fail_after(1s);
+  loop_.on_progress("a");
+  fail_after(1s);
+  fail_after(1s);
+  EXPECT_FALSE(loop_.any_stall());
+  fail_after(1s);
+  fail_after(1s);
+  EXPECT_EQ(loop_.any_stall().value().why, "a is down");
+  EXPECT_EQ(new_stalls_, 1);
+  succeed();
+  EXPECT_FALSE(loop_.any_stall());
+}
+
+TEST_F(delivery_loop_test, the_end_of_one_stall_does_not_hide_another) {
+  for (const auto* to : {"a", "b", "a", "b"}) fail_after(2s, to);
+  EXPECT_EQ(new_stalls_, 2);
+  succeed("a");
+  EXPECT_EQ(loop_.any_stall().value().to, "b");
+}
+
+}  // namespace
+}  // namespace troupe

@@ -1,0 +1,93 @@
+#include "actors/replicated/effects/output_courier.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe {
+namespace {
+
+constexpr char the_outputs[] = "outputs";  // the only destination
+constexpr std::chrono::seconds response_timeout(10);
+
+}  // namespace
+
+output_courier::output_courier(caf::actor_config& config, raft node,
+                               const actor_description* program, caf::actor receiver)
+    : courier(config, std::move(node), *program, /*pause_between_polls=*/{},
+              /*pause_after_failure=*/std::chrono::milliseconds(200)),
+      receiver_(std::move(receiver)) {}
+
+void output_courier::on_exit() {
+  courier::on_exit();
+  // A timer may keep this actor, and the clock must not drop the program's (compat::droppable).
+  receiver_ = nullptr;
+}
+
+std::optional<frames> output_courier::query() const {
+  if (loop_.is_busy(the_outputs)) return std::nullopt;
+  return only({{own_request::kind::outputs_after, delivered_}});
+}
+
+// An acknowledgement that has failed comes before further outputs, so that a failover repeats few.
+bool output_courier::deliver(std::string_view result) {
+  auto outputs = codec::decode<numbered_entries>(result).value_or(numbered_entries());
+  const bool owes_acknowledgement = acknowledged_ < delivered_;
+  if (outputs.empty() && !owes_acknowledgement) return true;
+  loop_.begin_delivery(the_outputs);
+  batch_ = {};
+  if (!owes_acknowledgement) batch_.outputs = std::move(outputs);
+  send_more();
+  return true;
+}
+
+// After a failure it only waits for the outputs in flight. The next batch begins with the oldest
+// one that has no response.
+void output_courier::send_more() {
+  const auto window = is_probing_ ? 1 : std::max<size_t>(program_.outputs_in_flight, 1);
+  while (!batch_.failure && batch_.sent < std::min(batch_.outputs.size(), batch_.oldest + window)) {
+    const auto position = batch_.sent++;
+    const auto& [id, bytes] = batch_.outputs[position];
+    const auto entry = parse_entry(bytes);
+    auto output = entry ? program_.decode_output(id, *entry) : caf::message();
+    ++batch_.in_flight;
+    if (output.empty()) return on_response(position, make_error(raft_errc::invalid));
+    request(receiver_, response_timeout, std::move(output))
+        .then([this, position] { on_response(position, {}); },
+              [this, position](const caf::error& e) { on_response(position, e); });
+  }
+  if (batch_.in_flight == 0) acknowledge();
+}
+
+void output_courier::on_response(size_t position, const caf::error& error) {
+  --batch_.in_flight;
+  if (error) {
+    batch_.failure = to_text(error);
+    is_probing_ = true;
+  } else {
+    batch_.answered.insert(position);
+  }
+  while (batch_.answered.erase(batch_.oldest) != 0) {
+    delivered_ = batch_.outputs[batch_.oldest++].first;
+    is_probing_ = batch_.failure.has_value();
+    on_progress(the_outputs);
+  }
+  send_more();
+}
+
+void output_courier::acknowledge() {
+  if (acknowledged_ == delivered_) return end_batch();
+  write(node_.server(), the_outputs, only({{own_request::kind::acknowledge, delivered_}}),
+        [this](std::string_view) {
+          acknowledged_ = delivered_;
+          end_batch();
+        });
+}
+
+void output_courier::end_batch() {
+  if (const auto failure = std::exchange(batch_, {}).failure)
+    fail(the_outputs, *failure);
+  else
+    finish(the_outputs);
+}
+
+}  // namespace troupe

@@ -1,0 +1,49 @@
+// The output_courier actor: delivers the outputs of a replicated actor while this node leads.
+//
+// It takes the oldest outputs from the machine and sends each to the receiver as a request. When
+// the receiver has responded, it writes an acknowledgement into the log. So after a failover the
+// next courier repeats what may not have arrived.
+#pragma once
+
+#include <set>
+
+#include "actors/replicated/effects/courier.h"
+#include "actors/replicated/types/own_entries.h"
+
+namespace troupe {
+
+class output_courier final : public courier {
+ public:
+  output_courier(caf::actor_config& config, raft node, const actor_description* program,
+                 caf::actor receiver);
+
+  const char* name() const override { return "courier"; }
+  void on_exit() override;
+
+ private:
+  // The outputs of one poll, and positions in them.
+  struct batch_state {
+    numbered_entries outputs;
+    size_t sent = 0;
+    size_t oldest = 0;          // without a response
+    std::set<size_t> answered;  // after `oldest`
+    size_t in_flight = 0;
+    std::optional<std::string> failure;
+  };
+
+  std::optional<frames> query() const override;
+  bool deliver(std::string_view result) override;
+  std::string describe(const std::string& to) const override { return to; }
+
+  void send_more();
+  void on_response(size_t position, const caf::error& error);
+  void acknowledge();
+  void end_batch();
+
+  caf::actor receiver_;
+  uint64_t delivered_ = 0, acknowledged_ = 0;  // ids of outputs
+  batch_state batch_;
+  bool is_probing_ = false;  // after a failure, outputs go one at a time until one succeeds
+};
+
+}  // namespace troupe

@@ -1,0 +1,203 @@
+#include "actors/replicated.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <stdexcept>
+#include <thread>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "actors/groups/routing.h"
+#include "actors/messages/lifetime.h"
+#include "actors/network/certificate_watcher.h"
+#include "actors/replicated/effects/call_courier.h"
+#include "actors/replicated/effects/couriers.h"
+#include "actors/replicated/typed_front.h"
+#include "storage/try.h"
+
+namespace troupe::untyped {
+namespace {
+
+absl::Status check_names(const actor_description& what) {
+  std::map<type_hash, std::string> seen;
+  for (const auto& name : what.all_names)
+    if (const auto& first = seen.emplace(id_of_name(name), name).first->second; first != name)
+      return absl::InvalidArgumentError(absl::StrCat("the messages ", first, " and ", name,
+                                                     " have one id; give the newer a log_name"));
+  const std::set<std::string> distinct(what.messages.begin(), what.messages.end());
+  if (distinct.size() == what.messages.size()) return absl::OkStatus();
+  return absl::InvalidArgumentError("two messages have the same log_name");
+}
+
+// A peer_link exits with its owner, and asks it who leads. A client has no server to do that.
+caf::behavior link_owner(caf::event_based_actor* self) {
+  lifetime::manage(self);
+  return {[](const read& m) { return outcome{m.id, raft_errc::not_leader, {}, {}, {}}; }};
+}
+
+// The messages that the leader has, and its program_types. It asks the members in turn, since the
+// links take a moment to connect and a leader may be missing.
+absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::options& o,
+                                     duration timeout) {
+  read question;
+  question.queries.add(bytes_of({{own_request::kind::known_messages}}));
+  // Release 0.3.0 takes this for a question about outputs, and has none after this id.
+  question.queries.add(bytes_of({{own_request::kind::description, UINT64_MAX}}));
+  const caf::scoped_actor self(system);
+  const auto deadline = system.clock().now() + bounded(timeout);
+  for (size_t turn = 0; system.clock().now() < deadline; ++turn) {
+    outcome answer{{}, raft_errc::outcome_unknown, {}, {}, {}};
+    self->request(o.servers[turn % o.servers.size()],
+                  std::min(o.attempt_timeout, deadline - system.clock().now()), question)
+        .receive([&](outcome& got) { answer = std::move(got); }, [](const caf::error&) {});
+    if (answer.results.size() == question.queries.size()) return std::move(answer.results);
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  return absl::UnavailableError(
+      "no leader answered in time; the log says why a connection has failed");
+}
+
+absl::Status check_cluster(caf::actor_system& system, const actor_description& what,
+                           const front::options& o, duration timeout) {
+  TROUPE_TRY_LET(const auto answers, ask_for_types(system, o, timeout));
+  using ids = std::vector<type_hash>;
+  const auto known = codec::decode<ids>(*answers.begin()).value_or(ids());
+  const auto cluster = program_types::parse(*std::next(answers.begin())).value_or(program_types());
+  for (const auto& name : what.messages) {
+    const auto id = id_of_name(name);
+    if (std::ranges::find(known, id) == known.end())
+      return absl::FailedPreconditionError(absl::StrCat("the cluster has no handler for ", name));
+    const auto *own = what.types.find(id), *theirs = cluster.find_handled(id);
+    if (theirs == nullptr) continue;
+    using codec::conversion;
+    TROUPE_TRY(conversion::between(own->schema, theirs->schema, "the cluster cannot read " + name)
+                   .status());
+    TROUPE_TRY(conversion::between(theirs->result, own->result,
+                                   "this program cannot read the result of " + name)
+                   .status());
+  }
+  return absl::OkStatus();
+}
+
+// Null unless the handle is a front in this process.
+const front::options* settings_of(const caf::actor& handle) {
+  const auto* actor =
+      handle ? dynamic_cast<front*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
+  return actor != nullptr ? &actor->settings() : nullptr;
+}
+
+absl::Status foreign_handle() {
+  return absl::InvalidArgumentError(
+      "the handle is not from spawn_replicated or connect in this process");
+}
+
+}  // namespace
+
+absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
+                                 starter start, duration timeout, const caf::actor& receiver) {
+  TROUPE_TRY(check_names(what));
+  if (what.decode_output != nullptr && !receiver)
+    return absl::InvalidArgumentError("the actor has outputs, and needs a receiver for them");
+  TROUPE_TRY_LET(auto node,
+                 start(exactly_once(std::make_shared<actor_machine>(what.make_state()))));
+  attach_couriers(system, node, what, receiver);
+  return front::start(
+      system, with_program(what, {.servers = {node.server()},
+                                  .timeout = timeout,
+                                  .attempt_timeout = front::attempt_timeout(node.config().timing),
+                                  .partner = caf::actor_cast<caf::actor>(node.server()),
+                                  .owns_partner = true,
+                                  .node = node}));
+}
+
+absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
+                                 const member_options& options, const caf::actor& receiver) {
+  auto start = [&](std::shared_ptr<machine> m) {
+    return start_member(system, options, std::move(m));
+  };
+  return spawn(system, what, start, options.request_timeout, receiver);
+}
+
+absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
+                                   const std::vector<std::string>& addresses,
+                                   const client_options& options) {
+  TROUPE_TRY(check_names(what));
+  TROUPE_TRY(check_prepared(system, options.network, options.tls));
+  TROUPE_TRY(check_addresses("addresses", addresses, options.network));
+  TROUPE_TRY_LET(const auto how, load_security(options.tls));
+  if (how.tls) spawn_certificate_watcher(system, how.tls);
+  const core::timing timing;
+  front::options o{.servers = {},
+                   .timeout = options.request_timeout,
+                   .attempt_timeout = front::attempt_timeout(timing),
+                   .partner = system.spawn(link_owner),
+                   .owns_partner = true};
+  const auto link_to = remote_resolver(system, timing, node_id(), how, options.network);
+  for (const auto& address : addresses)
+    o.servers.push_back(link_to(caf::actor_cast<server_actor>(o.partner), node_id(), address));
+  if (!options.group.empty())
+    for (auto& server : o.servers) server = addressed_to(id_of_group(options.group), server);
+  if (auto s = check_cluster(system, what, o, options.connect_timeout); !s.ok()) {
+    caf::anon_send_exit(o.partner, caf::exit_reason::user_shutdown);
+    return absl::Status(s.code(), absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message()));
+  }
+  return front::start(system, with_program(what, std::move(o)));
+}
+
+absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
+                                   const std::string& group, duration timeout) {
+  TROUPE_TRY(check_names(what));
+  TROUPE_TRY(storage::check_group_name(group));
+  const auto find_servers = host.servers_of(group);
+  front::options o{.servers = find_servers(),
+                   .timeout = timeout,
+                   .attempt_timeout = front::attempt_timeout(host.config().timing),
+                   .partner = caf::actor_cast<caf::actor>(host.server()),
+                   .find_servers = find_servers};
+  if (!host.kind_of(group)) TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
+  return front::start(host.system(), with_program(what, std::move(o)));
+}
+
+group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver) {
+  group_kind kind{std::move(name), {}};
+  const bool lacks_receiver = what.decode_output != nullptr && !receiver;
+  kind.make_machine = [&what, lacks_receiver](const std::string&) {
+    if (lacks_receiver)
+      throw std::invalid_argument("it has outputs, and needs a receiver for them");
+    return exactly_once(std::make_shared<actor_machine>(what.make_state(), /*is_group=*/true));
+  };
+  kind.on_start = [&what, receiver = std::move(receiver)](const std::string&, raft node) {
+    node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
+    attach_couriers(node.server().home_system(), node, what, receiver);
+  };
+  return kind;
+}
+
+absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode) {
+  const auto* first = settings_of(handle);
+  if (first == nullptr) return foreign_handle();
+  auto o = *first;
+  o.partner = handle, o.owns_partner = false, o.session = 0, o.reads = mode;
+  return front::start(handle.home_system(), std::move(o));
+}
+
+std::optional<raft> node_of(const caf::actor& handle) {
+  const auto* o = settings_of(handle);
+  return o != nullptr ? o->node : std::nullopt;
+}
+
+// A client's links end with its handle, so that is kept. A node's handle is not: two actors that
+// call each other would never stop.
+absl::Status add_call_target(raft caller, const std::string& name, const caf::actor& target) {
+  const auto* o = settings_of(target);
+  if (o == nullptr) return foreign_handle();
+  caller.extension<call_targets>().add(
+      name, [servers = o->servers, find = o->find_servers, kept = o->node ? caf::actor() : target] {
+        static_cast<void>(kept);
+        return find ? find() : servers;
+      });
+  return absl::OkStatus();
+}
+
+}  // namespace troupe::untyped

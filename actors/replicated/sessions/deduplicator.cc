@@ -1,0 +1,235 @@
+#include "actors/replicated/sessions/deduplicator.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include "actors/replicated/sessions/snapshot_section.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+constexpr std::string_view sessions_section = "TROUPEX1", repeats_section = "TROUPEX2";
+
+// The keys of a session_storage. That of a session goes on with its id.
+constexpr char session_key[] = "s", newest_key[] = "n", repeats_key[] = "r";
+
+// The newest round, which a restart may find half applied.
+struct newest_record {
+  uint64_t evicted_up_to = 0;  // of the table
+  uint64_t header_at = 0;
+  uint32_t count = 0;
+  bool is_new = false;
+
+  friend auto inspect(auto& f, newest_record& r) {
+    return f(r.evicted_up_to, r.header_at, r.count, r.is_new);
+  }
+};
+
+std::string key_of_session(uint64_t id) { return session_key + codec::encode(id); }
+
+void add_empty(uint32_t count, frames& results) {
+  while (count-- > 0) results.add({});
+}
+
+}  // namespace
+
+deduplicator::deduplicator(std::shared_ptr<machine> inner, machine_version since)
+    : inner_(std::move(inner)),
+      storage_(dynamic_cast<session_storage*>(inner_.get())),
+      held_(inner_->applied()),
+      since_(since),
+      active_(inner_->supported_versions().oldest >= since) {
+  if (storage_ != nullptr) loaded_ = load(storage_->load_records());
+}
+
+bool deduplicator::load(const session_storage::records& all) {
+  reached_ = held_;
+  return std::ranges::all_of(all, [this](const auto& record) {
+    const auto& [key, value] = record;
+    if (key == repeats_key) return codec::reader(value).get_all(repeats_);
+    if (key != newest_key) {
+      const auto id = codec::decode<uint64_t>(std::string_view(key).substr(1));
+      return key.starts_with(session_key) && id && table_.add_record(*id, value);
+    }
+    newest_record r;
+    if (!codec::reader(value).get_all(r)) return false;
+    table_.set_evicted_up_to(r.evicted_up_to);
+    const auto left = std::max(r.header_at + r.count, held_.value) - held_.value;
+    round_ = {log_index(r.header_at), static_cast<uint32_t>(left), r.is_new, {}, {}};
+    return true;
+  });
+}
+
+void deduplicator::apply(log_index first, frames_view commands, frames& results) {
+  if (!loaded_) throw std::runtime_error("the sessions in the machine's state cannot be read");
+  if (!active_) return pass(first, commands, results);
+  const auto is_header = [](std::string_view entry) { return header_in(entry).has_value(); };
+  while (!commands.empty()) {
+    const auto before = commands.size();
+    if (round_.left > 0) {
+      continue_round(first, take_front(commands, round_.left), results);
+    } else if (const auto header = header_in(*commands.begin())) {
+      take_front(commands, 1);
+      begin_round(*header, first, results);
+    } else {
+      const auto plain = std::distance(commands.begin(),
+                                       std::find_if(commands.begin(), commands.end(), is_header));
+      pass(first, take_front(commands, static_cast<uint32_t>(plain)), results);
+    }
+    first += before - commands.size();
+  }
+}
+
+void deduplicator::begin_round(const round_header& h, log_index at, frames& results) {
+  const auto decision = table_.admit(h, at);
+  results.add(codec::encode(decision.verdict));
+  round_ = {at,
+          h.count,
+          decision.is_new,
+          {},
+          decision.results ? decision.results->view() : frames_view()};
+  if (round_.is_new && round_.left == 0) table_.keep(at, {});
+  const bool repeats = !round_.is_new && h.count > 0;
+  if (repeats) repeats_.add(at.next(), at + h.count);
+  if (storage_ == nullptr) return pass_over(at);
+  const newest_record newest{table_.evicted_up_to(), at.value, h.count, round_.is_new};
+  storage_->store_record(newest_key, codec::encode(newest));
+  storage_->store_record(key_of_session(h.session), table_.record_of(h.session));
+  if (decision.evicted) storage_->store_record(key_of_session(*decision.evicted), "");
+  if (repeats) storage_->store_record(repeats_key, codec::encode(repeats_));
+  // A skip would cost the machine one more write.
+  h.count > 0 ? void(reached_ = at) : pass_over(at);
+}
+
+void deduplicator::continue_round(log_index first, frames_view commands, frames& results) {
+  if (!round_.is_new) {
+    round_.left -= commands.size();
+    const auto known = take_front(round_.repeated, commands.size());
+    results.add_all(known);
+    add_empty(commands.size() - known.size(), results);
+    return pass_over(first + (commands.size() - 1));
+  }
+  const auto before = results.bytes().size();
+  const auto count = results.size();
+  pass(first, commands, results);
+  add_results(commands.size(),
+              {std::string_view(results.bytes()).substr(before), results.size() - count});
+}
+
+// Of the next `count` commands of a new round.
+void deduplicator::add_results(uint32_t count, frames_view results) {
+  round_.left -= count;
+  round_.results.add_all(results);
+  const bool has_results = round_.header_at >= held_;
+  if (round_.left == 0 && has_results) table_.keep(round_.header_at, std::move(round_.results));
+}
+
+void deduplicator::pass(log_index first, frames_view commands, frames& results) {
+  reached_ = first + (commands.size() - 1);
+  if (first <= held_) {
+    const auto done = static_cast<uint32_t>(std::min(held_, reached_).value - first.value + 1);
+    take_front(commands, done);
+    add_empty(done, results);
+    first += done;
+  }
+  commands_ += commands.size();
+  if (!commands.empty()) inner_->apply(first, commands, results);
+}
+
+// The inner machine gets only the commands that it will get to apply. The others are emptied.
+void deduplicator::evaluate(moment now, frames_view commands, frames& replacements) {
+  if (!active_) return inner_->evaluate(now, commands, replacements);
+  enum class role { header, passed, dropped };
+  std::vector<role> roles;
+  std::map<uint64_t, uint64_t> last;
+  frames passed, replaced;
+  uint32_t left = 0;
+  bool is_new = false;
+  for (const auto command : commands) {
+    const auto header = left == 0 ? header_in(command) : std::nullopt;
+    roles.push_back(header ? role::header : left == 0 || is_new ? role::passed : role::dropped);
+    if (roles.back() == role::passed) passed.add(command);
+    if (header) is_new = table_.foresee(*header, last);
+    left = header ? header->count : left - std::min(left, 1U);
+  }
+  inner_->evaluate(now, passed, replaced);
+  if (replaced.size() != passed.size()) return;
+  auto own = commands.begin(), next = replaced.begin();
+  for (const role r : roles) {
+    replacements.add(r == role::passed ? *next++ : r == role::header ? *own : std::string_view());
+    ++own;
+  }
+}
+
+// An operator may have a command of a round skipped. Its result is empty.
+void deduplicator::skip(log_index last) {
+  const auto count =
+      static_cast<uint32_t>(std::min<uint64_t>(round_.left, last.value - reached_.value));
+  frames empty;
+  add_empty(count, empty);
+  if (count > 0 && round_.is_new) {
+    add_results(count, empty);
+  } else {
+    round_.left -= count;
+    take_front(round_.repeated, count);
+  }
+  pass_over(last);
+}
+
+void deduplicator::pass_over(log_index last) {
+  reached_ = last;
+  if (last > held_) inner_->skip(last);
+}
+
+void deduplicator::begin_new_cluster(log_index last) {
+  reached_ = last;
+  if (last > held_) inner_->begin_new_cluster(last);
+}
+
+std::unique_ptr<snapshot_source> deduplicator::begin_snapshot() {
+  if (reached_ < held_ || round_.left > 0) return nullptr;
+  auto state = inner_->begin_snapshot();
+  if (!state || !active_) return state;
+  if (!repeats_.rounds.empty())
+    state = with_section(repeats_section, codec::encode(repeats_), std::move(state));
+  return with_section(sessions_section, table_.save(), std::move(state));
+}
+
+// A snapshot without the section is from before the program wrapped its machine.
+absl::Status deduplicator::restore(snapshot_source& from) {
+  section_reader rest(from);
+  TROUPE_TRY_LET(const auto saved, rest.take(sessions_section));
+  auto table = saved ? session_table::load(*saved) : session_table();
+  TROUPE_TRY_LET(const auto saved_repeats, rest.take(repeats_section));
+  auto repeats = saved_repeats ? codec::decode<repeat_log>(*saved_repeats) : repeat_log();
+  if (!table || !repeats) return absl::DataLossError("the sessions in the snapshot cannot be read");
+  if (storage_ != nullptr) {
+    session_storage::records all{{newest_key, codec::encode(newest_record{table->evicted_up_to()})},
+                                 {repeats_key, codec::encode(*repeats)}};
+    for (const auto id : table->ids()) all[key_of_session(id)] = table->record_of(id);
+    TROUPE_TRY(storage_->restore_with(rest, saved ? all : session_storage::records()));
+  } else if (!from.last() || from.last() > held_) {
+    TROUPE_TRY(inner_->restore(rest));
+  } else {
+    // The node verifies a snapshot while it is read.
+    for (bool ended = false; !ended;) {
+      TROUPE_TRY_LET(const auto piece, rest.next());
+      ended = piece.empty();
+    }
+  }
+  table_ = *std::move(table);
+  repeats_ = *std::move(repeats);
+  reached_ = from.last();
+  round_ = {};
+  loaded_ = true;
+  return absl::OkStatus();
+}
+
+absl::Status skip_sessions(section_reader& from) {
+  for (const auto name : {sessions_section, repeats_section}) TROUPE_TRY(from.take(name).status());
+  return absl::OkStatus();
+}
+
+}  // namespace troupe

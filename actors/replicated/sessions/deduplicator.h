@@ -1,0 +1,94 @@
+// A machine around another one, which gets the commands of each round (round.h) at most once. Commands
+// outside a round pass through.
+//
+// The session table is in memory and in snapshots. If the inner machine keeps its state over a
+// restart, and is no session_storage, the log is replayed for the table alone up to where that
+// state ends.
+#pragma once
+
+#include <memory>
+
+#include "actors/machine.h"
+#include "actors/replicated/sessions/repeat_log.h"
+#include "actors/replicated/sessions/session_table.h"
+#include "actors/replicated/sessions/snapshot_section.h"
+#include "actors/session_storage.h"
+
+namespace troupe {
+
+class deduplicator final : public machine {
+ public:
+  // Before version `since` it passes everything through, and its snapshots are the inner machine's.
+  explicit deduplicator(std::shared_ptr<machine> inner, machine_version since = {});
+
+  void apply(log_index first, frames_view commands, frames& results) override;
+  void query(std::string_view question, frames& results) override {
+    inner_->query(question, results);
+  }
+  void evaluate(moment now, frames_view commands, frames& replacements) override;
+  std::unique_ptr<snapshot_source> begin_snapshot() override;
+  absl::Status restore(snapshot_source& from) override;
+  std::unique_ptr<digest_source> begin_digest() override { return inner_->begin_digest(); }
+  version_range supported_versions() const override { return inner_->supported_versions(); }
+  void set_version(machine_version now) override {
+    active_ = now >= since_;
+    inner_->set_version(now);
+  }
+  void migrate(machine_version to) override { inner_->migrate(to); }
+  std::shared_ptr<const command_format> format() const override { return inner_->format(); }
+  void begin_new_cluster(log_index last) override;
+  void set_membership(const log_id& at, const core::membership& members) override {
+    inner_->set_membership(at, members);
+  }
+  void set_time(log_time now) override {
+    if (reached_ >= held_) inner_->set_time(now);
+  }
+  log_time time_of_state() const override { return inner_->time_of_state(); }
+  log_time due() const override { return inner_->due(); }
+  void set_clock(log_time now) override { inner_->set_clock(now); }
+  std::optional<operations> operation_counts() const override {
+    return inner_->operation_counts().value_or(operations{.writes = commands_});
+  }
+  bool took_effect(log_index at, std::string_view command) const override {
+    return !header_in(command) && !repeats_.has(at);
+  }
+  log_index effects_known_from() const override { return log_index(repeats_.known_from); }
+  log_index applied() const override { return storage_ != nullptr ? held_ : log_index(); }
+  log_index applied_inside() const override { return held_; }
+  void skip(log_index last) override;
+  bool blocks() const override { return inner_->blocks(); }
+
+ private:
+  // The node may divide a round among several calls of apply().
+  struct open_round {
+    log_index header_at;
+    uint32_t left = 0;
+    bool is_new = false;
+    frames results;        // so far, of a new round
+    frames_view repeated;  // the rest of those of an earlier one
+  };
+
+  void begin_round(const round_header& h, log_index at, frames& results);
+  void continue_round(log_index first, frames_view commands, frames& results);
+  void add_results(uint32_t count, frames_view results);
+  void pass(log_index first, frames_view commands, frames& results);
+  void pass_over(log_index last);
+  bool load(const session_storage::records& all);
+
+  std::shared_ptr<machine> inner_;
+  session_storage* const storage_;  // null if the inner machine is none
+  const log_index held_;            // the inner machine had applied this much at the start
+  const machine_version since_;
+  bool active_;
+  bool loaded_ = true;
+  log_index reached_;
+  session_table table_;
+  repeat_log repeats_;
+  open_round round_;
+  uint64_t commands_ = 0;
+};
+
+// Leaves the inner machine's part of a snapshot.
+absl::Status skip_sessions(section_reader& from);
+
+}  // namespace troupe

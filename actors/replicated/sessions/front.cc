@@ -1,0 +1,204 @@
+#include "actors/replicated/sessions/front.h"
+
+#include <algorithm>
+#include <random>
+#include <utility>
+
+#include "actors/messages/lifetime.h"
+#include "caf/actor_system.hpp"
+#include "caf/send.hpp"
+
+namespace troupe {
+namespace {
+
+constexpr std::chrono::milliseconds deadline_check_interval(40);
+
+}  // namespace
+
+caf::actor front::start(caf::actor_system& system, options o) {
+  std::random_device rng;
+  if (o.session == 0) o.session = uint64_t{rng()} << 32 | rng();
+  auto spawned = system.spawn<front>(std::move(o));
+  lifetime::stop_at_exit(spawned);
+  return spawned;
+}
+
+front::front(caf::actor_config& config, options o)
+    : base(config), options_(std::move(o)), queue_(options_.timeout, options_.session) {}
+
+caf::behavior front::make_behavior() {
+  lifetime::manage(this);
+  if (options_.partner) monitor(options_.partner);
+  set_down_handler([this](const caf::down_msg& m) {
+    if (m.source == options_.partner.address()) return quit(m.reason);
+    if (wrapper_) wrapper_->on_down(m.source);
+  });
+  compat::set_default_handler(this, [this](const compat::content& m) { return on_request(m); });
+  // The response to an attempt that was given up has no handler any more.
+  set_error_handler([](const caf::error&) {});
+  return {
+      [this](const wake&) {
+        woken_.reset();
+        advance(clock().now());
+      },
+      [this](const tick& t) { on_tick(t); },
+  };
+}
+
+void front::on_exit() {
+  queue_.abandon();
+  if (options_.owns_partner) caf::anon_send_exit(options_.partner, caf::exit_reason::user_shutdown);
+}
+
+// One turn. With `resume_later` the front goes behind the callers that its replies have woken, and
+// their next requests gather in its mailbox.
+caf::resumable::resume_result front::resume(compat::context* where, size_t max_messages) {
+  if (options_.has_notices) return base::resume(where, max_messages);
+  context(where);
+  queue_.replies().begin_turn(clock().now());
+  const auto result = base::resume(where, max_messages);
+  // Once the mailbox is blocked, a sender may schedule the next turn; then `try_unblock` fails.
+  const bool goes_on =
+      result == awaiting_message && queue_.replies().wants_turn() && mailbox().try_unblock();
+  return goes_on ? resume_later : result;
+}
+
+// The requests that are in the mailbox now come before `wake`, and so share a round.
+bool front::on_request(const compat::content& message) {
+  const auto kind =
+      std::ranges::find_if(options_.kinds, [&](const auto& k) { return k.matches(message); });
+  if (kind == options_.kinds.end()) return false;
+  if (!woken_) {
+    woken_ = clock().now();
+    send(this, wake{});
+  }
+  const auto sender = wrapper_ && !kind->is_read ? wrapper_->number_of(current_sender()) : 0;
+  queue_.add(*kind, message, make_response_promise(), *woken_, sender);
+  return true;
+}
+
+void front::on_tick(const tick& t) {
+  attempts_.on_tick(this, t);
+  if (wrapper_) wrapper_->on_tick(t);
+  if (auto& reads = queue_.rounds(lane::reads); read_again_.on_tick(this, t) && !reads.empty()) {
+    reads.oldest().phase = retry_phase::waiting;
+    servers_.on_failure(servers_.position());
+    advance(clock().now());
+  }
+  if (pause_.on_tick(this, t) || late_.on_tick(this, t)) advance(clock().now());
+}
+
+void front::advance(instant now) {
+  queue_.respond(now);
+  // In short steps, since a pending tick keeps this actor alive after its last handle is gone.
+  if (queue_.has_callers()) late_.set_by(this, now + deadline_check_interval);
+  for (const auto l : {lane::writes, lane::reads}) {
+    while (auto* r = queue_.next(l, now)) {
+      queue_.rounds(l).begin_attempt(*r);
+      l == lane::writes ? send_writes(*r) : send_reads(*r);
+    }
+    if (const auto until = queue_.rounds(l).paused_until(); until && now < *until)
+      pause_.set_by(this, *until);
+  }
+}
+
+// `then` gets the id that is returned, and the outcome; an error counts as an unknown outcome.
+template <class Message, class Then>
+caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then then) {
+  r.closed = true;
+  m.id = request_id(options_.session + r.number);
+  m.patience = deadline - clock().now();
+  m.trace = r.trace;
+  auto sent = request(servers_.current(), caf::infinite, std::move(m));
+  attempts_.add(this, sent.id(), deadline);
+  const auto land = [this, id = sent.id(), then](const outcome& o) {
+    attempts_.remove(id);
+    then(id, o);
+  };
+  sent.then(land, [land](const caf::error&) {
+    land({{}, raft_errc::outcome_unknown, {}, {}, {}});
+  });
+  return sent.id();
+}
+
+// -- writes ---------------------------------------------------------------------------------------
+
+void front::send_writes(round& r) {
+  const uint32_t count = r.items.size() + (has_envelope(r) ? 1 : 0);
+  propose m;
+  m.commands.add(queue_.rounds(lane::writes).header_for(r, count));
+  if (has_envelope(r)) m.commands.add(wrapper_->envelope_for(r.calls));
+  m.commands.add_all(r.items);
+  const auto then = [this, number = r.number, server = servers_.position()](
+                        caf::message_id, const outcome& o) { on_write_outcome(number, server, o); };
+  send_attempt(r, std::move(m), clock().now() + options_.attempt_timeout, then);
+}
+
+void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
+  auto& writes = queue_.rounds(lane::writes);
+  writes.note_index(o.index);
+  if (o.code != raft_errc::none)
+    servers_.on_failure(server);
+  else if (wrapper_)
+    wrapper_->on_written(o.index);
+  auto* r = writes.find(number);
+  if (r == nullptr) return;
+  const auto now = clock().now();
+  const auto results = writes.on_outcome(*r, o, now);
+  if (r->code == raft_errc::none)
+    r->results = has_envelope(*r) ? wrapper_->results_of(r->calls, results) : frames(results);
+  advance(now);
+}
+
+// -- reads ----------------------------------------------------------------------------------------
+
+// A read may take long. So an attempt whose answer is late is repeated, but not given up.
+void front::send_reads(round& r) {
+  frames_view unanswered = r.items;
+  take_front(unanswered, r.results.size());
+  read m{{}, {}, options_.reads};
+  if (wrapper_) m.queries.add(wrapper_->envelope_for(std::span(r.calls).subspan(r.results.size())));
+  m.queries.add_all(unanswered);
+  m.most = byte_count(request_queue::max_bytes);
+  const auto again = clock().now() + options_.attempt_timeout;
+  const read_attempt attempt{r.number, ++r.attempt, servers_.position(), r.results.size()};
+  const auto then = [this, attempt](caf::message_id id, const outcome& o) {
+    std::erase(open_reads_, id);
+    on_read_outcome(attempt, o);
+  };
+  open_reads_.push_back(send_attempt(r, std::move(m), std::max(r.deadline, again), then));
+  read_again_.set(this, again);
+}
+
+void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {
+  queue_.rounds(lane::writes).note_index(o.index);
+  auto& reads = queue_.rounds(lane::reads);
+  auto* r = reads.find(attempt.round);
+  if (r == nullptr || r->is_finished() || r->results.size() != attempt.answered) return;
+  if (o.code != raft_errc::none && attempt.attempt != r->attempt) return;
+  const auto now = clock().now();
+  reads.on_outcome(*r, o, now);
+  read_again_.cancel();
+  if (o.code == raft_errc::none) {
+    take_read(*r, o);
+    for (const auto id : std::exchange(open_reads_, {})) give_up(this, id);
+  } else {
+    servers_.on_failure(attempt.server);
+  }
+  advance(now);
+}
+
+void front::take_read(round& r, const outcome& o) {
+  const auto before = r.results.size();
+  if (wrapper_)
+    r.results.add_all(wrapper_->results_of(std::span(r.calls).subspan(before), o.results));
+  else
+    r.results.add_all(o.results);
+  if (r.results.size() == r.items.size()) return;
+  if (r.results.size() == before)
+    r.code = raft_errc::too_large;
+  else
+    r.phase = retry_phase::waiting;  // for the remaining queries
+}
+
+}  // namespace troupe

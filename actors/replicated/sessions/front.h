@@ -1,0 +1,96 @@
+// The front actor: what the handle of a replicated actor points to, and one session of a
+// deduplicator.
+//
+//   callers ──request──► front ──propose, read──► server, or a peer_link to any member
+//
+// It gathers requests in rounds (request_queue.h), and sends each round until it is answered or its
+// deadline has passed. A round of writes is applied at most once (round.h), so repeating it does no harm.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "actors/messages/alarm.h"
+#include "actors/messages/answering.h"
+#include "actors/messages/deadlines.h"
+#include "actors/raft.h"
+#include "actors/replicated/sessions/request_queue.h"
+#include "actors/replicated/sessions/round_wrapper.h"
+#include "actors/replicated/sessions/server_rotation.h"
+#include "caf/event_based_actor.hpp"
+
+namespace troupe {
+
+class front final : public answering<caf::event_based_actor, raft_errc::shutting_down> {
+ public:
+  struct options {
+    std::vector<request_kind> kinds = {};
+    std::vector<peer_actor> servers;  // after a failure, the next one is asked
+    duration timeout;                 // of a request
+    duration attempt_timeout;
+    caf::actor partner = nullptr;  // the front exits with it
+    bool owns_partner = false;     // and it with the front
+    std::optional<raft> node = {};
+    uint64_t session = 0;  // 0: a random one
+    server_rotation::finder find_servers = {};
+    // Null: rounds have only the items of their requests.
+    std::function<std::unique_ptr<round_wrapper>(caf::event_based_actor*, const options&)>
+        make_wrapper = {};
+    read_mode reads = read_mode::linearizable;
+    bool has_notices = false;  // no reply is delayed, since a notice could overtake it
+  };
+
+  // A server reports most failures earlier than this.
+  static duration attempt_timeout(const core::timing& timing) {
+    return std::max<duration>(4 * timing.election_timeout_max, std::chrono::seconds(2));
+  }
+  static caf::actor start(caf::actor_system& system, options o);
+
+  front(caf::actor_config& config, options o);
+
+  // Thread safe.
+  const options& settings() const { return options_; }
+
+  const char* name() const override { return "front"; }
+  caf::behavior make_behavior() override;
+  void on_exit() override;
+  resume_result resume(compat::context* where, size_t max_messages) override;
+
+ private:
+  using base = troupe::answering<caf::event_based_actor, raft_errc::shutting_down>;
+  using lane = request_queue::lane;
+  using round = request_queue::round;
+  struct read_attempt {
+    uint64_t round = 0, attempt = 0;
+    size_t server = 0;
+    uint32_t answered = 0;  // of the round's queries, before it
+  };
+
+  bool on_request(const compat::content& message);
+  void on_tick(const tick& t);
+  void advance(instant now);
+  bool has_envelope(const round& r) const { return wrapper_ && !r.calls.empty(); }
+  template <class Message, class Then>
+  caf::message_id send_attempt(round& r, Message m, instant deadline, Then then);
+  void send_writes(round& r);
+  void send_reads(round& r);
+  void on_write_outcome(uint64_t number, size_t server, const outcome& o);
+  void on_read_outcome(const read_attempt& attempt, const outcome& o);
+  void take_read(round& r, const outcome& o);
+
+  const options options_;
+  request_queue queue_;
+  server_rotation servers_{options_.servers, options_.find_servers};
+  const std::unique_ptr<round_wrapper> wrapper_ =
+      options_.make_wrapper ? options_.make_wrapper(this, options_) : nullptr;
+  std::optional<instant> woken_;  // when the `wake` was sent that is in the mailbox
+  alarm pause_, late_;
+  alarm read_again_;
+  std::vector<caf::message_id> open_reads_;  // the attempts of the oldest round of reads
+  deadlines attempts_;
+};
+
+}  // namespace troupe

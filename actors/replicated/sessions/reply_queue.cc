@@ -1,0 +1,57 @@
+#include "actors/replicated/sessions/reply_queue.h"
+
+#include <chrono>
+#include <utility>
+
+#include "actors/compat/mail.h"
+
+namespace troupe {
+namespace {
+
+// Beyond it, the oldest replies are delivered at once.
+constexpr size_t max_reply_bytes = 4 << 20;
+constexpr size_t reply_overhead = 128;
+// If turns are further apart, the workers are busy: none steals, and each further turn is slow too.
+constexpr std::chrono::milliseconds max_turn_interval(2);
+
+}  // namespace
+
+void reply_queue::add(caf::response_promise promise, caf::message response, size_t result_bytes) {
+  reply next{std::move(promise), std::move(response), result_bytes + reply_overhead};
+  if (waiting_.empty() && delivered_ < limit_) return deliver(next);
+  bytes_ += next.bytes;
+  waiting_.push_back(std::move(next));
+  wants_turn_.store(true, std::memory_order_relaxed);
+  while (bytes_ > max_reply_bytes) deliver_oldest();
+}
+
+void reply_queue::begin_turn(instant now) {
+  const bool is_late = !waiting_.empty() && now - began_ > max_turn_interval;
+  began_ = now;
+  limit_ = is_late ? SIZE_MAX : replies_per_turn;
+  delivered_ = requests_ = 0;
+  wants_turn_.store(waiting_.size() > limit_, std::memory_order_relaxed);
+  while (!waiting_.empty() && delivered_ < limit_) deliver_oldest();
+}
+
+void reply_queue::on_request() {
+  if (++requests_ > replies_per_turn && !waiting_.empty()) deliver_oldest();
+}
+
+void reply_queue::deliver_all() {
+  while (!waiting_.empty()) deliver_oldest();
+}
+
+void reply_queue::deliver(reply& r) {
+  ++delivered_;
+  compat::deliver(r.promise, std::move(r.response));
+}
+
+void reply_queue::deliver_oldest() {
+  auto oldest = std::move(waiting_.front());
+  waiting_.pop_front();
+  bytes_ -= oldest.bytes;
+  deliver(oldest);
+}
+
+}  // namespace troupe

@@ -1,0 +1,150 @@
+#include "actors/replicated/sessions/request_queue.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/messages/patience.h"
+
+namespace troupe {
+namespace {
+
+constexpr size_t call_cost = sizeof(request_queue::call) + 64;
+constexpr size_t full_round = 256 << 10, many_rounds = 8;
+// Rounds in flight. A second read could see an older state than the one before it.
+constexpr size_t max_writes = 4, max_reads = 1;
+// The requests of a round have one deadline, so a round takes new ones for this long only.
+constexpr std::chrono::milliseconds gathering_time(50);
+
+request_queue::lane other(request_queue::lane l) {
+  return l == request_queue::writes ? request_queue::reads : request_queue::writes;
+}
+
+retry_queue<request_queue::round> new_lane(uint64_t session) {
+  return retry_queue<request_queue::round>({.session = session,
+                                            .longest_pause = std::chrono::milliseconds(100),
+                                            .has_other_servers = true});
+}
+
+}  // namespace
+
+request_queue::request_queue(duration timeout, uint64_t session)
+    : timeout_(timeout), lanes_{new_lane(session), new_lane(session)} {}
+
+void request_queue::add(const request_kind& kind, const compat::content& message,
+                        caf::response_promise promise, instant now, uint64_t sender_number) {
+  replies_.on_request();
+  encoded_.clear();
+  std::optional<uint64_t> tag;
+  try {
+    tag = kind.encode(message, scratch_, encoded_);
+  } catch (...) {  // NOLINT(bugprone-empty-catch): a program's `inspect` has thrown; see below
+  }
+  const auto cost = encoded_.bytes().size() + call_cost;
+  if (!tag || bytes_ + cost > max_bytes) {
+    const auto why = !tag               ? raft_errc::invalid
+                     : cost > max_bytes ? raft_errc::too_large
+                                        : raft_errc::busy;
+    encoded_ = {}, scratch_ = {};
+    return compat::deliver(promise, kind.respond({why, tag.value_or(0), {}, {}}));
+  }
+  bytes_ += cost;
+  const auto l = kind.is_read ? reads : writes;
+  const auto trace = kind.trace_of != nullptr ? kind.trace_of(message) : trace_context();
+  // A round has one trace context. Where many rounds wait, the trace is given up.
+  auto& all = lanes_[l];
+  if (trace.sampled && !all.empty() && all.size() < many_rounds)
+    all.newest().closed |= all.newest().trace.sampled;
+  auto& r = open_round(l, now);
+  if (trace.sampled && !r.trace.sampled) r.trace = trace;
+  auto& sender = senders_[promise.source().get()];
+  ++sender.calls;
+  sender.newest[l] = r.number;
+  // Once a round is waited for, it takes no request that could make it wait in turn.
+  if (auto* earlier = lanes_[other(l)].find(sender.newest[other(l)])) {
+    earlier->closed = true;
+    r.after = std::max(r.after, earlier->number);
+  }
+  r.items.add_all(encoded_);
+  r.calls.push_back({std::move(promise), &kind, *tag, encoded_.size(), sender_number});
+}
+
+request_queue::round& request_queue::open_round(lane l, instant now) {
+  auto& all = lanes_[l];
+  const auto deadline = now + bounded(timeout_);
+  const auto takes_more = [&](const round& r) {
+    return !r.closed && r.items.bytes().size() < full_round && r.deadline >= deadline;
+  };
+  if (!all.empty() && takes_more(all.newest())) return all.newest();
+  return all.add(l == writes ? retry_kind::round : retry_kind::read, deadline + gathering_time);
+}
+
+request_queue::round* request_queue::next(lane l, instant now) {
+  auto* r = lanes_[l].next(now);
+  return r != nullptr && may_send(l, *r) ? r : nullptr;
+}
+
+bool request_queue::may_send(lane l, const round& r) const {
+  if (r.number - lanes_[l].oldest().number >= (l == writes ? max_writes : max_reads)) return false;
+  const auto& others = lanes_[other(l)];
+  if (r.given_up) return !others.empty() || lanes_[l].size() > 1;  // else nobody waits for it
+  return others.empty() || (others.oldest().number > r.after && !others.oldest().given_up);
+}
+
+void request_queue::respond(instant now) {
+  for (const auto l : {writes, reads})
+    while (!lanes_[l].empty() && settle_oldest(l, now)) lanes_[l].remove_oldest();
+}
+
+// Returns whether the round is done with.
+bool request_queue::settle_oldest(lane l, instant now) {
+  auto& oldest = lanes_[l].oldest();
+  if (oldest.is_finished()) {
+    respond_to(l, oldest, oldest.code);
+    const bool is_refused =
+        oldest.code != raft_errc::none && oldest.code != raft_errc::outcome_unknown;
+    if (!is_refused || !oldest.may_be_applied) return true;
+    // It has replaced a round that was given up (below), and has yet to close the session to that.
+    oldest.phase = retry_phase::waiting;
+    oldest.deadline = now;
+  }
+  if (now < oldest.deadline) return false;
+  respond_to(l, oldest, raft_errc::outcome_unknown);
+  if (!oldest.may_take_effect()) return true;
+  oldest.given_up = oldest.closed = true;
+  if (lanes_[l].size() == 1) return false;
+  // A later round closes the session to this one as well, so one that was given up is enough.
+  auto& later = *lanes_[l].find(oldest.number + 1);
+  if (!later.is_finished() && now < later.deadline) return false;
+  later.may_be_applied = true;
+  // It is repeated without items, so it may open an expired session whenever this round could.
+  later.since.reset();
+  return true;
+}
+
+void request_queue::abandon() {
+  for (const auto l : {writes, reads}) {
+    for (; !lanes_[l].empty(); lanes_[l].remove_oldest()) {
+      auto& r = lanes_[l].oldest();
+      const auto why = r.may_take_effect() ? raft_errc::outcome_unknown : raft_errc::shutting_down;
+      respond_to(l, r, r.is_finished() ? r.code : why);
+    }
+  }
+  replies_.deliver_all();
+}
+
+void request_queue::respond_to(lane l, round& r, raft_errc code) {
+  bytes_ -= std::exchange(r.items, {}).bytes().size() + r.calls.size() * call_cost;
+  const bool has_results = code == raft_errc::none;
+  auto index = has_results ? r.index : log_index();
+  auto rest = has_results ? frames_view(r.results) : frames_view();
+  for (auto& c : std::exchange(r.calls, {})) {
+    const auto sender = senders_.find(c.promise.source().get());
+    if (--sender->second.calls == 0) senders_.erase(sender);
+    if (l == writes && has_results) index += c.count;
+    const auto results = take_front(rest, c.count);
+    auto response = c.kind->respond({code, c.tag, index, results});
+    replies_.add(std::move(c.promise), std::move(response), results.bytes().size());
+  }
+}
+
+}  // namespace troupe

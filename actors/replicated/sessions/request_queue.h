@@ -1,0 +1,82 @@
+// The requests that a front (front.h) has not answered yet, gathered in rounds. Each round becomes
+// one `propose` or `read`.
+//
+// Writes and reads have a lane each, in which rounds are answered in order. A round waits for a
+// round of the other lane only if that has an earlier request of one of its senders. So each
+// sender's requests take effect in the order in which it sent them, and different senders share
+// rounds.
+#pragma once
+
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "actors/replicated/sessions/reply_queue.h"
+#include "actors/replicated/types/request_kind.h"
+#include "actors/replicated/sessions/retry_queue.h"
+#include "caf/response_promise.hpp"
+
+namespace troupe {
+
+class request_queue {
+ public:
+  // Of all requests, each with a guess of what its promise holds. Beyond it the answer is `busy`.
+  static constexpr size_t max_bytes = 32 << 20;
+
+  struct call {
+    caf::response_promise promise;
+    const request_kind* kind;
+    uint64_t tag;
+    uint32_t count;   // of its items
+    uint64_t sender;  // as client::number
+  };
+  struct round : retry_state {
+    frames items;
+    std::vector<call> calls;
+    uint64_t after = 0;  // the round of the other lane that must be answered first
+    bool closed = false;
+    trace_context trace;  // of its one traced request, if any
+    // Its callers got `outcome_unknown`, and it has no items any more. It is still sent, and reads
+    // wait for it, so that an earlier attempt cannot take effect after them.
+    bool given_up = false;
+    uint64_t attempt = 0;  // counts those of reads
+    frames results;        // of reads: so far
+  };
+  enum lane { writes, reads };
+
+  request_queue(duration timeout, uint64_t session);
+
+  // Answers at once if the request does not fit.
+  void add(const request_kind& kind, const compat::content& message, caf::response_promise promise,
+           instant now, uint64_t sender_number = 0);
+
+  retry_queue<round>& rounds(lane l) { return lanes_[l]; }
+  reply_queue& replies() { return replies_; }
+  // The round that is to be sent now, if any.
+  round* next(lane l, instant now);
+  // Responds for the oldest rounds that have their answer or are late.
+  void respond(instant now);
+  // The same for all rounds, when the front exits.
+  void abandon();
+  bool has_callers() const { return !senders_.empty(); }
+
+ private:
+  struct sender_state {
+    size_t calls = 0;
+    uint64_t newest[2] = {0, 0};  // round, by lane
+  };
+
+  round& open_round(lane l, instant now);
+  bool may_send(lane l, const round& r) const;
+  bool settle_oldest(lane l, instant now);
+  void respond_to(lane l, round& r, raft_errc code);
+
+  duration timeout_;
+  retry_queue<round> lanes_[2];
+  reply_queue replies_;
+  absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
+  size_t bytes_ = 0;
+  std::string scratch_;
+  frames encoded_;
+};
+
+}  // namespace troupe

@@ -1,0 +1,161 @@
+// The requests of one client on their way to the leader, oldest first. It decides which one is sent
+// next, and when another attempt follows an outcome that is not final (retry_rules.h). The front actor,
+// the Redis gateway and ctl use it.
+//
+// It has no actor, clock or I/O, and no bound on what it holds.
+#pragma once
+
+#include <algorithm>
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "actors/core/backoff.h"
+#include "actors/messages/messages.h"
+#include "actors/replicated/sessions/retry_rules.h"
+#include "actors/replicated/sessions/round.h"
+#include "actors/replicated/sessions/session_table.h"
+
+namespace troupe {
+
+template <class Request = retry_state>
+class retry_queue {
+ public:
+  explicit retry_queue(const retry_terms& terms)
+      : terms_(terms), backoff_(std::chrono::milliseconds(2), terms.longest_pause) {}
+
+  Request& add(retry_kind kind, instant deadline) {
+    auto& r = all_.emplace_back();
+    r.number = ++added_;
+    r.kind = kind;
+    r.deadline = deadline;
+    if (kind == retry_kind::round) r.number_in_session = ++rounds_;
+    return r;
+  }
+
+  bool empty() const { return all_.empty(); }
+  size_t size() const { return all_.size(); }
+  Request& oldest() { return all_.front(); }
+  const Request& oldest() const { return all_.front(); }
+  Request& newest() { return all_.back(); }
+  // Null when it has been removed.
+  Request* find(uint64_t number) {
+    return empty() || number < oldest().number ? nullptr : &all_[number - oldest().number];
+  }
+
+  // -- attempts --
+
+  // The request that is to be sent now, if any.
+  Request* next(instant now) {
+    const auto r = std::ranges::find(all_, retry_phase::waiting, &retry_state::phase);
+    if (r == all_.end()) return nullptr;
+    if (failure_ && now < resume_) return nullptr;
+    if (failure_ && terms_.tries_oldest_alone && (r != all_.begin() || has_in_flight()))
+      return nullptr;
+    // The session keeps the results of so many rounds only.
+    if (r->number_in_session != 0 && r->number_in_session - oldest_round() >= session_table::max_rounds) return nullptr;
+    return &*r;
+  }
+
+  void begin_attempt(Request& r) {
+    is_probing_ = failure_.has_value();
+    if (is_probing_ && terms_.tries_oldest_alone)
+      for (auto& any : all_)
+        if (any.kind == retry_kind::read) any.phase = retry_phase::waiting;
+    r.phase = retry_phase::in_flight;
+  }
+
+  // The entry that stands before the `count` commands of an attempt of a round.
+  std::string header_for(Request& r, uint32_t count) {
+    r.count = count;
+    if (!r.since) r.since = seen_;
+    return header_entry({terms_.session, r.number_in_session, oldest_round(), r.since->value, count});
+  }
+
+  // An attempt without an answer counts as `outcome_unknown`. Returns the part of `o.results` that
+  // belongs to the request's own commands or queries.
+  frames_view on_outcome(Request& r, const outcome& o, instant now) {
+    note_index(o.index);
+    frames_view results = o.results;
+    r.code = o.code;
+    r.index = o.index;
+    const bool is_final = judge_outcome(r, results, terms_);
+    r.phase = is_final ? retry_phase::finished : retry_phase::waiting;
+    const bool was_probe = std::exchange(is_probing_, false);
+    if (!is_final) {
+      if (!failure_ || was_probe) resume_ = now + backoff_.next();
+      failure_ = r.code == raft_errc::outcome_unknown ? raft_errc::not_leader : r.code;
+    } else if (was_probe) {
+      end_failure();
+    }
+    if (failure_) finish_overtaken();
+    return results;
+  }
+
+  // The log has reached this index. The later it is, the less likely a new round counts as expired.
+  void note_index(log_index index) { seen_ = std::max(seen_, index); }
+
+  bool is_retrying() const { return failure_.has_value(); }
+  // When `next` may have another request, though no outcome has come.
+  std::optional<instant> paused_until() const {
+    if (!failure_ || (terms_.tries_oldest_alone && has_in_flight())) return std::nullopt;
+    return resume_;
+  }
+
+  // -- answers --
+
+  // Removes the oldest request if it is finished, or would be repeated after its deadline.
+  std::optional<Request> take_finished(instant now) {
+    if (empty() || oldest().phase == retry_phase::in_flight) return std::nullopt;
+    if (auto& r = oldest(); !r.is_finished()) {
+      if (!failure_ || now < r.deadline) return std::nullopt;
+      if (r.may_be_applied) r.code = raft_errc::outcome_unknown;
+      if (r.code == raft_errc::none) r.code = *failure_;
+    }
+    std::optional<Request> taken(std::move(oldest()));
+    remove_oldest();
+    return taken;
+  }
+
+  void remove_oldest() {
+    all_.pop_front();
+    if (empty()) end_failure();
+  }
+
+ private:
+  // A plain write that a later write may have overtaken keeps its refusal.
+  void finish_overtaken() {
+    bool is_overtaken = false;
+    for (auto r = all_.rbegin(); r != all_.rend(); ++r) {
+      if (r->kind == retry_kind::read) continue;
+      if (is_overtaken && r->kind == retry_kind::plain_write && r->phase == retry_phase::waiting)
+        r->phase = retry_phase::finished;
+      is_overtaken |= r->is_finished() || r->may_be_applied;
+    }
+  }
+
+  void end_failure() {
+    failure_.reset();
+    backoff_.reset();
+  }
+
+  bool has_in_flight() const {
+    return std::ranges::find(all_, retry_phase::in_flight, &retry_state::phase) != all_.end();
+  }
+  uint64_t oldest_round() const {
+    return std::ranges::find(all_, retry_kind::round, &retry_state::kind)->number_in_session;
+  }
+
+  retry_terms terms_;
+  std::deque<Request> all_;
+  uint64_t added_ = 0, rounds_ = 0;
+  log_index seen_;  // the greatest of any outcome
+  // From a failure until an attempt after the pause is answered: the failure's code.
+  std::optional<raft_errc> failure_;
+  bool is_probing_ = false;  // that attempt is in flight
+  instant resume_;
+  core::backoff backoff_;
+};
+
+}  // namespace troupe

@@ -1,0 +1,31 @@
+// What a front adds to its rounds for a machine that needs more than the bare messages.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "actors/messages/messages.h"
+#include "actors/replicated/sessions/request_queue.h"
+
+namespace troupe {
+
+// Part of the front actor.
+class round_wrapper {
+ public:
+  using calls = std::span<const request_queue::call>;
+
+  virtual ~round_wrapper() = default;
+
+  // One more command or query, before those of the calls.
+  virtual std::string envelope_for(calls messages) = 0;
+  // `results` begins with that of the envelope, which is left out.
+  virtual frames results_of(calls messages, frames_view results) const = 0;
+
+  // For call::sender. The front passes on the down messages of actors that this monitors.
+  virtual uint64_t number_of(const caf::strong_actor_ptr& sender) = 0;
+  virtual void on_down(const caf::actor_addr& sender) = 0;
+  virtual void on_written(log_index at) = 0;
+  virtual void on_tick(const tick& t) = 0;
+};
+
+}  // namespace troupe

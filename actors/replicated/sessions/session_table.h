@@ -1,0 +1,68 @@
+// Which rounds of each session were applied, and their results. Replicated state: every node makes
+// the same decisions from the same headers.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/replicated/sessions/round.h"
+#include "proto/frames.h"
+
+namespace troupe {
+
+class session_table {
+ public:
+  // Beyond it, the session that was used least recently is evicted. Part of the log's meaning: all
+  // nodes and versions must have the same number.
+  static constexpr size_t max_sessions = 10'000;
+  // Beyond it the oldest results are dropped, which changes answers and no decision.
+  static constexpr size_t max_result_bytes = 64 << 20;
+  // Runs of one session whose results are kept.
+  static constexpr size_t max_rounds = 16;
+
+  struct decision {
+    round_verdict verdict;
+    bool is_new = false;                   // apply the commands, and give their results to keep()
+    const frames* results = nullptr;       // of a repeated round, until the next call
+    std::optional<uint64_t> evicted = {};  // a session
+  };
+  decision admit(const round_header& h, log_index at);
+  // Whether admit() would apply the round. `last` has the newest rounds that were foreseen so before.
+  bool foresee(const round_header& h, std::map<uint64_t, uint64_t>& last) const;
+  void keep(log_index header_at, frames results);
+
+  std::string save() const;
+  static std::optional<session_table> load(std::string_view bytes);
+
+  // The same in parts, and without results. The record of a session that is not there is empty.
+  std::vector<uint64_t> ids() const;
+  std::string record_of(uint64_t id) const;
+  bool add_record(uint64_t id, std::string_view record);
+  uint64_t evicted_up_to() const { return evicted_up_to_; }
+  void set_evicted_up_to(uint64_t index) { evicted_up_to_ = index; }
+
+ private:
+  struct session {
+    uint64_t used_at = 0;       // log index
+    uint64_t last = 0;          // the number of its newest round
+    std::deque<uint64_t> rounds;  // log indexes of the rounds up to `last` that it may repeat
+
+    friend auto inspect(auto& f, session& s) { return f(s.used_at, s.last, s.rounds); }
+  };
+
+  decision decide(session& s, const round_header& h, log_index at);
+  std::optional<uint64_t> evict();
+  void keep_newest(session& s, size_t rounds);
+  void drop_results(uint64_t index);
+
+  std::map<uint64_t, session> sessions_;
+  std::map<uint64_t, uint64_t> by_use_;  // the sessions' ids
+  uint64_t evicted_up_to_ = 0;           // the last use of any evicted session
+  std::map<uint64_t, frames> results_;   // by the index of their header
+  size_t result_bytes_ = 0;
+};
+
+}  // namespace troupe

@@ -1,0 +1,38 @@
+// A section in front of a snapshot: 8 bytes that name it, its length, and its bytes. A machine that
+// wraps another one keeps its own state there.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "../../machine.h"
+
+namespace troupe {
+
+// `rest` may be null.
+std::unique_ptr<snapshot_source> with_section(std::string_view name, std::string bytes,
+                                              std::unique_ptr<snapshot_source> rest);
+
+// Gives what is left of `from` after the sections that were taken.
+class section_reader final : public snapshot_source {
+ public:
+  explicit section_reader(snapshot_source& from) : from_(from) {}
+
+  // Nothing: the snapshot does not go on with this section.
+  absl::StatusOr<std::optional<std::string>> take(std::string_view name);
+  absl::StatusOr<std::string> take_rest();
+
+  absl::StatusOr<std::string> next() override;
+  log_index last() const override { return from_.last(); }
+
+ private:
+  absl::Status fill(uint64_t size);
+
+  snapshot_source& from_;
+  std::string buffer_;
+  bool ended_ = false;
+};
+
+}  // namespace troupe

@@ -1,0 +1,82 @@
+// A replicated struct without its C++ types: what typed_state.h gives to the rest of the library.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <absl/status/status.h>
+
+#include "../../machine.h"
+#include "client.h"
+#include "program_types.h"
+#include "request_kind.h"
+
+namespace troupe {
+
+class agenda;
+class erased_state;
+
+// A message for the receiver of outputs; empty when the entry cannot be read.
+using output_decoder = caf::message (*)(uint64_t id, const message_entry& entry);
+
+struct actor_description {
+  std::vector<request_kind> kinds;
+  std::vector<std::string> messages, all_names;  // log names; all: also of timers, outputs etc.
+  output_decoder decode_output = nullptr;        // null: it has no outputs
+  std::unique_ptr<erased_state> (*make_state)() = nullptr;
+
+  program_types types = {};
+  // Whether this program can decode the body of a message, for all that have a handler.
+  std::map<type_hash, bool (*)(std::string_view body)> is_readable = {};
+  bool has_outputs = false;
+  size_t outputs_in_flight = 1;
+
+  struct call {
+    std::string result;  // the schema that it expects
+    // The entry for the handler of the response; nothing if the request cannot be read.
+    std::optional<std::string> (*make_response)(uint64_t id, std::string_view request,
+                                                std::string_view result) = nullptr;
+  };
+  std::map<type_hash, call> calls = {};
+
+  // Empty when the entry cannot be read. Null: the handlers do not deal with clients.
+  caf::message (*decode_notice)(const message_entry& entry) = nullptr;
+  duration client_timeout = {};
+};
+
+// What a handler's `effects` are made of.
+struct write_context {
+  agenda* asked = nullptr;
+  machine_version version;
+  client sender = {};
+};
+
+// The program's struct, behind an interface of bytes.
+class erased_state {
+ public:
+  virtual ~erased_state() = default;
+
+  virtual const actor_description& description() const = 0;
+  // These two append the result, and return false for an entry that no handler can read.
+  virtual bool write(const message_entry& entry, write_context in, std::string& result) = 0;
+  virtual bool read(const message_entry& entry, std::string& result) const = 0;
+  virtual version_range versions() const = 0;
+  virtual void migrate(machine_version to) = 0;
+
+  // -- by `inspect` --
+  virtual void save(codec::image& into) const = 0;
+  // With `keeps` false it only tries. Nothing: the struct has no `inspect`.
+  virtual std::optional<codec::reader> load(std::string_view bytes, bool keeps) = 0;
+
+  // -- by its own functions --
+  virtual bool streams() const = 0;
+  virtual std::unique_ptr<snapshot_source> begin_snapshot() = 0;
+  virtual absl::Status restore(snapshot_source& from) = 0;
+  // Nothing: it has no such function.
+  virtual std::optional<std::unique_ptr<digest_source>> begin_digest() = 0;
+};
+
+}  // namespace troupe

@@ -1,0 +1,117 @@
+#include "actors/replicated/types/conversion.h"
+
+#include <map>
+#include <set>
+#include <unordered_map>
+
+#include <gtest/gtest.h>
+
+#include "actors/replicated/types/describe.h"
+
+namespace troupe::codec {
+namespace {
+
+template <class To, class From>
+absl::StatusOr<To> read_as(const From& value) {
+  const auto how =
+      conversion::between(description_of<From>().schema, description_of<To>().schema, "order");
+  const auto bytes = how.ok() ? (*how)(encode(value)) : how.status();
+  if (!bytes.ok()) return bytes.status();
+  return decode_stored<To>(*bytes).value();
+}
+
+template <class To, class From>
+std::string refusal(const From& value) {
+  return std::string(read_as<To>(value).status().message());
+}
+
+template <class Count>
+struct line {
+  std::string item;
+  Count count = 0;
+
+  friend auto inspect(auto& f, line& l) { return TROUPE_FIELDS(f, l.item, l.count); }
+};
+struct line_with_price {
+  std::string item;
+  int32_t count = 0;
+  int64_t price = 99;
+
+  friend auto inspect(auto& f, line_with_price& l) {
+    return TROUPE_FIELDS(f, l.item, l.count, l.price);
+  }
+};
+template <class Line>
+struct order {
+  std::vector<Line> lines;
+  int64_t total = 0;
+
+  friend auto inspect(auto& f, order& o) { return TROUPE_FIELDS(f, o.lines, o.total); }
+};
+
+TEST(conversion_test, numbers_may_be_widened) {
+  EXPECT_EQ(read_as<int64_t>(uint32_t{1001}).value(), 1001);
+  EXPECT_EQ(read_as<int64_t>(int8_t{-128}).value(), -128);
+  EXPECT_EQ(read_as<double>(0.5F).value(), 0.5);
+}
+
+TEST(conversion_test, a_refusal_names_the_type_and_the_path_of_the_field) {
+  EXPECT_EQ(refusal<order<line<uint32_t>>>(order<line<int32_t>>()),
+            "order: field 1 (lines): field 2 (count): written as int32, read as uint32");
+  EXPECT_EQ(refusal<int32_t>(int64_t{1}), "order: written as int64, read as int32");
+  EXPECT_EQ(refusal<int32_t>(uint32_t{1}), "order: written as uint32, read as int32");
+  EXPECT_NE(refusal<std::chrono::seconds>(std::chrono::milliseconds(1)), "");
+}
+
+TEST(conversion_test, a_field_that_was_appended_to_a_nested_struct_has_its_initial_value) {
+  const auto got = read_as<order<line_with_price>>(order<line<int32_t>>{{{"tea", 2}}, 7}).value();
+  EXPECT_EQ(std::tuple(got.lines.at(0).count, got.lines.at(0).price, got.total),
+            std::tuple(2, 99, 7));
+}
+
+TEST(conversion_test, an_older_type_reads_a_value_until_a_new_field_is_used) {
+  order<line_with_price> newer{{{"tea", 2}}, 7};
+  EXPECT_EQ(read_as<order<line<int32_t>>>(newer).value().total, 7);
+  newer.lines[0].price = 0;
+  EXPECT_EQ(refusal<order<line<int32_t>>>(newer),
+            "order: field 1 (lines): field 3 (price) is used, and the reader does not have it");
+}
+
+template <bool Swapped, bool Named>
+struct range {
+  int low = 0, high = 0;
+
+  friend auto inspect(auto& f, range& r) {
+    if constexpr (Named)
+      return Swapped ? TROUPE_FIELDS(f, r.high, r.low) : TROUPE_FIELDS(f, r.low, r.high);
+    else
+      return Swapped ? fields(f, r.high, r.low) : fields(f, r.low, r.high);
+  }
+};
+
+TEST(conversion_test, swapped_fields_are_refused_with_and_without_names) {
+  EXPECT_EQ((refusal<range<true, true>>(range<false, true>())),
+            "order: field 1 (high): written at position 2");
+  EXPECT_TRUE((refusal<range<true, false>>(range<false, false>()))
+                  .starts_with("order: field 1 has changed places with field 2"));
+  EXPECT_EQ((read_as<range<false, true>>(range<false, false>{1, 2}).value().high), 2);
+}
+
+TEST(conversion_test, a_container_may_become_another_of_its_kind) {
+  using ordered = std::map<int, int>;
+  EXPECT_EQ(read_as<ordered>(std::unordered_map<int, int>{{1, 2}}).value(), (ordered{{1, 2}}));
+  EXPECT_EQ(refusal<std::set<int>>(std::vector{1, 1}),
+            "order: written as a sequence, read as a set");
+}
+
+TEST(conversion_test, an_alternative_may_be_appended_and_is_refused_where_it_is_unknown) {
+  using two = std::variant<int, std::string>;
+  using three = std::variant<int, std::string, bool>;
+  EXPECT_EQ(read_as<three>(two("x")).value(), three("x"));
+  EXPECT_EQ(read_as<two>(three(5)).value(), two(5));
+  EXPECT_EQ(refusal<two>(three(true)),
+            "order: alternative 3 is used, and the reader does not have it");
+}
+
+}  // namespace
+}  // namespace troupe::codec

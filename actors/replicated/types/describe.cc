@@ -1,0 +1,91 @@
+#include "actors/replicated/types/describe.h"
+
+#include <cxxabi.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+
+namespace troupe {
+
+std::string name_of_type(const std::type_info& type) {
+  int status = 0;
+  const std::unique_ptr<char, decltype(&std::free)> name(
+      abi::__cxa_demangle(type.name(), nullptr, nullptr, &status), &std::free);
+  return name ? name.get() : type.name();
+}
+
+namespace codec {
+
+description describer::result() const {
+  description made{schema_.bytes(), {}};
+  for (const auto& field : schema_.root().parts) made.initial_fields.push_back(field.initial);
+  return made;
+}
+
+// A name is what follows the object in its expression, so that the parameter may be renamed.
+void describer::name_next_fields(std::string_view expressions) {
+  std::vector<std::string> names(1);
+  int nesting = 0;
+  bool has_object = false;
+  for (const char c : expressions) {
+    nesting += std::string_view("([{").find(c) != std::string_view::npos ? 1 : 0;
+    nesting -= std::string_view(")]}").find(c) != std::string_view::npos ? 1 : 0;
+    if (c == ',' && nesting == 0)
+      names.emplace_back(), has_object = false;
+    else if ((c == '.' || c == '>') && !std::exchange(has_object, true))
+      names.back().clear();
+    else if (!absl::ascii_isspace(c))
+      names.back() += c;
+  }
+  open_.names.assign(names.rbegin(), names.rend());
+  if (expressions.empty()) open_.names.clear();
+}
+
+uint32_t describer::add_type(kind what, uint64_t size, std::string detail) {
+  schema_.types.push_back({what, size, std::move(detail)});
+  return static_cast<uint32_t>(schema_.types.size() - 1);
+}
+
+uint32_t describer::add_part(uint32_t to, uint32_t type, std::string name) {
+  schema_.types[to].parts.push_back({type, 0, std::move(name)});
+  return to;
+}
+
+describer::open_struct describer::begin_struct(const void* address, size_t size) {
+  return std::exchange(open_, {add_type(kind::structure), address, size});
+}
+
+void describer::add_to_struct(uint32_t type, std::string_view name, std::string initial,
+                              const void* at) {
+  schema::part field{type, 0, std::string(name), std::move(initial)};
+  if (!open_.names.empty()) {
+    field.name = std::move(open_.names.back());
+    open_.names.pop_back();
+  }
+  schema_.types[open_.index].parts.push_back(std::move(field));
+  const auto offset = std::bit_cast<uintptr_t>(at) - std::bit_cast<uintptr_t>(open_.begin);
+  open_.offsets.push_back(offset < open_.size ? offset : SIZE_MAX);
+}
+
+// Ranks and not offsets, which depend on the machine and the standard library.
+uint32_t describer::end_struct(open_struct outer) {
+  const auto done = std::exchange(open_, std::move(outer));
+  auto& fields = schema_.types[done.index].parts;
+  for (size_t i = 0; i < fields.size(); ++i) {
+    const auto is_before = [own = done.offsets[i]](size_t other) { return other < own; };
+    if (done.offsets[i] != SIZE_MAX)
+      fields[i].rank = 1 + static_cast<uint32_t>(std::ranges::count_if(done.offsets, is_before));
+  }
+  return done.index;
+}
+
+std::string describer::unit_of(const char* what, intmax_t numerator, intmax_t denominator) {
+  return absl::StrCat(what, " in ", numerator, "/", denominator, " s");
+}
+
+}  // namespace codec
+}  // namespace troupe

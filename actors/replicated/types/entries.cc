@@ -1,0 +1,59 @@
+#include "actors/replicated/types/entries.h"
+
+#include <tuple>
+
+#include "actors/compat/errors.h"
+#include "actors/messages/errors.h"
+
+namespace troupe {
+namespace {
+
+constexpr char entry_mark = '\xe7', versioned_mark = '\xe8', error_follows = 1;
+constexpr size_t entry_head = 1 + sizeof(type_hash);
+
+// Code, category and text.
+using saved_error = std::tuple<uint8_t, std::string, std::string>;
+
+}  // namespace
+
+// FNV-1a.
+type_hash id_of_name(std::string_view name) {
+  type_hash hash = 2166136261U;
+  for (const char c : name) hash = (hash ^ static_cast<uint8_t>(c)) * 16777619U;
+  return hash == own_message ? 1 : hash;
+}
+
+void begin_entry(type_hash id, machine_version since, std::string& out) {
+  out.assign(1, since ? versioned_mark : entry_mark);
+  const uint64_t head = since.value << 32 | id;
+  for (int shift = 0; shift < (since ? 48 : 32); shift += 8)
+    out.push_back(static_cast<char>(head >> shift));
+}
+
+std::optional<message_entry> parse_entry(std::string_view bytes) {
+  const bool versioned = bytes.starts_with(versioned_mark);
+  const size_t size = versioned ? entry_head + sizeof(uint16_t) : entry_head;
+  if (bytes.size() < size || (!versioned && bytes.front() != entry_mark)) return std::nullopt;
+  uint64_t head = 0;
+  for (size_t i = size - 1; i > 0; --i) head = head << 8 | static_cast<uint8_t>(bytes[i]);
+  return message_entry{static_cast<type_hash>(head), bytes.substr(size),
+                       machine_version(head >> 32)};
+}
+
+std::string error_result(const caf::error& error) {
+  if (!error) return error_result(make_error(raft_errc::invalid));
+  const auto [code, category, text] = compat::to_plain(error);
+  return error_follows + codec::encode(saved_error{code, category, text});
+}
+
+caf::error error_in(std::string_view result) {
+  const auto saved = result.starts_with(error_follows)
+                         ? codec::decode<saved_error>(result.substr(1))
+                         : std::nullopt;
+  // The request was applied, but its result is of another version of the program.
+  if (!saved) return make_error(raft_errc::outcome_unknown);
+  const auto& [code, category, text] = *saved;
+  return compat::from_plain({code, category, text});
+}
+
+}  // namespace troupe

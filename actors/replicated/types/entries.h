@@ -1,0 +1,91 @@
+// The commands, queries and results of a replicated actor, as bytes (README.md has the format).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <typeinfo>
+
+#include <caf/error.hpp>
+
+#include "../../../proto/machine_entries.h"
+#include "describe.h"
+
+namespace troupe {
+
+// Identifies a type of message in the log: a hash of its name.
+using type_hash = uint32_t;
+// Of the commands and queries that are for the library.
+inline constexpr type_hash own_message = 0, approved_own_message = 2;
+constexpr bool is_own(type_hash id) { return id == own_message || id == approved_own_message; }
+
+type_hash id_of_name(std::string_view name);
+
+template <class M>
+std::string log_name_of() {
+  if constexpr (requires { M::log_name; })
+    return std::string(M::log_name);
+  else if constexpr (requires { typename M::response_to; })
+    return "troupe::response<" + log_name_of<typename M::response_to>() + ">";
+  else if constexpr (codec::protobuf<M>)
+    return std::string(M().GetTypeName());
+  else
+    return name_of_type(typeid(M));
+}
+
+template <class M>
+type_hash id_of() {
+  static const auto id = id_of_name(log_name_of<M>());
+  return id;
+}
+
+// The first machine version in which a message is accepted.
+template <class M>
+constexpr machine_version since_version() {
+  if constexpr (requires { M::since_version; })
+    return machine_version(M::since_version);
+  else
+    return {};
+}
+
+struct message_entry {
+  type_hash id;
+  std::string_view body;
+  machine_version since = {};
+};
+// Nothing for bytes that no replicated actor wrote.
+std::optional<message_entry> parse_entry(std::string_view bytes);
+// Replaces the content of `out`.
+void begin_entry(type_hash id, machine_version since, std::string& out);
+
+template <class M>
+void write_entry(const M& m, std::string& out, type_hash id = id_of<M>()) {
+  begin_entry(id, since_version<M>(), out);
+  codec::append(out, m);
+}
+
+template <class M>
+std::string entry_of(const M& m, type_hash id = id_of<M>()) {
+  std::string bytes;
+  write_entry(m, bytes, id);
+  return bytes;
+}
+
+// Not all that can be encoded can be decoded: a Protobuf string that is no UTF-8, a value that is
+// nested too deeply or that its load callback refuses. In the log, it would stop every node.
+template <class M>
+bool is_readable(std::string_view entry) {
+  const auto parsed = parse_entry(entry);
+  return parsed && codec::decode<M>(parsed->body);
+}
+
+// What an entry that waits in the state counts against its bound.
+inline size_t cost_of(const std::string& entry) { return entry.size() + 128; }
+
+// A result is this byte and the value, or an error.
+inline constexpr char value_follows = 0;
+std::string error_result(const caf::error& error);
+// For a result that has no value.
+caf::error error_in(std::string_view result);
+
+}  // namespace troupe

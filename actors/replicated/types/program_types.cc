@@ -1,0 +1,95 @@
+#include "actors/replicated/types/program_types.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "absl/strings/escaping.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+// Names may come from other nodes, and go into logs.
+std::string printable(const std::string& name) { return absl::CHexEscape(name.substr(0, 200)); }
+
+}  // namespace
+
+std::optional<program_types> program_types::parse(std::string_view bytes) {
+  auto parsed = codec::decode<program_types>(bytes);
+  return parsed && !parsed->state_name.empty() ? parsed : std::nullopt;
+}
+
+std::string program_types::bytes() const { return codec::encode(*this); }
+
+const message_type* program_types::find(type_hash id) const {
+  const auto found = messages.find(id);
+  return found == messages.end() ? nullptr : &found->second;
+}
+
+const message_type* program_types::find_handled(type_hash id) const {
+  const auto* found = find(id);
+  return found != nullptr && !found->result.empty() ? found : nullptr;
+}
+
+bool program_types::is_other_than(const program_types& other) const {
+  bool both_have_handlers = false;
+  for (const auto& [id, type] : messages) {
+    if (type.result.empty()) continue;
+    if (other.find_handled(id) != nullptr) return false;
+    both_have_handlers = !other.messages.empty();
+  }
+  return both_have_handlers;
+}
+
+absl::Status program_types::can_read(const program_types& writer) const {
+  if (is_other_than(writer))
+    return absl::FailedPreconditionError(
+        "it is of another program: " + printable(writer.state_name) +
+        " has no message in common with " + state_name);
+  if (!state.empty() && !writer.state.empty())
+    TROUPE_TRY(codec::conversion::between(writer.state, state, state_name).status());
+  for (const auto& [id, written] : writer.messages)
+    if (const auto* own = find_handled(id); own != nullptr && !written.result.empty())
+      TROUPE_TRY(codec::conversion::between(written.schema, own->schema, own->name).status());
+  return absl::OkStatus();
+}
+
+translator::translator(std::string_view written, const program_types& into, part which) {
+  for (const auto& [id, type] : codec::decode<used_types>(written).value_or(used_types())) {
+    const auto* own = into.find(id);
+    if (own == nullptr) continue;
+    const auto name = (which == part::result ? "the result of " : "") + printable(own->name);
+    auto how = codec::conversion::between(type.schema,
+                                          which == part::result ? own->result : own->schema, name);
+    if (!how.ok() || !how->keeps_bytes()) conversions_.emplace(id, std::move(how));
+  }
+}
+
+absl::StatusOr<std::string> translator::convert(type_hash id, std::string_view bytes) const {
+  const auto& how = conversions_.at(id);
+  return how.ok() ? (*how)(bytes) : how.status();
+}
+
+absl::StatusOr<std::string> translator::convert_entry(std::string_view entry) const {
+  const auto parsed = parse_entry(entry);
+  if (!parsed || keeps(parsed->id)) return std::string(entry);
+  TROUPE_TRY_LET(const auto body, convert(parsed->id, parsed->body));
+  return std::string(entry.substr(0, entry.size() - parsed->body.size())) + body;
+}
+
+absl::StatusOr<std::string> translator::convert_result(type_hash id,
+                                                       std::string_view result) const {
+  if (keeps(id) || !result.starts_with(value_follows)) return std::string(result);
+  TROUPE_TRY_LET(const auto value, convert(id, result.substr(1)));
+  return value_follows + value;
+}
+
+std::string all_types_of(const program_types& program, translator::part which) {
+  used_types all;
+  for (const auto& [id, type] : program.messages)
+    if (const auto& s = which == translator::part::result ? type.result : type.schema; !s.empty())
+      all[id] = {s};
+  return codec::encode(all);
+}
+
+}  // namespace troupe

@@ -1,0 +1,36 @@
+// How one type of CAF message becomes commands or queries, and their results a response.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include <caf/message.hpp>
+
+#include "../../../proto/frames.h"
+#include "../../../proto/ids.h"
+#include "../../../proto/trace_context.h"
+#include "../../compat/mail.h"
+#include "../../messages/errors.h"
+
+namespace troupe {
+
+struct request_result {
+  raft_errc code = raft_errc::none;
+  uint64_t tag = 0;     // what `encode` returned
+  log_index index;      // of the last command, or of the state that answered
+  frames_view results;  // with `none`, one for each command or query
+};
+
+struct request_kind {
+  bool (*matches)(const compat::content& message) = nullptr;
+  bool is_read = false;
+  // Appends to `out`, and returns a tag; nothing if the message is invalid. `scratch` saves an
+  // allocation.
+  std::optional<uint64_t> (*encode)(const compat::content& message, std::string& scratch,
+                                    frames& out) = nullptr;
+  caf::message (*respond)(const request_result& result) = nullptr;
+  trace_context (*trace_of)(const compat::content& message) = nullptr;  // null: it has none
+  uint32_t type = 0;  // of a replicated actor's message, as type_hash
+};
+
+}  // namespace troupe

@@ -1,0 +1,80 @@
+#include "actors/replicated/types/schema.h"
+
+#include <algorithm>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/types/codec.h"
+
+namespace troupe::codec {
+namespace {
+
+bool is_well_formed(const schema::type& t, size_t type_count) {
+  using kind = schema::kind;
+  if (std::ranges::any_of(t.parts, [&](const auto& p) { return p.type >= type_count; }))
+    return false;
+  if (t.what == kind::real) return t.size == 32 || t.size == 64;
+  if (t.what < kind::text) return t.size >= 1 && t.size <= 64;
+  return t.what < kind::array || (t.what <= kind::container && t.parts.size() == 1);
+}
+
+}  // namespace
+
+std::optional<schema> schema::parse(std::string_view bytes) {
+  schema s;
+  if (!reader(bytes).get_all(s.types) || s.types.empty()) return std::nullopt;
+  const auto is_fine = [&](const type& t) { return is_well_formed(t, s.types.size()); };
+  return std::ranges::all_of(s.types, is_fine) ? std::optional(std::move(s)) : std::nullopt;
+}
+
+std::string schema::bytes() const { return encode(types); }
+
+uint64_t schema::shape() const {
+  auto bare = *this;
+  for (auto& t : bare.types)
+    for (auto& p : t.parts) p = {p.type};
+  return hash_of(bare.bytes());
+}
+
+bool schema::has_protobuf() const {
+  return std::ranges::any_of(
+      types, [](const type& t) { return t.what == kind::text && !t.detail.empty(); });
+}
+
+// Names come from other nodes and from clients, and go into logs.
+std::string label_of(const schema::type& of, size_t part) {
+  auto label = absl::StrCat(of.what == schema::kind::variant ? "alternative " : "field ", part + 1);
+  if (part < of.parts.size() && !of.parts[part].name.empty())
+    absl::StrAppend(&label, " (", absl::CHexEscape(of.parts[part].name.substr(0, 100)), ")");
+  return label;
+}
+
+std::string text_of(const schema::type& t) {
+  using kind = schema::kind;
+  if (!t.detail.empty()) return "a " + absl::CHexEscape(t.detail.substr(0, 100));
+  switch (t.what) {
+    case kind::boolean:
+      return "bool";
+    case kind::character:
+      return "char";
+    case kind::unsigned_number:
+      return absl::StrCat("uint", t.size);
+    case kind::signed_number:
+      return absl::StrCat("int", t.size);
+    case kind::real:
+      return t.size == 32 ? "float" : "double";
+    case kind::text:
+      return "a string";
+    case kind::structure:
+      return "a struct";
+    case kind::variant:
+      return "an optional or variant";
+    case kind::array:
+      return absl::StrCat("an array of ", t.size);
+    case kind::container:
+      break;
+  }
+  return "a sequence";
+}
+
+}  // namespace troupe::codec

@@ -1,0 +1,111 @@
+// What a replicated struct may declare besides its `messages`, with the defaults.
+#pragma once
+
+#include <chrono>
+#include <concepts>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <variant>
+
+#include "../../../proto/ids.h"
+#include "client.h"
+
+namespace troupe {
+
+template <class... Ts>
+struct types {
+  template <class T>
+  static constexpr bool has = (std::same_as<T, Ts> || ...);
+
+  template <class... More>
+  constexpr types<Ts..., More...> operator+(types<More...> /*more*/) const {
+    return {};
+  }
+};
+
+// What another replicated actor has answered to effects::call. `Result` is the value that its
+// handler returns; the default is for one that returns nothing.
+template <class Request, class Result = std::monostate>
+struct response {
+  using response_to = Request;
+
+  uint64_t id = 0;  // as `call` returned it
+  Request request{};
+  std::optional<Result> result = {};
+  std::string error = {};  // if there is no result: the handler's error, as to_text prints it
+  // The target has handled the call, but its result was too large, unreadable, or no longer kept.
+  bool is_result_lost = false;
+
+  friend auto inspect(auto& f, response& r) {
+    return f(r.id, r.request, r.result, r.error, r.is_result_lost);
+  }
+};
+
+template <class T>
+constexpr auto timers_of() {
+  if constexpr (requires { typename T::timers; })
+    return typename T::timers();
+  else
+    return types<>();
+}
+template <class T>
+constexpr auto outputs_of() {
+  if constexpr (requires { typename T::outputs; })
+    return typename T::outputs();
+  else
+    return types<>();
+}
+
+// Older programs may have other members of the following names.
+template <class T>
+inline constexpr bool is_type_list = false;
+template <class... Ts>
+inline constexpr bool is_type_list<types<Ts...>> = true;
+
+template <class T>
+constexpr auto responses_of() {
+  if constexpr (requires { requires is_type_list<typename T::responses>; })
+    return typename T::responses();
+  else
+    return types<>();
+}
+
+// Only a struct that declares `notices` is told who has sent a request.
+template <class T>
+concept has_clients = requires {
+  requires is_type_list<typename T::notices>;
+};
+template <class T>
+constexpr auto notices_of() {
+  if constexpr (has_clients<T>)
+    return typename T::notices();
+  else
+    return types<>();
+}
+
+template <class T>
+constexpr duration client_timeout_of() {
+  if constexpr (requires { T::client_timeout; }) {
+    static_assert(T::client_timeout >= std::chrono::milliseconds(100) &&
+                      T::client_timeout <= std::chrono::hours(24),
+                  "client_timeout must be between 100 ms and 24 hours");
+    return T::client_timeout;
+  }
+  return std::chrono::seconds(10);
+}
+
+template <class T>
+class effects;
+template <class T>
+concept monitors_clients = has_clients<T> &&(
+    requires(T& state, const client_down& m) { state.on(m); } ||
+    requires(T & state, const client_down& m, effects<T>& fx) { state.on(m, fx); });
+
+// The messages that have a handler, and that no client sends.
+template <class T>
+using own_messages_of =
+    decltype(timers_of<T>() + responses_of<T>() +
+             std::conditional_t<monitors_clients<T>, types<client_down>, types<>>());
+
+}  // namespace troupe

@@ -123,10 +123,11 @@ append_decision acceptor::on_append_request(const append_request& request, insta
   const vote& leader = request.session.leader;
   if (const auto why = malformed(request))
     return append_refusal{reply_to(request, verdict::failed), *why};
-  if (request.incarnation != 0 && request.incarnation != state_.incarnation)
-    return append_refusal{reply_to(request, verdict::replaced), reason::replaced};
+  const bool is_replaced = request.incarnation != 0 && request.incarnation != state_.incarnation;
   if (is_foreign(request.founding))
-    return append_refusal{reply_to(request, verdict::failed), reason::another_founding};
+    return append_refusal{reply_to(request, is_replaced ? verdict::replaced : verdict::failed),
+                          reason::another_founding};
+  if (is_replaced) return append_refusal{reply_to(request, verdict::replaced), reason::replaced};
   if (!may_follow(state_.saved, leader, mode_)) {
     TROUPE_EVENT(debug) << "rejected: " << leader << " is below " << state_.saved;
     return append_refusal{reply_to(request, verdict::rejected), reason::lower_vote};

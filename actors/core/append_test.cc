@@ -67,6 +67,17 @@ TEST(append_test, the_leader_of_an_older_vote_is_told_the_promise) {
   EXPECT_EQ(a.leased_until(), time_zero + usual.lease()) << "only the lease of its start";
 }
 
+TEST(append_test, a_directory_of_another_founding_is_replaced_and_says_why) {
+  auto a = follower(log_of({{one, 3}}), won(1, 2));
+  a.on_founding(founding_id(11));
+  auto append = from(won(3, 3), at(one, 3));
+  append.founding = founding_id(12);
+  append.incarnation = 99;
+  const auto refusal = std::get<append_refusal>(a.on_append_request(append, time_zero));
+  EXPECT_EQ(refusal.reply.verdict, verdict::replaced);
+  EXPECT_EQ(refusal.why, refusal_reason::another_founding);
+}
+
 TEST(append_test, a_node_of_another_founding_is_refused_before_its_vote_counts) {
   auto a = follower(log_of({{one, 3}}), won(1, 2));
   auto append = from(won(3, 3), at(one, 3));

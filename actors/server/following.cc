@@ -11,27 +11,31 @@ namespace {
 std::string way_forward(const node_context& node, const core::append_request& m,
                         const core::append_refusal& refusal) {
   const auto id = m.to.value;
+  const auto rejoin =
+      absl::StrCat("stop it, `ctl remove ", id, "`, empty its directory, and start it with --join");
+  if (refusal.why == core::refusal_reason::another_founding ||
+      refusal.why == core::refusal_reason::contradicts_commit) {
+    const auto plain = absl::StrCat("If this node's data is the outdated one: ", rejoin,
+                                    ". Otherwise stop the other cluster");
+    return ". " + node.policy->advice(node_policy::problem::replaced, plain);
+  }
   if (refusal.reply.verdict == core::verdict::replaced) {
     const auto plain = absl::StrCat(
         "If that directory is gone for good: `ctl remove ", id,
-        "`; with --join it then joins by itself, else `ctl add-learner` and `ctl promote` it");
+        "`; with --join it then joins by itself, else `ctl add-learner` and `ctl promote` it. If "
+        "its present directory is of an earlier cluster, empty that first");
     return absl::StrCat(
         ". What it promised and acknowledged there is lost, so it may not continue under this id "
         "as if nothing had happened. ",
         node.policy->advice(node_policy::problem::replaced, plain));
   }
-  if (refusal.why == core::refusal_reason::another_founding) {
-    const auto plain = absl::StrCat(
-        "If this node's data is the outdated one: stop it, `ctl remove ", id,
-        "`, empty its directory, and start it with --join. Otherwise stop the other cluster");
-    return ". " + node.policy->advice(node_policy::problem::replaced, plain);
-  }
   if (refusal.why != core::refusal_reason::another_cluster) return "";
   const auto plain = absl::StrCat(
-      "These are two clusters. Was one made by `ctl recover` (its data directory holds "
-      "RECOVERED)? Then stop the members of the old one, and never empty the new one's "
-      "directory. Was node ",
-      id, " started with another --cluster than node ", m.session.leader.leader.node.value,
+      "These are two clusters. Was one made by `ctl recover` or `ctl restore` (its data directory "
+      "holds RECOVERED) to replace the other? Then stop the members of the old one, and never "
+      "empty the new one's directory. Was node ",
+      id, " restored to repair only that member? Then ", rejoin,
+      ". Was it started with another --cluster than node ", m.session.leader.leader.node.value,
       " by mistake? Then stop it, empty its data directory, and start it with the same");
   return ". " + node.policy->advice(node_policy::problem::another_cluster, plain);
 }

@@ -135,6 +135,7 @@ std::string status_text(const status& s) {
     absl::StrAppend(&out, "machine: ", version_text(s.machine), "\n");
   if (!s.machine.halted.empty())
     absl::StrAppend(&out, "THE STATE MACHINE HAS HALTED: ", s.machine.halted, "\n");
+  if (s.founding) absl::StrAppendFormat(&out, "founding id: %016x\n", s.founding.value);
   if (s.members.empty()) return out + "members: none yet\n";
   absl::StrAppend(&out, "members", s.members.joint() ? ", joint" : "",
                   s.membership_committed ? "" : ", not committed", ": ", configs_text(s.members),

@@ -170,5 +170,12 @@ TEST(Report, StatusWithoutLeaderOrMembers) {
             "members: none yet\n");
 }
 
+TEST(report_test, the_status_has_the_founding_id_once_it_is_known) {
+  status s;
+  EXPECT_EQ(status_text(s).find("founding"), std::string::npos);
+  s.founding = core::founding_id(0xabc);
+  EXPECT_NE(status_text(s).find("\nfounding id: 0000000000000abc\n"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace troupe::tools

@@ -1,11 +1,12 @@
 """Nodes and ctl over CAF's middleman: TLS, peers that are stopped or silent, and mistakes."""
 
 import os
+import re
 import signal
 import socket
 import unittest
 
-from testing.process import certificates, ctl, nodes
+from testing.process import certificates, ctl, nodes, pages
 
 PLAIN, TLS = '--network=middleman', '--network=middleman-tls'
 
@@ -49,6 +50,7 @@ class MiddlemanTest(unittest.TestCase):
         files, renewed = (certificates.make('node=127.0.0.1', 'operator') for _ in range(2))
         node = nodes.one_node(self)
         node.flags += [TLS, *certificates.flags(files)]
+        port = pages.serve(node)
         node.start()
         certificates.replace(files, renewed, 'node.crt')
         node.await_said('the old certificate stays in use')
@@ -56,6 +58,14 @@ class MiddlemanTest(unittest.TestCase):
         certificates.replace(files, renewed, 'authority.crt', 'node.key')
         node.await_said("new certificates are in use on CAF's middleman")
         ctl.do(node, TLS, *certificates.flags(renewed, 'operator'), 'members')
+
+        def expiry():
+            metrics = pages.get(port, '/metrics')[1]
+            return float(re.search(r'expiry_timestamp_seconds\{flag="tls_cert"} (.+)', metrics)[1])
+        before = expiry()
+        certificates.replace(files, certificates.make('node=127.0.0.1'),
+                             'authority.crt', 'node.crt', 'node.key')
+        nodes.await_until('the later expiry is shown', lambda: expiry() > before)
 
     def test_a_leader_exits_though_a_follower_leaves_bytes_unread(self):
         cluster = nodes.three_nodes(self, PLAIN, *nodes.PATIENT)

@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "actors/exactly_once.h"
 #include "actors/member.h"
+#include "actors/network/certificate_watcher.h"
 #include "caf/actor_system.hpp"
 #include "caf/scoped_actor.hpp"
 #include "proto/trace.h"
@@ -171,6 +172,9 @@ class real_host final : public host {
     o.listen = flags_.listen_address;
     o.security = flags_.access.network.own_security(flags_.access.nodes);
     o.network = flags_.access.network.options;
+    // CAF has its own copy of the certificate, but the expiry is read from this one.
+    if (const auto& tls = flags_.access.nodes.tls; tls && o.network.is_middleman())
+      spawn_certificate_watcher(system_, tls);
     o.join = flags_.join;
     o.voter = flags_.voter;
     o.on_started = [this](raft& node) { return serve(node); };

@@ -170,7 +170,7 @@ TEST(Report, StatusWithoutLeaderOrMembers) {
             "members: none yet\n");
 }
 
-TEST(report_test, the_status_has_the_founding_id_once_it_is_known) {
+TEST(Report, TheStatusHasTheFoundingIdOnceItIsKnown) {
   status s;
   EXPECT_EQ(status_text(s).find("founding"), std::string::npos);
   s.founding = core::founding_id(0xabc);

@@ -19,12 +19,13 @@ _joined = rule(
     attrs = {"srcs": attr.label_list(allow_files = [".cc"])},
 )
 
-def as_one(srcs):
+def as_one(srcs, name = None, visibility = None):
     """Sources for a cc_library or cc_test: `srcs`, compiled as one file.
 
-    It is named after the first of them. Messages of the compiler name each file and line as ever.
+    It is named after the first of them, unless another package needs a `name` that ends with .cc.
+    Messages of the compiler name each file and line as ever.
     With --define=as_one=no each file is compiled alone.
     """
-    name = "as_one/" + srcs[0]
-    _joined(name = name, srcs = srcs)
+    name = name or "as_one/" + srcs[0]
+    _joined(name = name, srcs = srcs, visibility = visibility)
     return [name]

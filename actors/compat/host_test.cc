@@ -1,8 +1,8 @@
 // A replicated actor in a program that is written for one version of CAF, in that version's style.
 #include <gtest/gtest.h>
 
-#include "actors/messages/as_actor.h"
 #include "actors/handle/raft_fixture.h"
+#include "actors/messages/as_actor.h"
 #include "actors/replicated.h"
 #include "caf/io/all.hpp"
 

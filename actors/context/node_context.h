@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
+#include "actors/context/node_policy.h"
 #include "actors/context/settings.h"
 #include "actors/context/shared_facts.h"
 #include "actors/context/wall_clock.h"

@@ -8,8 +8,8 @@
 
 #include <memory>
 
-#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
+#include "actors/context/node_policy.h"
 #include "actors/edge/intake.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/deadlines.h"

@@ -28,7 +28,8 @@ size_t quorums_among(const std::vector<replica_info>& replicas) {
   return survey.count_quorums();
 }
 
-TEST(host_survey_test, replicas_with_one_cluster_id_are_unrelated_only_if_both_founding_ids_differ) {
+TEST(host_survey_test,
+     replicas_with_one_cluster_id_are_unrelated_only_if_both_founding_ids_differ) {
   EXPECT_TRUE(is_unrelated(replica_of(11, {1}), replica_of(12, {1})));
   EXPECT_FALSE(is_unrelated(replica_of(11, {1}), replica_of(11, {1})));
   EXPECT_FALSE(is_unrelated(replica_of(0, {1}), replica_of(12, {1})));

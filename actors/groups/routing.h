@@ -15,7 +15,8 @@
 namespace troupe {
 
 group_id id_of_group(std::string_view name);
-// Goes into the group's first batch, so that groups with the same members have different cluster ids.
+// Goes into the group's first batch, so that groups with the same members have different cluster
+// ids.
 uint64_t identity_of_group(std::string_view name, uint64_t generation);
 
 // A handle that makes each request one for `group`, and passes it to `host`. It holds `keep` for

@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/messages/lifetime.h"
 #include "actors/handle/raft_fixture.h"
+#include "actors/messages/lifetime.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/typed_event_based_actor.hpp"
 

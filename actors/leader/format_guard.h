@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/context/node_context.h"
 #include "actors/command_format.h"
+#include "actors/context/node_context.h"
 #include "actors/messages/alarm.h"
 #include "caf/typed_event_based_actor.hpp"
 

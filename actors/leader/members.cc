@@ -102,7 +102,8 @@ void leader::tend_members() {
     leave();
   } else {
     register_starts();
-    if (!space_.is_full() && lacks_founding() && choose_founding()) append_membership(protocol_.members());
+    if (!space_.is_full() && lacks_founding() && choose_founding())
+      append_membership(protocol_.members());
   }
 }
 

@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/core/pace.h"
-#include "caf/typed_event_based_actor.hpp"
 #include "actors/messages/tell.h"
+#include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
 #include "storage/try.h"
@@ -109,9 +109,9 @@ log_state log_store::describe() const {
   // A node that lost the first entry, or the snapshot that has it, still belongs to its cluster.
   auto cluster = memberships_.cluster() == 0 && missing ? missing->first : memberships_.cluster();
   if (cluster == 0 && s.purged().last) cluster = s.first();
-  return {s.saved_vote(),     s.purged().last, s.tail(),        s.runs(),
-          memberships_.all(), cluster,         s.incarnation(), s.joined(),
-          std::move(missing), compacted_,      time_,           s.saved_lease(), disk_};
+  return {s.saved_vote(), s.purged().last, s.tail(),   s.runs(),           memberships_.all(),
+          cluster,        s.incarnation(), s.joined(), std::move(missing), compacted_,
+          time_,          s.saved_lease(), disk_};
 }
 
 // Where the end of the log has changed without an append. The storage has made that durable.

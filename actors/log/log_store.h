@@ -23,8 +23,8 @@
 #include <optional>
 
 #include "absl/container/inlined_vector.h"
-#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
+#include "actors/context/node_policy.h"
 #include "actors/context/shared_facts.h"
 #include "actors/log/log_join.h"
 #include "actors/log/membership_log.h"

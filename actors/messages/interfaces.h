@@ -27,16 +27,16 @@ using server_actor =
                        reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
                        replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
                        replies_to<stage>::with<staged>, reacts_to<make_room>,
-                       reacts_to<founding_committed>, reacts_to<disk_news>, reacts_to<snapshot_news>, reacts_to<machine_news>, reacts_to<tick>>;
+                       reacts_to<founding_committed>, reacts_to<disk_news>,
+                       reacts_to<snapshot_news>, reacts_to<machine_news>, reacts_to<tick>>;
 
 // One for each leadership of this node.
-using leader_actor =
-    caf::typed_actor<replies_to<propose>::with<outcome>, replies_to<read>::with<outcome>,
-                     replies_to<admin_request>::with<admin_reply>, reacts_to<acked>,
-                     reacts_to<forgot>, reacts_to<outvoted>, reacts_to<applied>,
-                     reacts_to<seal_now>, reacts_to<handing_over>, reacts_to<machine_state>,
-                     replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>, reacts_to<disk_news>, reacts_to<machine_news>, reacts_to<purge_news>,
-                     reacts_to<tick>>;
+using leader_actor = caf::typed_actor<
+    replies_to<propose>::with<outcome>, replies_to<read>::with<outcome>,
+    replies_to<admin_request>::with<admin_reply>, reacts_to<acked>, reacts_to<forgot>,
+    reacts_to<outvoted>, reacts_to<applied>, reacts_to<seal_now>, reacts_to<handing_over>,
+    reacts_to<machine_state>, replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>,
+    reacts_to<disk_news>, reacts_to<machine_news>, reacts_to<purge_news>, reacts_to<tick>>;
 
 // One for each follower and replication session.
 using replicator_actor =
@@ -57,8 +57,8 @@ using log_store_actor = caf::typed_actor<
     replies_to<append_and_reply>::with<core::append_reply>, replies_to<read_log>::with<log_slice>,
     replies_to<repair_log>::with<repaired>, replies_to<find_batches>::with<log_slice>,
     replies_to<purge_log>::with<log_state>, replies_to<reset_log>::with<log_state>,
-    replies_to<refuse_directory>::with<done>, reacts_to<note_committed>, reacts_to<watch_news>, reacts_to<sync_now>,
-    reacts_to<tick>>;
+    replies_to<refuse_directory>::with<done>, reacts_to<note_committed>, reacts_to<watch_news>,
+    reacts_to<sync_now>, reacts_to<tick>>;
 
 // The only writer of snapshots on its node: those of its own machine, and those that another node
 // sends.

@@ -127,7 +127,8 @@ void pin_openssl_files(caf::actor_system_config& config,
                        bool (*is_wanted)(const caf::actor_system_config&)) {
   std::shared_ptr<pinned_files> files;
   compat::at_start(config, [is_wanted, files](caf::actor_system& system) mutable {
-    // The system's constructor was given a mutable config, which may have been moved since this call.
+    // The system's constructor was given a mutable config, which may have been moved since this
+    // call.
     auto& started = const_cast<caf::actor_system_config&>(system.config());
     if (!files && is_wanted(started)) files = pin(started);
     // Another system with this config may have the watcher.

@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "actors/compat/openssl.h"
-#include "actors/network/tls/test_certificates.h"
 #include "actors/handle/raft_fixture.h"
+#include "actors/network/tls/test_certificates.h"
 #include "actors/replicated.h"
 
 // ThreadSanitizer takes the copies inside CAF's libraries for races, and third_party/caf_tsan.cc

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "../machine.h"
-#include "types/actor_description.h"
 #include "effects/agenda.h"
-#include "types/own_entries.h"
 #include "sessions/snapshot_section.h"
+#include "types/actor_description.h"
+#include "types/own_entries.h"
 
 namespace troupe {
 

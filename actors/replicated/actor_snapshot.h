@@ -4,8 +4,8 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
-#include "actors/replicated/types/actor_description.h"
 #include "actors/replicated/effects/agenda.h"
+#include "actors/replicated/types/actor_description.h"
 
 namespace troupe {
 

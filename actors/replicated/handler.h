@@ -9,8 +9,8 @@
 #include <caf/expected.hpp>
 
 #include "../compat/signatures.h"
-#include "types/actor_description.h"
 #include "effects/effects.h"
+#include "types/actor_description.h"
 
 namespace troupe {
 

@@ -2,8 +2,8 @@
 #include "actors/replicated.h"
 
 #include "actors/handle/raft_fixture.h"
-#include "actors/replicated/sessions/front.h"
 #include "actors/replicated/protobuf.h"
+#include "actors/replicated/sessions/front.h"
 #include "troupe/proto/wire.pb.h"
 
 namespace shop {

@@ -2,8 +2,8 @@
 // of a leader with other types, and has a client_agent if the handlers deal with clients.
 #pragma once
 
-#include "actors/replicated/types/actor_description.h"
 #include "actors/replicated/sessions/front.h"
+#include "actors/replicated/types/actor_description.h"
 
 namespace troupe {
 

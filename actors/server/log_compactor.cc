@@ -18,8 +18,8 @@ std::string why_no_snapshot(raft_errc code) {
 }  // namespace
 
 log_compactor::log_compactor(server_actor::pointer self, const node_context& node,
-                             core::acceptor& voter, const own_leader& leader,
-                             state_repairer& state, state_machine_actor machine)
+                             core::acceptor& voter, const own_leader& leader, state_repairer& state,
+                             state_machine_actor machine)
     : self_(self),
       node_(node),
       voter_(voter),

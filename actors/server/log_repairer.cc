@@ -45,8 +45,7 @@ void log_repairer::on_repaired(const repaired& r, const missing_batches& asked) 
   // The next piece comes after the messages that wait.
   if (grew) return again_.set(self_, now());
   const bool not_kept = r.missing && *r.missing == asked;
-  if (not_kept || r.log.space.full)
-    warn_once("has no space on the disk to repair its log");
+  if (not_kept || r.log.space.full) warn_once("has no space on the disk to repair its log");
   if (!r.missing || not_kept) return again_later();
   // A leader would be heard of before long, so others are not asked yet.
   if (!std::exchange(listened_, true)) return again_later();

@@ -1,8 +1,8 @@
 // Rules of which members a node asks for its missing entries, and when.
 #include <gtest/gtest.h>
 
-#include "actors/messages/membership_codec.h"
 #include "actors/handle/raft_fixture.h"
+#include "actors/messages/membership_codec.h"
 #include "actors/server/server.h"
 #include "caf/event_based_actor.hpp"
 
@@ -47,8 +47,8 @@ caf::behavior store(caf::event_based_actor*, std::shared_ptr<script> s) {
 }
 
 caf::behavior machine_of_nothing() {
-  return {[](const watch_machine&) { return machine_state{}; }, [](const apply&) {}, [](const server_news&) {},
-          [](const tick&) {}};
+  return {[](const watch_machine&) { return machine_state{}; }, [](const apply&) {},
+          [](const server_news&) {}, [](const tick&) {}};
 }
 
 // A member that has these batches, or none, and notes when it is asked.

@@ -49,7 +49,7 @@ class state_repairer : server_part {
   installer install_;
   machine_state state_;
   log_index ordered_at_;  // the commit index at the order to rebuild
-  log_index purged_;  // the voter does not learn of a purge while this node leads
+  log_index purged_;      // the voter does not learn of a purge while this node leads
   bool wanted_ = false;   // a snapshot is
   snapshot_fetcher_actor fetcher_;
   size_t rounds_ = 0;  // how often all members were asked

@@ -5,9 +5,9 @@
 #include "absl/strings/str_cat.h"
 #include "actors/board/disk_watch.h"
 #include "actors/board/herald.h"
-#include "actors/context/replica_policy.h"
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
+#include "actors/context/replica_policy.h"
 #include "actors/edge/edge.h"
 #include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
@@ -108,9 +108,8 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
       system, for_log_store(system, shared),
       {options.storage, beginning, shared.board, config.scrub, policy, shared.facts});
   if (options.snapshots)
-    shared.sink = spawn_at<snapshot_sink>(
-        system, shared.for_disk(),
-        {options.snapshots, shared.board, config.scrub, policy});
+    shared.sink = spawn_at<snapshot_sink>(system, shared.for_disk(),
+                                          {options.snapshots, shared.board, config.scrub, policy});
   const auto node = share(std::move(shared));
   const auto machine = spawn_at<state_machine>(system, node->for_program(options.machine->blocks()),
                                                {node, options.machine, beginning});

@@ -92,8 +92,8 @@ void state_machine::load(const opened_snapshot& o) {
     return go_on();
   }
   const bool own_thread = options_.node->storage_blocks || options_.hosted->blocks();
-  const snapshot_loader::options how{options_.hosted, o.from, stop_loading_, options_.node,
-                                     own_thread, follows_};
+  const snapshot_loader::options how{options_.hosted, o.from,     stop_loading_,
+                                     options_.node,   own_thread, follows_};
   const auto where = as_pool(self_->home_system(), options_.node->for_program(own_thread));
   const auto loader = spawn_at<snapshot_loader, caf::linked>(*self_, where, how);
   self_->request(loader, caf::infinite, load_machine{})

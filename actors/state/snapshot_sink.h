@@ -17,9 +17,9 @@
 #include <optional>
 #include <string>
 
-#include "actors/context/node_policy.h"
 #include "actors/board/observed.h"
 #include "actors/board/progress_log.h"
+#include "actors/context/node_policy.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/messages/compression.h"
 #include "actors/handle/raft_fixture.h"
+#include "actors/messages/compression.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"

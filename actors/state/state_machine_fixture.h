@@ -5,8 +5,8 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/log/log_store.h"
 #include "actors/handle/raft_fixture.h"
+#include "actors/log/log_store.h"
 #include "actors/state/snapshot_sink.h"
 #include "actors/state/state_machine.h"
 #include "caf/event_based_actor.hpp"

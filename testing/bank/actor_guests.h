@@ -10,9 +10,9 @@
 
 #include "actors/raft.h"
 #include "actors/replicated/types/actor_description.h"
+#include "testing/redis/later.h"
 #include "testing/simulator/cluster.h"
 #include "testing/simulator/guests.h"
-#include "testing/redis/later.h"
 
 namespace troupe::sim {
 

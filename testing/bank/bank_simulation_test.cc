@@ -5,8 +5,8 @@
 #include "testing/bank/customers.h"
 #include "testing/bank/lock_users.h"
 #include "testing/bank/transfers.h"
-#include "testing/simulator/runner.h"
 #include "testing/seeds.h"
+#include "testing/simulator/runner.h"
 
 namespace troupe::sim {
 namespace {

@@ -7,8 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
-#include "testing/simulator/cluster.h"
 #include "testing/kit/compared_machine.h"
+#include "testing/simulator/cluster.h"
 #include "testing/simulator/runner.h"
 #include "testing/simulator/scenario.h"
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <memory>
 
-#include "testing/simulator/cluster.h"
 #include "testing/redis/connections.h"
+#include "testing/simulator/cluster.h"
 #include "tools/kv/engine/invitations.h"
 #include "tools/kv/engine/message_feed.h"
 #include "tools/kv/engine/quotas.h"

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "testing/simulator/judge.h"
 #include "testing/redis/redis_client.h"
+#include "testing/simulator/judge.h"
 
 namespace troupe::sim {
 

@@ -5,8 +5,8 @@
 // would show.
 #pragma once
 
-#include "testing/simulator/oracle.h"
 #include "testing/redis/habit.h"
+#include "testing/simulator/oracle.h"
 
 namespace troupe::sim {
 

@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "testing/redis/visitors.h"
-#include "testing/simulator/runner.h"
 #include "testing/seeds.h"
+#include "testing/simulator/runner.h"
 
 namespace troupe::sim {
 namespace {

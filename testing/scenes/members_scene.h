@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "testing/simulator/orders.h"
 #include "testing/scenes/stage.h"
+#include "testing/simulator/orders.h"
 
 namespace troupe::sim {
 

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "proto/trace.h"
-#include "testing/simulator/runner.h"
 #include "testing/seeds.h"
+#include "testing/simulator/runner.h"
 
 namespace troupe::sim {
 namespace {

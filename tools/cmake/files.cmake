@@ -1,15 +1,12 @@
 # Generated from the Bazel build: tools/bazel run //tools/cmake:update
 set(troupe_library_units
-  "actors/context/clock_watch.cc
-    actors/board/disk_watch.cc
+  "actors/board/disk_watch.cc
     actors/board/health.cc
     actors/board/herald.cc
     actors/board/metrics.cc
     actors/board/observed.cc
     actors/board/status.cc
-    actors/board/tracer.cc
-    actors/context/wall_clock.cc"
-  "actors/context/replica_policy.cc"
+    actors/board/tracer.cc"
   "actors/compat/errors.cc
     actors/compat/system.cc
     actors/compat/type_ids.cc"
@@ -17,6 +14,9 @@ set(troupe_library_units
     actors/compat/middleman.cc"
   "actors/compat/shared_behavior.cc
     actors/compat/shared_messages.cc"
+  "actors/context/clock_watch.cc
+    actors/context/wall_clock.cc"
+  "actors/context/replica_policy.cc"
   "actors/core/acceptor.cc"
   "actors/core/candidacy.cc"
   "actors/core/chunk_cursor.cc
@@ -27,6 +27,7 @@ set(troupe_library_units
     actors/core/election_timer.cc
     actors/core/founding_choice.cc
     actors/core/invariants.cc
+    actors/core/lease_rules.cc
     actors/core/log_view.cc
     actors/core/member_change.cc
     actors/core/membership.cc
@@ -36,6 +37,7 @@ set(troupe_library_units
     actors/core/roll_call.cc
     actors/core/roster.cc
     actors/core/sleep.cc
+    actors/core/timekeeper.cc
     actors/core/versions.cc
     actors/core/vote_order.cc
     actors/core/vote_times.cc
@@ -47,8 +49,6 @@ set(troupe_library_units
     actors/edge/intake.cc
     actors/edge/supervised_worker.cc
     actors/edge/watchdog.cc"
-  "actors/replicated/sessions/exactly_once.cc"
-  "actors/groups/group_host.cc"
   "actors/groups/catalog_sync.cc
     actors/groups/registry.cc
     actors/groups/replica_restarts.cc
@@ -61,6 +61,12 @@ set(troupe_library_units
     actors/groups/host_survey.cc
     actors/groups/known_hosts.cc
     actors/groups/routing.cc"
+  "actors/groups/group_host.cc"
+  "actors/handle/raft.cc
+    actors/handle/raft_admin.cc
+    actors/handle/raft_observe.cc
+    actors/handle/raft_snapshots.cc
+    actors/handle/snapshot_stream.cc"
   "actors/join/join.cc"
   "actors/join/member_list.cc"
   "actors/join/new_cluster.cc"
@@ -77,13 +83,13 @@ set(troupe_library_units
   "actors/leader/members.cc
     actors/leader/reads.cc
     actors/leader/relief.cc
-    actors/leader/snapshot_streamer.cc"
+    actors/leader/reports.cc
+    actors/leader/snapshot_streamer.cc
+    actors/leader/time.cc"
   "actors/leader/replicator.cc"
   "actors/log/log_join.cc
     actors/log/membership_log.cc"
   "actors/log/log_store.cc"
-  "actors/state/machine.cc"
-  "actors/start/member.cc"
   "actors/messages/compression.cc
     actors/messages/disk_use.cc
     actors/messages/errors.cc
@@ -112,6 +118,7 @@ set(troupe_library_units
     actors/network/basp.cc
     actors/network/hello.cc
     actors/network/proxy.cc"
+  "actors/network/remote.cc"
   "actors/network/tls/caf_module.cc
     actors/network/tls/certificates.cc
     actors/network/tls/faults.cc
@@ -120,42 +127,38 @@ set(troupe_library_units
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
   "actors/network/tls/hello_guard.cc"
-  "actors/start/node.cc
-    actors/handle/raft.cc
-    actors/handle/raft_admin.cc
-    actors/handle/raft_observe.cc
-    actors/handle/raft_snapshots.cc
-    actors/handle/snapshot_stream.cc"
-  "actors/start/node_config.cc"
   "actors/prometheus/exposition.cc
     actors/prometheus/raft_metrics.cc"
   "actors/prometheus/host_metrics.cc"
-  "actors/network/remote.cc"
-  "actors/replicated/replicated.cc"
   "actors/replicated/actor_format.cc
     actors/replicated/actor_machine.cc
     actors/replicated/actor_snapshot.cc
-    actors/replicated/effects/agenda.cc
-    actors/replicated/effects/call_table.cc
-    actors/replicated/effects/client_table.cc
-    actors/replicated/types/entries.cc
-    actors/replicated/types/own_entries.cc
-    actors/replicated/types/program_types.cc
-    actors/replicated/effects/call_courier.cc
-    actors/replicated/effects/client_agent.cc
-    actors/replicated/effects/courier.cc
     actors/replicated/typed_front.cc"
-  "actors/replicated/types/codec.cc
-    actors/replicated/sessions/deduplicator.cc
+  "actors/replicated/effects/agenda.cc
+    actors/replicated/effects/call_courier.cc
+    actors/replicated/effects/call_table.cc
+    actors/replicated/effects/client_agent.cc
+    actors/replicated/effects/client_table.cc
+    actors/replicated/effects/courier.cc
+    actors/replicated/effects/couriers.cc
+    actors/replicated/effects/output_courier.cc"
+  "actors/replicated/effects/delivery_loop.cc"
+  "actors/replicated/replicated.cc"
+  "actors/replicated/sessions/deduplicator.cc
     actors/replicated/sessions/front.cc
     actors/replicated/sessions/reply_queue.cc
     actors/replicated/sessions/request_queue.cc
     actors/replicated/sessions/session_table.cc
     actors/replicated/sessions/snapshot_section.cc"
+  "actors/replicated/sessions/exactly_once.cc"
+  "actors/replicated/sessions/retry_rules.cc"
   "actors/replicated/types/conversion.cc
+    actors/replicated/types/codec.cc
     actors/replicated/types/describe.cc
+    actors/replicated/types/entries.cc
+    actors/replicated/types/own_entries.cc
+    actors/replicated/types/program_types.cc
     actors/replicated/types/schema.cc"
-  "actors/start/restore.cc"
   "actors/runtime/prefetch.cc
     actors/runtime/thread_pool.cc
     actors/runtime/wakeups.cc"
@@ -179,6 +182,10 @@ set(troupe_library_units
     actors/server/requests.cc
     actors/server/snapshots.cc"
   "actors/server/server.cc"
+  "actors/start/member.cc"
+  "actors/start/node.cc"
+  "actors/start/node_config.cc"
+  "actors/start/restore.cc"
   "actors/state/apply_queue.cc
     actors/state/digest_maker.cc
     actors/state/loading.cc
@@ -190,6 +197,7 @@ set(troupe_library_units
     actors/state/snapshot_sink.cc
     actors/state/state_machine.cc
     actors/state/subscribers.cc"
+  "actors/state/machine.cc"
   "actors/transport/callee.cc
     actors/transport/caller.cc
     actors/transport/envelope.cc
@@ -271,6 +279,10 @@ set(troupe_rocksdb_units
 set(troupe_kit_units
   "actors/compat/virtual_system.cc"
   "storage/env/memory_env.cc"
+  "testing/groups/other_groups.cc
+    testing/groups/placement_plan.cc"
+  "testing/kit/compared_machine.cc
+    testing/kit/kit.cc"
   "testing/simulator/admin.cc
     testing/simulator/client.cc
     testing/simulator/faulty_link.cc
@@ -301,10 +313,6 @@ set(troupe_kit_units
     testing/simulator/replica.cc
     testing/simulator/scenario.cc
     testing/simulator/site.cc"
-  "testing/groups/other_groups.cc
-    testing/groups/placement_plan.cc"
-  "testing/kit/compared_machine.cc
-    testing/kit/kit.cc"
   "testing/simulator/losses.cc
     testing/simulator/mistakes.cc
     testing/simulator/nemesis.cc
@@ -361,27 +369,18 @@ set(troupe_ctl_units
   "tools/status/status_json.cc"
 )
 set(troupe_headers
-  "actors/context/clock_watch.h"
   "actors/board/disk_watch.h"
   "actors/board/health.h"
   "actors/board/herald.h"
   "actors/board/histogram.h"
-  "actors/context/host_context.h"
   "actors/board/measurements.h"
   "actors/board/metrics.h"
-  "actors/context/node_context.h"
-  "actors/context/node_policy.h"
   "actors/board/observed.h"
   "actors/board/progress_log.h"
   "actors/board/progress_watch.h"
-  "actors/context/replica_context.h"
-  "actors/context/replica_policy.h"
-  "actors/context/settings.h"
-  "actors/context/shared_facts.h"
   "actors/board/status.h"
   "actors/board/tracer.h"
   "actors/board/until.h"
-  "actors/context/wall_clock.h"
   "actors/command_format.h"
   "actors/compat/actor.h"
   "actors/compat/broker.h"
@@ -401,6 +400,15 @@ set(troupe_headers
   "actors/compat/type_ids.h"
   "actors/compat/version.h"
   "actors/compat/virtual_system.h"
+  "actors/context/clock_watch.h"
+  "actors/context/host_context.h"
+  "actors/context/node_context.h"
+  "actors/context/node_policy.h"
+  "actors/context/replica_context.h"
+  "actors/context/replica_policy.h"
+  "actors/context/settings.h"
+  "actors/context/shared_facts.h"
+  "actors/context/wall_clock.h"
   "actors/core/acceptor.h"
   "actors/core/backoff.h"
   "actors/core/candidacy.h"
@@ -432,6 +440,7 @@ set(troupe_headers
   "actors/core/sleep.h"
   "actors/core/space_policy.h"
   "actors/core/time_offset.h"
+  "actors/core/timekeeper.h"
   "actors/core/timing.h"
   "actors/core/versions.h"
   "actors/core/vote_order.h"
@@ -439,6 +448,7 @@ set(troupe_headers
   "actors/core/window.h"
   "actors/cow_map.h"
   "actors/edge/ask.h"
+  "actors/edge/callbacks.h"
   "actors/edge/edge.h"
   "actors/edge/exits.h"
   "actors/edge/extensions.h"
@@ -486,7 +496,6 @@ set(troupe_headers
   "actors/leader/replicator.h"
   "actors/leader/sleep_control.h"
   "actors/leader/snapshot_streamer.h"
-  "actors/leader/timekeeper.h"
   "actors/leader/work_bound.h"
   "actors/leader/write_spans.h"
   "actors/leader/write_times.h"
@@ -515,6 +524,7 @@ set(troupe_headers
   "actors/messages/membership_proto.h"
   "actors/messages/message_name.h"
   "actors/messages/messages.h"
+  "actors/messages/news_messages.h"
   "actors/messages/operations.h"
   "actors/messages/patience.h"
   "actors/messages/placement.h"
@@ -549,6 +559,7 @@ set(troupe_headers
   "actors/network/tls/certificates.h"
   "actors/network/tls/faults.h"
   "actors/network/tls/hello_guard.h"
+  "actors/network/tls/pem_files.h"
   "actors/network/tls/pinned_files.h"
   "actors/network/tls/tls.h"
   "actors/network/versions.h"
@@ -561,46 +572,49 @@ set(troupe_headers
   "actors/raft.h"
   "actors/remote.h"
   "actors/replicated.h"
-  "actors/replicated/types/actor_description.h"
   "actors/replicated/actor_format.h"
   "actors/replicated/actor_machine.h"
   "actors/replicated/actor_snapshot.h"
   "actors/replicated/effects/agenda.h"
   "actors/replicated/effects/call_courier.h"
   "actors/replicated/effects/call_table.h"
-  "actors/replicated/types/client.h"
   "actors/replicated/effects/client_agent.h"
   "actors/replicated/effects/client_table.h"
-  "actors/replicated/types/codec.h"
-  "actors/replicated/types/conversion.h"
   "actors/replicated/effects/courier.h"
-  "actors/replicated/sessions/deduplicator.h"
-  "actors/replicated/types/describe.h"
+  "actors/replicated/effects/couriers.h"
+  "actors/replicated/effects/delivery_loop.h"
   "actors/replicated/effects/effects.h"
-  "actors/replicated/types/entries.h"
-  "actors/replicated/sessions/front.h"
+  "actors/replicated/effects/output_courier.h"
   "actors/replicated/handler.h"
-  "actors/replicated/types/object_style.h"
-  "actors/replicated/types/own_entries.h"
-  "actors/replicated/types/program_types.h"
   "actors/replicated/protobuf.h"
-  "actors/replicated/types/reader.h"
+  "actors/replicated/sessions/deduplicator.h"
+  "actors/replicated/sessions/front.h"
   "actors/replicated/sessions/repeat_log.h"
   "actors/replicated/sessions/reply_queue.h"
-  "actors/replicated/types/request_kind.h"
   "actors/replicated/sessions/request_queue.h"
   "actors/replicated/sessions/retry_queue.h"
-  "actors/replicated/sessions/round_wrapper.h"
+  "actors/replicated/sessions/retry_rules.h"
   "actors/replicated/sessions/round.h"
-  "actors/replicated/types/schema.h"
+  "actors/replicated/sessions/round_wrapper.h"
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
   "actors/replicated/sessions/snapshot_section.h"
-  "actors/replicated/effects/stall_report.h"
-  "actors/replicated/types/storable.h"
-  "actors/replicated/types/struct_options.h"
   "actors/replicated/typed_front.h"
   "actors/replicated/typed_state.h"
+  "actors/replicated/types/actor_description.h"
+  "actors/replicated/types/client.h"
+  "actors/replicated/types/codec.h"
+  "actors/replicated/types/conversion.h"
+  "actors/replicated/types/describe.h"
+  "actors/replicated/types/entries.h"
+  "actors/replicated/types/object_style.h"
+  "actors/replicated/types/own_entries.h"
+  "actors/replicated/types/program_types.h"
+  "actors/replicated/types/reader.h"
+  "actors/replicated/types/request_kind.h"
+  "actors/replicated/types/schema.h"
+  "actors/replicated/types/storable.h"
+  "actors/replicated/types/struct_options.h"
   "actors/replicated/types/writer.h"
   "actors/replicated_actor.h"
   "actors/restore.h"
@@ -734,6 +748,10 @@ set(troupe_headers
   "storage/snapshots/snapshot_file.h"
   "storage/snapshots/snapshot_store.h"
   "storage/try.h"
+  "testing/groups/other_groups.h"
+  "testing/groups/placement_plan.h"
+  "testing/kit/compared_machine.h"
+  "testing/kit/kit.h"
   "testing/simulator/admin.h"
   "testing/simulator/client.h"
   "testing/simulator/cluster.h"
@@ -741,8 +759,6 @@ set(troupe_headers
   "testing/simulator/earlier_cluster.h"
   "testing/simulator/faulty_link.h"
   "testing/simulator/group.h"
-  "testing/groups/other_groups.h"
-  "testing/groups/placement_plan.h"
   "testing/simulator/guests.h"
   "testing/simulator/host_site.h"
   "testing/simulator/impostor.h"
@@ -759,8 +775,6 @@ set(troupe_headers
   "testing/simulator/invariants/state_machine_safety.h"
   "testing/simulator/invariants/vote_never_falls.h"
   "testing/simulator/judge.h"
-  "testing/kit/compared_machine.h"
-  "testing/kit/kit.h"
   "testing/simulator/ledger.h"
   "testing/simulator/losses.h"
   "testing/simulator/mistakes.h"
@@ -786,6 +800,7 @@ set(troupe_moved_headers
   "actors/accepted_batches.h=actors/server/machine_feed.h"
   "actors/alarm.h=actors/messages/alarm.h"
   "actors/ask.h=actors/edge/ask.h"
+  "actors/board/wall_clock.h=actors/context/wall_clock.h"
   "actors/dialer.h=actors/network/dialer.h"
   "actors/edge.h=actors/edge/edge.h"
   "actors/end_after.h=actors/messages/end_after.h"

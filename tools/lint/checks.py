@@ -181,7 +181,7 @@ def lone_headers(texts: dict[str, str], older: set[str]) -> set[str]:
     return {path for path in texts if path.endswith('.h')} - older - seen
 
 
-_JOINED = re.compile(r'\bas_one\(\[(.*?)\]\)', re.DOTALL)
+_JOINED = re.compile(r'\bas_one\([^[]*\[(.*?)\]', re.DOTALL)
 
 
 def joined_names(texts: dict[str, str]) -> Iterator[tuple[str, int, str]]:

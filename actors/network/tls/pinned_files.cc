@@ -146,7 +146,8 @@ absl::StatusOr<std::unique_ptr<pinned_files::memory_file>> pinned_files::make_pl
   return absl::FailedPreconditionError("OpenSSL cannot generate a key of another algorithm");
 }
 
-// Compares contents and not times: a renewal fails handshakes, so a touched file must not cause one.
+// Compares contents and not times: a renewal fails handshakes, so a touched file must not cause
+// one.
 bool pinned_files::are_originals_unchanged() const {
   const auto is_like = [](const std::string& path, const memory_file& copy) {
     const auto content = read_pem_file(path);

@@ -24,7 +24,8 @@ std::vector<peer_actor> call_targets::servers_of(const std::string& name) const 
 }
 
 call_courier::call_courier(caf::actor_config& config, raft node, const actor_description* program)
-    : courier(config, std::move(node), *program, /*pause_between_polls=*/std::chrono::milliseconds(1),
+    : courier(config, std::move(node), *program,
+              /*pause_between_polls=*/std::chrono::milliseconds(1),
               /*pause_after_failure=*/std::chrono::milliseconds(50)) {}
 
 void call_courier::on_exit() {
@@ -79,10 +80,11 @@ void call_courier::send_calls(uint64_t identity, const std::string& target,
                                .types = types_of(calls),
                                .messages = calls};
   write_envelope(servers_.at(target).current(), target, own_request::kind::calls, content,
-        [this, target, calls = std::move(calls)](std::string_view result) {
-          send_responses(target, calls,
-                         value_in_result<types_envelope>(result).value_or(types_envelope()));
-        });
+                 [this, target, calls = std::move(calls)](std::string_view result) {
+                   send_responses(
+                       target, calls,
+                       value_in_result<types_envelope>(result).value_or(types_envelope()));
+                 });
 }
 
 void call_courier::send_responses(const std::string& target, const numbered_entries& calls,
@@ -108,7 +110,7 @@ void call_courier::send_responses(const std::string& target, const numbered_entr
   if (content.messages.empty()) return fail(target, why);
   content.types = types_of(content.messages);
   write_envelope(node_.server(), target, own_request::kind::responses, content,
-        [this, target](std::string_view) { finish(target); });
+                 [this, target](std::string_view) { finish(target); });
 }
 
 std::string call_courier::types_of(const numbered_entries& messages) const {

@@ -12,10 +12,10 @@
 #include <set>
 
 #include "actors/messages/alarm.h"
-#include "actors/replicated/types/actor_description.h"
 #include "actors/replicated/effects/client_table.h"
 #include "actors/replicated/effects/delivery_loop.h"
 #include "actors/replicated/sessions/server_rotation.h"
+#include "actors/replicated/types/actor_description.h"
 #include "caf/event_based_actor.hpp"
 
 namespace troupe {

@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "agenda.h"
 #include "../types/entries.h"
 #include "../types/struct_options.h"
+#include "agenda.h"
 
 namespace troupe {
 

@@ -86,10 +86,10 @@ void deduplicator::begin_round(const round_header& h, log_index at, frames& resu
   const auto decision = table_.admit(h, at);
   results.add(codec::encode(decision.verdict));
   round_ = {at,
-          h.count,
-          decision.is_new,
-          {},
-          decision.results ? decision.results->view() : frames_view()};
+            h.count,
+            decision.is_new,
+            {},
+            decision.results ? decision.results->view() : frames_view()};
   if (round_.is_new && round_.left == 0) table_.keep(at, {});
   const bool repeats = !round_.is_new && h.count > 0;
   if (repeats) repeats_.add(at.next(), at + h.count);

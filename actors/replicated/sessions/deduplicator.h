@@ -1,5 +1,5 @@
-// A machine around another one, which gets the commands of each round (round.h) at most once. Commands
-// outside a round pass through.
+// A machine around another one, which gets the commands of each round (round.h) at most once.
+// Commands outside a round pass through.
 //
 // The session table is in memory and in snapshots. If the inner machine keeps its state over a
 // restart, and is no session_storage, the log is replayed for the table alone up to where that

@@ -4,7 +4,8 @@
 //   callers ──request──► front ──propose, read──► server, or a peer_link to any member
 //
 // It gathers requests in rounds (request_queue.h), and sends each round until it is answered or its
-// deadline has passed. A round of writes is applied at most once (round.h), so repeating it does no harm.
+// deadline has passed. A round of writes is applied at most once (round.h), so repeating it does no
+// harm.
 #pragma once
 
 #include <algorithm>

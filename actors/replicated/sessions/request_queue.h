@@ -11,8 +11,8 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "actors/replicated/sessions/reply_queue.h"
-#include "actors/replicated/types/request_kind.h"
 #include "actors/replicated/sessions/retry_queue.h"
+#include "actors/replicated/types/request_kind.h"
 #include "caf/response_promise.hpp"
 
 namespace troupe {

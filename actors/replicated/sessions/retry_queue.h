@@ -1,6 +1,6 @@
 // The requests of one client on their way to the leader, oldest first. It decides which one is sent
-// next, and when another attempt follows an outcome that is not final (retry_rules.h). The front actor,
-// the Redis gateway and ctl use it.
+// next, and when another attempt follows an outcome that is not final (retry_rules.h). The front
+// actor, the Redis gateway and ctl use it.
 //
 // It has no actor, clock or I/O, and no bound on what it holds.
 #pragma once
@@ -54,7 +54,9 @@ class retry_queue {
     if (failure_ && terms_.tries_oldest_alone && (r != all_.begin() || has_in_flight()))
       return nullptr;
     // The session keeps the results of so many rounds only.
-    if (r->number_in_session != 0 && r->number_in_session - oldest_round() >= session_table::max_rounds) return nullptr;
+    if (r->number_in_session != 0 &&
+        r->number_in_session - oldest_round() >= session_table::max_rounds)
+      return nullptr;
     return &*r;
   }
 
@@ -70,7 +72,8 @@ class retry_queue {
   std::string header_for(Request& r, uint32_t count) {
     r.count = count;
     if (!r.since) r.since = seen_;
-    return header_entry({terms_.session, r.number_in_session, oldest_round(), r.since->value, count});
+    return header_entry(
+        {terms_.session, r.number_in_session, oldest_round(), r.since->value, count});
   }
 
   // An attempt without an answer counts as `outcome_unknown`. Returns the part of `o.results` that

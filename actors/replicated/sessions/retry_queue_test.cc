@@ -255,7 +255,8 @@ void answer_attempt(retry_queue<>& queue, round_status status, instant now) {
 }
 
 TEST(retry_queue_test, an_expired_session_is_opened_anew_only_for_a_round_that_was_never_applied) {
-  retry_queue<> fresh({.session = 7, .longest_pause = 50ms}), uncertain({.session = 7, .longest_pause = 50ms});
+  retry_queue<> fresh({.session = 7, .longest_pause = 50ms}),
+      uncertain({.session = 7, .longest_pause = 50ms});
   fresh.add(retry_kind::round, start + 5s);
   answer_attempt(fresh, round_status::expired, start);
   EXPECT_FALSE(fresh.oldest().is_finished());

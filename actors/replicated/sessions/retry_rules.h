@@ -15,7 +15,7 @@ namespace troupe {
 
 enum class retry_kind : uint8_t {
   read,
-  round,               // of the queue's session (round.h): applied once, and after the rounds before it
+  round,  // of the queue's session (round.h): applied once, and after the rounds before it
   idempotent_write,  // the machine itself ignores a repetition
   plain_write,       // repeated only if neither it nor a later write can have taken effect
   once,              // any outcome is final

@@ -33,7 +33,9 @@ struct round_verdict {
   uint64_t index = 0;  // of the header that applied the round
 };
 
-auto inspect(auto& f, round_header& h) { return f(h.session, h.number, h.oldest, h.since, h.count); }
+auto inspect(auto& f, round_header& h) {
+  return f(h.session, h.number, h.oldest, h.since, h.count);
+}
 auto inspect(auto& f, round_verdict& v) { return f(v.status, v.index); }
 
 inline constexpr std::string_view round_magic = "\xff\xfeTROUPE-RUN1";

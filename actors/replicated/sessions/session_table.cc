@@ -54,7 +54,8 @@ session_table::decision session_table::decide(session& s, const round_header& h,
   const auto age = s.last - h.number;
   const auto kept =
       age < s.rounds.size() ? results_.find(s.rounds[s.rounds.size() - 1 - age]) : results_.end();
-  if (kept == results_.end() || kept->second.size() != h.count) return {{round_status::results_lost}};
+  if (kept == results_.end() || kept->second.size() != h.count)
+    return {{round_status::results_lost}};
   return {{round_status::applied, kept->first}, /*is_new=*/false, &kept->second};
 }
 

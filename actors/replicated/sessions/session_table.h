@@ -30,7 +30,8 @@ class session_table {
     std::optional<uint64_t> evicted = {};  // a session
   };
   decision admit(const round_header& h, log_index at);
-  // Whether admit() would apply the round. `last` has the newest rounds that were foreseen so before.
+  // Whether admit() would apply the round. `last` has the newest rounds that were foreseen so
+  // before.
   bool foresee(const round_header& h, std::map<uint64_t, uint64_t>& last) const;
   void keep(log_index header_at, frames results);
 
@@ -46,8 +47,8 @@ class session_table {
 
  private:
   struct session {
-    uint64_t used_at = 0;       // log index
-    uint64_t last = 0;          // the number of its newest round
+    uint64_t used_at = 0;         // log index
+    uint64_t last = 0;            // the number of its newest round
     std::deque<uint64_t> rounds;  // log indexes of the rounds up to `last` that it may repeat
 
     friend auto inspect(auto& f, session& s) { return f(s.used_at, s.last, s.rounds); }

@@ -102,7 +102,8 @@ void report_backup(const choices& chosen, const std::string& file, log_index las
   const bool piped = file == standard_stream;
   nlohmann::ordered_json fields{{"snapshot_index", last.value}, {"bytes", size}};
   if (chosen.stale) fields["stale"] = true;
-  const auto text = chosen.json ? fields.dump() + "\n"
+  const auto text = chosen.json
+                        ? fields.dump() + "\n"
                         : absl::StrCat(piped ? "the backup" : file, " has the state up to entry ",
                                        last.value, ", ", size, " bytes\n");
   if (piped)

@@ -59,7 +59,8 @@ absl::StatusOr<kv::rdb::extensions> read_with_progress(const char* what, std::st
 std::string summary(const choices& chosen, uint64_t keys, uint64_t expired,
                     const kv::rdb::extensions& skipped) {
   nlohmann::ordered_json fields{{"keys", keys}, {"expired", expired}};
-  auto text = absl::StrCat("keys imported: ", keys, "; left out because they have expired: ", expired);
+  auto text =
+      absl::StrCat("keys imported: ", keys, "; left out because they have expired: ", expired);
   const auto add = [&](const char* field, const char* label, uint64_t count) {
     fields[field] = count;
     absl::StrAppend(&text, "; ", label, " skipped: ", count);

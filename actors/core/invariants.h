@@ -1,5 +1,5 @@
 // Rules for the protocol state of one node, checked at every step, in release builds too. The rules
-// for a whole cluster are in testing/simulator/invariants.
+// for a whole cluster are in testing/simulator/cluster/invariants.
 #pragma once
 
 #include "actors/core/vote_order.h"

@@ -5,7 +5,6 @@
 #include <deque>
 #include <filesystem>
 #include <fstream>
-#include <thread>
 
 #include "actors/compat/openssl.h"
 #include "actors/handle/raft_fixture.h"
@@ -176,10 +175,8 @@ TEST_F(middleman_test, a_program_survives_a_renewal_and_then_uses_the_new_certif
   };
   const auto is_served_in_time = [&](const tls_files& files) {
     const auto deadline = std::chrono::steady_clock::now() + 3 * patience;
-    while (std::chrono::steady_clock::now() < deadline) {
+    while (std::chrono::steady_clock::now() < deadline)
       if (is_served(files)) return true;
-      std::this_thread::sleep_for(std::chrono::milliseconds(100));
-    }
     return false;
   };
   const auto stem = testing::TempDir() + "/renewal-";

@@ -3,7 +3,7 @@
 #include "actors/exactly_once.h"
 #include "actors/replicated/actor_machine.h"
 #include "actors/replicated/typed_front.h"
-#include "testing/simulator/scenario.h"
+#include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
 

@@ -11,7 +11,7 @@
 #include "actors/raft.h"
 #include "actors/replicated/types/actor_description.h"
 #include "testing/redis/later.h"
-#include "testing/simulator/cluster.h"
+#include "testing/simulator/cluster/cluster.h"
 #include "testing/simulator/guests.h"
 
 namespace troupe::sim {

@@ -6,7 +6,7 @@
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated_actor.h"
 #include "testing/bank/actor_guests.h"
-#include "testing/simulator/scenario.h"
+#include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
 namespace banking {

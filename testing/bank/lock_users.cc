@@ -3,7 +3,7 @@
 #include <set>
 
 #include "testing/bank/actor_guests.h"
-#include "testing/simulator/scenario.h"
+#include "testing/simulator/cluster/scenario.h"
 #include "tools/examples/locks.h"
 
 namespace troupe::sim {

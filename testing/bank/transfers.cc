@@ -5,7 +5,7 @@
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "testing/bank/actor_guests.h"
-#include "testing/simulator/scenario.h"
+#include "testing/simulator/cluster/scenario.h"
 #include "tools/examples/branches.h"
 
 namespace troupe::sim {

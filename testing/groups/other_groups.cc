@@ -5,7 +5,7 @@
 
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
-#include "testing/simulator/client.h"
+#include "testing/simulator/cluster/client.h"
 
 namespace troupe::sim {
 namespace {

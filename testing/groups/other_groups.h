@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "testing/groups/placement_plan.h"
-#include "testing/simulator/scenario.h"
+#include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
 

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "testing/simulator/cluster.h"
-#include "testing/simulator/host_site.h"
+#include "testing/simulator/cluster/cluster.h"
+#include "testing/simulator/cluster/host_site.h"
 
 namespace troupe::sim {
 

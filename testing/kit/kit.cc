@@ -8,9 +8,9 @@
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "testing/kit/compared_machine.h"
-#include "testing/simulator/cluster.h"
+#include "testing/simulator/cluster/cluster.h"
+#include "testing/simulator/cluster/scenario.h"
 #include "testing/simulator/runner.h"
-#include "testing/simulator/scenario.h"
 
 namespace troupe::sim {
 namespace {

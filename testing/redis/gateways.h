@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "testing/redis/connections.h"
-#include "testing/simulator/cluster.h"
+#include "testing/simulator/cluster/cluster.h"
 #include "tools/kv/engine/invitations.h"
 #include "tools/kv/engine/message_feed.h"
 #include "tools/kv/engine/quotas.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "testing/redis/redis_client.h"
-#include "testing/simulator/judge.h"
+#include "testing/simulator/cluster/judge.h"
 
 namespace troupe::sim {
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "testing/redis/habit.h"
-#include "testing/simulator/oracle.h"
+#include "testing/simulator/cluster/oracle.h"
 
 namespace troupe::sim {
 

@@ -8,7 +8,7 @@
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "proto/ids.h"
-#include "testing/simulator/type_ids.h"
+#include "testing/simulator/cluster/type_ids.h"
 
 namespace troupe::sim {
 

@@ -11,7 +11,7 @@
 #include "testing/redis/queue.h"
 #include "testing/redis/twin.h"
 #include "testing/redis/variety.h"
-#include "testing/simulator/scenario.h"
+#include "testing/simulator/cluster/scenario.h"
 #include "tools/gateway/lua_runner.h"
 
 namespace troupe::sim {

@@ -1,8 +1,8 @@
 // Data directories that operators copy, roll back, lose or restore. A copy and its original never
 // both act as one member, and only a node's own cluster can stop it.
 #include "testing/scenes/members_scene.h"
-#include "testing/simulator/earlier_cluster.h"
-#include "testing/simulator/impostor.h"
+#include "testing/simulator/cluster/earlier_cluster.h"
+#include "testing/simulator/cluster/impostor.h"
 
 namespace troupe::sim {
 namespace {

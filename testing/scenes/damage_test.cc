@@ -1,7 +1,7 @@
 // Logs with corrupt bytes on the disk: the node drops what it cannot read, keeps its promises, and
 // repairs its log from other nodes. Scenario 66 for a whole cluster.
 #include "testing/scenes/members_scene.h"
-#include "testing/simulator/rot.h"
+#include "testing/simulator/cluster/rot.h"
 
 namespace troupe::sim {
 namespace {

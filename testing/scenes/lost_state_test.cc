@@ -1,7 +1,7 @@
 // Snapshots with corrupt bytes on the disk: the log continues from a snapshot, so the node fetches
 // another one for its machine.
 #include "testing/scenes/members_scene.h"
-#include "testing/simulator/impostor.h"
+#include "testing/simulator/cluster/impostor.h"
 
 namespace troupe::sim {
 namespace {

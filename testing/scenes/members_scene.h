@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "testing/scenes/stage.h"
-#include "testing/simulator/orders.h"
+#include "testing/simulator/cluster/orders.h"
 
 namespace troupe::sim {
 

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "caf/event_based_actor.hpp"
-#include "testing/simulator/client.h"
-#include "testing/simulator/cluster.h"
-#include "testing/simulator/judge.h"
+#include "testing/simulator/cluster/client.h"
+#include "testing/simulator/cluster/cluster.h"
+#include "testing/simulator/cluster/judge.h"
 
 namespace troupe::sim {
 

@@ -8,8 +8,8 @@
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/stateful_actor.hpp"
-#include "testing/simulator/cluster.h"
-#include "testing/simulator/type_ids.h"
+#include "testing/simulator/cluster/cluster.h"
+#include "testing/simulator/cluster/type_ids.h"
 
 namespace troupe::sim {
 struct write_tick {};

@@ -5,8 +5,8 @@
 #include <set>
 #include <vector>
 
-#include "testing/simulator/cluster.h"
-#include "testing/simulator/judge.h"
+#include "testing/simulator/cluster/cluster.h"
+#include "testing/simulator/cluster/judge.h"
 
 namespace troupe::sim {
 

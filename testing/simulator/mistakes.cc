@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "proto/trace.h"
-#include "testing/simulator/earlier_cluster.h"
+#include "testing/simulator/cluster/earlier_cluster.h"
 #include "testing/simulator/losses.h"
 
 namespace troupe::sim {

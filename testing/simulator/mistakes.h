@@ -15,8 +15,8 @@
 #include <map>
 #include <memory>
 
-#include "testing/simulator/impostor.h"
-#include "testing/simulator/scenario.h"
+#include "testing/simulator/cluster/impostor.h"
+#include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
 

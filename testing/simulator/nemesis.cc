@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "proto/trace.h"
+#include "testing/simulator/cluster/rot.h"
 #include "testing/simulator/losses.h"
-#include "testing/simulator/rot.h"
 
 namespace troupe::sim {
 namespace {

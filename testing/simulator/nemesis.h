@@ -3,8 +3,8 @@
 
 #include <vector>
 
+#include "testing/simulator/cluster/scenario.h"
 #include "testing/simulator/mistakes.h"
-#include "testing/simulator/scenario.h"
 
 namespace troupe::sim {
 

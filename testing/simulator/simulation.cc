@@ -7,8 +7,8 @@
 #include "caf/send.hpp"
 #include "proto/trace.h"
 #include "testing/groups/other_groups.h"
-#include "testing/simulator/admin.h"
-#include "testing/simulator/client.h"
+#include "testing/simulator/cluster/admin.h"
+#include "testing/simulator/cluster/client.h"
 #include "testing/simulator/losses.h"
 #include "testing/simulator/nemesis.h"
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <vector>
 
-#include "testing/simulator/cluster.h"
+#include "testing/simulator/cluster/cluster.h"
 #include "testing/stories/in_words.h"
 
 namespace troupe::sim::story {

@@ -7,7 +7,7 @@
 #include "actors/messages/membership_codec.h"
 #include "actors/messages/messages.h"
 #include "caf/error.hpp"
-#include "testing/simulator/ledger.h"
+#include "testing/simulator/cluster/ledger.h"
 
 namespace troupe::sim::story {
 namespace {

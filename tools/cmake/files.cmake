@@ -283,36 +283,36 @@ set(troupe_kit_units
     testing/groups/placement_plan.cc"
   "testing/kit/compared_machine.cc
     testing/kit/kit.cc"
-  "testing/simulator/admin.cc
-    testing/simulator/client.cc
-    testing/simulator/faulty_link.cc
-    testing/simulator/invariants/acked_is_durable.cc
-    testing/simulator/invariants/committed_immutable.cc
-    testing/simulator/invariants/elected_by_quorum.cc
-    testing/simulator/invariants/election_safety.cc
-    testing/simulator/invariants/leader_completeness.cc
-    testing/simulator/invariants/log_matching.cc
-    testing/simulator/invariants/log_within_vote.cc
-    testing/simulator/invariants/positions_in_order.cc
-    testing/simulator/invariants/state_machine_safety.cc
-    testing/simulator/invariants/vote_never_falls.cc
-    testing/simulator/judge.cc
-    testing/simulator/ledger.cc
-    testing/simulator/network.cc
-    testing/simulator/oracle.cc
-    testing/simulator/orders.cc
-    testing/simulator/rot.cc
-    testing/simulator/scheduler.cc
-    testing/simulator/watched_storage.cc
-    testing/simulator/world.cc"
-  "testing/simulator/cluster.cc
-    testing/simulator/earlier_cluster.cc
-    testing/simulator/host_site.cc
-    testing/simulator/impostor.cc
-    testing/simulator/node_site.cc
-    testing/simulator/replica.cc
-    testing/simulator/scenario.cc
-    testing/simulator/site.cc"
+  "testing/simulator/cluster/admin.cc
+    testing/simulator/cluster/client.cc
+    testing/simulator/cluster/faulty_link.cc
+    testing/simulator/cluster/invariants/acked_is_durable.cc
+    testing/simulator/cluster/invariants/committed_immutable.cc
+    testing/simulator/cluster/invariants/elected_by_quorum.cc
+    testing/simulator/cluster/invariants/election_safety.cc
+    testing/simulator/cluster/invariants/leader_completeness.cc
+    testing/simulator/cluster/invariants/log_matching.cc
+    testing/simulator/cluster/invariants/log_within_vote.cc
+    testing/simulator/cluster/invariants/positions_in_order.cc
+    testing/simulator/cluster/invariants/state_machine_safety.cc
+    testing/simulator/cluster/invariants/vote_never_falls.cc
+    testing/simulator/cluster/judge.cc
+    testing/simulator/cluster/ledger.cc
+    testing/simulator/cluster/network.cc
+    testing/simulator/cluster/oracle.cc
+    testing/simulator/cluster/orders.cc
+    testing/simulator/cluster/rot.cc
+    testing/simulator/cluster/scheduler.cc
+    testing/simulator/cluster/watched_storage.cc
+    testing/simulator/cluster/world.cc"
+  "testing/simulator/cluster/cluster.cc
+    testing/simulator/cluster/earlier_cluster.cc
+    testing/simulator/cluster/host_site.cc
+    testing/simulator/cluster/impostor.cc
+    testing/simulator/cluster/node_site.cc
+    testing/simulator/cluster/replica.cc
+    testing/simulator/cluster/scenario.cc
+    testing/simulator/cluster/site.cc"
   "testing/simulator/losses.cc
     testing/simulator/mistakes.cc
     testing/simulator/nemesis.cc
@@ -752,48 +752,48 @@ set(troupe_headers
   "testing/groups/placement_plan.h"
   "testing/kit/compared_machine.h"
   "testing/kit/kit.h"
-  "testing/simulator/admin.h"
-  "testing/simulator/client.h"
-  "testing/simulator/cluster.h"
-  "testing/simulator/dice.h"
-  "testing/simulator/earlier_cluster.h"
-  "testing/simulator/faulty_link.h"
-  "testing/simulator/group.h"
+  "testing/simulator/cluster/admin.h"
+  "testing/simulator/cluster/client.h"
+  "testing/simulator/cluster/cluster.h"
+  "testing/simulator/cluster/dice.h"
+  "testing/simulator/cluster/earlier_cluster.h"
+  "testing/simulator/cluster/faulty_link.h"
+  "testing/simulator/cluster/group.h"
+  "testing/simulator/cluster/host_site.h"
+  "testing/simulator/cluster/impostor.h"
+  "testing/simulator/cluster/inside.h"
+  "testing/simulator/cluster/invariants/acked_is_durable.h"
+  "testing/simulator/cluster/invariants/committed_immutable.h"
+  "testing/simulator/cluster/invariants/elected_by_quorum.h"
+  "testing/simulator/cluster/invariants/election_safety.h"
+  "testing/simulator/cluster/invariants/invariant.h"
+  "testing/simulator/cluster/invariants/leader_completeness.h"
+  "testing/simulator/cluster/invariants/log_matching.h"
+  "testing/simulator/cluster/invariants/log_within_vote.h"
+  "testing/simulator/cluster/invariants/positions_in_order.h"
+  "testing/simulator/cluster/invariants/state_machine_safety.h"
+  "testing/simulator/cluster/invariants/vote_never_falls.h"
+  "testing/simulator/cluster/judge.h"
+  "testing/simulator/cluster/ledger.h"
+  "testing/simulator/cluster/network.h"
+  "testing/simulator/cluster/node_site.h"
+  "testing/simulator/cluster/oracle.h"
+  "testing/simulator/cluster/orders.h"
+  "testing/simulator/cluster/replica.h"
+  "testing/simulator/cluster/rot.h"
+  "testing/simulator/cluster/scenario.h"
+  "testing/simulator/cluster/scheduler.h"
+  "testing/simulator/cluster/site.h"
+  "testing/simulator/cluster/type_ids.h"
+  "testing/simulator/cluster/watched_groups.h"
+  "testing/simulator/cluster/watched_storage.h"
+  "testing/simulator/cluster/world.h"
   "testing/simulator/guests.h"
-  "testing/simulator/host_site.h"
-  "testing/simulator/impostor.h"
-  "testing/simulator/inside.h"
-  "testing/simulator/invariants/acked_is_durable.h"
-  "testing/simulator/invariants/committed_immutable.h"
-  "testing/simulator/invariants/elected_by_quorum.h"
-  "testing/simulator/invariants/election_safety.h"
-  "testing/simulator/invariants/invariant.h"
-  "testing/simulator/invariants/leader_completeness.h"
-  "testing/simulator/invariants/log_matching.h"
-  "testing/simulator/invariants/log_within_vote.h"
-  "testing/simulator/invariants/positions_in_order.h"
-  "testing/simulator/invariants/state_machine_safety.h"
-  "testing/simulator/invariants/vote_never_falls.h"
-  "testing/simulator/judge.h"
-  "testing/simulator/ledger.h"
   "testing/simulator/losses.h"
   "testing/simulator/mistakes.h"
   "testing/simulator/nemesis.h"
-  "testing/simulator/network.h"
-  "testing/simulator/node_site.h"
-  "testing/simulator/oracle.h"
-  "testing/simulator/orders.h"
-  "testing/simulator/replica.h"
-  "testing/simulator/rot.h"
   "testing/simulator/runner.h"
-  "testing/simulator/scenario.h"
-  "testing/simulator/scheduler.h"
   "testing/simulator/simulation.h"
-  "testing/simulator/site.h"
-  "testing/simulator/type_ids.h"
-  "testing/simulator/watched_groups.h"
-  "testing/simulator/watched_storage.h"
-  "testing/simulator/world.h"
   "tools/package/built_with.h"
 )
 set(troupe_moved_headers

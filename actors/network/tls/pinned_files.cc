@@ -34,9 +34,9 @@ absl::StatusOr<std::string> read_pem_file(const std::string& path) {
   return content;
 }
 
-std::unique_ptr<SSL_CTX, decltype(&::SSL_CTX_free)> empty_context() {
-  return {::SSL_CTX_new(::TLS_method()), ::SSL_CTX_free};
-}
+using owned_context = std::unique_ptr<SSL_CTX, void (*)(SSL_CTX*)>;
+
+owned_context empty_context() { return {::SSL_CTX_new(::TLS_method()), ::SSL_CTX_free}; }
 
 // Whether CAF can load these files. It does not check that the key belongs to the certificate.
 bool loads_beside(const std::string& key, const std::string& certificate) {

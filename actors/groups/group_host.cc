@@ -18,7 +18,8 @@
 
 namespace troupe {
 
-// It holds neither context nor storage, which end with the host's actors.
+// The state that all copies of a group_host share. It holds the context and the storage only
+// weakly, so that both are released when the host's actors exit.
 struct group_host::shared {
   ~shared() { stop(); }
 
@@ -91,11 +92,11 @@ duration time_until(instant deadline) {
   return std::max<duration>(deadline - std::chrono::steady_clock::now(), duration());
 }
 
-// Reads what the storage knows, and starts the replicas.
+// Loads the catalog of groups and the known hosts from the storage, and starts the replicas.
 absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_given, instant now,
                                  host_context& host, replica_set& replicas) {
   TROUPE_TRY_LET(const auto catalog, replicas.load());
-  // The time is mixed in, since a program may give each of its starts the same seed.
+  // The incarnation depends on the time too, since a program may use the same seed at each start.
   const auto time = o.clock.value_or(wall_clock(now))(now);
   const auto incarnation = std::mt19937_64(o.seed + time.value)() | 1;
   TROUPE_TRY_LET(
@@ -116,8 +117,12 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   if (!is_cluster_given) o.cluster[o.id] = o.address;
   const auto host = context_for(system, o);
   auto p = std::make_shared<group_host::shared>();
-  p->system = &system, p->id = o.id, p->config = config_of(o);
-  p->context = host, p->storage = o.storage, p->request_timeout = o.request_timeout;
+  p->system = &system;
+  p->id = o.id;
+  p->config = config_of(o);
+  p->context = host;
+  p->storage = o.storage;
+  p->request_timeout = o.request_timeout;
   p->router = router::make(system);
   p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
@@ -145,7 +150,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
       exits({root, caf::actor_cast<caf::actor>(host->coordinator),
              caf::actor_cast<caf::actor>(journal), caf::actor_cast<caf::actor>(checkpoints)});
   TROUPE_TRY(loaded.status());
-  // The router has dropped the news of pulses so far.
+  // Until it was opened, the router dropped the coordinator's reports of changed catalogs. So tell
+  // the registry that the catalog of any host may have changed.
   caf::anon_send(p->router, catalog_news(node_id()));
   return group_host(std::move(p));
 }
@@ -158,7 +164,9 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
     return absl::InvalidArgumentError("join: a new host gets cluster and address instead");
   TROUPE_TRY_LET(auto place, place_of(options));
   group_host_options o{options.node};
-  o.id = node_id(options.id), o.address = place.address, o.cluster = std::move(place.cluster);
+  o.id = node_id(options.id);
+  o.address = place.address;
+  o.cluster = std::move(place.cluster);
   o.kinds = std::move(kinds);
   o.budgets = options.budgets;
   o.request_timeout = options.request_timeout;
@@ -224,7 +232,8 @@ std::function<std::vector<peer_actor>()> group_host::servers_of(const std::strin
 
 // -- groups ---------------------------------------------------------------------------------------
 
-// A new link needs a moment to connect, so it is held for the next attempt.
+// Sends an admin request to a host and waits for the reply. A new link needs a moment to connect,
+// so `held` keeps the link alive for the next attempt.
 admin_reply group_host::shared::call(node_id host, const std::string& address,
                                      admin_request request,
                                      std::vector<host_links::link_ptr>& held) const {
@@ -251,8 +260,9 @@ absl::Status group_host::shared::administer(
   return change(admin);
 }
 
-// Whether this host's own record is proof enough. At a restart, other hosts may be down, and those
-// that are up may know that the group was removed meanwhile.
+// Whether this host's own record proves that the group exists, so that create() need not reach
+// other hosts, which may be down at a restart. Hosts that are up may know that the group was
+// removed meanwhile, so this first waits until they have been asked.
 bool group_host::shared::has_group(const std::string& name, const std::string& kind,
                                    instant deadline) const {
   if (!replicas->find(name)) return false;

@@ -1,4 +1,4 @@
-// Snapshots out of a node and into it, through its handle.
+// The methods of the `raft` handle that read a snapshot from a node and install one at a node.
 #include "actors/edge/ask.h"
 #include "actors/raft.h"
 #include "storage/try.h"
@@ -56,7 +56,8 @@ absl::StatusOr<snapshot_stream> raft::get_snapshot(duration deadline) {
       own.founding);
 }
 
-// The empty piece at the end asks for the installation.
+// Sends the snapshot piece by piece. A final empty piece asks the node to verify and install it, so
+// that request may get a longer deadline.
 absl::Status raft::install_snapshot(snapshot_stream from, duration deadline) {
   from.rewind();
   const auto time_to_verify = core::time_to_install(config().timing, from.name().size);

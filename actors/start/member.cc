@@ -41,7 +41,7 @@ absl::StatusOr<std::map<node_id, std::string>> cluster_of(const member_options& 
   return members.ok() ? members : invalid("cluster", members.status().message());
 }
 
-// All but storage and machine.
+// Checks the options and turns them into a setup. The caller adds the storage and the machine.
 absl::StatusOr<member_setup> setup_of(const member_options& m) {
   member_setup o{{m.node}};
   o.id = node_id(m.id);
@@ -63,7 +63,8 @@ absl::StatusOr<member_setup> setup_of(const member_options& m) {
   return o;
 }
 
-// Without another member to ask, the node waits for `ctl init`.
+// Returns nothing if the node does not join, or has no other member to ask. In the second case the
+// node waits for `ctl init`.
 std::optional<join_options> join_options_of(const member_setup& o) {
   if (!o.joins()) return std::nullopt;
   join_options j{o.id, o.address, o.storage->incarnation(), o.voter, {}, o.join};
@@ -80,7 +81,8 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   return j;
 }
 
-// A program that starts two members with the same options finds the directory locked by itself.
+// Opens the log. If the directory is locked, the error gives advice: a program that starts two
+// members with the same options holds that lock itself.
 absl::StatusOr<std::shared_ptr<storage::log_storage>> open_log(const node_options& o) {
   auto log = storage::open_on_disk(o.data_dir, o.id);
   if (log.ok() ||
@@ -193,7 +195,10 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
   auto ready = setup.on_started ? setup.on_started(node) : absl::OkStatus();
   if (ready.ok())
     ready = publish(node, system, setup.listen, setup.security, setup.network).status();
-  if (!ready.ok()) return node.shutdown(std::chrono::seconds(10)), ready;
+  if (!ready.ok()) {
+    node.shutdown(std::chrono::seconds(10));
+    return ready;
+  }
   if (!joining) return node;
   joining->server = node.server();
   joining->connect = std::bind_front(o.resolve, node.server(), node_id());

@@ -1,5 +1,5 @@
-// Others who use the cluster of a simulation besides its own clients. They have a machine of their
-// own, which lives in that of the simulation (ledger.h), and judge the answers that they get.
+// Guests use the cluster of a simulation beside the simulation's own clients. They have their own
+// state machine, which runs inside the ledger (ledger.h), and they check the answers that they get.
 #pragma once
 
 #include <cstdint>
@@ -27,26 +27,26 @@ class guests {
     judge& observer;
     dice& chance;
     const bool& calm;     // all faults have ended
-    const bool& stopped;  // begin nothing more
+    const bool& stopped;  // the guests must start no more requests
   };
 
   virtual ~guests() = default;
 
-  // Adds what they need to CAF.
+  // Adds what the guests need to the config of the actor system.
   virtual void prepare(caf::actor_system_config&) {}
-  // Changes the scenario to what they need; at least the nodes get their machine.
+  // Adapts the scenario to the guests. It must at least give the nodes the guests' state machine.
   virtual void adapt(scenario& plan, dice chance) = 0;
-  // The nodes have been started.
+  // Starts the guests' work. Called after the nodes have been started.
   virtual void begin(const surroundings& where) = 0;
-  // Whether all that they do has worked since all is calm.
+  // Whether each kind of work that the guests do has succeeded since the faults ended.
   virtual bool served() const = 0;
-  // Whether nothing of theirs is under way, and all members have the same of it.
+  // Whether no request of the guests is under way, and all members have the same guest state.
   virtual bool at_rest() const = 0;
-  // Called then. What is wrong with the state is told to the judge.
+  // Checks the guest state and reports errors to the judge. Called once at_rest() is true.
   virtual void inspect() = 0;
-  // The nodes end next.
+  // Called just before the nodes are stopped.
   virtual void leave() = 0;
-  // How many answers they got.
+  // How many answers the guests have received.
   virtual uint64_t answers() const = 0;
 };
 

@@ -10,7 +10,8 @@
 namespace troupe::sim {
 namespace {
 
-// Whether each other node that has a log has a membership with this property, for good.
+// Whether the newest membership of each other node that has a log is durable, is committed, and has
+// this property.
 bool all_others_know(const world& w, node_id id, const auto& property) {
   return std::ranges::all_of(w.disks, [&](const auto& other) {
     const auto& [who, disk] = other;
@@ -45,11 +46,15 @@ void mistakes::make_one() {
   const auto kind = chance_.below(16);
   if (kind == 0 && chance_.chance(0.3)) return restore(id);
   if (kind == 1) return wipe_founder();
-  if (kind == 3) return chance_.chance(0.3) ? start_earlier_directory(id) : give_earlier_backup(id);
+  if (kind == 3) {
+    if (chance_.chance(0.3)) return start_earlier_directory(id);
+    return give_earlier_backup(id);
+  }
   const auto old = copies_.find(id);
   if (old == copies_.end() || kind == 2) return take_copy(id);
   if (!is_known_as_old(id, old->second)) return;
-  // A rollback is possible far less often than a clone, which would use the copy up.
+  // A rollback is possible far less often than a clone, and either uses up the copy. So clones are
+  // made rare wherever operators allow rollbacks.
   const bool in_place = may_replace(id);
   if (in_place || scenario_.operators == 0 || chance_.chance(0.05)) start_copy(id, in_place);
 }
@@ -64,7 +69,8 @@ void mistakes::take_copy(node_id id) {
     copies_[id] = {std::move(files), disk.incarnation, *last, members};
 }
 
-// The copy needs the votes of others, and all of them know an entry that it lacks.
+// Whether the cluster can detect that the copy is outdated: the copy needs the votes of other
+// nodes, and all of them know that the member has acknowledged an entry that the copy lacks.
 bool mistakes::is_known_as_old(node_id id, const copy& c) const {
   const auto alone = [id](node_id voter) { return voter == id; };
   const auto registered = [](const auto& member) { return member.second.incarnation != 0; };
@@ -75,7 +81,8 @@ bool mistakes::is_known_as_old(node_id id, const copy& c) const {
          });
 }
 
-// The member's own directory is lost then, and an operator must add the node again.
+// Whether an impostor may take the member's place. That destroys the member's own directory, so the
+// cluster must survive the loss, and an operator must add the node again.
 bool mistakes::may_replace(node_id id) const {
   const auto incarnation = judge_.seen().disks.at(id).incarnation;
   const auto knows = [&](const core::membership& m) { return m.incarnation_of(id) == incarnation; };
@@ -83,7 +90,8 @@ bool mistakes::may_replace(node_id id) const {
          all_others_know(judge_.seen(), id, knows) && can_lose(cluster_, judge_.seen(), id);
 }
 
-// A snapshot is kept before the log starts again behind it.
+// The last index that the copy holds. A node stores a snapshot before it resets its log to the
+// snapshot's end, so the snapshot may be ahead of the log.
 log_index mistakes::end_of(node_id id, const copy& c) const {
   const auto snapshot =
       storage::newest_by_name(*c.files, storage::snapshots_of(cluster_.storage_options(id).dir));
@@ -134,7 +142,7 @@ void mistakes::start_earlier_directory(node_id id) {
   if (start_other_cluster(id, "an earlier cluster", prepare)) ++counts_.earlier_clusters;
 }
 
-// The invariants break if the node installs it.
+// The node must refuse this backup of another cluster: installing it breaks the invariants.
 void mistakes::give_earlier_backup(node_id id) {
   const auto* replica = cluster_.replica_of(cluster_.main(), id);
   if (replica == nullptr || !replica->metrics().founding) return;
@@ -145,7 +153,10 @@ void mistakes::give_earlier_backup(node_id id) {
 
 bool mistakes::start(const impostor::options& o, log_index last, bool is_separate) {
   auto started = impostor::start(cluster_, o);
-  if (!started.ok()) return judge_.complain(started.status().ToString()), false;
+  if (!started.ok()) {
+    judge_.complain(started.status().ToString());
+    return false;
+  }
   impostor_ = *std::move(started);
   id_ = o.id;
   last_ = last;

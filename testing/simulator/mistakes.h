@@ -8,7 +8,8 @@
 //   backup, given to a member, is a mistake without an impostor.
 //
 // Only what the cluster can detect happens here. tools/docs/membership.md says what it cannot.
-// That is known of the main group alone, so an impostor of a host runs no other.
+// The simulation works out what is detectable for the main group only, so the impostor of a host
+// runs no other group.
 #pragma once
 
 #include <functional>
@@ -33,7 +34,8 @@ class mistakes {
   void make_one();
   // Call it after every step.
   void observe();
-  // Operators stop the impostor. Without operators it is a clone, which must stop by itself.
+  // Stops the impostor if the scenario has operators. Without operators the impostor is a clone,
+  // which must stop by itself.
   void stop();
   bool impostor_runs() const { return impostor_ != nullptr; }
   const counts& count() const { return counts_; }
@@ -66,10 +68,11 @@ class mistakes {
   std::map<node_id, copy> copies_;
   std::unique_ptr<impostor> impostor_;
   node_id id_;
-  log_index last_;            // of the impostor's log at its start
-  bool is_separate_ = false;  // it is a cluster of its own, which nothing may stop
-  // A request from before a start was registered may still be on its way. It cannot tell a copy
-  // that it is old, and may give it the entry that it lacks.
+  log_index last_;            // the end of the impostor's log at its start
+  bool is_separate_ = false;  // the impostor is a cluster of its own, and must keep running
+  // A request that was sent before a node's start was registered in the membership may still be in
+  // the network. Such a request cannot tell a copy that it is outdated, and may give the copy the
+  // entry that it lacks. So a rollback that starts this early may go undetected (`may_pass_`).
   log_index members_at_;
   instant older_requests_until_;
   bool may_pass_ = false;

@@ -9,7 +9,7 @@
 namespace troupe::sim {
 namespace {
 
-constexpr core::founding_id earlier_founding(2);  // those of leaders are odd
+constexpr core::founding_id earlier_founding(2);  // leaders draw only odd founding ids
 constexpr uint64_t earlier_incarnations = uint64_t{1} << 41;
 
 batch_ptr first_batch_of(const group& g) {

@@ -1,5 +1,6 @@
-// What an earlier cluster at the same addresses has left. It had the same first membership, and so
-// the same cluster id, but another founding id and other data directories.
+// Makes the directories and backups that an earlier cluster at the same addresses has left behind.
+// That cluster had the same first membership, and so the same cluster id, but another founding id
+// and other data directories.
 #pragma once
 
 #include "testing/simulator/cluster/cluster.h"
@@ -9,8 +10,8 @@ namespace troupe::sim {
 // Turns a copy of a member's directory into that of the same member in the earlier cluster.
 absl::Status make_earlier_directory(const cluster& c, node_id id, storage::memory_env& files);
 
-// Does what raft::install_snapshot does with the earlier cluster's backup, at a node that runs. The
-// backup ends some entries behind the node's log, and has the same leader.
+// Sends the earlier cluster's backup to a running node, as raft::install_snapshot does. The backup
+// ends some entries after the node's last entry, and has the same leader as that entry.
 void install_earlier_backup(cluster& c, node_id id, bool stream_has_founding);
 
 }  // namespace troupe::sim

@@ -1,5 +1,5 @@
-// One Raft group of a simulation, with its judge and oracle. Plain nodes are one group. A name that
-// is used again is another group.
+// One Raft group of a simulation, with its judge and oracle. A cluster of plain nodes is one group.
+// A group that reuses the name of a removed group is a separate object, with a later generation.
 #pragma once
 
 #include <cstdint>
@@ -15,18 +15,19 @@
 namespace troupe::sim {
 
 class group {
-  // Declared before the references to them.
+  // Declared first, because `rules` and `truth` may refer to them. Null for the main group.
   std::unique_ptr<judge> own_rules_;
   std::unique_ptr<oracle> own_truth_;
 
  public:
-  // Commands of an earlier generation may arrive late, so each has numbers of its own.
+  // Commands of an earlier generation may arrive late, so each generation has its own range of
+  // command numbers.
   static constexpr uint64_t commands_per_generation = 100'000;
 
-  // The group that a cluster is made with. Plain nodes have no name for it.
+  // The main group, with which a cluster starts. Its name is empty in a cluster of plain nodes.
   group(std::string called, core::membership founders, judge& observer, oracle& history)
       : name(std::move(called)), first(std::move(founders)), rules(observer), truth(history) {}
-  // A further group of hosts.
+  // An additional group in a cluster of hosts. It has its own judge and oracle.
   group(std::string called, uint64_t number, core::membership founders, core::vote_mode mode,
         size_t hosts)
       : own_rules_(std::make_unique<judge>(mode, hosts, founders, /*harm_only=*/false)),

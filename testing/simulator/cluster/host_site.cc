@@ -11,7 +11,7 @@ namespace troupe::sim {
 
 // -- the process ----------------------------------------------------------------------------------
 
-// Its `cluster` has the first addresses, however the hosts have moved since.
+// The option `cluster` lists the hosts' original addresses, even if hosts have moved since.
 group_host_options host_site::host_options_at(const endpoint& at) {
   const auto node = options_at(at);
   group_host_options o{static_cast<const node_config&>(node)};
@@ -40,7 +40,8 @@ absl::Status host_site::launch() {
   return absl::OkStatus();
 }
 
-// The host calls a kind's functions right after on_opened, so the last replica is theirs.
+// The host calls a kind's functions right after on_opened(), so last_replica() is the replica that
+// they are called for.
 group_kind host_site::kind_named(const char* name) {
   const auto make = [this](const std::string& group) {
     return make_machine(*last_replica(id_of_group(group)));
@@ -51,7 +52,8 @@ group_kind host_site::kind_named(const char* name) {
   return {name, make, on_start};
 }
 
-// On the real disk, the actors that are left would close the journal in good order.
+// The remaining actors would close the journal cleanly, which a killed process cannot do. So they
+// are left with an abandoned disk, on which every call fails.
 void host_site::stop() {
   if (handle_) handle_->stop();
   handle_.reset();
@@ -63,14 +65,14 @@ void host_site::stop() {
 
 bool host_site::after_step(caf::actor_id ran, std::string_view name) {
   if (name == "journal_writer") set_disk_actor(ran);
-  // A log store may begin with a reset behind its snapshot, which it would repeat after a crash.
-  // The judge counts that as a write, so it is committed at once.
+  // A new log store may first reset its log to the end of its snapshot, and would repeat that after
+  // a crash. The judge counts the reset as a write, so the journal is committed at once.
   if (name == "log_store" && log_stores_.insert(ran).second)
     if (const auto storage = storage_.lock()) on_committed(storage->commit());
   return !has_failed_;
 }
 
-// The journal syncs when nothing else waits in its mailbox.
+// The journal writer syncs when told to, or at a commit or probe if no other message is waiting.
 bool host_site::syncs_next(caf::scheduled_actor& disk_actor) const {
   const auto* next = disk_actor.peek_at_next_mailbox_element();
   if (next == nullptr) return false;
@@ -141,7 +143,8 @@ absl::StatusOr<std::shared_ptr<storage::group_storage>> host_site::open_storage(
   return std::make_shared<watched_groups>(std::move(real), std::move(on));
 }
 
-// For its group, a replica that has ended is a node whose disk is lost.
+// Called when a catalog record is durable. To the group's judge, a replica whose record is no
+// longer LIVE is a node that has lost its disk.
 void host_site::on_recorded(std::string_view bytes) {
   proto::Group record;
   if (!record.ParseFromString(std::string(bytes))) return;

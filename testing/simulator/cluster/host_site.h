@@ -25,10 +25,10 @@ class host_site final : public site {
 
   std::string dir_of(const group& g) const override { return dir() + "/groups/" + g.name; }
   std::shared_ptr<storage::memory_env> copy_disk() override;
-  // Once between two starts, so that each block of the journal keeps an intact copy.
+  // Corrupts the journal at most once between two starts, so that each block keeps an intact copy.
   bool rot_shared_files(bool is_unreadable) override;
 
-  // The last durable one; null if there is none.
+  // The group's last durable catalog record on this host; null if there is none.
   const proto::Group* record_of(const std::string& name) const;
   // Sends what group_admin sends, but not over the network. No effect while the host is down.
   void order(admin_command command, group_id group = {});
@@ -36,7 +36,8 @@ class host_site final : public site {
   // Like a plain node, each host has a replica of the main group, a member or not.
   void order_main_replica();
 
-  // All options but storage and kinds, for a process with its id at `at`.
+  // The options for a process with this site's id at the endpoint `at`. The caller adds the storage
+  // and the kinds.
   group_host_options host_options_at(const endpoint& at);
   storage::group_storage_options storage_options();
 
@@ -55,17 +56,18 @@ class host_site final : public site {
 
   std::optional<group_host> handle_;
   std::weak_ptr<storage::group_storage> storage_;
-  // Copies of the disk, on which the actors of ended processes fail, while they hold their storage.
+  // The abandoned disks of ended processes. Each is kept while actors still hold the storage on it.
   std::vector<std::pair<std::weak_ptr<const void>, std::unique_ptr<storage::memory_env>>> ended_;
   std::set<caf::actor_id> log_stores_;
-  // Also of replicas that have failed: the journal still commits and acknowledges their writes.
+  // The logs by group name. Those of failed replicas are kept too, because the journal still
+  // commits and acknowledges their writes.
   std::map<std::string, std::shared_ptr<watched_storage>> logs_;
   bool has_failed_ = false, is_rotten_ = false;
   std::map<std::string, proto::Group> records_;
-  std::map<std::string, group*> directories_;  // whose data each has
+  std::map<std::string, group*> directories_;  // by name: the group whose data the directory holds
 };
 
-// The order that starts a replica of `g`. Without `first` it joins.
+// The request that starts a replica of `g`. If `first` is empty, the replica joins the group.
 proto::HostRequest start_order(const group& g, const core::membership& first);
 
 }  // namespace troupe::sim

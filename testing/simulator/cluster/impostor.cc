@@ -10,7 +10,8 @@
 namespace troupe::sim {
 namespace {
 
-// Actors use it for some steps after their process has ended.
+// Keeps the disk alive together with the storage on it, because actors still use the storage for
+// some steps after their process has ended.
 struct open_directory {
   std::shared_ptr<storage::memory_env> files;
   std::unique_ptr<storage::durable_storage> log;
@@ -65,7 +66,10 @@ absl::Status impostor::start_as_host(cluster& c, const options& o, const endpoin
 impostor::~impostor() {
   if (!host_ && !handle_) return;
   net_.leave(place_);
-  host_ ? host_->stop() : caf::anon_send_exit(handle_->server(), caf::exit_reason::kill);
+  if (host_)
+    host_->stop();
+  else
+    caf::anon_send_exit(handle_->server(), caf::exit_reason::kill);
 }
 
 std::string impostor::failure() const {

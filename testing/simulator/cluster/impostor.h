@@ -21,10 +21,10 @@ class impostor {
     node_id id;
     std::shared_ptr<storage::memory_env> files;
     node_id place;             // in the network: `id` while that node is down, or elsewhere(id)
-    core::membership genesis;  // as its flags say
+    core::membership genesis;  // the first membership that the process is started with
   };
 
-  // The error is that of the storage, or of start_node.
+  // Fails if the storage cannot be opened, or if the node or host cannot start.
   static absl::StatusOr<std::unique_ptr<impostor>> start(cluster& c, const options& o);
   // Kills the process.
   ~impostor();

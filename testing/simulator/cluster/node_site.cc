@@ -38,7 +38,7 @@ void node_site::stop() {
   abandoned_disk_ = abandon_disk();
 }
 
-// A failed disk ends the server.
+// The server exits when its disk fails, so its exit counts as a disk failure of the process.
 bool node_site::after_step(caf::actor_id ran, std::string_view /*name*/) {
   const auto& r = *last_replica({});
   if (ran != r.handle().server().id()) return true;
@@ -46,8 +46,8 @@ bool node_site::after_step(caf::actor_id ran, std::string_view /*name*/) {
   return !r.has_exited();
 }
 
-// The log store makes something durable: a vote, the beginning of the log, or what it has written
-// when nothing else waits in its mailbox.
+// The log store syncs when it saves a vote, resets the log or is told to sync. It also syncs after
+// an append if no other message waits in its mailbox.
 bool node_site::syncs_next(caf::scheduled_actor& disk_actor) const {
   const auto* next = disk_actor.peek_at_next_mailbox_element();
   if (next == nullptr) return false;

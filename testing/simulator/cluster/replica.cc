@@ -22,7 +22,8 @@ std::shared_ptr<ledger> replica::make_machine(size_t state_size) {
       [this](log_index index, uint64_t command, const entry& e) { on_applied(index, command, e); },
       [this](log_index last, const entry& e) {
         judge_.on_restored(id_, last, e.state);
-        // Otherwise the machine has loaded what it had kept itself.
+        // Before the replica has started, the machine only loads the state that it kept itself,
+        // which repairs nothing.
         if (handle_) judge_.on_state_mended(id_);
       },
       state_size);
@@ -97,7 +98,9 @@ void replica::observe_leader(seen_leader& l) {
   judge_.on_position(id_, {log_index(), l.committed, protocol.last().last.index});
 }
 
-// The commits of a leader's very last step show only in entries that are applied later.
+// Reports to the judge what an exited leader committed in its last step, up to `upto`. The actor
+// cannot be inspected after that step, so those commits show only when a node later commits or
+// applies the entries.
 void replica::note_last_words(log_index upto) {
   if (!ended_) return;
   const auto& seen = judge_.seen();

@@ -21,11 +21,11 @@ namespace troupe::sim {
 
 class replica {
  public:
-  // The replicas of one group that run, by site.
+  // Finds the replica of the same group on another site; null if that site has none.
   using finder = std::function<replica*(node_id)>;
 
   replica(node_id id, group& of, std::weak_ptr<watched_storage> log, finder others);
-  // The actors may go on for some steps, but the judge hears nothing of that.
+  // Reports a crash to the judge. The actors may run for some more steps, which are not reported.
   ~replica();
   replica(const replica&) = delete;
   replica& operator=(const replica&) = delete;
@@ -35,7 +35,7 @@ class replica {
   void on_commit() {
     if (const auto log = log_.lock()) log->on_commit();
   }
-  // Call it after each step of one of its actors.
+  // Must be called after each step of one of the replica's actors.
   void observe(caf::actor_id ran);
 
   bool has_started() const { return handle_.has_value(); }
@@ -45,19 +45,19 @@ class replica {
   const raft& handle() const { return handle_.value(); }
   troupe::metrics metrics() const { return handle().metrics(); }
   const ledger& machine() const { return *machine_; }
-  // Null before its first step, and after its last.
+  // The state of the server actor; null before the actor's first step and after its last.
   const server* inner() const;
-  // Null while it does not lead.
+  // The leader actor; null while the replica does not lead.
   leader_actor current_leader() const;
-  // Also those that are about to exit.
+  // The replica's leader actors, including those that are about to exit.
   std::vector<caf::actor_id> leaders() const;
 
  private:
   struct seen_leader {
     leader_actor actor;
     vote elected;
-    batches log;               // at its election
-    core::membership members;  // the effective ones before its last step
+    batches log;               // the log at the leader's election
+    core::membership members;  // the effective membership before the leader's last step
     log_index committed;
   };
 
@@ -74,11 +74,11 @@ class replica {
   const finder others_;
   std::shared_ptr<ledger> machine_;
   std::optional<raft> handle_;
-  log_index committed_;  // as a follower
-  log_index known_;      // the greater one of that and the commits of its leaderships
+  log_index committed_;  // the commit index as a follower
+  log_index known_;      // the highest commit index, as a follower or as a leader
   std::map<caf::actor_id, seen_leader> leaders_;
   caf::actor_id newest_leader_ = 0;
-  std::optional<seen_leader> ended_;  // the last one that ended by itself
+  std::optional<seen_leader> ended_;  // the last leader actor that exited by itself
 };
 
 }  // namespace troupe::sim

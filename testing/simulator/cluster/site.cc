@@ -84,8 +84,14 @@ void site::cut_power() {
 
 void site::cut_power_soon() { files_->power_off_at(cluster_.chance().between(1, 12)); }
 
-// Its service starts it again, and then the cache may have pages that the disk has lost.
-void site::exit_after_disk_failure() { cluster_.chance().chance(0.7) ? kill() : cut_power(); }
+// A service manager usually restarts the process without a reboot. The page cache may then still
+// hold pages that the disk has lost.
+void site::exit_after_disk_failure() {
+  if (cluster_.chance().chance(0.7))
+    kill();
+  else
+    cut_power();
+}
 
 void site::wipe() {
   TROUPE_EVENT(debug) << "SIM n" << id_ << " loses its disk";
@@ -166,7 +172,7 @@ std::shared_ptr<storage::memory_env> site::copy_disk() {
   return copy;
 }
 
-// With 0, a planned power cut does not come any more either.
+// A probability of 0 also cancels a power cut that cut_power_soon() has planned.
 void site::break_disk(double p) {
   if (p == 0) files_->power_off_at(0);
   files_->set_fault([this, p](std::string_view call, const std::string& path) {

@@ -1,6 +1,6 @@
 // One machine of a simulated cluster: a disk in memory that can lose its power, and a process on
-// it. That is a plain node (node_site.h) or a host of groups (host_site.h). All faults are defined
-// here, so each happens to both.
+// it. The process is a plain node (node_site.h) or a host of groups (host_site.h). All faults are
+// defined here, so each fault applies to both kinds.
 #pragma once
 
 #include <chrono>
@@ -34,22 +34,23 @@ class site {
   // -- the process --
 
   bool is_up() const { return is_up_; }
-  // Whether it is down, and the actors of its last process have released the files.
+  // Whether the site is down, and the actors of its last process have released the files.
   virtual bool is_gone() const { return !is_up(); }
-  // No effect unless is_gone(), or while an impostor has its address: try again then.
+  // Starts a process. Does nothing until is_gone(), or while an impostor has the site's address;
+  // the caller must then try again later.
   void start();
-  // The files keep everything that was written.
+  // Ends the process. The files keep everything that was written, synced or not.
   void kill();
-  // Unsynced writes survive by chance.
+  // Ends the process by a power cut. Unsynced writes survive or are lost at random.
   void cut_power();
   // The power will fail within one of the next few calls to the file system.
   void cut_power_soon();
-  // The process ends and its disk is lost for good: it starts again with an empty one.
+  // Ends the process and loses the disk for good. The next process starts on an empty disk.
   void wipe();
-  // All its actors are stopped, or continue, at the latest when the process has ended.
+  // Pauses or resumes all actors of the process. A freeze ends at the latest with the process.
   void freeze(bool frozen);
-  uint64_t freezes() const { return freezes_; }  // how many it has had
-  // The main group's machine does not return from now on, or does again.
+  uint64_t freezes() const { return freezes_; }  // how often the site was frozen
+  // Pauses or resumes the main group's state machine, as if a call into it did not return.
   void hang_machine(bool hangs);
   // Later processes have these timeouts, in place of the cluster's.
   void set_timing(const core::timing& t) { timing_ = t; }
@@ -60,63 +61,63 @@ class site {
   storage::memory_env& files() { return *files_; }
   std::string dir() const { return "data"; }
   virtual std::string dir_of(const group& g) const = 0;
-  uint64_t disks() const { return disks_; }  // how many it has had
-  // What a snapshot of its volume holds now, with complete directories of the groups.
+  uint64_t disks() const { return disks_; }  // how many disks the site has had
+  // Copies the disk as a volume snapshot would. In the copy, each group's directory is complete.
   virtual std::shared_ptr<storage::memory_env> copy_disk();
   // From now on each writing call fails with probability `p`.
   void break_disk(double p);
   // The n-th reading call from now fails once, in this process or a later one. 0: none does.
   void fail_read(uint64_t n);
-  uint64_t read_errors() const { return read_errors_; }  // how many did
+  uint64_t read_errors() const { return read_errors_; }  // how many reads fail_read() has failed
   // How many reads have failed at a bad block.
   uint64_t bad_block_reads() const;
-  // Bad blocks can be read again, with their old content. Those of snapshots stay bad.
+  // Makes bad blocks readable again, with their old content. Blocks of snapshots stay bad.
   void rescue_bad_blocks();
-  // The disk stops answering, or answers again, at the latest when the process has ended.
+  // Makes the disk stop answering, or answer again. A stall ends at the latest with the process.
   void stall_disk(bool stalled);
-  // Whenever a log must become durable, the disk takes a time between these. Other calls cost
-  // nothing.
+  // Each sync of a log takes a random time between `least` and `most`. Other calls take no time.
   void slow_disk(duration least, duration most);
   // From now on the disk has this size, also when it is replaced.
   void limit_disk(byte_count size);
-  // Other files leave only a little free space, or are gone again.
+  // fill_disk() leaves little free space, as if other files took it. give_room() undoes that.
   void fill_disk();
   void give_room() { files_->set_capacity(disk_size_.value); }
-  // A byte becomes corrupt in the files that all groups share. False when there are none.
+  // Corrupts a byte in the files that all groups share. Returns false if nothing was corrupted.
   virtual bool rot_shared_files(bool /*is_unreadable*/) { return false; }
 
   // -- its replicas --
 
-  // Null unless it runs.
+  // The group's replica on this site; null unless the replica runs.
   replica* find(group_id group) const;
-  // Also one that has exited, as long as the process runs.
+  // Like find(), but also returns a replica that has exited, as long as the process runs.
   replica* last_replica(group_id group) const;
-  // The main group's, also of a process that has ended.
+  // The main group's state machine. It remains available after the process has ended.
   const ledger& machine() const { return *machine_; }
 
   // -- for the cluster and for impostors --
 
-  // All options but storage, machine and first membership, for a process with its id at `at`.
+  // The options for a process with this site's id at the endpoint `at`. The caller adds the
+  // storage, the machine and the first membership.
   node_options options_at(const endpoint& at);
   void adopt(caf::actor_id actor);
-  // Call it after each step of one of its actors.
+  // Must be called after each step of one of the site's actors.
   void observe(caf::actor_id ran, std::string_view name);
   void end();
 
  protected:
   // Opens the storage, starts the process, and joins the network.
   virtual absl::Status launch() = 0;
-  // Tells the actors, which may go on for some steps.
+  // Tells the actors of the process to exit. They may still run for some steps.
   virtual void stop() = 0;
-  // False when the process exits because its disk has failed.
+  // Returns false if the process must exit because its disk has failed.
   virtual bool after_step(caf::actor_id ran, std::string_view name) = 0;
-  // Whether the actor that syncs does so in its next step.
+  // Whether `disk_actor`, the actor that syncs the log, will sync in its next step.
   virtual bool syncs_next(caf::scheduled_actor& disk_actor) const = 0;
   virtual void on_wiped() = 0;
 
   endpoint next_run() { return {id_, ++run_}; }
   bool is_running(const endpoint& at) const { return is_up_ && at.incarnation == run_; }
-  // It takes the place of the group's last replica here.
+  // Creates a replica, which replaces the group's last replica on this site.
   replica& add_replica(group& of, const std::shared_ptr<watched_storage>& log);
   std::shared_ptr<ledger> make_machine(replica& of);
   void on_started(replica& r, const raft& handle);
@@ -145,11 +146,11 @@ class site {
   std::pair<duration, duration> sync_time_;
   std::shared_ptr<wall_clock::jumps> jumps_ = std::make_shared<wall_clock::jumps>();
   std::shared_ptr<ledger> machine_ = std::make_shared<ledger>(nullptr);
-  ledger::state left_;  // the state of a machine that keeps it
+  ledger::state left_;  // what a machine on disk finds after a restart
   bool machine_hangs_ = false;
   std::optional<core::timing> timing_;
 
-  // Of the process.
+  // The state of the current process.
   uint64_t run_ = 0, freezes_ = 0;
   bool is_up_ = false, is_frozen_ = false, is_stalled_ = false;
   std::map<group_id, std::unique_ptr<replica>> replicas_;

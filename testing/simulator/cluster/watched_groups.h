@@ -13,8 +13,8 @@ namespace troupe::sim {
 class watched_groups final : public storage::group_storage {
  public:
   struct events {
-    std::function<void(std::string_view record)> recorded;  // it is durable
-    // May replace the log.
+    std::function<void(std::string_view record)> recorded;  // called once a record is durable
+    // Called when a group's files have been opened. The callback may replace the log in them.
     std::function<absl::Status(const std::string& name, storage::group_files&)> opened;
     std::function<void(const absl::Status&)> committed;
   };

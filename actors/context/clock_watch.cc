@@ -32,7 +32,8 @@ void log_skew(node_id id, seconds skew) {
 
 }  // namespace
 
-// A request that was long under way brings an old time, so a skew counts when it is seen twice.
+// A delayed request carries an old log time, which looks like a skew. So a skew is published only
+// when two successive looks agree on it.
 void clock_watch::look(const node_context& node, instant now, log_time time, seconds offset) {
   if (std::exchange(offset_, offset) == offset && now < next_) return;
   next_ = now + seconds(1);

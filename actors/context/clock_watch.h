@@ -11,7 +11,8 @@ namespace troupe {
 
 class clock_watch {
  public:
-  // `time` is that of the log at `now`; 0: it has none. Cheap while `offset` stays the same.
+  // Publishes the offset and the skew. `time` is the log time at `now`, or 0 if the log has no time
+  // yet. While `offset` stays the same, the work is done at most once a second.
   void look(const node_context& node, instant now, log_time time, std::chrono::seconds offset);
 
  private:

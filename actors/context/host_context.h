@@ -27,14 +27,14 @@ class pulse_table {
     const std::lock_guard lock(mutex_);
     heard_[host] = at;
   }
-  // instant::min(): never.
+  // When `host` last answered a pulse, or instant::min() if it never has.
   instant last(node_id host) const {
     const std::lock_guard lock(mutex_);
     const auto it = heard_.find(host);
     return it == heard_.end() ? instant::min() : it->second;
   }
   bool is_up(node_id host, instant now) const { return now < last(host) + timeout_; }
-  // Whether `self` and the hosts that are up are such a quorum.
+  // Whether `self` and the hosts that are up form a quorum of the given kind.
   bool has_quorum(const core::membership& members, core::quorum_kind kind, node_id self,
                   instant now) const {
     return members.satisfied(kind, [&](node_id id) { return id == self || is_up(id, now); });
@@ -52,26 +52,30 @@ struct host_context {
 
   // What one replica may keep in each of its queues.
   byte_count memory_share() const { return share(budgets.memory, awake, KiB(256)); }
-  // So many groups are awake that they keep disk and network busy, and each should send less often.
+  // Whether so many groups are awake that they keep disk and network busy. Each group should then
+  // send less often.
   bool is_busy() const { return awake > 4; }
   byte_count log_share() const { return share(budgets.log_space, replicas, MiB(1)); }
 
   const host_budgets budgets;
   pulse_table pulses;
   std::atomic<size_t> replicas = 0, awake = 0;
-  std::atomic<size_t> servers_awake = 0;  // includes those whose leader sleeps
-  std::atomic<bool> stopping = false;     // it wants no further leaderships
-  std::atomic<bool> disk_full = false;    // a sleeping replica would not notice
-  // Since its start it has asked the other hosts which groups were removed, as far as they answer.
+  std::atomic<size_t> servers_awake = 0;  // also those whose leader actor sleeps
+  std::atomic<bool> stopping = false;     // the host accepts no further leaderships
+  // The host keeps this flag, since a sleeping replica would not notice a full disk.
+  std::atomic<bool> disk_full = false;
+  // Whether this host has, since its start, asked the other hosts which groups were removed. Hosts
+  // that do not answer are left out.
   std::atomic<bool> knows_removals = false;
 
-  // These are set before the first replica starts. A system without threads has no pools.
+  // The following fields are set before the first replica starts. An actor system without threads
+  // has no pools.
   std::shared_ptr<runtime::thread_pool> disk_threads, program_threads, deadline_thread;
   journal_actor journal;  // null: each log syncs by itself
   coordinator_actor coordinator;
-  std::map<node_id, std::string> addresses;  // of the hosts of `cluster`, and its own
-  std::string last_address;                  // its own at the last start; empty: not known
-  bool relocated = false;                    // all of them have changed at once (whereabouts.h)
+  std::map<node_id, std::string> addresses;  // of this host and those in `cluster`
+  std::string last_address;                  // of this host at its last start; empty: unknown
+  bool relocated = false;                    // all addresses changed at once (whereabouts.h)
 
  private:
   static byte_count share(byte_count of, size_t among, byte_count least) {

@@ -19,8 +19,8 @@ struct node_policy {
   // Addresses that hold for the whole process, in place of those of the first membership.
   struct address_book {
     std::map<node_id, std::string> addresses;
-    std::string last_own;    // at the last start; empty: not known
-    bool relocated = false;  // all have changed at once
+    std::string last_own;    // this node's address at its last start; empty: unknown
+    bool relocated = false;  // all addresses have changed at once
   };
   // What an operator needs advice for.
   enum class problem : uint8_t { replaced, no_state, removed, copy, another_cluster };
@@ -35,16 +35,17 @@ struct node_policy {
   uint64_t identity = 0;              // goes into the cluster's id
   std::set<node_id> absent_founders;  // the bootstrap does not wait for them
   std::optional<address_book> book;
-  // `usual` is the advice for a plain node.
+  // Tells an operator how to solve a problem. `usual` is the advice for a node without a host.
   virtual std::string advice(problem /*what*/, std::string usual) const { return usual; }
 
   // -- threads, memory and disk --
   std::shared_ptr<runtime::thread_pool> disk_threads, program_threads, deadline_thread;
-  journal_actor journal;  // makes the log durable; null: its own sync does
+  journal_actor journal;  // makes the log durable; null: the log store syncs by itself
   virtual byte_count memory_share() const { return no_bound; }
   virtual std::optional<byte_count> log_share() const { return std::nullopt; }
   virtual duration scrub_pause(duration alone) const { return alone; }
-  // As found by others than the log store, which looks only when it writes.
+  // Whether another part of the process has found the disk full. The log store itself notices a
+  // full disk only when it writes.
   virtual bool is_disk_full() const { return false; }
 
   // -- how often it sends --
@@ -59,7 +60,8 @@ struct node_policy {
   virtual bool may_reach_quorum(const core::membership& /*members*/, instant /*now*/) const {
     return true;
   }
-  // The host is told of each change. It fills in `of`, except for the server.
+  // These functions tell the host of each change of state. The policy fills in the group and the
+  // board of `state.of`; the caller fills in the server.
   virtual void report(leader_state /*state*/) const {}
   virtual void report(follower_state /*state*/) const {}
   virtual void count_awake_server(bool /*is_awake*/) const {}

@@ -1,4 +1,4 @@
-// What makes a node a replica on a host; all empty for a plain node.
+// The data that makes a node a replica on a host. All fields are empty for a plain node.
 #pragma once
 
 #include <memory>
@@ -16,7 +16,8 @@ struct replica_context {
   std::string name = {};
   group_id group = {};
   uint64_t identity = 0;  // differs between groups that had the same name
-  // The founders that it need not wait for: they are down, and known never to have had the group.
+  // The founders that the bootstrap need not wait for: they are down, and known never to have had
+  // the group.
   std::set<node_id> absent = {};
 };
 

@@ -66,7 +66,10 @@ class replica_policy final : public node_policy {
   void report(leader_state state) const override { tell_coordinator(std::move(state)); }
   void report(follower_state state) const override { tell_coordinator(std::move(state)); }
   void count_awake_server(bool is_awake) const override {
-    is_awake ? ++host_->servers_awake : --host_->servers_awake;
+    if (is_awake)
+      ++host_->servers_awake;
+    else
+      --host_->servers_awake;
   }
 
  private:

@@ -8,7 +8,7 @@
 
 namespace troupe {
 
-// The default policy if `replica` has no host.
+// Returns the policy for `replica`, or the default node_policy if it has no host.
 policy_ptr policy_for(const replica_context& replica, node_id id,
                       std::shared_ptr<const observed> board);
 

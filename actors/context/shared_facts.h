@@ -30,7 +30,7 @@ class shared_log_id {
 // Written at the end of each sync: by the log store, or by the journal in its place.
 struct log_progress {
   shared_log_id durable;
-  // How long the last append of a follower took until it was durable, and how many there were.
+  // How long a follower's last append took to become durable, and the number of such appends.
   std::atomic<duration> write_time{};
   std::atomic<uint64_t> writes = 0;
   std::atomic<byte_count> room{no_bound};  // what the disk can still take; 0 while it is full
@@ -42,9 +42,11 @@ struct machine_progress {
   shared_log_id last_applied;        // after each run of batches
 };
 
-// Written by the leader. The server needs it when it deposes that actor, before its last message.
+// Written by the leader actor. The server needs the commit index when it deposes that actor, which
+// is before the actor's last message arrives.
 struct leader_progress {
-  // A deposed leader may still run when the next one has begun.
+  // Only raises the commit index, since a deposed leader actor may still run when the next one has
+  // begun.
   void commit(log_index upto) {
     for (auto known = committed.load(); known < upto;)
       if (committed.compare_exchange_weak(known, upto)) return;

@@ -20,7 +20,8 @@ struct system_clocks {
   bool is_exact = false;
 };
 
-// The thread may be preempted between two readings, which would look like a jump.
+// Reads the three clocks at nearly the same moment. It tries again if the thread was preempted
+// between two readings, since the gap would look like a jump.
 system_clocks read_together() {
   system_clocks all;
   for (int tries = 0; tries < 5 && !all.is_exact; ++tries) {
@@ -30,8 +31,9 @@ system_clocks read_together() {
   return all;
 }
 
-// Only the distances between the clocks are current. They change with that between the coarse
-// clocks, which are much quicker to read.
+// Returns cached readings, of which only the distances between the clocks are current. The cache is
+// refreshed when the distance between the coarse clocks changes, since those clocks are much
+// quicker to read.
 system_clocks read_distances() {
   thread_local duration known{};
   thread_local system_clocks all;

@@ -16,8 +16,8 @@ class wall_clock {
  public:
   // How far the system's time has moved since the node started, while the steady clock has not.
   struct jumps {
-    std::chrono::milliseconds suspended{};  // the machine was, for so long in all
-    std::chrono::milliseconds set{};        // the clock was, by so much in all
+    std::chrono::milliseconds suspended{};  // total time for which the machine was suspended
+    std::chrono::milliseconds set{};        // sum of the steps by which the clock was set
   };
   struct reading {
     log_time time;
@@ -27,9 +27,10 @@ class wall_clock {
     log_time shown() const { return time + static_cast<uint64_t>(since_start.set.count()); }
   };
 
-  // It is `now`, by the system's clock.
+  // Starts at the current time of the system's clock. `now` is the same moment as an instant.
   explicit wall_clock(instant now);
-  // It was `time` at the moment `at`. Without `jumped`, there are no jumps.
+  // Starts at `time`, which belongs to the moment `at`. `jumped` reports the jumps of the system's
+  // time; if it is null, there are none.
   wall_clock(log_time time, instant at, std::function<jumps()> jumped = nullptr)
       : time_(time), at_(at), jumped_(std::move(jumped)) {}
 

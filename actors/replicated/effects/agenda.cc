@@ -40,12 +40,12 @@ void agenda::raise_ids(uint64_t last) {
   clients_.raise_version(last);
 }
 
-// Below 2^63, since programs may keep ids in signed numbers.
+// The ids stay below 2^63, since programs may keep them in signed numbers.
 void agenda::spread_ids(uint64_t random) {
   if (last_id_ < least_spread_id) last_id_ = least_spread_id + (random >> 2);
 }
 
-// At least a millisecond from now, so that a timer that sets itself again cannot loop.
+// A timer is due at least a millisecond from now, so that one that sets itself again cannot loop.
 uint64_t agenda::add_timer(duration delay, std::string entry) {
   const auto ms = std::chrono::ceil<std::chrono::milliseconds>(delay).count();
   const auto due = now_ + static_cast<uint64_t>(std::max<int64_t>(ms, 1));
@@ -63,7 +63,8 @@ bool agenda::cancel_timer(uint64_t id) {
   return true;
 }
 
-// Under release 0.3.0, a log may begin without a time. Earlier timers count from the first.
+// A log written by release 0.3.0 may begin without a time. Timers that were set before the first
+// time arrived count their delay from that time.
 void agenda::set_time(log_time now) {
   if (now_ == 0) {
     for (auto& [id, t] : timers_) t.first += now.value;

@@ -18,13 +18,14 @@ namespace troupe {
 
 class agenda {
  public:
-  // Beyond either, writes are answered `busy`; calls and notices have the bound of outputs, each.
-  // Part of the log's meaning: all nodes and versions must have the same numbers.
+  // When outputs or timers reach their bound, writes are answered `busy`. Calls and notices each
+  // have the same bound as outputs. The bounds decide what is applied, so all nodes and versions
+  // must have the same numbers.
   static constexpr size_t max_output_bytes = 64 << 20, max_timer_bytes = 1 << 30;
 
   using output = std::pair<uint64_t, std::string>;  // its id and its entry (entries.h)
 
-  // These three return an id that is greater than all before it.
+  // Each add_ function returns an id that is greater than all earlier ids.
   uint64_t add_output(std::string entry);
   uint64_t add_timer(duration delay, std::string entry);
   uint64_t add_call(const std::string& target, std::string entry);
@@ -35,7 +36,8 @@ class agenda {
   const client_table& clients() const { return clients_; }
 
   bool is_full() const { return holds_timers_back() || timer_bytes_ >= max_timer_bytes; }
-  // With twice the bound of calls, so that two actors that are full of calls to each other go on.
+  // Whether calls from other actors are accepted. This actor's own pending calls may reach twice
+  // their bound here, so that two actors that are full of calls to each other do not deadlock.
   bool takes_calls() const {
     return std::max({output_bytes_, clients_.bytes(), calls_.bytes() / 2}) < max_output_bytes &&
            timer_bytes_ < max_timer_bytes;
@@ -46,26 +48,30 @@ class agenda {
 
   log_time now() const { return log_time(now_); }
   void set_time(log_time now);
-  // Of the next timer or session; 0: there is none.
+  // When the next timer fires or the next client session expires; 0 if there is neither.
   log_time due() const;
-  // The entry of a timer that is due.
+  // Removes the earliest timer that is due, if any, and returns its entry.
   std::optional<std::string> take_due();
 
-  // A new cluster goes on with this state after the entry `last`, and must not repeat an id.
+  // Raises the ids for a new cluster that continues from this state after log index `last`, so that
+  // it repeats no id of the old cluster.
   void raise_ids(uint64_t last);
   // Moves the ids, once, to a range that no other group has.
   void spread_ids(uint64_t random);
-  // The log has an entry that release 0.3.0 cannot read, so snapshots need not be for it either.
+  // Notes that the log has an entry that release 0.3.0 cannot read, so snapshots need no longer be
+  // readable by that release either.
   void set_upgraded() { is_upgraded_ = true; }
   bool is_upgraded() const { return is_upgraded_ || !calls_.empty() || !clients_.empty(); }
 
-  // Ids, due times and types. Equal messages may have different bytes, so these are left out.
+  // A summary for the state's digest: ids, due times and types. The bytes of messages are left out,
+  // since equal messages may be encoded differently.
   std::string outline() const;
   std::string save() const;
   static std::optional<agenda> load(std::string_view bytes);
-  // The parts that release 0.3.0 lacks.
+  // Saves the parts that release 0.3.0 lacks: the upgrade flag, the calls and the clients.
   std::string save_more() const;
-  // Loads those, and converts all entries from the types of the program that has saved them.
+  // Loads `more`, which save_more() has made, and converts all entries from the types of the
+  // program that saved them (`written`) to this program's (`own`).
   absl::Status adopt(std::string_view more, const program_types& written, const program_types& own);
 
  private:
@@ -85,7 +91,7 @@ class agenda {
   call_table calls_;
   client_table clients_;
   bool is_upgraded_ = false;
-  // These follow from the above.
+  // The following fields are derived from those above, and are not saved.
   std::set<std::pair<uint64_t, uint64_t>> by_time_;
   size_t output_bytes_ = 0, timer_bytes_ = 0;
 };

@@ -43,7 +43,8 @@ void call_table::begin_batch(uint64_t caller, uint64_t oldest) {
   results.erase(results.begin(), results.lower_bound(oldest));
 }
 
-// Only a caller that was restored from a backup waits for a result that it has had.
+// A result is dropped once the caller has received it. Only a caller that was restored from a
+// backup asks for it again, and gets lost_result().
 std::optional<std::string> call_table::earlier_result(uint64_t caller, uint64_t id) const {
   const auto& record = callers_.at(caller);
   if (id > record.last) return std::nullopt;

@@ -57,7 +57,8 @@ void client_agent::forget(uint64_t number) {
   if (monitored_.contains(number)) next_.gone.insert(number);
 }
 
-// If it sends again, it is a new client.
+// Tells a client that the cluster counts it as gone, and forgets its number. If the same actor
+// sends another request, it becomes a new client.
 void client_agent::give_up(uint64_t number) {
   if (const auto client = alive_.find(number); client != alive_.end())
     caf::anon_send(caf::actor_cast<caf::actor>(client->second),
@@ -103,7 +104,8 @@ void client_agent::ask(Request m, Then then) {
       .then(on_outcome, [on_outcome](const caf::error&) { on_outcome({}); });
 }
 
-// What any member has applied is committed, and the versions keep the news in order.
+// Fetches the news with a stale read. That is safe, since whatever a member has applied is
+// committed, and the versions keep the news in order.
 void client_agent::poll(const delivery_loop::poll& p) {
   const client_report asking{next_.session, next_.seen, next_.delivered};
   read m{{}, only({{own_request::kind::client_news}, codec::encode(asking)}), read_mode::stale};
@@ -114,18 +116,21 @@ void client_agent::poll(const delivery_loop::poll& p) {
     loop_.on_polled(p, at, concerns_us, now());
     if (now() < lease_until_) return take(*news);
     has_to_report_ |= concerns_us;
-    // A loss needs no lease, and no report may ever succeed.
+    // Without a lease, only the notices that a client counts as gone are delivered. They need no
+    // lease, and must not wait for a report, which may never succeed.
     for (const auto& [id, n] : news->notices)
       if (n.entry.empty()) give_up(n.to);
   });
 }
 
-// The session lasts for the timeout from a later moment, by a clock that may be a little faster.
+// Sends a report, which renews the lease. The lease lasts 3/4 of the timeout from the sending, so
+// it ends before the session: the cluster counts the whole timeout from a later moment, though by a
+// clock that may be a little faster.
 void client_agent::report() {
   has_to_report_ = false;
   const propose m{{}, only({{own_request::kind::client_report}, codec::encode(next_)})};
   ask(m, [this, sent = now()](const std::optional<client_news>& news, log_index /*at*/) {
-    // A lease that has ended meanwhile is not continued.
+    // If the lease has ended meanwhile, its clients are given up before a new lease begins.
     watch_lease();
     if (!news) {
       has_to_report_ = true;

@@ -1,11 +1,11 @@
 // Stands for the senders of a front's requests at a replicated actor that deals with its clients
 // (client_table.h): it reports who has exited, keeps the session alive, and delivers notices.
 //
-// Each report gives it a lease that ends before the session could expire. It delivers notices only
-// under a lease, and when one ends it tells the monitored clients. So a client that a notice has
-// given something hears of its loss before the handlers do.
+// Each report gives the agent a lease that ends before the session could expire. The agent delivers
+// notices only under a lease, and tells the monitored clients when the lease ends. So a client that
+// was granted something by a notice, such as a lock, learns of the loss before the handlers do.
 //
-// It is part of the front actor, and runs a delivery_loop in which a report acknowledges notices.
+// Part of the front actor. It runs a delivery_loop in which a report acknowledges notices.
 #pragma once
 
 #include <map>
@@ -25,10 +25,11 @@ class client_agent {
   client_agent(caf::event_based_actor* self, const actor_description& program, uint64_t session,
                server_rotation servers, duration attempt_timeout);
 
-  // As client::number. It monitors a new sender.
+  // Returns the sender's client::number. A new sender gets the next number, and is monitored.
   uint64_t number_of(const caf::strong_actor_ptr& sender);
   void on_down(const caf::actor_addr& sender);
-  // A write of the front was applied at this index. It may have caused notices.
+  // Notes that a write of the front was applied at log index `at`. The agent polls at least up to
+  // that index, since the write may have caused notices.
   void on_written(log_index at);
   void on_tick(const tick& t);
 
@@ -54,7 +55,7 @@ class client_agent {
   std::map<uint64_t, caf::actor_addr> alive_;
   uint64_t last_number_ = 0;
 
-  client_report next_;  // `gone`: those that are monitored and not alive
+  client_report next_;  // the next report; `gone` has the monitored clients that are not alive
   std::set<uint64_t> monitored_;
   bool has_to_report_ = false;
   instant lease_until_ = instant::min(), renew_at_ = instant::min();

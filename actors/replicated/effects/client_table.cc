@@ -8,12 +8,14 @@
 namespace troupe {
 namespace {
 
-// Part of the log's meaning.
+// How long an expired session is kept. This affects the replicated state, so all nodes and versions
+// must have the same number.
 constexpr uint64_t expired_stays_ms = 3'600'000;
 
 }  // namespace
 
-// The agent of an empty session does not report, so its timeout begins anew.
+// Returns the client's session, created if necessary, with a new version. The timeout of an empty
+// or expired session starts again, since its agent has not been reporting.
 client_table::session& client_table::change(client of, log_time now) {
   auto& s = sessions_[of.session];
   s.timeout_ms = std::max<uint32_t>(of.timeout_ms, 1);
@@ -79,7 +81,8 @@ std::vector<client> client_table::expire(log_time now) {
   std::vector<client> gone;
   gone.reserve(s.monitored.size());
   for (const auto number : s.monitored) gone.push_back({id, number, s.timeout_ms});
-  // A client that loses a notice is told too, even if it is not monitored.
+  // An empty notice tells a client that it counts as gone. Each monitored client gets one, and so
+  // does each other client that loses a notice.
   auto to_tell = std::exchange(s.monitored, {});
   for (const auto& [version, n] : s.notices)
     if (!n.entry.empty()) to_tell.insert(n.to);

@@ -25,8 +25,8 @@ struct notice {
 
 struct client_report {
   uint64_t session = 0;
-  uint64_t seen = 0;       // the version of the last news
-  uint64_t delivered = 0;  // the id of the last notice
+  uint64_t seen = 0;       // the version of the last news that the agent has taken
+  uint64_t delivered = 0;  // the id of the last notice that the agent has delivered
   std::set<uint64_t> gone = {};
 
   friend auto inspect(auto& f, client_report& r) {
@@ -36,9 +36,9 @@ struct client_report {
 
 struct client_news {
   uint64_t version = 0;      // of the whole table
-  bool has_changed = false;  // since `seen`. If not, the rest is empty
+  bool has_changed = false;  // since client_report::seen; if false, the fields below are empty
   std::set<uint64_t> monitored = {};
-  std::map<uint64_t, notice> notices = {};  // the oldest
+  std::map<uint64_t, notice> notices = {};  // the oldest undelivered ones, by id
   std::string types = {};                   // of the notices, as in an envelope
 
   friend auto inspect(auto& f, client_news& n) {
@@ -51,12 +51,13 @@ class client_table {
   void monitor(client who, log_time now);
   bool demonitor(client who);
   void add_notice(client to, std::string entry, log_time now);
-  // These two return the monitored clients that are gone. `expire` takes the next session.
+  // Both functions return the monitored clients that are gone. expire() ends the session with the
+  // earliest deadline.
   std::vector<client> on_report(const client_report& report, log_time now);
   std::vector<client> expire(log_time now);
 
   client_news news_for(const client_report& asking) const;
-  // Of the next session; 0: there is none.
+  // The earliest deadline of any session; 0 if there is no session.
   log_time due() const { return log_time(by_deadline_.empty() ? 0 : by_deadline_.begin()->first); }
   size_t bytes() const { return bytes_; }
   // A restored cluster must not repeat the versions and ids of the old one.
@@ -64,7 +65,8 @@ class client_table {
 
   bool empty() const { return version_ == 0; }
   std::string outline() const;
-  // After loading: converts what an earlier program has stored.
+  // Converts the loaded notices from an earlier program's types to this program's, and rebuilds the
+  // derived fields.
   absl::Status adopt(const translator& messages);
 
   friend auto inspect(auto& f, client_table& t) { return f(t.version_, t.sessions_); }
@@ -74,7 +76,7 @@ class client_table {
     uint32_t timeout_ms = 0;
     uint64_t deadline = 0;
     uint64_t version = 0;      // of its last change
-    bool has_expired = false;  // it stays for a while, so that its clients can learn that
+    bool has_expired = false;  // an expired session is kept, so that its clients can learn of it
     std::set<uint64_t> monitored;
     std::map<uint64_t, notice> notices;  // by the version that added them
 
@@ -90,7 +92,7 @@ class client_table {
 
   uint64_t version_ = 0;
   std::map<uint64_t, session> sessions_;
-  // These follow from the above.
+  // The following fields are derived from those above, and are not saved.
   std::set<std::pair<uint64_t, uint64_t>> by_deadline_;
   size_t bytes_ = 0;
 };

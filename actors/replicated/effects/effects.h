@@ -42,7 +42,7 @@ class effects {
     auto entry = entry_of(message);
     return is_readable<M>(entry) ? agenda_.add_timer(delay, std::move(entry)) : 0;
   }
-  // False when the timer has fired or was cancelled.
+  // Cancels a timer. Returns false if it has already fired or was cancelled.
   bool cancel(uint64_t timer) { return agenda_.cancel_timer(timer); }
 
   // -- other replicated actors --
@@ -65,13 +65,14 @@ class effects {
     static_assert(has_clients<T>, "declare `notices`, as an empty list if there are none");
     return sender_;
   }
-  // The handler of client_down is called once when that client is gone. False for nobody.
+  // The handler of client_down is called once when `who` is gone. Returns false if `who` is no
+  // client, as with the sender of a timer or of an anonymous message.
   bool monitor(client who) {
     static_assert(monitors_clients<T>, "declare `notices`, and a handler for troupe::client_down");
     if (who) agenda_.clients().monitor(who, now());
     return static_cast<bool>(who);
   }
-  // False if it was not monitored.
+  // Stops monitoring `who`. Returns false if that client was not monitored.
   bool demonitor(client who) { return agenda_.clients().demonitor(who); }
   // After the commit the client gets the message, once and in order, unless it is gone.
   template <class M>

@@ -12,12 +12,12 @@ namespace {
 
 constexpr std::string_view sessions_section = "TROUPEX1", repeats_section = "TROUPEX2";
 
-// The keys of a session_storage. That of a session goes on with its id.
+// The keys of the records in a session_storage. A session's key is `session_key` and its id.
 constexpr char session_key[] = "s", newest_key[] = "n", repeats_key[] = "r";
 
 // The newest round, which a restart may find half applied.
 struct newest_record {
-  uint64_t evicted_up_to = 0;  // of the table
+  uint64_t evicted_up_to = 0;  // as session_table::evicted_up_to()
   uint64_t header_at = 0;
   uint32_t count = 0;
   bool is_new = false;
@@ -99,8 +99,12 @@ void deduplicator::begin_round(const round_header& h, log_index at, frames& resu
   storage_->store_record(key_of_session(h.session), table_.record_of(h.session));
   if (decision.evicted) storage_->store_record(key_of_session(*decision.evicted), "");
   if (repeats) storage_->store_record(repeats_key, codec::encode(repeats_));
-  // A skip would cost the machine one more write.
-  h.count > 0 ? void(reached_ = at) : pass_over(at);
+  // If commands follow, the inner machine is not told to skip the header, since that would cost it
+  // one more write.
+  if (h.count > 0)
+    reached_ = at;
+  else
+    pass_over(at);
 }
 
 void deduplicator::continue_round(log_index first, frames_view commands, frames& results) {
@@ -118,7 +122,8 @@ void deduplicator::continue_round(log_index first, frames_view commands, frames&
               {std::string_view(results.bytes()).substr(before), results.size() - count});
 }
 
-// Of the next `count` commands of a new round.
+// Collects the results of the next `count` commands of a new round. After the last command, the
+// session table keeps them, unless the inner machine had applied some before the restart.
 void deduplicator::add_results(uint32_t count, frames_view results) {
   round_.left -= count;
   round_.results.add_all(results);
@@ -138,7 +143,8 @@ void deduplicator::pass(log_index first, frames_view commands, frames& results) 
   if (!commands.empty()) inner_->apply(first, commands, results);
 }
 
-// The inner machine gets only the commands that it will get to apply. The others are emptied.
+// The inner machine evaluates only the commands that it will later apply. The commands of rounds
+// that will not be applied are replaced by empty ones.
 void deduplicator::evaluate(moment now, frames_view commands, frames& replacements) {
   if (!active_) return inner_->evaluate(now, commands, replacements);
   enum class role { header, passed, dropped };
@@ -163,7 +169,7 @@ void deduplicator::evaluate(moment now, frames_view commands, frames& replacemen
   }
 }
 
-// An operator may have a command of a round skipped. Its result is empty.
+// An operator may order the node to skip a command of a round. That command gets an empty result.
 void deduplicator::skip(log_index last) {
   const auto count =
       static_cast<uint32_t>(std::min<uint64_t>(round_.left, last.value - reached_.value));
@@ -213,7 +219,8 @@ absl::Status deduplicator::restore(snapshot_source& from) {
   } else if (!from.last() || from.last() > held_) {
     TROUPE_TRY(inner_->restore(rest));
   } else {
-    // The node verifies a snapshot while it is read.
+    // The inner machine already has this state. The snapshot is still read to its end, since the
+    // node verifies a snapshot while it is read.
     for (bool ended = false; !ended;) {
       TROUPE_TRY_LET(const auto piece, rest.next());
       ended = piece.empty();

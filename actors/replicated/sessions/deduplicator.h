@@ -18,7 +18,8 @@ namespace troupe {
 
 class deduplicator final : public machine {
  public:
-  // Before version `since` it passes everything through, and its snapshots are the inner machine's.
+  // Before machine version `since`, the deduplicator passes all commands through, and its snapshots
+  // are those of the inner machine.
   explicit deduplicator(std::shared_ptr<machine> inner, machine_version since = {});
 
   void apply(log_index first, frames_view commands, frames& results) override;
@@ -59,13 +60,13 @@ class deduplicator final : public machine {
   bool blocks() const override { return inner_->blocks(); }
 
  private:
-  // The node may divide a round among several calls of apply().
+  // The round that is being applied. The node may divide a round among several calls of apply().
   struct open_round {
     log_index header_at;
     uint32_t left = 0;
     bool is_new = false;
-    frames results;        // so far, of a new round
-    frames_view repeated;  // the rest of those of an earlier one
+    frames results;        // of a new round: the results collected so far
+    frames_view repeated;  // of a repeated round: the stored results not yet returned
   };
 
   void begin_round(const round_header& h, log_index at, frames& results);
@@ -76,7 +77,7 @@ class deduplicator final : public machine {
   bool load(const session_storage::records& all);
 
   std::shared_ptr<machine> inner_;
-  session_storage* const storage_;  // null if the inner machine is none
+  session_storage* const storage_;  // null if the inner machine is no session_storage
   const log_index held_;            // the inner machine had applied this much at the start
   const machine_version since_;
   bool active_;
@@ -88,7 +89,7 @@ class deduplicator final : public machine {
   uint64_t commands_ = 0;
 };
 
-// Leaves the inner machine's part of a snapshot.
+// Consumes the deduplicator's sections, so that only the inner machine's snapshot remains.
 absl::Status skip_sessions(section_reader& from);
 
 }  // namespace troupe

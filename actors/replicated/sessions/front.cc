@@ -50,8 +50,8 @@ void front::on_exit() {
   if (options_.owns_partner) caf::anon_send_exit(options_.partner, caf::exit_reason::user_shutdown);
 }
 
-// One turn. With `resume_later` the front goes behind the callers that its replies have woken, and
-// their next requests gather in its mailbox.
+// Runs one turn of the actor. Returning `resume_later` puts the front behind the callers that its
+// replies have woken, so that their next requests gather in its mailbox.
 caf::resumable::resume_result front::resume(compat::context* where, size_t max_messages) {
   if (options_.has_notices) return base::resume(where, max_messages);
   context(where);
@@ -63,7 +63,8 @@ caf::resumable::resume_result front::resume(compat::context* where, size_t max_m
   return goes_on ? resume_later : result;
 }
 
-// The requests that are in the mailbox now come before `wake`, and so share a round.
+// Queues a request, and sends `wake` to the front itself. The requests that are already in the
+// mailbox are handled before `wake`, and so share a round.
 bool front::on_request(const compat::content& message) {
   const auto kind =
       std::ranges::find_if(options_.kinds, [&](const auto& k) { return k.matches(message); });
@@ -90,19 +91,24 @@ void front::on_tick(const tick& t) {
 
 void front::advance(instant now) {
   queue_.respond(now);
-  // In short steps, since a pending tick keeps this actor alive after its last handle is gone.
+  // Deadlines are checked at short intervals instead of with one long timer, since a pending tick
+  // keeps this actor alive after its last handle is gone.
   if (queue_.has_callers()) late_.set_by(this, now + deadline_check_interval);
   for (const auto l : {lane::writes, lane::reads}) {
     while (auto* r = queue_.next(l, now)) {
       queue_.rounds(l).begin_attempt(*r);
-      l == lane::writes ? send_writes(*r) : send_reads(*r);
+      if (l == lane::writes)
+        send_writes(*r);
+      else
+        send_reads(*r);
     }
     if (const auto until = queue_.rounds(l).paused_until(); until && now < *until)
       pause_.set_by(this, *until);
   }
 }
 
-// `then` gets the id that is returned, and the outcome; an error counts as an unknown outcome.
+// Sends `m` to the current server, and returns the id of the CAF request. `then` is called with
+// that id and the outcome; a CAF error counts as `outcome_unknown`.
 template <class Message, class Then>
 caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then then) {
   r.closed = true;
@@ -152,7 +158,8 @@ void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
 
 // -- reads ----------------------------------------------------------------------------------------
 
-// A read may take long. So an attempt whose answer is late is repeated, but not given up.
+// A read may take long. So when an answer is late, the front sends another attempt, but still
+// accepts the answer to the earlier one.
 void front::send_reads(round& r) {
   frames_view unanswered = r.items;
   take_front(unanswered, r.results.size());

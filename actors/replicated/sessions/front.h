@@ -29,22 +29,23 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
  public:
   struct options {
     std::vector<request_kind> kinds = {};
-    std::vector<peer_actor> servers;  // after a failure, the next one is asked
+    std::vector<peer_actor> servers;  // after a failure, the next server is asked
     duration timeout;                 // of a request
     duration attempt_timeout;
-    caf::actor partner = nullptr;  // the front exits with it
-    bool owns_partner = false;     // and it with the front
+    caf::actor partner = nullptr;  // the front exits when this actor does
+    bool owns_partner = false;     // the partner also exits when the front does
     std::optional<raft> node = {};
-    uint64_t session = 0;  // 0: a random one
+    // The id of the session. If it is 0, start() picks a random one.
+    uint64_t session = 0;
     server_rotation::finder find_servers = {};
-    // Null: rounds have only the items of their requests.
+    // Makes the front's round_wrapper. If null, rounds have only the items of their requests.
     std::function<std::unique_ptr<round_wrapper>(caf::event_based_actor*, const options&)>
         make_wrapper = {};
     read_mode reads = read_mode::linearizable;
-    bool has_notices = false;  // no reply is delayed, since a notice could overtake it
+    bool has_notices = false;  // if true, no reply is delayed, since a notice could overtake it
   };
 
-  // A server reports most failures earlier than this.
+  // How long the front waits for the outcome of one attempt. A server reports most failures sooner.
   static duration attempt_timeout(const core::timing& timing) {
     return std::max<duration>(4 * timing.election_timeout_max, std::chrono::seconds(2));
   }
@@ -67,7 +68,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   struct read_attempt {
     uint64_t round = 0, attempt = 0;
     size_t server = 0;
-    uint32_t answered = 0;  // of the round's queries, before it
+    uint32_t answered = 0;  // how many of the round's queries had results before this attempt
   };
 
   bool on_request(const compat::content& message);
@@ -87,7 +88,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   server_rotation servers_{options_.servers, options_.find_servers};
   const std::unique_ptr<round_wrapper> wrapper_ =
       options_.make_wrapper ? options_.make_wrapper(this, options_) : nullptr;
-  std::optional<instant> woken_;  // when the `wake` was sent that is in the mailbox
+  std::optional<instant> woken_;  // when the pending `wake` message was sent
   alarm pause_, late_;
   alarm read_again_;
   std::vector<caf::message_id> open_reads_;  // the attempts of the oldest round of reads

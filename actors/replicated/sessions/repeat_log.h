@@ -1,5 +1,6 @@
-// The commands in the log that a deduplicator did not pass on, so that subscribers get each command
-// once. They come from retries, so they are few. Replicated state.
+// The log indexes of the commands that a deduplicator did not pass to its inner machine.
+// Subscribers skip those commands, and so get each command once. They come from retries, so they
+// are few. Replicated state.
 #pragma once
 
 #include <map>
@@ -23,7 +24,7 @@ struct repeat_log {
   friend auto inspect(auto& f, repeat_log& r) { return f(r.known_from, r.rounds); }
 
   uint64_t known_from = 0;
-  std::map<uint64_t, uint64_t> rounds;  // the first index, by the last
+  std::map<uint64_t, uint64_t> rounds;  // maps a round's last log index to its first
 };
 
 }  // namespace troupe

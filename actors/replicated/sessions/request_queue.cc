@@ -10,7 +10,8 @@ namespace {
 
 constexpr size_t call_cost = sizeof(request_queue::call) + 64;
 constexpr size_t full_round = 256 << 10, many_rounds = 8;
-// Rounds in flight. A second read could see an older state than the one before it.
+// The most rounds in flight in each lane. Only one round of reads is allowed, since a second one
+// could see an older state than the first.
 constexpr size_t max_writes = 4, max_reads = 1;
 // The requests of a round have one deadline, so a round takes new ones for this long only.
 constexpr std::chrono::milliseconds gathering_time(50);
@@ -44,13 +45,15 @@ void request_queue::add(const request_kind& kind, const compat::content& message
     const auto why = !tag               ? raft_errc::invalid
                      : cost > max_bytes ? raft_errc::too_large
                                         : raft_errc::busy;
-    encoded_ = {}, scratch_ = {};
+    encoded_ = {};
+    scratch_ = {};
     return compat::deliver(promise, kind.respond({why, tag.value_or(0), {}, {}}));
   }
   bytes_ += cost;
   const auto l = kind.is_read ? reads : writes;
   const auto trace = kind.trace_of != nullptr ? kind.trace_of(message) : trace_context();
-  // A round has one trace context. Where many rounds wait, the trace is given up.
+  // A round has one trace context, so a second traced request starts a new round. If many rounds
+  // wait, the request shares the round instead and loses its trace.
   auto& all = lanes_[l];
   if (trace.sampled && !all.empty() && all.size() < many_rounds)
     all.newest().closed |= all.newest().trace.sampled;
@@ -59,7 +62,8 @@ void request_queue::add(const request_kind& kind, const compat::content& message
   auto& sender = senders_[promise.source().get()];
   ++sender.calls;
   sender.newest[l] = r.number;
-  // Once a round is waited for, it takes no request that could make it wait in turn.
+  // This round must wait for the sender's earlier round in the other lane. That round is closed,
+  // since a further request could make the two rounds wait for each other.
   if (auto* earlier = lanes_[other(l)].find(sender.newest[other(l)])) {
     earlier->closed = true;
     r.after = std::max(r.after, earlier->number);
@@ -86,7 +90,8 @@ request_queue::round* request_queue::next(lane l, instant now) {
 bool request_queue::may_send(lane l, const round& r) const {
   if (r.number - lanes_[l].oldest().number >= (l == writes ? max_writes : max_reads)) return false;
   const auto& others = lanes_[other(l)];
-  if (r.given_up) return !others.empty() || lanes_[l].size() > 1;  // else nobody waits for it
+  // A round that was given up is sent only while another round waits for it.
+  if (r.given_up) return !others.empty() || lanes_[l].size() > 1;
   return others.empty() || (others.oldest().number > r.after && !others.oldest().given_up);
 }
 
@@ -95,7 +100,8 @@ void request_queue::respond(instant now) {
     while (!lanes_[l].empty() && settle_oldest(l, now)) lanes_[l].remove_oldest();
 }
 
-// Returns whether the round is done with.
+// Responds to the callers of the oldest round if it is finished or late. Returns whether the round
+// can be removed.
 bool request_queue::settle_oldest(lane l, instant now) {
   auto& oldest = lanes_[l].oldest();
   if (oldest.is_finished()) {
@@ -103,7 +109,8 @@ bool request_queue::settle_oldest(lane l, instant now) {
     const bool is_refused =
         oldest.code != raft_errc::none && oldest.code != raft_errc::outcome_unknown;
     if (!is_refused || !oldest.may_be_applied) return true;
-    // It has replaced a round that was given up (below), and has yet to close the session to that.
+    // This round has replaced one that was given up (see below), but was refused. It must be sent
+    // again, so that the session rejects late attempts of the replaced round.
     oldest.phase = retry_phase::waiting;
     oldest.deadline = now;
   }
@@ -112,11 +119,13 @@ bool request_queue::settle_oldest(lane l, instant now) {
   if (!oldest.may_take_effect()) return true;
   oldest.given_up = oldest.closed = true;
   if (lanes_[l].size() == 1) return false;
-  // A later round closes the session to this one as well, so one that was given up is enough.
+  // Once a later round is applied, the session rejects late attempts of this one as well. So if the
+  // next round is finished or late too, it replaces this one.
   auto& later = *lanes_[l].find(oldest.number + 1);
   if (!later.is_finished() && now < later.deadline) return false;
   later.may_be_applied = true;
-  // It is repeated without items, so it may open an expired session whenever this round could.
+  // The later round is repeated without items, so it can safely take a fresh `since`, which lets it
+  // open an expired session whenever this round could.
   later.since.reset();
   return true;
 }

@@ -19,14 +19,15 @@ namespace troupe {
 
 class request_queue {
  public:
-  // Of all requests, each with a guess of what its promise holds. Beyond it the answer is `busy`.
+  // The bound on the size of all queued requests, including an estimate for each promise. A request
+  // that would exceed it is answered `busy`.
   static constexpr size_t max_bytes = 32 << 20;
 
   struct call {
     caf::response_promise promise;
     const request_kind* kind;
     uint64_t tag;
-    uint32_t count;   // of its items
+    uint32_t count;   // the number of its commands or queries
     uint64_t sender;  // as client::number
   };
   struct round : retry_state {
@@ -34,18 +35,19 @@ class request_queue {
     std::vector<call> calls;
     uint64_t after = 0;  // the round of the other lane that must be answered first
     bool closed = false;
-    trace_context trace;  // of its one traced request, if any
-    // Its callers got `outcome_unknown`, and it has no items any more. It is still sent, and reads
-    // wait for it, so that an earlier attempt cannot take effect after them.
+    trace_context trace;  // of the round's one traced request, if any
+    // The round's callers got `outcome_unknown`, and its items were dropped. The empty round is
+    // still sent, and reads wait for it, so that an earlier attempt cannot take effect after those
+    // reads.
     bool given_up = false;
-    uint64_t attempt = 0;  // counts those of reads
-    frames results;        // of reads: so far
+    uint64_t attempt = 0;  // for reads: the number of attempts so far
+    frames results;        // for reads, these may arrive over several attempts
   };
   enum lane { writes, reads };
 
   request_queue(duration timeout, uint64_t session);
 
-  // Answers at once if the request does not fit.
+  // Adds a request to a round. A request that cannot be encoded or does not fit is refused at once.
   void add(const request_kind& kind, const compat::content& message, caf::response_promise promise,
            instant now, uint64_t sender_number = 0);
 
@@ -53,16 +55,16 @@ class request_queue {
   reply_queue& replies() { return replies_; }
   // The round that is to be sent now, if any.
   round* next(lane l, instant now);
-  // Responds for the oldest rounds that have their answer or are late.
+  // Responds to the callers of the oldest rounds that are finished or past their deadline.
   void respond(instant now);
-  // The same for all rounds, when the front exits.
+  // Responds to the callers of all rounds, finished or not. Called when the front exits.
   void abandon();
   bool has_callers() const { return !senders_.empty(); }
 
  private:
   struct sender_state {
     size_t calls = 0;
-    uint64_t newest[2] = {0, 0};  // round, by lane
+    uint64_t newest[2] = {0, 0};  // the number of the sender's newest round in each lane
   };
 
   round& open_round(lane l, instant now);

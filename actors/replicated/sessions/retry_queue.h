@@ -39,7 +39,7 @@ class retry_queue {
   Request& oldest() { return all_.front(); }
   const Request& oldest() const { return all_.front(); }
   Request& newest() { return all_.back(); }
-  // Null when it has been removed.
+  // Returns the request with this number, or null if it has been removed.
   Request* find(uint64_t number) {
     return empty() || number < oldest().number ? nullptr : &all_[number - oldest().number];
   }
@@ -53,7 +53,8 @@ class retry_queue {
     if (failure_ && now < resume_) return nullptr;
     if (failure_ && terms_.tries_oldest_alone && (r != all_.begin() || has_in_flight()))
       return nullptr;
-    // The session keeps the results of so many rounds only.
+    // The session table keeps the results of `max_rounds` rounds only, so a round waits while it is
+    // that far ahead of the oldest one.
     if (r->number_in_session != 0 &&
         r->number_in_session - oldest_round() >= session_table::max_rounds)
       return nullptr;
@@ -68,7 +69,7 @@ class retry_queue {
     r.phase = retry_phase::in_flight;
   }
 
-  // The entry that stands before the `count` commands of an attempt of a round.
+  // Returns the header entry that precedes the `count` commands in an attempt of round `r`.
   std::string header_for(Request& r, uint32_t count) {
     r.count = count;
     if (!r.since) r.since = seen_;
@@ -76,8 +77,8 @@ class retry_queue {
         {terms_.session, r.number_in_session, oldest_round(), r.since->value, count});
   }
 
-  // An attempt without an answer counts as `outcome_unknown`. Returns the part of `o.results` that
-  // belongs to the request's own commands or queries.
+  // Records the outcome of an attempt; for an attempt without an answer, pass `outcome_unknown`.
+  // Returns the part of `o.results` that belongs to the request's own commands or queries.
   frames_view on_outcome(Request& r, const outcome& o, instant now) {
     note_index(o.index);
     frames_view results = o.results;
@@ -96,11 +97,12 @@ class retry_queue {
     return results;
   }
 
-  // The log has reached this index. The later it is, the less likely a new round counts as expired.
+  // Notes that the log has reached `index`. New rounds use the greatest such index as `since`: the
+  // later it is, the less likely a round is refused as expired.
   void note_index(log_index index) { seen_ = std::max(seen_, index); }
 
   bool is_retrying() const { return failure_.has_value(); }
-  // When `next` may have another request, though no outcome has come.
+  // The end of the pause after a failure: next() may then return a request without a new outcome.
   std::optional<instant> paused_until() const {
     if (!failure_ || (terms_.tries_oldest_alone && has_in_flight())) return std::nullopt;
     return resume_;
@@ -127,7 +129,8 @@ class retry_queue {
   }
 
  private:
-  // A plain write that a later write may have overtaken keeps its refusal.
+  // Finishes, with its refusal, each waiting plain write that a later write may have overtaken.
+  // Repeating it would apply the writes out of order.
   void finish_overtaken() {
     bool is_overtaken = false;
     for (auto r = all_.rbegin(); r != all_.rend(); ++r) {
@@ -153,10 +156,10 @@ class retry_queue {
   retry_terms terms_;
   std::deque<Request> all_;
   uint64_t added_ = 0, rounds_ = 0;
-  log_index seen_;  // the greatest of any outcome
-  // From a failure until an attempt after the pause is answered: the failure's code.
+  log_index seen_;  // the greatest log index in any outcome
+  // The code of the last failure. It is set until an attempt after the pause gets a final outcome.
   std::optional<raft_errc> failure_;
-  bool is_probing_ = false;  // that attempt is in flight
+  bool is_probing_ = false;  // an attempt after the pause is in flight
   instant resume_;
   core::backoff backoff_;
 };

@@ -17,12 +17,12 @@ struct round_header {
   uint64_t number = 0;  // counts the session's rounds from 1
   uint64_t oldest = 0;  // the client waits for no earlier round any more
   uint64_t since = 0;   // a log index before any attempt that may have applied this round
-  uint32_t count = 0;   // of the commands
+  uint32_t count = 0;   // the number of commands after the header
 };
 
 enum class round_status : uint8_t {
-  applied = 0,       // now or earlier; the commands' results follow
-  results_lost = 1,  // earlier, or its client has given it up
+  applied = 0,       // applied now or earlier; the commands' results follow
+  results_lost = 1,  // applied earlier, or given up by its client; there are no results
   out_of_order = 2,  // not applied: an earlier round is missing
   expired = 3,       // not applied now: the session may have been evicted after `since`
 };

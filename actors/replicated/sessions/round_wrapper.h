@@ -16,12 +16,14 @@ class round_wrapper {
 
   virtual ~round_wrapper() = default;
 
-  // One more command or query, before those of the calls.
+  // Returns the envelope: an extra command or query that is sent before those of the calls.
   virtual std::string envelope_for(calls messages) = 0;
-  // `results` begins with that of the envelope, which is left out.
+  // Returns the results of the calls. `results` begins with the envelope's result, which is left
+  // out.
   virtual frames results_of(calls messages, frames_view results) const = 0;
 
-  // For call::sender. The front passes on the down messages of actors that this monitors.
+  // Returns the number for call::sender. The wrapper may monitor the sender; the front then passes
+  // the down message to on_down().
   virtual uint64_t number_of(const caf::strong_actor_ptr& sender) = 0;
   virtual void on_down(const caf::actor_addr& sender) = 0;
   virtual void on_written(log_index at) = 0;

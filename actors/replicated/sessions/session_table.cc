@@ -14,7 +14,8 @@ using saved_results = std::tuple<uint64_t, uint32_t, std::string>;
 
 session_table::decision session_table::admit(const round_header& h, log_index at) {
   if (!sessions_.contains(h.session)) {
-    // Only the oldest round opens a session, since `since` says nothing of earlier ones.
+    // Only the client's oldest pending round may open a session, since a header's `since` does not
+    // tell whether earlier rounds were applied.
     if (h.number != h.oldest) return {{round_status::out_of_order}};
     if (h.since < evicted_up_to_) return {{round_status::expired}};
   }
@@ -36,7 +37,9 @@ bool session_table::foresee(const round_header& h, std::map<uint64_t, uint64_t>&
   }
   auto& newest = last[h.session];
   if (h.oldest > newest) newest = h.oldest - 1;
-  return h.number == newest + 1 && (++newest, true);
+  if (h.number != newest + 1) return false;
+  ++newest;
+  return true;
 }
 
 session_table::decision session_table::decide(session& s, const round_header& h, log_index at) {

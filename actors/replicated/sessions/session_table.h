@@ -15,30 +15,32 @@ namespace troupe {
 
 class session_table {
  public:
-  // Beyond it, the session that was used least recently is evicted. Part of the log's meaning: all
-  // nodes and versions must have the same number.
+  // Beyond this number of sessions, the least recently used one is evicted. The bound decides which
+  // rounds are applied, so all nodes and versions must have the same number.
   static constexpr size_t max_sessions = 10'000;
-  // Beyond it the oldest results are dropped, which changes answers and no decision.
+  // Beyond this size the oldest results are dropped. That changes the answer to a repeated round,
+  // but never whether a round is applied.
   static constexpr size_t max_result_bytes = 64 << 20;
-  // Runs of one session whose results are kept.
+  // The number of rounds of one session whose results are kept.
   static constexpr size_t max_rounds = 16;
 
   struct decision {
     round_verdict verdict;
     bool is_new = false;                   // apply the commands, and give their results to keep()
-    const frames* results = nullptr;       // of a repeated round, until the next call
-    std::optional<uint64_t> evicted = {};  // a session
+    const frames* results = nullptr;       // of a repeated round; valid until the next call
+    std::optional<uint64_t> evicted = {};  // the session that was evicted to make room
   };
   decision admit(const round_header& h, log_index at);
-  // Whether admit() would apply the round. `last` has the newest rounds that were foreseen so
-  // before.
+  // Whether admit() would apply the round; the table does not change. `last` maps each session to
+  // its newest round as predicted by earlier calls, and this call updates it.
   bool foresee(const round_header& h, std::map<uint64_t, uint64_t>& last) const;
   void keep(log_index header_at, frames results);
 
   std::string save() const;
   static std::optional<session_table> load(std::string_view bytes);
 
-  // The same in parts, and without results. The record of a session that is not there is empty.
+  // Save and load the table as one record for each session, without results, for a session_storage.
+  // The record of an unknown session is empty.
   std::vector<uint64_t> ids() const;
   std::string record_of(uint64_t id) const;
   bool add_record(uint64_t id, std::string_view record);
@@ -47,7 +49,7 @@ class session_table {
 
  private:
   struct session {
-    uint64_t used_at = 0;         // log index
+    uint64_t used_at = 0;         // log index of its latest header
     uint64_t last = 0;            // the number of its newest round
     std::deque<uint64_t> rounds;  // log indexes of the rounds up to `last` that it may repeat
 
@@ -60,7 +62,7 @@ class session_table {
   void drop_results(uint64_t index);
 
   std::map<uint64_t, session> sessions_;
-  std::map<uint64_t, uint64_t> by_use_;  // the sessions' ids
+  std::map<uint64_t, uint64_t> by_use_;  // session ids by `used_at`
   uint64_t evicted_up_to_ = 0;           // the last use of any evicted session
   std::map<uint64_t, frames> results_;   // by the index of their header
   size_t result_bytes_ = 0;

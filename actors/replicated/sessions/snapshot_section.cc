@@ -23,7 +23,8 @@ class section_source final : public snapshot_source {
     given_ += piece.size();
     return piece;
   }
-  // Until `rest_` has given a piece, it knows no place.
+  // The section's own pieces have no place in a file, and `rest_` reports none before its first
+  // piece.
   std::optional<file_place> place_of_piece() const override {
     return rest_ ? rest_->place_of_piece() : std::nullopt;
   }

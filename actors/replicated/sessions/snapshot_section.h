@@ -11,16 +11,17 @@
 
 namespace troupe {
 
-// `rest` may be null.
+// Returns a source that yields the section and then `rest`, which may be null.
 std::unique_ptr<snapshot_source> with_section(std::string_view name, std::string bytes,
                                               std::unique_ptr<snapshot_source> rest);
 
-// Gives what is left of `from` after the sections that were taken.
+// Takes sections from the front of `from`. As a snapshot_source, it yields what follows them.
 class section_reader final : public snapshot_source {
  public:
   explicit section_reader(snapshot_source& from) : from_(from) {}
 
-  // Nothing: the snapshot does not go on with this section.
+  // Returns the bytes of the next section, or nullopt if the snapshot does not continue with a
+  // section of this name.
   absl::StatusOr<std::optional<std::string>> take(std::string_view name);
   absl::StatusOr<std::string> take_rest();
 

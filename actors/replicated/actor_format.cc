@@ -109,7 +109,8 @@ class command_filter {
   absl::Status check(const message_entry& entry, bool is_described) {
     const auto known = is_described ? as_own_.find(entry.id) : as_own_.end();
     const auto* own = own_->types.find_handled(entry.id);
-    // A front has decoded its messages itself.
+    // A front has already decoded its messages, so the leader need not decode one whose schema
+    // equals its own.
     if (own == nullptr || known == as_own_.end() || !known->second)
       TROUPE_TRY(check_here(entry, known != as_own_.end()));
     for (const auto& m : others_) {
@@ -120,7 +121,9 @@ class command_filter {
     return absl::OkStatus();
   }
 
-  // A member that does not describe its types is taken to have the leader's. It converts nothing.
+  // Checks that the leader can read the message. A member that does not describe its types is
+  // assumed to have the leader's. Such a member converts nothing, so the bytes must then fit as
+  // they are.
   absl::Status check_here(const message_entry& entry, bool is_described) const {
     const auto* own = own_->types.find_handled(entry.id);
     if (own == nullptr && entry.since) return absl::OkStatus();
@@ -140,7 +143,8 @@ class command_filter {
         absl::StrCat("the leader cannot read ", own->name, ": the bytes do not fit its fields"));
   }
 
-  // Bytes without a description are not converted, so they must mean there what they mean here.
+  // Checks that member `m` can read the message. Bytes without a description are not converted, so
+  // they must mean the same to `m` as to the leader.
   absl::Status check_at(const other_member& m, const message_entry& entry,
                         bool is_described) const {
     const auto* own = own_->types.find_handled(entry.id);
@@ -164,11 +168,11 @@ class command_filter {
   bool spreads_ids_, approves_types_;
   node_id older_;  // a member without a description
   std::vector<other_member> others_;
-  // Of the last envelope.
+  // What the filter knows of the last envelope's types.
   std::optional<std::string> types_;
   translator to_own_;
-  std::map<type_hash, bool> as_own_;  // whether the schema is the leader's
-  uint64_t described_ = 0;            // so many of the next commands
+  std::map<type_hash, bool> as_own_;  // whether a message's schema equals the leader's
+  uint64_t described_ = 0;            // how many more commands the envelope describes
 };
 
 class actor_format final : public command_format {

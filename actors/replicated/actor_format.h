@@ -10,8 +10,8 @@
 namespace troupe {
 
 struct format_options {
-  bool is_group = false;  // as in actor_machine
-  bool streams = false;   // as in erased_state
+  bool is_group = false;  // as the argument of actor_machine's constructor
+  bool streams = false;   // the struct streams its own snapshots
 };
 
 // `program` must outlive the result.

@@ -46,7 +46,8 @@ void add_type(actor_description& to, std::string name, const std::string& schema
   to.types.messages.emplace(id, message_type{std::move(name), schema, result});
 }
 
-// The answer has the types of the results that the sender does not expect.
+// Decodes the entry's envelope into `into`, or returns false. The envelope's answer has the schemas
+// of those results that differ from what the sender expects, so that the sender can convert them.
 bool actor_machine::open(const own_entry& entry, open_envelope& into) const {
   auto next = codec::decode<types_envelope>(entry.payload);
   into.count = next ? entry.request.id : 0;
@@ -104,12 +105,14 @@ void actor_machine::apply_own(log_index at, const own_entry& entry) {
     agenda_.spread_ids(codec::hash_of(entry.payload));
   if (what == own_kind::types)
     result_ = commands_.answer;
+  else if (entry.is_approved && what == own_kind::calls)
+    apply_calls(commands_);
   else if (entry.is_approved)
-    what == own_kind::calls ? apply_calls(commands_) : apply_responses(commands_);
+    apply_responses(commands_);
 }
 
-// It stops at a call that has to wait, and its caller sends that one again. So it does with those
-// whose results do not fit into the answer.
+// Applies the calls in order, and stops at one that has to wait. The calling actor sends again each
+// call that gets no result, including those whose results do not fit into the answer.
 void actor_machine::apply_calls(const open_envelope& calls) {
   auto& table = agenda_.calls();
   const auto caller = calls.what.source;
@@ -153,15 +156,17 @@ void actor_machine::tell_gone(const std::vector<client>& gone) {
   for (const auto& who : gone) write({id_of<client_down>(), codec::encode(client_down{who})});
 }
 
-// The entry says so itself, so programs that lack its handler give the same answer.
+// The error for a message that needs a later machine version. The entry itself names that version,
+// so programs that lack its handler give the same answer.
 std::string actor_machine::too_early(const message_entry& entry) const {
   return error_result(make_error(
       raft_errc::not_ready,
       absl::StrCat("requires version ", entry.since.value, "; the cluster runs ", version_.value)));
 }
 
-// Other nodes may know the message. Skipping it would make this replica differ from theirs, so the
-// node exits, as it does for any machine that throws.
+// Gives a message to its handler, and throws if this program cannot read it. Other nodes may be
+// able to, so skipping the message would make this replica differ from theirs. The node exits
+// instead, as it does for any machine that throws.
 void actor_machine::write(message_entry entry, const translator& to_own, client sender) {
   const auto give_up = [](const auto&... why) {
     throw std::runtime_error(absl::StrCat("this program cannot read a message in the log: ", why...,
@@ -190,7 +195,7 @@ void actor_machine::set_time(log_time now) {
 
 // -- queries --------------------------------------------------------------------------------------
 
-// A read changes nothing, so its exception concerns its caller alone.
+// A read changes nothing, so an exception in its handler only becomes an error for the caller.
 void actor_machine::query(std::string_view question, frames& results) {
   result_.clear();
   try {
@@ -206,10 +211,16 @@ bool actor_machine::answer(message_entry entry) {
   if (const auto own = own_entry_in(entry)) return answer_own(*own);
   const bool is_described = queries_.count > 0;
   queries_.count -= is_described ? 1 : 0;
-  if (entry.since > version_) return result_ = too_early(entry), true;
+  if (entry.since > version_) {
+    result_ = too_early(entry);
+    return true;
+  }
   if (!is_described || queries_.to_own.keeps(entry.id)) return state_->read(entry, result_);
   const auto converted = queries_.to_own.convert(entry.id, entry.body);
-  if (!converted.ok()) return result_ = refusal(std::string(converted.status().message())), true;
+  if (!converted.ok()) {
+    result_ = refusal(std::string(converted.status().message()));
+    return true;
+  }
   entry.body = *converted;
   return state_->read(entry, result_);
 }

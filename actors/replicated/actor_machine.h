@@ -16,7 +16,8 @@ namespace troupe {
 
 class actor_machine final : public machine {
  public:
-  // `is_group`: its outputs share their receiver with those of other groups.
+  // `is_group`: the actor is a group of a host, so its outputs share their receiver with those of
+  // other groups.
   explicit actor_machine(std::unique_ptr<erased_state> state, bool is_group = false)
       : state_(std::move(state)), is_group_(is_group), version_(state_->versions().oldest) {}
 
@@ -31,17 +32,19 @@ class actor_machine final : public machine {
   void migrate(machine_version to) override { state_->migrate(to); }
   void begin_new_cluster(log_index last) override { agenda_.raise_ids(last.value); }
   void set_time(log_time now) override;
-  // It comes before the queries of each read.
+  // This is called before the queries of each read, so no envelope of an earlier read describes
+  // them.
   void set_clock(log_time /*now*/) override { queries_.count = 0; }
   log_time time_of_state() const override { return agenda_.now(); }
   log_time due() const override { return agenda_.due(); }
 
  private:
-  // The last envelope, for the messages that follow it. Most have the types of the one before.
+  // The last envelope, kept for the messages that follow it. Most envelopes have the same types as
+  // the one before, so `to_own` and `answer` are reused.
   struct open_envelope {
     types_envelope what;
-    uint64_t count = 0;  // of its messages
-    log_index at;        // of an envelope of commands
+    uint64_t count = 0;  // how many of the following messages it describes
+    log_index at;        // the envelope's place in the log; unused for queries
     translator to_own;
     std::string answer;  // the result of the envelope
   };

@@ -17,7 +17,7 @@ constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV
 // The content of the types_section.
 struct snapshot_types {
   program_types program;
-  uint64_t omitted_fields = 0;  // at the end of the state_section
+  uint64_t omitted_fields = 0;  // how many last fields the state_section leaves out
   std::string more_of_agenda;
 
   friend auto inspect(auto& f, snapshot_types& t) {
@@ -27,16 +27,20 @@ struct snapshot_types {
 
 constexpr size_t step_bytes = 32 << 10;
 
-// Finishes an image in small steps, between which the state may change. It fails at an element of a
-// large map that could not be read again.
+// Encodes the rest of an image in small steps, between which the state may change. The snapshot
+// fails at an element of a large map that could not be read back.
 class image_snapshot final : public snapshot_source {
  public:
   explicit image_snapshot(codec::image state) : state_(std::move(state)) {}
 
   absl::StatusOr<std::string> next() override {
     std::string piece;
-    while (piece.size() < step_bytes && (is_in_map_ || offset_ < state_.bytes.size()))
-      is_in_map_ ? add_elements(piece) : add_bytes(piece);
+    while (piece.size() < step_bytes && (is_in_map_ || offset_ < state_.bytes.size())) {
+      if (is_in_map_)
+        add_elements(piece);
+      else
+        add_bytes(piece);
+    }
     if (is_readable_) return piece;
     return absl::FailedPreconditionError("an entry of a cow_map would not load");
   }
@@ -51,7 +55,8 @@ class image_snapshot final : public snapshot_source {
       piece.append(state_.bytes, std::exchange(offset_, offset_ + size), size);
     } else {
       codec::append_number(piece, maps[map_].size);
-      ++offset_, is_in_map_ = true;
+      ++offset_;
+      is_in_map_ = true;
     }
   }
 
@@ -69,7 +74,7 @@ class image_snapshot final : public snapshot_source {
   bool is_in_map_ = false, is_readable_ = true;
 };
 
-// The digest of an image, in such steps.
+// Computes the digest of an image in small steps, between which the state may change.
 class image_digest final : public digest_source {
  public:
   image_digest(codec::image state, uint64_t scheme) : state_(std::move(state)), scheme_(scheme) {}
@@ -80,12 +85,14 @@ class image_digest final : public digest_source {
       if (done >= step_bytes) return std::nullopt;
       const auto& map = state_.large_maps[map_];
       const auto add = [&](std::string_view element) {
-        sum_ += codec::hash_of(element), done += element.size();
+        sum_ += codec::hash_of(element);
+        done += element.size();
       };
       if (map.encode_more(add)) continue;
       for (size_t i = 0; i < sizeof sum_; ++i)
         state_.bytes[map.offset + i] = static_cast<char>(sum_ >> 8 * i);
-      sum_ = 0, ++map_;
+      sum_ = 0;
+      ++map_;
     }
     return state_digest{codec::hash_of(state_.bytes), scheme_};
   }
@@ -118,8 +125,9 @@ codec::schema schema_in(const std::string& bytes) {
   return codec::schema::parse(bytes).value_or(codec::schema{{{}}});
 }
 
-// Leaves out the last fields while they have their initial values, as a reader then assumes. So a
-// program on release 0.3.0 from before a field was appended reads the state until that is used.
+// Leaves out the last fields while they have their initial values, which a reader assumes for
+// missing fields, and returns their number. So a program on release 0.3.0 that lacks an appended
+// field can read the state until that field is used.
 uint64_t omit_initial_fields(codec::image& state, const codec::schema& of) {
   const auto& fields = of.root().parts;
   auto& offsets = state.field_offsets;
@@ -162,10 +170,10 @@ absl::StatusOr<std::string> convert_state(std::string bytes, const snapshot_type
   return how(bytes += omitted);
 }
 
-// The sections after the agenda. Without a state, the struct's own snapshot follows.
+// The sections after the agenda. If `state` is absent, the struct's own snapshot follows them.
 struct sections {
   std::optional<std::string> state;
-  std::optional<snapshot_types> types;  // nothing: it is of release 0.3.0
+  std::optional<snapshot_types> types;  // absent in the format of release 0.3.0
 };
 
 absl::StatusOr<sections> take_sections(section_reader& from) {
@@ -198,7 +206,9 @@ absl::Status restore_sections(erased_state& state, agenda& asked, sections found
 
 }  // namespace
 
-// Release 0.3.0 ignores what follows the state_section, but nothing before a struct's own snapshot.
+// Release 0.3.0 ignores what follows the state_section, so the types can always go there. It skips
+// no section before a struct's own snapshot, so such a snapshot gets the types only once the log
+// has an entry that 0.3.0 cannot read either.
 std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& asked) {
   snapshot_types types{state.description().types, 0, asked.save_more()};
   const auto with_types = [&](std::unique_ptr<snapshot_source> rest) {

@@ -10,7 +10,7 @@
 namespace troupe {
 
 // The snapshot is read back while it is made, so that the log is never purged for one that would
-// not load: then this throws, or the source fails.
+// not load. For such a snapshot, snapshot_of throws, or the source that it returns fails.
 std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& asked);
 absl::StatusOr<agenda> restore_into(erased_state& state, snapshot_source& from);
 std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& asked);

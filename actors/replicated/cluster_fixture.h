@@ -18,7 +18,7 @@ class actor_cluster_test : public virtual_raft_test {
     std::shared_ptr<in_process_network> network = std::make_shared<in_process_network>();
     std::vector<raft> nodes;
     bool holds_elections = true;
-    bool is_group = false;  // its machine is made as for a host
+    bool is_group = false;  // the nodes' machines are made as for a group of a host
 
     raft& leader() { return *std::ranges::find_if(nodes, &raft::is_leader); }
     bool has_leader() const { return std::ranges::any_of(nodes, &raft::is_leader); }
@@ -48,7 +48,7 @@ class actor_cluster_test : public virtual_raft_test {
     return all;
   }
 
-  // The response as text, or the error.
+  // Sends a request, and returns its response or error as text.
   template <class Handle, class Message>
   std::string ask(const Handle& to, Message m) {
     std::promise<std::string> text;
@@ -62,7 +62,7 @@ class actor_cluster_test : public virtual_raft_test {
   void pass(duration time) {
     run_until([] { return false; }, time);
   }
-  // It is killed when the test ends.
+  // Keeps the actor alive until the test ends, and kills it then.
   caf::actor keep(caf::actor a) { return handles_.emplace_back(std::move(a)); }
 
   void TearDown() override {

@@ -21,8 +21,8 @@ struct value_in<caf::expected<R>> : std::type_identity<R> {};
 
 namespace overloads {
 
-// `on({m})` leaves out handlers that are templates of their message, and the casts those that take
-// a base class of it.
+// These concepts match only a handler for exactly `M`: `on({m})` rules out handlers that are
+// templates of their message, and the casts rule out those that take a base class of `M`.
 template <class T, class M, class Parameter, class... Effects>
 concept changes = requires(T& state, const M& m, Effects&... fx) {
   static_cast<decltype(state.on({m}, fx...)) (T::*)(Parameter, Effects & ...)>(&T::on);

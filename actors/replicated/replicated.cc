@@ -30,19 +30,20 @@ absl::Status check_names(const actor_description& what) {
   return absl::InvalidArgumentError("two messages have the same log_name");
 }
 
-// A peer_link exits with its owner, and asks it who leads. A client has no server to do that.
+// Stands in for the server as the owner of a client's peer_links. A link exits with its owner and
+// asks it who leads, and a client has no server.
 caf::behavior link_owner(caf::event_based_actor* self) {
   lifetime::manage(self);
   return {[](const read& m) { return outcome{m.id, raft_errc::not_leader, {}, {}, {}}; }};
 }
 
-// The messages that the leader has, and its program_types. It asks the members in turn, since the
-// links take a moment to connect and a leader may be missing.
+// Asks the leader for the ids of its messages and for its program_types. The members are tried in
+// turn, since the links take a moment to connect and a leader may be missing.
 absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::options& o,
                                      duration timeout) {
   read question;
   question.queries.add(bytes_of({{own_request::kind::known_messages}}));
-  // Release 0.3.0 takes this for a question about outputs, and has none after this id.
+  // Release 0.3.0 takes this query for one about outputs. With the highest id, it returns none.
   question.queries.add(bytes_of({{own_request::kind::description, UINT64_MAX}}));
   const caf::scoped_actor self(system);
   const auto deadline = system.clock().now() + bounded(timeout);
@@ -80,7 +81,7 @@ absl::Status check_cluster(caf::actor_system& system, const actor_description& w
   return absl::OkStatus();
 }
 
-// Null unless the handle is a front in this process.
+// Returns the options of the handle's front, or null if the handle is no front in this process.
 const front::options* settings_of(const caf::actor& handle) {
   const auto* actor =
       handle ? dynamic_cast<front*>(caf::actor_cast<caf::abstract_actor*>(handle)) : nullptr;
@@ -178,7 +179,10 @@ absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mo
   const auto* first = settings_of(handle);
   if (first == nullptr) return foreign_handle();
   auto o = *first;
-  o.partner = handle, o.owns_partner = false, o.session = 0, o.reads = mode;
+  o.partner = handle;
+  o.owns_partner = false;
+  o.session = 0;
+  o.reads = mode;
   return front::start(handle.home_system(), std::move(o));
 }
 
@@ -187,8 +191,8 @@ std::optional<raft> node_of(const caf::actor& handle) {
   return o != nullptr ? o->node : std::nullopt;
 }
 
-// A client's links end with its handle, so that is kept. A node's handle is not: two actors that
-// call each other would never stop.
+// If `target` is a client's handle, the caller keeps it alive, because the client's links end with
+// it. A node's handle is not kept: two actors that call each other would never stop.
 absl::Status add_call_target(raft caller, const std::string& name, const caf::actor& target) {
   const auto* o = settings_of(target);
   if (o == nullptr) return foreign_handle();

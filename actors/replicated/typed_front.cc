@@ -80,7 +80,8 @@ class typed_rounds final : public round_wrapper {
   uint64_t session_;
   uint32_t client_timeout_ms_;
   std::optional<client_agent> agent_;
-  // Of the last envelope.
+  // The message types of the last envelope and their encoded schemas, reused while rounds have the
+  // same types.
   std::vector<type_hash> ids_;
   std::string types_;
 };

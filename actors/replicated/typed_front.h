@@ -7,7 +7,8 @@
 
 namespace troupe {
 
-// Sets `kinds` and `make_wrapper`. `program` must outlive the front.
+// Returns `o` with `kinds`, `has_notices` and `make_wrapper` set for `program`, which must outlive
+// the front.
 front::options with_program(const actor_description& program, front::options o);
 
 }  // namespace troupe

@@ -16,7 +16,8 @@
 
 namespace troupe {
 
-// Adds a type to a description, unless it has it with a handler.
+// Adds a message type to a description. A type that is already there is not replaced, so that it
+// keeps the result schema of its handler.
 void add_type(actor_description& to, std::string name, const std::string& schema,
               const std::string& result = {});
 
@@ -35,7 +36,8 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     return made;
   }
 
-  // Without the parts that handle CAF messages, so that a machine alone needs no CAF type ids.
+  // This description lacks the parts that handle CAF messages, so that a machine alone needs no CAF
+  // type ids.
   const actor_description& description() const override {
     static const auto made = make_description();
     return made;
@@ -85,7 +87,8 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
 
  private:
   static constexpr bool has_own_snapshots = requires(T & state) { state.begin_snapshot(); };
-  // A struct that has got its own snapshots still reads those from before, while it has `inspect`.
+  // A struct that has changed to its own snapshots can still load the earlier ones, as long as it
+  // keeps its `inspect`.
   static constexpr bool is_loadable = !has_own_snapshots || codec::inspectable<T, codec::reader>;
 
   static actor_description make_description() {

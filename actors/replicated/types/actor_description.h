@@ -19,30 +19,34 @@ namespace troupe {
 class agenda;
 class erased_state;
 
-// A message for the receiver of outputs; empty when the entry cannot be read.
+// Makes the message for the receiver of outputs, which is empty if the entry cannot be read.
 using output_decoder = caf::message (*)(uint64_t id, const message_entry& entry);
 
 struct actor_description {
   std::vector<request_kind> kinds;
-  std::vector<std::string> messages, all_names;  // log names; all: also of timers, outputs etc.
-  output_decoder decode_output = nullptr;        // null: it has no outputs
+  // Log names. `messages` has those that clients send; `all_names` also those of timers, outputs
+  // etc.
+  std::vector<std::string> messages, all_names;
+  output_decoder decode_output = nullptr;  // null if the struct has no outputs
   std::unique_ptr<erased_state> (*make_state)() = nullptr;
 
   program_types types = {};
-  // Whether this program can decode the body of a message, for all that have a handler.
+  // For each message that has a handler: whether this program can decode a given body.
   std::map<type_hash, bool (*)(std::string_view body)> is_readable = {};
   bool has_outputs = false;
   size_t outputs_in_flight = 1;
 
   struct call {
-    std::string result;  // the schema that it expects
-    // The entry for the handler of the response; nothing if the request cannot be read.
+    std::string result;  // the schema of the result that the caller expects
+    // Makes the entry for the handler of the response. Returns nullopt if the request or that entry
+    // cannot be read.
     std::optional<std::string> (*make_response)(uint64_t id, std::string_view request,
                                                 std::string_view result) = nullptr;
   };
   std::map<type_hash, call> calls = {};
 
-  // Empty when the entry cannot be read. Null: the handlers do not deal with clients.
+  // Makes the message for a client, which is empty if the entry cannot be read. The pointer is null
+  // if the struct declares no `notices`.
   caf::message (*decode_notice)(const message_entry& entry) = nullptr;
   duration client_timeout = {};
 };
@@ -60,22 +64,24 @@ class erased_state {
   virtual ~erased_state() = default;
 
   virtual const actor_description& description() const = 0;
-  // These two append the result, and return false for an entry that no handler can read.
+  // `write` and `read` append the handler's result to `result`. They return false for an entry that
+  // no handler can read.
   virtual bool write(const message_entry& entry, write_context in, std::string& result) = 0;
   virtual bool read(const message_entry& entry, std::string& result) const = 0;
   virtual version_range versions() const = 0;
   virtual void migrate(machine_version to) = 0;
 
-  // -- by `inspect` --
+  // -- snapshots through the struct's `inspect` --
   virtual void save(codec::image& into) const = 0;
-  // With `keeps` false it only tries. Nothing: the struct has no `inspect`.
+  // Decodes a state, which replaces the current one only if `keeps` is true. The returned reader
+  // tells whether decoding failed. Returns nullopt if the struct has no `inspect`.
   virtual std::optional<codec::reader> load(std::string_view bytes, bool keeps) = 0;
 
-  // -- by its own functions --
+  // -- snapshots and digests through the struct's own functions --
   virtual bool streams() const = 0;
   virtual std::unique_ptr<snapshot_source> begin_snapshot() = 0;
   virtual absl::Status restore(snapshot_source& from) = 0;
-  // Nothing: it has no such function.
+  // Returns nullopt if the struct has no `begin_digest` of its own.
   virtual std::optional<std::unique_ptr<digest_source>> begin_digest() = 0;
 };
 

@@ -9,7 +9,7 @@
 
 namespace troupe {
 
-// An actor that sends through one handle. It may be part of the state.
+// An actor that sends through one handle. A struct may keep a `client` in its state.
 struct client {
   uint64_t session = 0;  // of the handle
   uint64_t number = 0;   // 0: nobody, as for a timer or an anonymous message
@@ -23,8 +23,8 @@ struct client {
   }
 };
 
-// For the handler: a client that was monitored has exited, or its handle has been silent for the
-// `client_timeout`.
+// Tells the struct's handler that a monitored client has exited, or that the client's handle has
+// been silent for the `client_timeout`.
 struct client_down {
   static constexpr std::string_view log_name = "troupe::client_down";
   client who;

@@ -27,7 +27,7 @@ std::string encode(const T& value) {
 
 template <class T>
 std::optional<T> decode(std::string_view bytes, std::span<const std::string> initial_fields = {}) {
-  // A response holds a message, and a result in an optional.
+  // A response wraps a message, and a result in an optional, so it may nest two levels deeper.
   constexpr int depth = max_message_depth + (requires { typename T::response_to; } ? 2 : 0);
   T value{};
   if (!reader(bytes, depth, initial_fields).get_all(value)) return std::nullopt;

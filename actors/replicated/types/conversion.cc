@@ -27,7 +27,8 @@ class walk {
     why_ = std::move(why);
     return false;
   }
-  // Adds to the failure where it happened. Of a deep path, the inner end is enough.
+  // Puts the field or alternative that failed before the text of the failure. A deep path is cut,
+  // since its inner end is enough to find the place.
   bool fail_in(const schema::type& of, size_t part) {
     constexpr size_t long_enough = 300;
     const bool is_named = (of.what == kind::structure && of.detail.empty()) ||
@@ -51,7 +52,8 @@ class comparison : public walk {
   bool compare(uint32_t from_index, uint32_t to_index, int depth) {
     constexpr size_t max_pairs = 100'000;
     if (depth > max_message_depth || seen_.size() > max_pairs) return fail("the type is too large");
-    // The outermost struct has a rule of its own, so it does not stand for its recurrences.
+    // Each pair of types is compared once. The outermost pair is not recorded: only there does the
+    // reader fill in appended fields, so a nested use of the same struct needs its own check.
     if (depth > 0 && !seen_.emplace(from_index, to_index).second) return true;
     const auto &from = written(from_index), &to = wanted(to_index);
     if (!fits(from, to))
@@ -73,7 +75,7 @@ class comparison : public walk {
     return from.what == kind::array ? from.size == to.size : from.size <= to.size;
   }
 
-  // A field may be renamed, but no name may move.
+  // A field may be renamed, but a name that both versions have must keep its position.
   bool compare_names(const schema::type& from, const schema::type& to) {
     for (size_t i = 0; i < to.parts.size(); ++i) {
       const auto& name = to.parts[i].name;
@@ -86,7 +88,8 @@ class comparison : public walk {
     return true;
   }
 
-  // Without names, only their order in memory tells two fields of one kind apart.
+  // Detects swapped fields that have no names. Only their order in memory tells two such fields of
+  // one kind apart.
   bool compare_ranks(const schema::type& from, const schema::type& to) {
     const auto shared = std::min(from.parts.size(), to.parts.size());
     const auto is_before = [](const schema::part& a, const schema::part& b) {
@@ -101,8 +104,8 @@ class comparison : public walk {
     return true;
   }
 
-  // An older version has fewer fields, and a newer one wider fields. Both at once means that a
-  // field was removed, and that the next ones have moved up.
+  // An older version of a type may have fewer fields, and a newer one wider fields. If the wanted
+  // type has both, a field was removed and the next ones have moved up, so it is refused.
   bool compare_direction(const schema::type& from, const schema::type& to) {
     for (size_t i = 0; from.parts.size() > to.parts.size() && i < to.parts.size(); ++i) {
       const auto &before = written(from.parts[i].type), &now = wanted(to.parts[i].type);
@@ -127,7 +130,8 @@ class converter : public walk {
   std::string take_result() { return std::move(out_); }
 
  private:
-  // As when `inspect` shows other fields for this value than for a new one.
+  // The bytes can differ from their schema, for example when `inspect` shows other fields for this
+  // value than for the new value from which the schema was made.
   bool does_not_fit() { return fail("the bytes do not fit the description of their type"); }
 
   bool convert(uint32_t from_index, uint32_t to_index, int depth) {

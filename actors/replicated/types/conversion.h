@@ -17,10 +17,10 @@ class conversion {
   static absl::StatusOr<conversion> between(std::string_view written, std::string_view wanted,
                                             std::string name);
 
-  // Whether the reader takes all bytes as they are.
+  // Whether the wanted type reads all written values as they are, with no conversion.
   bool keeps_bytes() const { return keeps_bytes_; }
-  // It fails for a value that uses a field or alternative that the wanted type lacks. Fields that
-  // are appended to the outermost struct are left to the reader.
+  // Converts one value. Fails if the value uses a field or alternative that the wanted type lacks.
+  // Fields that were appended to the outermost struct are not added: the reader fills them in.
   absl::StatusOr<std::string> operator()(std::string_view bytes) const;
 
  private:

@@ -26,7 +26,8 @@ description describer::result() const {
   return made;
 }
 
-// A name is what follows the object in its expression, so that the parameter may be renamed.
+// A field's name is what follows the object in its expression ("cents" in "d.cents"), so that the
+// parameter of `inspect` may be renamed.
 void describer::name_next_fields(std::string_view expressions) {
   std::vector<std::string> names(1);
   int nesting = 0;
@@ -34,12 +35,14 @@ void describer::name_next_fields(std::string_view expressions) {
   for (const char c : expressions) {
     nesting += std::string_view("([{").find(c) != std::string_view::npos ? 1 : 0;
     nesting -= std::string_view(")]}").find(c) != std::string_view::npos ? 1 : 0;
-    if (c == ',' && nesting == 0)
-      names.emplace_back(), has_object = false;
-    else if ((c == '.' || c == '>') && !std::exchange(has_object, true))
+    if (c == ',' && nesting == 0) {
+      names.emplace_back();
+      has_object = false;
+    } else if ((c == '.' || c == '>') && !std::exchange(has_object, true)) {
       names.back().clear();
-    else if (!absl::ascii_isspace(c))
+    } else if (!absl::ascii_isspace(c)) {
       names.back() += c;
+    }
   }
   open_.names.assign(names.rbegin(), names.rend());
   if (expressions.empty()) open_.names.clear();
@@ -71,7 +74,8 @@ void describer::add_to_struct(uint32_t type, std::string_view name, std::string 
   open_.offsets.push_back(offset < open_.size ? offset : SIZE_MAX);
 }
 
-// Ranks and not offsets, which depend on the machine and the standard library.
+// The schema records each field's rank in memory, because its offset depends on the machine and the
+// standard library.
 uint32_t describer::end_struct(open_struct outer) {
   const auto done = std::exchange(open_, std::move(outer));
   auto& fields = schema_.types[done.index].parts;

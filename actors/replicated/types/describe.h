@@ -35,7 +35,7 @@ namespace troupe::codec {
 // A type as the rest of the library sees it.
 struct description {
   std::string schema;                       // schema::bytes
-  std::vector<std::string> initial_fields;  // for the reader
+  std::vector<std::string> initial_fields;  // the bytes that the reader uses for missing fields
 };
 
 class describer : public object_style<describer, false> {
@@ -52,7 +52,8 @@ class describer : public object_style<describer, false> {
     (add_field(values), ...);
     return {};
   }
-  // "d.name, d.cents"
+  // Takes the names of the next fields from the arguments of TROUPE_FIELDS, such as "d.name,
+  // d.cents".
   void name_next_fields(std::string_view expressions);
 
  private:
@@ -62,7 +63,7 @@ class describer : public object_style<describer, false> {
     uint32_t index = 0;
     const void* begin = nullptr;
     size_t size = 0;
-    std::vector<size_t> offsets = {};     // of its fields so far; SIZE_MAX: not inside of it
+    std::vector<size_t> offsets = {};     // of the fields so far; SIZE_MAX if outside the struct
     std::vector<std::string> names = {};  // of the next fields, the last one first
   };
 
@@ -82,7 +83,9 @@ class describer : public object_style<describer, false> {
       add_to_struct(add(x), name, encode(x), std::addressof(x));
   }
 
-  // A recursive type refers to itself through a value that starts anew, as in a container.
+  // Describes a new value of `T`, once for each type, and returns its index. A recursive type
+  // refers to itself only through such a value, such as a container's element, so the recursion
+  // ends here.
   template <class T>
   uint32_t add_new() {
     const auto [known, is_new] = new_values_.emplace(typeid(T), schema_.types.size());
@@ -90,7 +93,8 @@ class describer : public object_style<describer, false> {
     return known->second;
   }
 
-  // Each type takes the next index before its parts do.
+  // Adds the type of `x`, and returns its index. A type takes its index before its parts do, which
+  // add_new relies on.
   template <class T>
   uint32_t add(const T& x) {
     if constexpr (std::is_enum_v<T>)
@@ -113,7 +117,8 @@ class describer : public object_style<describer, false> {
 
   template <class T>
   uint32_t add_compound(const T& x) {
-    // The `inspect` of CAF's optional and variant shows only what this value holds.
+    // CAF's optional and variant are described as the standard ones, because their `inspect` shows
+    // only the alternative that this value holds.
     using standard = typename compat::standard_type<T>::type;
     if constexpr (!std::same_as<T, standard>) {
       return add(standard());
@@ -179,7 +184,8 @@ const description& description_of() {
   return made;
 }
 
-// For bytes that an earlier version of `T` may have written.
+// Decodes bytes that an earlier version of `T` may have written. Fields that were appended since
+// then get their initial values.
 template <class T>
 std::optional<T> decode_stored(std::string_view bytes) {
   return decode<T>(bytes, description_of<T>().initial_fields);

@@ -11,12 +11,12 @@ namespace {
 constexpr char entry_mark = '\xe7', versioned_mark = '\xe8', error_follows = 1;
 constexpr size_t entry_head = 1 + sizeof(type_hash);
 
-// Code, category and text.
+// An error's code, category and text.
 using saved_error = std::tuple<uint8_t, std::string, std::string>;
 
 }  // namespace
 
-// FNV-1a.
+// The 32-bit FNV-1a hash of the name, except that 0 is left to the library's entries.
 type_hash id_of_name(std::string_view name) {
   type_hash hash = 2166136261U;
   for (const char c : name) hash = (hash ^ static_cast<uint8_t>(c)) * 16777619U;

@@ -15,7 +15,7 @@ namespace troupe {
 
 // Identifies a type of message in the log: a hash of its name.
 using type_hash = uint32_t;
-// Of the commands and queries that are for the library.
+// The ids of the commands and queries that are for the library, and not for a handler.
 inline constexpr type_hash own_message = 0, approved_own_message = 2;
 constexpr bool is_own(type_hash id) { return id == own_message || id == approved_own_message; }
 
@@ -53,9 +53,9 @@ struct message_entry {
   std::string_view body;
   machine_version since = {};
 };
-// Nothing for bytes that no replicated actor wrote.
+// Returns nullopt for bytes that no replicated actor wrote.
 std::optional<message_entry> parse_entry(std::string_view bytes);
-// Replaces the content of `out`.
+// Replaces the content of `out` with the head of an entry, to which the caller appends the body.
 void begin_entry(type_hash id, machine_version since, std::string& out);
 
 template <class M>
@@ -71,21 +71,22 @@ std::string entry_of(const M& m, type_hash id = id_of<M>()) {
   return bytes;
 }
 
-// Not all that can be encoded can be decoded: a Protobuf string that is no UTF-8, a value that is
-// nested too deeply or that its load callback refuses. In the log, it would stop every node.
+// Whether an encoded entry can be decoded again. Some cannot: a Protobuf string that is no UTF-8,
+// or a value that is nested too deeply or that its load callback refuses. In the log, such an entry
+// would stop every node.
 template <class M>
 bool is_readable(std::string_view entry) {
   const auto parsed = parse_entry(entry);
   return parsed && codec::decode<M>(parsed->body);
 }
 
-// What an entry that waits in the state counts against its bound.
+// The bytes that a waiting timer, output, call or notice counts against the bound of its table.
 inline size_t cost_of(const std::string& entry) { return entry.size() + 128; }
 
 // A result is this byte and the value, or an error.
 inline constexpr char value_follows = 0;
 std::string error_result(const caf::error& error);
-// For a result that has no value.
+// Returns the error in a result that has no readable value.
 caf::error error_in(std::string_view result);
 
 }  // namespace troupe

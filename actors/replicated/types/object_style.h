@@ -53,14 +53,14 @@ struct object_of {
   Done done;
 };
 
-// `Inspector` has an operator() for fields.
+// The base class of the codec's inspectors. `Inspector` must have an operator() that takes fields.
 template <class Inspector, bool Loading>
 struct object_style {
   using result_type = compat::inspect_error;
   static constexpr bool is_loading = Loading, reads_state = !Loading, writes_state = Loading;
 
   static constexpr bool has_human_readable_format() { return false; }
-  // The result of `inspect` is all that counts.
+  // Errors are ignored here, because the result of `inspect` already tells whether it failed.
   static void set_error(const caf::error& /*why*/) {}
   static void emplace_error(const auto&... /*why*/) {}
 

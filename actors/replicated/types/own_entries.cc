@@ -6,7 +6,7 @@ std::optional<own_entry> own_entry_in(const message_entry& entry) {
   if (!is_own(entry.id)) return std::nullopt;
   auto rest = entry.body;
   const auto what = codec::take_number(rest), id = codec::take_number(rest);
-  // No release gives this one a meaning.
+  // A malformed request gets this kind, to which no release gives a meaning.
   constexpr uint8_t unknown = UINT8_MAX;
   const own_request request{
       static_cast<own_request::kind>(what && id && *what < unknown ? *what : unknown),

@@ -18,7 +18,7 @@ namespace troupe {
 struct message_type {
   std::string name;    // in the log
   std::string schema;  // codec::schema::bytes
-  std::string result;  // the same of its handler's value; empty: it has no handler here
+  std::string result;  // the schema of the handler's value; empty if the program has no handler
 
   friend auto inspect(auto& f, message_type& t) { return f(t.name, t.schema, t.result); }
 };
@@ -27,17 +27,18 @@ struct program_types {
   static std::optional<program_types> parse(std::string_view bytes);
   std::string bytes() const;
 
-  // Null if it has none.
+  // Both return null if the program lacks the type; find_handled also if the type has no handler.
   const message_type* find(type_hash id) const;
   const message_type* find_handled(type_hash id) const;
-  // Whether both have handlers, and none in common.
+  // Whether `other` is a different program: both have handlers, but none for the same message.
   bool is_other_than(const program_types& other) const;
-  // Fails for the first type that both have, and that this program could not read from `writer`.
+  // Checks that this program can read the state and the messages of `writer`. Fails for a different
+  // program, or for the first type that both have and that cannot be converted.
   absl::Status can_read(const program_types& writer) const;
 
   std::map<type_hash, message_type> messages;
   std::string state_name;
-  std::string state;  // its schema; empty: it streams its own snapshots
+  std::string state;  // the struct's schema; empty if the struct has no `inspect`
 
   friend auto inspect(auto& f, program_types& p) { return f(p.messages, p.state_name, p.state); }
 };
@@ -57,14 +58,16 @@ class translator {
   enum class part { message, result };
 
   translator() = default;
-  // `written`: encoded used_types. Others count as equal to the program's.
+  // `written` is an encoded used_types. Types that it does not name count as equal to those of
+  // `into`.
   translator(std::string_view written, const program_types& into, part which = part::message);
 
-  // Whether the bytes of this type are right as they are.
+  // Whether the bytes of the type `id` need no conversion.
   bool keeps(type_hash id) const { return !conversions_.contains(id); }
   // Precondition: !keeps(id).
   absl::StatusOr<std::string> convert(type_hash id, std::string_view bytes) const;
-  // These two take whole entries and results, of any type.
+  // Unlike `convert`, these two take a whole entry or result, and also types that need no
+  // conversion.
   absl::StatusOr<std::string> convert_entry(std::string_view entry) const;
   absl::StatusOr<std::string> convert_result(type_hash id, std::string_view result) const;
 

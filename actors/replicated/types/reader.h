@@ -1,5 +1,5 @@
-// The codec's inspector that turns bytes into values. The bytes must be those of its own type:
-// conversion.h makes them of those of another.
+// The codec's inspector that turns bytes into values. The bytes must be of the same version of the
+// type; conversion.h converts those of another version first.
 #pragma once
 
 #include <bit>
@@ -17,10 +17,11 @@
 
 namespace troupe::codec {
 
-// For the stack. Each struct, container, pair and variant is one level.
+// These limits on nesting keep the stack from overflowing. Each struct, container, pair and variant
+// is one level.
 inline constexpr int max_message_depth = 200, max_state_depth = 2000;
 
-// Removes it from the front of `bytes`.
+// Decodes a base-128 number, and removes it from the front of `bytes`.
 inline std::optional<uint64_t> take_number(std::string_view& bytes) {
   uint64_t n = 0;
   for (int shift = 0; shift < 64 && !bytes.empty(); shift += 7) {
@@ -46,7 +47,7 @@ class reader : public object_style<reader, true> {
     return ok() ? caf::error() : caf::error(caf::sec::invalid_argument);
   }
 
-  // Whether the bytes were exactly one such value.
+  // Decodes into `x`, and returns whether the bytes were exactly one value of its type.
   template <class T>
   bool get_all(T& x) {
     try {
@@ -59,7 +60,7 @@ class reader : public object_style<reader, true> {
     if (!rest_.empty()) fail("there are more bytes than fields");
     return ok();
   }
-  // These two say why they were not, and in which field of the outermost struct.
+  // Why get_all failed (null if it did not), and in which field of the outermost struct.
   const char* failure() const { return failure_; }
   size_t failed_field() const { return field_; }
 
@@ -141,7 +142,10 @@ class reader : public object_style<reader, true> {
     } else if constexpr (is_a<T, std::chrono::time_point>) {
       x = T(make<typename T::duration>());
     } else if constexpr (is_a<T, std::optional>) {
-      make<bool>() ? get(x.emplace(typename T::value_type{})) : x.reset();
+      if (make<bool>())
+        get(x.emplace(typename T::value_type{}));
+      else
+        x.reset();
     } else if constexpr (is_a<T, std::variant>) {
       get_alternative(x, get_number());
     } else if constexpr (tuple_like<T>) {
@@ -149,8 +153,10 @@ class reader : public object_style<reader, true> {
     } else if constexpr (container<T>) {
       x.clear();
       const auto size = get_size();
+      // Only outer containers reserve: nested ones would multiply the memory that a wrong size
+      // takes.
       if constexpr (requires { x.bucket_count(); })
-        if (depth_ <= 2) x.reserve(size);  // deeper ones would multiply what wrong bytes ask for
+        if (depth_ <= 2) x.reserve(size);
       for (auto left = size; left > 0 && ok(); --left) x.insert(x.end(), make<element_of<T>>());
       if (static_cast<size_t>(std::ranges::size(x)) != size) fail("a key is there twice");
     } else if constexpr (!std::is_empty_v<T>) {

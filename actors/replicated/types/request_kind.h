@@ -18,18 +18,19 @@ struct request_result {
   raft_errc code = raft_errc::none;
   uint64_t tag = 0;     // what `encode` returned
   log_index index;      // of the last command, or of the state that answered
-  frames_view results;  // with `none`, one for each command or query
+  frames_view results;  // one for each command or query, if `code` is `none`
 };
 
 struct request_kind {
   bool (*matches)(const compat::content& message) = nullptr;
   bool is_read = false;
-  // Appends to `out`, and returns a tag; nothing if the message is invalid. `scratch` saves an
-  // allocation.
+  // Appends the message's commands or queries to `out`. Returns a tag for request_result, or
+  // nullopt if the message is invalid. `scratch` is a reused buffer that saves an allocation.
   std::optional<uint64_t> (*encode)(const compat::content& message, std::string& scratch,
                                     frames& out) = nullptr;
   caf::message (*respond)(const request_result& result) = nullptr;
-  trace_context (*trace_of)(const compat::content& message) = nullptr;  // null: it has none
+  // Null if this type of message carries no trace context.
+  trace_context (*trace_of)(const compat::content& message) = nullptr;
   uint32_t type = 0;  // of a replicated actor's message, as type_hash
 };
 

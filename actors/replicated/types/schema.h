@@ -25,7 +25,7 @@ struct schema {
   };
   struct part {
     uint32_t type = 0;         // an index of `types`
-    uint32_t rank = 0;         // of a field, from 1, by its address in the struct; 0: not known
+    uint32_t rank = 0;         // a field's place in memory order, from 1; 0 if unknown
     std::string name = {};     // of a field, if `inspect` gives one; of an alternative's type
     std::string initial = {};  // the bytes of a field in a new value
 
@@ -34,28 +34,30 @@ struct schema {
   struct type {
     kind what = kind::structure;
     uint64_t size = 0;  // bits of a number, elements of an array
-    // What else must be equal: the unit of a time, the name of a Protobuf message, "map" or "set".
+    // What else two versions of the type must agree on: the unit of a time, the name of a Protobuf
+    // message, "map" or "set".
     std::string detail = {};
     std::vector<part> parts = {};
 
     friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }
   };
 
-  // Nothing for bytes that are no schema.
+  // Returns nullopt for bytes that are no well-formed schema.
   static std::optional<schema> parse(std::string_view bytes);
   std::string bytes() const;
 
   const type& root() const { return types.front(); }
-  // Equal for types whose equal values have equal digests.
+  // A hash of the schema without names, ranks and initial values. Equal values of types with the
+  // same shape have equal digests.
   uint64_t shape() const;
   bool has_protobuf() const;
 
   std::vector<type> types;  // the first is the described one
 };
 
-// "field 2 (cents)", or "alternative 2".
+// Names a part for an error text: "field 2 (cents)", or "alternative 2".
 std::string label_of(const schema::type& of, size_t part);
-// "int32", "a struct", …
+// Names a type for an error text: "int32", "a struct", …
 std::string text_of(const schema::type& t);
 
 }  // namespace troupe::codec

@@ -44,7 +44,8 @@ struct element_in<T>
 template <class T>
 using element_of = typename element_in<T>::type;
 
-// Elements without bytes would let a few bytes ask for any amount of work.
+// A container's elements must not be empty structs: they take no bytes, so a few bytes could ask
+// the reader for any amount of work.
 template <class T>
 concept container = std::ranges::sized_range<T> && requires(T& all, element_of<T> one) {
   all.clear();
@@ -57,7 +58,8 @@ concept associative = container<T> && requires {
 
 namespace probe {
 
-// It loses against any `inspect` for exactly this type, and wins against that of a base class.
+// In overload resolution, this `inspect` loses against any for exactly the type `T`, and wins
+// against that of a base class. So it is chosen only if `T` has no `inspect` of its own.
 struct chosen {};
 template <class Inspector, class T>
 chosen inspect(Inspector&& f, T&& x);
@@ -69,7 +71,8 @@ concept lacks_own_inspect = requires(Inspector& f, T& x) {
 
 }  // namespace probe
 
-// Never called: overload resolution shows what they would be converted to.
+// The conversion operators of these types are never called. Overload resolution with them shows
+// which bases and fields a struct has, and which type an `inspect` takes.
 namespace stand_in {
 
 // A base class that names the derived class can reach its fields.
@@ -118,13 +121,15 @@ concept inspected_as_smaller_base = requires(Inspector& f, stand_in::smaller_bas
   inspect(f, x);
 };
 
-// A struct with fields besides a base class, which alone would be stored.
+// A struct that adds fields to a base class and has no `inspect` of its own, so that only the base
+// would be stored.
 template <class T, class Inspector>
 concept sliced = (inspectable<T, Inspector> ||
                   container<T>)&&probe::lacks_own_inspect<T, Inspector> &&
                  (aggregate_with_more_than_a_base<T> || inspected_as_smaller_base<T, Inspector>);
 
-// All inspectors end here for such a type, so the compiler reports it once, and names it.
+// All inspectors call this for a type that they cannot store, so the compiler reports the type
+// once, and names it.
 template <class T>
 void cannot_store() {
   static_assert(sizeof(T) == 0,

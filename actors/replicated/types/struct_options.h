@@ -57,7 +57,8 @@ constexpr auto outputs_of() {
     return types<>();
 }
 
-// Older programs may have other members of the following names.
+// Older programs may use the names `responses` and `notices` for other members, so these count only
+// if they are a `types<...>`.
 template <class T>
 inline constexpr bool is_type_list = false;
 template <class... Ts>

@@ -32,9 +32,9 @@ struct image {
   enum class purpose { snapshot, digest };
   using element_sink = std::function<void(std::string_view element)>;
   struct large_map {
-    size_t offset;  // `bytes` has a size of 0 there; in a digest, a sum of 0
+    size_t offset;  // of the map's placeholder in `bytes`: a size of 0, or in a digest a sum of 0
     size_t size;
-    std::function<bool(const element_sink&)> encode_more;  // false: there are no more
+    std::function<bool(const element_sink&)> encode_more;  // returns false when no element is left
     std::function<bool(std::string_view element)> is_readable;
   };
 
@@ -81,7 +81,7 @@ class writer : public object_style<writer, false> {
       if (digests_) throw std::runtime_error("equal Protobuf messages may have different bytes");
       put(x.SerializeAsString());
     } else {
-      // What is deeper could overflow the stack, and no reader takes it.
+      // A value that is nested deeper could overflow the stack, and no reader accepts it.
       if (++depth_ <= max_state_depth) put_compound(x);
       --depth_;
     }
@@ -150,7 +150,8 @@ class writer : public object_style<writer, false> {
                         digests = digests_](const image::element_sink& sink) mutable {
       std::string bytes;
       writer inner(bytes);
-      inner.depth_ = depth, inner.digests_ = digests;
+      inner.depth_ = depth;
+      inner.digests_ = digests;
       return from.next([&](const auto& element) {
         bytes.clear();
         inner.put(element);

@@ -1,6 +1,6 @@
 // All that depends on whether a node has its process to itself. The defaults are those of a node
 // that does. A host of groups gives each of its replicas a replica_policy instead, so that the
-// actors know nothing of hosts.
+// actors need not know the host.
 #pragma once
 
 #include <map>

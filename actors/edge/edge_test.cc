@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/board/herald.h"
+#include "actors/edge/herald.h"
 #include "actors/compat/proxy.h"
 #include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"

@@ -254,10 +254,7 @@ void leader::write(const batch_ptr& b) {
 
 void leader::commit(std::optional<log_index> committed, instant now) {
   if (!committed) return;
-  // Whoever sees that this node serves must find the offset.
-  if (!time_.known_offset()) compare_clocks();
-  node().facts->leader.commit(*committed);
-  node().board->post_committed(*committed);
+  publish_commit(*committed);
   followers_.on_commit(protocol_);
   times_.reach(write_stage::committed, *committed, now);
   apply m{*committed, {}, {}, /*report=*/true};
@@ -326,6 +323,13 @@ purge_log leader::on_snapshot_kept(const snapshot_kept& m) const {
   for (const auto& [id, replicator] : followers_.actors())
     if (protocol_.last_heard(id) >= recently) needed.push_back(protocol_.durable(id).index);
   return {core::purge_point(node().compaction(), m.last, m.before, m.since, needed)};
+}
+
+void leader::publish_commit(log_index committed) {
+  // Whoever sees that this node serves must find the offset.
+  if (!time_.known_offset()) compare_clocks();
+  node().facts->leader.commit(committed);
+  node().board->post_committed(committed);
 }
 
 // Updates the board (observed.h). The server clears this part when the leadership is over.

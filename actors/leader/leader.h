@@ -121,6 +121,7 @@ class leader {
     followers_.announce({time_.known_offset(), space_.is_short(), committed_founding_});
   }
   void publish();
+  void publish_commit(log_index committed);
   void end(raft_errc why);
 
   // -- what followers say about themselves (reports.cc) --

@@ -42,7 +42,10 @@ void leader::on_machine_state(const machine_state& m) {
   note_work();
   state_ = m;
   relief_.begin_anew(now());
-  if (state_.missing) evaluations_.refuse(raft_errc::busy), make_way();
+  if (state_.missing) {
+    evaluations_.refuse(raft_errc::busy);
+    make_way();
+  }
   watch();
 }
 

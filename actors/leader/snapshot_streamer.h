@@ -13,7 +13,7 @@
 
 #include <memory>
 
-#include "actors/board/progress_log.h"
+#include "actors/context/progress_log.h"
 #include "actors/context/node_context.h"
 #include "actors/core/backoff.h"
 #include "actors/core/chunk_cursor.h"

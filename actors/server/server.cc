@@ -104,7 +104,7 @@ void server::start(const log_state& s) {
   voter_ = core::acceptor(recovered, node().config.timing, node().config.mode, now(), chance_());
   save_own_lease(s.lease);
   started_ = true;
-  on_disk_news(s.space);
+  on_disk_news(s.space);  // settle() needs it before the first news can come
   self_->send(node().store, watch_news{});
   roster_ = core::roster(s.memberships);
   tail_ = s.tail;

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/board/disk_watch.h"
-#include "actors/board/herald.h"
+#include "actors/edge/herald.h"
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/context/replica_policy.h"

@@ -11,7 +11,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/board/progress_log.h"
+#include "actors/context/progress_log.h"
 #include "actors/context/node_context.h"
 #include "actors/core/pace.h"
 #include "actors/machine.h"

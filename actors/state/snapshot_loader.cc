@@ -4,7 +4,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "actors/board/progress_log.h"
+#include "actors/context/progress_log.h"
 #include "actors/state/seed_replay.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"

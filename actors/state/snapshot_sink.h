@@ -18,7 +18,7 @@
 #include <string>
 
 #include "actors/board/observed.h"
-#include "actors/board/progress_log.h"
+#include "actors/context/progress_log.h"
 #include "actors/context/node_policy.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"

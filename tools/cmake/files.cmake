@@ -2,7 +2,7 @@
 set(troupe_library_units
   "actors/board/disk_watch.cc
     actors/board/health.cc
-    actors/board/herald.cc
+    actors/edge/herald.cc
     actors/board/metrics.cc
     actors/board/observed.cc
     actors/board/status.cc
@@ -371,12 +371,12 @@ set(troupe_ctl_units
 set(troupe_headers
   "actors/board/disk_watch.h"
   "actors/board/health.h"
-  "actors/board/herald.h"
+  "actors/edge/herald.h"
   "actors/board/histogram.h"
   "actors/board/measurements.h"
   "actors/board/metrics.h"
   "actors/board/observed.h"
-  "actors/board/progress_log.h"
+  "actors/context/progress_log.h"
   "actors/board/progress_watch.h"
   "actors/board/status.h"
   "actors/board/tracer.h"
@@ -807,7 +807,7 @@ set(troupe_moved_headers
   "actors/errors.h=actors/messages/errors.h"
   "actors/extensions.h=actors/edge/extensions.h"
   "actors/followers.h=actors/leader/followers.h"
-  "actors/herald.h=actors/board/herald.h"
+  "actors/herald.h=actors/edge/herald.h"
   "actors/intake.h=actors/edge/intake.h"
   "actors/interfaces.h=actors/messages/interfaces.h"
   "actors/leader.h=actors/leader/leader.h"

@@ -24,7 +24,8 @@ client_agent::client_agent(caf::event_based_actor* self, const actor_description
              .pause_without_items = std::chrono::milliseconds(20),
              .pause_after_failure = std::chrono::milliseconds(20),
              .min_timeout = attempt_timeout_,
-             .max_timeout = attempt_timeout_}),
+             .max_timeout = attempt_timeout_,
+             .acknowledgements_poll = true}),
       next_{session} {}
 
 uint64_t client_agent::number_of(const caf::strong_actor_ptr& sender) {

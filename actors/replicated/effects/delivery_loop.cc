@@ -110,6 +110,7 @@ void delivery_loop::end_delivery(destination& d) {
   d.is_busy = false;
   d.pauses_until.reset();
   d.attempt_began.reset();
+  if (options_.acknowledgements_poll) return;
   ++deliveries_;
   owes_poll_ = true;
 }

@@ -26,6 +26,8 @@ class delivery_loop {
     duration pause_after_failure{};  // of a poll or a delivery
     // Of an attempt. It doubles with each timeout, so that a slow destination gets through at last.
     duration min_timeout{}, max_timeout{};
+    // The answer to an acknowledgement has the next items, so no poll need follow a delivery.
+    bool acknowledgements_poll = false;
   };
   // An election or a restart ends sooner.
   static constexpr std::chrono::seconds stall_time{2};

@@ -71,6 +71,14 @@ TEST_F(delivery_loop_test, a_poll_that_does_not_wait_follows_each_delivery_until
   EXPECT_FALSE(loop_.next_poll()) << "the first poll still waits";
 }
 
+TEST_F(delivery_loop_test, no_poll_follows_a_delivery_whose_acknowledgement_brings_the_next_items) {
+  delivery_loop loop({.acknowledgements_poll = true});
+  ASSERT_TRUE(loop.begin_poll(now_));
+  loop.begin_delivery("a");
+  loop.on_acknowledged("a");
+  EXPECT_FALSE(loop.next_poll());
+}
+
 TEST_F(delivery_loop_test, an_entry_is_polled_again_if_its_poll_left_out_a_free_destination) {
   loop_.begin_delivery("a");
   const auto without_a = poll();

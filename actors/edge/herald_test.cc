@@ -1,5 +1,5 @@
 // Rules of the herald, and of the waits and listeners of the handle, in virtual time.
-#include "actors/board/herald.h"
+#include "actors/edge/herald.h"
 
 #include <gtest/gtest.h>
 

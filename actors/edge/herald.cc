@@ -1,4 +1,4 @@
-#include "actors/board/herald.h"
+#include "actors/edge/herald.h"
 
 #include <algorithm>
 

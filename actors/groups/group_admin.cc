@@ -62,6 +62,24 @@ absl::Status check_unambiguous(const std::string& name, const host_survey& found
                    "; remove the replicas of one, or give a copy its own `cluster`"));
 }
 
+// A creator deletes the replicas that have missed the end of an earlier generation. But the record
+// of that end must not be of another cluster, and without a quorum nothing shows which is the right one.
+absl::Status check_end_is_own(const proto::Group& next, const host_survey& found) {
+  for (const auto& [host, reply] : found.replies) {
+    const auto* r = found.at(host);
+    if (r == nullptr || found.foreign.contains(host) || r->group().state() != proto::Group::LIVE ||
+        r->group().generation() >= next.generation())
+      continue;
+    for (const auto& [other, ignored] : found.replies)
+      if (found.at(other) != nullptr && !found.foreign.contains(other) &&
+          found.are_estranged(host, other))
+        return absl::UnavailableError(absl::StrCat(
+            "hosts ", host.value, " and ", other.value, " have records of ", next.name(),
+            " from two clusters that were set up with the same addresses; stop the outdated host"));
+  }
+  return absl::OkStatus();
+}
+
 // An older version knows only `start`, `stop` and `list`, and does not tell what an order changed.
 bool is_of_older_version(const proto::HostReply& reply) { return !reply.has_changed(); }
 
@@ -174,6 +192,7 @@ host_survey group_admin::look_for(const std::string& name) {
   std::erase_if(known_, [&](const auto& host) {
     return forgotten_.contains(host.first) && !found.has_answered(host.first);
   });
+  found.find_foreign(found);
   return found;
 }
 
@@ -218,9 +237,10 @@ absl::Status group_admin::try_to_create(const std::string& name, const std::stri
     return absl::UnavailableError(absl::StrCat(
         last_failure_, "; it may have a group of this name: start it, or `ctl forget-host` it"));
   TROUPE_TRY_LET(const auto group, group_to_create(found.newest(), name, kind, on));
+  TROUPE_TRY(check_end_is_own(group, found));
   // A founder would take a replica that missed the removal for a sign that its group exists.
   for (auto& [host, reply] : found.replies) {
-    if (reply.replicas().empty() || reply.replicas(0).group().generation() >= group.generation())
+    if (reply.replicas().empty() || reply.replicas(0).group().generation() >= group.generation() || found.foreign.contains(host))
       continue;
     TROUPE_TRY(order_once(host, order_to_stop(reply.replicas(0).group(), proto::Group::REMOVED)));
     reply.clear_replicas();
@@ -279,7 +299,7 @@ absl::Status group_admin::order_founders(const proto::HostRequest& request,
     return r != nullptr && r->group().state() != proto::Group::LIVE && !r->group().is_name_only();
   };
   for (const auto founder : first.voters()) {
-    if (!found.has_answered(founder) || !members.contains(founder) || has_left(founder)) continue;
+    if (!found.has_answered(founder) || !members.contains(founder) || has_left(founder) || found.foreign.contains(founder)) continue;
     // A replica that cannot start again fails alone: the group exists without it.
     const bool had_failed = found.at(founder) != nullptr && !found.at(founder)->failure().empty();
     auto started = order_once(founder, request);

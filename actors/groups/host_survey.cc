@@ -12,6 +12,14 @@
 #include "storage/try.h"
 
 namespace troupe {
+namespace {
+
+bool are_peers(const replica_info& a, const replica_info& b) {
+  return a.group().generation() == b.group().generation() && a.cluster() != 0 && b.cluster() != 0 &&
+         !is_unrelated(a, b);
+}
+
+}  // namespace
 
 absl::StatusOr<std::vector<proto::Group>> read_catalog(storage::group_storage& storage) {
   TROUPE_TRY_LET(const auto stored, storage.catalog());
@@ -75,6 +83,31 @@ const replica_info* host_survey::at(node_id host) const {
                                                                     : &reply->second.replicas(0);
 }
 
+const replica_info* host_survey::counted_at(node_id host) const {
+  return foreign.contains(host) ? nullptr : at(host);
+}
+
+bool host_survey::has_quorum(const replica_info& r) const {
+  const auto is_peer = [&](node_id id) { return at(id) != nullptr && are_peers(*at(id), r); };
+  return members_in(r).satisfied(core::quorum_kind::read, is_peer);
+}
+
+void host_survey::find_foreign(const host_survey& hosts) {
+  foreign.clear();
+  for (const auto& [host, reply] : replies) {
+    const auto* r = at(host);
+    const auto outweighs = [&, id = host](const auto& entry) {
+      const auto* other = at(entry.first);
+      if (other == nullptr || are_peers(*r, *other)) return false;
+      const bool is_rival =
+          r->group().generation() == other->group().generation() && is_unrelated(*r, *other);
+      return (is_rival || hosts.are_estranged(id, entry.first)) && has_quorum(*other);
+    };
+    if (r != nullptr && std::ranges::any_of(replies, outweighs) && !has_quorum(*r))
+      foreign.insert(host);
+  }
+}
+
 std::optional<proto::Group> host_survey::newest() const {
   const auto rank = [](const proto::Group& g) {
     return std::tuple(g.generation(), g.state() == proto::Group::REMOVED, g.has_first(),
@@ -82,7 +115,7 @@ std::optional<proto::Group> host_survey::newest() const {
   };
   std::optional<proto::Group> found;
   for (const auto& [host, reply] : replies)
-    if (const auto* r = at(host); r != nullptr && (!found || rank(r->group()) > rank(*found)))
+    if (const auto* r = counted_at(host); r != nullptr && (!found || rank(r->group()) > rank(*found)))
       found = r->group();
   return found;
 }
@@ -92,7 +125,7 @@ const replica_info* host_survey::bootstrapped() const {
   if (!group || group->state() == proto::Group::REMOVED) return nullptr;
   const replica_info* latest = nullptr;
   for (const auto& [host, reply] : replies) {
-    const auto* r = at(host);
+    const auto* r = counted_at(host);
     if (r != nullptr && r->group().generation() == group->generation() &&
         !r->members().nodes().empty() &&
         (latest == nullptr || r->members_at().index() > latest->members_at().index()))
@@ -106,7 +139,7 @@ node_id host_survey::leader() const {
   node_id found;
   uint64_t greatest = 0;
   for (const auto& [host, reply] : replies) {
-    const auto* r = at(host);
+    const auto* r = counted_at(host);
     if (r == nullptr || r->group().generation() != generation || r->term() < greatest) continue;
     if (std::exchange(greatest, r->term()) < r->term()) found = {};
     if (r->leader() == host.value && r->failure().empty()) found = host;
@@ -120,12 +153,8 @@ size_t host_survey::count_quorums() const {
   for (const auto& [host, reply] : replies) {
     const auto* r = at(host);
     if (r == nullptr || r->group().generation() != generation || r->cluster() == 0) continue;
-    const auto is_peer = [&](node_id id) {
-      return at(id) != nullptr && at(id)->cluster() != 0 && !is_unrelated(*at(id), *r);
-    };
     const auto is_other = [&](const replica_info* counted) { return is_unrelated(*counted, *r); };
-    if (members_in(*r).satisfied(core::quorum_kind::read, is_peer) &&
-        std::ranges::all_of(quorums, is_other))
+    if (has_quorum(*r) && std::ranges::all_of(quorums, is_other))
       quorums.push_back(r);
   }
   return quorums.size();
@@ -144,6 +173,15 @@ bool host_survey::is_majority_of_cluster(const std::set<node_id>& hosts) const {
   const auto all = cluster();
   const auto count = std::ranges::count_if(all, [&](node_id id) { return hosts.contains(id); });
   return 2 * static_cast<size_t>(count) > all.size();
+}
+
+bool host_survey::are_estranged(node_id a, node_id b) const {
+  const auto disputes = [this](node_id host, node_id other) {
+    const auto remembered = incarnation_met(replies.at(host), other);
+    const auto actual = replies.at(other).incarnation();
+    return remembered != 0 && actual != 0 && remembered != actual;
+  };
+  return has_answered(a) && has_answered(b) && disputes(a, b) && disputes(b, a);
 }
 
 // An older version has no incarnation, and remembers nobody.

@@ -39,6 +39,13 @@ struct host_survey {
   const replica_info* at(node_id host) const;
   bool has_answered(node_id host) const { return replies.contains(host); }
 
+  // Fills in `foreign`. `hosts` has what the hosts say of each other; it may be this survey.
+  void find_foreign(const host_survey& hosts);
+  // Whether each of two hosts remembers another data directory of the other. A host that has lost
+  // its disk remembers nothing, so they belong to two clusters that had the same addresses.
+  bool are_estranged(node_id a, node_id b) const;
+
+  // The next three leave out the records of `foreign`.
   // Of the records with the newest generation: that of its end, else a founder's, else a replica's.
   std::optional<proto::Group> newest() const;
   // A replica of the newest generation that has members; null if there is none.
@@ -58,6 +65,14 @@ struct host_survey {
   std::set<node_id> witnesses(const host_addresses& known) const;
 
   std::map<node_id, proto::HostReply> replies;
+  // The hosts whose record is of another group than the one of this name that has a quorum. Its
+  // generation, term or end says nothing about that group.
+  std::set<node_id> foreign = {};
+
+ private:
+  const replica_info* counted_at(node_id host) const;
+  // Whether the replicas of the same group as `r` are enough to elect a leader.
+  bool has_quorum(const replica_info& r) const;
 };
 
 }  // namespace troupe

@@ -62,8 +62,10 @@ all_groups by_group(host_addresses known, host_survey all, const std::vector<std
     }
     reply.clear_replicas();
   }
-  for (auto& [name, group] : s.groups)
+  for (auto& [name, group] : s.groups) {
     for (const auto& [host, reply] : s.hosts.replies) group.replies[host];
+    group.find_foreign(s.hosts);
+  }
   return s;
 }
 

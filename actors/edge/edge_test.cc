@@ -7,8 +7,8 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/edge/herald.h"
 #include "actors/compat/proxy.h"
+#include "actors/edge/herald.h"
 #include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
 #include "actors/handle/raft_fixture.h"

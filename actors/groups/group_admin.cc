@@ -63,7 +63,8 @@ absl::Status check_unambiguous(const std::string& name, const host_survey& found
 }
 
 // A creator deletes the replicas that have missed the end of an earlier generation. But the record
-// of that end must not be of another cluster, and without a quorum nothing shows which is the right one.
+// of that end must not be of another cluster, and without a quorum nothing shows which is the right
+// one.
 absl::Status check_end_is_own(const proto::Group& next, const host_survey& found) {
   for (const auto& [host, reply] : found.replies) {
     const auto* r = found.at(host);
@@ -240,7 +241,8 @@ absl::Status group_admin::try_to_create(const std::string& name, const std::stri
   TROUPE_TRY(check_end_is_own(group, found));
   // A founder would take a replica that missed the removal for a sign that its group exists.
   for (auto& [host, reply] : found.replies) {
-    if (reply.replicas().empty() || reply.replicas(0).group().generation() >= group.generation() || found.foreign.contains(host))
+    if (reply.replicas().empty() || reply.replicas(0).group().generation() >= group.generation() ||
+        found.foreign.contains(host))
       continue;
     TROUPE_TRY(order_once(host, order_to_stop(reply.replicas(0).group(), proto::Group::REMOVED)));
     reply.clear_replicas();
@@ -299,7 +301,9 @@ absl::Status group_admin::order_founders(const proto::HostRequest& request,
     return r != nullptr && r->group().state() != proto::Group::LIVE && !r->group().is_name_only();
   };
   for (const auto founder : first.voters()) {
-    if (!found.has_answered(founder) || !members.contains(founder) || has_left(founder) || found.foreign.contains(founder)) continue;
+    if (!found.has_answered(founder) || !members.contains(founder) || has_left(founder) ||
+        found.foreign.contains(founder))
+      continue;
     // A replica that cannot start again fails alone: the group exists without it.
     const bool had_failed = found.at(founder) != nullptr && !found.at(founder)->failure().empty();
     auto started = order_once(founder, request);

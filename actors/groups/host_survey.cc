@@ -115,7 +115,8 @@ std::optional<proto::Group> host_survey::newest() const {
   };
   std::optional<proto::Group> found;
   for (const auto& [host, reply] : replies)
-    if (const auto* r = counted_at(host); r != nullptr && (!found || rank(r->group()) > rank(*found)))
+    if (const auto* r = counted_at(host);
+        r != nullptr && (!found || rank(r->group()) > rank(*found)))
       found = r->group();
   return found;
 }
@@ -154,8 +155,7 @@ size_t host_survey::count_quorums() const {
     const auto* r = at(host);
     if (r == nullptr || r->group().generation() != generation || r->cluster() == 0) continue;
     const auto is_other = [&](const replica_info* counted) { return is_unrelated(*counted, *r); };
-    if (has_quorum(*r) && std::ranges::all_of(quorums, is_other))
-      quorums.push_back(r);
+    if (has_quorum(*r) && std::ranges::all_of(quorums, is_other)) quorums.push_back(r);
   }
   return quorums.size();
 }

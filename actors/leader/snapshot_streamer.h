@@ -13,8 +13,8 @@
 
 #include <memory>
 
-#include "actors/context/progress_log.h"
 #include "actors/context/node_context.h"
+#include "actors/context/progress_log.h"
 #include "actors/core/backoff.h"
 #include "actors/core/chunk_cursor.h"
 #include "actors/core/pace.h"

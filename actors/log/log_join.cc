@@ -9,6 +9,10 @@
 namespace troupe {
 namespace {
 
+core::log_view view_of(const storage::log_storage& log) {
+  return {log.purged().last, log.runs(), log.tail().last.index};
+}
+
 // The checksum of the cluster's first batch; 0 when the log does not know it.
 uint64_t cluster_of(storage::log_storage& log) {
   if (log.purged().last) return log.first();
@@ -17,16 +21,22 @@ uint64_t cluster_of(storage::log_storage& log) {
   return first.ok() ? first->front()->checksum() : 0;
 }
 
-// The founding id of the log's committed memberships; 0 when they have none, or are purged.
-core::founding_id founding_of(storage::log_storage& log) {
-  core::founding_id found;
+// Whether the snapshot cannot have followed the entries that the log knows to be committed. Leaders
+// and memberships only advance, so this also finds many snapshots that have no founding id.
+bool contradicts_commits(storage::log_storage& log, const storage::snapshot_meta& snapshot) {
+  const auto& end = snapshot.last.last;
+  const auto committed = std::min(log.committed(), log.tail().last.index);
+  const auto shared = std::min(committed, end.index);
+  if (view_of(log).leader_at(shared).value_or(leader_id()) > end.leader) return true;
   const auto memberships = log.memberships(log.purged().last.index.next());
-  if (!memberships.ok()) return found;
+  if (!memberships.ok()) return false;
+  core::founding_id founding;
   for (const auto& b : *memberships) {
-    const auto id = founding_in(*b->entries().begin());
-    if (id && b->last_index() <= log.committed()) found = id;
+    if (b->last_index() > committed) break;
+    if (b->last_index() <= shared && b->last_index() > snapshot.membership_at.index) return true;
+    if (const auto id = founding_in(*b->entries().begin())) founding = id;
   }
-  return found;
+  return core::are_different_foundings(founding_in(snapshot.membership), founding);
 }
 
 // The checksum of the log's batch that ends with `id`; 0 if it has none, or cannot read it.
@@ -40,7 +50,7 @@ uint64_t checksum_at(storage::log_storage& log, const log_id& id) {
 // A checksum covers all entries before it, so it decides where the log has one.
 bool is_of_another_founding(storage::log_storage& log, const storage::snapshot_meta& snapshot) {
   if (const auto own = checksum_at(log, snapshot.last.last)) return own != snapshot.last.checksum;
-  return core::are_different_foundings(founding_in(snapshot.membership), founding_of(log));
+  return contradicts_commits(log, snapshot);
 }
 
 absl::Status check_cluster(storage::log_storage& log,
@@ -89,9 +99,7 @@ absl::Status check_joint(storage::log_storage& log,
   return absl::DataLossError(absl::StrCat("the log begins after entry ", begins.value, ", ", what));
 }
 
-bool holds(const storage::log_storage& log, const log_id& id) {
-  return core::log_view(log.purged().last, log.runs(), log.tail().last.index).contains(id);
-}
+bool holds(const storage::log_storage& log, const log_id& id) { return view_of(log).contains(id); }
 
 absl::Status join(storage::log_storage& log, const std::optional<storage::snapshot_meta>& newest) {
   TROUPE_TRY(check_joint(log, newest));

@@ -161,7 +161,8 @@ TEST(log_join_cluster_test, a_snapshot_of_another_founding_does_not_replace_a_co
   second.add(encode_membership(members));
   ASSERT_TRUE(log->append({{first, second.seal(batch_kind::membership, one, first->tail())}}).ok());
   ASSERT_TRUE(log->sync().ok());
-  snapshot_meta ahead{{{one, log_index(9)}, 1}, {}, encode_membership(members), first->checksum()};
+  snapshot_meta ahead{
+      {{one, log_index(9)}, 1}, {one, log_index(2)}, encode_membership(members), first->checksum()};
   const auto own = ahead;
   members.set_founding(core::founding_id(12));
   ahead.membership = encode_membership(members);
@@ -169,6 +170,30 @@ TEST(log_join_cluster_test, a_snapshot_of_another_founding_does_not_replace_a_co
   ASSERT_TRUE(log->note_committed(log_index(2)).ok());
   EXPECT_TRUE(absl::IsFailedPrecondition(check_joint(*log, ahead)));
   EXPECT_TRUE(check_joint(*log, own).ok());
+}
+
+TEST(log_join_cluster_test, a_snapshot_without_a_founding_id_must_follow_the_committed_entries) {
+  storage::memory_env files;
+  auto log =
+      *storage::durable_storage::open(files, {.dir = "data", .node = node_id(1), .incarnation = 5});
+  const auto members = core::membership::of_majority({{node_id(1), "a"}});
+  const auto first = first_batch(members);
+  batch_builder second;
+  second.add(encode_membership(members));
+  ASSERT_TRUE(log->append({{first, second.seal(batch_kind::membership, two, first->tail())}}).ok());
+  ASSERT_TRUE(log->sync().ok());
+  const auto fits = [&](leader_id last_leader, log_id membership_at) {
+    const snapshot_meta ahead{{{last_leader, log_index(9)}, 1},
+                              membership_at,
+                              encode_membership(members),
+                              first->checksum()};
+    return check_joint(*log, ahead).ok();
+  };
+  EXPECT_TRUE(fits(one, first->last())) << "the second entry may be replaced";
+  ASSERT_TRUE(log->note_committed(log_index(2)).ok());
+  EXPECT_TRUE(fits(two, {two, log_index(2)}));
+  EXPECT_FALSE(fits(one, {one, log_index(5)})) << "an earlier leader cannot follow a later one";
+  EXPECT_FALSE(fits(two, first->last())) << "it lacks a committed membership";
 }
 
 TEST(log_join_cluster_test, who_joined_by_a_snapshot_knows_its_cluster_without_it) {

@@ -4,11 +4,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/board/disk_watch.h"
-#include "actors/edge/herald.h"
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
 #include "actors/context/replica_policy.h"
 #include "actors/edge/edge.h"
+#include "actors/edge/herald.h"
 #include "actors/edge/node_parts.h"
 #include "actors/edge/watchdog.h"
 #include "actors/log/log_store.h"

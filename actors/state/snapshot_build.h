@@ -11,8 +11,8 @@
 #include <functional>
 #include <memory>
 
-#include "actors/context/progress_log.h"
 #include "actors/context/node_context.h"
+#include "actors/context/progress_log.h"
 #include "actors/core/pace.h"
 #include "actors/machine.h"
 

@@ -18,8 +18,8 @@
 #include <string>
 
 #include "actors/board/observed.h"
-#include "actors/context/progress_log.h"
 #include "actors/context/node_policy.h"
+#include "actors/context/progress_log.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"

@@ -2,7 +2,6 @@
 set(troupe_library_units
   "actors/board/disk_watch.cc
     actors/board/health.cc
-    actors/edge/herald.cc
     actors/board/metrics.cc
     actors/board/observed.cc
     actors/board/status.cc
@@ -46,6 +45,7 @@ set(troupe_library_units
   "actors/core/leadership.cc"
   "actors/core/quorum_text.cc"
   "actors/edge/edge.cc
+    actors/edge/herald.cc
     actors/edge/intake.cc
     actors/edge/supervised_worker.cc
     actors/edge/watchdog.cc"
@@ -371,12 +371,10 @@ set(troupe_ctl_units
 set(troupe_headers
   "actors/board/disk_watch.h"
   "actors/board/health.h"
-  "actors/edge/herald.h"
   "actors/board/histogram.h"
   "actors/board/measurements.h"
   "actors/board/metrics.h"
   "actors/board/observed.h"
-  "actors/context/progress_log.h"
   "actors/board/progress_watch.h"
   "actors/board/status.h"
   "actors/board/tracer.h"
@@ -404,6 +402,7 @@ set(troupe_headers
   "actors/context/host_context.h"
   "actors/context/node_context.h"
   "actors/context/node_policy.h"
+  "actors/context/progress_log.h"
   "actors/context/replica_context.h"
   "actors/context/replica_policy.h"
   "actors/context/settings.h"
@@ -452,6 +451,7 @@ set(troupe_headers
   "actors/edge/edge.h"
   "actors/edge/exits.h"
   "actors/edge/extensions.h"
+  "actors/edge/herald.h"
   "actors/edge/intake.h"
   "actors/edge/node_parts.h"
   "actors/edge/slots.h"

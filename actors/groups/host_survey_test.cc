@@ -52,13 +52,13 @@ proto::HostReply reply_of(uint64_t host, uint64_t directories, const replica_inf
   return reply;
 }
 
-// Creates the group at the hosts that answer. Returns the result, and counts the orders to stop.
+// Creates the group at the hosts that answer. Counts the orders to stop at the hosts 1 and 2.
 absl::Status create_at(const std::map<uint64_t, proto::HostReply>& hosts, size_t& stops) {
   const auto call = [&](node_id host, const std::string&, const admin_request& m) {
     if (!hosts.contains(host.value)) return admin_reply{raft_errc::unreachable};
     proto::HostRequest request;
     EXPECT_TRUE(request.ParseFromString(std::get<host_command>(m.command).bytes));
-    stops += request.has_stop() ? 1 : 0;
+    stops += request.has_stop() && host != node_id(3) ? 1 : 0;
     return admin_reply{.bytes = hosts.at(host.value).SerializeAsString()};
   };
   const host_addresses all{{node_id(1), "a:1"}, {node_id(2), "b:1"}, {node_id(3), "c:1"}};

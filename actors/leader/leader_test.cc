@@ -16,7 +16,8 @@ namespace {
 
 // A log store that makes everything durable at once.
 caf::behavior store(caf::event_based_actor*) {
-  return {[](const append& m) { return flushed{m.batches.back()->last()}; }};
+  return {[](const append& m) { return flushed{m.batches.back()->last()}; },
+          [](const watch_news&) {}};
 }
 
 // A machine that applies nothing.

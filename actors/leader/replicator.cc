@@ -265,8 +265,9 @@ bool replicator::take(uint64_t ticket, const core::append_reply& reply) {
   }
   last_answer_ = now();
   auto news = reply;
-  // A reply to a heartbeat repeats what is durable. The leader would take that for a quick write.
-  if (reply.durable <= progress_.matched()) news.durable = {};
+  // A follower that falls asleep repeats what is durable, which the leader would take for a quick
+  // write.
+  if (reply.asleep && reply.durable <= progress_.matched()) news.durable = {};
   if (reply.verdict == core::verdict::matched) {
     progress_.on_matched(ticket, reply.durable, last_answer_);
     recent_.drop_until(progress_.matched().index);

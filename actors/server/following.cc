@@ -121,7 +121,7 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
     for (const auto& traced : m.traces) t->note(traced);
   if (sleeps) sleep_.fall_asleep(voter_.saved().leader);
   accepted.reply.asleep = sleeps;
-  if (is_on_disk(node(), m)) accepted.reply.durable = m.previous;
+  if (sleeps && is_on_disk(node(), m)) accepted.reply.durable = m.previous;
   // Each hand-over wakes the machine's thread. A request with new entries is followed by another
   // that tells their commit, so what is committed now may wait for that.
   const bool may_wait = !accepted.batches.empty() &&

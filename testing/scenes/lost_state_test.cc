@@ -481,6 +481,9 @@ TEST_P(lost_state_test, a_relay_waits_only_once_for_a_learner_whose_disk_hangs) 
   write(20, /*bytes=*/30'000);
   compact(r.leader);
   const auto applied = s.applied_at(r.leader);
+  // Each bridge needs all entries, since the other one may hang.
+  for (const auto id : {r.bridge, other_bridge})
+    ASSERT_TRUE(s.run_until([&] { return s.applied_at(id) >= applied; }, 10s));
   ASSERT_TRUE(s.nodes().rot_snapshot(other_bridge));
   up_again(other_bridge);
   lose_both_states(r);

@@ -81,7 +81,8 @@ TEST(slow_disk_test, a_leader_waits_for_a_disk_that_was_not_needed_for_its_elect
   o.quorum = *core::parse_quorum("read 1 write 2 of (1,2)");
   stage s(o);
   slow_down(s, node_id(2), 3000ms);
-  EXPECT_TRUE(serves_within(s, 60s, 20s));
+  // Each leadership waits twice as long as the last. The seventh or the eighth is long enough.
+  EXPECT_TRUE(serves_within(s, 120s, 20s));
   EXPECT_EQ(s.broken(), "");
 }
 

@@ -885,7 +885,7 @@ _GROUPS = [
         why = "The logs of two groups are mixed.",
         file = _ACCEPTOR,
         edits = [_swap("cluster != state_.cluster && state_.cluster != 0", "false")],
-        checks = {"groups": "identity_test.a_message_that_is_delivered_to_the_wrong_group_is_refused"},
+        checks = {"core": "hostile_test.an_append_with_a_forged_head_is_refused"},
     ),
     dict(
         name = "vote_in_another_group",

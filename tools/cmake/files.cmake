@@ -51,8 +51,7 @@ set(troupe_library_units
     actors/edge/watchdog.cc"
   "actors/groups/catalog_sync.cc
     actors/groups/registry.cc
-    actors/groups/replica_restarts.cc
-    actors/groups/replica_set.cc"
+    actors/groups/replica_restarts.cc"
   "actors/groups/coordinator.cc
     actors/groups/journal_writer.cc
     actors/groups/pulses.cc"
@@ -62,6 +61,7 @@ set(troupe_library_units
     actors/groups/known_hosts.cc
     actors/groups/routing.cc"
   "actors/groups/group_host.cc"
+  "actors/groups/replica_set.cc"
   "actors/handle/raft.cc
     actors/handle/raft_admin.cc
     actors/handle/raft_observe.cc

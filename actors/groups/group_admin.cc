@@ -66,11 +66,8 @@ absl::Status check_unambiguous(const std::string& name, const host_survey& found
 // of that end must not be of another cluster, and without a quorum nothing shows which is the right
 // one.
 absl::Status check_end_is_own(const proto::Group& next, const host_survey& found) {
-  for (const auto& [host, reply] : found.replies) {
-    const auto* r = found.at(host);
-    if (r == nullptr || found.foreign.contains(host) || r->group().state() != proto::Group::LIVE ||
-        r->group().generation() >= next.generation())
-      continue;
+  for (const auto host : found.earlier_than(next.generation())) {
+    if (found.at(host)->group().state() != proto::Group::LIVE) continue;
     for (const auto& [other, ignored] : found.replies)
       if (found.at(other) != nullptr && !found.foreign.contains(other) &&
           found.are_estranged(host, other))
@@ -240,12 +237,9 @@ absl::Status group_admin::try_to_create(const std::string& name, const std::stri
   TROUPE_TRY_LET(const auto group, group_to_create(found.newest(), name, kind, on));
   TROUPE_TRY(check_end_is_own(group, found));
   // A founder would take a replica that missed the removal for a sign that its group exists.
-  for (auto& [host, reply] : found.replies) {
-    if (reply.replicas().empty() || reply.replicas(0).group().generation() >= group.generation() ||
-        found.foreign.contains(host))
-      continue;
-    TROUPE_TRY(order_once(host, order_to_stop(reply.replicas(0).group(), proto::Group::REMOVED)));
-    reply.clear_replicas();
+  for (const auto host : found.earlier_than(group.generation())) {
+    TROUPE_TRY(order_once(host, order_to_stop(found.at(host)->group(), proto::Group::REMOVED)));
+    found.replies.at(host).clear_replicas();
   }
   const bool existed = found.bootstrapped() != nullptr;
   if (found.newest().value_or(proto::Group()).generation() < group.generation())

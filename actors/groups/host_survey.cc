@@ -108,6 +108,14 @@ void host_survey::find_foreign(const host_survey& hosts) {
   }
 }
 
+std::vector<node_id> host_survey::earlier_than(uint64_t generation) const {
+  std::vector<node_id> found;
+  for (const auto& [host, reply] : replies)
+    if (const auto* r = counted_at(host); r != nullptr && r->group().generation() < generation)
+      found.push_back(host);
+  return found;
+}
+
 std::optional<proto::Group> host_survey::newest() const {
   const auto rank = [](const proto::Group& g) {
     return std::tuple(g.generation(), g.state() == proto::Group::REMOVED, g.has_first(),

@@ -45,7 +45,9 @@ struct host_survey {
   // its disk remembers nothing, so they belong to two clusters that had the same addresses.
   bool are_estranged(node_id a, node_id b) const;
 
-  // The next three leave out the records of `foreign`.
+  // The next four leave out the records of `foreign`.
+  // The hosts whose record is of a generation before this one.
+  std::vector<node_id> earlier_than(uint64_t generation) const;
   // Of the records with the newest generation: that of its end, else a founder's, else a replica's.
   std::optional<proto::Group> newest() const;
   // A replica of the newest generation that has members; null if there is none.

@@ -55,8 +55,8 @@ bool is_of_another_founding(storage::log_storage& log, const storage::snapshot_m
 
 absl::Status check_cluster(storage::log_storage& log,
                            const std::optional<storage::snapshot_meta>& snapshot) {
-  const auto cluster = cluster_of(log);
   if (!snapshot) return absl::OkStatus();
+  const auto cluster = cluster_of(log);
   if ((cluster == 0 || snapshot->cluster == cluster) && !is_of_another_founding(log, *snapshot))
     return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -103,6 +103,11 @@ bool holds(const storage::log_storage& log, const log_id& id) { return view_of(l
 
 absl::Status join(storage::log_storage& log, const std::optional<storage::snapshot_meta>& newest) {
   TROUPE_TRY(check_joint(log, newest));
+  return join_checked(log, newest);
+}
+
+absl::Status join_checked(storage::log_storage& log,
+                          const std::optional<storage::snapshot_meta>& newest) {
   if (!newest) return absl::OkStatus();
   const auto& end = newest->last;
   if (holds(log, end.last)) return absl::OkStatus();

@@ -31,6 +31,9 @@ absl::StatusOr<log_beginning> find_beginning(storage::log_storage& log,
 // starts again behind the snapshot: the node ended between keeping a snapshot and resetting its
 // log, or corruption took the log from before that entry on. Errors as of check_joint.
 absl::Status join(storage::log_storage& log, const std::optional<storage::snapshot_meta>& newest);
+// The same without the checks, for a snapshot that find_beginning has found with nothing `lost`.
+absl::Status join_checked(storage::log_storage& log,
+                          const std::optional<storage::snapshot_meta>& newest);
 
 // kDataLoss when entries between the two are missing, and with them the state that the log
 // continues; kFailedPrecondition when the two belong to different clusters.

@@ -75,7 +75,7 @@ log_store::~log_store() {
 
 absl::Status log_store::begin(const log_beginning& b) {
   const bool complete = b.lost.empty();
-  if (complete) TROUPE_TRY(join(*storage_, b.newest));
+  if (complete) TROUPE_TRY(join_checked(*storage_, b.newest));
   // When state is missing, the newest snapshot is too old: its members may not be the present ones.
   const auto& from = complete ? b.newest : b.damaged;
   return from ? begin_behind(*from) : absl::OkStatus();

@@ -66,7 +66,7 @@ absl::StatusOr<remains> read_history(storage::durable_storage& log,
                                      const storage::snapshot_store* snapshots) {
   TROUPE_TRY_LET(const auto beginning, find_beginning(log, snapshots));
   if (!beginning.lost.empty()) return absl::DataLossError(beginning.lost);
-  TROUPE_TRY(join(log, beginning.newest));
+  TROUPE_TRY(join_checked(log, beginning.newest));
   return read_remains(log, log.owner().node, beginning.newest);
 }
 

@@ -9,23 +9,14 @@
 #include <utility>
 
 #include "../../proto/ids.h"
+#include "../core/clock_reading.h"
 
 namespace troupe {
 
 class wall_clock {
  public:
-  // How far the system's time has moved since the node started, while the steady clock has not.
-  struct jumps {
-    std::chrono::milliseconds suspended{};  // total time for which the machine was suspended
-    std::chrono::milliseconds set{};        // sum of the steps by which the clock was set
-  };
-  struct reading {
-    log_time time;
-    jumps since_start;
-
-    // What the system's clock shows.
-    log_time shown() const { return time + static_cast<uint64_t>(since_start.set.count()); }
-  };
+  using jumps = core::clock_jumps;
+  using reading = core::clock_reading;
 
   // Starts at the current time of the system's clock. `now` is the same moment as an instant.
   explicit wall_clock(instant now);
@@ -38,7 +29,7 @@ class wall_clock {
     const auto so_far = jumped_ ? jumped_() : jumps{};
     const auto passed = std::chrono::duration_cast<std::chrono::milliseconds>(now - at_).count();
     return {time_ + static_cast<uint64_t>(std::max<int64_t>(0, passed) + so_far.suspended.count()),
-            so_far};
+            so_far, now};
   }
   log_time operator()(instant now) const { return read(now).time; }
 

@@ -11,7 +11,7 @@ namespace troupe::core {
 timekeeper::timekeeper(const leadership& protocol, const options& o, const clock_reading& reading)
     : protocol_(protocol),
       clock_(o.clock),
-      last_reading_(reading),
+      last_jumps_(reading.since_start),
       machine_has_format_(o.machine_has_format),
       offset_(o.offset),
       awaits_state_(o.is_behind_snapshot),
@@ -72,15 +72,15 @@ log_time timekeeper::seal_at(log_time time) {
 
 void timekeeper::on_reading(const clock_reading& reading) {
   constexpr std::chrono::milliseconds noise(2);
-  const auto before = std::exchange(last_reading_, reading);
-  const auto suspended = reading.suspended - before.suspended;
+  const auto before = std::exchange(last_jumps_, reading.since_start);
+  const auto suspended = reading.since_start.suspended - before.suspended;
   const bool was_suspended = suspended > noise;
   if (was_suspended && runs()) {
     clock_.catch_up(clock_.at(reading.now) + suspended.count(), reading.now);
     is_untold_ = true;
   }
   // A virtual machine that was paused may show that only by a clock that is set forward.
-  const bool was_set_forward = reading.set - before.set > noise;
+  const bool was_set_forward = reading.since_start.set - before.set > noise;
   if (was_suspended || was_set_forward) resumed_ = reading.now;
 }
 
@@ -97,8 +97,7 @@ bool timekeeper::compare_clocks(const clock_reading& reading) {
   const auto now = reading.now;
   if (!protocol_.committed() || awaits_state_ || protocol_.quorum_heard(now) < resumed_)
     return false;
-  const auto shown = reading.time + static_cast<uint64_t>(reading.set.count());
-  offset_ = next_offset(offset(), clock_.at(now), protocol_.shown_time(now, shown));
+  offset_ = next_offset(offset(), clock_.at(now), protocol_.shown_time(now, reading.shown()));
   return true;
 }
 

@@ -6,19 +6,11 @@
 #include <chrono>
 #include <optional>
 
+#include "actors/core/clock_reading.h"
 #include "actors/core/leadership.h"
 #include "actors/core/log_clock.h"
 
 namespace troupe::core {
-
-// What the clocks of this node show at one moment.
-struct clock_reading {
-  instant now;
-  log_time time;  // the system's time at the node's start, and all that has passed since
-  // The totals since the node's start, in which the steady clock has not moved:
-  std::chrono::milliseconds suspended{};  // the machine was suspended
-  std::chrono::milliseconds set{};        // the system's clock was set forward
-};
 
 class timekeeper {
  public:
@@ -98,7 +90,7 @@ class timekeeper {
  private:
   const leadership& protocol_;
   log_clock clock_;
-  clock_reading last_reading_;
+  clock_jumps last_jumps_;
   const bool machine_has_format_;
   std::optional<std::chrono::seconds> offset_;
   bool awaits_state_;

@@ -15,8 +15,9 @@ class timekeeper_test : public testing::Test {
   timekeeper_test() { leader_.on_appended({at(led_by(4), 6), 0}, time_zero); }
 
   static clock_reading after(int64_t passed_ms, int64_t suspended_ms = 0, int64_t set_ms = 0) {
-    return {time_zero + ms(passed_ms), noon + static_cast<uint64_t>(passed_ms + suspended_ms),
-            std::chrono::milliseconds(suspended_ms), std::chrono::milliseconds(set_ms)};
+    return {noon + static_cast<uint64_t>(passed_ms + suspended_ms),
+            {std::chrono::milliseconds(suspended_ms), std::chrono::milliseconds(set_ms)},
+            time_zero + ms(passed_ms)};
   }
   // The log had this time at the election; 0: it has none.
   timekeeper keeper(log_time log, timekeeper::options o = {}) const {

@@ -130,9 +130,9 @@ class leader {
   void on_directory_report(const acked& m, const acked::follower_report& report);
 
   // -- the time (time.cc) --
-  core::clock_reading read_clock(instant at) const;
+  core::clock_reading read_clock(instant at) const { return node().clock.read(at); }
   void await_members();
-  void learn_time(node_id from, bool is_older);
+  void learn_time(node_id from, bool is_older, instant at);
   void compare_clocks();
   raft_errc why_no_time() const;
   void tell_time();

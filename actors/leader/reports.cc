@@ -15,7 +15,7 @@ void leader::on_report(const acked& m, instant at) {
   note_space();
   protocol_.on_clock(m.from, report.clock, m.sent, at, report.clock_set_by);
   on_machine_report(m.from, report, at);
-  learn_time(m.from, /*is_older=*/!report.clock);
+  learn_time(m.from, /*is_older=*/!report.clock, at);
   on_directory_report(m, report);
 }
 
@@ -31,10 +31,11 @@ void leader::on_directory_report(const acked& m, const acked::follower_report& r
   if (directories_.on_start(protocol_.members(), m.from, report.started) &&
       protocol_.last().last <= report.started)
     tell_time();
+  if (!lacks_founding()) return;
   // An entry of this leader proves that the follower's log is of this cluster.
   const bool has_own_entry = m.durable.leader == options_.elected.leader ||
                              protocol_.durable(m.from).index >= protocol_.first_own();
-  if (lacks_founding() && has_own_entry) founding_.on_report(m.from, report.founding);
+  if (has_own_entry) founding_.on_report(m.from, report.founding);
 }
 
 }  // namespace troupe

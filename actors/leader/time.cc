@@ -4,11 +4,6 @@
 
 namespace troupe {
 
-core::clock_reading leader::read_clock(instant at) const {
-  const auto reading = node().clock.read(at);
-  return {at, reading.time, reading.since_start.suspended, reading.since_start.set};
-}
-
 void leader::await_members() {
   const auto deadline = now() + timing().election_timeout_max;
   time_.await_members();
@@ -17,8 +12,7 @@ void leader::await_members() {
 }
 
 // A follower has reported its clock, or has shown that its release does not.
-void leader::learn_time(node_id from, bool is_older) {
-  const auto at = now();
+void leader::learn_time(node_id from, bool is_older, instant at) {
   const auto agreed = time_.agreed(read_clock(at));
   if (time_.learn(agreed)) on_seal();
   if (time_.has_early_time() && !time_.runs() && time_.due()) tell_time();

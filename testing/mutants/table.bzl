@@ -545,7 +545,7 @@ _TIME = [
         name = "overlook_a_paused_virtual_machine",
         why = "The leader answers reads by a lease that ended during the pause.",
         file = _TIMEKEEPER,
-        edits = [_swap("reading.set - before.set > noise", "false")],
+        edits = [_swap("reading.since_start.set - before.set > noise", "false")],
         checks = {"core": "timekeeper_test.a_clock_that_is_set_forward_voids_older_answers_but_moves_no_expiry"},
     ),
     dict(

@@ -33,7 +33,7 @@ void call_courier::on_exit() {
   servers_.clear();
 }
 
-std::optional<frames> call_courier::query() const {
+frames call_courier::query() const {
   return only({{own_request::kind::pending_calls}, codec::encode(loop_.busy())});
 }
 

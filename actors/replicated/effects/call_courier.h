@@ -43,7 +43,7 @@ class call_courier final : public courier {
   void on_exit() override;
 
  private:
-  std::optional<frames> query() const override;
+  frames query() const override;
   bool deliver(std::string_view result) override;
   std::string describe(const std::string& target) const override;
   void on_failed(const std::string& target) override;

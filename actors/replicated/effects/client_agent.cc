@@ -10,6 +10,7 @@ namespace troupe {
 namespace {
 
 constexpr char the_clients[] = "clients";  // the only destination
+constexpr std::chrono::milliseconds pause_without_news(20);
 
 }  // namespace
 
@@ -20,8 +21,7 @@ client_agent::client_agent(caf::event_based_actor* self, const actor_description
       servers_(std::move(servers)),
       attempt_timeout_(std::min(attempt_timeout, program.client_timeout / 5)),
       // A longer timeout would let the lease end before a report is repeated.
-      loop_({.pause_after_items = std::chrono::milliseconds(2),
-             .pause_without_items = std::chrono::milliseconds(20),
+      loop_({.pause_between_polls = std::chrono::milliseconds(2),
              .pause_after_failure = std::chrono::milliseconds(20),
              .min_timeout = attempt_timeout_,
              .max_timeout = attempt_timeout_,
@@ -114,7 +114,8 @@ void client_agent::poll(const delivery_loop::poll& p) {
   ask(std::move(m), [this, p](const std::optional<client_news>& news, log_index at) {
     if (!news) return loop_.on_poll_failed(p);
     const bool concerns_us = !news->monitored.empty() || !news->notices.empty();
-    loop_.on_polled(p, at, concerns_us, now());
+    loop_.on_polled(p, at, now());
+    if (!concerns_us) loop_.pause_polls(now() + pause_without_news);
     if (now() < lease_until_) return take(*news);
     has_to_report_ |= concerns_us;
     // Without a lease, only the notices that a client counts as gone are delivered. They need no

@@ -11,8 +11,7 @@ courier::courier(caf::actor_config& config, raft node, const actor_description& 
     : compat::event_actor(config),
       node_(std::move(node)),
       program_(program),
-      loop_({.pause_after_items = pause_between_polls,
-             .pause_without_items = pause_between_polls,
+      loop_({.pause_between_polls = pause_between_polls,
              .pause_after_failure = pause_after_failure,
              .min_timeout = front::attempt_timeout(node_.config().timing),
              .max_timeout = 16 * front::attempt_timeout(node_.config().timing)}) {}
@@ -33,19 +32,18 @@ void courier::advance() {
   const auto now = clock().now();
   loop_.end_pauses(now);
   if (const auto at = loop_.next_end_of_pause()) alarm_.set_by(this, *at);
-  auto queries = query();
-  if (!queries) return;
-  if (const auto p = loop_.begin_poll(now)) poll(*p, *std::move(queries));
+  if (!has_free_destination()) return;
+  if (const auto p = loop_.begin_poll(now)) poll(*p);
   if (const auto at = loop_.next_poll()) alarm_.set_by(this, *at);
 }
 
 // What this node has applied is committed, so a stale read is enough.
-void courier::poll(const delivery_loop::poll& p, frames queries) {
-  read m{{}, std::move(queries), read_mode::stale};
+void courier::poll(const delivery_loop::poll& p) {
+  read m{{}, query(), read_mode::stale};
   m.min_applied = p.min_applied;
   const auto on_outcome = [this, p](const outcome& o) {
     if (!o.results.empty() && deliver(*o.results.begin()))
-      loop_.on_polled(p, o.index, /*has_items=*/true, clock().now());
+      loop_.on_polled(p, o.index, clock().now());
     else
       loop_.on_poll_failed(p);
     advance();

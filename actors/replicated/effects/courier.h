@@ -3,7 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -29,8 +28,9 @@ class courier : public compat::event_actor {
   courier(caf::actor_config& config, raft node, const actor_description& program,
           duration pause_between_polls, duration pause_after_failure);
 
-  // The query for the items of all destinations that are not busy; empty if all are busy.
-  virtual std::optional<frames> query() const = 0;
+  virtual bool has_free_destination() const { return true; }
+  // The query for the items of all destinations that are not busy.
+  virtual frames query() const = 0;
   // Begins to deliver the items in the query's result. False if the result cannot be read.
   virtual bool deliver(std::string_view result) = 0;
   // What goes to this destination, for people: "outputs", "calls to bank".
@@ -50,7 +50,7 @@ class courier : public compat::event_actor {
 
  private:
   void advance();
-  void poll(const delivery_loop::poll& p, frames queries);
+  void poll(const delivery_loop::poll& p);
   void show_stall();
   std::string text_of(const delivery_loop::stall& s) const;
 

@@ -24,12 +24,12 @@ std::optional<delivery_loop::poll> delivery_loop::begin_poll(instant now) {
   return poll{polled_.next(), now, deliveries_};
 }
 
-void delivery_loop::on_polled(const poll& p, log_index at, bool has_items, instant now) {
+void delivery_loop::on_polled(const poll& p, log_index at, instant now) {
   bool& is_under_way = p.min_applied ? has_waiting_poll_ : has_immediate_poll_;
   is_under_way = false;
   // An older poll has left out a destination that is free now, so `at` may have unseen items.
   if (p.deliveries == deliveries_) polled_ = std::max(polled_, at);
-  pause_until_ = now + (has_items ? options_.pause_after_items : options_.pause_without_items);
+  pause_until_ = now + options_.pause_between_polls;
 }
 
 // The pause counts from the beginning of the poll, so none follows a poll that has waited long.

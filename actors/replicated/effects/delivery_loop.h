@@ -8,6 +8,7 @@
 // actor, clock or I/O.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
@@ -21,8 +22,7 @@ namespace troupe {
 class delivery_loop {
  public:
   struct options {
-    // Between two polls. Under load, each applied batch would answer a poll.
-    duration pause_after_items{}, pause_without_items{};
+    duration pause_between_polls{};  // under load, each applied batch would answer a poll
     duration pause_after_failure{};  // of a poll or a delivery
     // Of an attempt. It doubles with each timeout, so that a slow destination gets through at last.
     duration min_timeout{}, max_timeout{};
@@ -46,7 +46,9 @@ class delivery_loop {
   // The poll to send now, if any. Call on_polled or on_poll_failed for it.
   std::optional<poll> begin_poll(instant now);
   // The state after the entry `at` has answered.
-  void on_polled(const poll& p, log_index at, bool has_items, instant now);
+  void on_polled(const poll& p, log_index at, instant now);
+  // Lengthens the pause before the next poll that waits.
+  void pause_polls(instant until) { pause_until_ = std::max(pause_until_, until); }
   // That includes a poll that has waited in vain.
   void on_poll_failed(const poll& p);
   // When begin_poll has the next poll; empty if that depends on an answer.

@@ -25,8 +25,7 @@ class delivery_loop_test : public testing::Test {
     loop_.on_acknowledged(to);
   }
 
-  delivery_loop loop_{{.pause_after_items = 2ms,
-                       .pause_without_items = 20ms,
+  delivery_loop loop_{{.pause_between_polls = 2ms,
                        .pause_after_failure = 50ms,
                        .min_timeout = 2s,
                        .max_timeout = 8s}};
@@ -38,12 +37,13 @@ TEST_F(delivery_loop_test, one_poll_waits_for_the_next_entry_after_a_pause) {
   const auto first = poll();
   EXPECT_EQ(first.min_applied, log_index(1));
   EXPECT_FALSE(loop_.begin_poll(now_ + 1h));
-  loop_.on_polled(first, log_index(7), /*has_items=*/false, now_);
+  loop_.on_polled(first, log_index(7), now_);
+  loop_.pause_polls(now_ + 20ms);
   EXPECT_FALSE(loop_.begin_poll(now_ + 19ms));
   now_ += 20ms;
   const auto second = poll();
   EXPECT_EQ(second.min_applied, log_index(8));
-  loop_.on_polled(second, log_index(9), /*has_items=*/true, now_);
+  loop_.on_polled(second, log_index(9), now_);
   EXPECT_EQ(loop_.next_poll(), now_ + 2ms);
 }
 
@@ -67,7 +67,7 @@ TEST_F(delivery_loop_test, a_poll_that_does_not_wait_follows_each_delivery_until
   now_ += 50ms;
   const auto again = poll();
   EXPECT_FALSE(again.min_applied);
-  loop_.on_polled(again, log_index(7), false, now_);
+  loop_.on_polled(again, log_index(7), now_);
   EXPECT_FALSE(loop_.next_poll()) << "the first poll still waits";
 }
 
@@ -83,8 +83,8 @@ TEST_F(delivery_loop_test, an_entry_is_polled_again_if_its_poll_left_out_a_free_
   loop_.begin_delivery("a");
   const auto without_a = poll();
   loop_.on_acknowledged("a");
-  loop_.on_polled(poll(), log_index(7), false, now_);
-  loop_.on_polled(without_a, log_index(8), false, now_);
+  loop_.on_polled(poll(), log_index(7), now_);
+  loop_.on_polled(without_a, log_index(8), now_);
   now_ += 20ms;
   EXPECT_EQ(poll().min_applied, log_index(8));
 }

@@ -23,8 +23,9 @@ void output_courier::on_exit() {
   receiver_ = nullptr;
 }
 
-std::optional<frames> output_courier::query() const {
-  if (loop_.is_busy(the_outputs)) return std::nullopt;
+bool output_courier::has_free_destination() const { return !loop_.is_busy(the_outputs); }
+
+frames output_courier::query() const {
   return only({{own_request::kind::outputs_after, delivered_}});
 }
 

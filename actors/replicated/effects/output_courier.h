@@ -31,7 +31,8 @@ class output_courier final : public courier {
     std::optional<std::string> failure;
   };
 
-  std::optional<frames> query() const override;
+  bool has_free_destination() const override;
+  frames query() const override;
   bool deliver(std::string_view result) override;
   std::string describe(const std::string& to) const override { return to; }
 

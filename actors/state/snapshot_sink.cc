@@ -81,8 +81,8 @@ absl::Status snapshot_sink::keep() {
   own_.reset();
   received_.reset();
   verified_.reset();
-  tell_news(newest());
-  board_->post([&](metrics& m) { m.snapshot = newest(), m.receiving = {}; });
+  show(newest());
+  board_->post([](metrics& m) { m.receiving = {}; });
   return absl::OkStatus();
 }
 

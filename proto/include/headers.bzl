@@ -20,6 +20,7 @@ PUBLIC_HEADERS = [
     "actors/context/replica_context.h",
     "actors/context/wall_clock.h",
     "actors/core/chunk_cursor.h",
+    "actors/core/clock_reading.h",
     "actors/core/compaction.h",
     "actors/core/log_view.h",
     "actors/core/member_change.h",

@@ -412,6 +412,7 @@ set(troupe_headers
   "actors/core/backoff.h"
   "actors/core/candidacy.h"
   "actors/core/chunk_cursor.h"
+  "actors/core/clock_reading.h"
   "actors/core/compaction.h"
   "actors/core/digests.h"
   "actors/core/disjoint.h"

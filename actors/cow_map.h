@@ -3,9 +3,10 @@
 // It is a B+ tree whose copies share their nodes until one of them changes: a copy takes constant
 // time. So snapshots and digests read a copy in small steps, while the handlers go on.
 //
-// Iterators only read. `operator[]`, `at`, `insert` and `erase` of a map that is not const
-// invalidate them, and the const references that they gave. A `Value&` stays valid as in a
-// std::map, until the map is copied. A map and its copies belong to one thread at a time.
+// Iterators only read. They and references stay valid as in a std::map, and show later changes,
+// whether or not a copy shares the entry: a handler must not notice a snapshot. Only a `Value&`
+// must not be written to after the map was copied. A map and its copies belong to one thread at a
+// time.
 #pragma once
 
 #include <algorithm>
@@ -22,8 +23,16 @@ namespace troupe {
 
 template <class Key, class Value, class Less = std::less<Key>>
 class cow_map {
+  struct cell;
   struct node;
+  struct tree;
   using node_ptr = std::shared_ptr<node>;
+  struct place {
+    const node* leaf = nullptr;  // null: the end
+    size_t at = 0;
+
+    cell& get() const { return *leaf->cells[at]; }
+  };
 
  public:
   using key_type = Key;
@@ -38,23 +47,26 @@ class cow_map {
 
     const_iterator() = default;
 
-    const value_type& operator*() const { return *leaf_->entries[at_]; }
-    const value_type* operator->() const { return &**this; }
+    const value_type& operator*() const { return *entry_; }
+    const value_type* operator->() const { return entry_; }
     const_iterator& operator++() {
-      if (++at_ < leaf_->entries.size()) return *this;
-      return *this = seek(root_, root_, not_above(leaf_->entries.back()->first));
+      const bool is_in_place = changes_ == tree_->changes;
+      if (is_in_place && place_.at + 1 < place_.leaf->cells.size())
+        return *this = tree_->iterator_at({place_.leaf, place_.at + 1});
+      return *this = tree_->iterator_at(seek(tree_->root.get(), not_above(entry_->first)));
     }
     const_iterator operator++(int) { return std::exchange(*this, ++const_iterator(*this)); }
-    bool operator==(const const_iterator& other) const = default;
+    bool operator==(const const_iterator& other) const { return entry_ == other.entry_; }
 
    private:
     friend cow_map;
-    const_iterator(const node* root, const node* leaf, size_t at)
-        : root_(root), leaf_(leaf), at_(at) {}
+    const_iterator(tree* of, place where)
+        : tree_(of), entry_(where.get().entry.get()), place_(where), changes_(of->changes) {}
 
-    const node* root_ = nullptr;
-    const node* leaf_ = nullptr;
-    size_t at_ = 0;
+    tree* tree_ = nullptr;
+    const value_type* entry_ = nullptr;
+    place place_;  // valid while the tree has had `changes_` changes
+    size_t changes_ = 0;
   };
   using iterator = const_iterator;
 
@@ -63,7 +75,7 @@ class cow_map {
   class reader {
    public:
     explicit reader(const cow_map& of) {
-      if (of.root_) stack_.push_back(of.root_);
+      if (of.tree_) stack_.push_back(of.tree_->root);
     }
 
     // Calls `visit` with the next few entries. False when there are no more.
@@ -73,7 +85,7 @@ class cow_map {
       const auto top = std::move(stack_.back());
       stack_.pop_back();
       stack_.insert(stack_.end(), top->children.rbegin(), top->children.rend());
-      for (const auto& entry : top->entries) visit(std::as_const(*entry));
+      for (const auto& c : top->cells) visit(std::as_const(*c->entry));
       return true;
     }
 
@@ -85,24 +97,28 @@ class cow_map {
   cow_map(std::initializer_list<value_type> entries) {
     for (const auto& entry : entries) insert(entry);
   }
+  cow_map(const cow_map& other) {
+    if (other.tree_) tree_ = std::make_unique<tree>(*other.tree_);
+  }
+  cow_map(cow_map&&) noexcept = default;
+  cow_map& operator=(const cow_map& other) {
+    if (this != &other) *this = cow_map(other);
+    return *this;
+  }
+  cow_map& operator=(cow_map&&) noexcept = default;
 
-  size_t size() const { return root_ ? size_ : 0; }
-  bool empty() const { return !root_; }
+  size_t size() const { return tree_ ? tree_->size : 0; }
+  bool empty() const { return !tree_; }
   const_iterator begin() const {
-    return seek(root_.get(), root_.get(), [](const Key&) { return false; });
+    return iterator_at(seek(root(), [](const Key&) { return false; }));
   }
   const_iterator end() const { return {}; }
-  const_iterator lower_bound(const Key& key) const {
-    return seek(root_.get(), root_.get(), [&key](const Key& k) { return Less()(k, key); });
-  }
+  const_iterator lower_bound(const Key& key) const { return iterator_at(seek(root(), below(key))); }
   const_iterator upper_bound(const Key& key) const {
-    return seek(root_.get(), root_.get(), not_above(key));
+    return iterator_at(seek(root(), not_above(key)));
   }
-  const_iterator find(const Key& key) const {
-    const auto found = lower_bound(key);
-    return found != end() && !Less()(key, found->first) ? found : end();
-  }
-  bool contains(const Key& key) const { return find(key) != end(); }
+  const_iterator find(const Key& key) const { return iterator_at(place_of(key)); }
+  bool contains(const Key& key) const { return place_of(key).leaf != nullptr; }
   size_t count(const Key& key) const { return contains(key) ? 1 : 0; }
   const Value& at(const Key& key) const {
     const auto found = find(key);
@@ -116,12 +132,8 @@ class cow_map {
     return (*this)[key];
   }
   Value& operator[](Key key) {
-    auto& entries = leaf_with_space_for(key).entries;
-    const auto place = std::ranges::lower_bound(entries, key, Less(), &value_type::first);
-    if (place != entries.end() && !Less()(key, (*place)->first)) return own(*place).second;
-    const auto added = entries.insert(place, std::make_shared<value_type>(std::move(key), Value()));
-    ++size_;
-    return (*added)->second;
+    if (!tree_) tree_ = std::make_unique<tree>();
+    return tree_->entry_for(std::move(key)).second;
   }
   // False if the key is there already; its value then stays.
   bool insert(value_type entry) {
@@ -132,48 +144,112 @@ class cow_map {
   void insert(const_iterator /*hint*/, value_type entry) { insert(std::move(entry)); }
   size_t erase(const Key& key) {
     if (!contains(key)) return 0;
-    if (erase_from(own(root_), Key(key))) root_ = nullptr;  // `key` may be in the map
-    while (root_ && root_->children.size() == 1) root_ = node_ptr(root_->children.front());
-    --size_;
+    auto& top = tree_->root;
+    ++tree_->changes;
+    --tree_->size;
+    const bool is_empty = erase_from(own(top), Key(key));  // `key` may be in the map
+    while (top->children.size() == 1) top = node_ptr(top->children.front());
+    if (is_empty) clear();
     return 1;
   }
-  void clear() { root_ = nullptr; }
+  void clear() { tree_ = nullptr; }
 
  private:
   static constexpr size_t max_node_size = 64;
 
+  // Maps that share a cell have the same entry. One of them at most has given out references to it.
+  // When that map changes the entry, it keeps the address, and the others get a copy.
+  struct cell {
+    std::unique_ptr<value_type> entry;
+    const tree* lender = nullptr;  // that map
+  };
+  using cell_ptr = std::shared_ptr<cell>;
+  static const Key& key_in(const cell_ptr& c) { return c->entry->first; }
+
   // No node is empty. Nodes are not merged, so they may be as small as one entry or child.
   struct node {
-    std::vector<std::shared_ptr<value_type>> entries;  // of a leaf; a split does not move them
+    std::vector<cell_ptr> cells;  // of a leaf
     std::vector<node_ptr> children;
     std::vector<Key> bounds;  // the keys of children[i] are below bounds[i], and the next are not
 
-    bool is_full() const { return entries.size() + children.size() >= max_node_size; }
+    bool is_full() const { return cells.size() + children.size() >= max_node_size; }
     size_t child_for(const Key& key) const {
       return std::ranges::upper_bound(bounds, key, Less()) - bounds.begin();
     }
   };
 
+  // What one map has for itself. Iterators point to it, so it stays when the map is moved.
+  struct tree {
+    node_ptr root = std::make_shared<node>();
+    size_t size = 0;
+    size_t changes = 0;
+
+    const_iterator iterator_at(place where) {
+      if (where.leaf == nullptr) return {};
+      if (auto& found = where.get(); found.lender == nullptr)
+        found.lender = this;
+      else if (found.lender != this)
+        where = seek_own(entry_for(found.entry->first).first);
+      return {this, where};
+    }
+    place seek_own(const Key& key) const { return seek(root.get(), below(key)); }
+
+    // Returns an entry that no other map or reader shares. A missing one is added.
+    value_type& entry_for(Key key) {
+      ++changes;
+      auto& cells = leaf_with_space_for(root, key).cells;
+      auto at = std::ranges::lower_bound(cells, key, Less(), key_in);
+      if (at == cells.end() || Less()(key, key_in(*at))) {
+        at = cells.insert(at, cell_with(std::make_unique<value_type>(std::move(key), Value())));
+        ++size;
+      } else if (at->use_count() > 1) {
+        *at = cell_with(take_entry(**at));
+      }
+      (*at)->lender = this;
+      return *(*at)->entry;
+    }
+    std::unique_ptr<value_type> take_entry(cell& shared) const {
+      auto copy = std::make_unique<value_type>(*shared.entry);
+      if (shared.lender != this) return copy;
+      shared.lender = nullptr;
+      return std::exchange(shared.entry, std::move(copy));
+    }
+  };
+
+  static cell_ptr cell_with(std::unique_ptr<value_type> entry) {
+    return std::make_shared<cell>(cell{std::move(entry)});
+  }
+  static auto below(const Key& key) {
+    return [&key](const Key& k) { return Less()(k, key); };
+  }
   static auto not_above(const Key& key) {
     return [&key](const Key& k) { return !Less()(key, k); };
   }
 
+  const node* root() const { return tree_ ? tree_->root.get() : nullptr; }
+  const_iterator iterator_at(place where) const {
+    return tree_ ? tree_->iterator_at(where) : end();
+  }
+  place place_of(const Key& key) const {
+    const auto found = seek(root(), below(key));
+    return found.leaf != nullptr && !Less()(key, found.get().entry->first) ? found : place();
+  }
+
   // The first entry under `from` whose key is not `before`.
   template <class Before>
-  static const_iterator seek(const node* root, const node* from, Before before) {
+  static place seek(const node* from, Before before) {
     if (from == nullptr) return {};
-    const auto& [entries, children, bounds] = *from;
-    const auto entry = std::ranges::partition_point(entries, before, &value_type::first);
-    if (entry != entries.end()) return {root, from, static_cast<size_t>(entry - entries.begin())};
+    const auto& [cells, children, bounds] = *from;
+    const auto at = std::ranges::partition_point(cells, before, key_in);
+    if (at != cells.end()) return {from, static_cast<size_t>(at - cells.begin())};
     for (size_t i = std::ranges::partition_point(bounds, before) - bounds.begin();
          i < children.size(); ++i)
-      if (const auto found = seek(root, children[i].get(), before); found.leaf_) return found;
+      if (const auto found = seek(children[i].get(), before); found.leaf != nullptr) return found;
     return {};
   }
 
-  template <class T>
-  static T& own(std::shared_ptr<T>& shared) {
-    if (shared.use_count() > 1) shared = std::make_shared<T>(*shared);
+  static node& own(node_ptr& shared) {
+    if (shared.use_count() > 1) shared = std::make_shared<node>(*shared);
     return *shared;
   }
 
@@ -189,24 +265,22 @@ class cow_map {
 
   static void split_child(node& parent, size_t index) {
     auto& left = own(parent.children[index]);
-    auto right =
-        std::make_shared<node>(node{take_upper_half(left.entries), take_upper_half(left.children),
-                                    take_upper_half(left.bounds)});
+    auto right = std::make_shared<node>(node{
+        take_upper_half(left.cells), take_upper_half(left.children), take_upper_half(left.bounds)});
     const bool is_leaf = left.children.empty();
     parent.bounds.insert(parent.bounds.begin() + index,
-                         is_leaf ? right->entries.front()->first : left.bounds.back());
+                         is_leaf ? key_in(right->cells.front()) : left.bounds.back());
     if (!is_leaf) left.bounds.pop_back();
     parent.children.insert(parent.children.begin() + index + 1, std::move(right));
   }
 
-  node& leaf_with_space_for(const Key& key) {
-    if (!root_) root_ = std::make_shared<node>(), size_ = 0;
-    if (root_->is_full()) {
+  static node& leaf_with_space_for(node_ptr& top, const Key& key) {
+    if (top->is_full()) {
       auto above = std::make_shared<node>();
-      above->children.push_back(std::move(root_));
-      root_ = std::move(above);
+      above->children.push_back(std::move(top));
+      top = std::move(above);
     }
-    node* at = &own(root_);
+    node* at = &own(top);
     while (!at->children.empty()) {
       auto index = at->child_for(key);
       if (at->children[index]->is_full()) {
@@ -220,10 +294,10 @@ class cow_map {
 
   // Returns whether the node is empty now.
   static bool erase_from(node& from, const Key& key) {
-    auto& [entries, children, bounds] = from;
+    auto& [cells, children, bounds] = from;
     if (children.empty()) {
-      entries.erase(std::ranges::lower_bound(entries, key, Less(), &value_type::first));
-      return entries.empty();
+      cells.erase(std::ranges::lower_bound(cells, key, Less(), key_in));
+      return cells.empty();
     }
     const auto index = from.child_for(key);
     if (!erase_from(own(children[index]), key)) return false;
@@ -232,8 +306,7 @@ class cow_map {
     return children.empty();
   }
 
-  node_ptr root_;
-  size_t size_ = 0;  // counts only with a root, so that a map that was moved from is empty
+  std::unique_ptr<tree> tree_;  // null while the map is empty
 };
 
 }  // namespace troupe

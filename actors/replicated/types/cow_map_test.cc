@@ -77,5 +77,49 @@ TEST(cow_map_test, a_reader_gives_the_entries_of_its_start_in_small_steps) {
   EXPECT_EQ(seen, expected);
 }
 
+// What a handler sees of the map while it loops over it, looks up other keys, and changes some.
+std::string observe(tested_map& map) {
+  std::string seen;
+  const auto& first = std::as_const(map).at(0);
+  for (const auto& [key, value] : map) {
+    seen += map.at(key / 7 * 7);
+    map[key] += "+";
+    if (key % 3 == 0) map[-key - 1] = "before";
+    if (key % 7 == 0) map.erase(key + 1);
+    seen += value + first;
+  }
+  return seen;
+}
+
+TEST(cow_map_test,
+     nothing_that_a_handler_sees_depends_on_a_snapshot_or_on_the_order_of_insertions) {
+  tested_map ordered, shuffled, being_saved;
+  for (int key = 0; key < 1000; ++key) {
+    ordered[key] = being_saved[key] = "v";
+    shuffled[key * 37 % 1000] = "v";
+  }
+  auto copy = ordered;
+  tested_map::reader snapshot(being_saved);
+  const auto expected = observe(shuffled);
+  EXPECT_EQ(observe(being_saved), expected);
+  EXPECT_EQ(observe(copy), expected);
+  EXPECT_EQ(observe(ordered), expected);
+  while (snapshot.next([](const auto& entry) { EXPECT_EQ(entry.second, "v"); })) continue;
+}
+
+TEST(cow_map_test, a_reference_shows_the_changes_of_its_own_map_and_outlasts_a_copy) {
+  tested_map map{{1, "old"}};
+  const auto& of_map = std::as_const(map).at(1);
+  auto copy = std::make_unique<tested_map>(map);
+  const auto& of_copy = std::as_const(*copy).at(1);
+  map[1] = "new";
+  EXPECT_EQ(of_copy, "old");
+  (*copy)[1] = "other";
+  EXPECT_EQ(of_copy, "other");
+  copy.reset();
+  const auto moved = std::move(map);
+  EXPECT_EQ(of_map, "new");
+}
+
 }  // namespace
 }  // namespace troupe

@@ -5,13 +5,22 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
 #include "../proto/frames.h"
 #include "../proto/ids.h"
+#include "../proto/machine_entries.h"
 
 namespace troupe {
+
+// A machine with a format throws this when its program cannot run on the cluster's data. Its node
+// halts, stays for a moment so that the leader learns of the program, and then exits.
+class unfit_program : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
 
 // Any thread may call it.
 class command_format {
@@ -23,6 +32,13 @@ class command_format {
     // All have answered, or the cluster is new; and it may begin to log what earlier releases
     // cannot read.
     bool may_upgrade = false;
+    bool has_all = false;          // all have answered, or the cluster is new
+    machine_version version = {};  // at the end of the log
+    uint64_t founding = 0;         // the cluster's founding id; 0: it has none yet
+    // The last decision in the log: the answer to decision_query(), or what `decide` got since.
+    std::string decision = {};
+    // The filter may call it. The leader logs this command before those that are being filtered.
+    std::function<void(std::string command)> decide = {};
   };
   // Returns what to log in place of the commands, one for each; nothing if they stay as they are.
   using filter = std::function<std::optional<frames>(frames_view commands)>;
@@ -37,6 +53,34 @@ class command_format {
   virtual std::string why_unreadable(std::string_view description) const = 0;
   // The leader passes all proposed commands through it. It must not outlive this object.
   virtual filter filter_for(const readers& members) const = 0;
+
+  // -- for a format whose types are a decision in the log --
+
+  // A new leader asks its machine this before it filters any command. Empty: there are no
+  // decisions.
+  virtual std::string decision_query() const { return {}; }
+
+  struct member_review {
+    std::map<node_id, std::string> refused;  // why these members cannot read what was decided
+    std::string conflict;                    // why the others may come to different states
+  };
+  virtual member_review review_members(const readers& /*members*/) const { return {}; }
+
+  // Asks a running cluster what a program needs in order to run on its data. Empty: nothing.
+  virtual std::string requirements_query() const { return {}; }
+  struct program_fitness {
+    std::string obstacle;  // empty: this program meets the requirements
+    // The program cannot replay the log up to here, so each member needs a snapshot that far.
+    log_index snapshot_needed;
+  };
+  // Returns nothing if the answer is that of a release without such a query.
+  virtual std::optional<program_fitness> assess_requirements(std::string_view /*answer*/) const {
+    return std::nullopt;
+  }
+  // For such a release: why this program could not replace one with that description.
+  virtual std::string why_unfit_to_replace(std::string_view description) const {
+    return why_unreadable(description);
+  }
 };
 
 }  // namespace troupe

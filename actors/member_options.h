@@ -31,6 +31,10 @@ struct member_options {
   duration request_timeout = default_request_timeout;  // of a replicated actor
   host_budgets budgets = {};                           // of a host of groups (group_host.h)
   network_options network = {};
+  // "host:port,…" of a running cluster, or a backup. spawn_replicated and start_group_host then
+  // start nothing. They check that this program can run on that data, print the result, and end the
+  // process: with 0 if it can, with 1 if it cannot, and with 2 if that could not be found out.
+  std::string check_against = {};
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor

@@ -45,6 +45,7 @@
 #include <absl/functional/function_ref.h>
 #include <caf/actor_system.hpp>
 
+#include "board/problem_slot.h"
 #include "board/progress_watch.h"
 #include "board/until.h"
 #include "edge/callbacks.h"
@@ -136,8 +137,9 @@ class raft {
   std::future<result<log_index>> ensure_linearizable(duration deadline = default_deadline,
                                                      read_mode how = read_mode::linearizable);
   // Runs `look` on this node's machine, between two batches: a stale read, unless it comes after
-  // ensure_linearizable. `machine_failed`: `look` threw, which harms nothing else. `busy`: the
-  // machine did not get to `look` before the deadline, and will not call it. Once `look` runs, the
+  // ensure_linearizable. After a restart it waits for the log's replay, as stale reads do.
+  // `machine_failed`: `look` threw, which harms nothing else. `busy`: the machine has no usable
+  // state or did not get to `look` before the deadline, and will not call it. Once `look` runs, the
   // call waits for its end.
   std::future<raft_errc> with_state_machine(std::function<void(const machine&)> look,
                                             duration deadline = default_deadline);
@@ -157,6 +159,8 @@ class raft {
   // What keeps the program from doing all its work, although writes are taken. `ctl health` says
   // `degraded` until it is reported empty.
   void report_problem(std::string_view text);
+  // The same for one of several parts of a program. The report ends with the slot.
+  problem_slot make_problem_slot();
   // Waits until a condition on the metrics (until.h) holds, for `patience` at most. The condition
   // is judged at once, after each change, and when the node ends. It must not throw.
   std::future<waited> wait(condition holds, duration patience) const;

@@ -116,7 +116,8 @@ std::shared_ptr<machine> machine_of() {
   return std::make_shared<actor_machine>(std::make_unique<typed_state<T>>());
 }
 
-// The message in a command of a subscription; nothing if it is of another type.
+// The message in a command of a subscription; nothing if it is of another type. The node has
+// converted it to the types of its own program.
 template <class M>
 std::optional<M> message_in(std::string_view command) {
   const auto entry = parse_entry(command);

@@ -2,7 +2,11 @@
 // need for it, but released ones may override these functions, so it is a base of every machine.
 #pragma once
 
+#include <functional>
+#include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "../proto/ids.h"
 
@@ -17,6 +21,14 @@ class wrapper_hooks {
   virtual bool took_effect(log_index /*at*/, std::string_view /*command*/) const { return true; }
   // For subscribers, earlier entries count as purged.
   virtual log_index effects_known_from() const { return {}; }
+  // For a machine that handles other commands than those in the log. The result is called for the
+  // applied entries in order, from the first of a batch on, with the command that took effect, if
+  // any. It returns what subscribers get for that entry. Null: they get the command itself.
+  using effect_reader = std::function<std::vector<std::string>(
+      log_index at, std::optional<std::string_view> command)>;
+  virtual effect_reader begin_reading_effects() const { return nullptr; }
+  // The log has no entries up to here any more, so no subscriber asks for them.
+  virtual void forget_effects(log_index /*up_to*/) {}
   // What the inner machine has applied, if the wrapper needs the log again for itself. The node
   // refuses a log that ends before it.
   virtual log_index applied_inside() const { return applied(); }

@@ -26,6 +26,18 @@ void observed::post_committed(log_index index) {
   });
 }
 
+void observed::post_problem(uint64_t key, std::string text) {
+  post([&](metrics& m) {
+    if (text.empty())
+      problems_.erase(key);
+    else
+      problems_[key] = std::move(text);
+    m.machine.problem.clear();
+    for (const auto& [ignored, problem] : problems_)
+      m.machine.problem.append(m.machine.problem.empty() ? "" : "; ").append(problem);
+  });
+}
+
 void observed::post_leader(caf::actor_addr leader) {
   std::lock_guard lock(mutex_);
   leader_.swap(leader);

@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <vector>
@@ -83,6 +84,9 @@ class observed {
   void post_committed(log_index index);
   // The actor that leads on this node; empty when the leadership is over.
   void post_leader(caf::actor_addr leader);
+  // For problem_slot. The key 0 is that of raft::report_problem.
+  uint64_t new_problem_key() { return ++last_problem_key_; }
+  void post_problem(uint64_t key, std::string text);
   // What they count without a post.
   measurements& measured() { return measured_; }
   // Null without a sink. Where the level `debug` is removed at compile time, so are the spans.
@@ -160,6 +164,8 @@ class observed {
   mutable std::mutex mutex_;
   metrics facts_;
   caf::actor_addr leader_;
+  std::map<uint64_t, std::string> problems_;
+  std::atomic<uint64_t> last_problem_key_ = 0;
   bool closed_ = false;
   std::vector<wait> waits_;
   std::vector<listener> listeners_;

@@ -156,30 +156,6 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   return group_host(std::move(p));
 }
 
-absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
-                                            const member_options& options,
-                                            std::vector<group_kind> kinds) {
-  TROUPE_TRY(check_prepared(system, options.network, options.tls));
-  if (!options.join.empty())
-    return absl::InvalidArgumentError("join: a new host gets cluster and address instead");
-  TROUPE_TRY_LET(auto place, place_of(options));
-  group_host_options o{options.node};
-  o.id = node_id(options.id);
-  o.address = place.address;
-  o.cluster = std::move(place.cluster);
-  o.kinds = std::move(kinds);
-  o.budgets = options.budgets;
-  o.request_timeout = options.request_timeout;
-  TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
-  TROUPE_TRY_LET(o.storage, storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
-  o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
-  TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
-  const auto port = publish(host, place.listen, how, options.network);
-  if (port.ok()) return host;
-  host.shutdown(std::chrono::seconds(10));
-  return port.status();
-}
-
 absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at, const security& how,
                                  const network_options& network) {
   network_identity here{host.id(), host.server(), how};

@@ -17,9 +17,9 @@ void raft::report_data(const data_use& data) {
   p_->board->post([&](troupe::metrics& m) { m.usage.data = data; });
 }
 
-void raft::report_problem(std::string_view text) {
-  p_->board->post([&](troupe::metrics& m) { m.machine.problem = text; });
-}
+void raft::report_problem(std::string_view text) { p_->board->post_problem(0, std::string(text)); }
+
+problem_slot raft::make_problem_slot() { return problem_slot(p_->board); }
 
 // -- waits ----------------------------------------------------------------------------------------
 

@@ -93,7 +93,8 @@ class join {
     if (const auto why = options_.objection ? options_.objection(cluster) : ""; !why.empty())
       return again(&join::look, why);
     const auto me = cluster.members.nodes().find(options_.id);
-    if (me == cluster.members.nodes().end()) return ask_to_be_added();
+    if (me == cluster.members.nodes().end())
+      return options_.query.empty() ? ask_to_be_added() : ask_query();
     if (!cluster.members.admits(options_.id, options_.incarnation))
       return again(
           &join::look,
@@ -103,6 +104,18 @@ class join {
                        contacts_.front().address, " remove ", options_.id.value,
                        "` lets this node join; else it needs another --id"));
     again(&join::look, "the leader has not sent its log yet");
+  }
+
+  void ask_query() {
+    read m{request_id(options_.id.value << 48), {}, read_mode::stale};
+    m.queries.add(options_.query);
+    ask<outcome>(contacts_.front().link, std::move(m), &join::look, "the connection was lost",
+                 [this](const outcome& o) {
+                   const auto why = o.results.empty()
+                                        ? "that node does not answer reads now"
+                                        : options_.objection_to_answer(*o.results.begin());
+                   why.empty() ? ask_to_be_added() : again(&join::look, why);
+                 });
   }
 
   void ask_to_be_added() {

@@ -25,6 +25,9 @@ struct join_options {
   std::function<void(const std::string& line)> on_waiting = {};
   // Why this node must not join the cluster of a member with this status; empty: it may.
   std::function<std::string(const status& member)> objection = {};
+  // The same for that member's answer to a stale read, if there is a query.
+  std::string query = {};
+  std::function<std::string(std::string_view answer)> objection_to_answer = {};
 };
 
 // The actor ends when the node has joined as its options say, or with the server.

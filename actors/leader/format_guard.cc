@@ -3,11 +3,17 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "actors/machine.h"
+
 namespace troupe {
 
-format_guard::format_guard(self_ptr self, const node_context& node, std::function<void()> changed)
-    : self_(self), node_(node), changed_(std::move(changed)) {
+format_guard::format_guard(self_ptr self, const node_context& node,
+                           const core::leadership& protocol, std::function<void()> changed)
+    : self_(self), node_(node), protocol_(protocol), changed_(std::move(changed)) {
   if (!node_.format) return;
+  if (node_.format->decision_query().empty()) decision_.emplace();
   members_[node_.id] = {node_.versions.format, node_.format->description()};
   grace_.set(self_, self_->clock().now() + node_.config.timing.heartbeat_interval);
 }
@@ -45,12 +51,39 @@ void format_guard::ask(node_id id, uint64_t hash, const peer_actor& link) {
 void format_guard::learn(node_id id, uint64_t hash, std::string description) {
   const bool is_other = !description.empty() && node_.format->is_other_program(description);
   members_[id] = {hash, std::move(description), is_other};
-  filter_ = nullptr;
+  review();
   changed_();
+}
+
+void format_guard::on_applied(const state_machine_actor& machine) {
+  if (!node_.format || decision_ || machine_) return;
+  machine_ = machine;
+  ask_for_decision();
+}
+
+void format_guard::ask_for_decision() {
+  const auto answer = std::make_shared<frames>();
+  const auto ask = [answer, query = node_.format->decision_query()](machine& m) {
+    try {
+      m.query(query, *answer);
+    } catch (...) {
+      answer->clear();
+    }
+  };
+  const auto take = [this, answer] {
+    if (answer->empty())
+      return ask_again_.set(self_, self_->clock().now() + node_.config.timing.heartbeat_interval);
+    decision_ = *answer->begin();
+    review();
+    changed_();
+  };
+  self_->request(machine_, caf::infinite, visit{ask})
+      .then([take](const done&) { take(); }, [take](const caf::error&) { take(); });
 }
 
 void format_guard::on_tick(const tick& t) {
   if (grace_.on_tick(self_, t)) changed_();
+  if (ask_again_.on_tick(self_, t)) ask_for_decision();
 }
 
 const format_guard::member* format_guard::described(node_id id) const {
@@ -58,39 +91,85 @@ const format_guard::member* format_guard::described(node_id id) const {
   return found != members_.end() && found->second.description ? &found->second : nullptr;
 }
 
-bool format_guard::has_heard_all(const core::membership& members) const {
-  return std::ranges::all_of(members.nodes(),
+bool format_guard::has_heard_all() const {
+  return std::ranges::all_of(protocol_.members().nodes(),
                              [this](const auto& m) { return described(m.first) != nullptr; });
 }
 
-bool format_guard::is_ready(const core::membership& members) const {
+bool format_guard::is_ready() const {
   if (!node_.format || filter_) return true;
   const auto agrees = [this](node_id id) {
     return described(id) != nullptr && !described(id)->is_other_program;
   };
-  return members.satisfied(core::quorum_kind::write, agrees) &&
-         (!grace_.armed() || has_heard_all(members));
+  return decision_ && protocol_.members().satisfied(core::quorum_kind::write, agrees) &&
+         (!grace_.armed() || has_heard_all());
 }
 
-bool format_guard::is_outnumbered(const core::membership& members) const {
-  return node_.format && !members.satisfied(core::quorum_kind::write, [this](node_id id) {
-    return described(id) == nullptr || !described(id)->is_other_program;
-  });
+bool format_guard::is_outnumbered() const {
+  return node_.format &&
+         !protocol_.members().satisfied(core::quorum_kind::write, [this](node_id id) {
+           return described(id) == nullptr || !described(id)->is_other_program;
+         });
+}
+
+std::string format_guard::objection_to(node_id id) const {
+  if (refused_.contains(id)) return "is refused: " + refused_.at(id);
+  const bool is_asked = members_.contains(id) && described(id) == nullptr;
+  return is_asked ? "has not described its types yet" : "";
 }
 
 // A member with another program must not keep the rest from writing. It exits at the first command.
-std::optional<frames> format_guard::filter(frames_view commands, const core::membership& members,
-                                           bool may_upgrade) {
-  if (!node_.format) return std::nullopt;
-  if (std::exchange(may_upgrade_, may_upgrade) != may_upgrade || !filter_) {
-    command_format::readers readers{.may_upgrade =
-                                        may_upgrade && (is_new_cluster_ || has_heard_all(members))};
-    for (const auto& [id, m] : members_)
-      if (id != node_.id && members.contains(id) && m.description && !m.is_other_program)
-        readers.descriptions[id] = *m.description;
-    filter_ = node_.format->filter_for(readers);
+command_format::readers format_guard::readers() const {
+  const auto& members = protocol_.members();
+  const bool has_all = is_new_cluster_ || has_heard_all();
+  command_format::readers found{.may_upgrade = may_upgrade_ && has_all,
+                                .has_all = has_all,
+                                .version = version_,
+                                .founding = members.founding().value,
+                                .decision = decision_.value_or("")};
+  for (const auto& [id, m] : members_)
+    if (id != node_.id && members.contains(id) && m.description && !m.is_other_program)
+      found.descriptions[id] = *m.description;
+  return found;
+}
+
+// Call it after a new description, membership or decision.
+void format_guard::review() {
+  if (!node_.format) return;
+  filter_ = nullptr;
+  auto found = node_.format->review_members(readers());
+  refused_ = std::move(found.refused);
+  for (const auto& [id, m] : members_)
+    if (m.is_other_program && protocol_.members().contains(id))
+      refused_[id] = "it runs another program";
+  std::vector<std::string> problems;
+  problems.reserve(refused_.size() + 1);
+  for (const auto& [id, why] : refused_)
+    problems.push_back(absl::StrCat("node ", id.value, " is refused: ", why));
+  if (!found.conflict.empty()) problems.push_back(std::move(found.conflict));
+  problem_.set(absl::StrJoin(problems, "; "));
+}
+
+format_guard::filtered format_guard::filter(frames_view commands, bool may_upgrade,
+                                            machine_version version) {
+  if (!node_.format) return {};
+  if (!filter_ || may_upgrade != may_upgrade_ || version != version_) {
+    may_upgrade_ = may_upgrade;
+    version_ = version;
+    auto members = readers();
+    members.decide = [this](std::string command) {
+      unlogged_.add(command);
+      decision_ = std::move(command);
+      has_decided_ = true;
+    };
+    filter_ = node_.format->filter_for(members);
   }
-  return filter_(commands);
+  if (std::exchange(repeats_decision_, false)) unlogged_.add(decision_.value_or(""));
+  filtered result{filter_(commands), {}};
+  if (unlogged_.empty()) return result;
+  result.decisions = std::exchange(unlogged_, {});
+  review();
+  return result;
 }
 
 }  // namespace troupe

@@ -1,7 +1,8 @@
 // Learns which commands the members can read, and keeps others out of the log (command_format.h).
 //
 // Each reply of a follower has the hash of its description. The guard asks for the text only when
-// that differs from the leader's own, as during a rolling upgrade.
+// that differs from the leader's own, as during a rolling upgrade. It reports the members whose
+// programs do not fit the cluster as a problem of this node.
 //
 // Part of the leader actor.
 #pragma once
@@ -11,8 +12,10 @@
 #include <optional>
 #include <string>
 
+#include "actors/board/problem_slot.h"
 #include "actors/command_format.h"
 #include "actors/context/node_context.h"
+#include "actors/core/leadership.h"
 #include "actors/messages/alarm.h"
 #include "caf/typed_event_based_actor.hpp"
 
@@ -23,21 +26,32 @@ class format_guard {
   using self_ptr = leader_actor::pointer;
 
   // `changed` is called when is_ready may have another answer.
-  format_guard(self_ptr self, const node_context& node, std::function<void()> changed);
+  format_guard(self_ptr self, const node_context& node, const core::leadership& protocol,
+               std::function<void()> changed);
 
   // The log has no commands yet. A founder that is silent until then is not waited for any more.
   void await_founders(instant until);
   void hear(node_id from, uint64_t hash, const std::function<peer_actor()>& link);
-  void on_membership() { filter_ = nullptr; }
+  void on_membership() { review(); }
+  // The machine has applied the entries of all earlier leaders, so it knows their last decision.
+  void on_applied(const state_machine_actor& machine);
+  // The leader has dropped the commands that it had gathered, which may include a decision.
+  void on_commands_dropped() { repeats_decision_ = has_decided_; }
   void on_tick(const tick& t);
 
-  // A quorum runs this program, and the other members have had a moment to answer.
-  bool is_ready(const core::membership& members) const;
+  // The last decision is known, a quorum runs this program, and the other members have had a moment
+  // to answer.
+  bool is_ready() const;
   // So many members run another program that the rest is no quorum.
-  bool is_outnumbered(const core::membership& members) const;
-  // As command_format::filter.
-  std::optional<frames> filter(frames_view commands, const core::membership& members,
-                               bool may_upgrade);
+  bool is_outnumbered() const;
+  // Why this member must not become a voter; empty: it may.
+  std::string objection_to(node_id id) const;
+
+  struct filtered {
+    std::optional<frames> commands;  // as command_format::filter
+    frames decisions;                // to be logged before them
+  };
+  filtered filter(frames_view commands, bool may_upgrade, machine_version version);
 
  private:
   struct member {
@@ -49,16 +63,30 @@ class format_guard {
   void ask(node_id id, uint64_t hash, const peer_actor& link);
   void learn(node_id id, uint64_t hash, std::string description);
   const member* described(node_id id) const;
-  bool has_heard_all(const core::membership& members) const;
+  bool has_heard_all() const;
+  void ask_for_decision();
+  command_format::readers readers() const;
+  void review();
 
   self_ptr self_;
   const node_context& node_;
+  const core::leadership& protocol_;
   std::function<void()> changed_;
   std::map<node_id, member> members_;
   alarm grace_;
-  command_format::filter filter_;  // null: to be made again
   bool is_new_cluster_ = false;
-  bool may_upgrade_ = false;  // as it was made
+
+  state_machine_actor machine_;  // null until it is asked
+  alarm ask_again_;
+  std::optional<std::string> decision_;  // the last one in the log; nothing while it is unknown
+  bool has_decided_ = false;             // this leader has made that decision
+  bool repeats_decision_ = false;        // the log may lack it
+  frames unlogged_;                      // decisions that the filter has just made
+  command_format::filter filter_;        // null: to be made again
+  bool may_upgrade_ = false;             // as when the filter was made
+  machine_version version_;              // likewise
+  std::map<node_id, std::string> refused_;
+  problem_slot problem_{node_.board};
 };
 
 }  // namespace troupe

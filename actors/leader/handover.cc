@@ -96,7 +96,7 @@ void leader::on_tick(const tick& t) {
     leave();
   }
   // Without a successor, this node would win the next election too.
-  if (!transfer_ && formats_.is_outnumbered(protocol_.members()) && protocol_.successor(time)) {
+  if (!transfer_ && formats_.is_outnumbered() && protocol_.successor(time)) {
     TROUPE_EVENT(error) << "node " << own_id() << ": other members run another program";
     leave();
   }

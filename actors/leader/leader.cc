@@ -24,7 +24,7 @@ leader::leader(handle::pointer self, options o)
       times_(node().board->measured()),
       evaluations_(work_, {std::bind_front(&leader::gather, this),
                            std::bind_front(&leader::await_round, this)}),
-      formats_(self, node(),
+      formats_(self, node(), protocol_,
                [this] {
                  if (!evaluations_.running()) end_evaluation();
                }),
@@ -109,8 +109,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
   work_.add(work_bound::cost(bytes));
   auto to = route::of_current(self_, outcome{m.id, raft_errc::outcome_unknown});
-  if (m.evaluate || evaluations_.running() || !evaluations_.empty() ||
-      !formats_.is_ready(protocol_.members())) {
+  if (m.evaluate || evaluations_.running() || !evaluations_.empty() || !formats_.is_ready()) {
     evaluations_.hold(m, std::move(to));
     evaluate_held();
     return caf::delegated<outcome>{};
@@ -125,8 +124,16 @@ caf::result<outcome> leader::on_propose(const propose& m) {
 
 void leader::gather(const propose& m, route to) {
   const bool may_upgrade = node().config.auto_upgrade || machines_.is_new();
-  auto replacements = formats_.filter(m.commands, protocol_.members(), may_upgrade);
+  auto [replacements, decisions] = formats_.filter(m.commands, may_upgrade, machines_.version());
+  if (!decisions.empty()) {
+    work_.add(work_bound::cost(decisions.bytes().size()));
+    gather_unfiltered({{}, std::move(decisions)}, route());
+  }
   if (!replacements) return gather_unfiltered(m, std::move(to));
+  if (replacements->bytes().size() > max_command_bytes) {
+    work_.remove(work_bound::cost(m.commands.bytes().size()));
+    return to.deliver(self_, outcome{m.id, raft_errc::too_large});
+  }
   work_.resize(m.commands.bytes().size(), replacements->bytes().size());
   auto filtered = m;
   filtered.commands = *std::move(replacements);
@@ -141,7 +148,7 @@ void leader::gather_unfiltered(const propose& m, route to) {
 }
 
 void leader::evaluate_held() {
-  if (!evaluations_.may_begin() || !formats_.is_ready(protocol_.members())) return;
+  if (!evaluations_.may_begin() || !formats_.is_ready()) return;
   if (!gathering_.empty() || !time_.is_right()) return;
   const machine::moment at{time_.read(read_clock(now())), time_.offset()};
   const auto commands =
@@ -167,7 +174,7 @@ void leader::evaluate_held() {
 
 void leader::end_evaluation() {
   evaluations_.end();
-  if (!formats_.is_ready(protocol_.members())) return;
+  if (!formats_.is_ready()) return;
   evaluations_.release_plain();
   want_seal();
   evaluate_held();
@@ -219,6 +226,7 @@ void leader::on_applied(const applied& m) {
   // A machine that lacks entries of earlier leaders does not know yet what is due.
   if (m.upto < options_.tail.last.index) return;
   machines_.on_applied(m.version);
+  formats_.on_applied(options_.machine);
   switch_if_agreed();
   if (time_.awaits_state()) {
     time_.on_state(m.time, now());

@@ -223,7 +223,8 @@ class leader {
   format_guard formats_;
   read_queue reads_{protocol_};
 
-  membership_change change_{node(), protocol_, directories_};
+  membership_change change_{node(), protocol_, directories_,
+                            [this](node_id id) { return formats_.objection_to(id); }};
   leadership_transfer transfer_{node(), protocol_, directories_};
   machine_orders machines_;
   address_check address_{self_, node()};

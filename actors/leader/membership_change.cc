@@ -115,12 +115,17 @@ std::optional<core::membership> membership_change::next_step(instant now) {
   return protocol_.may_propose(*next) ? next : std::nullopt;
 }
 
+std::string membership_change::objection_to(node_id id) const {
+  return objection_to_ && !protocol_.members().is_voter(id) ? objection_to_(id) : "";
+}
+
 // The cluster must know a node's data directory before the node votes: otherwise it could come back
 // empty and vote again. A present voter need not be caught up.
 bool membership_change::can_vote(node_id id, instant now) const {
   const auto lag = protocol_.members().is_voter(id) ? protocol_.last().last.index.value
                                                     : node_.config.limits.caught_up_within;
-  return protocol_.keeps_up(id, lag, now) && (id == node_.id || !directories_.is_unregistered(id));
+  return protocol_.keeps_up(id, lag, now) &&
+         (id == node_.id || !directories_.is_unregistered(id)) && objection_to(id).empty();
 }
 
 bool membership_change::on_time(instant now) {
@@ -144,7 +149,9 @@ std::string membership_change::describe_lagging(instant now) const {
   for (const node_id id : change_->goal.voters()) {
     if (ready(id) || (has_quorum && protocol_.members().is_voter(id))) continue;
     absl::StrAppend(&text, text.empty() ? "the new quorum needs" : ",", " node ", id.value);
-    if (!protocol_.answers(id, now))
+    if (const auto why = objection_to(id); !why.empty())
+      absl::StrAppend(&text, ", which ", why);
+    else if (!protocol_.answers(id, now))
       absl::StrAppend(&text, ", which is unreachable");
     else
       absl::StrAppend(&text, ", which is not caught up in time (has ",

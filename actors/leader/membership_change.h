@@ -2,6 +2,7 @@
 // needs, and each is written when the one before is committed. There is one change at a time.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -20,9 +21,15 @@ class membership_change {
     bool is_transferring = false;
   };
 
+  // Says why a node that has caught up must still not become a voter; empty: it may.
+  using objection = std::function<std::string(node_id)>;
+
   membership_change(const node_context& node, const core::leadership& protocol,
-                    const core::registrar& directories)
-      : node_(node), protocol_(protocol), directories_(directories) {}
+                    const core::registrar& directories, objection objection_to = nullptr)
+      : node_(node),
+        protocol_(protocol),
+        directories_(directories),
+        objection_to_(std::move(objection_to)) {}
   ~membership_change();
 
   explicit operator bool() const { return change_.has_value(); }
@@ -59,12 +66,14 @@ class membership_change {
   std::optional<admin_reply> refusal(const change_members& order, activity leader) const;
   void begin(core::membership goal, instant deadline, admin_answer answer);
   void end(raft_errc code, std::string why);
+  std::string objection_to(node_id id) const;
   bool can_vote(node_id id, instant now) const;
   std::string describe_lagging(instant now) const;
 
   const node_context& node_;
   const core::leadership& protocol_;
   const core::registrar& directories_;
+  const objection objection_to_;
   std::optional<change> change_;
 };
 

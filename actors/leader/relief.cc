@@ -16,6 +16,7 @@ void leader::on_disk_news(const disk_news& m) {
   relief_.begin_anew(now());
   if (!space_.is_full()) return;
   // These commands are not in the log, so nothing happened.
+  formats_.on_commands_dropped();
   for (auto& c : gathering_.drop()) {
     work_.remove(work_bound::cost(c.bytes));
     c.to.deliver(self_, outcome{c.id, why_no_space()});

@@ -28,6 +28,7 @@ struct entry_slice {
   // now.
   raft_errc code = raft_errc::none;
   // In order, and the same on every node. Entries that are no commands leave gaps in the indexes.
+  // A replicated actor may handle several messages at one index.
   std::vector<logged_command> commands;
   log_index next;  // where to go on; with `purged`, the first entry that there still is
 };

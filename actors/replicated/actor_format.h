@@ -1,5 +1,5 @@
-// The command_format of a replicated actor: at the leader, it replaces each message that a member
-// could not read by a refusal that says why.
+// The command_format of a replicated actor: tells the node which programs fit the cluster, and
+// gives its leader a command_filter.
 #pragma once
 
 #include <memory>

@@ -115,6 +115,23 @@ TEST_F(actor_format_test, a_founder_with_another_program_does_not_stop_the_other
   EXPECT_EQ(ask(ours[1], add{2}), "4");
 }
 
+TEST_F(actor_format_test,
+       a_late_member_that_cannot_read_the_agreed_types_exits_and_the_leader_says_why) {
+  const auto handle = add_nodes<sum<newer_add>>(c_)[0];
+  EXPECT_EQ(ask(handle, newer_add{5}), "5");
+  add_node<sum<add>>(c_);
+  const change_members promote{
+      {{core::member_change::kind::add_voters, {{node_id(4), {"in-process:4"}}}, {}}}};
+  const auto refused = got(c_.leader().order(promote, std::chrono::seconds(3)));
+  const std::string why = "add: field 2 (times) is missing";
+  EXPECT_EQ(refused.why,
+            "the new quorum needs node 4, which is refused: its program cannot read " + why);
+  EXPECT_TRUE(c_.nodes[3].metrics().failure_text.ends_with(why));
+  EXPECT_EQ(c_.leader().metrics().machine.problem,
+            "node 4 is refused: its program cannot read " + why);
+  EXPECT_EQ(ask(handle, newer_add{5, 2}), "15");
+}
+
 TEST(format_test, a_node_that_could_not_read_a_cluster_says_why_before_it_joins) {
   const auto narrow = machine_of<sum<add>>()->format(),
              wide = machine_of<sum<wider_add>>()->format();

@@ -1,8 +1,10 @@
 #include "actors/replicated/actor_machine.h"
 
+#include <algorithm>
 #include <stdexcept>
 
 #include "absl/strings/str_cat.h"
+#include "actors/core/membership.h"
 #include "actors/messages/errors.h"
 #include "actors/replicated/actor_format.h"
 #include "actors/replicated/actor_snapshot.h"
@@ -19,6 +21,22 @@ std::string result_with(const auto& value) { return value_follows + codec::encod
 
 std::string refusal(std::string why) {
   return error_result(make_error(raft_errc::invalid, std::move(why)));
+}
+
+// The calls or responses of one envelope that get to their handlers. They are consecutive.
+struct handled_messages {
+  void add(uint64_t id) {
+    if (count++ == 0) ids.first = id;
+    ids.second = id;
+  }
+
+  feed_notes::id_range ids;
+  size_t count = 0;
+};
+
+std::string refusal_of(caller_table::admission why) {
+  if (why == caller_table::admission::full) return refusal("the target has too many callers");
+  return refusal("the target has forgotten an idle caller that may have sent these calls before");
 }
 
 client sender_in(const types_envelope& e, size_t position) {
@@ -50,7 +68,7 @@ void add_type(actor_description& to, std::string name, const std::string& schema
 // of those results that differ from what the sender expects, so that the sender can convert them.
 bool actor_machine::open(const own_entry& entry, open_envelope& into) const {
   auto next = codec::decode<types_envelope>(entry.payload);
-  into.count = next ? entry.request.id : 0;
+  into.count = next ? entry.request.described() : 0;
   if (!next) return false;
   if (next->types != into.what.types || into.answer.empty()) {
     into.to_own = translator(next->types, own_types());
@@ -60,7 +78,7 @@ bool actor_machine::open(const own_entry& entry, open_envelope& into) const {
           own != nullptr && codec::hash_of(own->result) != used.expected_result)
         results[id] = {own->result};
     into.answer = results.empty() ? "" : codec::encode(results);
-    into.answer = result_with(types_envelope{.types = into.answer});
+    into.answer = result_with(types_envelope{.source = founding_, .types = into.answer});
   }
   into.what = *std::move(next);
   return true;
@@ -68,92 +86,216 @@ bool actor_machine::open(const own_entry& entry, open_envelope& into) const {
 
 // -- commands -------------------------------------------------------------------------------------
 
+void actor_machine::set_membership(const log_id& /*at*/, const core::membership& members) {
+  if (members.founding()) set_founding(members.founding().value);
+}
+
+void actor_machine::begin_new_cluster(log_index last) {
+  at_ = last;
+  agenda_.begin_life(last.value);
+  set_founding(0);
+}
+
+// The answers to envelopes have the founding id.
+void actor_machine::set_founding(uint64_t founding) {
+  founding_ = founding;
+  commands_.answer.clear();
+  queries_.answer.clear();
+}
+
 void actor_machine::apply(log_index first, frames_view commands, frames& results) {
   for (const auto command : commands) {
-    apply_one(std::exchange(first, first.next()), command);
+    at_ = std::exchange(first, first.next());
+    apply_one(command);
     results.add(result_);
   }
 }
 
-void actor_machine::apply_one(log_index at, std::string_view command) {
+void actor_machine::apply_one(std::string_view command) {
   const auto entry = parse_entry(command);
-  const auto position = at.value - commands_.at.value - 1;
-  if (!entry)
+  const auto position = at_.value - commands_.at.value - 1;
+  if (!entry) {
     result_ = error_result(make_error(raft_errc::invalid));
-  else if (const auto own = own_entry_in(*entry))
-    apply_own(at, *own);
-  else if (entry->since > version_)
-    result_ = too_early(*entry);
-  else if (agenda_.is_full())
-    result_ = error_result(make_error(raft_errc::busy));
-  else if (position >= commands_.count)
+  } else if (const auto own = own_entry_in(*entry)) {
+    apply_own(*own);
+  } else if (entry->since > version_) {
+    decline(too_early(*entry));
+  } else if (agenda_.is_full()) {
+    decline(error_result(make_error(raft_errc::busy)));
+  } else if (position >= commands_.count) {
     write(*entry);
-  else
+  } else {
     write(*entry, commands_.to_own, sender_in(commands_.what, position));
+  }
 }
 
-void actor_machine::apply_own(log_index at, const own_entry& entry) {
-  const auto what = entry.request.what;
+// No handler gets any message of the entry.
+void actor_machine::decline(std::string result) {
+  result_ = std::move(result);
+  library_.feed.add_exception(at_);
+}
+
+// An unknown entry gets an empty result.
+void actor_machine::apply_own(const own_entry& entry) {
   result_.clear();
-  if (what == own_kind::acknowledge && entry.payload.empty()) agenda_.acknowledge(entry.request.id);
-  if (what == own_kind::refused) result_ = refusal(std::string(entry.payload));
-  if (what == own_kind::client_report) apply_report(entry.payload);
-  if (!entry.request.has_envelope() || !open(entry, commands_)) return;
-  commands_.at = at;
-  if (entry.is_approved) agenda_.set_upgraded();
-  if (entry.is_approved && commands_.what.spreads_ids)
-    agenda_.spread_ids(codec::hash_of(entry.payload));
-  if (what == own_kind::types)
-    result_ = commands_.answer;
-  else if (entry.is_approved && what == own_kind::calls)
-    apply_calls(commands_);
-  else if (entry.is_approved)
-    apply_responses(commands_);
+  const bool is_approved = entry.id == own_entry_id::since_0_5;
+  if (is_approved) agenda_.note_entry(entry.id);
+  switch (entry.request.what) {
+    case own_kind::types:
+    case own_kind::calls:
+    case own_kind::responses:
+      return apply_envelope(entry);
+    case own_kind::acknowledge:
+      if (entry.payload.empty()) agenda_.acknowledge(entry.request.id);
+      return;
+    case own_kind::refused:
+      result_ = refusal(std::string(entry.payload));
+      return;
+    case own_kind::client_report:
+      return apply_report(entry.payload);
+    case own_kind::decision:
+      return apply_decision(entry);
+    case own_kind::name_life:
+      if (is_approved) name_life(entry);
+      return;
+    case own_kind::fail_calls:
+      if (is_approved) fail_calls(std::string(entry.payload));
+      return;
+    default:
+      return;
+  }
+}
+
+void actor_machine::name_life(const own_entry& entry) {
+  if (const auto after_id = codec::decode<uint64_t>(entry.payload))
+    agenda_.lives().name_later(*after_id, entry.request.id);
+  result_.assign(1, value_follows);
+}
+
+void actor_machine::apply_envelope(const own_entry& entry) {
+  const auto what = entry.request.what;
+  if (!open(entry, commands_)) return;
+  commands_.at = at_;
+  if (what == own_kind::types) result_ = commands_.answer;
+  if (!entry.is_approved()) return;
+  agenda_.note_entry(entry.id);
+  if (commands_.what.spreads_ids) agenda_.spread_ids(codec::hash_of(entry.payload));
+  if (what == own_kind::calls) apply_calls(commands_, entry.request.id);
+  if (what == own_kind::responses) apply_responses(commands_);
+}
+
+void actor_machine::apply_decision(const own_entry& entry) {
+  auto next = codec::decode<agreed_types>(entry.payload);
+  if (!next) return;
+  if (const auto fit = check_program(state_->description(), *next); !fit.ok())
+    throw unfit_program(
+        absl::StrCat("this program cannot read the cluster's agreed types, as of entry ", at_.value,
+                     ": ", fit.message()));
+  const auto is_new = [this](const auto& type) {
+    return !library_.agreed || !library_.agreed->retired.contains(type.first);
+  };
+  if (std::ranges::any_of(next->retired, is_new)) library_.retired_at = 0;
+  if (next->bounds_callers) agenda_.callers().begin_forgetting(agenda_.now().value);
+  library_.agreed = std::move(next);
+  note_retirement();
+}
+
+// Finds `retired_at`. That takes a look at all that is pending, so it is done only when it matters,
+// and the index may be later than it could be.
+void actor_machine::note_retirement() {
+  if (!library_.agreed) return;
+  const auto& retired = library_.agreed->retired;
+  const auto is_known = [this](const auto& type) {
+    return own_types().find(type.first) != nullptr;
+  };
+  if (std::ranges::none_of(retired, is_known)) return;
+  auto [all, outputs, calls, notices] = agenda_.pending();
+  for (const auto id : calls) all.insert(state_->description().calls.at(id).response);
+  for (auto* more : {&outputs, &calls, &notices}) all.merge(*more);
+  if (std::ranges::any_of(all, [&](type_hash id) { return retired.contains(id); }))
+    library_.retired_at = 0;
+  else if (library_.retired_at == 0)
+    library_.retired_at = at_.value;
 }
 
 // Applies the calls in order, and stops at one that has to wait. The calling actor sends again each
 // call that gets no result, including those whose results do not fit into the answer.
-void actor_machine::apply_calls(const open_envelope& calls) {
-  auto& table = agenda_.calls();
+void actor_machine::apply_calls(const open_envelope& calls, uint64_t since) {
+  auto& table = agenda_.callers();
   const auto caller = calls.what.source;
+  const auto& messages = calls.what.messages;
+  const auto admission = messages.empty() ? caller_table::admission::admitted
+                                          : table.begin_batch(caller, messages.front().first, since,
+                                                              agenda_.now().value);
+  if (admission != caller_table::admission::admitted) return decline(refusal_of(admission));
   auto done = value_in_result<types_envelope>(calls.answer).value_or(types_envelope());
-  if (!calls.what.messages.empty()) table.begin_batch(caller, calls.what.messages.front().first);
   std::string obstacle = error_result(make_error(raft_errc::busy));
   size_t result_bytes = 0;
-  for (const auto& [id, bytes] : calls.what.messages) {
+  handled_messages handled;
+  for (const auto& [id, bytes] : messages) {
     auto result = table.earlier_result(caller, id);
     if (!result) {
       const auto entry = parse_entry(bytes);
       if (entry && entry->since > version_) obstacle = too_early(*entry);
       if (!entry || entry->since > version_ || !agenda_.takes_calls()) break;
       write(*entry, calls.to_own);
+      handled.add(id);
       table.keep_result(caller, id, entry->id, *(result = result_));
     }
-    if (result->size() > call_table::max_entry_bytes) result = call_table::lost_result();
+    if (result->size() > call_table::max_entry_bytes) result = caller_table::lost_result();
     if (std::exchange(result_bytes, result_bytes + result->size()) < call_table::max_entry_bytes)
       done.messages.emplace_back(id, *std::move(result));
   }
+  if (handled.count != messages.size()) library_.feed.add_exception(at_, handled.ids);
   result_ = done.messages.empty() ? obstacle : result_with(done);
 }
 
 void actor_machine::apply_responses(const open_envelope& responses) {
-  agenda_.calls().identify(responses.what.source);
-  for (const auto& [id, bytes] : responses.what.messages)
-    if (const auto entry = parse_entry(bytes);
-        entry && agenda_.calls().finish(responses.what.target, id))
-      write(*entry, responses.to_own);
+  const auto& messages = responses.what.messages;
+  agenda_.lives().name_first(responses.what.source);
+  // A courier of a later release names a new life before it delivers any call.
+  if (!messages.empty() && agenda_.newest_id() != own_entry_id::since_0_5)
+    agenda_.lives().continue_life();
+  handled_messages handled;
+  for (const auto& [id, bytes] : messages) {
+    const auto entry = parse_entry(bytes);
+    if (!entry || !agenda_.calls().finish(responses.what.target, id)) continue;
+    write(*entry, responses.to_own);
+    handled.add(id);
+  }
+  if (handled.count != messages.size()) library_.feed.add_exception(at_, handled.ids);
   result_.assign(1, value_follows);
+}
+
+// The text of the error reaches handlers, so it must never change.
+void actor_machine::fail_calls(const std::string& target) {
+  const auto calls = agenda_.calls().abandon(target);
+  for (const auto& [id, bytes] : calls) {
+    const auto request = parse_entry(bytes).value_or(message_entry{});
+    const auto& how = state_->description().calls.at(request.id);
+    if (auto response = how.make_failure(id, request.body, "an operator has failed the call"))
+      write_unlogged(*std::move(response), at_);
+  }
+  result_ = result_with(uint64_t{calls.size()});
 }
 
 void actor_machine::apply_report(std::string_view payload) {
   const auto report = codec::decode<client_report>(payload);
   if (!report) return;
-  tell_gone(agenda_.clients().on_report(*report, agenda_.now()));
+  tell_gone(agenda_.clients().on_report(*report, agenda_.now()), at_);
   result_ = news_for(*report);
 }
 
-void actor_machine::tell_gone(const std::vector<client>& gone) {
-  for (const auto& who : gone) write({id_of<client_down>(), codec::encode(client_down{who})});
+void actor_machine::tell_gone(const std::vector<client>& gone, log_index at) {
+  for (const auto& who : gone) write_unlogged(entry_of(client_down{who}), at);
+}
+
+// For a message that no log entry has. Subscribers get it with the entry `at`.
+void actor_machine::write_unlogged(std::string entry, log_index at) {
+  const auto message = parse_entry(entry);
+  if (!message) return;
+  write(*message);
+  library_.feed.add_unlogged(at, std::move(entry));
 }
 
 // The error for a message that needs a later machine version. The entry itself names that version,
@@ -166,11 +308,11 @@ std::string actor_machine::too_early(const message_entry& entry) const {
 
 // Gives a message to its handler, and throws if this program cannot read it. Other nodes may be
 // able to, so skipping the message would make this replica differ from theirs. The node exits
-// instead, as it does for any machine that throws.
+// instead.
 void actor_machine::write(message_entry entry, const translator& to_own, client sender) {
   const auto give_up = [](const auto&... why) {
-    throw std::runtime_error(absl::StrCat("this program cannot read a message in the log: ", why...,
-                                          "; run the version that wrote it"));
+    throw unfit_program(absl::StrCat("this program cannot read a message in the log: ", why...,
+                                     "; run the version that wrote it"));
   };
   absl::StatusOr<std::string> converted = std::string();
   if (!to_own.keeps(entry.id)) {
@@ -188,9 +330,10 @@ void actor_machine::write(message_entry entry, const translator& to_own, client 
 void actor_machine::set_time(log_time now) {
   agenda_.set_time(now);
   auto& clients = agenda_.clients();
-  while (clients.due() && clients.due() <= agenda_.now()) tell_gone(clients.expire(agenda_.now()));
-  while (const auto due = agenda_.take_due())
-    if (const auto entry = parse_entry(*due)) write(*entry);
+  // The time is that of the next batch.
+  while (clients.due() && clients.due() <= agenda_.now())
+    tell_gone(clients.expire(agenda_.now()), at_.next());
+  while (auto due = agenda_.take_due()) write_unlogged(*std::move(due), at_.next());
 }
 
 // -- queries --------------------------------------------------------------------------------------
@@ -208,7 +351,10 @@ void actor_machine::query(std::string_view question, frames& results) {
 }
 
 bool actor_machine::answer(message_entry entry) {
-  if (const auto own = own_entry_in(entry)) return answer_own(*own);
+  if (const auto own = own_entry_in(entry)) {
+    result_ = answer_own(*own);
+    return !result_.empty();
+  }
   const bool is_described = queries_.count > 0;
   queries_.count -= is_described ? 1 : 0;
   if (entry.since > version_) {
@@ -225,32 +371,47 @@ bool actor_machine::answer(message_entry entry) {
   return state_->read(entry, result_);
 }
 
-bool actor_machine::answer_own(const own_entry& entry) {
-  const auto what = entry.request.what;
-  if (what == own_kind::known_messages) {
-    std::vector<type_hash> ids;
-    for (const auto& name : state_->description().messages) ids.push_back(id_of_name(name));
-    result_ = codec::encode(ids);
-  } else if (what == own_kind::outputs_after) {
-    result_ = codec::encode(agenda_.outputs_after(entry.request.id));
-  } else if (what == own_kind::description) {
-    result_ = own_types().bytes();
-  } else if (what == own_kind::types && open(entry, queries_)) {
-    result_ = queries_.answer;
-  } else if (what == own_kind::pending_calls) {
-    using targets = std::set<std::string>;
-    auto next = agenda_.calls().oldest(codec::decode<targets>(entry.payload).value_or(targets()));
-    next.now = agenda_.now().value;
-    result_ = result_with(next);
-  } else if (what == own_kind::client_news) {
-    result_ = news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
+// Returns nothing for an unknown query.
+std::string actor_machine::answer_own(const own_entry& entry) {
+  const auto now = agenda_.now().value;
+  switch (entry.request.what) {
+    case own_kind::known_messages: {
+      std::vector<type_hash> ids;
+      for (const auto& name : state_->description().messages) ids.push_back(id_of_name(name));
+      return codec::encode(ids);
+    }
+    case own_kind::description:
+      return own_types().bytes();
+    case own_kind::types:
+      return open(entry, queries_) ? queries_.answer : "";
+    case own_kind::outputs_after:
+      return result_with(agenda_.outputs_after(entry.request.id));
+    case own_kind::pending_calls: {
+      const auto poll = codec::decode<call_poll>(entry.payload).value_or(call_poll());
+      return result_with(agenda_.calls().oldest(poll, agenda_.lives(), now));
+    }
+    case own_kind::waiting_calls:
+      return result_with(agenda_.calls().backlogs(now));
+    case own_kind::client_news:
+      return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
+    case own_kind::last_decision:
+      return library_.agreed ? library_.agreed->command() : std::string(1, value_follows);
+    case own_kind::replay_limit:
+      return result_with(library_.agreed && library_.agreed->retires_unknown_type(own_types())
+                             ? library_.retired_at
+                             : 0);
+    case own_kind::requirements:
+      note_retirement();
+      return result_with(program_requirements{library_.agreed, own_types(), agenda_.pending(),
+                                              library_.retired_at});
+    default:
+      return "";
   }
-  return !result_.empty();
 }
 
 std::string actor_machine::news_for(const client_report& report) const {
   auto news = agenda_.clients().news_for(report);
-  used_types used;
+  used_types used{{own_message, {"", founding_}}};
   for (const auto& [id, n] : news.notices)
     if (const auto entry = parse_entry(n.entry))
       if (const auto* own = own_types().find(entry->id)) used[entry->id] = {own->schema};
@@ -261,11 +422,13 @@ std::string actor_machine::news_for(const client_report& report) const {
 // -- the whole state ------------------------------------------------------------------------------
 
 std::unique_ptr<snapshot_source> actor_machine::begin_snapshot() {
-  return snapshot_of(*state_, agenda_);
+  note_retirement();
+  return snapshot_of(*state_, library_);
 }
 
 absl::Status actor_machine::restore(snapshot_source& from) {
-  TROUPE_TRY_LET(agenda_, restore_into(*state_, from));
+  TROUPE_TRY_LET(library_, restore_into(*state_, from));
+  at_ = from.last();
   commands_.count = 0;
   return absl::OkStatus();
 }

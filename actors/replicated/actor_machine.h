@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "../machine.h"
-#include "effects/agenda.h"
+#include "library_state.h"
 #include "sessions/snapshot_section.h"
 #include "types/actor_description.h"
 #include "types/own_entries.h"
@@ -30,13 +30,20 @@ class actor_machine final : public machine {
   version_range supported_versions() const override { return state_->versions(); }
   void set_version(machine_version now) override { version_ = now; }
   void migrate(machine_version to) override { state_->migrate(to); }
-  void begin_new_cluster(log_index last) override { agenda_.raise_ids(last.value); }
+  void begin_new_cluster(log_index last) override;
+  void set_membership(const log_id& at, const core::membership& members) override;
+  void skip(log_index last) override { at_ = last; }
   void set_time(log_time now) override;
   // This is called before the queries of each read, so no envelope of an earlier read describes
   // them.
   void set_clock(log_time /*now*/) override { queries_.count = 0; }
   log_time time_of_state() const override { return agenda_.now(); }
   log_time due() const override { return agenda_.due(); }
+  log_index effects_known_from() const override { return library_.feed.known_from(); }
+  effect_reader begin_reading_effects() const override {
+    return read_feed(library_.feed, own_types());
+  }
+  void forget_effects(log_index up_to) override { library_.feed.forget(up_to); }
 
  private:
   // The last envelope, kept for the messages that follow it. Most envelopes have the same types as
@@ -51,22 +58,33 @@ class actor_machine final : public machine {
 
   const program_types& own_types() const { return state_->description().types; }
   bool open(const own_entry& entry, open_envelope& into) const;
-  void apply_one(log_index at, std::string_view command);
-  void apply_own(log_index at, const own_entry& entry);
-  void apply_calls(const open_envelope& calls);
+  void set_founding(uint64_t founding);
+  void apply_one(std::string_view command);
+  void decline(std::string result);
+  void apply_own(const own_entry& entry);
+  void apply_envelope(const own_entry& entry);
+  void apply_decision(const own_entry& entry);
+  void note_retirement();
+  void name_life(const own_entry& entry);
+  void apply_calls(const open_envelope& calls, uint64_t since);
   void apply_responses(const open_envelope& responses);
   void apply_report(std::string_view payload);
+  void fail_calls(const std::string& target);
   void write(message_entry entry, const translator& to_own = {}, client sender = {});
-  void tell_gone(const std::vector<client>& gone);
+  void write_unlogged(std::string entry, log_index at);
+  void tell_gone(const std::vector<client>& gone, log_index at);
   bool answer(message_entry entry);
-  bool answer_own(const own_entry& entry);
+  std::string answer_own(const own_entry& entry);
   std::string news_for(const client_report& report) const;
   std::string too_early(const message_entry& entry) const;
 
   std::unique_ptr<erased_state> state_;
   const bool is_group_;
   machine_version version_;
-  agenda agenda_;
+  library_state library_;
+  agenda& agenda_ = library_.asked;
+  log_index at_;           // the entry that is being applied, or else the last one
+  uint64_t founding_ = 0;  // the cluster's id, by which clients notice a new life; 0: unknown
   open_envelope commands_, queries_;
   std::string result_;  // of the last command or query
 };

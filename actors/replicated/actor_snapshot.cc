@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -12,7 +13,9 @@ namespace troupe {
 namespace {
 
 constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV1",
-                           types_section = "TROUPET1", large_state_section = "TROUPEV2";
+                           types_section = "TROUPET1", large_state_section = "TROUPEV2",
+                           lives_section = "TROUPEL1";
+constexpr char agreed_part[] = "agreed", feed_part[] = "feed";
 
 // The content of the types_section.
 struct snapshot_types {
@@ -190,13 +193,34 @@ absl::StatusOr<sections> take_sections(section_reader& from) {
   return found;
 }
 
-absl::Status restore_sections(erased_state& state, agenda& asked, sections found,
+format_appendix appendix_of(const library_state& library) {
+  format_appendix more{{agreed_part, codec::encode(std::tie(library.agreed, library.retired_at))},
+                       {feed_part, codec::encode(library.feed)}};
+  library.asked.save_appendix(more);
+  return more;
+}
+
+absl::Status restore_library(library_state& library, snapshot_types& written,
+                             const actor_description& program) {
+  const auto& own = program.types;
+  const auto more = written.program.take_appendix().value_or(format_appendix());
+  if (own.is_other_than(written.program)) return own.can_read(written.program);
+  auto agreed = std::tie(library.agreed, library.retired_at);
+  if ((more.contains(agreed_part) && !codec::reader(more.at(agreed_part)).get_all(agreed)) ||
+      (more.contains(feed_part) && !codec::reader(more.at(feed_part)).get_all(library.feed)))
+    return absl::FailedPreconditionError("its appendix cannot be read");
+  if (library.agreed) TROUPE_TRY(check_program(program, *library.agreed));
+  library.feed.adopt({all_types_of(written.program, translator::part::message), own});
+  return library.asked.adopt(written.more_of_agenda, more, written.program, own);
+}
+
+absl::Status restore_sections(erased_state& state, library_state& library, sections found,
                               section_reader& rest) {
-  const auto& own = state.description().types;
-  if (found.types) {
-    if (own.is_other_than(found.types->program)) return own.can_read(found.types->program);
-    TROUPE_TRY(asked.adopt(found.types->more_of_agenda, found.types->program, own));
-  }
+  const auto& program = state.description();
+  const auto& own = program.types;
+  if (found.types) TROUPE_TRY(restore_library(library, *found.types, program));
+  TROUPE_TRY(check_pending(program, library.asked.pending(),
+                           found.types ? found.types->program : program_types()));
   if (!found.state) return state.restore(rest);
   if (found.types && !own.state.empty()) {
     TROUPE_TRY_LET(found.state, convert_state(*std::move(found.state), *found.types, own));
@@ -208,9 +232,11 @@ absl::Status restore_sections(erased_state& state, agenda& asked, sections found
 
 // Release 0.3.0 ignores what follows the state_section, so the types can always go there. It skips
 // no section before a struct's own snapshot, so such a snapshot gets the types only once the log
-// has an entry that 0.3.0 cannot read either.
-std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& asked) {
-  snapshot_types types{state.description().types, 0, asked.save_more()};
+// has an entry that 0.3.0 cannot read either. Likewise, an empty lives_section keeps release 0.4.0
+// from loading a state whose appendix it must not ignore.
+std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_state& library) {
+  const auto& asked = library.asked;
+  snapshot_types types{state.description().types.with(appendix_of(library)), 0, asked.save_more()};
   const auto with_types = [&](std::unique_ptr<snapshot_source> rest) {
     return with_section(types_section, codec::encode(types), std::move(rest));
   };
@@ -218,7 +244,7 @@ std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& 
   if (state.streams()) {
     source = state.begin_snapshot();
     if (!source) return nullptr;
-    if (asked.is_upgraded()) source = with_types(std::move(source));
+    if (asked.newest_id() != own_entry_id::any) source = with_types(std::move(source));
   } else {
     codec::image image;
     state.save(image);
@@ -234,17 +260,21 @@ std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& 
       source = with_section(state_section, std::move(image.bytes), with_types(nullptr));
     }
   }
-  return with_section(agenda_section, asked.save(), std::move(source));
+  source = with_section(agenda_section, asked.save(), std::move(source));
+  if (asked.newest_id() != own_entry_id::since_0_5) return source;
+  return with_section(lives_section, "", std::move(source));
 }
 
-absl::StatusOr<agenda> restore_into(erased_state& state, snapshot_source& from) {
+absl::StatusOr<library_state> restore_into(erased_state& state, snapshot_source& from) {
   section_reader rest(from);
+  TROUPE_TRY(rest.take(lives_section).status());
   TROUPE_TRY_LET(const auto saved, rest.take(agenda_section));
   auto asked = saved ? agenda::load(*saved) : std::nullopt;
   if (!asked) return absl::FailedPreconditionError("the snapshot is not of a replicated actor");
   TROUPE_TRY_LET(auto found, take_sections(rest));
-  auto status = restore_sections(state, *asked, std::move(found), rest);
-  if (status.ok()) return *std::move(asked);
+  library_state library{*std::move(asked)};
+  auto status = restore_sections(state, library, std::move(found), rest);
+  if (status.ok()) return library;
   if (!absl::IsFailedPrecondition(status)) return status;
   return absl::FailedPreconditionError(
       absl::StrCat("this program cannot read the snapshot: ", status.message()));
@@ -254,7 +284,7 @@ std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& aske
   auto digest = state.begin_digest();
   if (!digest) {
     const auto schema = schema_in(state.description().types.state);
-    if (state.streams() || schema.has_protobuf()) return nullptr;
+    if (state.streams() || schema.has_opaque_protobuf()) return nullptr;
     codec::image image{codec::image::purpose::digest};
     state.save(image);
     digest = std::make_unique<image_digest>(std::move(image), schema.shape());

@@ -4,15 +4,14 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
-#include "actors/replicated/effects/agenda.h"
-#include "actors/replicated/types/actor_description.h"
+#include "actors/replicated/library_state.h"
 
 namespace troupe {
 
 // The snapshot is read back while it is made, so that the log is never purged for one that would
 // not load. For such a snapshot, snapshot_of throws, or the source that it returns fails.
-std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const agenda& asked);
-absl::StatusOr<agenda> restore_into(erased_state& state, snapshot_source& from);
+std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_state& library);
+absl::StatusOr<library_state> restore_into(erased_state& state, snapshot_source& from);
 std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& asked);
 
 }  // namespace troupe

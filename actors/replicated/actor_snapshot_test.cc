@@ -24,6 +24,7 @@ struct tally {
   static constexpr std::string_view log_name = "tally";
   using messages = troupe::types<add>;
   using timers = troupe::types<remind>;
+  using outputs = troupe::types<remind>;
   Map sums;
   int64_t limit = 100;
 
@@ -93,7 +94,7 @@ TEST(actor_snapshot_test, a_snapshot_of_release_0_3_0_loads_with_its_timer_and_i
     EXPECT_EQ(add_to(*m, "a", 0), 2 * 7 + 100);
     frames outputs;
     m->query(bytes_of({{own_request::kind::outputs_after}}), outputs);
-    EXPECT_EQ(codec::decode<numbered_entries>(*outputs.begin()),
+    EXPECT_EQ(value_in_result<output_batch>(*outputs.begin()).value().outputs,
               (numbered_entries{{2, entry_of(stored::remind{"a"})}}));
   }
 }

@@ -13,7 +13,7 @@ namespace troupe {
 
 class actor_cluster_test : public virtual_raft_test {
  protected:
-  // Nodes 1 to 3 of one cluster; they may run different programs.
+  // Nodes 1 to 3 found one cluster, and later ones may be added. They may run different programs.
   struct cluster {
     std::shared_ptr<in_process_network> network = std::make_shared<in_process_network>();
     std::vector<raft> nodes;
@@ -28,7 +28,7 @@ class actor_cluster_test : public virtual_raft_test {
   replicated<T> add_node(cluster& to, const caf::actor& receiver = nullptr) {
     auto o = options_of(node_id(to.nodes.size() + 1), to.network);
     o.elections = to.holds_elections;
-    o.genesis = members_of({1, 2, 3});
+    if (to.nodes.size() < 3) o.genesis = members_of({1, 2, 3});
     const auto start = [&](std::shared_ptr<machine> plain) {
       o.machine = to.is_group ? kind_of<T>(receiver).make_machine("") : std::move(plain);
       return start_node(system_, o);

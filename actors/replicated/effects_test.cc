@@ -29,6 +29,7 @@ struct desk {
   using responses = troupe::types<troupe::response<ship, int64_t>>;
   using notices = troupe::types<printed>;
   using effects = troupe::effects<desk>;
+  static constexpr bool outputs_have_life = true;
   static constexpr size_t outputs_in_flight = 50;
   int64_t settled = 0, shipped = 0, gone = 0, time = 0;
   std::set<troupe::client> watchers;
@@ -120,7 +121,8 @@ class effects_test : public actor_cluster_test {
   caf::actor slow_receiver() {
     return keep(system_.spawn([this](caf::event_based_actor* self) -> caf::behavior {
       auto open = std::make_shared<std::deque<caf::response_promise>>();
-      return {[this, self, open](uint64_t id, const office::printed& m) {
+      return {[this, self, open](uint64_t life, uint64_t id, const office::printed& m) {
+                lives_.insert(life);
                 output_ids_.insert(id);
                 outputs_.push_back(m.n);
                 self->delayed_send(self, 10ms, caf::tick_atom_v);
@@ -144,7 +146,7 @@ class effects_test : public actor_cluster_test {
 
   cluster first_, second_;
   std::vector<int64_t> outputs_, heard_;
-  std::set<uint64_t> output_ids_;
+  std::set<uint64_t> lives_, output_ids_;
   caf::actor receiver_ = slow_receiver();
 };
 
@@ -171,6 +173,7 @@ TEST_F(effects_test, groups_have_their_own_output_ids_though_a_founder_stays_awa
   }
   pass(1s);
   EXPECT_EQ(output_ids_.size(), 4U);
+  EXPECT_EQ(lives_.size(), 2U);
 }
 
 TEST_F(effects_test, outputs_are_pipelined_and_come_in_order) {
@@ -321,6 +324,43 @@ TEST_F(effects_test, a_leader_only_actor_that_fails_is_spawned_again) {
   caf::anon_send(spawned[0], 1);
   pass(1min);
   EXPECT_EQ(spawned.size(), 2U);
+}
+
+TEST_F(effects_test, no_report_of_a_problem_erases_another_or_outlives_its_cause) {
+  caf::anon_send_exit(receiver_, caf::exit_reason::kill);
+  const auto handle = add_nodes<desk>(first_, receiver_)[0];
+  auto& leader = first_.leader();
+  leader.report_problem("no tea");
+  ask(handle, office::order{3});
+  ask(handle, office::print{1});
+  pass(3s);
+  const auto reports = [&](const char* text) {
+    return leader.metrics().machine.problem.find(text) != std::string::npos;
+  };
+  EXPECT_TRUE(reports("no tea") && reports("calls to store") && reports("outputs are not"));
+  const auto failed = got(leader.write(bytes_of({{own_request::kind::fail_calls}, "store"})));
+  EXPECT_EQ(value_in_result<uint64_t>(failed.result), 3U);
+  pass(1s);
+  EXPECT_TRUE(reports("no tea") && !reports("calls to store") && reports("outputs are not"));
+}
+
+TEST_F(effects_test, a_client_that_nobody_else_keeps_lives_exactly_while_it_is_monitored) {
+  const auto handle = add_nodes<desk>(first_, receiver_)[0];
+  const auto spawn_sender = [&](auto message) {
+    return system_
+        .spawn([this, handle, message](caf::event_based_actor* self) -> caf::behavior {
+          self->send(handle, message);
+          return {[this](const office::printed& m) { heard_.push_back(m.n); }, [](int64_t) {}};
+        })
+        .address();
+  };
+  const auto monitored = spawn_sender(office::watch{}), other = spawn_sender(office::ship{});
+  pass(1s);
+  EXPECT_EQ(ask(handle, office::ring{5}), "1");
+  pass(1s);
+  EXPECT_EQ(heard_, std::vector<int64_t>{5});
+  EXPECT_FALSE(caf::actor_cast<caf::actor>(other));
+  caf::anon_send_exit(caf::actor_cast<caf::actor>(monitored), caf::exit_reason::kill);
 }
 
 }  // namespace

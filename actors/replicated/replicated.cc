@@ -4,16 +4,15 @@
 #include <map>
 #include <set>
 #include <stdexcept>
-#include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/groups/routing.h"
-#include "actors/messages/lifetime.h"
-#include "actors/network/certificate_watcher.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
+#include "actors/start/client_links.h"
+#include "actors/start/program_check.h"
 #include "storage/try.h"
 
 namespace troupe::untyped {
@@ -30,31 +29,19 @@ absl::Status check_names(const actor_description& what) {
   return absl::InvalidArgumentError("two messages have the same log_name");
 }
 
-// Stands in for the server as the owner of a client's peer_links. A link exits with its owner and
-// asks it who leads, and a client has no server.
-caf::behavior link_owner(caf::event_based_actor* self) {
-  lifetime::manage(self);
-  return {[](const read& m) { return outcome{m.id, raft_errc::not_leader, {}, {}, {}}; }};
-}
-
-// Asks the leader for the ids of its messages and for its program_types. The members are tried in
-// turn, since the links take a moment to connect and a leader may be missing.
+// Asks the leader for the ids of its messages and for its program_types.
 absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::options& o,
                                      duration timeout) {
   read question;
   question.queries.add(bytes_of({{own_request::kind::known_messages}}));
   // Release 0.3.0 takes this query for one about outputs. With the highest id, it returns none.
   question.queries.add(bytes_of({{own_request::kind::description, UINT64_MAX}}));
-  const caf::scoped_actor self(system);
-  const auto deadline = system.clock().now() + bounded(timeout);
-  for (size_t turn = 0; system.clock().now() < deadline; ++turn) {
-    outcome answer{{}, raft_errc::outcome_unknown, {}, {}, {}};
-    self->request(o.servers[turn % o.servers.size()],
-                  std::min(o.attempt_timeout, deadline - system.clock().now()), question)
-        .receive([&](outcome& got) { answer = std::move(got); }, [](const caf::error&) {});
-    if (answer.results.size() == question.queries.size()) return std::move(answer.results);
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
+  const auto is_complete = [&](const outcome& got) {
+    return got.results.size() == question.queries.size();
+  };
+  if (auto answer = ask_in_turn<outcome>(system, o.servers, question, o.attempt_timeout, timeout,
+                                         is_complete))
+    return std::move(answer->results);
   return absl::UnavailableError(
       "no leader answered in time; the log says why a connection has failed");
 }
@@ -81,6 +68,19 @@ absl::Status check_cluster(caf::actor_system& system, const actor_description& w
   return absl::OkStatus();
 }
 
+// A program that has dropped a retired type cannot replay the entries from before, and neither can
+// a node that joins with it. So the log must not offer them, although a restart brings back purged
+// entries.
+void purge_unreadable_entries(raft& node) {
+  const auto purge = [server = node.server().address(), id = node.id()](const auto& answer) {
+    const auto limit = value_in_result<uint64_t>(answer.result).value_or(0);
+    if (const auto running = caf::actor_cast<server_actor>(server); running && limit != 0)
+      caf::anon_send(running, admin_request{{}, purge_now{id, log_index(limit)}});
+  };
+  node.read(bytes_of({{own_request::kind::replay_limit}}), purge, read_mode::stale,
+            duration::max());
+}
+
 // Returns the options of the handle's front, or null if the handle is no front in this process.
 const front::options* settings_of(const caf::actor& handle) {
   const auto* actor =
@@ -103,6 +103,7 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
   TROUPE_TRY_LET(auto node,
                  start(exactly_once(std::make_shared<actor_machine>(what.make_state()))));
   attach_couriers(system, node, what, receiver);
+  purge_unreadable_entries(node);
   return front::start(
       system, with_program(what, {.servers = {node.server()},
                                   .timeout = timeout,
@@ -115,6 +116,7 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  const member_options& options, const caf::actor& receiver) {
   auto start = [&](std::shared_ptr<machine> m) {
+    if (!options.check_against.empty()) exit_with(check_actor_program(system, options, *m));
     return start_member(system, options, std::move(m));
   };
   return spawn(system, what, start, options.request_timeout, receiver);
@@ -126,17 +128,14 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
   TROUPE_TRY(check_names(what));
   TROUPE_TRY(check_prepared(system, options.network, options.tls));
   TROUPE_TRY(check_addresses("addresses", addresses, options.network));
-  TROUPE_TRY_LET(const auto how, load_security(options.tls));
-  if (how.tls) spawn_certificate_watcher(system, how.tls);
+  TROUPE_TRY_LET(const auto links, client_links::make(system, options.tls, options.network));
   const core::timing timing;
   front::options o{.servers = {},
                    .timeout = options.request_timeout,
                    .attempt_timeout = front::attempt_timeout(timing),
-                   .partner = system.spawn(link_owner),
+                   .partner = links.owner,
                    .owns_partner = true};
-  const auto link_to = remote_resolver(system, timing, node_id(), how, options.network);
-  for (const auto& address : addresses)
-    o.servers.push_back(link_to(caf::actor_cast<server_actor>(o.partner), node_id(), address));
+  for (const auto& address : addresses) o.servers.push_back(links.open(address));
   if (!options.group.empty())
     for (auto& server : o.servers) server = addressed_to(id_of_group(options.group), server);
   if (auto s = check_cluster(system, what, o, options.connect_timeout); !s.ok()) {
@@ -171,6 +170,7 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
   kind.on_start = [&what, receiver = std::move(receiver)](const std::string&, raft node) {
     node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
     attach_couriers(node.server().home_system(), node, what, receiver);
+    purge_unreadable_entries(node);
   };
   return kind;
 }

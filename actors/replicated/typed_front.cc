@@ -62,8 +62,16 @@ class typed_rounds final : public round_wrapper {
   void on_down(const caf::actor_addr& sender) override {
     if (agent_) agent_->on_down(sender);
   }
-  void on_written(log_index at) override {
-    if (agent_) agent_->on_written(at);
+  void on_written(log_index at, calls messages, frames_view results) override {
+    if (!agent_) return;
+    const auto answer =
+        results.empty() ? std::nullopt : value_in_result<types_envelope>(*results.begin());
+    std::vector<uint64_t> senders;
+    for (const auto& call : messages) senders.push_back(call.sender);
+    agent_->on_written(at, answer ? answer->source : 0, senders);
+  }
+  void on_exit() override {
+    if (agent_) agent_->on_exit();
   }
   void on_tick(const tick& t) override {
     if (agent_) agent_->on_tick(t);

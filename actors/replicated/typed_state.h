@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "../compat/inspect_std.h"
 #include "actor_machine.h"
 #include "handler.h"
+#include "response_maker.h"
 
 namespace troupe {
 
@@ -94,12 +96,17 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   static actor_description make_description() {
     actor_description d;
     d.messages = {log_name_of<Ms>()...};
-    d.has_outputs = sizeof...(Outputs) != 0;
+    d.outputs = {id_of<Outputs>()...};
+    d.outputs_have_life = has_life_in_outputs<T>;
     d.make_state = []() -> std::unique_ptr<erased_state> {
       return std::make_unique<typed_state>();
     };
     d.types.state_name = log_name_of<T>();
-    if constexpr (is_loadable) d.types.state = codec::description_of<T>().schema;
+    d.types.retired = ids_of(retired_of<T>());
+    if constexpr (is_loadable) {
+      d.types.state = codec::description_of<T>().schema;
+      d.describe_again[own_message] = codec::describe_anew<T>;
+    }
     (add_handled<Ms>(d), ...);
     (add_handled<Own>(d), ...);
     (add_sent<Outputs>(d), ...);
@@ -110,17 +117,22 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   }
   static actor_description with_caf_messages(actor_description d) {
     d.kinds = {handler<T, Ms>::kind()...};
-    if (d.has_outputs) d.decode_output = decode_output;
+    if (!d.outputs.empty()) d.decode_output = decode_output;
     if constexpr (has_clients<T>) add_notice_decoder(d, notices_of<T>());
     return d;
   }
 
+  template <class... Ts>
+  static std::set<type_hash> ids_of(types<Ts...> /*all*/) {
+    return {id_of<Ts>()...};
+  }
   template <class M>
   static void add_handled(actor_description& d) {
     using result = std::conditional_t<types<Ms...>::template has<M>,
                                       typename handler<T, M>::stored_value, std::monostate>;
     add_type(d, log_name_of<M>(), codec::description_of<M>().schema,
              codec::description_of<result>().schema);
+    d.describe_again[id_of<M>()] = codec::describe_anew<M>;
     d.is_readable[id_of<M>()] = [](std::string_view body) {
       return codec::decode_stored<M>(body).has_value();
     };
@@ -128,44 +140,35 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   template <class M>
   static void add_sent(actor_description& d) {
     add_type(d, log_name_of<M>(), codec::description_of<M>().schema);
+    d.describe_again[id_of<M>()] = codec::describe_anew<M>;
   }
 
   template <class... Requests, class... Results>
   static void add_calls([[maybe_unused]] actor_description& d,
                         types<response<Requests, Results>...> /*all*/) {
     (add_sent<Requests>(d), ...);
-    ((d.calls[id_of<Requests>()] = {codec::description_of<Results>().schema,
-                                    make_response<Requests, Results>}),
+    ((d.calls[id_of<Requests>()] = response_maker<Requests, Results>::describe()), ...);
+    ((d.lose_result[id_of<response<Requests, Results>>()] =
+          response_maker<Requests, Results>::lose_result),
      ...);
-  }
-  template <class Request, class Result>
-  static std::optional<std::string> make_response(uint64_t id, std::string_view request,
-                                                  std::string_view result) {
-    auto sent = codec::decode_stored<Request>(request);
-    if (!sent) return std::nullopt;
-    response<Request, Result> r{id, *std::move(sent)};
-    if (result.starts_with(value_follows))
-      r.result = codec::decode_stored<Result>(result.substr(1));
-    if (!r.result) {
-      const auto why = error_in(result);
-      r.error = to_text(why);
-      r.is_result_lost = why == raft_errc::outcome_unknown;
-    }
-    auto entry = entry_of(r);
-    return is_readable<decltype(r)>(entry) ? std::optional(std::move(entry)) : std::nullopt;
   }
 
   template <class... Notices>
   static void add_notices(actor_description& d, types<Notices...> /*all*/) {
     (add_sent<Notices>(d), ...);
+    d.notices = {id_of<Notices>()...};
     d.client_timeout = client_timeout_of<T>();
   }
   template <class... Notices>
   static void add_notice_decoder(actor_description& d, types<Notices...> /*all*/) {
     d.decode_notice = [](const message_entry& entry) { return decode_any<Notices...>(entry); };
   }
-  static caf::message decode_output(uint64_t id, const message_entry& entry) {
-    return decode_any<Outputs...>(entry, id);
+  static caf::message decode_output([[maybe_unused]] uint64_t life, uint64_t id,
+                                    const message_entry& entry) {
+    if constexpr (has_life_in_outputs<T>)
+      return decode_any<Outputs...>(entry, life, id);
+    else
+      return decode_any<Outputs...>(entry, id);
   }
   template <class... Candidates>
   static caf::message decode_any([[maybe_unused]] const message_entry& entry,

@@ -74,10 +74,16 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   const auto log_waiting = [](const std::string& line) { TROUPE_EVENT(warn) << line; };
   j.on_joined = o.on_joined ? o.on_joined : log_joined;
   j.on_waiting = o.on_waiting ? o.on_waiting : log_waiting;
-  if (const auto format = o.machine->format())
-    j.objection = [format](const status& s) {
-      return s.machine.description.empty() ? "" : format->why_unreadable(s.machine.description);
-    };
+  const auto format = o.machine->format();
+  if (!format) return j;
+  j.objection = [format](const status& s) {
+    return s.machine.description.empty() ? "" : format->why_unreadable(s.machine.description);
+  };
+  j.query = format->requirements_query();
+  j.objection_to_answer = [format](std::string_view answer) {
+    const auto found = format->assess_requirements(answer);
+    return found ? found->obstacle : "";
+  };
   return j;
 }
 
@@ -176,6 +182,8 @@ absl::StatusOr<member_place> place_of(const member_options& options) {
 
 absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,
                                   std::shared_ptr<machine> machine) {
+  if (!options.check_against.empty())
+    return invalid("check-against", "is only for replicated actors and hosts of groups");
   TROUPE_TRY(check_prepared(system, options.network, options.tls));
   TROUPE_TRY_LET(auto setup, setup_of(options));
   TROUPE_TRY_LET(setup.storage, open_log(setup));
@@ -224,6 +232,8 @@ void add_options(caf::config_option_set& custom_options) {
           "the shortest election timeout; the other timeouts follow from it (150ms)")
       .add<bool>("manual-upgrade", "switch to a new machine version only on `ctl upgrade`")
       .add<caf::timespan>("check-interval", "how often the members compare their states (60min)")
+      .add<std::string>("check-against",
+                        "only check that this program fits: HOST:PORT,... or a backup")
       .add<bool>("log-each-entry", "log the index of each entry before it is applied")
       .add<std::string>("skip-entries", "log entries that are not applied: INDEX,...")
       .add<caf::timespan>("request-timeout", "how long a request is retried (30s)");
@@ -247,6 +257,7 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
   o.request_timeout = get_or(config, "troupe.request-timeout", caf::timespan(o.request_timeout));
   o.node.auto_upgrade = !get_or(config, "troupe.manual-upgrade", false);
   o.node.check_interval = get_or(config, "troupe.check-interval", o.node.check_interval);
+  o.check_against = text("check-against");
   o.node.log_each_entry = get_or(config, "troupe.log-each-entry", false);
   TROUPE_TRY_LET(o.node.skip_entries, parse_entries(text("skip-entries")));
   if (const auto given = caf::get_if<caf::timespan>(&config, "troupe.election-timeout")) {

@@ -35,6 +35,7 @@ void state_machine::halt(machine_state::cause because, std::string why) {
     TROUPE_EVENT(error) << "state machine halted: " << why;
   show({true, std::move(why), because, std::max(applied_, stored_)});
   want_answers();
+  serve_visits();
 }
 
 // Only a snapshot ends a divergence (on_loaded).
@@ -63,6 +64,7 @@ void state_machine::on_diverged(const diverged& m) {
 
 // A snapshot that is being made would come too late, and must not be read any more.
 void state_machine::on_load_snapshot() {
+  if (failed_) return;
   if (state_ == state::loading) {
     load_again_ = true;
     return;
@@ -104,6 +106,8 @@ void state_machine::load(const opened_snapshot& o) {
 void state_machine::on_loaded(const loaded_machine& r, const storage::snapshot_reader& from) {
   if (!r.how.ok()) {
     const std::string why(r.how.message());
+    if (r.touched && options_.node->format && absl::IsFailedPrecondition(r.how))
+      return refuse_program(why);
     if (r.touched) return fail(why);
     if (!guarded([this] { rules_.remind(); })) return;
     if (absl::IsDataLoss(r.how)) return on_corrupt(from.meta().last.last, why);

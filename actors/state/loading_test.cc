@@ -254,5 +254,16 @@ TEST_F(loading_test, a_machine_is_told_of_entries_that_hold_no_commands) {
   EXPECT_EQ(board_->get().failure, raft_errc::none) << "nothing is restored";
 }
 
+TEST_F(loading_test, a_look_after_a_restart_waits_for_the_saved_commit_index) {
+  beginning_.committed = log_index(3);
+  start(never);
+  std::optional<std::string> seen;
+  caf::anon_send(machine_, visit{[&](machine&) { seen = hosted_->text; }});
+  give("ab");
+  EXPECT_FALSE(seen);
+  give("c");
+  EXPECT_EQ(seen, "abc");
+}
+
 }  // namespace
 }  // namespace troupe

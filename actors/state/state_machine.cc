@@ -2,6 +2,7 @@
 
 #include <xxhash.h>
 
+#include "actors/command_format.h"
 #include "actors/messages/membership_codec.h"
 #include "actors/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
@@ -15,6 +16,7 @@ constexpr byte_count gap_slice = MiB(4);
 constexpr uint32_t unclaimed_slice = 256;
 // How long queries are answered before other messages have their turn.
 constexpr auto query_slice = std::chrono::milliseconds(5);
+constexpr size_t max_visits = 1024;
 
 // The hash of the log up to `index`, an entry of `b`. The chain of checksums covers everything
 // before `b`.
@@ -88,6 +90,7 @@ void state_machine::advance() {
     apply_one(*std::move(next));
   }
   publish();
+  serve_visits();
   if (!usable()) return;
   commits_.on_applied(snapshots_.position().last.last);
   want_answers();
@@ -270,6 +273,9 @@ template <class Call>
 bool state_machine::guarded(Call call, uint32_t wanted, const frames& results) {
   try {
     call();
+  } catch (const unfit_program& e) {
+    refuse_program(e.what());
+    return false;
   } catch (const std::exception& e) {
     return fail(e.what()), false;
   } catch (...) {
@@ -288,10 +294,32 @@ void state_machine::fail(const std::string& why) {
   self_->quit(make_error(raft_errc::machine_failed));
 }
 
+// The node stays until the leader has had time to ask for its description, so that the cluster's
+// health can say why it is gone.
+void state_machine::refuse_program(const std::string& why) {
+  using std::chrono::seconds;
+  failed_ = true;
+  halt(machine_state::cause::unsupported, why);
+  const auto stay = 2 * options_.node->config.timing.election_timeout_max;
+  exit_.set(self_, self_->clock().now() + std::clamp<duration>(stay, seconds(1), seconds(5)));
+}
+
 caf::result<done> state_machine::on_visit(const visit& m) {
-  if (!usable() || applied_ < version_known_from()) return make_error(raft_errc::busy);
-  m.what(*options_.hosted);
-  return done{};
+  if (visits_.size() >= max_visits) return make_error(raft_errc::busy);
+  visits_.emplace_back(m, route::of_current(self_, make_error(raft_errc::busy)));
+  serve_visits();
+  return caf::delegated<done>{};
+}
+
+// After a restart, a visit does not see less than before it. One that is dropped gets `busy`.
+void state_machine::serve_visits() {
+  const bool replays = state_ != state::missing && applied_ < options_.beginning.committed;
+  if (visits_.empty() || replays) return;
+  for (const auto& [m, to] : std::exchange(visits_, {})) {
+    if (!usable() || applied_ < version_known_from()) continue;
+    m.what(*options_.hosted);
+    to.deliver(self_, done{});
+  }
 }
 
 // -- queries --------------------------------------------------------------------------------------
@@ -310,6 +338,7 @@ void state_machine::watch_expiry() {
 }
 
 void state_machine::on_tick(const tick& t) {
+  if (exit_.on_tick(self_, t)) return fail(shown_.why);
   subscribers_.on_tick(t);
   commits_.on_tick(t);
   if (!expiry_.on_tick(self_, t)) return;

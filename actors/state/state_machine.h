@@ -19,7 +19,8 @@
 // reads these entries, because the next snapshot must describe them, but does not apply them again.
 //
 // An exception of the machine ends the node. The command is in the log, so every node will apply
-// it, and nobody knows what the machine left half done.
+// it, and nobody knows what the machine left half done. After `unfit_program` the node first halts
+// for a moment.
 #pragma once
 
 #include <atomic>
@@ -92,7 +93,9 @@ class state_machine {
   template <class Call>
   bool guarded(Call call, uint32_t wanted = 0, const frames& results = {});
   void fail(const std::string& why);
+  void refuse_program(const std::string& why);
   caf::result<done> on_visit(const visit& m);
+  void serve_visits();
 
   // -- queries --
   void on_query(query& m);
@@ -131,9 +134,11 @@ class state_machine {
   counts done_;
   machine_rules rules_;
   core::log_clock clock_;
-  bool reading_ = false;            // the log, for a gap
-  bool failed_ = false;             // the machine threw: it is not called any more
-  caf::strong_actor_ptr listener_;  // a leader that waits for `applied`
+  bool reading_ = false;                         // the log, for a gap
+  bool failed_ = false;                          // the machine threw: it is not called any more
+  caf::strong_actor_ptr listener_;               // a leader that waits for `applied`
+  alarm exit_;                                   // of a node whose program is refused
+  std::vector<std::pair<visit, route>> visits_;  // that wait for the replay after a start
   query_queue queries_;
   alarm expiry_;            // of queries
   bool answering_ = false;  // answer_more is under way

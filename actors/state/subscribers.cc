@@ -50,21 +50,38 @@ entry_slice subscribers::slice_of(const request& r, const log_slice& found,
                                   log_index applied) const {
   if (!usable_()) return {raft_errc::busy, {}, r.from};
   entry_slice slice{raft_errc::none, {}, r.from};
+  const auto read_effects = machine_.begin_reading_effects();
   size_t bytes = 0;
   for (const auto& b : found.batches) {
     auto index = b->first_index();
-    for (const auto command : b->entries()) {
+    for (const auto entry : b->entries()) {
       const auto at = std::exchange(index, index.next());
+      if (at > applied) return slice;
+      if (at < r.from && !read_effects) continue;
+      auto commands = commands_at(*b, at, entry, read_effects);
       if (at < r.from) continue;
-      if (at > applied || (bytes > 0 && bytes + command.size() > r.most.value)) return slice;
+      // A position is a log index, so the commands of one entry are in one slice.
+      size_t more = 0;
+      for (const auto& command : commands) more += command.size();
+      if (bytes > 0 && bytes + more > r.most.value) return slice;
+      bytes += more + commands.size() * sizeof(logged_command);
+      for (auto& command : commands)
+        slice.commands.push_back({{b->leader(), at}, b->time(), std::move(command)});
       slice.next = index;
-      if (b->kind() != batch_kind::commands || node_.config.skip_entries.contains(at)) continue;
-      if (!machine_.took_effect(at, command)) continue;
-      slice.commands.push_back({{b->leader(), at}, b->time(), std::string(command)});
-      bytes += command.size() + sizeof(logged_command);
     }
   }
   return slice;
+}
+
+std::vector<std::string> subscribers::commands_at(const batch& b, log_index at,
+                                                  std::string_view entry,
+                                                  const machine::effect_reader& read) const {
+  const bool took_effect = b.kind() == batch_kind::commands &&
+                           !node_.config.skip_entries.contains(at) &&
+                           machine_.took_effect(at, entry);
+  if (read) return read(at, took_effect ? std::optional(entry) : std::nullopt);
+  if (took_effect) return {std::string(entry)};
+  return {};
 }
 
 // An entry that is not purged may be missing while a corrupt log is repaired.

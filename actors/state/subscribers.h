@@ -42,6 +42,8 @@ class subscribers {
   void read(const request& r);
   void on_read(const request& r, entry_slice slice);
   entry_slice slice_of(const request& r, const log_slice& found, log_index applied) const;
+  std::vector<std::string> commands_at(const batch& b, log_index at, std::string_view entry,
+                                       const machine::effect_reader& read) const;
   void refuse(const request& r);
 
   self_ptr self_;

@@ -130,13 +130,19 @@ set(troupe_library_units
   "actors/prometheus/exposition.cc
     actors/prometheus/raft_metrics.cc"
   "actors/prometheus/host_metrics.cc"
-  "actors/replicated/actor_format.cc
-    actors/replicated/actor_machine.cc
+  "actors/replicated/actor_feed.cc
+    actors/replicated/actor_format.cc
     actors/replicated/actor_snapshot.cc
+    actors/replicated/envelope_plan.cc
+    actors/replicated/message_check.cc
+    actors/replicated/type_agreement.cc
     actors/replicated/typed_front.cc"
+  "actors/replicated/actor_machine.cc"
+  "actors/replicated/command_filter.cc"
   "actors/replicated/effects/agenda.cc
     actors/replicated/effects/call_courier.cc
     actors/replicated/effects/call_table.cc
+    actors/replicated/effects/caller_table.cc
     actors/replicated/effects/client_agent.cc
     actors/replicated/effects/client_table.cc
     actors/replicated/effects/courier.cc
@@ -153,11 +159,14 @@ set(troupe_library_units
   "actors/replicated/sessions/exactly_once.cc"
   "actors/replicated/sessions/retry_rules.cc"
   "actors/replicated/types/conversion.cc
+    actors/replicated/types/agreed_types.cc
     actors/replicated/types/codec.cc
     actors/replicated/types/describe.cc
     actors/replicated/types/entries.cc
+    actors/replicated/types/enumerators.cc
     actors/replicated/types/own_entries.cc
     actors/replicated/types/program_types.cc
+    actors/replicated/types/protobuf_schema.cc
     actors/replicated/types/schema.cc"
   "actors/runtime/prefetch.cc
     actors/runtime/thread_pool.cc
@@ -182,9 +191,12 @@ set(troupe_library_units
     actors/server/requests.cc
     actors/server/snapshots.cc"
   "actors/server/server.cc"
+  "actors/start/client_links.cc"
+  "actors/start/host.cc"
   "actors/start/member.cc"
   "actors/start/node.cc"
   "actors/start/node_config.cc"
+  "actors/start/program_check.cc"
   "actors/start/restore.cc"
   "actors/state/apply_queue.cc
     actors/state/digest_maker.cc
@@ -324,6 +336,7 @@ set(troupe_ctl_units
   "tools/cmake/without_rdb.cc"
   "tools/ctl/backup/backup.cc
     tools/ctl/backup/snapshot_commands.cc
+    tools/ctl/cluster/call_commands.cc
     tools/ctl/cluster/leader_commands.cc
     tools/ctl/cluster/machine_commands.cc
     tools/ctl/cluster/member_commands.cc
@@ -375,6 +388,7 @@ set(troupe_headers
   "actors/board/measurements.h"
   "actors/board/metrics.h"
   "actors/board/observed.h"
+  "actors/board/problem_slot.h"
   "actors/board/progress_watch.h"
   "actors/board/status.h"
   "actors/board/tracer.h"
@@ -573,21 +587,29 @@ set(troupe_headers
   "actors/raft.h"
   "actors/remote.h"
   "actors/replicated.h"
+  "actors/replicated/actor_feed.h"
   "actors/replicated/actor_format.h"
   "actors/replicated/actor_machine.h"
   "actors/replicated/actor_snapshot.h"
+  "actors/replicated/command_filter.h"
   "actors/replicated/effects/agenda.h"
   "actors/replicated/effects/call_courier.h"
   "actors/replicated/effects/call_table.h"
+  "actors/replicated/effects/caller_table.h"
   "actors/replicated/effects/client_agent.h"
   "actors/replicated/effects/client_table.h"
   "actors/replicated/effects/courier.h"
   "actors/replicated/effects/couriers.h"
   "actors/replicated/effects/delivery_loop.h"
   "actors/replicated/effects/effects.h"
+  "actors/replicated/effects/life_table.h"
   "actors/replicated/effects/output_courier.h"
+  "actors/replicated/envelope_plan.h"
   "actors/replicated/handler.h"
+  "actors/replicated/library_state.h"
+  "actors/replicated/message_check.h"
   "actors/replicated/protobuf.h"
+  "actors/replicated/response_maker.h"
   "actors/replicated/sessions/deduplicator.h"
   "actors/replicated/sessions/front.h"
   "actors/replicated/sessions/repeat_log.h"
@@ -600,17 +622,21 @@ set(troupe_headers
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
   "actors/replicated/sessions/snapshot_section.h"
+  "actors/replicated/type_agreement.h"
   "actors/replicated/typed_front.h"
   "actors/replicated/typed_state.h"
   "actors/replicated/types/actor_description.h"
+  "actors/replicated/types/agreed_types.h"
   "actors/replicated/types/client.h"
   "actors/replicated/types/codec.h"
   "actors/replicated/types/conversion.h"
   "actors/replicated/types/describe.h"
   "actors/replicated/types/entries.h"
+  "actors/replicated/types/enumerators.h"
   "actors/replicated/types/object_style.h"
   "actors/replicated/types/own_entries.h"
   "actors/replicated/types/program_types.h"
+  "actors/replicated/types/protobuf_schema.h"
   "actors/replicated/types/reader.h"
   "actors/replicated/types/request_kind.h"
   "actors/replicated/types/schema.h"
@@ -651,6 +677,8 @@ set(troupe_headers
   "actors/session_storage.h"
   "actors/snapshot_stream.h"
   "actors/spans.h"
+  "actors/start/client_links.h"
+  "actors/start/program_check.h"
   "actors/state/apply_queue.h"
   "actors/state/bytes_source.h"
   "actors/state/commit_notifier.h"

@@ -71,9 +71,9 @@ namespace {
 
 std::vector<command> all_commands() {
   std::vector<command> all;
-  for (const auto group :
-       {status_commands(), member_commands(), leader_commands(), snapshot_commands(),
-        machine_commands(), group_commands(), host_commands(), kv_commands(), offline_commands()})
+  for (const auto group : {status_commands(), member_commands(), leader_commands(),
+                           snapshot_commands(), machine_commands(), call_commands(),
+                           group_commands(), host_commands(), kv_commands(), offline_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }

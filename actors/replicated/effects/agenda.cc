@@ -7,6 +7,11 @@
 #include "storage/try.h"
 
 namespace troupe {
+namespace {
+
+constexpr char agenda_part[] = "agenda";
+
+}  // namespace
 
 uint64_t agenda::add_output(std::string entry) {
   output_bytes_ += cost_of(entry);
@@ -14,15 +19,17 @@ uint64_t agenda::add_output(std::string entry) {
   return last_id_;
 }
 
-std::vector<agenda::output> agenda::outputs_after(uint64_t id) const {
+output_batch agenda::outputs_after(uint64_t id) const {
   constexpr size_t enough = 64 << 10;
-  std::vector<output> some;
-  size_t bytes = 0;
-  for (auto it = outputs_.upper_bound(id); it != outputs_.end() && bytes < enough; ++it) {
-    some.emplace_back(*it);
+  auto it = outputs_.upper_bound(id);
+  if (it == outputs_.end()) return {};
+  output_batch batch{lives_.request(now_), lives_.identity_of(it->first)};
+  for (size_t bytes = 0; it != outputs_.end() && bytes < enough; ++it) {
+    if (lives_.identity_of(it->first) != batch.life) break;
+    batch.outputs.emplace_back(*it);
     bytes += cost_of(it->second);
   }
-  return some;
+  return batch;
 }
 
 void agenda::acknowledge(uint64_t up_to) {
@@ -31,11 +38,12 @@ void agenda::acknowledge(uint64_t up_to) {
 }
 
 uint64_t agenda::add_call(const std::string& target, std::string entry) {
-  calls_.add(target, ++last_id_, std::move(entry));
+  calls_.add(target, ++last_id_, std::move(entry), now_);
   return last_id_;
 }
 
-void agenda::raise_ids(uint64_t last) {
+void agenda::begin_life(uint64_t last) {
+  lives_.begin_life(last_id_);
   last_id_ = last_id_ < least_spread_id ? std::max(last_id_, last) : last_id_ + last;
   clients_.raise_version(last);
 }
@@ -100,16 +108,32 @@ void agenda::index() {
   }
 }
 
+bool agenda::has_calls_or_clients() const {
+  return lives_.first() != 0 || !calls_.empty() || callers_.size() != 0 || !clients_.empty();
+}
+
+own_entry_id agenda::newest_id() const {
+  return std::max(newest_id_, has_calls_or_clients() ? own_entry_id::since_0_4 : own_entry_id::any);
+}
+
+pending_types agenda::pending() const {
+  pending_types found{.calls = calls_.types(), .notices = clients_.notice_types()};
+  for (const auto& [id, t] : timers_) found.timers.insert(type_of_entry(t.second));
+  for (const auto& [id, entry] : outputs_) found.outputs.insert(type_of_entry(entry));
+  if (clients_.monitors_any()) found.timers.insert(id_of<client_down>());
+  return found;
+}
+
 std::string agenda::outline() const {
-  const auto type_of = [](const std::string& entry) {
-    return parse_entry(entry).value_or(message_entry{}).id;
-  };
   auto bytes = codec::encode(std::tie(now_, last_id_));
-  for (const auto& [id, entry] : outputs_) codec::append(bytes, std::pair(id, type_of(entry)));
+  for (const auto& [id, entry] : outputs_)
+    codec::append(bytes, std::pair(id, type_of_entry(entry)));
   for (const auto& [id, t] : timers_)
-    codec::append(bytes, std::tuple(id, t.first, type_of(t.second)));
-  if (!calls_.empty() || !clients_.empty()) bytes += calls_.outline() + clients_.outline();
-  return bytes;
+    codec::append(bytes, std::tuple(id, t.first, type_of_entry(t.second)));
+  if (!has_calls_or_clients()) return bytes;
+  codec::append(bytes, lives_.first());
+  for (const auto& life : lives_.later()) codec::append(bytes, life);
+  return bytes + calls_.outline() + callers_.outline() + clients_.outline();
 }
 
 std::string agenda::save() const {
@@ -125,13 +149,33 @@ std::optional<agenda> agenda::load(std::string_view bytes) {
 }
 
 std::string agenda::save_more() const {
-  return codec::encode(std::tie(is_upgraded_, calls_, clients_));
+  const bool is_upgraded = newest_id_ != own_entry_id::any;
+  const auto identity = lives_.first();
+  return codec::encode(std::tie(is_upgraded, identity, calls_, callers_, clients_));
 }
 
-absl::Status agenda::adopt(std::string_view more, const program_types& written,
-                           const program_types& own) {
-  auto parts = std::tie(is_upgraded_, calls_, clients_);
-  if (!codec::reader(more).get_all(parts))
+void agenda::save_appendix(format_appendix& into) const {
+  into[agenda_part] =
+      codec::encode(std::tuple(newest_id_, lives_, calls_.save_more(), callers_.save_more()));
+}
+
+bool agenda::load_more(std::string_view more, const format_appendix& added) {
+  bool is_upgraded = false;
+  uint64_t identity = 0;
+  auto parts = std::tie(is_upgraded, identity, calls_, callers_, clients_);
+  if (!codec::reader(more).get_all(parts)) return false;
+  note_entry(is_upgraded ? own_entry_id::since_0_4 : own_entry_id::any);
+  lives_.name_first(identity);
+  if (!added.contains(agenda_part)) return true;
+  std::string of_calls, of_callers;
+  auto newer_parts = std::tie(newest_id_, lives_, of_calls, of_callers);
+  return codec::reader(added.at(agenda_part)).get_all(newer_parts) && calls_.load_more(of_calls) &&
+         callers_.load_more(of_callers);
+}
+
+absl::Status agenda::adopt(std::string_view more, const format_appendix& added,
+                           const program_types& written, const program_types& own) {
+  if (!load_more(more, added))
     return absl::FailedPreconditionError("its calls and clients cannot be read");
   using part = translator::part;
   const translator messages(all_types_of(written, part::message), own);
@@ -143,7 +187,8 @@ absl::Status agenda::adopt(std::string_view more, const program_types& written,
   }
   index();
   TROUPE_TRY(clients_.adopt(messages));
-  return calls_.adopt(messages, {all_types_of(written, part::result), own, part::result});
+  callers_.adopt({all_types_of(written, part::result), own, part::result});
+  return calls_.adopt(messages);
 }
 
 }  // namespace troupe

@@ -11,10 +11,22 @@
 #include <vector>
 
 #include "../../../proto/ids.h"
+#include "../types/agreed_types.h"
 #include "call_table.h"
+#include "caller_table.h"
 #include "client_table.h"
+#include "life_table.h"
 
 namespace troupe {
+
+// The next few outputs, which are all of one life.
+struct output_batch {
+  std::optional<identity_request> unnamed;  // if there is one, `life` is not valid
+  uint64_t life = 0;
+  numbered_entries outputs = {};
+
+  friend auto inspect(auto& f, output_batch& b) { return f(b.unnamed, b.life, b.outputs); }
+};
 
 class agenda {
  public:
@@ -23,8 +35,6 @@ class agenda {
   // must have the same numbers.
   static constexpr size_t max_output_bytes = 64 << 20, max_timer_bytes = 1 << 30;
 
-  using output = std::pair<uint64_t, std::string>;  // its id and its entry (entries.h)
-
   // Each add_ function returns an id that is greater than all earlier ids.
   uint64_t add_output(std::string entry);
   uint64_t add_timer(duration delay, std::string entry);
@@ -32,6 +42,8 @@ class agenda {
   bool cancel_timer(uint64_t id);
 
   call_table& calls() { return calls_; }
+  caller_table& callers() { return callers_; }
+  life_table& lives() { return lives_; }
   client_table& clients() { return clients_; }
   const client_table& clients() const { return clients_; }
 
@@ -42,8 +54,7 @@ class agenda {
     return std::max({output_bytes_, clients_.bytes(), calls_.bytes() / 2}) < max_output_bytes &&
            timer_bytes_ < max_timer_bytes;
   }
-  // The next few outputs after this id.
-  std::vector<output> outputs_after(uint64_t id) const;
+  output_batch outputs_after(uint64_t id) const;
   void acknowledge(uint64_t up_to);
 
   log_time now() const { return log_time(now_); }
@@ -53,16 +64,17 @@ class agenda {
   // Removes the earliest timer that is due, if any, and returns its entry.
   std::optional<std::string> take_due();
 
-  // Raises the ids for a new cluster that continues from this state after log index `last`, so that
-  // it repeats no id of the old cluster.
-  void raise_ids(uint64_t last);
+  // A new cluster continues from this state after log index `last`. Its ids are raised, which keeps
+  // them above those of the old cluster unless that has spread them since.
+  void begin_life(uint64_t last);
   // Moves the ids, once, to a range that no other group has.
   void spread_ids(uint64_t random);
-  // Notes that the log has an entry that release 0.3.0 cannot read, so snapshots need no longer be
-  // readable by that release either.
-  void set_upgraded() { is_upgraded_ = true; }
-  bool is_upgraded() const { return is_upgraded_ || !calls_.empty() || !clients_.empty(); }
+  // Notes an entry with this id. Snapshots need no longer be readable by a release that exits at
+  // it.
+  void note_entry(own_entry_id id) { newest_id_ = std::max(newest_id_, id); }
+  own_entry_id newest_id() const;
 
+  pending_types pending() const;
   // A summary for the state's digest: ids, due times and types. The bytes of messages are left out,
   // since equal messages may be encoded differently.
   std::string outline() const;
@@ -70,9 +82,12 @@ class agenda {
   static std::optional<agenda> load(std::string_view bytes);
   // Saves the parts that release 0.3.0 lacks: the upgrade flag, the calls and the clients.
   std::string save_more() const;
-  // Loads `more`, which save_more() has made, and converts all entries from the types of the
-  // program that saved them (`written`) to this program's (`own`).
-  absl::Status adopt(std::string_view more, const program_types& written, const program_types& own);
+  // Adds the parts that release 0.4.0 lacks.
+  void save_appendix(format_appendix& into) const;
+  // Loads what those two have saved, and converts all entries from the types of the program that
+  // saved them (`written`) to this program's (`own`).
+  absl::Status adopt(std::string_view more, const format_appendix& added,
+                     const program_types& written, const program_types& own);
 
  private:
   using timer = std::pair<uint64_t, std::string>;  // when it is due, and its entry
@@ -82,6 +97,8 @@ class agenda {
   bool holds_timers_back() const {
     return std::max({output_bytes_, clients_.bytes(), calls_.bytes()}) >= max_output_bytes;
   }
+  bool has_calls_or_clients() const;
+  bool load_more(std::string_view more, const format_appendix& added);
   log_time timer_due() const;
   void index();
 
@@ -89,8 +106,10 @@ class agenda {
   std::map<uint64_t, std::string> outputs_;
   std::map<uint64_t, timer> timers_;
   call_table calls_;
+  caller_table callers_;
   client_table clients_;
-  bool is_upgraded_ = false;
+  life_table lives_;
+  own_entry_id newest_id_ = own_entry_id::any;
   // The following fields are derived from those above, and are not saved.
   std::set<std::pair<uint64_t, uint64_t>> by_time_;
   size_t output_bytes_ = 0, timer_bytes_ = 0;

@@ -4,7 +4,7 @@
 //   this actor's state ─oldest calls─► target's log ─results─► this actor's log
 //
 // Each target has one batch under way. Any step may be repeated, also by an earlier leader: a
-// target knows the last call of each caller (call_table.h), and only the oldest call takes a
+// target knows the last call of each caller (caller_table.h), and only the oldest call takes a
 // response.
 #pragma once
 
@@ -48,13 +48,12 @@ class call_courier final : public courier {
   std::string describe(const std::string& target) const override;
   void on_failed(const std::string& target) override;
 
-  void store_identity(const std::string& target, uint64_t now);
-  void send_calls(uint64_t identity, const std::string& target, numbered_entries calls);
+  void send_calls(const std::string& target, call_batches::batch batch);
   void send_responses(const std::string& target, const numbered_entries& calls,
                       const types_envelope& results);
+  std::optional<std::string> response_to(uint64_t id, std::string_view call,
+                                         std::string_view result, const translator& to_own) const;
   std::string types_of(const numbered_entries& messages) const;
-  void write_envelope(const peer_actor& server, const std::string& target, own_request::kind what,
-                      const types_envelope& content, on_result then);
 
   std::map<std::string, server_rotation> servers_;  // by target
 };

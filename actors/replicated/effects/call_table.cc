@@ -1,30 +1,49 @@
 #include "actors/replicated/effects/call_table.h"
 
-#include "actors/messages/errors.h"
+#include <tuple>
+
 #include "storage/try.h"
 
 namespace troupe {
 
-std::string call_table::lost_result() {
-  return error_result(make_error(raft_errc::outcome_unknown));
-}
-
-void call_table::add(const std::string& target, uint64_t id, std::string entry) {
+void call_table::add(const std::string& target, uint64_t id, std::string entry, uint64_t now) {
   bytes_ += cost_of(entry);
   auto& calls = pending_[target];
+  if (calls.empty()) waiting_since_[target] = now;
   calls.emplace_hint(calls.end(), id, std::move(entry));
 }
 
-call_table::batches call_table::oldest(const std::set<std::string>& except) const {
+// Two names may stand for one target, which must not take their calls for one sequence. Abandoned
+// calls end a sequence too: a later call must not make the target count them as handled, since a
+// restored caller may send them again.
+uint64_t call_table::caller_for(const std::string& target, uint64_t identity) const {
+  auto bytes = codec::encode(std::pair(identity, target));
+  if (abandoned_.contains(target)) codec::append(bytes, abandoned_.at(target));
+  return codec::hash_of(bytes);
+}
+
+uint64_t call_table::waiting_since(const std::string& target) const {
+  const auto found = waiting_since_.find(target);
+  return found != waiting_since_.end() ? found->second : 0;
+}
+
+// A batch has the calls of one life.
+call_batches call_table::oldest(const call_poll& poll, const life_table& lives,
+                                uint64_t now) const {
   constexpr size_t full_batch = 256 << 10, full_answer = 4 << 20;
-  batches found{identity_, 0, {}};
+  call_batches found{lives.request(now)};
+  for (const auto& target : poll.failing)
+    if (!pending_.contains(target)) found.idle.insert(target);
   size_t total = 0;
   for (const auto& [target, calls] : pending_) {
-    if (except.contains(target) || total >= full_answer) continue;
+    if (poll.busy.contains(target) || total >= full_answer) continue;
+    const auto identity = lives.identity_of(calls.begin()->first);
+    auto& batch = found.of_target[target] = {caller_for(target, identity), waiting_since(target)};
     const auto limit = total + full_batch;
-    for (auto it = calls.begin(); it != calls.end() && total < limit; ++it) {
-      found.of_target[target].emplace_back(*it);
-      total += cost_of(it->second);
+    for (const auto& [id, entry] : calls) {
+      if (total >= limit || lives.identity_of(id) != identity) break;
+      batch.calls.emplace_back(id, entry);
+      total += cost_of(entry);
     }
   }
   return found;
@@ -34,51 +53,61 @@ bool call_table::finish(const std::string& target, uint64_t id) {
   const auto found = pending_.find(target);
   if (found == pending_.end() || found->second.begin()->first != id) return false;
   bytes_ -= cost_of(found->second.extract(id).mapped());
-  if (found->second.empty()) pending_.erase(found);
+  if (!found->second.empty()) return true;
+  waiting_since_.erase(target);
+  pending_.erase(found);
   return true;
 }
 
-void call_table::begin_batch(uint64_t caller, uint64_t oldest) {
-  auto& results = callers_[caller].results;
-  results.erase(results.begin(), results.lower_bound(oldest));
+std::map<uint64_t, std::string> call_table::abandon(const std::string& target) {
+  auto found = pending_.extract(target);
+  if (!found) return {};
+  for (const auto& [id, entry] : found.mapped()) bytes_ -= cost_of(entry);
+  abandoned_[target] = found.mapped().rbegin()->first;
+  waiting_since_.erase(target);
+  return std::move(found.mapped());
 }
 
-// A result is dropped once the caller has received it. Only a caller that was restored from a
-// backup asks for it again, and gets lost_result().
-std::optional<std::string> call_table::earlier_result(uint64_t caller, uint64_t id) const {
-  const auto& record = callers_.at(caller);
-  if (id > record.last) return std::nullopt;
-  const auto kept = record.results.find(id);
-  return kept != record.results.end() ? kept->second.second : lost_result();
+call_backlogs call_table::backlogs(uint64_t now) const {
+  call_backlogs all;
+  for (const auto& [target, calls] : pending_) {
+    const auto since = waiting_since(target);
+    auto& backlog = all[target] = {calls.size(), 0, since != 0 ? now - since : 0};
+    for (const auto& [id, entry] : calls) backlog.bytes += cost_of(entry);
+  }
+  return all;
 }
 
-void call_table::keep_result(uint64_t caller, uint64_t id, type_hash type, std::string result) {
-  auto& record = callers_.at(caller);
-  record.last = id;
-  record.results.emplace_hint(record.results.end(), id, std::pair(type, std::move(result)));
+std::set<type_hash> call_table::types() const {
+  std::set<type_hash> found;
+  for (const auto& [target, calls] : pending_)
+    for (const auto& [id, entry] : calls) found.insert(type_of_entry(entry));
+  return found;
 }
 
 std::string call_table::outline() const {
-  auto bytes = codec::encode(identity_);
+  std::string bytes;
   for (const auto& [target, calls] : pending_)
     codec::append(bytes, std::tuple(target, calls.begin()->first, calls.size()));
-  for (const auto& [caller, record] : callers_)
-    codec::append(bytes, std::pair(caller, record.last));
   return bytes;
 }
 
-absl::Status call_table::adopt(const translator& messages, const translator& results) {
+std::string call_table::save_more() const {
+  return codec::encode(std::tie(waiting_since_, abandoned_));
+}
+
+bool call_table::load_more(std::string_view bytes) {
+  auto parts = std::tie(waiting_since_, abandoned_);
+  return codec::reader(bytes).get_all(parts);
+}
+
+absl::Status call_table::adopt(const translator& messages) {
   std::erase_if(pending_, [](const auto& of_target) { return of_target.second.empty(); });
   bytes_ = 0;
   for (auto& [target, calls] : pending_) {
     for (auto& [id, entry] : calls) {
       TROUPE_TRY_LET(entry, messages.convert_entry(entry));
       bytes_ += cost_of(entry);
-    }
-  }
-  for (auto& [caller, record] : callers_) {
-    for (auto& [id, kept] : record.results) {
-      TROUPE_TRY_LET(kept.second, results.convert_result(kept.first, kept.second));
     }
   }
   return absl::OkStatus();

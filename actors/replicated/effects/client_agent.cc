@@ -44,7 +44,12 @@ void client_agent::on_down(const caf::actor_addr& sender) {
   advance();
 }
 
-void client_agent::on_written(log_index at) {
+void client_agent::on_written(log_index at, uint64_t life, const std::vector<uint64_t>& senders) {
+  // A restored actor may repeat an answer that it has stored in its previous life.
+  if (life != previous_life_) note_life(life);
+  for (const auto number : senders)
+    if (const auto client = alive_.find(number); client != alive_.end())
+      held_[number] = {caf::actor_cast<caf::strong_actor_ptr>(client->second), at};
   written_ = std::max(written_, at);
   advance();
 }
@@ -56,6 +61,7 @@ void client_agent::on_tick(const tick& t) {
 void client_agent::forget(uint64_t number) {
   if (const auto client = alive_.extract(number)) numbers_.erase(client.mapped());
   if (monitored_.contains(number)) next_.gone.insert(number);
+  held_.erase(number);
 }
 
 // Tells a client that the cluster counts it as gone, and forgets its number. If the same actor
@@ -65,6 +71,23 @@ void client_agent::give_up(uint64_t number) {
     caf::anon_send(caf::actor_cast<caf::actor>(client->second),
                    make_error(raft_errc::unreachable, "the cluster counts this client as gone"));
   forget(number);
+}
+
+bool client_agent::is_other_life(uint64_t life) const {
+  return life != 0 && life_ != 0 && life != life_;
+}
+
+// `life` is from the answer to a write, and so is that of the present actor.
+void client_agent::note_life(uint64_t life) {
+  if (life_ == 0) life_ = life;
+  if (!is_other_life(life)) return;
+  previous_life_ = std::exchange(life_, life);
+  for (const auto number : monitored_) give_up(number);
+  while (!held_.empty()) give_up(held_.begin()->first);
+  monitored_.clear();
+  next_ = {next_.session};
+  written_ = {};
+  loop_.restart_polls();
 }
 
 void client_agent::advance() {
@@ -113,11 +136,19 @@ void client_agent::poll(const delivery_loop::poll& p) {
   m.min_applied = std::max(p.min_applied, written_);
   ask(std::move(m), [this, p](const std::optional<client_news>& news, log_index at) {
     if (!news) return loop_.on_poll_failed(p);
+    // A replica of an old life may still answer, so only a report tells which life is the present.
+    if (is_other_life(news->life())) {
+      has_to_report_ = true;
+      servers_.on_failure(servers_.position());
+      return loop_.on_poll_failed(p);
+    }
     const bool concerns_us = !news->monitored.empty() || !news->notices.empty();
     loop_.on_polled(p, at, now());
     if (!concerns_us) loop_.pause_polls(now() + pause_without_news);
-    if (now() < lease_until_) return take(*news);
-    has_to_report_ |= concerns_us;
+    const bool has_lease = now() < lease_until_;
+    if (has_lease) take(*news);
+    if (has_lease || !concerns_us) return release_clients(*news, at);
+    has_to_report_ = true;
     // Without a lease, only the notices that a client counts as gone are delivered. They need no
     // lease, and must not wait for a report, which may never succeed.
     for (const auto& [id, n] : news->notices)
@@ -130,8 +161,8 @@ void client_agent::poll(const delivery_loop::poll& p) {
 // clock that may be a little faster.
 void client_agent::report() {
   has_to_report_ = false;
-  const propose m{{}, only({{own_request::kind::client_report}, codec::encode(next_)})};
-  ask(m, [this, sent = now()](const std::optional<client_news>& news, log_index /*at*/) {
+  const propose m{{}, only({{own_request::kind::client_report, life_}, codec::encode(next_)})};
+  ask(m, [this, sent = now(), about = life_](const std::optional<client_news>& news, log_index at) {
     // If the lease has ended meanwhile, its clients are given up before a new lease begins.
     watch_lease();
     if (!news) {
@@ -142,7 +173,18 @@ void client_agent::report() {
     loop_.on_acknowledged(the_clients);
     lease_until_ = sent + program_.client_timeout * 3 / 4;
     renew_at_ = sent + program_.client_timeout / 5;
+    // The answer to a write may have shown the next life meanwhile.
+    if (about != life_ && is_other_life(news->life())) return;
+    note_life(news->life());
     take(*news);
+    release_clients(*news, at);
+  });
+}
+
+void client_agent::release_clients(const client_news& news, log_index at) {
+  if (news.is_full()) return;
+  std::erase_if(held_, [&](const auto& client) {
+    return client.second.written <= at && !monitored_.contains(client.first);
   });
 }
 
@@ -153,7 +195,7 @@ void client_agent::take(const client_news& news) {
   next_.gone.clear();
   for (const auto number : monitored_)
     if (!alive_.contains(number)) next_.gone.insert(number);
-  const translator to_own(news.types, program_.types);
+  const translator to_own(news.types, program_.types, translator::part::notice);
   for (const auto& [id, n] : news.notices) {
     if (id <= next_.delivered) continue;
     next_.delivered = id;

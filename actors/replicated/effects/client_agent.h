@@ -5,11 +5,15 @@
 // notices only under a lease, and tells the monitored clients when the lease ends. So a client that
 // was granted something by a notice, such as a lock, learns of the loss before the handlers do.
 //
+// The actor may begin a new life behind the handle: it is restored, or removed and created again.
+// Then the clients that the old life knew count as gone.
+//
 // Part of the front actor. It runs a delivery_loop in which a report acknowledges notices.
 #pragma once
 
 #include <map>
 #include <set>
+#include <vector>
 
 #include "actors/messages/alarm.h"
 #include "actors/replicated/effects/client_table.h"
@@ -28,9 +32,10 @@ class client_agent {
   // Returns the sender's client::number. A new sender gets the next number, and is monitored.
   uint64_t number_of(const caf::strong_actor_ptr& sender);
   void on_down(const caf::actor_addr& sender);
-  // Notes that a write of the front was applied at log index `at`. The agent polls at least up to
-  // that index, since the write may have caused notices.
-  void on_written(log_index at);
+  // Notes that these clients' writes were applied at log index `at`, in this life of the actor (0:
+  // unknown). The agent polls at least up to that index, since the writes may have caused notices.
+  void on_written(log_index at, uint64_t life, const std::vector<uint64_t>& senders);
+  void on_exit() { held_.clear(); }
   void on_tick(const tick& t);
 
  private:
@@ -41,7 +46,10 @@ class client_agent {
   void report();
   template <class Request, class Then>
   void ask(Request m, Then then);
+  bool is_other_life(uint64_t life) const;
+  void note_life(uint64_t life);
   void take(const client_news& news);
+  void release_clients(const client_news& news, log_index at);
   void deliver(const notice& n, const translator& to_own);
   void give_up(uint64_t number);
   void forget(uint64_t number);
@@ -54,6 +62,14 @@ class client_agent {
   std::map<caf::actor_addr, uint64_t> numbers_;
   std::map<uint64_t, caf::actor_addr> alive_;
   uint64_t last_number_ = 0;
+  // A client is kept alive while it is monitored, as by an actor that stores its sender. That is
+  // known only with the news after its last write.
+  struct held_client {
+    caf::strong_actor_ptr actor;
+    log_index written;
+  };
+  std::map<uint64_t, held_client> held_;
+  uint64_t life_ = 0, previous_life_ = 0;
 
   client_report next_;  // the next report; `gone` has the monitored clients that are not alive
   std::set<uint64_t> monitored_;

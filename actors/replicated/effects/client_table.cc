@@ -11,8 +11,19 @@ namespace {
 // How long an expired session is kept. This affects the replicated state, so all nodes and versions
 // must have the same number.
 constexpr uint64_t expired_stays_ms = 3'600'000;
+constexpr size_t full_news_bytes = 1 << 20;
 
 }  // namespace
+
+uint64_t client_news::life() const {
+  return codec::decode<used_types>(types).value_or(used_types())[own_message].expected_result;
+}
+
+bool client_news::is_full() const {
+  size_t bytes = 0;
+  for (const auto& [id, n] : notices) bytes += cost_of(n.entry);
+  return bytes >= full_news_bytes;
+}
 
 // Returns the client's session, created if necessary, with a new version. The timeout of an empty
 // or expired session starts again, since its agent has not been reporting.
@@ -96,19 +107,30 @@ std::vector<client> client_table::expire(log_time now) {
 }
 
 client_news client_table::news_for(const client_report& asking) const {
-  constexpr size_t enough = 1 << 20;
   const auto found = sessions_.find(asking.session);
   if (found == sessions_.end()) return {.version = version_, .has_changed = true};
   const auto& s = found->second;
   if (s.version <= asking.seen) return {.version = version_};
   client_news news{.version = version_, .has_changed = true, .monitored = s.monitored};
   size_t bytes = 0;
-  for (auto it = s.notices.upper_bound(asking.delivered); it != s.notices.end() && bytes < enough;
-       ++it) {
+  for (auto it = s.notices.upper_bound(asking.delivered);
+       it != s.notices.end() && bytes < full_news_bytes; ++it) {
     news.notices.insert(*it);
     bytes += cost_of(it->second.entry);
   }
   return news;
+}
+
+bool client_table::monitors_any() const {
+  return std::ranges::any_of(sessions_, [](const auto& s) { return !s.second.monitored.empty(); });
+}
+
+std::set<type_hash> client_table::notice_types() const {
+  std::set<type_hash> found;
+  for (const auto& [id, s] : sessions_)
+    for (const auto& [version, n] : s.notices)
+      if (!n.entry.empty()) found.insert(type_of_entry(n.entry));
+  return found;
 }
 
 std::string client_table::outline() const {

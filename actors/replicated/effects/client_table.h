@@ -39,7 +39,13 @@ struct client_news {
   bool has_changed = false;  // since client_report::seen; if false, the fields below are empty
   std::set<uint64_t> monitored = {};
   std::map<uint64_t, notice> notices = {};  // the oldest undelivered ones, by id
-  std::string types = {};                   // of the notices, as in an envelope
+  // Of the notices, as in an envelope. For the id `own_message`, which release 0.4.0 ignores, it
+  // has the actor's life in place of an expected result.
+  std::string types = {};
+
+  uint64_t life() const;  // 0: unknown
+  // Whether more notices may follow these.
+  bool is_full() const;
 
   friend auto inspect(auto& f, client_news& n) {
     return f(n.version, n.has_changed, n.monitored, n.notices, n.types);
@@ -64,6 +70,8 @@ class client_table {
   void raise_version(uint64_t by) { version_ += version_ != 0 ? by : 0; }
 
   bool empty() const { return version_ == 0; }
+  bool monitors_any() const;
+  std::set<type_hash> notice_types() const;
   std::string outline() const;
   // Converts the loaded notices from an earlier program's types to this program's, and rebuilds the
   // derived fields.

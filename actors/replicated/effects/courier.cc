@@ -1,7 +1,12 @@
 #include "actors/replicated/effects/courier.h"
 
+#include <algorithm>
+#include <tuple>
+
+#include "absl/strings/str_cat.h"
 #include "actors/messages/lifetime.h"
 #include "actors/replicated/sessions/front.h"
+#include "actors/replicated/types/own_entries.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -24,9 +29,7 @@ caf::behavior courier::make_behavior() {
   }};
 }
 
-void courier::on_exit() {
-  if (shows_stall_) node_.report_problem("");
-}
+void courier::on_exit() { problem_.set(""); }
 
 void courier::advance() {
   const auto now = clock().now();
@@ -46,6 +49,7 @@ void courier::poll(const delivery_loop::poll& p) {
       loop_.on_polled(p, o.index, clock().now());
     else
       loop_.on_poll_failed(p);
+    show_stalls();
     advance();
   };
   request(node_.server(), 2 * m.patience, m).then(on_outcome, [on_outcome](const caf::error&) {
@@ -60,20 +64,45 @@ void courier::write(const peer_actor& server, const std::string& to, frames comm
   request(server, m.patience, m)
       .then(
           [this, to, then = std::move(then)](const outcome& o) {
+            if (o.code == raft_errc::not_leader) return fail(to, "no leader is reached");
             if (o.results.empty()) return fail(to, std::string(to_string(o.code)));
             then(*o.results.begin());
           },
           [this, to](const caf::error& e) { fail(to, to_text(e)); });
 }
 
+void courier::write_checked(const peer_actor& server, const std::string& to, frames command,
+                            on_result then) {
+  write(server, to, std::move(command),
+        [this, to, then = std::move(then)](std::string_view result) {
+          if (result.starts_with(value_follows)) return then(result);
+          fail(to, result.empty() ? "a leader runs an older release of Troupe"
+                                  : to_text(error_in(result)));
+        });
+}
+
+// The ids of a cluster differ from those of any other cluster, and the time covers a cluster that
+// has no founding id. The first life is named by an entry that release 0.4.0 knows.
+void courier::store_identity(const std::string& to, const identity_request& wanted) {
+  const auto m = node_.metrics();
+  const auto unique = std::tuple(m.cluster, m.members.founding().value, wanted.now);
+  const auto identity = codec::hash_of(codec::encode(unique)) | 1;
+  auto command =
+      wanted.after_id
+          ? only({{own_request::kind::name_life, identity}, codec::encode(*wanted.after_id)})
+          : only({{own_request::kind::responses}, codec::encode(types_envelope{identity})});
+  write_checked(node_.server(), to, std::move(command),
+                [this, to](std::string_view) { finish(to); });
+}
+
 void courier::on_progress(const std::string& to) {
   loop_.on_progress(to);
-  show_stall();
+  show_stalls();
 }
 
 void courier::finish(const std::string& to) {
   loop_.on_acknowledged(to);
-  show_stall();
+  show_stalls();
   advance();
 }
 
@@ -81,15 +110,19 @@ void courier::fail(const std::string& to, const std::string& why) {
   if (loop_.on_failure(to, why, clock().now()))
     TROUPE_EVENT(warn) << "node " << node_.id() << ": " << text_of({to, why});
   on_failed(to);
-  show_stall();
+  show_stalls();
   advance();
 }
 
-// A node shows one problem, and may have two couriers. So each repeats its stall while that lasts.
-void courier::show_stall() {
-  const auto stall = loop_.any_stall();
-  if (stall || shows_stall_) node_.report_problem(stall ? text_of(*stall) : "");
-  shows_stall_ = stall.has_value();
+void courier::show_stalls() {
+  constexpr size_t max_shown = 3;
+  const auto stalls = loop_.stalls();
+  std::string text;
+  for (size_t i = 0; i < std::min(stalls.size(), max_shown); ++i)
+    absl::StrAppend(&text, i == 0 ? "" : "; ", text_of(stalls[i]));
+  if (stalls.size() > max_shown)
+    absl::StrAppend(&text, "; and those to ", stalls.size() - max_shown, " more");
+  problem_.set(std::move(text));
 }
 
 std::string courier::text_of(const delivery_loop::stall& s) const {

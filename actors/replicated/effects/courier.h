@@ -11,6 +11,7 @@
 #include "actors/messages/alarm.h"
 #include "actors/raft.h"
 #include "actors/replicated/effects/delivery_loop.h"
+#include "actors/replicated/effects/life_table.h"
 #include "actors/replicated/types/actor_description.h"
 #include "caf/event_based_actor.hpp"
 
@@ -39,6 +40,11 @@ class courier : public compat::event_actor {
 
   // Proposes a command as one attempt of the delivery to `to`, which fails unless it is applied.
   void write(const peer_actor& server, const std::string& to, frames command, on_result then);
+  // The same for a command that returns a value. The delivery also fails at an error result.
+  void write_checked(const peer_actor& server, const std::string& to, frames command,
+                     on_result then);
+  // Gives the actor's present life its identity, as the whole delivery to `to`.
+  void store_identity(const std::string& to, const identity_request& wanted);
   void on_progress(const std::string& to);
   // Each delivery ends with one of these two.
   void finish(const std::string& to);
@@ -51,11 +57,11 @@ class courier : public compat::event_actor {
  private:
   void advance();
   void poll(const delivery_loop::poll& p);
-  void show_stall();
+  void show_stalls();
   std::string text_of(const delivery_loop::stall& s) const;
 
   alarm alarm_;
-  bool shows_stall_ = false;
+  problem_slot problem_ = node_.make_problem_slot();
 };
 
 }  // namespace troupe

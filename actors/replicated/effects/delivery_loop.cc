@@ -94,6 +94,20 @@ bool delivery_loop::on_failure(const std::string& to, std::string why, instant n
   return !std::exchange(d.stalled_by, std::move(why));
 }
 
+std::set<std::string> delivery_loop::failing() const {
+  std::set<std::string> found;
+  for (const auto& [to, d] : destinations_)
+    if (d.fails_since) found.insert(to);
+  return found;
+}
+
+void delivery_loop::on_idle(const std::string& to) {
+  if (is_busy(to))
+    on_progress(to);
+  else
+    destinations_.erase(to);
+}
+
 void delivery_loop::end_pauses(instant now) {
   for (auto& [to, d] : destinations_)
     if (d.pauses_until && *d.pauses_until <= now) end_delivery(d);
@@ -115,10 +129,11 @@ void delivery_loop::end_delivery(destination& d) {
   owes_poll_ = true;
 }
 
-std::optional<delivery_loop::stall> delivery_loop::any_stall() const {
+std::vector<delivery_loop::stall> delivery_loop::stalls() const {
+  std::vector<stall> found;
   for (const auto& [to, d] : destinations_)
-    if (d.stalled_by) return stall{to, *d.stalled_by};
-  return std::nullopt;
+    if (d.stalled_by) found.push_back({to, *d.stalled_by});
+  return found;
 }
 
 }  // namespace troupe

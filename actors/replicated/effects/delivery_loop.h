@@ -14,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "proto/ids.h"
 
@@ -54,6 +55,8 @@ class delivery_loop {
   // When begin_poll has the next poll; empty if that depends on an answer.
   std::optional<instant> next_poll() const;
   log_index polled() const { return polled_; }
+  // The state is now that of another log, whose indexes may be lower.
+  void restart_polls() { polled_ = {}; }
 
   // -- deliveries --
 
@@ -69,6 +72,10 @@ class delivery_loop {
   void on_acknowledged(const std::string& to);
   // Ends the delivery. True if the destination has stalled with this failure.
   bool on_failure(const std::string& to, std::string why, instant now);
+  // The destinations whose last attempt has failed.
+  std::set<std::string> failing() const;
+  // Nothing waits for this destination any more, so it has no stall.
+  void on_idle(const std::string& to);
   // Frees the destinations whose pause is over.
   void end_pauses(instant now);
   std::optional<instant> next_end_of_pause() const;
@@ -76,8 +83,8 @@ class delivery_loop {
   struct stall {
     std::string to, why;
   };
-  // One of the destinations that have only failed for `stall_time`, with its last failure.
-  std::optional<stall> any_stall() const;
+  // The destinations that have only failed for `stall_time`, each with its last failure.
+  std::vector<stall> stalls() const;
 
  private:
   struct destination {

@@ -122,20 +122,28 @@ TEST_F(delivery_loop_test, failures_are_a_stall_when_they_have_lasted_without_pr
   loop_.on_progress("a");
   fail_after(1s);
   fail_after(1s);
-  EXPECT_FALSE(loop_.any_stall());
+  EXPECT_TRUE(loop_.stalls().empty());
   fail_after(1s);
   fail_after(1s);
-  EXPECT_EQ(loop_.any_stall().value().why, "a is down");
+  EXPECT_EQ(loop_.stalls().at(0).why, "a is down");
   EXPECT_EQ(new_stalls_, 1);
   succeed();
-  EXPECT_FALSE(loop_.any_stall());
+  EXPECT_TRUE(loop_.stalls().empty());
 }
 
 TEST_F(delivery_loop_test, the_end_of_one_stall_does_not_hide_another) {
   for (const auto* to : {"a", "b", "a", "b"}) fail_after(2s, to);
   EXPECT_EQ(new_stalls_, 2);
   succeed("a");
-  EXPECT_EQ(loop_.any_stall().value().to, "b");
+  EXPECT_EQ(loop_.stalls().at(0).to, "b");
+}
+
+TEST_F(delivery_loop_test, a_stall_ends_when_nothing_waits_for_its_destination) {
+  for (const auto* to : {"a", "b", "a", "b"}) fail_after(2s, to);
+  EXPECT_EQ(loop_.stalls().size(), 2U);
+  loop_.on_idle("a");
+  EXPECT_EQ(loop_.failing(), std::set<std::string>{"b"});
+  EXPECT_EQ(loop_.stalls().at(0).to, "b");
 }
 
 }  // namespace

@@ -26,7 +26,8 @@ class effects {
   log_time now() const { return agenda_.now(); }
 
   // After the commit, the leader sends `(id, output)` to its receiver, and repeats that until the
-  // receiver has responded. Ids grow, so a receiver can tell a repeat.
+  // receiver has responded. Ids grow within one life of the actor, so a receiver can tell a
+  // repeat.
   template <class M>
   uint64_t send(const M& output) {
     static_assert(decltype(outputs_of<T>())::template has<M>, "list this type in `outputs`");

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/replicated/effects/agenda.h"
+
 namespace troupe {
 namespace {
 
@@ -31,12 +33,16 @@ frames output_courier::query() const {
 
 // An acknowledgement that has failed comes before further outputs, so that a failover repeats few.
 bool output_courier::deliver(std::string_view result) {
-  auto outputs = codec::decode<numbered_entries>(result).value_or(numbered_entries());
+  auto found = value_in_result<output_batch>(result).value_or(output_batch());
   const bool owes_acknowledgement = acknowledged_ < delivered_;
-  if (outputs.empty() && !owes_acknowledgement) return true;
+  if (found.outputs.empty() && !owes_acknowledgement) return true;
   loop_.begin_delivery(the_outputs);
-  batch_ = {};
-  if (!owes_acknowledgement) batch_.outputs = std::move(outputs);
+  if (found.unnamed && program_.outputs_have_life) {
+    store_identity(the_outputs, *found.unnamed);
+    return true;
+  }
+  batch_ = {.life = found.life};
+  if (!owes_acknowledgement) batch_.outputs = std::move(found.outputs);
   send_more();
   return true;
 }
@@ -49,7 +55,7 @@ void output_courier::send_more() {
     const auto position = batch_.sent++;
     const auto& [id, bytes] = batch_.outputs[position];
     const auto entry = parse_entry(bytes);
-    auto output = entry ? program_.decode_output(id, *entry) : caf::message();
+    auto output = entry ? program_.decode_output(batch_.life, id, *entry) : caf::message();
     ++batch_.in_flight;
     if (output.empty()) return on_response(position, make_error(raft_errc::invalid));
     request(receiver_, response_timeout, std::move(output))

@@ -23,6 +23,7 @@ class output_courier final : public courier {
  private:
   // The outputs of one poll, and positions in them.
   struct batch_state {
+    uint64_t life = 0;
     numbered_entries outputs;
     size_t sent = 0;
     size_t oldest = 0;          // without a response

@@ -6,6 +6,7 @@
 // state ends.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 
 #include "actors/machine.h"
@@ -53,7 +54,11 @@ class deduplicator final : public machine {
   bool took_effect(log_index at, std::string_view command) const override {
     return !header_in(command) && !repeats_.has(at);
   }
-  log_index effects_known_from() const override { return log_index(repeats_.known_from); }
+  log_index effects_known_from() const override {
+    return std::max(log_index(repeats_.known_from), inner_->effects_known_from());
+  }
+  effect_reader begin_reading_effects() const override { return inner_->begin_reading_effects(); }
+  void forget_effects(log_index up_to) override { inner_->forget_effects(up_to); }
   log_index applied() const override { return storage_ != nullptr ? held_ : log_index(); }
   log_index applied_inside() const override { return held_; }
   void skip(log_index last) override;

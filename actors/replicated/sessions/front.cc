@@ -47,6 +47,7 @@ caf::behavior front::make_behavior() {
 
 void front::on_exit() {
   queue_.abandon();
+  if (wrapper_) wrapper_->on_exit();
   if (options_.owns_partner) caf::anon_send_exit(options_.partner, caf::exit_reason::user_shutdown);
 }
 
@@ -143,14 +144,12 @@ void front::send_writes(round& r) {
 void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
   auto& writes = queue_.rounds(lane::writes);
   writes.note_index(o.index);
-  if (o.code != raft_errc::none)
-    servers_.on_failure(server);
-  else if (wrapper_)
-    wrapper_->on_written(o.index);
+  if (o.code != raft_errc::none) servers_.on_failure(server);
   auto* r = writes.find(number);
   if (r == nullptr) return;
   const auto now = clock().now();
   const auto results = writes.on_outcome(*r, o, now);
+  if (wrapper_ && o.code == raft_errc::none) wrapper_->on_written(o.index, r->calls, results);
   if (r->code == raft_errc::none)
     r->results = has_envelope(*r) ? wrapper_->results_of(r->calls, results) : frames(results);
   advance(now);

@@ -80,7 +80,9 @@ class retry_queue {
   // Records the outcome of an attempt; for an attempt without an answer, pass `outcome_unknown`.
   // Returns the part of `o.results` that belongs to the request's own commands or queries.
   frames_view on_outcome(Request& r, const outcome& o, instant now) {
-    note_index(o.index);
+    // A write may lower the index: that of a group which was created again begins at 1.
+    const bool is_applied = r.kind != retry_kind::read && o.code == raft_errc::none;
+    seen_ = is_applied ? o.index : std::max(seen_, o.index);
     frames_view results = o.results;
     r.code = o.code;
     r.index = o.index;
@@ -156,7 +158,7 @@ class retry_queue {
   retry_terms terms_;
   std::deque<Request> all_;
   uint64_t added_ = 0, rounds_ = 0;
-  log_index seen_;  // the greatest log index in any outcome
+  log_index seen_;  // the greatest log index since the last applied write
   // The code of the last failure. It is set until an attempt after the pause gets a final outcome.
   std::optional<raft_errc> failure_;
   bool is_probing_ = false;  // an attempt after the pause is in flight

@@ -26,8 +26,10 @@ class round_wrapper {
   // the down message to on_down().
   virtual uint64_t number_of(const caf::strong_actor_ptr& sender) = 0;
   virtual void on_down(const caf::actor_addr& sender) = 0;
-  virtual void on_written(log_index at) = 0;
+  // `results` as for results_of; there are none if they were lost.
+  virtual void on_written(log_index at, calls messages, frames_view results) = 0;
   virtual void on_tick(const tick& t) = 0;
+  virtual void on_exit() = 0;
 };
 
 }  // namespace troupe

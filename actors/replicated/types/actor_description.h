@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,7 @@ class agenda;
 class erased_state;
 
 // Makes the message for the receiver of outputs, which is empty if the entry cannot be read.
-using output_decoder = caf::message (*)(uint64_t id, const message_entry& entry);
+using output_decoder = caf::message (*)(uint64_t life, uint64_t id, const message_entry& entry);
 
 struct actor_description {
   std::vector<request_kind> kinds;
@@ -33,17 +34,26 @@ struct actor_description {
   program_types types = {};
   // For each message that has a handler: whether this program can decode a given body.
   std::map<type_hash, bool (*)(std::string_view body)> is_readable = {};
-  bool has_outputs = false;
+  // Describes a type, or with the id `own_message` the state, by another new value. The schema
+  // differs from that in `types` if an initial value is computed.
+  std::map<type_hash, std::string (*)()> describe_again = {};
+  std::set<type_hash> outputs = {}, notices = {};
   size_t outputs_in_flight = 1;
+  bool outputs_have_life = false;
 
   struct call {
     std::string result;  // the schema of the result that the caller expects
-    // Makes the entry for the handler of the response. Returns nullopt if the request or that entry
-    // cannot be read.
+    type_hash response = 0;
+    // These make the entry for the handler of the response. They return nullopt if the request or
+    // that entry cannot be read.
     std::optional<std::string> (*make_response)(uint64_t id, std::string_view request,
                                                 std::string_view result) = nullptr;
+    std::optional<std::string> (*make_failure)(uint64_t id, std::string_view request,
+                                               std::string_view error) = nullptr;
   };
   std::map<type_hash, call> calls = {};
+  // For each type of response: makes the entry of the same response with a lost result.
+  std::map<type_hash, std::optional<std::string> (*)(std::string_view body)> lose_result = {};
 
   // Makes the message for a client, which is empty if the entry cannot be read. The pointer is null
   // if the struct declares no `notices`.

@@ -2,27 +2,42 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/types/codec.h"
+#include "storage/try.h"
 
 namespace troupe::codec {
 namespace {
 
 using kind = schema::kind;
+using purpose = conversion::purpose;
 
 // Goes through two schemas side by side. Its functions return false after a failure.
 class walk {
  public:
-  walk(const schema& written, const schema& wanted) : written_(written), wanted_(wanted) {}
+  walk(const schema& written, const schema& wanted, purpose use)
+      : written_(written), wanted_(wanted), use_(use) {}
 
   const std::string& why() const { return why_; }
 
  protected:
   const schema::type& written(uint32_t index) const { return written_.types[index]; }
   const schema::type& wanted(uint32_t index) const { return wanted_.types[index]; }
+  purpose use() const { return use_; }
+  // Whether the fields that `to` has beyond the written ones are added to the bytes.
+  bool fills_fields(const schema::type& to, int depth) const {
+    return to.what == kind::structure && (depth > 0 || use_ == purpose::logged);
+  }
+  bool checks_protobuf(const schema::type& from, const schema::type& to) const {
+    if (to.message.empty() || use_ == purpose::reply) return false;
+    return use_ == purpose::logged || (!from.message.empty() && from.message != to.message);
+  }
+  bool fail_unless_empty(std::string why) { return why.empty() || fail(std::move(why)); }
   bool fail(std::string why) {
     why_ = std::move(why);
     return false;
@@ -39,15 +54,22 @@ class walk {
 
  private:
   const schema &written_, &wanted_;
+  const purpose use_;
   std::string why_;
 };
 
 // Decides from the types alone whether the wanted one can mean what the written one meant.
 class comparison : public walk {
  public:
-  using walk::walk;
+  // With `needs_all`, the wanted type must have every field, alternative and enumerator.
+  comparison(const schema& from, const schema& to, purpose use, bool needs_all = false)
+      : walk(from, to, use), needs_all_(needs_all) {}
 
   bool keeps_bytes() const { return keeps_bytes_; }
+  // The pairs of a written and a wanted type that were compared, but for the outermost one.
+  const std::set<std::pair<uint32_t, uint32_t>>& pairs() const { return seen_; }
+  // The wanted structs with appended fields, each with the position of the first one.
+  const std::vector<std::pair<uint32_t, size_t>>& appended() const { return appended_; }
 
   bool compare(uint32_t from_index, uint32_t to_index, int depth) {
     constexpr size_t max_pairs = 100'000;
@@ -63,8 +85,14 @@ class comparison : public walk {
     for (size_t i = 0; i < shared; ++i)
       if (!compare(from.parts[i].type, to.parts[i].type, depth + 1)) return fail_in(to, i);
     if (from.parts.size() > shared) keeps_bytes_ = false;
-    if (to.parts.size() > shared && to.what == kind::structure && depth > 0) keeps_bytes_ = false;
-    return compare_names(from, to) && compare_ranks(from, to) && compare_direction(from, to);
+    if (to.parts.size() > shared && fills_fields(to, depth)) keeps_bytes_ = false;
+    if (to.parts.size() > shared && to.what == kind::structure)
+      appended_.emplace_back(to_index, shared);
+    if (!compare_names(from, to) || !compare_ranks(from, to) || !compare_direction(from, to))
+      return false;
+    if (needs_all_ && from.parts.size() > shared)
+      return fail(label_of(from, shared) + " is missing");
+    return compare_enumerators(from, to) && compare_protobuf(from, to);
   }
 
  private:
@@ -116,6 +144,21 @@ class comparison : public walk {
     return true;
   }
 
+  bool compare_enumerators(const schema::type& from, const schema::type& to) {
+    auto missing = why_missing(from.names, to.names);
+    keeps_bytes_ &= missing.empty();
+    return fail_unless_empty(why_renumbered(from.names, to.names)) &&
+           (!needs_all_ || fail_unless_empty(std::move(missing)));
+  }
+
+  bool compare_protobuf(const schema::type& from, const schema::type& to) {
+    keeps_bytes_ &= !checks_protobuf(from, to);
+    return to.message.empty() ||
+           fail_unless_empty(why_different(from.message, to.message, needs_all_));
+  }
+
+  const bool needs_all_;
+  std::vector<std::pair<uint32_t, size_t>> appended_;
   std::set<std::pair<uint32_t, uint32_t>> seen_;
   bool keeps_bytes_ = true;
 };
@@ -123,8 +166,8 @@ class comparison : public walk {
 // Converts one value. The types have passed the comparison.
 class converter : public walk {
  public:
-  converter(const schema& from, const schema& to, std::string_view bytes)
-      : walk(from, to), rest_(bytes) {}
+  converter(const schema& from, const schema& to, purpose use, std::string_view bytes)
+      : walk(from, to, use), rest_(bytes) {}
 
   bool convert_all() { return convert(0, 0, 0) && (rest_.empty() || does_not_fit()); }
   std::string take_result() { return std::move(out_); }
@@ -146,9 +189,12 @@ class converter : public walk {
     if (from.what == kind::variant) return convert_alternative(from, to, *n, depth);
     if (*n > rest_.size()) return does_not_fit();
     if (from.what == kind::container) return convert_elements(from, to, *n, depth);
-    out_.append(rest_.substr(0, *n));
+    const auto text = rest_.substr(0, *n);
+    out_.append(text);
     rest_.remove_prefix(*n);
-    return true;
+    return !checks_protobuf(from, to) ||
+           fail_unless_empty(
+               why_unreadable(text, from.message, to.message, use() == purpose::logged));
   }
 
   bool convert_number(const schema::type& from, const schema::type& to, uint64_t n) {
@@ -156,7 +202,11 @@ class converter : public walk {
     if (from.what == kind::real && from.size < to.size)
       n = std::bit_cast<uint64_t>(double{std::bit_cast<float>(static_cast<uint32_t>(n))});
     append_number(out_, from.what == to.what ? n : 2 * n);
-    return true;
+    // Only the values from 0 on have names.
+    const bool is_signed = from.what == kind::signed_number;
+    if (is_signed && n % 2 != 0) return true;
+    return fail_unless_empty(
+        why_unknown(static_cast<int64_t>(is_signed ? n / 2 : n), from.names, to.names));
   }
 
   bool convert_elements(const schema::type& from, const schema::type& to, uint64_t count,
@@ -176,14 +226,20 @@ class converter : public walk {
 
   bool convert_fields(const schema::type& from, const schema::type& to, int depth) {
     const auto shared = std::min(from.parts.size(), to.parts.size());
-    for (size_t i = 0; i < shared; ++i)
-      if (!convert(from.parts[i].type, to.parts[i].type, depth + 1)) return fail_in(to, i);
-    for (size_t i = shared; i < from.parts.size(); ++i) {
-      if (!rest_.starts_with(from.parts[i].initial))
+    for (size_t i = 0; i < from.parts.size(); ++i) {
+      const auto& field = from.parts[i];
+      // A value that an earlier program has stored lacks the last fields, as for the reader.
+      if (depth == 0 && rest_.empty()) rest_ = field.initial;
+      if (i < shared) {
+        if (!convert(field.type, to.parts[i].type, depth + 1)) return fail_in(to, i);
+      } else if (rest_.starts_with(field.initial)) {
+        rest_.remove_prefix(field.initial.size());
+      } else {
         return fail(absl::StrCat(label_of(from, i), " is used, and the reader does not have it"));
-      rest_.remove_prefix(from.parts[i].initial.size());
+      }
     }
-    for (size_t i = shared; depth > 0 && i < to.parts.size(); ++i) out_ += to.parts[i].initial;
+    for (size_t i = shared; fills_fields(to, depth) && i < to.parts.size(); ++i)
+      out_ += to.parts[i].initial;
     return true;
   }
 
@@ -191,27 +247,71 @@ class converter : public walk {
   std::string out_;
 };
 
+absl::Status type_error(const std::string& name, const std::string& why) {
+  return absl::FailedPreconditionError(name + ": " + why);
+}
+
+absl::StatusOr<schema> parse_schema(std::string_view bytes, const std::string& name) {
+  if (auto parsed = schema::parse(bytes)) return *std::move(parsed);
+  return type_error(name, "its description is invalid");
+}
+
 }  // namespace
 
 absl::StatusOr<conversion> conversion::between(std::string_view written, std::string_view wanted,
-                                               std::string name) {
+                                               std::string name, purpose use) {
   conversion c;
   c.name_ = std::move(name);
-  if (written == wanted) return c;
-  auto from = schema::parse(written), to = schema::parse(wanted);
-  if (!from || !to) return absl::FailedPreconditionError(c.name_ + ": its description is invalid");
-  comparison both(*from, *to);
-  if (!both.compare(0, 0, 0)) return absl::FailedPreconditionError(c.name_ + ": " + both.why());
+  c.use_ = use;
+  if (written == wanted && use != purpose::logged) return c;
+  TROUPE_TRY_LET(c.written_, parse_schema(written, c.name_));
+  TROUPE_TRY_LET(c.wanted_, parse_schema(wanted, c.name_));
+  comparison both(c.written_, c.wanted_, use);
+  if (!both.compare(0, 0, 0)) return type_error(c.name_, both.why());
   c.keeps_bytes_ = both.keeps_bytes();
-  c.written_ = *std::move(from);
-  c.wanted_ = *std::move(to);
   return c;
+}
+
+absl::Status conversion::check_covers(std::string_view written, std::string_view wanted,
+                                      const std::string& name) {
+  if (written == wanted) return absl::OkStatus();
+  TROUPE_TRY_LET(const auto from, parse_schema(written, name));
+  TROUPE_TRY_LET(const auto to, parse_schema(wanted, name));
+  comparison both(from, to, purpose::stored, /*needs_all=*/true);
+  return both.compare(0, 0, 0) ? absl::OkStatus() : type_error(name, both.why());
+}
+
+// Where the two types differ, equal values of a struct or of a widened number have other bytes.
+std::string conversion::other_initial_value(std::string_view written, std::string_view one,
+                                            std::string_view other) {
+  if (one == other) return "";
+  const auto first = schema::parse(one), second = schema::parse(other);
+  if (!first || !second) return "";
+  const auto from = schema::parse(written).value_or(schema{{{}}});
+  comparison growth(from, *first, purpose::stored), both(*first, *second, purpose::stored);
+  if (!growth.compare(0, 0, 0) || !both.compare(0, 0, 0)) return "";
+  const bool has_same_shape = first->shape() == second->shape();
+  const auto differ = [&](const schema::part& a, const schema::part& b) {
+    const auto &x = first->types[a.type], &y = second->types[b.type];
+    const bool has_same_bytes = x.what <= kind::text && x.what == y.what && x.size == y.size;
+    return (has_same_shape || has_same_bytes) && a.initial != b.initial;
+  };
+  std::multimap<uint32_t, uint32_t> counterparts(both.pairs().begin(), both.pairs().end());
+  counterparts.emplace(0, 0);
+  for (const auto& [index, begin] : growth.appended()) {
+    for (auto [it, end] = counterparts.equal_range(index); it != end; ++it) {
+      const auto &a = first->types[index], &b = second->types[it->second];
+      for (auto i = begin; i < std::min(a.parts.size(), b.parts.size()); ++i)
+        if (differ(a.parts[i], b.parts[i])) return label_of(a, i);
+    }
+  }
+  return "";
 }
 
 absl::StatusOr<std::string> conversion::operator()(std::string_view bytes) const {
   if (keeps_bytes_) return std::string(bytes);
-  converter one(written_, wanted_, bytes);
-  if (!one.convert_all()) return absl::FailedPreconditionError(name_ + ": " + one.why());
+  converter one(written_, wanted_, use_, bytes);
+  if (!one.convert_all()) return type_error(name_, one.why());
   return one.take_result();
 }
 

@@ -113,5 +113,52 @@ TEST(conversion_test, an_alternative_may_be_appended_and_is_refused_where_it_is_
             "order: alternative 3 is used, and the reader does not have it");
 }
 
+struct placed {};
+struct shipped {};
+struct cancelled {};
+
+TEST(conversion_test, an_alternative_without_fields_must_keep_its_position) {
+  const std::variant<placed, shipped> value = shipped{};
+  EXPECT_EQ((read_as<std::variant<placed, shipped, cancelled>>(value).value().index()), 1U);
+  EXPECT_TRUE((refusal<std::variant<placed, cancelled, shipped>>(value))
+                  .ends_with("shipped): written at position 2"));
+}
+
+enum class stage { placed, shipped };
+enum class appended_stage : int { placed, shipped, cancelled };
+enum class inserted_stage { placed, cancelled, shipped };
+
+TEST(conversion_test, an_enumerator_must_keep_its_value_and_is_refused_where_it_is_unknown) {
+  EXPECT_EQ(read_as<appended_stage>(stage::shipped).value(), appended_stage::shipped);
+  EXPECT_EQ(refusal<inserted_stage>(stage::shipped),
+            "order: shipped is written as 1, and read as 2");
+  EXPECT_EQ(read_as<stage>(appended_stage::shipped).value(), stage::shipped);
+  EXPECT_EQ(refusal<stage>(appended_stage::cancelled),
+            "order: cancelled is used, and the reader does not have it");
+}
+
+template <class Wanted, class Written>
+std::string why_not_covered() {
+  return std::string(conversion::check_covers(description_of<Written>().schema,
+                                              description_of<Wanted>().schema, "order")
+                         .message());
+}
+
+TEST(conversion_test, a_type_covers_another_only_with_all_its_fields_and_enumerators) {
+  EXPECT_EQ((why_not_covered<order<line_with_price>, order<line<int32_t>>>()), "");
+  EXPECT_EQ((why_not_covered<order<line<int32_t>>, order<line_with_price>>()),
+            "order: field 1 (lines): field 3 (price) is missing");
+  EXPECT_EQ((why_not_covered<stage, appended_stage>()), "order: cancelled is missing");
+}
+
+TEST(conversion_test, a_logged_message_gets_every_field_also_if_it_was_stored_without_its_last) {
+  const auto& wanted = description_of<line_with_price>().schema;
+  const auto how = conversion::between(description_of<line<int32_t>>().schema, wanted, "line",
+                                       conversion::purpose::logged);
+  EXPECT_EQ(how.value()(encode(line<int32_t>{"tea", 2})).value(),
+            encode(line_with_price{"tea", 2, 99}));
+  EXPECT_EQ(how.value()(encode(std::string("tea"))).value(), encode(line_with_price{"tea", 0, 99}));
+}
+
 }  // namespace
 }  // namespace troupe::codec

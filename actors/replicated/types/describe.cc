@@ -58,6 +58,11 @@ uint32_t describer::add_part(uint32_t to, uint32_t type, std::string name) {
   return to;
 }
 
+uint32_t describer::name_values(uint32_t of, enumerators names) {
+  schema_.types[of].names = std::move(names);
+  return of;
+}
+
 describer::open_struct describer::begin_struct(const void* address, size_t size) {
   return std::exchange(open_, {add_type(kind::structure), address, size});
 }

@@ -70,6 +70,7 @@ class describer : public object_style<describer, false> {
   description result() const;
   uint32_t add_type(kind what, uint64_t size = 0, std::string detail = {});
   uint32_t add_part(uint32_t to, uint32_t type, std::string name = {});
+  uint32_t name_values(uint32_t of, enumerators names);
   open_struct begin_struct(const void* address, size_t size);
   void add_to_struct(uint32_t type, std::string_view name, std::string initial, const void* at);
   uint32_t end_struct(open_struct outer);
@@ -98,7 +99,7 @@ class describer : public object_style<describer, false> {
   template <class T>
   uint32_t add(const T& x) {
     if constexpr (std::is_enum_v<T>)
-      return add(std::underlying_type_t<T>());
+      return name_values(add(std::underlying_type_t<T>()), enumerators_of<T>());
     else if constexpr (std::same_as<T, bool>)
       return add_type(kind::boolean, 1);
     else if constexpr (number<T>)
@@ -110,9 +111,17 @@ class describer : public object_style<describer, false> {
     else if constexpr (std::same_as<T, std::string>)
       return add_type(kind::text);
     else if constexpr (protobuf<T>)
-      return add_type(kind::text, 0, std::string(x.GetTypeName()));
+      return add_protobuf(x);
     else
       return add_compound(x);
+  }
+
+  template <class T>
+  uint32_t add_protobuf(const T& x) {
+    const auto index = add_type(kind::text, 0, std::string(x.GetTypeName()));
+    if constexpr (reflected_protobuf<T>)
+      schema_.types[index].message = protobuf_schema::of(*x.GetDescriptor());
+    return index;
   }
 
   template <class T>
@@ -157,7 +166,9 @@ class describer : public object_style<describer, false> {
   uint32_t add_alternatives(std::type_identity<std::variant<Ts...>> /*of*/) {
     const auto index = add_type(kind::variant);
     const auto name = []<class T>(std::type_identity<T>) {
-      return inspectable<T, describer> ? name_of_type(typeid(T)) : "";
+      constexpr bool is_tag = std::is_empty_v<T> && !std::same_as<T, std::monostate>;
+      return inspectable<T, describer> || is_tag || std::is_enum_v<T> ? name_of_type(typeid(T))
+                                                                      : "";
     };
     (add_part(index, add_new<Ts>(), name(std::type_identity<Ts>())), ...);
     return index;
@@ -182,6 +193,14 @@ template <class T>
 const description& description_of() {
   static const auto made = describer::of<T>();
   return made;
+}
+
+// The schema by another new value than that of description_of. It is made once too, so that a
+// program which has passed its check at the start is not refused later.
+template <class T>
+std::string describe_anew() {
+  static const auto schema = describer::of<T>().schema;
+  return schema;
 }
 
 // Decodes bytes that an earlier version of `T` may have written. Fields that were appended since

@@ -16,8 +16,11 @@ namespace troupe {
 // Identifies a type of message in the log: a hash of its name.
 using type_hash = uint32_t;
 // The ids of the commands and queries that are for the library, and not for a handler.
-inline constexpr type_hash own_message = 0, approved_own_message = 2;
-constexpr bool is_own(type_hash id) { return id == own_message || id == approved_own_message; }
+// A release skips an unknown entry with the first id. The others are for entries that it must not
+// skip: a release before the one in the name exits at them.
+enum class own_entry_id : type_hash { any = 0, since_0_4 = 2, since_0_5 = 3 };
+inline constexpr type_hash own_message = 0;
+constexpr bool is_own(type_hash id) { return id == 0 || id == 2 || id == 3; }
 
 type_hash id_of_name(std::string_view name);
 
@@ -55,6 +58,9 @@ struct message_entry {
 };
 // Returns nullopt for bytes that no replicated actor wrote.
 std::optional<message_entry> parse_entry(std::string_view bytes);
+inline type_hash type_of_entry(std::string_view bytes) {
+  return parse_entry(bytes).value_or(message_entry{}).id;
+}
 // Replaces the content of `out` with the head of an entry, to which the caller appends the body.
 void begin_entry(type_hash id, machine_version since, std::string& out);
 

@@ -11,12 +11,11 @@ std::optional<own_entry> own_entry_in(const message_entry& entry) {
   const own_request request{
       static_cast<own_request::kind>(what && id && *what < unknown ? *what : unknown),
       id.value_or(0)};
-  return own_entry{request, rest, entry.id == approved_own_message};
+  return own_entry{request, rest, static_cast<own_entry_id>(entry.id)};
 }
 
 std::string bytes_of(const own_entry& entry) {
-  return entry_of(entry.request, entry.is_approved ? approved_own_message : own_message)
-      .append(entry.payload);
+  return entry_of(entry.request, static_cast<type_hash>(entry.id)).append(entry.payload);
 }
 
 frames only(const own_entry& entry) {

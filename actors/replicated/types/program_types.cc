@@ -3,23 +3,39 @@
 #include <algorithm>
 #include <ranges>
 
-#include "absl/strings/escaping.h"
 #include "storage/try.h"
 
 namespace troupe {
 namespace {
 
-// Names may come from other nodes, and go into logs.
-std::string printable(const std::string& name) { return absl::CHexEscape(name.substr(0, 200)); }
+constexpr char retired_part[] = "retired";
 
 }  // namespace
 
 std::optional<program_types> program_types::parse(std::string_view bytes) {
   auto parsed = codec::decode<program_types>(bytes);
-  return parsed && !parsed->state_name.empty() ? parsed : std::nullopt;
+  if (!parsed || parsed->state_name.empty()) return std::nullopt;
+  auto more = parsed->take_appendix();
+  parsed->is_before_0_5 = !more;
+  using ids = std::set<type_hash>;
+  if (more) parsed->retired = codec::decode<ids>((*more)[retired_part]).value_or(ids());
+  return parsed;
 }
 
-std::string program_types::bytes() const { return codec::encode(*this); }
+std::string program_types::bytes() const {
+  return codec::encode(with({{retired_part, codec::encode(retired)}}));
+}
+
+program_types program_types::with(const format_appendix& more) const {
+  auto carrier = *this;
+  carrier.messages[own_message] = {"", codec::encode(more), ""};
+  return carrier;
+}
+
+std::optional<format_appendix> program_types::take_appendix() {
+  const auto carrier = messages.extract(own_message);
+  return carrier ? codec::decode<format_appendix>(carrier.mapped().schema) : std::nullopt;
+}
 
 const message_type* program_types::find(type_hash id) const {
   const auto found = messages.find(id);
@@ -44,7 +60,7 @@ bool program_types::is_other_than(const program_types& other) const {
 absl::Status program_types::can_read(const program_types& writer) const {
   if (is_other_than(writer))
     return absl::FailedPreconditionError(
-        "it is of another program: " + printable(writer.state_name) +
+        "it is of another program: " + codec::printable_name(writer.state_name) +
         " has no message in common with " + state_name);
   if (!state.empty() && !writer.state.empty())
     TROUPE_TRY(codec::conversion::between(writer.state, state, state_name).status());
@@ -54,13 +70,35 @@ absl::Status program_types::can_read(const program_types& writer) const {
   return absl::OkStatus();
 }
 
+absl::Status program_types::check_covers(type_hash id, const message_type& other) const {
+  const auto name = codec::printable_name(other.name);
+  const bool is_handled = !other.result.empty();
+  const auto* own = is_handled ? find_handled(id) : find(id);
+  if (own == nullptr)
+    return absl::FailedPreconditionError(
+        name + (is_handled ? ": it has no such handler" : ": it has no such type"));
+  TROUPE_TRY(codec::conversion::check_covers(other.schema, own->schema, name));
+  // Nobody reads the result of a handler that returns nothing.
+  if (!is_handled || other.result == codec::description_of<std::monostate>().schema)
+    return absl::OkStatus();
+  return codec::conversion::check_covers(other.result, own->result, "the result of " + name);
+}
+
+absl::Status program_types::check_covers_state(const std::string& other) const {
+  if (state.empty() || other.empty()) return absl::OkStatus();
+  return codec::conversion::check_covers(other, state, codec::printable_name(state_name));
+}
+
 translator::translator(std::string_view written, const program_types& into, part which) {
   for (const auto& [id, type] : codec::decode<used_types>(written).value_or(used_types())) {
     const auto* own = into.find(id);
     if (own == nullptr) continue;
-    const auto name = (which == part::result ? "the result of " : "") + printable(own->name);
-    auto how = codec::conversion::between(type.schema,
-                                          which == part::result ? own->result : own->schema, name);
+    const auto name =
+        (which == part::result ? "the result of " : "") + codec::printable_name(own->name);
+    using purpose = codec::conversion::purpose;
+    auto how =
+        codec::conversion::between(type.schema, which == part::result ? own->result : own->schema,
+                                   name, which == part::message ? purpose::stored : purpose::reply);
     if (!how.ok() || !how->keeps_bytes()) conversions_.emplace(id, std::move(how));
   }
 }

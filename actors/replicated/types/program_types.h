@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,10 @@ struct message_type {
   friend auto inspect(auto& f, message_type& t) { return f(t.name, t.schema, t.result); }
 };
 
+// Named parts that were added to a format after release 0.4.0, which must still read that format.
+// A reader ignores the names that it does not know.
+using format_appendix = std::map<std::string, std::string>;
+
 struct program_types {
   static std::optional<program_types> parse(std::string_view bytes);
   std::string bytes() const;
@@ -35,10 +40,20 @@ struct program_types {
   // Checks that this program can read the state and the messages of `writer`. Fails for a different
   // program, or for the first type that both have and that cannot be converted.
   absl::Status can_read(const program_types& writer) const;
+  // Checks that this program can read every value of a type, in the same role, and its results.
+  absl::Status check_covers(type_hash id, const message_type& other) const;
+  absl::Status check_covers_state(const std::string& other) const;
+
+  // An appendix travels as a type with the id `own_message`, which no release looks for.
+  program_types with(const format_appendix& more) const;
+  std::optional<format_appendix> take_appendix();
 
   std::map<type_hash, message_type> messages;
   std::string state_name;
   std::string state;  // the struct's schema; empty if the struct has no `inspect`
+  // bytes() has these two in its appendix.
+  std::set<type_hash> retired;
+  bool is_before_0_5 = false;
 
   friend auto inspect(auto& f, program_types& p) { return f(p.messages, p.state_name, p.state); }
 };
@@ -55,7 +70,7 @@ using used_types = std::map<type_hash, used_type>;
 // Converts messages, or their results, of the types that an envelope names into a program's own.
 class translator {
  public:
-  enum class part { message, result };
+  enum class part { message, result, notice };
 
   translator() = default;
   // `written` is an encoded used_types. Types that it does not name count as equal to those of

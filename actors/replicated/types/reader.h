@@ -66,6 +66,7 @@ class reader : public object_style<reader, true> {
 
  private:
   bool ok() const { return failure_ == nullptr; }
+  bool reads_whole_state() const { return max_depth_ > 2 * max_message_depth; }
   uint64_t fail(const char* why) {
     if (ok()) failure_ = why;
     rest_ = {};
@@ -113,7 +114,8 @@ class reader : public object_style<reader, true> {
       x = get_bytes();
     } else if constexpr (protobuf<T>) {
       const auto bytes = get_bytes();
-      if (!x.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+      if (!x.ParsePartialFromArray(bytes.data(), static_cast<int>(bytes.size())) ||
+          (!reads_whole_state() && !x.IsInitialized()))
         fail("Protobuf does not parse the message");
     } else {
       if (++depth_ > max_depth_) fail("the value is nested too deeply");

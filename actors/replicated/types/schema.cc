@@ -1,6 +1,7 @@
 #include "actors/replicated/types/schema.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
@@ -18,40 +19,62 @@ bool is_well_formed(const schema::type& t, size_t type_count) {
   return t.what < kind::array || (t.what <= kind::container && t.parts.size() == 1);
 }
 
+// The counterpart of schema::bytes for a number or text.
+bool unpack(schema::type& t) {
+  if (t.what > schema::kind::text || t.parts.empty()) return true;
+  const auto packed = std::exchange(t.parts, {}).front().initial;
+  if (t.what != schema::kind::text) return reader(packed).get_all(t.names);
+  return reader(packed).get_all(t.message) && t.message.is_well_formed();
+}
+
 }  // namespace
 
 std::optional<schema> schema::parse(std::string_view bytes) {
   schema s;
   if (!reader(bytes).get_all(s.types) || s.types.empty()) return std::nullopt;
-  const auto is_fine = [&](const type& t) { return is_well_formed(t, s.types.size()); };
+  const auto is_fine = [&](type& t) { return is_well_formed(t, s.types.size()) && unpack(t); };
   return std::ranges::all_of(s.types, is_fine) ? std::optional(std::move(s)) : std::nullopt;
 }
 
-std::string schema::bytes() const { return encode(types); }
+std::string schema::bytes() const {
+  auto packed = types;
+  for (uint32_t i = 0; i < packed.size(); ++i) {
+    auto& t = packed[i];
+    if (!t.names.empty()) t.parts = {{.type = i, .initial = encode(t.names)}};
+    if (!t.message.empty()) t.parts = {{.type = i, .initial = encode(t.message)}};
+  }
+  return encode(packed);
+}
 
 uint64_t schema::shape() const {
   auto bare = *this;
-  for (auto& t : bare.types)
+  for (auto& t : bare.types) {
+    t.names.clear();
     for (auto& p : t.parts) p = {p.type};
+  }
   return hash_of(bare.bytes());
 }
 
-bool schema::has_protobuf() const {
-  return std::ranges::any_of(
-      types, [](const type& t) { return t.what == kind::text && !t.detail.empty(); });
+bool schema::has_opaque_protobuf() const {
+  return std::ranges::any_of(types, [](const type& t) {
+    return t.what == kind::text && !t.detail.empty() && t.message.empty();
+  });
 }
 
-// Names come from other nodes and from clients, and go into logs.
+std::string printable_name(const std::string& name) {
+  return absl::CHexEscape(name.substr(0, 200));
+}
+
 std::string label_of(const schema::type& of, size_t part) {
   auto label = absl::StrCat(of.what == schema::kind::variant ? "alternative " : "field ", part + 1);
   if (part < of.parts.size() && !of.parts[part].name.empty())
-    absl::StrAppend(&label, " (", absl::CHexEscape(of.parts[part].name.substr(0, 100)), ")");
+    absl::StrAppend(&label, " (", printable_name(of.parts[part].name), ")");
   return label;
 }
 
 std::string text_of(const schema::type& t) {
   using kind = schema::kind;
-  if (!t.detail.empty()) return "a " + absl::CHexEscape(t.detail.substr(0, 100));
+  if (!t.detail.empty()) return "a " + printable_name(t.detail);
   switch (t.what) {
     case kind::boolean:
       return "bool";

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "protobuf_schema.h"
+
 namespace troupe::codec {
 
 struct schema {
@@ -38,6 +40,10 @@ struct schema {
     // message, "map" or "set".
     std::string detail = {};
     std::vector<part> parts = {};
+    // Of an enum, and of a Protobuf message. schema::bytes puts these into the `initial` of a
+    // single part, which release 0.4.0 ignores in a number or text.
+    enumerators names = {};
+    protobuf_schema message = {};
 
     friend auto inspect(auto& f, type& t) { return f(t.what, t.size, t.detail, t.parts); }
   };
@@ -50,11 +56,14 @@ struct schema {
   // A hash of the schema without names, ranks and initial values. Equal values of types with the
   // same shape have equal digests.
   uint64_t shape() const;
-  bool has_protobuf() const;
+  // Whether it has a Protobuf message without a description, which gets no digest.
+  bool has_opaque_protobuf() const;
 
   std::vector<type> types;  // the first is the described one
 };
 
+// Names come from other nodes and from clients, and go into logs.
+std::string printable_name(const std::string& name);
 // Names a part for an error text: "field 2 (cents)", or "alternative 2".
 std::string label_of(const schema::type& of, size_t part);
 // Names a type for an error text: "int32", "a struct", …

@@ -26,6 +26,11 @@ concept protobuf = requires(T& m, const void* bytes) {
   m.ParseFromArray(bytes, 0);
   m.GetTypeName();
 };
+// It is not of Protobuf's lite runtime.
+template <class T>
+concept reflected_protobuf = protobuf<T> && requires(const T& m) {
+  m.GetDescriptor();
+};
 template <class T>
 concept tuple_like = requires {
   std::tuple_size<T>::value;

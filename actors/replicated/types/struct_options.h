@@ -72,6 +72,21 @@ constexpr auto responses_of() {
     return types<>();
 }
 
+// The types that the cluster is to stop taking, so that a later program can drop them.
+template <class T>
+constexpr auto retired_of() {
+  if constexpr (requires { requires is_type_list<typename T::retired>; })
+    return typename T::retired();
+  else
+    return types<>();
+}
+
+// The receiver gets `(life, id, output)` in place of `(id, output)`.
+template <class T>
+concept has_life_in_outputs = requires {
+  requires T::outputs_have_life;
+};
+
 // Only a struct that declares `notices` is told who has sent a request.
 template <class T>
 concept has_clients = requires {

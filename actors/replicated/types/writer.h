@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "object_style.h"
+#include "protobuf_schema.h"
 #include "reader.h"
 #include "storable.h"
 
@@ -78,13 +79,24 @@ class writer : public object_style<writer, false> {
       append_number(out_, x.size());
       out_.append(x);
     } else if constexpr (protobuf<T>) {
-      if (digests_) throw std::runtime_error("equal Protobuf messages may have different bytes");
-      put(x.SerializeAsString());
+      put_protobuf(x);
     } else {
       // A value that is nested deeper could overflow the stack, and no reader accepts it.
       if (++depth_ <= max_state_depth) put_compound(x);
       --depth_;
     }
+  }
+
+  template <class T>
+  void put_protobuf(const T& x) {
+    // A message may lack required fields, as in a new state. The reader decides whether that is
+    // valid.
+    const auto bytes = x.SerializePartialAsString();
+    if (!digests_) return put(bytes);
+    if constexpr (reflected_protobuf<T>)
+      put(hash_of_protobuf(*x.GetDescriptor(), bytes));
+    else
+      throw std::runtime_error("equal Protobuf messages may have different bytes");
   }
 
   template <class T>

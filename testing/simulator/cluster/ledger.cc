@@ -53,6 +53,10 @@ class guest_format final : public command_format {
   std::string why_unreadable(std::string_view other) const override {
     return inner_->why_unreadable(other);
   }
+  std::string decision_query() const override { return inner_->decision_query(); }
+  member_review review_members(const readers& members) const override {
+    return inner_->review_members(members);
+  }
   filter filter_for(const readers& members) const override {
     return [inner = inner_->filter_for(members)](frames_view commands) -> std::optional<frames> {
       frames hidden, merged;

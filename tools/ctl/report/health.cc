@@ -33,7 +33,7 @@ std::string problem_of(const survey& s, node_id id) {
   if (s.confirmed && own.applied < *s.confirmed)
     return absl::StrCat("is behind: it has applied up to entry ", own.applied.value, " of ",
                         s.confirmed->value);
-  return own.machine.problem.empty() ? "" : "reports: " + own.machine.problem;
+  return "";
 }
 
 // Empty when the cluster serves reads and writes.
@@ -82,10 +82,13 @@ health assess(const survey& s) {
   const auto& members = s.view.members;
   for (const auto& [id, member] : members.nodes())
     if (auto problem = problem_of(s, id); !problem.empty()) h.problems[id] = std::move(problem);
+  const auto up_to_date = members.nodes().size() - h.problems.size();
+  for (const auto& [id, own] : s.answers)
+    if (members.contains(id) && !own.machine.problem.empty())
+      h.problems.emplace(id, "reports: " + own.machine.problem);
   if (!h.summary.empty()) return h;
   h.is = h.problems.empty() && !members.joint() ? health::level::healthy : health::level::degraded;
-  h.summary = absl::StrCat("node ", s.view.leader.value, " leads, ",
-                           members.nodes().size() - h.problems.size(), " of ",
+  h.summary = absl::StrCat("node ", s.view.leader.value, " leads, ", up_to_date, " of ",
                            members.nodes().size(), " members are up to date",
                            members.joint() ? ", a membership change is unfinished" : "");
   return h;

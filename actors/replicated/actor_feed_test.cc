@@ -1,0 +1,104 @@
+#include "actors/replicated/actor_feed.h"
+
+#include "actors/replicated/cluster_fixture.h"
+#include "actors/replicated/typed_front.h"
+
+namespace feeding {
+
+struct item {
+  int64_t id = 0;
+
+  friend auto inspect(auto& f, item& m) { return TROUPE_FIELDS(f, m.id); }
+};
+struct coloured_item {
+  int64_t id = 0, colour = 0;
+
+  friend auto inspect(auto& f, coloured_item& m) { return TROUPE_FIELDS(f, m.id, m.colour); }
+};
+template <class Item>
+struct order {
+  static constexpr std::string_view log_name = "order";
+  Item what;
+  int64_t count = 0;
+
+  friend auto inspect(auto& f, order& m) { return TROUPE_FIELDS(f, m.what, m.count); }
+};
+struct too_new {
+  static constexpr int since_version = 1;
+};
+struct due {};
+
+// An order of 3 leads to a timer, that to a call with an order of 2, and that to a response.
+template <class Item>
+struct shop {
+  static constexpr std::string_view log_name = "shop";
+  using messages = troupe::types<order<Item>, too_new>;
+  using timers = troupe::types<due>;
+  using responses = troupe::types<troupe::response<order<Item>, int64_t>>;
+
+  static int64_t on(const order<Item>& m, troupe::effects<shop>& fx) {
+    if (m.count == 3) fx.after(std::chrono::milliseconds(10), due{});
+    return m.count;
+  }
+  static void on(const due& /*m*/, troupe::effects<shop>& fx) {
+    fx.call("self", order<Item>{{7}, 2});
+  }
+  void on(const troupe::response<order<Item>, int64_t>& /*r*/) {}
+  int64_t on(const too_new& /*m*/) { return 0; }
+};
+
+}  // namespace feeding
+
+TROUPE_MESSAGE_TYPES(290, feeding::order<feeding::item>, feeding::order<feeding::coloured_item>,
+                     feeding::too_new);
+
+namespace troupe {
+namespace {
+
+class actor_feed_test : public actor_cluster_test {
+ protected:
+  using newer_order = feeding::order<feeding::coloured_item>;
+
+  static std::string text_of(const std::string& command) {
+    if (const auto m = message_in<newer_order>(command)) return "order " + std::to_string(m->count);
+    if (message_in<feeding::due>(command)) return "timer";
+    return message_in<response<newer_order, int64_t>>(command) ? "response" : "other";
+  }
+  // One entry at a time, so that most slices begin behind their envelope.
+  std::vector<std::string> feed_of(const raft& node) {
+    std::vector<std::string> all;
+    for (log_index at(1); at <= node.metrics().applied; at = at.next())
+      for (const auto& c : got(node.subscribe(at).next()).commands)
+        if (c.id.index == at) all.push_back(text_of(c.command));
+    return all;
+  }
+};
+
+TEST_F(actor_feed_test, a_feed_has_each_message_that_a_handler_took_as_that_handler_read_it) {
+  cluster c;
+  const auto older = add_node<feeding::shop<feeding::item>>(c);
+  add_nodes<feeding::shop<feeding::coloured_item>>(c);
+  for (const auto& node : c.nodes)
+    ASSERT_EQ(add_call_target(node, "self", older), absl::OkStatus());
+  EXPECT_TRUE(ask(older, feeding::too_new{}).starts_with("raft: requires version 1"));
+  EXPECT_EQ(ask(older, feeding::order<feeding::item>{{7}, 3}), "3");
+  pass(std::chrono::seconds(1));
+  EXPECT_EQ(feed_of(c.nodes[2]),
+            (std::vector<std::string>{"order 3", "timer", "order 2", "response"}));
+}
+
+TEST(feed_notes_test, entries_whose_notes_are_dropped_count_as_purged) {
+  feed_notes notes;
+  notes.add_unlogged(log_index(5), std::string(feed_notes::max_bytes, 'x'));
+  notes.add_exception(log_index(7));
+  notes.add_unlogged(log_index(9), "timer");
+  EXPECT_EQ(notes.known_from(), log_index(6));
+  auto loaded = codec::decode<feed_notes>(codec::encode(notes)).value();
+  loaded.adopt({});
+  loaded.forget(log_index(8));
+  EXPECT_EQ(loaded.known_from(), log_index(8));
+  EXPECT_EQ(loaded.find(log_index(9))->unlogged, std::vector<std::string>{"timer"});
+}
+
+}  // namespace
+}  // namespace troupe

@@ -1,0 +1,64 @@
+// Makes the entries that tell a calling actor's handler how a call has ended.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "types/actor_description.h"
+#include "types/struct_options.h"
+
+namespace troupe {
+
+// Its functions are those of actor_description::call and actor_description::lose_result.
+template <class Request, class Result>
+class response_maker {
+ public:
+  static actor_description::call describe() {
+    return {codec::description_of<Result>().schema, id_of<made>(), make_response, make_failure};
+  }
+
+  static std::optional<std::string> lose_result(std::string_view body) {
+    auto r = codec::decode_stored<made>(body);
+    if (!r) return std::nullopt;
+    r->result.reset();
+    set_error(*r, make_error(raft_errc::outcome_unknown));
+    return entry_for(*r);
+  }
+
+ private:
+  using made = response<Request, Result>;
+
+  static std::optional<std::string> make_response(uint64_t id, std::string_view request,
+                                                  std::string_view result) {
+    auto sent = codec::decode_stored<Request>(request);
+    if (!sent) return std::nullopt;
+    made r{id, *std::move(sent)};
+    if (result.starts_with(value_follows))
+      r.result = codec::decode_stored<Result>(result.substr(1));
+    if (!r.result) set_error(r, error_in(result));
+    // A later program could read the fields that only the target has, so the log must not get them.
+    if constexpr (codec::reflected_protobuf<Result>)
+      if (r.result) r.result->DiscardUnknownFields();
+    return entry_for(r);
+  }
+
+  static std::optional<std::string> make_failure(uint64_t id, std::string_view request,
+                                                 std::string_view error) {
+    auto sent = codec::decode_stored<Request>(request);
+    return sent ? entry_for({id, *std::move(sent), {}, std::string(error)}) : std::nullopt;
+  }
+
+  static void set_error(made& r, const caf::error& why) {
+    r.error = to_text(why);
+    r.is_result_lost = why == raft_errc::outcome_unknown;
+  }
+
+  static std::optional<std::string> entry_for(const made& r) {
+    auto entry = entry_of(r);
+    return is_readable<made>(entry) ? std::optional(std::move(entry)) : std::nullopt;
+  }
+};
+
+}  // namespace troupe

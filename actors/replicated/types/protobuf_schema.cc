@@ -1,0 +1,272 @@
+#include "actors/replicated/types/protobuf_schema.h"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include <google/protobuf/descriptor.h>
+#include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/unknown_field_set.h>
+
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/types/codec.h"
+#include "actors/replicated/types/schema.h"
+
+namespace troupe::codec {
+namespace {
+
+namespace pb = google::protobuf;
+using declared = pb::FieldDescriptorProto;
+using wire_field = pb::UnknownField;
+
+constexpr int max_protobuf_depth = 100;  // as Protobuf's own parser
+
+bool is_nested(const protobuf_field& f) {
+  return f.type == declared::TYPE_MESSAGE || f.type == declared::TYPE_GROUP;
+}
+
+std::string label_of_field(int32_t number, const protobuf_field* f) {
+  return absl::StrCat("field ", number, f != nullptr ? " (" + printable_name(f->name) + ")" : "");
+}
+
+const protobuf_field* find_field(const protobuf_message* in, int32_t number) {
+  if (in == nullptr) return nullptr;
+  const auto found = in->find(number);
+  return found != in->end() ? &found->second : nullptr;
+}
+
+std::string_view payload_of(const wire_field& f) {
+  return {f.length_delimited().data(), f.length_delimited().size()};
+}
+
+// The fields of a message, which are parsed without its type. There are none if that fails.
+class wire_message {
+ public:
+  explicit wire_message(std::string_view bytes) {
+    if (!parsed_.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) parsed_.Clear();
+  }
+  explicit wire_message(const wire_field& nested)
+      : wire_message(nested.type() == wire_field::TYPE_LENGTH_DELIMITED ? payload_of(nested) : "") {
+    if (nested.type() == wire_field::TYPE_GROUP) parsed_.MergeFrom(nested.group());
+  }
+
+  int size() const { return parsed_.field_count(); }
+  const wire_field& operator[](int i) const { return parsed_.field(i); }
+
+ private:
+  pb::UnknownFieldSet parsed_;
+};
+
+class protobuf_describer {
+ public:
+  uint32_t add(const pb::Descriptor& type) {
+    const auto [known, is_new] = indexes_.emplace(&type, schema_.messages.size());
+    const auto index = known->second;
+    if (!is_new) return index;
+    schema_.messages.emplace_back();
+    std::vector<const pb::FieldDescriptor*> fields;
+    if (type.extension_range_count() > 0) type.file()->pool()->FindAllExtensions(&type, &fields);
+    for (int i = 0; i < type.field_count(); ++i) fields.push_back(type.field(i));
+    std::ranges::sort(fields, {}, [](const auto* f) { return f->number(); });
+    for (const auto* f : fields) {
+      auto described = describe(*f);
+      schema_.messages[index][f->number()] = std::move(described);
+    }
+    return index;
+  }
+  protobuf_schema take() { return std::move(schema_); }
+
+ private:
+  protobuf_field describe(const pb::FieldDescriptor& f) {
+    declared d;
+    f.CopyTo(&d);
+    protobuf_field made{d.name(), static_cast<uint8_t>(d.type()), static_cast<uint8_t>(d.label()),
+                        d.default_value()};
+    if (f.message_type() != nullptr) made.refers_to = add(*f.message_type());
+    if (f.is_extension()) made.name = std::string(f.full_name());
+    if (f.enum_type() == nullptr) return made;
+    made.refers_to = add(*f.enum_type());
+    // Without a declared default, proto2 takes the first enumerator.
+    if (!f.is_repeated()) made.initial = std::to_string(f.default_value_enum()->number());
+    return made;
+  }
+  uint32_t add(const pb::EnumDescriptor& type) {
+    const auto [known, is_new] = indexes_.emplace(&type, schema_.enums.size());
+    if (!is_new) return known->second;
+    auto& names = schema_.enums.emplace_back();
+    for (int i = 0; i < type.value_count(); ++i)
+      names.emplace(type.value(i)->number(), std::string(type.value(i)->name()));
+    return known->second;
+  }
+
+  protobuf_schema schema_;
+  std::map<const void*, uint32_t> indexes_;  // by descriptor
+};
+
+class protobuf_comparison {
+ public:
+  protobuf_comparison(const protobuf_schema& written, const protobuf_schema& wanted, bool needs_all)
+      : written_(written), wanted_(wanted), needs_all_(needs_all) {}
+
+  std::string compare(uint32_t from_index, uint32_t to_index, int depth) {
+    constexpr size_t max_pairs = 100'000;
+    if (seen_.size() > max_pairs) return "the type is too large";
+    if (depth > max_protobuf_depth || !seen_.emplace(from_index, to_index).second) return "";
+    const auto &from = written_.messages[from_index], &to = wanted_.messages[to_index];
+    std::map<std::string_view, int32_t> numbers;
+    for (const auto& [number, f] : from) numbers[f.name] = number;
+    for (const auto& [number, f] : to) {
+      const auto* before = find_field(&from, number);
+      std::string why;
+      if (numbers.contains(f.name) && numbers.at(f.name) != number)
+        why = absl::StrCat("written with the number ", numbers.at(f.name));
+      else if (before != nullptr)
+        why = compare(*before, f, depth);
+      else if (f.label == declared::LABEL_REQUIRED)
+        why = "it is required, and not written";
+      if (!why.empty()) return absl::StrCat(label_of_field(number, &f), ": ", why);
+    }
+    for (const auto& [number, f] : from)
+      if (needs_all_ && !to.contains(number)) return label_of_field(number, &f) + " is missing";
+    return "";
+  }
+
+ private:
+  static bool is_wider(uint8_t from, uint8_t to) {
+    if (from == declared::TYPE_UINT32 && to == declared::TYPE_UINT64) return true;
+    if (from == declared::TYPE_SINT32) return to == declared::TYPE_SINT64;
+    return to == declared::TYPE_INT64 &&
+           (from == declared::TYPE_INT32 || from == declared::TYPE_UINT32);
+  }
+  static std::string text_of_type(const protobuf_field& f) {
+    const auto* label = f.label == declared::LABEL_REPEATED   ? "repeated "
+                        : f.label == declared::LABEL_REQUIRED ? "required "
+                                                              : "";
+    return absl::StrCat(
+        label, pb::FieldDescriptor::TypeName(static_cast<pb::FieldDescriptor::Type>(f.type)));
+  }
+
+  std::string compare(const protobuf_field& from, const protobuf_field& to, int depth) {
+    if (from.label != to.label || (from.type != to.type && !is_wider(from.type, to.type)))
+      return absl::StrCat("written as ", text_of_type(from), ", read as ", text_of_type(to));
+    if (from.initial != to.initial) return "its default has changed";
+    if (is_nested(from)) return compare(from.refers_to, to.refers_to, depth + 1);
+    if (from.type != declared::TYPE_ENUM) return "";
+    const auto &before = written_.enums[from.refers_to], &now = wanted_.enums[to.refers_to];
+    const auto why = why_renumbered(before, now);
+    return why.empty() && needs_all_ ? why_missing(before, now) : why;
+  }
+
+  const protobuf_schema &written_, &wanted_;
+  const bool needs_all_;
+  std::set<std::pair<uint32_t, uint32_t>> seen_;
+};
+
+// Checks one value. The types have passed the comparison.
+struct protobuf_check {
+  // `from` is null if the writer has not described this message.
+  std::string check(const wire_message& value, const protobuf_message* from,
+                    const protobuf_message& to, int depth) const {
+    if (depth > max_protobuf_depth) return "the value is nested too deeply";
+    for (int i = 0; i < value.size(); ++i) {
+      const auto number = value[i].number();
+      const auto *before = find_field(from, number), *now = find_field(&to, number);
+      if (now == nullptr && (before != nullptr || is_strict))
+        return label_of_field(number, before) + " is used, and the reader does not have it";
+      if (now == nullptr) continue;
+      std::string why;
+      if (is_nested(*now))
+        why = check(wire_message(value[i]),
+                    before != nullptr && is_nested(*before) ? &written.messages[before->refers_to]
+                                                            : nullptr,
+                    wanted.messages[now->refers_to], depth + 1);
+      else if (before != nullptr && before->type == declared::TYPE_ENUM &&
+               now->type == before->type)
+        why = check(value[i], written.enums[before->refers_to], wanted.enums[now->refers_to]);
+      if (!why.empty()) return absl::StrCat(label_of_field(number, now), ": ", why);
+    }
+    return "";
+  }
+
+  static std::string check(const wire_field& value, const enumerators& from,
+                           const enumerators& to) {
+    if (value.type() == wire_field::TYPE_VARINT)
+      return why_unknown(static_cast<int64_t>(value.varint()), from, to);
+    if (value.type() != wire_field::TYPE_LENGTH_DELIMITED) return "";
+    auto packed = payload_of(value);
+    while (const auto n = take_number(packed))
+      if (auto why = why_unknown(static_cast<int64_t>(*n), from, to); !why.empty()) return why;
+    return "";
+  }
+
+  const protobuf_schema &written, &wanted;
+  bool is_strict;
+};
+
+const pb::FieldDescriptor* field_in(const pb::Descriptor& type, int number) {
+  const auto* declared_field = type.FindFieldByNumber(number);
+  return declared_field != nullptr ? declared_field
+                                   : type.file()->pool()->FindExtensionByNumber(&type, number);
+}
+
+uint64_t hash_of_message(const pb::Descriptor* type, const wire_message& value);
+
+uint64_t hash_of_field(const pb::Descriptor* nested, const wire_field& f) {
+  if (nested != nullptr || f.type() == wire_field::TYPE_GROUP)
+    return hash_of_message(nested, wire_message(f));
+  if (f.type() == wire_field::TYPE_VARINT) return f.varint();
+  if (f.type() == wire_field::TYPE_FIXED32) return f.fixed32();
+  if (f.type() == wire_field::TYPE_FIXED64) return f.fixed64();
+  return hash_of(payload_of(f));
+}
+
+// The elements of a repeated field count with their positions, and those of a map without.
+uint64_t hash_of_message(const pb::Descriptor* type, const wire_message& value) {
+  std::map<int, uint64_t> counts;
+  uint64_t sum = 0;
+  for (int i = 0; i < value.size(); ++i) {
+    const auto number = value[i].number();
+    const auto* f = type != nullptr ? field_in(*type, number) : nullptr;
+    const uint64_t position = f != nullptr && f->is_map() ? 0 : ++counts[number];
+    const auto hash = hash_of_field(f != nullptr ? f->message_type() : nullptr, value[i]);
+    sum += hash_of(encode(std::tuple(number, position, hash)));
+  }
+  return sum;
+}
+
+}  // namespace
+
+protobuf_schema protobuf_schema::of(const pb::Descriptor& type) {
+  protobuf_describer d;
+  d.add(type);
+  return d.take();
+}
+
+bool protobuf_schema::is_well_formed() const {
+  const auto is_fine = [this](const auto& numbered) {
+    const protobuf_field& f = numbered.second;
+    if (f.type == declared::TYPE_ENUM) return f.refers_to < enums.size();
+    return declared::Type_IsValid(f.type) && f.refers_to < messages.size();
+  };
+  return std::ranges::all_of(
+      messages, [&](const protobuf_message& m) { return std::ranges::all_of(m, is_fine); });
+}
+
+std::string why_different(const protobuf_schema& written, const protobuf_schema& wanted,
+                          bool needs_all) {
+  return written.empty() ? "" : protobuf_comparison(written, wanted, needs_all).compare(0, 0, 0);
+}
+
+std::string why_unreadable(std::string_view bytes, const protobuf_schema& written,
+                           const protobuf_schema& wanted, bool is_strict) {
+  const auto* from = written.empty() ? nullptr : &written.messages.front();
+  return protobuf_check{written, wanted, is_strict}.check(wire_message(bytes), from,
+                                                          wanted.messages.front(), 0);
+}
+
+uint64_t hash_of_protobuf(const pb::Descriptor& type, std::string_view bytes) {
+  return hash_of_message(&type, wire_message(bytes));
+}
+
+}  // namespace troupe::codec

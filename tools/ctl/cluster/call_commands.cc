@@ -1,0 +1,75 @@
+// Commands about the calls that a replicated actor has made to others, and that still wait.
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/program_types.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/common/command.h"
+
+namespace troupe::tools {
+namespace {
+
+// Any other machine would take the library's entries for commands of its own.
+absl::Status check_has_calls(session& s) {
+  const auto leader = status_of_leader(s);
+  if (!leader) return absl::UnavailableError(no_status);
+  const auto types = program_types::parse(leader->machine.description);
+  if (!types) return absl::FailedPreconditionError("the cluster runs no replicated actor");
+  return types->is_before_0_5 ? absl::FailedPreconditionError(unknown_request) : absl::OkStatus();
+}
+
+template <class Request>
+std::optional<outcome> ask_actor(session& s, const Request& m) {
+  return ask_until_led(s, [&] { return s.node.ask<outcome>(m, s.chosen.patience); });
+}
+
+command_result list_calls(session& s) {
+  TROUPE_TRY(check_has_calls(s));
+  const auto answer = ask_actor(s, read{{}, only({{own_request::kind::waiting_calls}})});
+  if (!answer || answer->results.empty()) return say(refused, "no leader answered in time");
+  const auto all = value_in_result<call_backlogs>(*answer->results.begin());
+  if (!all) return say(refused, unknown_request);
+  auto targets = nlohmann::json::array();
+  std::string text = all->empty() ? "no call waits\n" : "";
+  for (const auto& [target, b] : *all) {
+    targets.push_back(
+        {{"target", target}, {"calls", b.calls}, {"bytes", b.bytes}, {"waited_ms", b.waited_ms}});
+    absl::StrAppend(
+        &text, absl::CHexEscape(target), ": ", b.calls, b.calls == 1 ? " call, " : " calls, ",
+        b.bytes, " bytes",
+        b.waited_ms != 0 ? absl::StrCat(", waiting for ", b.waited_ms / 1000, " s\n") : "\n");
+  }
+  return print_result(s.chosen, {{"targets", targets}}, text);
+}
+
+command_result fail_calls(session& s, const std::string& target) {
+  TROUPE_TRY(check_has_calls(s));
+  const auto answer = ask_actor(s, propose{{}, only({{own_request::kind::fail_calls}, target})});
+  if (!answer || answer->code == raft_errc::outcome_unknown)
+    return say(unknown, "no answer; the calls may or may not have failed. Check with `calls`");
+  if (answer->results.empty())
+    return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
+  const auto result = *answer->results.begin();
+  const auto count = value_in_result<uint64_t>(result);
+  if (!count) return say(refused, result.empty() ? unknown_request : to_text(error_in(result)));
+  if (*count == 0)
+    return say(refused, absl::StrCat("no call waits for ", absl::CHexEscape(target)));
+  return print_result(s.chosen, {{"target", target}, {"failed", *count}},
+                      absl::StrCat(*count, *count == 1 ? " call has" : " calls have", " failed\n"));
+}
+
+absl::StatusOr<action> parse_fail_calls(words args) {
+  return [target = args[0]](session& s) { return fail_calls(s, target); };
+}
+
+}  // namespace
+
+std::span<const command> call_commands() {
+  static constexpr command all[] = {
+      {"calls", just<list_calls>, "lists the targets for which a replicated actor's calls wait"},
+      {"fail-calls TARGET", parse_fail_calls, "answers all calls to that target with an error"},
+  };
+  return all;
+}
+
+}  // namespace troupe::tools

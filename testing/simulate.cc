@@ -6,6 +6,7 @@
 //   --hosts                                       hosts of several groups in place of plain nodes
 //   --redis                                       with Redis clients
 //   --bank                                        with a replicated actor and its callers
+//   --releases                                    with several releases of such an actor
 #include <cstdio>
 #include <cstring>
 #include <map>
@@ -14,6 +15,7 @@
 #include "proto/trace.h"
 #include "testing/bank/customers.h"
 #include "testing/bank/lock_users.h"
+#include "testing/bank/releases.h"
 #include "testing/bank/transfers.h"
 #include "testing/redis/visitors.h"
 #include "testing/simulator/runner.h"
@@ -34,7 +36,8 @@ int main(int argc, char** argv) {
       {"--redis", troupe::sim::redis_clients},
       {"--bank", troupe::sim::bank_customers},
       {"--transfers", troupe::sim::bank_transfers},
-      {"--locks", troupe::sim::lock_users}};
+      {"--locks", troupe::sim::lock_users},
+      {"--releases", troupe::sim::program_releases}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {
@@ -55,7 +58,8 @@ int main(int argc, char** argv) {
     } else {
       std::fprintf(stderr,
                    "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
-                   "[--hosts | --machines_on_disk | --redis | --bank | --transfers | --locks] "
+                   "[--hosts | --machines_on_disk | --redis | --bank | --transfers | --locks | "
+                   "--releases] "
                    "[--verbose]\n",
                    argv[0]);
       return 2;

@@ -42,6 +42,11 @@ void actor_guests::call_after(duration delay, std::function<void()> what) const 
   if (later_) (*later_)(delay, std::move(what));
 }
 
+void actor_guests::replace_slow_disks() const {
+  for (const auto& [id, takes] : where().plan.slow_disks)
+    where().nodes.slow_disk(id, {}, std::chrono::milliseconds(5));
+}
+
 std::vector<peer_actor> actor_guests::links_to(const group& g) const {
   auto& nodes = where().nodes;
   std::vector<peer_actor> links;
@@ -51,13 +56,13 @@ std::vector<peer_actor> actor_guests::links_to(const group& g) const {
   return links;
 }
 
-caf::actor actor_guests::open_handle(const group& g) {
+caf::actor actor_guests::open_handle(const group& g, const actor_description& of_client) {
   ++last_session_;
   const auto attempt_timeout = std::chrono::milliseconds(500) + 5 * where().plan.slowest();
-  return keep(front::start(system(), with_program(program_, {.servers = links_to(g),
-                                                             .timeout = std::chrono::hours(1),
-                                                             .attempt_timeout = attempt_timeout,
-                                                             .session = last_session_})));
+  return keep(front::start(system(), with_program(of_client, {.servers = links_to(g),
+                                                              .timeout = std::chrono::hours(1),
+                                                              .attempt_timeout = attempt_timeout,
+                                                              .session = last_session_})));
 }
 
 void actor_guests::attend_new_replicas() {

@@ -41,12 +41,15 @@ class actor_guests : public guests {
   void complain(const std::string& why) const;
   void count_answer();
   void call_after(duration delay, std::function<void()> what) const;
+  // The new disks are much quicker than the shortest lease, or a healthy leader would step down.
+  void replace_slow_disks() const;
 
   // The actor is killed when the guests leave.
   caf::actor keep(caf::actor a) { return actors_.emplace_back(std::move(a)); }
   std::vector<peer_actor> links_to(const group& g) const;
   // As `connect` returns it. Its requests wait through all faults but a full disk.
-  caf::actor open_handle(const group& g);
+  caf::actor open_handle(const group& g) { return open_handle(g, program_); }
+  caf::actor open_handle(const group& g, const actor_description& of_client);
 
  private:
   void attend_new_replicas();

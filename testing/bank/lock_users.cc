@@ -26,12 +26,10 @@ class lock_guests final : public actor_guests {
   }
   void attend(raft /*replica*/) override {}
 
-  // No session survives while a write takes a large part of its timeout. The new disks must also be
-  // much quicker than the shortest lease, or a healthy leader steps down.
+  // No session survives while a write takes a large part of its timeout.
   void replace_slow_disks_when_calm() {
-    constexpr std::chrono::milliseconds interval(50), quick(5);
-    if (!where().calm) return call_after(interval, [this] { replace_slow_disks_when_calm(); });
-    for (const auto& [id, takes] : where().plan.slow_disks) where().nodes.slow_disk(id, {}, quick);
+    if (where().calm) return replace_slow_disks();
+    call_after(std::chrono::milliseconds(50), [this] { replace_slow_disks_when_calm(); });
   }
 
   void start_user(const caf::actor& handle) {

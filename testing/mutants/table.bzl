@@ -841,6 +841,61 @@ _SESSIONS = [
     ),
 ]
 
+_RELEASES = [
+    dict(
+        name = "decide_no_types",
+        why = "A member with a faulty release keeps the others from taking a write.",
+        file = "actors/replicated/type_agreement.cc",
+        edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!has_all_current()) return false;", "if (agreed_ || !others_.empty()) return false;")],
+        checks = {"releases": "releases_test.*"},
+    ),
+    dict(
+        name = "accept_a_program_that_lacks_an_agreed_type",
+        why = "A renamed timer passes the rolling upgrade.",
+        file = "actors/replicated/types/agreed_types.cc",
+        edits = [
+            _before("if (program.is_other_than(agreed.types))", "return program.can_read(agreed.types);"),
+            _before("if (!has(id))", "continue;"),
+        ],
+        checks = {"releases": "releases_test.*"},
+    ),
+    dict(
+        name = "log_a_message_without_its_missing_fields",
+        why = "Each member fills in its own initial value.",
+        file = "actors/replicated/envelope_plan.cc",
+        edits = [_swap("codec::conversion::purpose::logged", "codec::conversion::purpose::stored")],
+        checks = {"releases": "releases_test.*"},
+    ),
+    dict(
+        name = "keep_the_identity_after_a_restore",
+        why = "The target takes new calls for repeats.",
+        file = "actors/replicated/actor_machine.cc",
+        edits = [_before("set_founding(0);", "agenda_.lives().continue_life();")],
+        checks = {"releases": "releases_test.*"},
+    ),
+    dict(
+        name = "wait_for_a_result_that_cannot_be_read",
+        why = "The call never gets a response.",
+        file = "actors/replicated/effects/call_courier.cc",
+        edits = [_before("if (!own.ok()) return make(", "if (!own.ok()) return std::nullopt;")],
+        checks = {"releases": "releases_test.*"},
+    ),
+    dict(
+        name = "keep_the_stall_of_calls_that_have_failed",
+        why = "Health stays degraded although nothing waits.",
+        file = "actors/replicated/effects/call_courier.cc",
+        edits = [_skip("loop_.on_idle(target);")],
+        checks = {"releases": "releases_test.*"},
+    ),
+    dict(
+        name = "ignore_a_new_life_at_a_client",
+        why = "The holder of a lock is not told that it is gone.",
+        file = "actors/replicated/effects/client_agent.cc",
+        edits = [_swap("life != 0 && life_ != 0 && life != life_", "false")],
+        checks = {"releases": "releases_test.*"},
+    ),
+]
+
 _GROUPS = [
     dict(
         name = "sleep_without_a_quorum",
@@ -929,6 +984,7 @@ _AREAS = {
     "snapshots": _SNAPSHOTS,
     "storage": _STORAGE,
     "sessions": _SESSIONS,
+    "releases": _RELEASES,
     "groups": _GROUPS,
 }
 

@@ -23,12 +23,16 @@ class wrapper_hooks {
   virtual log_index effects_known_from() const { return {}; }
   // For a machine that handles other commands than those in the log. The result is called for the
   // applied entries in order, from the first of a batch on, with the command that took effect, if
-  // any. It returns what subscribers get for that entry. Null: they get the command itself.
+  // any. It returns what subscribers get for that entry, and nothing before `from`. Null: they
+  // get the command itself.
   using effect_reader = std::function<std::vector<std::string>(
       log_index at, std::optional<std::string_view> command)>;
-  virtual effect_reader begin_reading_effects() const { return nullptr; }
+  virtual effect_reader begin_reading_effects(log_index /*from*/) const { return nullptr; }
   // The log has no entries up to here any more, so no subscriber asks for them.
   virtual void forget_effects(log_index /*up_to*/) {}
+  // Asked after a snapshot is loaded. The program cannot replay the log up to here, and neither can
+  // a node that joins with it, so the node purges these entries.
+  virtual log_index unreadable_up_to() const { return {}; }
   // What the inner machine has applied, if the wrapper needs the log again for itself. The node
   // refuses a log that ends before it.
   virtual log_index applied_inside() const { return applied(); }

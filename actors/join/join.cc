@@ -90,11 +90,9 @@ class join {
   void judge(const status& cluster) {
     if (cluster.members.empty())
       return again(&join::look, "that node is not a member of a cluster yet");
-    if (const auto why = options_.objection ? options_.objection(cluster) : ""; !why.empty())
-      return again(&join::look, why);
     const auto me = cluster.members.nodes().find(options_.id);
     if (me == cluster.members.nodes().end())
-      return options_.query.empty() ? ask_to_be_added() : ask_query();
+      return options_.query.empty() ? check_fit(cluster, "") : ask_query(cluster);
     if (!cluster.members.admits(options_.id, options_.incarnation))
       return again(
           &join::look,
@@ -106,16 +104,20 @@ class join {
     again(&join::look, "the leader has not sent its log yet");
   }
 
-  void ask_query() {
+  void ask_query(const status& cluster) {
     read m{request_id(options_.id.value << 48), {}, read_mode::stale};
     m.queries.add(options_.query);
     ask<outcome>(contacts_.front().link, std::move(m), &join::look, "the connection was lost",
-                 [this](const outcome& o) {
-                   const auto why = o.results.empty()
-                                        ? "that node does not answer reads now"
-                                        : options_.objection_to_answer(*o.results.begin());
-                   why.empty() ? ask_to_be_added() : again(&join::look, why);
+                 [this, cluster](const outcome& o) {
+                   if (o.results.empty())
+                     return again(&join::look, "that node does not answer reads now");
+                   check_fit(cluster, *o.results.begin());
                  });
+  }
+
+  void check_fit(const status& cluster, std::string_view answer) {
+    const auto why = options_.objection ? options_.objection(cluster, answer) : "";
+    why.empty() ? ask_to_be_added() : again(&join::look, why);
   }
 
   void ask_to_be_added() {

@@ -23,11 +23,10 @@ struct join_options {
   // These two are called from any thread: once, and with each new reason for a delay.
   std::function<void()> on_joined = {};
   std::function<void(const std::string& line)> on_waiting = {};
-  // Why this node must not join the cluster of a member with this status; empty: it may.
-  std::function<std::string(const status& member)> objection = {};
-  // The same for that member's answer to a stale read, if there is a query.
+  // Why this node must not join; empty: it may. It gets a member's status, and that member's
+  // answer to `query`, which is a stale read. Without a query the answer is empty.
+  std::function<std::string(const status& member, std::string_view answer)> objection = {};
   std::string query = {};
-  std::function<std::string(std::string_view answer)> objection_to_answer = {};
 };
 
 // The actor ends when the node has joined as its options say, or with the server.

@@ -116,7 +116,7 @@ std::optional<core::membership> membership_change::next_step(instant now) {
 }
 
 std::string membership_change::objection_to(node_id id) const {
-  return objection_to_ && !protocol_.members().is_voter(id) ? objection_to_(id) : "";
+  return protocol_.members().is_voter(id) ? "" : objection_to_(id);
 }
 
 // The cluster must know a node's data directory before the node votes: otherwise it could come back

@@ -25,7 +25,7 @@ class membership_change {
   using objection = std::function<std::string(node_id)>;
 
   membership_change(const node_context& node, const core::leadership& protocol,
-                    const core::registrar& directories, objection objection_to = nullptr)
+                    const core::registrar& directories, objection objection_to)
       : node_(node),
         protocol_(protocol),
         directories_(directories),

@@ -52,7 +52,7 @@ class membership_change_test : public leader_parts_test {
   }
 
   const instant deadline_ = time_zero + core::ms(100);
-  membership_change change_{*node_, protocol_, directories_};
+  membership_change change_{*node_, protocol_, directories_, [](node_id) { return ""; }};
 };
 
 TEST_F(membership_change_test, a_new_voter_catches_up_and_each_step_waits_for_the_one_before) {

@@ -24,7 +24,8 @@ struct snapshot_news {
 // From the state machine to the server, which passes it on to the leader.
 struct machine_news {
   machine_version version;
-  instant checked;  // when the machine last applied a request for a digest, or started
+  instant checked;            // when the machine last applied a request for a digest, or started
+  log_index unreadable = {};  // as wrapper_hooks::unreadable_up_to
 
   bool operator==(const machine_news&) const = default;
 };
@@ -38,7 +39,7 @@ struct server_news {
   bool operator==(const server_news&) const = default;
 };
 
-// From the server to the leader.
+// From the server to the leader and the state machine.
 struct purge_news {
   log_index purged;  // where the last purge ended
 };

@@ -7,16 +7,20 @@ namespace {
 
 class feed_reader {
  public:
-  feed_reader(const feed_notes& notes, const program_types& own) : notes_(&notes), own_(&own) {}
+  feed_reader(const feed_notes& notes, const program_types& own, log_index from)
+      : notes_(&notes), own_(&own), from_(from) {}
 
   std::vector<std::string> operator()(log_index at, std::optional<std::string_view> command) {
+    const auto entry = command ? parse_entry(*command) : std::nullopt;
+    const auto own = entry ? own_entry_in(*entry) : std::nullopt;
+    const auto envelope = own ? read_envelope(at, *own) : std::nullopt;
+    if (at < from_) return {};
     const auto* note = notes_->find(at);
     auto messages = note != nullptr ? note->unlogged : std::vector<std::string>();
     const auto handled = note != nullptr ? note->handled : std::nullopt;
-    const auto entry = command ? parse_entry(*command) : std::nullopt;
     if (!entry) return messages;
-    if (const auto own = own_entry_in(*entry))
-      read_envelope(at, *own, handled.value_or(feed_notes::id_range(0, UINT64_MAX)), messages);
+    if (own)
+      add_carried(*own, envelope, handled.value_or(feed_notes::id_range(0, UINT64_MAX)), messages);
     else if (!handled && at <= described_up_to_)
       add(*command, messages);
     else if (!handled)
@@ -25,15 +29,18 @@ class feed_reader {
   }
 
  private:
-  void read_envelope(log_index at, const own_entry& entry, feed_notes::id_range handled,
-                     std::vector<std::string>& into) {
-    if (!entry.request.has_envelope()) return;
-    const auto envelope = codec::decode<types_envelope>(entry.payload);
+  std::optional<types_envelope> read_envelope(log_index at, const own_entry& entry) {
+    if (!entry.request.has_envelope()) return std::nullopt;
+    auto envelope = codec::decode<types_envelope>(entry.payload);
     described_up_to_ = at + (envelope ? entry.request.described() : 0);
-    if (!envelope) return;
-    if (std::exchange(types_, envelope->types) != envelope->types)
+    if (envelope && std::exchange(types_, envelope->types) != envelope->types)
       to_own_ = translator(types_, *own_);
-    if (entry.request.what == own_request::kind::types || !entry.is_approved()) return;
+    return envelope;
+  }
+
+  void add_carried(const own_entry& entry, const std::optional<types_envelope>& envelope,
+                   feed_notes::id_range handled, std::vector<std::string>& into) const {
+    if (!envelope || entry.request.what == own_request::kind::types || !entry.is_approved()) return;
     for (const auto& [id, message] : envelope->messages)
       if (id >= handled.first && id <= handled.second) add(message, into);
   }
@@ -45,6 +52,7 @@ class feed_reader {
 
   const feed_notes* notes_;
   const program_types* own_;
+  log_index from_;
   std::string types_;  // of the last envelope
   translator to_own_;
   log_index described_up_to_;
@@ -107,8 +115,9 @@ const feed_notes::note* feed_notes::find(log_index at) const {
   return found != notes_.end() ? &found->second : nullptr;
 }
 
-wrapper_hooks::effect_reader read_feed(const feed_notes& notes, const program_types& own) {
-  return feed_reader(notes, own);
+wrapper_hooks::effect_reader read_feed(const feed_notes& notes, const program_types& own,
+                                       log_index from) {
+  return feed_reader(notes, own, from);
 }
 
 }  // namespace troupe

@@ -50,7 +50,8 @@ class feed_notes {
   size_t bytes_ = 0;
 };
 
-// Both arguments must outlive the result.
-wrapper_hooks::effect_reader read_feed(const feed_notes& notes, const program_types& own);
+// Both references must outlive the result.
+wrapper_hooks::effect_reader read_feed(const feed_notes& notes, const program_types& own,
+                                       log_index from);
 
 }  // namespace troupe

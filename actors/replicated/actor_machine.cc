@@ -202,14 +202,14 @@ void actor_machine::apply_decision(const own_entry& entry) {
 
 // Finds `retired_at`. That takes a look at all that is pending, so it is done only when it matters,
 // and the index may be later than it could be.
-void actor_machine::note_retirement() {
+void actor_machine::note_retirement(const pending_types* known) {
   if (!library_.agreed) return;
   const auto& retired = library_.agreed->retired;
   const auto is_known = [this](const auto& type) {
     return own_types().find(type.first) != nullptr;
   };
   if (std::ranges::none_of(retired, is_known)) return;
-  auto [all, outputs, calls, notices] = agenda_.pending();
+  auto [all, outputs, calls, notices] = known != nullptr ? *known : agenda_.pending();
   for (const auto id : calls) all.insert(state_->description().calls.at(id).response);
   for (auto* more : {&outputs, &calls, &notices}) all.merge(*more);
   if (std::ranges::any_of(all, [&](type_hash id) { return retired.contains(id); }))
@@ -396,14 +396,12 @@ std::string actor_machine::answer_own(const own_entry& entry) {
       return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
     case own_kind::last_decision:
       return library_.agreed ? library_.agreed->command() : std::string(1, value_follows);
-    case own_kind::replay_limit:
-      return result_with(library_.agreed && library_.agreed->retires_unknown_type(own_types())
-                             ? library_.retired_at
-                             : 0);
-    case own_kind::requirements:
-      note_retirement();
-      return result_with(program_requirements{library_.agreed, own_types(), agenda_.pending(),
-                                              library_.retired_at});
+    case own_kind::requirements: {
+      const auto pending = agenda_.pending();
+      note_retirement(&pending);
+      return result_with(
+          program_requirements{library_.agreed, own_types(), pending, library_.retired_at});
+    }
     default:
       return "";
   }
@@ -431,6 +429,11 @@ absl::Status actor_machine::restore(snapshot_source& from) {
   at_ = from.last();
   commands_.count = 0;
   return absl::OkStatus();
+}
+
+log_index actor_machine::unreadable_up_to() const {
+  const bool lacks_type = library_.agreed && library_.agreed->retires_unknown_type(own_types());
+  return log_index(lacks_type ? library_.retired_at : 0);
 }
 
 std::unique_ptr<digest_source> actor_machine::begin_digest() { return digest_of(*state_, agenda_); }

@@ -40,10 +40,11 @@ class actor_machine final : public machine {
   log_time time_of_state() const override { return agenda_.now(); }
   log_time due() const override { return agenda_.due(); }
   log_index effects_known_from() const override { return library_.feed.known_from(); }
-  effect_reader begin_reading_effects() const override {
-    return read_feed(library_.feed, own_types());
+  effect_reader begin_reading_effects(log_index from) const override {
+    return read_feed(library_.feed, own_types(), from);
   }
   void forget_effects(log_index up_to) override { library_.feed.forget(up_to); }
+  log_index unreadable_up_to() const override;
 
  private:
   // The last envelope, kept for the messages that follow it. Most envelopes have the same types as
@@ -64,7 +65,7 @@ class actor_machine final : public machine {
   void apply_own(const own_entry& entry);
   void apply_envelope(const own_entry& entry);
   void apply_decision(const own_entry& entry);
-  void note_retirement();
+  void note_retirement(const pending_types* known = nullptr);
   void name_life(const own_entry& entry);
   void apply_calls(const open_envelope& calls, uint64_t since);
   void apply_responses(const open_envelope& responses);

@@ -138,7 +138,7 @@ absl::Status command_filter::replace_carried(own_kind what, std::string& message
 // -- messages -------------------------------------------------------------------------------------
 
 // A cluster's clients use few sets of types.
-const envelope_plan& command_filter::plan_for(const std::string& types) {
+envelope_plan& command_filter::plan_for(const std::string& types) {
   const auto [plan, is_new] = plans_.try_emplace(types, types, own_, agreement_);
   if (is_new) plan_bytes_ += cost_of(types);
   return plan->second;
@@ -161,19 +161,22 @@ bool command_filter::needs_agreement(const message_entry& entry) const {
 command_filter::replacement command_filter::replace_described(const message_entry& entry,
                                                               bool may_be_retired) {
   const auto id = entry.id;
-  if (!plan_->describes(id)) return replace_undescribed(entry);
-  if (plan_->keeps(id) && plan_->as_sent().is_as_own(id)) return std::nullopt;
-  const auto& sent = plan_->sent_schema(id);
+  auto* type = plan_->find(id);
+  if (type == nullptr) return replace_undescribed(entry);
+  if (type->is_as_own && type->keeps_bytes()) return std::nullopt;
   const auto has_all_fields = [&](const message_type& wider) {
-    return codec::conversion::check_covers(sent, wider.schema, wider.name);
+    return codec::conversion::check_covers(type->schema, wider.schema, wider.name);
   };
-  if (plan_->has_other_initial_values(id) && widen(id, has_all_fields).ok()) return std::nullopt;
-  if (const auto body = plan_->convert(entry)) return with_agreed_body(entry, *body);
+  // One attempt is enough, since a plan ends when the members or the agreed types change.
+  if (std::exchange(type->wants_all_fields, false) && widen(id, has_all_fields).ok())
+    return std::nullopt;
+  if (const auto body = type->convert(entry.body)) return with_agreed_body(entry, *body);
 
   TROUPE_TRY(plan_->as_sent().at_all(entry));
   const bool is_exempt =
       !needs_agreement(entry) || (may_be_retired && agreement_.agreed()->retired.contains(id));
-  if (plan_->is_agreed(id) || !is_exempt) TROUPE_TRY(widen_to_fit(entry, sent));
+  if (type->is_agreed || !is_exempt)
+    TROUPE_TRY(widen_to_fit(entry, type->schema, /*is_described=*/true));
   return std::nullopt;
 }
 
@@ -193,28 +196,25 @@ command_filter::replacement command_filter::replace_undescribed(const message_en
   if (!needs_agreement(entry)) return std::nullopt;
   if (own_plan_ == nullptr)
     own_plan_ = &plan_for(all_types_of(own_.types, translator::part::message));
-  if (own_plan_->keeps(entry.id)) return std::nullopt;
-  if (const auto body = own_plan_->convert(entry); body && body->starts_with(entry.body))
-    return std::nullopt;
-  const auto reads_it = [&](const message_type& wider) -> absl::Status {
-    TROUPE_TRY_LET(const auto how, conversion_for_log(own_plan_->sent_schema(entry.id), wider));
-    TROUPE_TRY_LET(const auto body, how(entry.body));
-    if (body.starts_with(entry.body) && !wider.result.empty()) return absl::OkStatus();
-    return absl::FailedPreconditionError("the cluster cannot read " + wider.name +
-                                         " without a description");
-  };
-  TROUPE_TRY(widen(entry.id, reads_it));
+  const auto& type = *own_plan_->find(entry.id);
+  if (type.keeps_bytes()) return std::nullopt;
+  if (const auto body = type.convert(entry.body); !body || !body->starts_with(entry.body))
+    TROUPE_TRY(widen_to_fit(entry, type.schema, /*is_described=*/false));
   return std::nullopt;
 }
 
 absl::Status command_filter::widen_to_fit(const message_entry& entry,
-                                          const std::string& sent_schema) {
+                                          const std::string& sent_schema, bool is_described) {
   return widen(entry.id, [&](const message_type& wider) -> absl::Status {
+    const auto refuse = [](const auto&... what) {
+      return absl::FailedPreconditionError(absl::StrCat("the cluster cannot read ", what...));
+    };
     const auto how = conversion_for_log(sent_schema, wider);
-    const auto taken = how.ok() ? (*how)(entry.body).status() : how.status();
-    if (taken.ok() && !wider.result.empty()) return absl::OkStatus();
-    return absl::FailedPreconditionError(
-        absl::StrCat("the cluster cannot read ", taken.ok() ? wider.name : taken.message()));
+    const auto body = how.ok() ? (*how)(entry.body) : how.status();
+    if (!body.ok()) return refuse(body.status().message());
+    if (!is_described && !body->starts_with(entry.body))
+      return refuse(wider.name, " without a description");
+    return wider.result.empty() ? refuse(wider.name) : absl::OkStatus();
   });
 }
 

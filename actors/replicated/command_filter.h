@@ -36,10 +36,11 @@ class command_filter {
   replacement replace_described(const message_entry& entry, bool may_be_retired = false);
   replacement replace_undescribed(const message_entry& entry);
   replacement with_agreed_body(const message_entry& entry, const std::string& body) const;
-  absl::Status widen_to_fit(const message_entry& entry, const std::string& sent_schema);
+  absl::Status widen_to_fit(const message_entry& entry, const std::string& sent_schema,
+                            bool is_described);
   absl::Status widen(type_hash id, const type_agreement::test& suffices);
   bool needs_agreement(const message_entry& entry) const;
-  const envelope_plan& plan_for(const std::string& types);
+  envelope_plan& plan_for(const std::string& types);
   void forget_plans();
 
   const actor_description& own_;
@@ -51,9 +52,9 @@ class command_filter {
   const message_check undescribed_{"", own_, agreement_};
   std::map<std::string, envelope_plan> plans_;  // by their sent types
   size_t plan_bytes_ = 0;
-  const envelope_plan* plan_ = nullptr;      // of the last envelope
-  const envelope_plan* own_plan_ = nullptr;  // for the leader's own types; null until it is needed
-  uint64_t described_ = 0;                   // how many more commands the last envelope describes
+  envelope_plan* plan_ = nullptr;      // of the last envelope
+  envelope_plan* own_plan_ = nullptr;  // for the leader's own types; null until it is needed
+  uint64_t described_ = 0;             // how many more commands the last envelope describes
   bool has_caught_up_ = false;
   bool has_decided_ = false;  // the agreed types have changed, and the log does not have that yet
 };

@@ -12,7 +12,9 @@ envelope_plan::envelope_plan(const std::string& types, const actor_description& 
                              const type_agreement& members)
     : logged_types_(plan_types(types, own.types, members.agreed())),
       as_sent_(types, own, members),
-      as_logged_(logged_types_, own, members) {}
+      as_logged_(logged_types_, own, members) {
+  for (auto& [id, type] : types_) type.is_as_own = as_sent_.is_as_own(id);
+}
 
 // Fills `types_`, and returns the logged types.
 std::string envelope_plan::plan_types(const std::string& types, const program_types& own,
@@ -20,30 +22,23 @@ std::string envelope_plan::plan_types(const std::string& types, const program_ty
   auto logged = codec::decode<used_types>(types).value_or(used_types());
   for (auto& [id, used] : logged) {
     const auto* wanted = agreed != nullptr ? agreed->types.find_handled(id) : nullptr;
-    auto& type = types_[id] = {used.schema, wanted != nullptr, false, std::nullopt};
+    auto& type = types_[id] = {used.schema, wanted != nullptr};
     if (wanted == nullptr) continue;
     if (auto how = conversion_for_log(used.schema, *wanted); how.ok())
       type.to_agreed = *std::move(how);
     const auto* leaders = own.find(id);
-    type.has_other_initial_values =
-        leaders != nullptr &&
-        !codec::conversion::other_initial_value(wanted->schema, used.schema, leaders->schema)
-             .empty();
+    type.wants_all_fields = leaders != nullptr && !codec::conversion::other_initial_value(
+                                                       wanted->schema, used.schema, leaders->schema)
+                                                       .empty();
     used.schema = wanted->schema;
   }
   return logged.empty() ? types : codec::encode(logged);
 }
 
-bool envelope_plan::keeps(type_hash id) const {
-  const auto& how = types_.at(id).to_agreed;
-  return how && how->keeps_bytes();
-}
-
-std::optional<std::string> envelope_plan::convert(const message_entry& entry) const {
-  const auto& how = types_.at(entry.id).to_agreed;
-  if (!how) return std::nullopt;
-  auto body = (*how)(entry.body);
-  return body.ok() ? std::optional(*std::move(body)) : std::nullopt;
+std::optional<std::string> envelope_plan::sent_type::convert(std::string_view body) const {
+  if (!to_agreed) return std::nullopt;
+  auto converted = (*to_agreed)(body);
+  return converted.ok() ? std::optional(*std::move(converted)) : std::nullopt;
 }
 
 }  // namespace troupe

@@ -12,6 +12,22 @@ namespace troupe {
 // It is valid until the agreed types change.
 class envelope_plan {
  public:
+  // One of the types that the envelope describes.
+  struct sent_type {
+    // Whether every message of this type fits the agreed one as it is.
+    bool keeps_bytes() const { return to_agreed && to_agreed->keeps_bytes(); }
+    // The body in the agreed type; nullopt if it does not fit.
+    std::optional<std::string> convert(std::string_view body) const;
+
+    std::string schema;
+    bool is_agreed = false;
+    bool is_as_own = false;  // as in message_check
+    // The sender has other initial values than the leader for fields that are not agreed. The
+    // conversion would drop a value that the members then replace by theirs.
+    bool wants_all_fields = false;
+    std::optional<codec::conversion> to_agreed = {};
+  };
+
   // `types` is an encoded used_types. Both references must outlive this object.
   envelope_plan(const std::string& types, const actor_description& own,
                 const type_agreement& members);
@@ -20,28 +36,13 @@ class envelope_plan {
   const std::string& logged_types() const { return logged_types_; }
   const message_check& as_sent() const { return as_sent_; }
   const message_check& as_logged() const { return as_logged_; }
-
-  bool describes(type_hash id) const { return types_.contains(id); }
-  // The other functions are for the types that it describes.
-  const std::string& sent_schema(type_hash id) const { return types_.at(id).schema; }
-  bool is_agreed(type_hash id) const { return types_.at(id).is_agreed; }
-  // Whether every message of this type fits the agreed one as it is.
-  bool keeps(type_hash id) const;
-  // Whether the sender has other initial values than the leader for fields that are not agreed. The
-  // conversion would drop a value that the members then replace by theirs.
-  bool has_other_initial_values(type_hash id) const {
-    return types_.at(id).has_other_initial_values;
+  // Null if the envelope does not describe it.
+  sent_type* find(type_hash id) {
+    const auto found = types_.find(id);
+    return found != types_.end() ? &found->second : nullptr;
   }
-  // The message's body in the agreed type; nullopt if it does not fit.
-  std::optional<std::string> convert(const message_entry& entry) const;
 
  private:
-  struct sent_type {
-    std::string schema;
-    bool is_agreed = false, has_other_initial_values = false;
-    std::optional<codec::conversion> to_agreed;
-  };
-
   std::string plan_types(const std::string& types, const program_types& own,
                          const agreed_types* agreed);
 

@@ -68,19 +68,6 @@ absl::Status check_cluster(caf::actor_system& system, const actor_description& w
   return absl::OkStatus();
 }
 
-// A program that has dropped a retired type cannot replay the entries from before, and neither can
-// a node that joins with it. So the log must not offer them, although a restart brings back purged
-// entries.
-void purge_unreadable_entries(raft& node) {
-  const auto purge = [server = node.server().address(), id = node.id()](const auto& answer) {
-    const auto limit = value_in_result<uint64_t>(answer.result).value_or(0);
-    if (const auto running = caf::actor_cast<server_actor>(server); running && limit != 0)
-      caf::anon_send(running, admin_request{{}, purge_now{id, log_index(limit)}});
-  };
-  node.read(bytes_of({{own_request::kind::replay_limit}}), purge, read_mode::stale,
-            duration::max());
-}
-
 // Returns the options of the handle's front, or null if the handle is no front in this process.
 const front::options* settings_of(const caf::actor& handle) {
   const auto* actor =
@@ -103,7 +90,6 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
   TROUPE_TRY_LET(auto node,
                  start(exactly_once(std::make_shared<actor_machine>(what.make_state()))));
   attach_couriers(system, node, what, receiver);
-  purge_unreadable_entries(node);
   return front::start(
       system, with_program(what, {.servers = {node.server()},
                                   .timeout = timeout,
@@ -170,7 +156,6 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
   kind.on_start = [&what, receiver = std::move(receiver)](const std::string&, raft node) {
     node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);
     attach_couriers(node.server().home_system(), node, what, receiver);
-    purge_unreadable_entries(node);
   };
   return kind;
 }

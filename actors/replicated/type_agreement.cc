@@ -46,19 +46,14 @@ command_format::member_review type_agreement::review() const {
 // The log has every field of the agreed messages. A program fills in the others, and those of a new
 // state, by itself.
 std::string type_agreement::other_initial_value(const program_types& other) const {
-  using codec::conversion;
-  const auto& own = own_->types;
-  if (const auto field = conversion::other_initial_value("", own.state, other.state);
-      !field.empty())
-    return own.state_name + ": " + field;
-  if (!agreed_) return "";
-  for (const auto& [id, type] : agreed_->types.messages) {
-    const auto *here = own.find(id), *there = other.find(id);
-    if (here == nullptr || there == nullptr) continue;
-    if (const auto field =
-            conversion::other_initial_value(type.schema, here->schema, there->schema);
-        !field.empty())
-      return here->name + ": " + field;
+  std::map<type_hash, std::string> logged{{own_message, ""}};
+  if (agreed_)
+    for (const auto& [id, type] : agreed_->types.messages) logged[id] = type.schema;
+  for (const auto& [id, schema] : logged) {
+    const auto here = type_in(own_->types, id), there = type_in(other, id);
+    if (here.schema.empty() || there.schema.empty()) continue;
+    const auto field = codec::conversion::other_initial_value(schema, here.schema, there.schema);
+    if (!field.empty()) return here.name + ": " + field;
   }
   return "";
 }

@@ -42,15 +42,14 @@ class typed_rounds final : public round_wrapper {
     return bytes_of({{own_request::kind::types, messages.size()}, codec::encode(made)});
   }
 
-  frames results_of(calls messages, frames_view results) const override {
+  frames results_of(calls messages, frames_view results) override {
     if (results.empty()) return {};
-    const auto answer = value_in_result<types_envelope>(*take_front(results, 1).begin());
-    if (!answer || answer->types.empty()) return frames(results);
-    const translator to_own(answer->types, own_, translator::part::result);
+    const auto& to_own = decode_answer(*take_front(results, 1).begin()).to_own;
+    if (!to_own) return frames(results);
     frames converted;
     for (const auto result : results) {
       if (converted.size() == messages.size()) break;
-      const auto own = to_own.convert_result(messages[converted.size()].kind->type, result);
+      const auto own = to_own->convert_result(messages[converted.size()].kind->type, result);
       converted.add(own.ok() ? *own : unreadable(own.status()));
     }
     return converted;
@@ -64,11 +63,9 @@ class typed_rounds final : public round_wrapper {
   }
   void on_written(log_index at, calls messages, frames_view results) override {
     if (!agent_) return;
-    const auto answer =
-        results.empty() ? std::nullopt : value_in_result<types_envelope>(*results.begin());
     std::vector<uint64_t> senders;
     for (const auto& call : messages) senders.push_back(call.sender);
-    agent_->on_written(at, answer ? answer->source : 0, senders);
+    agent_->on_written(at, results.empty() ? 0 : decode_answer(*results.begin()).life, senders);
   }
   void on_exit() override {
     if (agent_) agent_->on_exit();
@@ -78,6 +75,22 @@ class typed_rounds final : public round_wrapper {
   }
 
  private:
+  // The result of an envelope. It seldom differs from the one before.
+  struct envelope_answer {
+    std::string bytes;
+    uint64_t life = 0;
+    std::optional<translator> to_own = {};  // nothing: the results need no conversion
+  };
+
+  const envelope_answer& decode_answer(std::string_view bytes) {
+    if (bytes == answer_.bytes) return answer_;
+    const auto decoded = value_in_result<types_envelope>(bytes).value_or(types_envelope());
+    answer_ = {std::string(bytes), decoded.source};
+    if (!decoded.types.empty())
+      answer_.to_own.emplace(decoded.types, own_, translator::part::result);
+    return answer_;
+  }
+
   static std::string unreadable(const absl::Status& why) {
     return error_result(
         make_error(raft_errc::outcome_unknown,
@@ -92,6 +105,7 @@ class typed_rounds final : public round_wrapper {
   // same types.
   std::vector<type_hash> ids_;
   std::string types_;
+  envelope_answer answer_;
 };
 
 }  // namespace

@@ -47,6 +47,7 @@ void log_compactor::purge(log_index upto, const route& to) {
           [this, to](const log_state& s) {
             node_.board->post([&](metrics& m) { m.purged = s.purged.index; });
             state_.on_purged(s.purged.index);
+            self_->send(machine_, purge_news{s.purged.index});
             if (leader_)
               self_->send(leader_.actor(), purge_news{s.purged.index});
             else

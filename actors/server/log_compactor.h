@@ -19,6 +19,8 @@ class log_compactor {
   void on_snapshot_kept(const snapshot_kept& m);
   // The log gives up all that it keeps behind the newest snapshot, and another one is due.
   void free_space();
+  // `upto` is covered by a snapshot that the machine has loaded.
+  void drop_unreadable(log_index upto) { purge(upto); }
 
   caf::result<admin_reply> on_snapshot_order(duration timeout);
   caf::result<admin_reply> on_purge_order(log_index upto);

@@ -169,6 +169,7 @@ void server::on_disk_news(const core::disk_space& space) {
 }
 
 void server::on_machine_news(const machine_news& m) {
+  if (m.unreadable > machine_news_.unreadable) compactor_.drop_unreadable(m.unreadable);
   machine_news_ = m;
   if (leader_) self_->send(leader_.actor(), m);
 }

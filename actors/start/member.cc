@@ -76,13 +76,11 @@ std::optional<join_options> join_options_of(const member_setup& o) {
   j.on_waiting = o.on_waiting ? o.on_waiting : log_waiting;
   const auto format = o.machine->format();
   if (!format) return j;
-  j.objection = [format](const status& s) {
-    return s.machine.description.empty() ? "" : format->why_unreadable(s.machine.description);
-  };
   j.query = format->requirements_query();
-  j.objection_to_answer = [format](std::string_view answer) {
-    const auto found = format->assess_requirements(answer);
-    return found ? found->obstacle : "";
+  j.objection = [format](const status& s, std::string_view answer) {
+    const auto& theirs = s.machine.description;
+    if (auto why = theirs.empty() ? "" : format->why_unreadable(theirs); !why.empty()) return why;
+    return format->assess_requirements(answer).value_or(command_format::program_fitness()).obstacle;
   };
   return j;
 }

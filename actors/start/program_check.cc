@@ -4,23 +4,18 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <map>
-#include <sstream>
-
-#include <google/protobuf/struct.pb.h>
-#include <google/protobuf/util/json_util.h>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "actors/command_format.h"
+#include "actors/groups/backup_list.h"
 #include "actors/groups/host_survey.h"
 #include "actors/groups/routing.h"
+#include "actors/join/member_list.h"
 #include "actors/start/client_links.h"
 #include "actors/state/seed_replay.h"
 #include "storage/env/posix_env.h"
-#include "storage/groups/group_storage.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -40,29 +35,13 @@ absl::Status check_version(machine& program, machine_version version) {
 
 // -- a backup -------------------------------------------------------------------------------------
 
-class state_in_backup final : public snapshot_source {
- public:
-  explicit state_in_backup(storage::snapshot_reader& from) : from_(from) {}
-
-  absl::StatusOr<std::string> next() override { return from_.next(); }
-  log_index last() const override {
-    return from_.meta().seed_state.value_or(from_.meta().last.last.index);
-  }
-
- private:
-  storage::snapshot_reader& from_;
-};
-
 absl::Status load_backup(storage::snapshot_reader& backup, machine& into) {
   const node_config config;
   machine_rules rules(into, config);
-  if (state_in_backup state(backup); state.last()) {
-    TROUPE_TRY(check_version(into, backup.meta().version));
-    rules.restore(backup.meta().version);
-    TROUPE_TRY(into.restore(state));
-  }
-  if (!backup.meta().seed_state) return absl::OkStatus();
-  return replay_seed(backup, into, rules, [] { return absl::OkStatus(); });
+  const auto go_on = [] { return absl::OkStatus(); };
+  if (has_state(backup.meta())) TROUPE_TRY(check_version(into, backup.meta().version));
+  TROUPE_TRY(load_state(backup, into, rules, go_on));
+  return backup.meta().seed_state ? replay_seed(backup, into, rules, go_on) : absl::OkStatus();
 }
 
 absl::Status check_backup(const std::string& file, machine& program) {
@@ -78,25 +57,11 @@ absl::Status check_backup(const std::string& file, machine& program) {
   }
 }
 
-// Reads the list that `ctl backup` writes for a host, with Protobuf: only ctl has a JSON library.
 absl::StatusOr<kinds_by_group> groups_in_backup(const std::string& dir) {
-  std::ostringstream text;
-  text << std::ifstream(dir + "/groups.json").rdbuf();
-  google::protobuf::Struct list;
-  if (!google::protobuf::util::JsonStringToMessage(text.str(), &list).ok() ||
-      !list.fields().contains("groups"))
-    return absl::DataLossError(dir + " is no complete backup of all groups");
-  auto& parts = *list.mutable_fields();
-  if (parts["missing"].list_value().values_size() != 0)
-    return absl::DataLossError(dir + " lacks some groups");
+  TROUPE_TRY_LET(const auto list, read_backup_list(dir));
+  if (!list.missing.empty()) return absl::DataLossError(dir + " lacks some groups");
   kinds_by_group found;
-  for (auto group : parts["groups"].list_value().values()) {
-    auto& fields = *group.mutable_struct_value()->mutable_fields();
-    const auto& name = fields["name"].string_value();
-    if (!storage::check_group_name(name).ok() ||
-        !absl::CUnescape(fields["kind"].string_value(), &found[name]))
-      return absl::DataLossError(dir + " has a corrupt list of groups");
-  }
+  for (const auto& group : list.groups) found[group.name] = group.kind;
   return found;
 }
 
@@ -106,8 +71,7 @@ class running_cluster {
  public:
   static absl::StatusOr<std::unique_ptr<running_cluster>> at(caf::actor_system& system,
                                                              const member_options& o) {
-    const std::vector<std::string> addresses =
-        absl::StrSplit(o.check_against, ',', absl::SkipEmpty());
+    const auto addresses = split_list(o.check_against);
     if (!check_addresses("check-against", addresses, o.network).ok())
       return absl::InvalidArgumentError(absl::StrCat("'", absl::CHexEscape(o.check_against),
                                                      "' is neither a file nor HOST:PORT,..."));
@@ -257,7 +221,7 @@ absl::StatusOr<std::string> check_host_program(caf::actor_system& system,
   const auto check_group = [&](const std::string& name, const std::string& kind) -> absl::Status {
     TROUPE_TRY_LET(const auto program, machine_for(name, kind, kinds));
     if (cluster) return cluster->check(*program, name);
-    return program->format() ? check_backup(absl::StrCat(source, "/", name, ".backup"), *program)
+    return program->format() ? check_backup(backup_file_of(source, name), *program)
                              : absl::OkStatus();
   };
   for (const auto& [name, kind] : groups)

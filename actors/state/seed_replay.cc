@@ -9,6 +9,27 @@
 namespace troupe {
 namespace {
 
+log_index end_of_state(const storage::snapshot_meta& snapshot) {
+  return snapshot.seed_state.value_or(snapshot.last.last.index);
+}
+
+class state_in_file final : public snapshot_source {
+ public:
+  state_in_file(storage::snapshot_reader& from, absl::FunctionRef<absl::Status()> go_on)
+      : from_(from), go_on_(go_on) {}
+
+  absl::StatusOr<std::string> next() override {
+    auto block = from_.next();
+    TROUPE_TRY(go_on_());
+    return block;
+  }
+  log_index last() const override { return end_of_state(from_.meta()); }
+
+ private:
+  storage::snapshot_reader& from_;
+  absl::FunctionRef<absl::Status()> go_on_;
+};
+
 // Applies the entries of `b` that follow `applied`. Nobody waits for their results, so few are kept
 // at a time.
 absl::Status replay_batch(const batch& b, log_index applied, machine& to, machine_rules& rules) {
@@ -37,6 +58,16 @@ absl::Status replay_batch(const batch& b, log_index applied, machine& to, machin
 }
 
 }  // namespace
+
+bool has_state(const storage::snapshot_meta& snapshot) { return end_of_state(snapshot).value != 0; }
+
+absl::Status load_state(storage::snapshot_reader& from, machine& to, machine_rules& rules,
+                        absl::FunctionRef<absl::Status()> go_on) {
+  if (!has_state(from.meta())) return absl::OkStatus();
+  rules.restore(from.meta().version);
+  state_in_file state(from, go_on);
+  return to.restore(state);
+}
 
 absl::Status replay_seed(storage::snapshot_reader& seed, machine& to, machine_rules& rules,
                          absl::FunctionRef<absl::Status()> go_on) {

@@ -1,4 +1,5 @@
-// Applies the batches of a seed (storage/snapshots/seed.h) to a machine.
+// Loads the file of a snapshot into a machine, and replays its batches if it is a seed
+// (storage/snapshots/seed.h).
 #pragma once
 
 #include "absl/functional/function_ref.h"
@@ -9,8 +10,14 @@
 
 namespace troupe {
 
+// Whether the file has a state. A seed may have only batches.
+bool has_state(const storage::snapshot_meta& snapshot);
+
+// `go_on` is called for each block and batch, and its error ends the function.
+absl::Status load_state(storage::snapshot_reader& from, machine& to, machine_rules& rules,
+                        absl::FunctionRef<absl::Status()> go_on);
 // `to` has loaded the state of the seed, if there is one. Commands get the indices and times that
-// they had in the old cluster. `go_on` is called before each batch, and its error ends the replay.
+// they had in the old cluster.
 absl::Status replay_seed(storage::snapshot_reader& seed, machine& to, machine_rules& rules,
                          absl::FunctionRef<absl::Status()> go_on);
 

@@ -21,20 +21,10 @@ void give_way(const snapshot_loader::options& o) {
     ::setpriority(PRIO_PROCESS, static_cast<id_t>(::syscall(SYS_gettid)), a_tenth_of_a_busy_core);
 }
 
-// Reads the state from a snapshot's file.
-class state_in_file final : public snapshot_source {
+class load_progress {
  public:
-  explicit state_in_file(const snapshot_loader::options& o)
+  explicit load_progress(const snapshot_loader::options& o)
       : options_(o), from_(*o.from), log_("loading a snapshot", now()) {}
-
-  absl::StatusOr<std::string> next() override {
-    auto block = from_.next();
-    if (auto wanted = go_on(); !wanted.ok()) return wanted;
-    return block;
-  }
-  log_index last() const override {
-    return from_.meta().seed_state.value_or(from_.meta().last.last.index);
-  }
 
   // Reports the progress, once for each block.
   absl::Status go_on() {
@@ -69,13 +59,13 @@ loaded_machine snapshot_loader::load() {
     return !*options_.stop;
   };
   if (auto whole = options_.from->verify(wanted); !whole.ok()) return {whole, false};
-  state_in_file state(options_);
+  load_progress progress(options_);
+  const auto go_on = [&] { return progress.go_on(); };
   try {
     machine_rules rules(*options_.into, options_.node->config);
-    if (state.last()) rules.restore(options_.from->meta().version);
-    auto how = state.last() ? options_.into->restore(state) : absl::OkStatus();
+    auto how = load_state(*options_.from, *options_.into, rules, go_on);
     if (how.ok() && options_.from->meta().seed_state) {
-      how = replay_seed(*options_.from, *options_.into, rules, [&] { return state.go_on(); });
+      how = replay_seed(*options_.from, *options_.into, rules, go_on);
       return {std::move(how), true, rules.version()};
     }
     const bool untouched = how.ok() || absl::IsDataLoss(how);

@@ -83,7 +83,7 @@ caf::result<made_snapshot> snapshot_maker::on_make_snapshot() {
 
 std::unique_ptr<snapshot_source> snapshot_maker::begin_source() {
   try {
-    machine_.forget_effects(node_->board->read(&metrics::purged));
+    machine_.forget_effects(purged_);
     return machine_.begin_snapshot();
   } catch (const std::exception& e) {
     TROUPE_EVENT(warn) << "the state machine cannot begin a snapshot: " << e.what();

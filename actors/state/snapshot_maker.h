@@ -46,6 +46,7 @@ class snapshot_maker {
   // The newest snapshot was quarantined. The machine still has its state, so it makes another one.
   void on_quarantined(log_id snapshot);
   void on_server_news(const server_news& m) { server_ = m; }
+  void on_purge_news(const purge_news& m) { purged_ = m.purged; }
   void want_another() { wanted_ = true; }
 
  private:
@@ -62,6 +63,7 @@ class snapshot_maker {
   std::function<bool()> ready_;
   storage::snapshot_meta now_;  // the metadata of a snapshot that begins now
   server_news server_;
+  log_index purged_;
   log_index newest_;
   core::growth since_;   // since the newest snapshot
   core::growth before_;  // up to the snapshot that is being made

@@ -111,7 +111,7 @@ void state_machine::on_server_news(const server_news& m) {
 void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
   options_.node->facts->machine.last_applied.store(snapshots_.position().last.last);
-  tell_news({rules_.version(), news_.checked});
+  tell_news({rules_.version(), news_.checked, news_.unreadable});
   options_.node->board->post([&](metrics& m) {
     m.applied = applied_;
     m.last_applied = snapshots_.position().last.last;
@@ -165,7 +165,7 @@ bool state_machine::tell_membership() {
 void state_machine::begin_digest() {
   const auto now = self_->clock().now();
   options_.node->board->measured().checked = now;
-  tell_news({news_.version, now});
+  tell_news({news_.version, now, news_.unreadable});
   if (digests_.busy() || waiting_.asks_for_digest()) return;
   const bool can = applied_ >= stored_ && applied_ > options_.beginning.last && !snapshots_.busy();
   digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
@@ -432,6 +432,7 @@ state_machine_actor::behavior_type state_machine::behavior() {
       [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
       [this](const watch_machine&) { return on_watch_machine(); },
       [this](const server_news& m) { on_server_news(m); },
+      [this](const purge_news& m) { snapshots_.on_purge_news(m); },
       [this](const configure&) { snapshots_.make_if_due(); },
       [this](const make_room&) { digests_.give_up(), snapshots_.make_if_due(); },
       [this](const digest_more&) { digests_.on_more(); },

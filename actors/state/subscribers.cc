@@ -50,7 +50,7 @@ entry_slice subscribers::slice_of(const request& r, const log_slice& found,
                                   log_index applied) const {
   if (!usable_()) return {raft_errc::busy, {}, r.from};
   entry_slice slice{raft_errc::none, {}, r.from};
-  const auto read_effects = machine_.begin_reading_effects();
+  const auto read_effects = machine_.begin_reading_effects(r.from);
   size_t bytes = 0;
   for (const auto& b : found.batches) {
     auto index = b->first_index();

@@ -14,6 +14,8 @@ endif()
 
 set(troupe_with_rocksdb ${TROUPE_WITH_ROCKSDB})
 include(dependencies.cmake)
+troupe_find_package(nlohmann_json::nlohmann_json nlohmann_json CONFIG)
+troupe_require(nlohmann_json::nlohmann_json "nlohmann/json (Debian: nlohmann-json3-dev)")
 set(protoc "${Protobuf_PROTOC_EXECUTABLE}")
 if(NOT protoc)
   set(protoc protobuf::protoc)
@@ -92,6 +94,8 @@ target_link_libraries(troupe PUBLIC
   CAF::io CAF::core OpenSSL::SSL Threads::Threads glog::glog protobuf::libprotobuf troupe::zstd xxHash::xxhash
   absl::any_invocable absl::cleanup absl::flat_hash_map absl::flat_hash_set absl::function_ref
   absl::inlined_vector absl::status absl::statusor absl::str_format absl::strings absl::time)
+# It has only headers, and no public header includes them.
+target_link_libraries(troupe PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # The code of a current protoc needs these, which CMake's module for Protobuf does not know.
 if(TARGET absl::absl_check)
   target_link_libraries(troupe PUBLIC absl::absl_check absl::absl_log)
@@ -113,17 +117,12 @@ add_library(troupe::kit ALIAS troupe-kit)
 troupe_add_units(troupe-kit ${troupe_kit_units})
 target_link_libraries(troupe-kit PUBLIC troupe)
 
-troupe_find_package(nlohmann_json::nlohmann_json nlohmann_json CONFIG)
-if(TARGET nlohmann_json::nlohmann_json)
-  add_executable(troupe-ctl EXCLUDE_FROM_ALL)
-  troupe_add_units(troupe-ctl ${troupe_ctl_units})
-  target_link_libraries(troupe-ctl PRIVATE
-    $<TARGET_NAME_IF_EXISTS:CAF::openssl> troupe absl::flags absl::flags_reflection nlohmann_json::nlohmann_json)
-  if(NOT CMAKE_RUNTIME_OUTPUT_DIRECTORY)
-    set_target_properties(troupe-ctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}")
-  endif()
-else()
-  message(STATUS "Troupe: no troupe-ctl, which needs nlohmann/json (Debian: nlohmann-json3-dev)")
+add_executable(troupe-ctl EXCLUDE_FROM_ALL)
+troupe_add_units(troupe-ctl ${troupe_ctl_units})
+target_link_libraries(troupe-ctl PRIVATE
+  $<TARGET_NAME_IF_EXISTS:CAF::openssl> troupe absl::flags absl::flags_reflection nlohmann_json::nlohmann_json)
+if(NOT CMAKE_RUNTIME_OUTPUT_DIRECTORY)
+  set_target_properties(troupe-ctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}")
 endif()
 
 if(TROUPE_INSTALL)

@@ -1,5 +1,6 @@
 # Generated from the Bazel build: tools/bazel run //tools/cmake:update
 set(troupe_library_units
+  "actors/groups/backup_list.cc"
   "actors/board/disk_watch.cc
     actors/board/health.cc
     actors/board/metrics.cc

@@ -5,10 +5,8 @@ include(GNUInstallDirs)
 set_target_properties(troupe-kit PROPERTIES EXCLUDE_FROM_ALL OFF EXPORT_NAME kit)
 install(TARGETS troupe troupe-kit EXPORT troupe-targets
   INCLUDES DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" "${CMAKE_INSTALL_INCLUDEDIR}/troupe")
-if(TARGET troupe-ctl)
-  set_target_properties(troupe-ctl PROPERTIES EXCLUDE_FROM_ALL OFF INSTALL_RPATH_USE_LINK_PATH ON)
-  install(TARGETS troupe-ctl)
-endif()
+set_target_properties(troupe-ctl PROPERTIES EXCLUDE_FROM_ALL OFF INSTALL_RPATH_USE_LINK_PATH ON)
+install(TARGETS troupe-ctl)
 
 # The installed headers refuse other libraries than those of this build: ../package/built_with.cc, whose
 # text link-time optimisation would hide.

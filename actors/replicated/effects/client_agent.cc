@@ -174,8 +174,9 @@ void client_agent::report() {
     lease_until_ = sent + program_.client_timeout * 3 / 4;
     renew_at_ = sent + program_.client_timeout / 5;
     // The answer to a write may have shown the next life meanwhile.
-    if (about != life_ && is_other_life(news->life())) return;
-    note_life(news->life());
+    const auto life = news->life();
+    if (about != life_ && is_other_life(life)) return;
+    note_life(life);
     take(*news);
     release_clients(*news, at);
   });
@@ -195,6 +196,7 @@ void client_agent::take(const client_news& news) {
   next_.gone.clear();
   for (const auto number : monitored_)
     if (!alive_.contains(number)) next_.gone.insert(number);
+  if (news.notices.empty()) return;
   const translator to_own(news.types, program_.types, translator::part::notice);
   for (const auto& [id, n] : news.notices) {
     if (id <= next_.delivered) continue;

@@ -57,8 +57,11 @@ class deduplicator final : public machine {
   log_index effects_known_from() const override {
     return std::max(log_index(repeats_.known_from), inner_->effects_known_from());
   }
-  effect_reader begin_reading_effects() const override { return inner_->begin_reading_effects(); }
+  effect_reader begin_reading_effects(log_index from) const override {
+    return inner_->begin_reading_effects(from);
+  }
   void forget_effects(log_index up_to) override { inner_->forget_effects(up_to); }
+  log_index unreadable_up_to() const override { return inner_->unreadable_up_to(); }
   log_index applied() const override { return storage_ != nullptr ? held_ : log_index(); }
   log_index applied_inside() const override { return held_; }
   void skip(log_index last) override;

@@ -20,7 +20,7 @@ class round_wrapper {
   virtual std::string envelope_for(calls messages) = 0;
   // Returns the results of the calls. `results` begins with the envelope's result, which is left
   // out.
-  virtual frames results_of(calls messages, frames_view results) const = 0;
+  virtual frames results_of(calls messages, frames_view results) = 0;
 
   // Returns the number for call::sender. The wrapper may monitor the sender; the front then passes
   // the down message to on_down().

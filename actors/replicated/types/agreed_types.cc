@@ -10,12 +10,6 @@ namespace {
 
 using codec::conversion;
 
-// Nothing if the program lacks the type. `own_message` stands for the state.
-message_type type_in(const program_types& program, type_hash id) {
-  if (id == own_message) return {program.state_name, program.state, ""};
-  return program.find(id) != nullptr ? *program.find(id) : message_type();
-}
-
 absl::Status unless_empty(const std::string& field, const message_type& of, const char* why) {
   if (field.empty()) return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -23,6 +17,11 @@ absl::Status unless_empty(const std::string& field, const message_type& of, cons
 }
 
 }  // namespace
+
+message_type type_in(const program_types& program, type_hash id) {
+  if (id == own_message) return {program.state_name, program.state, ""};
+  return program.find(id) != nullptr ? *program.find(id) : message_type();
+}
 
 std::optional<agreed_types> agreed_types::in(std::string_view command) {
   const auto entry = parse_entry(command);

@@ -58,6 +58,9 @@ struct program_requirements {
   }
 };
 
+// Nothing if the program lacks the type. `own_message` stands for the state.
+message_type type_in(const program_types& program, type_hash id);
+
 // Each error names the type, and the field if it is about one.
 //
 // Checks that a program has all of the agreed types, and the same initial values for the fields

@@ -44,8 +44,6 @@ struct own_request {
     name_life = 14,      // a command, with identity_request::after_id; `id` is the identity
     waiting_calls = 15,  // a query, for the call_backlog of each target
     fail_calls = 16,     // a command, with a target's name; returns how many calls it has failed
-    // A query, for the log index up to which this program cannot replay the log, or 0.
-    replay_limit = 17,
   };
   kind what = kind::known_messages;
   uint64_t id = 0;

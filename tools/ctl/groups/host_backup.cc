@@ -1,8 +1,6 @@
 #include "tools/ctl/groups/host_backup.h"
 
-#include <algorithm>
 #include <filesystem>
-#include <set>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -21,8 +19,7 @@
 namespace troupe::tools {
 namespace {
 
-constexpr char list_file[] = "/groups.json", unfinished_list_file[] = "/groups.json.part";
-constexpr uint64_t max_list_bytes = 64 << 20;
+constexpr char unfinished_list_file[] = "/groups.json.part";
 
 // A kind may be any bytes.
 std::string text_of_list(const backup_list& list) {
@@ -30,28 +27,9 @@ std::string text_of_list(const backup_list& list) {
   for (const auto& g : list.groups)
     groups.push_back(
         {{"name", g.name}, {"kind", absl::CEscape(g.kind)}, {"generation", g.generation}});
-  return json_text({{"version", 1}, {"groups", groups}, {"missing", list.missing}}) + "\n";
-}
-
-absl::StatusOr<backup_list> parse_list(const std::string& text) {
-  try {
-    const auto all = nlohmann::json::parse(text);
-    if (all.at("version") != 1) return absl::UnimplementedError("a newer Troupe wrote it");
-    backup_list list{{}, all.at("missing").get<std::vector<std::string>>()};
-    std::set<std::string> names;
-    for (const auto& g : all.at("groups").get<std::vector<nlohmann::json>>()) {
-      auto& group = list.groups.emplace_back(backup_list::group{
-          g.at("name").get<std::string>(), {}, g.at("generation").get<uint64_t>()});
-      if (!absl::CUnescape(g.at("kind").get<std::string>(), &group.kind) ||
-          !storage::check_group_name(group.name).ok() || g.at("generation").get<int64_t>() < 1)
-        return absl::DataLossError("a group has an invalid name, kind or generation");
-      if (!names.insert(group.name).second)
-        return absl::DataLossError(absl::StrCat("it lists ", group.name, " twice"));
-    }
-    return list;
-  } catch (const nlohmann::json::exception&) {
-    return absl::DataLossError("it is corrupt");
-  }
+  return json_text(
+             {{"version", backup_list::version}, {"groups", groups}, {"missing", list.missing}}) +
+         "\n";
 }
 
 // The leader's replica has every write. A stale backup takes the one that has applied most.
@@ -81,7 +59,7 @@ absl::Status write_list(storage::env& files, storage::file& to, const std::strin
                         const backup_list& list) {
   TROUPE_TRY(to.write(0, text_of_list(list)));
   TROUPE_TRY(to.sync());
-  TROUPE_TRY(files.rename(to.path(), dir + list_file));
+  TROUPE_TRY(files.rename(to.path(), dir + backup_list::file));
   return files.sync_dir(dir);
 }
 
@@ -120,25 +98,8 @@ std::string text_of_missing(const backup_list& list) {
 
 bool is_host_backup(const std::string& dir) {
   std::error_code none;
-  return std::filesystem::exists(dir + list_file, none) ||
+  return std::filesystem::exists(dir + backup_list::file, none) ||
          std::filesystem::exists(dir + unfinished_list_file, none);
-}
-
-std::string backup_file_of(const std::string& dir, const std::string& group) {
-  return absl::StrCat(dir, "/", group, ".backup");
-}
-
-absl::StatusOr<backup_list> read_backup_list(const std::string& dir) {
-  const auto path = dir + list_file;
-  const auto from = storage::make_posix_env()->open(path, storage::open_mode::reading);
-  if (absl::IsNotFound(from.status()))
-    return absl::DataLossError(path + ": it is missing: this is no backup, or it was interrupted");
-  TROUPE_TRY(from.status());
-  TROUPE_TRY_LET(const auto size, (*from)->size());
-  TROUPE_TRY_LET(const auto text, (*from)->read(0, std::min(size, max_list_bytes)));
-  auto list = parse_list(text);
-  if (list.ok()) return list;
-  return absl::Status(list.status().code(), absl::StrCat(path, ": ", list.status().message()));
 }
 
 absl::StatusOr<action> parse_host_backup(words args) {

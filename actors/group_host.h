@@ -97,6 +97,9 @@ class group_host {
   void stop();
 
  private:
+  template <class Handle>
+  friend class weak_handle;
+  friend struct host_vitals;
   friend absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at,
                                           const security& how, const network_options& network);
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,7 @@
 
 #include "member_options.h"
 #include "remote.h"
+#include "status_pages.h"
 
 namespace troupe {
 
@@ -46,6 +48,7 @@ struct member_place {
   std::map<node_id, std::string> cluster;
   std::string address;
   endpoint listen;
+  std::optional<status_pages::server_options> http = {};
 };
 // Checks all options but `join` and `tls`.
 absl::StatusOr<member_place> place_of(const member_options& options);

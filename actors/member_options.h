@@ -10,6 +10,8 @@
 #include "network/tls/tls.h"
 #include "network_options.h"
 #include "node_config.h"
+#include "service.h"
+#include "status_page_options.h"
 #include "system_config.h"
 
 namespace troupe {
@@ -35,6 +37,8 @@ struct member_options {
   // start nothing. They check that this program can run on that data, print the result, and end the
   // process: with 0 if it can, with 1 if it cannot, and with 2 if that could not be found out.
   std::string check_against = {};
+  std::string http_address = {};  // "host:port" for the status pages; empty: they are not served
+  status_page_options pages = {};
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor

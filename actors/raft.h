@@ -300,6 +300,8 @@ class raft {
   void stop();
 
  private:
+  template <class Handle>
+  friend class weak_handle;
   friend raft make_handle(std::unique_ptr<node_parts> parts);
   explicit raft(std::shared_ptr<node_parts> parts) : p_(std::move(parts)) {}
 

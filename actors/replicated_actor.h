@@ -57,6 +57,7 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
                                    const std::vector<std::string>& addresses,
                                    const client_options& options);
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode);
+void run_until_stopped(const caf::actor& handle, const service_hooks& hooks);
 
 template <class T>
 absl::StatusOr<replicated<T>> as(const absl::StatusOr<caf::actor>& spawned) {
@@ -107,6 +108,13 @@ absl::StatusOr<caf::typed_actor<Signatures...>> with_read_mode(
   const auto second = untyped::with_read_mode(caf::actor_cast<caf::actor>(handle), mode);
   if (!second.ok()) return second.status();
   return caf::actor_cast<caf::typed_actor<Signatures...>>(*second);
+}
+
+// As in service.h, for the node behind a handle. For any other handle it ends with that actor.
+template <class... Signatures>
+void run_until_stopped(const caf::typed_actor<Signatures...>& handle,
+                       const service_hooks& hooks = {}) {
+  untyped::run_until_stopped(caf::actor_cast<caf::actor>(handle), hooks);
 }
 
 // The state machine of `T` without sessions, for //testing/kit. Its commands are

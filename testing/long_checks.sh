@@ -22,7 +22,7 @@ check_debug() { run_tests --compilation_mode=dbg -- //...; }
 # The tests of the library's threads, and of the node's.
 check_tsan() {
   run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \
-    //storage/groups:groups_test //testing/host/... //testing/process/... //tools/http/... //tools/node/...
+    //storage/groups:groups_test //testing/host/... //testing/process/... //actors/http/... //actors/monitoring/... //tools/node/...
 }
 
 check_seeds() {

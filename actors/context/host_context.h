@@ -64,6 +64,9 @@ struct host_context {
   std::atomic<bool> stopping = false;     // the host accepts no further leaderships
   // The host keeps this flag, since a sleeping replica would not notice a full disk.
   std::atomic<bool> disk_full = false;
+  // The coordinator writes these two for host_vitals.
+  std::atomic<bool> disk_hangs = false;
+  std::atomic<instant> next_pulse = instant::max();
   // Whether this host has, since its start, asked the other hosts which groups were removed. Hosts
   // that do not answer are left out.
   std::atomic<bool> knows_removals = false;

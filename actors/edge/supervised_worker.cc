@@ -40,6 +40,7 @@ caf::behavior supervised_worker::supervise(caf::event_based_actor* self) {
 void supervised_worker::on_down(caf::event_based_actor* self, const caf::error& reason) {
   const std::lock_guard lock(mutex_);
   if (!spawn_ || !reason || reason == caf::exit_reason::user_shutdown) return;
+  const trace::subject of(group_);
   TROUPE_EVENT(warn) << "the leader's actor has failed, and starts again: " << to_text(reason);
   const auto now = self->clock().now();
   if (now > std::exchange(failed_at_, now) + 2 * longest_pause) backoff_.reset();

@@ -5,10 +5,12 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 
 #include "actors/core/backoff.h"
 #include "caf/actor.hpp"
 #include "caf/fwd.hpp"
+#include "proto/trace_subject.h"
 
 namespace troupe {
 
@@ -34,6 +36,7 @@ class supervised_worker : public std::enable_shared_from_this<supervised_worker>
   caf::actor worker_, supervisor_;
   core::backoff backoff_{std::chrono::milliseconds(100), longest_pause};
   instant failed_at_;
+  const std::string group_{trace::subject::current()};
 };
 
 }  // namespace troupe

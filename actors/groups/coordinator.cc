@@ -148,6 +148,8 @@ void coordinator::on_tick(const tick& t) {
   if (!pulse_.on_tick(self_, t)) return;
   pulse_.set(self_, now() + host_.pulses.period());
   host_.disk_full = options_.storage->used().full;
+  host_.disk_hangs = disk_hangs_;
+  host_.next_pulse = *pulse_.deadline();
   pulses_.send(due.value_or(now()));
   for (const auto& pool : {host_.disk_threads, host_.program_threads})
     if (pool) pool->relieve();

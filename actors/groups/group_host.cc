@@ -1,6 +1,7 @@
 #include "actors/group_host.h"
 
 #include <algorithm>
+#include <future>
 #include <random>
 #include <thread>
 
@@ -8,6 +9,7 @@
 #include "actors/edge/exits.h"
 #include "actors/groups/coordinator.h"
 #include "actors/groups/group_admin.h"
+#include "actors/groups/host_vitals.h"
 #include "actors/groups/journal_writer.h"
 #include "actors/groups/registry.h"
 #include "actors/groups/routing.h"
@@ -43,6 +45,7 @@ struct group_host::shared {
   std::weak_ptr<storage::group_storage> storage;
   caf::actor_addr root;
   troupe::exits exits;
+  std::shared_future<std::string> failure;  // ready when the root has exited; empty: on purpose
 };
 
 // -- the start ------------------------------------------------------------------------------------
@@ -90,6 +93,14 @@ node_options common_options(const group_host_options& o, std::shared_ptr<host_co
 
 duration time_until(instant deadline) {
   return std::max<duration>(deadline - std::chrono::steady_clock::now(), duration());
+}
+
+std::shared_future<std::string> failure_of(const caf::actor& root) {
+  const auto failure = std::make_shared<std::promise<std::string>>();
+  root->attach_functor([failure](const caf::error& why) {
+    failure->set_value(!why || why == caf::exit_reason::user_shutdown ? "" : to_text(why));
+  });
+  return failure->get_future();
 }
 
 // Loads the catalog of groups and the known hosts from the storage, and starts the replicas.
@@ -149,6 +160,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->exits =
       exits({root, caf::actor_cast<caf::actor>(host->coordinator),
              caf::actor_cast<caf::actor>(journal), caf::actor_cast<caf::actor>(checkpoints)});
+  p->failure = failure_of(root);
   TROUPE_TRY(loaded.status());
   // Until it was opened, the router dropped the coordinator's reports of changed catalogs. So tell
   // the registry that the catalog of any host may have changed.
@@ -204,6 +216,21 @@ storage::group_storage::usage group_host::disk() const {
 std::function<std::vector<peer_actor>()> group_host::servers_of(const std::string& group) const {
   return
       [own = p_->router, links = p_->links, group] { return servers_of_group(own, links, group); };
+}
+
+host_vitals host_vitals::of(const group_host& host) {
+  const auto& p = *host.p_;
+  const auto context = p.context.lock();
+  if (p.failure.wait_for(duration()) == std::future_status::ready)
+    return {.has_exited = true, .failure = p.failure.get()};
+  if (!context) return {.is_stopping = true};
+  return {.is_stopping = context->stopping,
+          .next_pulse = context->next_pulse,
+          .disk_hangs = context->disk_hangs};
+}
+
+std::vector<replica_set::replica> host_vitals::replicas_of(const group_host& host) {
+  return host.p_->replicas->all();
 }
 
 // -- groups ---------------------------------------------------------------------------------------

@@ -1,33 +1,61 @@
 #include "actors/network/certificate_watcher.h"
 
 #include <exception>
+#include <mutex>
+#include <set>
 #include <utility>
 
 #include "actors/messages/lifetime.h"
 #include "actors/messages/messages.h"
 #include "actors/messages/placement.h"
+#include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 
 namespace troupe {
 namespace {
 
+using watcher_actor = caf::typed_actor<reacts_to<tick>, reacts_to<wake>>;
+
+struct all_watchers {
+  static all_watchers& instance() {
+    static auto& all = *new all_watchers;
+    return all;
+  }
+
+  std::mutex mutex;
+  std::set<caf::actor_addr> running;
+};
+
 class certificate_watcher {
  public:
   static constexpr const char* actor_name = "certificate_watcher";
-  using handle = caf::typed_actor<reacts_to<tick>>;
+  using handle = watcher_actor;
   using options = std::weak_ptr<tls_settings>;
 
   certificate_watcher(handle::pointer self, options settings)
-      : self_(self), settings_(std::move(settings)) {}
+      : self_(self), settings_(std::move(settings)) {
+    const std::lock_guard lock(all_.mutex);
+    all_.running.insert(self_->address());
+  }
+  ~certificate_watcher() {
+    const std::lock_guard lock(all_.mutex);
+    all_.running.erase(self_->address());
+  }
+  certificate_watcher(const certificate_watcher&) = delete;
+  certificate_watcher& operator=(const certificate_watcher&) = delete;
 
   handle::behavior_type behavior() {
     self_->send(self_, tick{});
-    return {[this](const tick&) { on_tick(); }};
+    return {[this](const tick&) {
+              self_->delayed_send(self_, std::chrono::seconds(1), tick{});
+              refresh();
+            },
+            [this](const wake&) { refresh(); }};
   }
 
  private:
-  void on_tick() {
+  void refresh() {
     const auto settings = settings_.lock();
     if (!settings) return self_->quit();
     try {
@@ -35,9 +63,9 @@ class certificate_watcher {
     } catch (const std::exception& e) {
       TROUPE_EVENT(warn) << "the old certificate stays in use: " << e.what();
     }
-    self_->delayed_send(self_, std::chrono::seconds(1), tick{});
   }
 
+  all_watchers& all_ = all_watchers::instance();
   handle::pointer self_;
   std::weak_ptr<tls_settings> settings_;
 };
@@ -48,6 +76,14 @@ void spawn_certificate_watcher(caf::actor_system& system, std::weak_ptr<tls_sett
   const auto watcher =
       spawn_at<certificate_watcher>(system, {.pool = pool_of(system, 1)}, std::move(settings));
   lifetime::stop_at_exit(caf::actor_cast<caf::actor>(watcher));
+}
+
+// The lock keeps each watcher, and with it its system, from ending meanwhile.
+void reload_certificates() {
+  auto& all = all_watchers::instance();
+  const std::lock_guard lock(all.mutex);
+  for (const auto& watcher : all.running)
+    caf::anon_send(caf::actor_cast<watcher_actor>(watcher), wake{});
 }
 
 }  // namespace troupe

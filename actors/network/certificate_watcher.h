@@ -12,4 +12,7 @@ namespace troupe {
 // It has its own thread, because the disk may hang.
 void spawn_certificate_watcher(caf::actor_system& system, std::weak_ptr<tls_settings> settings);
 
+// Makes all these actors of the process look at their files now. It does not wait for them.
+void reload_certificates();
+
 }  // namespace troupe

@@ -13,12 +13,20 @@ std::string text_of(Number n) {
   return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), n).ptr};
 }
 
+void append_escaped(std::string_view text, bool is_quoted, std::string& to) {
+  for (const char c : text) {
+    if (c == '\\' || c == '\n' || (is_quoted && c == '"')) to += '\\';
+    to += c == '\n' ? 'n' : c;
+  }
+}
+
 }  // namespace
 
 void exposition::begin(std::string_view name, std::string_view type, std::string_view help) {
   name_ = name;
-  text_.append("# HELP ").append(name).append(" ").append(help).append("\n");
-  text_.append("# TYPE ").append(name).append(" ").append(type).append("\n");
+  text_.append("# HELP ").append(name).append(" ");
+  append_escaped(help, /*is_quoted=*/false, text_);
+  text_.append("\n# TYPE ").append(name).append(" ").append(type).append("\n");
 }
 
 void exposition::gauge(std::string_view name, std::string_view help, uint64_t value) {
@@ -36,7 +44,9 @@ void exposition::add_line(std::string_view suffix, labels of, std::string_view b
   text_.append(name_).append(suffix);
   char before = '{';
   const auto add_label = [&](std::string_view name, std::string_view is) {
-    text_.append(1, std::exchange(before, ',')).append(name).append("=\"").append(is).append("\"");
+    text_.append(1, std::exchange(before, ',')).append(name).append("=\"");
+    append_escaped(is, /*is_quoted=*/true, text_);
+    text_ += '"';
   };
   for (const auto& [name, is] : of) add_label(name, is);
   if (!bound.empty()) add_label("le", bound);
@@ -46,8 +56,10 @@ void exposition::add_line(std::string_view suffix, labels of, std::string_view b
 
 void exposition::add(uint64_t value, labels of) { add_line({}, of, {}, text_of(value)); }
 
+void exposition::add_real(double value, labels of) { add_line({}, of, {}, text_of(value)); }
+
 void exposition::add_seconds(duration value, labels of) {
-  add_line({}, of, {}, text_of(std::chrono::duration<double>(value).count()));
+  add_real(std::chrono::duration<double>(value).count(), of);
 }
 
 void exposition::add(const troupe::histogram& h, double per_unit, labels of) {

@@ -1,5 +1,5 @@
-// The text in which Prometheus gets metrics. Names, labels and help are the program's own words,
-// never a user's.
+// The text in which Prometheus gets metrics. The names of metrics and labels are the program's own
+// words. The values of labels and the help may be any text.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +26,7 @@ class exposition {
   void counter(std::string_view name, std::string_view help, uint64_t value);
 
   void add(uint64_t value, labels of = {});
+  void add_real(double value, labels of = {});
   void add_seconds(duration value, labels of = {});
   // Of counts or bytes.
   void add(const troupe::histogram& h, labels of = {}) { add(h, 1, of); }

@@ -3,22 +3,27 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/prometheus/exposition.h"
+#include "actors/prometheus/raft_metrics.h"
 
 namespace troupe {
 namespace {
 
-// A name has no character that a label would have to escape (storage::check_group_name).
 using group_metrics = std::map<std::string, metrics>;
 
-// One that could not start counts as failed.
-group_metrics metrics_of(const group_host& host) {
+struct replicas {
   group_metrics all;
+  uint64_t stalled_deliveries = 0;
+};
+
+// One that could not start counts as failed.
+replicas metrics_of(const group_host& host) {
+  replicas found;
   for (const auto& name : host.group_names()) {
     const auto replica = host.find(name);
-    all[name] = replica.ok() ? replica->metrics() : metrics{.life = node_life::failed};
+    found.all[name] = replica.ok() ? replica->metrics() : metrics{.life = node_life::failed};
+    if (replica.ok()) found.stalled_deliveries += replica->board()->measured().stalled_deliveries;
   }
-  return all;
+  return found;
 }
 
 bool is_down(const metrics& m) {
@@ -39,6 +44,10 @@ void add_counts(const group_metrics& all, exposition& to) {
         [](const metrics& m) { return !m.leader && !is_down(m); });
   count("troupe_groups_failed", "Replicas that have stopped, or whose machine has halted.",
         is_down);
+  count("troupe_groups_degraded", "Running replicas that report a problem or disputed states.",
+        [](const metrics& m) {
+          return !is_down(m) && (!m.machine.problem.empty() || m.machine.disputed);
+        });
 }
 
 void add_host(const group_host& host, exposition& to) {
@@ -76,12 +85,21 @@ void add_each(const group_metrics& all, exposition& to) {
 
 }  // namespace
 
-std::string prometheus_text(const group_host& host, group_series series) {
-  const auto all = metrics_of(host);
-  exposition to;
+void add_host_metrics(const group_host& host, group_series series, exposition& to) {
+  const auto [all, stalled_deliveries] = metrics_of(host);
   add_counts(all, to);
+  to.gauge(
+      "troupe_stalled_deliveries",
+      "Targets of calls and receivers of outputs that this host's leaders do not get through to.",
+      stalled_deliveries);
   add_host(host, to);
   if (series == group_series::each) add_each(all, to);
+}
+
+std::string prometheus_text(const group_host& host, group_series series) {
+  exposition to;
+  add_node_info(host.id(), to);
+  add_host_metrics(host, series, to);
   return to.take();
 }
 

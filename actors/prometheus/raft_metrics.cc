@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/messages/version.h"
+
 namespace troupe {
 namespace {
 
@@ -146,10 +148,24 @@ void add_raft_metrics(const metrics& m, const measurements& counted, instant now
   add_snapshots(m, to);
   add_writes(m, counted, to);
   add_followers(m, now, to);
+  to.gauge("troupe_degraded", "1 while a problem is reported, although writes may be taken.",
+           !m.machine.problem.empty());
+  to.gauge("troupe_stalled_deliveries",
+           "Targets of calls and receivers of outputs that this leader does not get through to.",
+           counted.stalled_deliveries);
+}
+
+void add_node_info(node_id id, exposition& to, std::string_view machine, std::string_view commit) {
+  to.gauge("troupe_info", "Node id, version and build; always 1.");
+  to.add(1, {{"node", std::to_string(id.value)},
+             {"version", version},
+             {"machine", machine},
+             {"commit", commit}});
 }
 
 std::string prometheus_text(const raft& node) {
   exposition to;
+  add_node_info(node.id(), to);
   add_raft_metrics(node.metrics(), node.board()->measured(), std::chrono::steady_clock::now(), to);
   return to.take();
 }

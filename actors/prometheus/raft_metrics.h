@@ -11,7 +11,11 @@ namespace troupe {
 // The body of a response to GET /metrics. It asks no actor, so any thread may call it.
 std::string prometheus_text(const raft& node);
 
-// The same as a part of a program's own exposition.
+// The same as parts of a program's own exposition.
 void add_raft_metrics(const metrics& m, const measurements& counted, instant now, exposition& to);
+
+// troupe_info, by which the alerts and the dashboard find a node or host.
+void add_node_info(node_id id, exposition& to, std::string_view machine = {},
+                   std::string_view commit = {});
 
 }  // namespace troupe

@@ -11,6 +11,7 @@
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
+#include "actors/service/run.h"
 #include "actors/start/client_links.h"
 #include "actors/start/program_check.h"
 #include "storage/try.h"
@@ -174,6 +175,12 @@ absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mo
 std::optional<raft> node_of(const caf::actor& handle) {
   const auto* o = settings_of(handle);
   return o != nullptr ? o->node : std::nullopt;
+}
+
+void run_until_stopped(const caf::actor& handle, const service_hooks& hooks) {
+  if (const auto node = node_of(handle)) return troupe::run_until_stopped(*node, hooks);
+  service::run({handle, [](duration) { return true; }, [] { return ""; }, [] { return true; }},
+               hooks);
 }
 
 // If `target` is a client's handle, the caller keeps it alive, because the client's links end with

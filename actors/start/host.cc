@@ -1,6 +1,9 @@
-// The usual start of a host of groups: durable, and over TCP.
+// The usual start of a host of groups, durable and over TCP, and its life as a service.
 #include "actors/group_host.h"
+#include "actors/groups/host_vitals.h"
+#include "actors/service/run.h"
 #include "actors/start/program_check.h"
+#include "actors/start/serve_pages.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -24,10 +27,22 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   TROUPE_TRY_LET(o.storage, storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
   o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
-  const auto port = publish(host, place.listen, how, options.network);
-  if (port.ok()) return host;
+  auto ready =
+      place.http ? serve_pages(host, options.pages, *place.http, how.tls) : absl::OkStatus();
+  if (ready.ok()) ready = publish(host, place.listen, how, options.network).status();
+  if (ready.ok()) return host;
   host.shutdown(std::chrono::seconds(10));
-  return port.status();
+  return ready;
+}
+
+void run_until_stopped(const group_host& host, const service_hooks& hooks) {
+  const auto answers = [&](duration timeout) {
+    return host_vitals::of(host).next_pulse > std::chrono::steady_clock::now() - timeout;
+  };
+  service::run({caf::actor_cast<caf::actor>(host.server()), answers,
+                [&] { return host_vitals::of(host).failure; },
+                [&] { return group_host(host).shutdown(service::shutdown_timeout); }},
+               hooks);
 }
 
 }  // namespace troupe

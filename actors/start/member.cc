@@ -11,6 +11,7 @@
 #include "actors/join/join.h"
 #include "actors/join/member_list.h"
 #include "actors/network/greeter.h"
+#include "actors/start/serve_pages.h"
 #include "caf/actor_system.hpp"
 #include "caf/config_option_adder.hpp"
 #include "proto/trace.h"
@@ -60,6 +61,10 @@ absl::StatusOr<member_setup> setup_of(const member_options& m) {
   if (members.empty() && m.join.empty()) members[o.id] = o.address;
   if (!members.empty()) o.genesis = core::membership::of_majority(members);
   TROUPE_TRY_LET(o.security, own_security(m.tls, o.address));
+  if (place.http)
+    o.on_started = [&m, http = *place.http, tls = o.security.tls](const raft& node) {
+      return serve_pages(node, m.pages, http, tls);
+    };
   return o;
 }
 
@@ -175,7 +180,12 @@ absl::StatusOr<member_place> place_of(const member_options& options) {
     return invalid("listen", "has no use, since the node opens no port");
   if (!options.listen.empty()) TROUPE_TRY(check_addresses("listen", {options.listen}));
   const auto listen = parse_endpoint(options.listen.empty() ? address : options.listen);
-  return member_place{std::move(members), address, listen.value_or(endpoint())};
+  member_place place{std::move(members), address, listen.value_or(endpoint())};
+  if (options.http_address.empty()) return place;
+  TROUPE_TRY(check_addresses("http-address", {options.http_address}));
+  place.http = {*parse_endpoint(options.http_address),
+                {parse_endpoint(address).value_or(endpoint()).host}};
+  return place;
 }
 
 absl::StatusOr<raft> start_member(caf::actor_system& system, const member_options& options,

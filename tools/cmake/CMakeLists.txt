@@ -65,6 +65,14 @@ add_custom_command(
   DEPENDS "${protoc}" ${schemas}
   VERBATIM)
 
+# The files of the status pages, as string literals.
+set(generated "${PROJECT_BINARY_DIR}/generated")
+foreach(file host_page.html node_page.html page.css)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${root}/actors/monitoring/${file}")
+  file(READ "${root}/actors/monitoring/${file}" text)
+  file(CONFIGURE OUTPUT "${generated}/actors/monitoring/${file}.inc" CONTENT "R\"text(@text@)text\"" @ONLY)
+endforeach()
+
 # -- targets ---------------------------------------------------------------------------------------
 
 # The files of a unit are compiled as one, as in the Bazel build.
@@ -79,7 +87,7 @@ function(troupe_add_units target)
   endforeach()
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP POSITION_INDEPENDENT_CODE ON)
   # -iquote comes before the project's own include paths, and -w before its -Werror.
-  target_compile_options(${target} PRIVATE "-iquote${root}" -w -fno-semantic-interposition)
+  target_compile_options(${target} PRIVATE "-iquote${root}" "-iquote${generated}" -w -fno-semantic-interposition)
   target_precompile_headers(${target} PRIVATE
     <absl/status/statusor.h> <absl/strings/str_cat.h> <caf/typed_event_based_actor.hpp> <future> <ranges>)
 endfunction()

@@ -129,7 +129,8 @@ class DocsTest(unittest.TestCase):
     def test_the_reference_lists_exactly_the_exported_metrics(self):
         name = r'(?:troupe|process)_\w+'
         http = {path: text for path, text in self.tree.items()
-                if path.startswith(('tools/http/', 'actors/prometheus/'))}
+                if path.startswith(('tools/node/redis_', 'actors/monitoring/',
+                                    'actors/prometheus/'))}
         exported = {string for string in product_strings(http) if re.fullmatch(name, string)}
         pages = self.tree['tools/docs/monitoring.md'] + self.tree['tools/docs/groups.md']
         listed = set(re.findall(f'`({name})[`{{]', pages))

@@ -23,18 +23,18 @@ auto inspect(auto& f, balance_of& b) { return TROUPE_FIELDS(f, b.name); }
 auto inspect(auto& f, bank& b) { return TROUPE_FIELDS(f, b.cents); }
 TROUPE_MESSAGE_TYPES(200, deposit, balance_of);  // their type ids on CAF 1.x
 
-void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
-  const auto teller = troupe::spawn_replicated<bank>(system);
-  if (!teller.ok()) std::cerr << teller.status() << std::endl, std::_Exit(1);
-  (*teller)->attach_functor([](const caf::error& why) {
-    if (troupe::is_raft_error(why)) std::_Exit(1);  // the disk or the machine has failed
-  });
-  const caf::scoped_actor self(system);
+void read_lines(const troupe::replicated<bank>& teller) {
+  const caf::scoped_actor self(teller.home_system());
   const auto print = [](int64_t balance) { std::cout << balance << std::endl; };
   const auto fail = [&](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; };
   for (deposit d; std::cin >> d.name >> d.cents;) {
-    const auto ask = [&](auto m) { self->request(*teller, caf::infinite, m).receive(print, fail); };
+    const auto ask = [&](auto m) { self->request(teller, caf::infinite, m).receive(print, fail); };
     d.cents != 0 ? ask(d) : ask(balance_of{d.name});
   }
+}
+
+void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
+  const auto teller = troupe::value_or_exit(troupe::spawn_replicated<bank>(system));
+  troupe::run_until_stopped(teller, {.work = [&] { read_lines(teller); }});  // or until SIGTERM
 }
 CAF_MAIN()

@@ -10,12 +10,6 @@
 
 using branches::branch;
 
-template <class T>
-T or_exit(absl::StatusOr<T> result) {
-  if (!result.ok()) std::cerr << result.status() << std::endl, std::_Exit(1);
-  return *std::move(result);
-}
-
 template <class Result>
 void ask(const troupe::replicated<branch>& at, const auto& message) {
   const caf::scoped_actor self(at.home_system());
@@ -24,12 +18,7 @@ void ask(const troupe::replicated<branch>& at, const auto& message) {
                [](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; });
 }
 
-void caf_main(caf::actor_system& system, const troupe::host_config& config) {
-  const auto options = or_exit(troupe::options_of(config));
-  auto host = or_exit(troupe::start_group_host(system, options, {troupe::kind_of<branch>()}));
-  std::map<std::string, troupe::replicated<branch>> all;
-  for (const auto* name : {"east", "west"})
-    all.emplace(name, or_exit(troupe::spawn_replicated<branch>(host, name)));
+void read_lines(const std::map<std::string, troupe::replicated<branch>>& all) {
   for (std::string line; std::getline(std::cin, line);) {
     std::istringstream words(line);
     std::string verb, at;
@@ -45,6 +34,15 @@ void caf_main(caf::actor_system& system, const troupe::host_config& config) {
     else
       std::cout << "unknown command or branch" << std::endl;
   }
-  host.shutdown();
+}
+
+void caf_main(caf::actor_system& system, const troupe::host_config& config) {
+  const auto options = troupe::value_or_exit(troupe::options_of(config));
+  const auto host =
+      troupe::value_or_exit(troupe::start_group_host(system, options, {troupe::kind_of<branch>()}));
+  std::map<std::string, troupe::replicated<branch>> all;
+  for (const auto* name : {"east", "west"})
+    all.emplace(name, troupe::value_or_exit(troupe::spawn_replicated<branch>(host, name)));
+  troupe::run_until_stopped(host, {.work = [&] { read_lines(all); }});
 }
 CAF_MAIN()

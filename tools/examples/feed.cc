@@ -47,10 +47,13 @@ void print_posts(const raft& node, log_index from) {
   }
 }
 
-template <class T>
-T or_exit(absl::StatusOr<T> made) {
-  if (!made.ok()) std::cerr << made.status() << std::endl, std::_Exit(1);
-  return *std::move(made);
+void read_lines(const replicated<board>& posts) {
+  const caf::scoped_actor self(posts.home_system());
+  for (std::string line; std::getline(std::cin, line);) {
+    const auto header = line.substr(0, trace_context::parse(line.substr(0, 55)).exists() ? 56 : 0);
+    self->request(posts, caf::infinite, post{line.substr(header.size()), header.substr(0, 55)})
+        .receive([] {}, [&](const caf::error& e) { std::cerr << to_text(e) << '\n'; });
+  }
 }
 
 // NOLINTNEXTLINE(bugprone-exception-escape): the runtime prints it and ends the program
@@ -68,23 +71,18 @@ int main(int argc, char** argv) {
   node_options o;
   o.id = node_id(id);
   o.genesis = core::membership::of_majority(members);
-  o.storage = or_exit(storage::open_on_disk(args[2], o.id));
-  o.snapshots = or_exit(storage::open_snapshots(args[2]));
+  o.storage = value_or_exit(storage::open_on_disk(args[2], o.id));
+  o.snapshots = value_or_exit(storage::open_snapshots(args[2]));
   o.tracing.sink = std::make_shared<span_printer>();
   auto medium = std::make_unique<zeromq_transport>();
-  const auto network = or_exit(transport_network::open(system, std::move(medium), members[o.id]));
+  const auto network =
+      value_or_exit(transport_network::open(system, std::move(medium), members[o.id]));
   o.resolve = network.resolve(o.timing);
-  const auto posts = or_exit(spawn_replicated_on<board>(system, o));
+  const auto posts = value_or_exit(spawn_replicated_on<board>(system, o));
   auto node = node_of(posts).value();  // NOLINT(bugprone-unchecked-optional-access): it is local
   network.publish(node);
 
   std::thread printer(print_posts, node, log_index(from));
-  const caf::scoped_actor self(system);
-  for (std::string line; std::getline(std::cin, line);) {
-    const auto header = line.substr(0, trace_context::parse(line.substr(0, 55)).exists() ? 56 : 0);
-    self->request(posts, caf::infinite, post{line.substr(header.size()), header.substr(0, 55)})
-        .receive([] {}, [&](const caf::error& e) { std::cerr << to_text(e) << '\n'; });
-  }
-  node.shutdown();
+  run_until_stopped(node, {.work = [&] { read_lines(posts); }});
   printer.join();
 }

@@ -30,21 +30,7 @@ caf::behavior pong() {
   return {[](int64_t n) { return n; }};
 }
 
-template <class T>
-T or_exit(absl::StatusOr<T> result) {
-  if (!result.ok()) std::cerr << result.status() << std::endl, std::_Exit(1);
-  return *std::move(result);
-}
-
-void caf_main(caf::actor_system& system, const config& settings) {
-  const auto own = system.spawn<caf::hidden>(pong);
-  if (!system.middleman().publish(own, static_cast<uint16_t>(settings.port), "127.0.0.1", true))
-    std::cerr << "cannot listen" << std::endl, std::_Exit(1);
-
-  auto options = or_exit(troupe::options_of(settings));
-  options.network = {.kind = troupe::network_kind::middleman, .shares_port = true};
-  const auto total = or_exit(troupe::spawn_replicated<counter>(system, options));
-
+void read_lines(caf::actor_system& system, const troupe::replicated<counter>& total) {
   const caf::scoped_actor self(system);
   const auto print = [](int64_t n) { std::cout << n << std::endl; };
   const auto complain = [](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; };
@@ -57,6 +43,17 @@ void caf_main(caf::actor_system& system, const config& settings) {
     else
       complain(peer.error());
   }
-  self->send_exit(own, caf::exit_reason::user_shutdown);
+}
+
+void caf_main(caf::actor_system& system, const config& settings) {
+  const auto own = system.spawn<caf::hidden>(pong);
+  if (!system.middleman().publish(own, static_cast<uint16_t>(settings.port), "127.0.0.1", true))
+    troupe::exit_with_error(absl::UnavailableError("cannot listen"));
+
+  auto options = troupe::value_or_exit(troupe::options_of(settings));
+  options.network = {.kind = troupe::network_kind::middleman, .shares_port = true};
+  const auto total = troupe::value_or_exit(troupe::spawn_replicated<counter>(system, options));
+  troupe::run_until_stopped(total, {.work = [&] { read_lines(system, total); }});
+  caf::anon_send_exit(own, caf::exit_reason::user_shutdown);
 }
 CAF_MAIN()

@@ -98,23 +98,21 @@ caf::behavior announcer() {
   }};
 }
 
+void read_lines(const troupe::replicated<schedule>& jobs) {
+  const caf::scoped_actor self(jobs.home_system());
+  for (submit m; std::cin >> m.job >> m.delay_ms;)
+    self->request(jobs, caf::infinite, m)
+        .receive([&] { print("submitted " + m.job); },
+                 [&](const caf::error& e) { print("error " + troupe::to_text(e)); });
+}
+
 }  // namespace
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
   const auto receiver = system.spawn<caf::hidden>(announcer);
-  const auto jobs = troupe::spawn_replicated<schedule>(system, receiver);
-  if (!jobs.ok()) std::cerr << jobs.status() << std::endl, std::_Exit(1);
-  auto node = troupe::node_of(*jobs).value();
-  node.spawn_while_leading(dispatcher, *jobs);
-  (*jobs)->attach_functor([](const caf::error& why) {
-    if (troupe::is_raft_error(why)) std::_Exit(1);  // the disk or the machine has failed
-  });
-
-  const caf::scoped_actor self(system);
-  for (submit m; std::cin >> m.job >> m.delay_ms;)
-    self->request(*jobs, caf::infinite, m)
-        .receive([&] { print("submitted " + m.job); },
-                 [&](const caf::error& e) { print("error " + troupe::to_text(e)); });
-  node.shutdown();
+  const auto jobs = troupe::value_or_exit(troupe::spawn_replicated<schedule>(system, receiver));
+  auto node = troupe::node_of(jobs).value();
+  node.spawn_while_leading(dispatcher, jobs);
+  troupe::run_until_stopped(node, {.work = [&] { read_lines(jobs); }});
 }
 CAF_MAIN()

@@ -38,12 +38,6 @@ uint64_t shard_of(const std::string& key) {
   return hash % shard_count;
 }
 
-template <class T>
-T or_exit(absl::StatusOr<T> result) {
-  if (!result.ok()) std::cerr << result.status() << std::endl, std::_Exit(1);
-  return *std::move(result);
-}
-
 // Shard n belongs on the hosts n + 1 to n + 3, counted in a circle. Other hosts move replicas of
 // the same shard meanwhile, so a move may be refused, and the next attempt looks again.
 absl::Status place(const troupe::group_host& host, uint64_t number, uint64_t hosts) {
@@ -69,16 +63,9 @@ void spread(const troupe::group_host& host, uint64_t hosts) {
   std::cout << "spread: " + all.ToString() + "\n" << std::flush;
 }
 
-void caf_main(caf::actor_system& system, const troupe::host_config& config) {
-  const auto options = or_exit(troupe::options_of(config));
-  auto host = or_exit(troupe::start_group_host(system, options, {troupe::kind_of<shard>()}));
-  std::vector<troupe::replicated<shard>> shards;
-  shards.reserve(shard_count);
-  for (uint64_t number = 0; number < shard_count; ++number)
-    shards.push_back(or_exit(options.id <= replica_count
-                                 ? troupe::spawn_replicated<shard>(host, name_of(number))
-                                 : troupe::connect<shard>(host, name_of(number))));
-  const caf::scoped_actor self(system);
+void read_lines(const troupe::group_host& host,
+                const std::vector<troupe::replicated<shard>>& shards) {
+  const caf::scoped_actor self(host.system());
   const auto ask = [&](const auto& m) {
     self->request(shards[shard_of(m.key)], caf::infinite, m)
         .receive([](int64_t value) { std::cout << std::to_string(value) + "\n"
@@ -94,7 +81,18 @@ void caf_main(caf::actor_system& system, const troupe::host_config& config) {
     if (uint64_t hosts = 0; word == "spread" && std::cin >> hosts && hosts >= replica_count)
       spreading = std::async(std::launch::async, spread, host, hosts);
   }
-  spreading = {};
-  host.shutdown();
+}
+
+void caf_main(caf::actor_system& system, const troupe::host_config& config) {
+  const auto options = troupe::value_or_exit(troupe::options_of(config));
+  const auto host =
+      troupe::value_or_exit(troupe::start_group_host(system, options, {troupe::kind_of<shard>()}));
+  std::vector<troupe::replicated<shard>> shards;
+  shards.reserve(shard_count);
+  for (uint64_t number = 0; number < shard_count; ++number)
+    shards.push_back(troupe::value_or_exit(
+        options.id <= replica_count ? troupe::spawn_replicated<shard>(host, name_of(number))
+                                    : troupe::connect<shard>(host, name_of(number))));
+  troupe::run_until_stopped(host, {.work = [&] { read_lines(host, shards); }});
 }
 CAF_MAIN()

@@ -1,10 +1,7 @@
-// Network addresses, as people type them, and their sockets.
+// Network addresses, as people type them.
 #pragma once
 
-#include <netdb.h>
-
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -24,14 +21,5 @@ absl::StatusOr<std::string> complete_address(absl::string_view text,
 
 // The same for one or more raft addresses, separated by commas or spaces.
 absl::StatusOr<std::vector<std::string>> complete_addresses(absl::string_view list);
-
-using address_list = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
-
-// kNotFound: there is no such name. kUnavailable: the resolver cannot tell at the moment.
-absl::StatusOr<address_list> resolve(const endpoint& at);
-
-// Returns the listening socket. kAlreadyExists: the port is in use. kNotFound: the address is not
-// this host's.
-absl::StatusOr<std::unique_ptr<socket_holder>> listen_on(const endpoint& at);
 
 }  // namespace troupe::tools

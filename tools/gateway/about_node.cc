@@ -3,11 +3,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/status/status_json.h"
 #include "caf/send.hpp"
 #include "tools/kv/format/entry.h"
 #include "tools/resp/reply_form.h"
 #include "tools/resp/writer.h"
-#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

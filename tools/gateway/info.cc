@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "actors/status/resident_memory.h"
 #include "tools/gateway/commands/translate.h"
-#include "tools/status/resident_memory.h"
 
 namespace troupe::tools {
 namespace {

@@ -222,6 +222,8 @@ OLDER_FILES = [
     "actors/state/state_machine.h",
     "actors/state/state_machine_fixture.h",
     "actors/state/state_machine_test.cc",
+    "actors/status/status_json.cc",
+    "actors/status/status_json.h",
     "proto/batch.cc",
     "proto/batch.h",
     "proto/batch_test.cc",
@@ -584,6 +586,4 @@ OLDER_FILES = [
     "tools/resp/parser_test.cc",
     "tools/resp/writer.cc",
     "tools/resp/writer.h",
-    "tools/status/status_json.cc",
-    "tools/status/status_json.h",
 ]

@@ -12,6 +12,9 @@
 #include "actors/exactly_once.h"
 #include "actors/member.h"
 #include "actors/network/certificate_watcher.h"
+#include "actors/service/periodic.h"
+#include "actors/service/run.h"
+#include "actors/status/resident_memory.h"
 #include "caf/actor_system.hpp"
 #include "caf/scoped_actor.hpp"
 #include "proto/trace.h"
@@ -25,10 +28,8 @@
 #include "tools/node/exporter.h"
 #include "tools/node/limits.h"
 #include "tools/node/machines.h"
-#include "tools/node/periodic.h"
 #include "tools/node/signals.h"
 #include "tools/node/status_page.h"
-#include "tools/status/resident_memory.h"
 
 namespace troupe::tools {
 namespace {
@@ -121,7 +122,6 @@ class real_host final : public host {
 
   ~real_host() override {
     stopping_ = true;
-    stall_checks_.reset();
     each_second_.reset();
     if (!node_) return;
     node_->stop();  // retire() has handed over, where that is of use
@@ -134,11 +134,7 @@ class real_host final : public host {
     return m.leader && m.committed && m.cluster_committed;
   }
 
-  bool answers(duration patience) override {
-    auto status = node_->status(patience);
-    // A node that hangs does not even tell that the time is up.
-    return status.wait_for(patience) == std::future_status::ready && status.get().ok();
-  }
+  bool answers(duration patience) override { return service::node_answers(*node_, patience); }
 
   bool joining() const override { return joining_; }
 
@@ -193,10 +189,7 @@ class real_host final : public host {
   // Starts the pages, the periodic checks and the gateway.
   absl::Status serve(const raft& node) {
     node_ = node;
-    const auto stalled = std::make_shared<http::stall_detector>(*node_);
-    TROUPE_TRY_LET(
-        pages_, serve_pages(flags_, *node_, traffic_, stalled, [this] { return serving_.load(); }));
-    if (pages_) stall_checks_.emplace(stalled->interval, [stalled] { stalled->tick(); });
+    TROUPE_TRY(serve_pages(flags_, node, traffic_, [this] { return serving_.load(); }));
     // The node answers when it has read its log, which takes time for a long one. If its disk
     // fails, the answer is an error, at once.
     const auto known = node_->status(duration::max()).get();
@@ -265,8 +258,7 @@ class real_host final : public host {
   std::shared_ptr<exporter> exporter_;
   std::atomic<bool> serving_ = false;  // the gateway accepts clients
   const std::shared_ptr<shown_traffic> traffic_ = std::make_shared<shown_traffic>();
-  std::unique_ptr<http::server> pages_;
-  std::optional<periodic> stall_checks_, each_second_;
+  std::optional<service::periodic> each_second_;
   bool may_found_ = flags_.cluster.nodes().size() == 1;  // and has not said so
   bool joining_ = false;
   std::atomic<bool> stopping_ = false;

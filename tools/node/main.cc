@@ -1,7 +1,5 @@
 // `bazel run //tools:node`: starts a node, or several with --local_cluster, and serves until
 // SIGTERM.
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -10,6 +8,8 @@
 #include <glog/logging.h>
 
 #include "absl/strings/str_cat.h"
+#include "actors/service/periodic.h"
+#include "actors/service/run.h"
 #include "proto/logging/async_stderr.h"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
@@ -18,9 +18,7 @@
 #include "tools/node/expiry_warnings.h"
 #include "tools/node/host.h"
 #include "tools/node/options.h"
-#include "tools/node/periodic.h"
 #include "tools/node/ports.h"
-#include "tools/node/service_manager.h"
 #include "tools/node/signals.h"
 
 namespace troupe::tools {
@@ -98,15 +96,7 @@ void await_leader(const std::vector<node_flags>& nodes, const all_hosts& hosts) 
 
 void say_ready() {
   std::fprintf(stderr, "ready\n");
-  tell_service_manager("READY=1");
-}
-
-// Allows as many connections as the system does.
-void raise_descriptor_limit() {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
+  service::tell_service_manager("READY=1");
 }
 
 int check_start(const std::vector<node_flags>& nodes) {
@@ -133,30 +123,31 @@ int run_node(int argc, char** argv) {
   auto nodes = read_flags();
   if (!nodes.ok()) return not_started(nodes.status());
   prepare_signals();
-  raise_descriptor_limit();
+  service::raise_descriptor_limit();
   if (auto s = check_ports(*nodes); !s.ok()) return not_started(s);
   if (only_check()) return check_start(*nodes);
+  service::stop_signals signals;
+  const auto on_failure = [stop = signals.trigger()] { report_failure(), stop(); };
   all_hosts hosts;
   for (const auto& n : *nodes) {
-    auto h = host::start(n, {report_failure, say_ready});
+    auto h = host::start(n, {on_failure, say_ready});
     if (!h.ok()) return not_started(h.status());
     hosts.push_back(std::move(*h));
   }
   say_hello(*nodes, hosts);
   expiry_warnings warnings;
-  const periodic expiry_checks(std::chrono::seconds(1),
-                               [&] { warn_of_expiry(nodes->front().access, warnings); });
-  const watchdog alive([&hosts](duration patience) {
+  const service::periodic expiry_checks(std::chrono::seconds(1),
+                                        [&] { warn_of_expiry(nodes->front().access, warnings); });
+  const auto answer = [&hosts](duration patience) {
     return std::ranges::all_of(hosts, [&](const auto& h) { return h->answers(patience); });
-  });
+  };
   if (!hosts.front()->joining()) {
     await_leader(*nodes, hosts);
     if (!has_failed()) say_ready();
   }
-  await_end([users = nodes->front().access.users.get()] {
+  service::await_stop(signals, answer, [users = nodes->front().access.users.get()] {
     if (users != nullptr) users->reload([](const auto&) {});
   });
-  tell_service_manager("STOPPING=1");
   if (has_failed()) {
     std::fprintf(stderr, "node: stopped, the log above says why\n");
     return failed;

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/network/sockets.h"
 #include "storage/offline/trial.h"
-#include "tools/flags/address.h"
 #include "tools/node/running_node.h"
 
 namespace troupe::tools {

@@ -7,7 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "tools/flags/address.h"
+#include "actors/network/sockets.h"
 
 namespace troupe::tools {
 namespace {
@@ -54,7 +54,7 @@ absl::StatusOr<std::set<node_id>> members_on_this_host(const std::map<node_id, e
   if (by_name.size() == 1) return by_name;
   absl::Status unresolved;
   for (const auto& [id, at] : members) {
-    const auto addresses = resolve(at);
+    const auto addresses = resolve_endpoint(at);
     if (addresses.ok() && has_own_address(*addresses)) by_address.insert(id);
     if (absl::IsUnavailable(addresses.status()))
       unresolved.Update(absl::UnavailableError(

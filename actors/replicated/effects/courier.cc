@@ -8,6 +8,7 @@
 #include "actors/replicated/sessions/front.h"
 #include "actors/replicated/types/own_entries.h"
 #include "proto/trace.h"
+#include "proto/trace_subject.h"
 
 namespace troupe {
 
@@ -29,7 +30,15 @@ caf::behavior courier::make_behavior() {
   }};
 }
 
-void courier::on_exit() { problem_.set(""); }
+void courier::on_exit() {
+  problem_.set("");
+  count_stalls(0);
+}
+
+// The other couriers of the node add to the same sum.
+void courier::count_stalls(size_t count) {
+  node_.board()->measured().stalled_deliveries += count - std::exchange(counted_stalls_, count);
+}
 
 void courier::advance() {
   const auto now = clock().now();
@@ -107,6 +116,7 @@ void courier::finish(const std::string& to) {
 }
 
 void courier::fail(const std::string& to, const std::string& why) {
+  const trace::subject of(node_.board()->group_name());
   if (loop_.on_failure(to, why, clock().now()))
     TROUPE_EVENT(warn) << "node " << node_.id() << ": " << text_of({to, why});
   on_failed(to);
@@ -117,6 +127,7 @@ void courier::fail(const std::string& to, const std::string& why) {
 void courier::show_stalls() {
   constexpr size_t max_shown = 3;
   const auto stalls = loop_.stalls();
+  if (stalls.size() != counted_stalls_) count_stalls(stalls.size());
   std::string text;
   for (size_t i = 0; i < std::min(stalls.size(), max_shown); ++i)
     absl::StrAppend(&text, i == 0 ? "" : "; ", text_of(stalls[i]));

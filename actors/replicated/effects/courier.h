@@ -58,9 +58,11 @@ class courier : public compat::event_actor {
   void advance();
   void poll(const delivery_loop::poll& p);
   void show_stalls();
+  void count_stalls(size_t count);
   std::string text_of(const delivery_loop::stall& s) const;
 
   alarm alarm_;
+  size_t counted_stalls_ = 0;
   problem_slot problem_ = node_.make_problem_slot();
 };
 

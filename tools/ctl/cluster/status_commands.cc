@@ -3,10 +3,10 @@
 #include <future>
 
 #include "absl/strings/str_cat.h"
+#include "actors/status/json_text.h"
+#include "actors/status/status_json.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/report/report.h"
-#include "tools/status/json_text.h"
-#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

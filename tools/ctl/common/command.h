@@ -11,9 +11,9 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "actors/join/member_list.h"
+#include "actors/status/json_text.h"
 #include "storage/try.h"
 #include "tools/ctl/common/remote_node.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 

@@ -8,10 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/groups/routing.h"
+#include "actors/status/json_text.h"
 #include "storage/groups/group_storage.h"
 #include "storage/try.h"
 #include "tools/ctl/common/member_words.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/groups/routing.h"
+#include "actors/status/json_text.h"
 #include "storage/env/files.h"
 #include "storage/env/posix_env.h"
 #include "storage/groups/group_storage.h"
@@ -14,7 +15,6 @@
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/backup/backup_source.h"
 #include "tools/ctl/groups/host_commands.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

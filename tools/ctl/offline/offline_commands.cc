@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/log/log_join.h"
 #include "actors/messages/membership_codec.h"
+#include "actors/status/json_text.h"
 #include "proto/text_of.h"
 #include "storage/offline/verify.h"
 #include "storage/snapshots/snapshot_store.h"
@@ -17,7 +18,6 @@
 #include "tools/ctl/offline/recover_command.h"
 #include "tools/ctl/offline/restore_command.h"
 #include "tools/ctl/offline/volume.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

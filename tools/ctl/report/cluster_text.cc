@@ -6,10 +6,10 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "actors/board/metrics.h"
+#include "actors/status/json_text.h"
+#include "actors/status/status_json.h"
 #include "proto/text_of.h"
 #include "tools/ctl/report/report.h"
-#include "tools/status/json_text.h"
-#include "tools/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

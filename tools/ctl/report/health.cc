@@ -5,7 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/board/health.h"
-#include "tools/status/json_text.h"
+#include "actors/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

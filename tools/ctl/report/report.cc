@@ -9,10 +9,10 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "actors/board/metrics.h"
+#include "actors/status/json_text.h"
 #include "proto/text_of.h"
 #include "tools/ctl/report/machine_text.h"
 #include "tools/kv/format/entry.h"
-#include "tools/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

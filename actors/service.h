@@ -1,0 +1,44 @@
+// For a program that runs as a service. Nothing else in the library touches a signal.
+#pragma once
+
+#include <functional>
+#include <utility>
+
+#include <absl/status/statusor.h>
+
+namespace troupe {
+
+class raft;
+class group_host;
+
+struct service_hooks {
+  // The program's own main loop, if it has one. It runs in the calling thread, and the service
+  // stops when it returns. If the service stops first, the process exits without waiting for it.
+  std::function<void()> work = {};
+  // These two may be called from another thread. On SIGHUP:
+  std::function<void()> on_reload = {};
+  // Before the node stops, unless it has failed. /readyz fails already, and requests still work.
+  std::function<void()> on_stop = {};
+};
+
+// Runs until SIGTERM or SIGINT, or until the program stops the node. Then it hands over the
+// leaderships, closes the files and returns. If the node fails, it exits with code 1, since CAF
+// 0.17 ignores what `caf_main` returns.
+//
+// Meanwhile it reloads the certificates on SIGHUP, and tells systemd when the process is ready,
+// alive and stopping. It raises the soft limit of file descriptors to the hard one. The signals get
+// their earlier handlers back at the end.
+void run_until_stopped(const raft& node, const service_hooks& hooks = {});
+void run_until_stopped(const group_host& host, const service_hooks& hooks = {});
+
+// Prints the error to stderr, and exits with code 1 at once.
+[[noreturn]] void exit_with_error(const absl::Status& why);
+
+// For the start of a program.
+template <class T>
+T value_or_exit(absl::StatusOr<T> result) {
+  if (!result.ok()) exit_with_error(result.status());
+  return *std::move(result);
+}
+
+}  // namespace troupe

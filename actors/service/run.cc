@@ -1,0 +1,105 @@
+#include "actors/service/run.h"
+
+#include <sys/resource.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <future>
+#include <iostream>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "absl/cleanup/cleanup.h"
+#include "actors/network/certificate_watcher.h"
+#include "actors/raft.h"
+
+namespace troupe {
+namespace service {
+namespace {
+
+// Other threads still run, so no static object is destroyed. One of them may hold the lock of
+// stdin.
+[[noreturn]] void exit_now(int code) {
+  std::cout.flush();
+  static_cast<void>(std::fflush(stdout));
+  std::quick_exit(code);
+}
+
+void serve(const subject& what, const service_hooks& hooks, stop_signals& signals) {
+  tell_service_manager("READY=1");
+  await_stop(signals, what.answers, hooks.on_reload);
+  if (hooks.on_stop && what.failure().empty()) hooks.on_stop();
+  const bool has_closed = what.shut_down();
+  if (const auto why = what.failure(); !why.empty()) exit_with_error(absl::AbortedError(why));
+  if (!has_closed) exit_with_error(absl::DeadlineExceededError("the files are not closed in time"));
+}
+
+}  // namespace
+
+void raise_descriptor_limit() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+// A node that hangs does not even tell that the time is up.
+bool node_answers(raft node, std::chrono::nanoseconds timeout) {
+  auto status = node.status(timeout);
+  return status.wait_for(timeout) == std::future_status::ready && status.get().ok();
+}
+
+void await_stop(stop_signals& signals, watchdog::check answers,
+                const std::function<void()>& on_reload) {
+  const watchdog alive(std::move(answers));
+  signals.await([&] {
+    reload_certificates();
+    if (on_reload) on_reload();
+  });
+  tell_service_manager("STOPPING=1");
+}
+
+void run(const subject& what, const service_hooks& hooks) {
+  stop_signals signals;
+  raise_descriptor_limit();
+  what.root->attach_functor(signals.trigger());
+  if (!hooks.work) return serve(what, hooks, signals);
+  std::promise<void> work_ended;
+  std::jthread server;
+  try {
+    server = std::jthread([&, ended = work_ended.get_future()] {
+      serve(what, hooks, signals);
+      // The work may be blocked for good, as in a read of its input.
+      if (ended.wait_for(std::chrono::milliseconds(250)) != std::future_status::ready) exit_now(0);
+    });
+  } catch (const std::system_error& e) {
+    exit_with_error(absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));
+  }
+  const absl::Cleanup stop = [&] {
+    work_ended.set_value();
+    signals.trigger()();
+  };
+  hooks.work();
+}
+
+}  // namespace service
+
+void run_until_stopped(const raft& node, const service_hooks& hooks) {
+  const auto failure = [&] {
+    const auto m = node.metrics();
+    if (m.failure == raft_errc::none) return std::string();
+    return m.failure_text.empty() ? std::string(to_string(m.failure)) : m.failure_text;
+  };
+  service::run(
+      {caf::actor_cast<caf::actor>(node.server()), std::bind_front(service::node_answers, node),
+       failure, [&] { return raft(node).shutdown(service::shutdown_timeout); }},
+      hooks);
+}
+
+void exit_with_error(const absl::Status& why) {
+  std::cerr << why.ToString() + "\n";
+  service::exit_now(1);
+}
+
+}  // namespace troupe

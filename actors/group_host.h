@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,8 @@ struct group_host_options : node_config {
   uint64_t seed = 0;                // 0: a random one
   std::optional<wall_clock> clock;  // none: the system's
   duration request_timeout = default_request_timeout;  // of its replicated actors
+  // In place of node_config::skip_entries, since each group has its own log.
+  std::map<std::string, std::set<log_index>> skip_entries_by_group = {};
 };
 
 // Cheap to copy, and thread safe. The host runs until shutdown() or stop() is called, its journal

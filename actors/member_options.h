@@ -2,11 +2,15 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 
 #include <absl/status/statusor.h>
 #include <caf/actor_system_config.hpp>
 
+#include "../proto/trace.h"
 #include "network/tls/tls.h"
 #include "network_options.h"
 #include "node_config.h"
@@ -39,12 +43,24 @@ struct member_options {
   std::string check_against = {};
   std::string http_address = {};  // "host:port" for the status pages; empty: they are not served
   status_page_options pages = {};
+  bool voter = true;  // false: after joining, the node stays a learner
+  std::string quorum =
+      {};  // of `cluster`, such as "read 3 write 2 of (1,2,3,4)"; empty: a majority
+  // As in `security` (network/encryption.h). The names are separated by commas.
+  std::string tls_name = {}, tls_allowed_names = {};
+  bool tls_allow_plaintext = false;
+  std::optional<trace::level> log_level = {};  // for the whole process; nothing: it stays
+  // These are for a host of groups, as in group_host_options.
+  bool balance_leaders = true;
+  size_t disk_threads = 4;
+  std::map<std::string, std::set<log_index>> skip_entries_by_group = {};
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor
 // of its config. They can then be set as `--troupe.id=2`, or in CAF's configuration file.
+// tools/docs/options.md lists them.
 void add_options(caf::config_option_set& custom_options);
-// kInvalidArgument for an unknown name in the file.
+// kInvalidArgument names the option that is wrong or unknown.
 absl::StatusOr<member_options> options_of(const caf::actor_system_config& config);
 
 // A config with prepare_remote and add_options, for `caf_main` or as a base class.

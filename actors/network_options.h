@@ -40,6 +40,11 @@ struct network_options {
   // must not block.
   std::function<caf::actor(const std::string& address)> find_peer = {};
 
+  // On Troupe's own network: how many client processes (`connect`) may be connected at once. They
+  // also get at most half of the process' file descriptors. Other nodes and ctl have their own
+  // room.
+  size_t max_clients = 4096;
+
   bool is_middleman() const { return kind != network_kind::troupe; }
   bool opens_port() const { return !shares_port && !find_peer; }
 };

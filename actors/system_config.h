@@ -8,7 +8,9 @@
 namespace troupe {
 
 // Does what `prepare` (node.h) does, and loads CAF's middleman unless the program loads one, before
-// or after this call. It changes no setting. `timing` is unused: each node has its own.
+// or after this call. With the options for middleman-tls and its certificates, the system also
+// gets CAF's OpenSSL module. It changes no other setting. `timing` is unused: each node has its
+// own.
 void prepare_remote(caf::actor_system_config& config, const core::timing& timing = {});
 
 // For the network middleman-tls. CAF's OpenSSL module aborts the process if it reads its files

@@ -4,7 +4,8 @@
 #include "actors/compat/version.h"
 #include "caf/actor_system_config.hpp"
 
-#if !TROUPE_CAF_1 || __has_include("caf/detail/openssl_export.hpp")
+#if !defined(TROUPE_WITHOUT_CAF_OPENSSL) && \
+    (!TROUPE_CAF_1 || __has_include("caf/detail/openssl_export.hpp"))
 #include "caf/openssl/manager.hpp"
 
 namespace troupe::compat {

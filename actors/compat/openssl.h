@@ -1,4 +1,4 @@
-// Loads CAF's OpenSSL module, for Troupe's own programs. The library does not link it.
+// Loads CAF's OpenSSL module.
 #pragma once
 
 #include <string>

@@ -63,7 +63,11 @@ absl::Status check_host(const group_host_options& o) {
   if (o.disk_threads == 0 || o.disk_threads > 256)
     return bad("disk_threads: must be from 1 to 256");
   if (o.request_timeout <= duration()) return bad("request_timeout: must be above 0");
-  if (!o.skip_entries.empty()) return bad("skip_entries: is for a single node");
+  if (!o.skip_entries.empty())
+    return bad("skip_entries: a host needs the group of each, as in GROUP:INDEX");
+  for (const auto& [group, entries] : o.skip_entries_by_group)
+    if (!storage::check_group_name(group).ok())
+      return bad("skip_entries: has an invalid group name");
   for (const auto& kind : o.kinds)
     if (!kind.make_machine || std::ranges::count(o.kinds, kind.name, &group_kind::name) != 1)
       return bad("kinds: each needs a name of its own, and make_machine");
@@ -146,7 +150,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
       system, {}, {own, host, o.storage, journal, p->config, o.balance_leaders});
   p->replicas = std::make_shared<replica_set>(
       system, replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router,
-                                   version});
+                                   version, o.skip_entries_by_group});
   const auto loaded = load(o, is_cluster_given, system.clock().now(), *host, *p->replicas);
   const auto root = caf::actor_cast<caf::actor>(spawn_at<registry>(
       system, {.pool = host->disk_threads},

@@ -292,6 +292,7 @@ absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool
   o.seed = rng_() | 1;
   o.genesis = from_proto(record.first()).value_or(core::membership());
   o.replica.name = name;
+  if (options_.skip_entries.contains(name)) o.skip_entries = options_.skip_entries.at(name);
   o.replica.absent = find(name).value_or(replica()).absent;
   o.replica.group = id_of_group(name);
   o.replica.identity = identity_of_group(name, record.generation());

@@ -36,6 +36,7 @@ class replica_set {
     std::shared_ptr<host_links> links;
     server_actor router;
     std::shared_ptr<std::atomic<uint64_t>> version;  // of the catalog; it counts the changes
+    std::map<std::string, std::set<log_index>> skip_entries = {};  // by group
   };
   struct replica {
     proto::Group record;

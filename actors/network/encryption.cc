@@ -1,9 +1,19 @@
 #include "actors/network/encryption.h"
 
+#include <algorithm>
+
 #include "actors/network/dialer.h"
 #include "actors/network/tls/caf_module.h"
 
 namespace troupe {
+
+std::string security::own_fault(const std::string& address) const {
+  if (!tls) return {};
+  const auto is_own = [this](const std::string& allowed) { return tls->is_for(allowed); };
+  if (!allowed_names.empty() && std::ranges::none_of(allowed_names, is_own))
+    return "it has none of --tls_allowed_names";
+  return tls->own_fault(name_at(address));
+}
 
 std::string security::name_at(const std::string& address) const {
   const auto at = parse_endpoint(address);

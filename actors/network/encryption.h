@@ -26,6 +26,8 @@ struct security {
 
   // The name that a node's certificate must have. `address`: the node's, host:port.
   std::string name_at(const std::string& address) const;
+  // Why other nodes refuse the certificate of a node at this address; empty: they do not.
+  std::string own_fault(const std::string& address) const;
 };
 
 // The bytes of one connection on their way in and out.

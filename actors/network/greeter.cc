@@ -85,7 +85,8 @@ absl::Status check_network(caf::actor_system& system, const network_options& net
   if (compat::middleman_actor_of(system, network.kind == network_kind::middleman_tls))
     return absl::OkStatus();
   return absl::FailedPreconditionError(
-      "network: middleman-tls needs caf::openssl::manager in the actor system's config");
+      "network: middleman-tls needs the options tls-cert, tls-key and tls-ca, or "
+      "caf::openssl::manager in the actor system's config");
 }
 
 absl::StatusOr<uint16_t> publish_on_middleman(caf::actor_system& system, const endpoint& at,

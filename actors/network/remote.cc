@@ -6,11 +6,13 @@
 
 #include "actors/compat/io.h"
 #include "actors/compat/middleman.h"
+#include "actors/compat/openssl.h"
 #include "actors/compat/system.h"
 #include "actors/network/listener.h"
 #include "actors/network/middleman_certificates.h"
 #include "actors/network/middleman_connection.h"
 #include "actors/network/peer_link.h"
+#include "actors/options/value_text.h"
 #include "actors/runtime/tuned_scheduler.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
@@ -21,13 +23,39 @@
 
 namespace troupe {
 
+namespace {
+
+bool chooses_middleman_tls(const caf::actor_system_config& parsed) {
+  return parse_network(get_or(parsed, "troupe.network", "")) == network_kind::middleman_tls;
+}
+
+// A config is made before its options are parsed, so the module is loaded when the system starts.
+// Without certificates CAF would authenticate nobody, so that is left to the program.
+void load_openssl_if_chosen(caf::actor_system& system) {
+  // The system's constructor was given a mutable config.
+  auto& config = const_cast<caf::actor_system_config&>(system.config());
+  if (!chooses_middleman_tls(config)) return;
+  auto files = compat::openssl_settings_of(config);
+  const auto choose = [&](const char* option, std::string& file) {
+    if (auto given = get_or(config, option, ""); !given.empty())
+      file = options::expand_home(given).value_or(given);
+    return !file.empty();
+  };
+  if (choose("troupe.tls-cert", files.certificate) && choose("troupe.tls-key", files.key) &&
+      choose("troupe.tls-ca", files.authorities))
+    compat::load_openssl_module(config, files.certificate, files.key, files.authorities);
+}
+
+}  // namespace
+
 void prepare_remote(caf::actor_system_config& config, const core::timing&) {
   prepare(config);
   compat::load_middleman(config);
   compat::add_node_lookup(config);
-  pin_openssl_files(config, [](const caf::actor_system_config& parsed) {
-    return parse_network(get_or(parsed, "troupe.network", "")) == network_kind::middleman_tls;
+  compat::at_start(config, [is_first = true](caf::actor_system& system) mutable {
+    if (std::exchange(is_first, false)) load_openssl_if_chosen(system);
   });
+  pin_openssl_files(config, chooses_middleman_tls);
 }
 
 void allow_openssl_renewal(caf::actor_system_config& config) {

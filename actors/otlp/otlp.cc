@@ -1,5 +1,10 @@
 #include "actors/otlp/otlp.h"
 
+// As Debian compiled the library: they change its classes. They are not in the build's flags, which
+// would reach programs that have their own copy of it.
+#define CPPHTTPLIB_BROTLI_SUPPORT
+#define CPPHTTPLIB_OPENSSL_SUPPORT
+#define CPPHTTPLIB_ZLIB_SUPPORT
 #include <httplib.h>
 #include <pthread.h>
 

@@ -2,8 +2,8 @@
 #include "actors/group_host.h"
 #include "actors/groups/host_vitals.h"
 #include "actors/service/run.h"
+#include "actors/start/common_steps.h"
 #include "actors/start/program_check.h"
-#include "actors/start/serve_pages.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -12,9 +12,12 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             const member_options& options,
                                             std::vector<group_kind> kinds) {
   if (!options.check_against.empty()) exit_with(check_host_program(system, options, kinds));
-  TROUPE_TRY(check_prepared(system, options.network, options.tls));
+  TROUPE_TRY(prepare_start(system, options));
   if (!options.join.empty())
     return absl::InvalidArgumentError("join: a new host gets cluster and address instead");
+  if (!options.quorum.empty() || !options.voter)
+    return absl::InvalidArgumentError(options.voter ? "quorum: is not for a host of groups"
+                                                    : "voter: is not for a host of groups");
   TROUPE_TRY_LET(auto place, place_of(options));
   group_host_options o{options.node};
   o.id = node_id(options.id);
@@ -22,13 +25,17 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.cluster = std::move(place.cluster);
   o.kinds = std::move(kinds);
   o.budgets = options.budgets;
+  o.balance_leaders = options.balance_leaders;
+  o.disk_threads = options.disk_threads;
+  o.skip_entries_by_group = options.skip_entries_by_group;
   o.request_timeout = options.request_timeout;
-  TROUPE_TRY_LET(const auto how, own_security(options.tls, o.address));
+  TROUPE_TRY_LET(const auto certificates, security_of(system, options, o.address));
+  const auto how = for_own_connections(certificates, options.network);
   TROUPE_TRY_LET(o.storage, storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
   o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
-  auto ready =
-      place.http ? serve_pages(host, options.pages, *place.http, how.tls) : absl::OkStatus();
+  auto ready = place.http ? serve_pages(host, options.pages, *place.http, certificates.tls)
+                          : absl::OkStatus();
   if (ready.ok()) ready = publish(host, place.listen, how, options.network).status();
   if (ready.ok()) return host;
   host.shutdown(std::chrono::seconds(10));

@@ -2,18 +2,17 @@
 
 #include <functional>
 #include <optional>
-#include <set>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
 #include "actors/compat/system.h"
+#include "actors/core/quorum_text.h"
 #include "actors/join/join.h"
 #include "actors/join/member_list.h"
+#include "actors/network/certificate_watcher.h"
 #include "actors/network/greeter.h"
-#include "actors/start/serve_pages.h"
+#include "actors/start/common_steps.h"
 #include "caf/actor_system.hpp"
-#include "caf/config_option_adder.hpp"
 #include "proto/trace.h"
 #include "storage/env/posix_env.h"
 #include "storage/on_disk.h"
@@ -42,13 +41,35 @@ absl::StatusOr<std::map<node_id, std::string>> cluster_of(const member_options& 
   return members.ok() ? members : invalid("cluster", members.status().message());
 }
 
+absl::Status check_own_certificate(const security& how, const std::string& address) {
+  const auto why = how.own_fault(address);
+  if (why.empty()) return absl::OkStatus();
+  return invalid("tls", "other nodes will refuse this certificate: " + why);
+}
+
+absl::StatusOr<core::membership> genesis_of(const std::map<node_id, std::string>& members,
+                                            const member_options& m) {
+  if (m.quorum.empty()) return core::membership::of_majority(members);
+  auto quorum = core::parse_quorum(m.quorum);
+  if (!quorum.ok()) return invalid("quorum", quorum.status().message());
+  core::membership first({*std::move(quorum)}, members);
+  if (const auto sound = first.check(m.node.mode); !sound.ok())
+    return invalid("quorum", sound.message());
+  return first;
+}
+
 // Checks the options and turns them into a setup. The caller adds the storage and the machine.
-absl::StatusOr<member_setup> setup_of(const member_options& m) {
+absl::StatusOr<member_setup> setup_of(caf::actor_system& system, const member_options& m) {
   member_setup o{{m.node}};
   o.id = node_id(m.id);
   o.data_dir = m.data_dir;
   o.network = m.network;
   o.join = split_list(m.join);
+  o.voter = m.voter;
+  if (!m.voter && m.join.empty()) return invalid("voter", "needs join");
+  if (!m.quorum.empty() && m.cluster.empty()) return invalid("quorum", "needs cluster");
+  if (!m.skip_entries_by_group.empty())
+    return invalid("skip-entries", "names a group, but this is no host of groups");
   TROUPE_TRY_LET(auto place, place_of(m));
   auto& members = place.cluster;
   if (!members.empty() && !m.join.empty()) return invalid("join", "does not go with cluster");
@@ -59,10 +80,13 @@ absl::StatusOr<member_setup> setup_of(const member_options& m) {
   if (!m.join.empty()) TROUPE_TRY(check_addresses("join", o.join, m.network));
   o.genesis_is_complete = !members.empty();
   if (members.empty() && m.join.empty()) members[o.id] = o.address;
-  if (!members.empty()) o.genesis = core::membership::of_majority(members);
-  TROUPE_TRY_LET(o.security, own_security(m.tls, o.address));
+  if (!members.empty()) {
+    TROUPE_TRY_LET(o.genesis, genesis_of(members, m));
+  }
+  TROUPE_TRY_LET(const auto certificates, security_of(system, m, o.address));
+  o.security = for_own_connections(certificates, m.network);
   if (place.http)
-    o.on_started = [&m, http = *place.http, tls = o.security.tls](const raft& node) {
+    o.on_started = [&m, http = *place.http, tls = certificates.tls](const raft& node) {
       return serve_pages(node, m.pages, http, tls);
     };
   return o;
@@ -103,29 +127,6 @@ absl::StatusOr<std::shared_ptr<storage::log_storage>> open_log(const node_option
       "several replicated actors as groups of one host (start_group_host)"));
 }
 
-absl::StatusOr<std::set<log_index>> parse_entries(const std::string& text) {
-  std::set<log_index> entries;
-  for (const auto& item : split_list(text)) {
-    uint64_t index = 0;
-    if (!absl::SimpleAtoi(item, &index) || index == 0)
-      return invalid("skip-entries", absl::StrCat("'", item, "' is no log index"));
-    entries.emplace(index);
-  }
-  return entries;
-}
-
-// CAF checks the command line, but takes any name from a configuration file.
-absl::Status check_settings(const caf::actor_system_config& config) {
-  const auto given = caf::get_if<caf::settings>(&config.content, "troupe");
-  if (!given) return absl::OkStatus();
-  caf::config_option_set known;
-  add_options(known);
-  for (const auto& [name, value] : *given)
-    if (known.qualified_name_lookup("troupe", name) == nullptr)
-      return invalid(name, "is no option of the group troupe");
-  return absl::OkStatus();
-}
-
 }  // namespace
 
 absl::Status check_prepared(caf::actor_system& system) {
@@ -137,7 +138,13 @@ absl::Status check_prepared(caf::actor_system& system) {
 absl::Status check_prepared(caf::actor_system& system, const network_options& network,
                             const tls_files& tls) {
   TROUPE_TRY(check_prepared(system));
-  return check_network(system, network, !(tls.certificate + tls.key + tls.authorities).empty());
+  const bool has_files = !(tls.certificate + tls.key + tls.authorities).empty();
+  // prepare_remote has given the files of these options to CAF's OpenSSL module.
+  const bool caf_has_them = network.kind == network_kind::middleman_tls &&
+                            !tls.certificate.empty() &&
+                            !get_or(system.config(), "troupe.tls-cert", "").empty();
+  if (caf_has_them) TROUPE_TRY(load_security(tls).status());
+  return check_network(system, network, has_files && !caf_has_them);
 }
 
 absl::Status check_addresses(std::string_view option, const std::vector<std::string>& addresses,
@@ -159,8 +166,29 @@ absl::StatusOr<security> load_security(const tls_files& files) {
 
 absl::StatusOr<security> own_security(const tls_files& files, const std::string& address) {
   TROUPE_TRY_LET(auto how, load_security(files));
-  if (const auto why = how.tls ? how.tls->own_fault(how.name_at(address)) : ""; !why.empty())
-    return invalid("tls", "other nodes will refuse this certificate: " + why);
+  TROUPE_TRY(check_own_certificate(how, address));
+  return how;
+}
+
+absl::Status prepare_start(caf::actor_system& system, const member_options& options) {
+  if (options.log_level) trace::verbosity = static_cast<int>(*options.log_level);
+  return check_prepared(system, options.network, options.tls);
+}
+
+absl::StatusOr<security> security_of(caf::actor_system& system, const member_options& options,
+                                     const std::string& address) {
+  TROUPE_TRY_LET(auto how, load_security(options.tls));
+  how.name = options.tls_name;
+  how.allowed_names = split_list(options.tls_allowed_names);
+  how.plain_too = options.tls_allow_plaintext;
+  if (how.allowed_names.empty() && !options.tls_allowed_names.empty())
+    return invalid("tls-allowed-names", "has no name");
+  if ((!how.tls || options.network.is_middleman()) &&
+      (!how.name.empty() || !how.allowed_names.empty() || how.plain_too))
+    return invalid("tls", "names and plaintext need a certificate, and Troupe's own network");
+  if (!options.network.is_middleman()) TROUPE_TRY(check_own_certificate(how, address));
+  // The metric of the expiry is read from this copy.
+  if (how.tls && options.network.is_middleman()) spawn_certificate_watcher(system, how.tls);
   return how;
 }
 
@@ -192,8 +220,8 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_option
                                   std::shared_ptr<machine> machine) {
   if (!options.check_against.empty())
     return invalid("check-against", "is only for replicated actors and hosts of groups");
-  TROUPE_TRY(check_prepared(system, options.network, options.tls));
-  TROUPE_TRY_LET(auto setup, setup_of(options));
+  TROUPE_TRY(prepare_start(system, options));
+  TROUPE_TRY_LET(auto setup, setup_of(system, options));
   TROUPE_TRY_LET(setup.storage, open_log(setup));
   TROUPE_TRY_LET(setup.snapshots, storage::open_snapshots(setup.data_dir));
   setup.machine = std::move(machine);
@@ -220,61 +248,6 @@ absl::StatusOr<raft> start_member(caf::actor_system& system, const member_setup&
   joining->connect = std::bind_front(o.resolve, node.server(), node_id());
   start_joining(system, *std::move(joining));
   return node;
-}
-
-void add_options(caf::config_option_set& custom_options) {
-  caf::config_option_adder(custom_options, "troupe")
-      .add<uint64_t>("id", "the id of this node (1)")
-      .add<std::string>("cluster", "the first members: ID=HOST:PORT,...")
-      .add<std::string>("data-dir", "where this node keeps its log and snapshots")
-      .add<std::string>("join", "members of a running cluster to join: HOST:PORT,...")
-      .add<std::string>("address", "where others reach this node (its entry in cluster)")
-      .add<std::string>("listen", "where this node listens (its address)")
-      .add<std::string>("network", "troupe, or CAF's own: middleman, middleman-tls (troupe)")
-      .add<bool>("shared-port", "on CAF's middleman: the address is a port of the program")
-      .add<std::string>("tls-cert", "PEM file with this node's certificate")
-      .add<std::string>("tls-key", "PEM file with the key of that certificate")
-      .add<std::string>("tls-ca", "PEM file with the CAs of all nodes, clients and operators")
-      .add<caf::timespan>(
-          "election-timeout",
-          "the shortest election timeout; the other timeouts follow from it (150ms)")
-      .add<bool>("manual-upgrade", "switch to a new machine version only on `ctl upgrade`")
-      .add<caf::timespan>("check-interval", "how often the members compare their states (60min)")
-      .add<std::string>("check-against",
-                        "only check that this program fits: HOST:PORT,... or a backup")
-      .add<bool>("log-each-entry", "log the index of each entry before it is applied")
-      .add<std::string>("skip-entries", "log entries that are not applied: INDEX,...")
-      .add<caf::timespan>("request-timeout", "how long a request is retried (30s)");
-}
-
-absl::StatusOr<member_options> options_of(const caf::actor_system_config& config) {
-  TROUPE_TRY(check_settings(config));
-  const auto text = [&](const char* name) {
-    return get_or(config, std::string("troupe.") + name, "");
-  };
-  member_options o{get_or(config, "troupe.id", uint64_t{1}),
-                   text("cluster"),
-                   text("data-dir"),
-                   text("join"),
-                   text("address"),
-                   text("listen"),
-                   {text("tls-cert"), text("tls-key"), text("tls-ca")}};
-  const auto network = parse_network(get_or(config, "troupe.network", "troupe"));
-  if (!network) return invalid("network", "must be troupe, middleman or middleman-tls");
-  o.network = {*network, get_or(config, "troupe.shared-port", false)};
-  o.request_timeout = get_or(config, "troupe.request-timeout", caf::timespan(o.request_timeout));
-  o.node.auto_upgrade = !get_or(config, "troupe.manual-upgrade", false);
-  o.node.check_interval = get_or(config, "troupe.check-interval", o.node.check_interval);
-  o.check_against = text("check-against");
-  o.node.log_each_entry = get_or(config, "troupe.log-each-entry", false);
-  TROUPE_TRY_LET(o.node.skip_entries, parse_entries(text("skip-entries")));
-  if (const auto given = caf::get_if<caf::timespan>(&config, "troupe.election-timeout")) {
-    constexpr auto longest = core::timing::longest_election_timeout / core::timing::max_per_min;
-    if (*given < std::chrono::milliseconds(3) || *given > longest)
-      return invalid("election-timeout", "must be at least 3ms and at most 5min");
-    o.node.timing = core::timing::with_election_timeout(*given);
-  }
-  return o;
 }
 
 }  // namespace troupe

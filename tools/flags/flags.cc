@@ -27,20 +27,14 @@ extern "C" [[gnu::weak]] const char* const troupe_commit;
 namespace troupe::tools {
 namespace {
 
-using flags_by_name = std::map<std::string, absl::CommandLineFlag*, std::less<>>;
+using flags_by_name = std::map<std::string, known_flag, std::less<>>;
 
 // The flag that names the file of settings, in tools that have one.
 constexpr std::string_view config_flag = "config";
 
-flags_by_name flags_of(const program& p) {
-  flags_by_name found;
-  for (const auto& [name, flag] : absl::GetAllFlags())
-    if (absl::StrContains(flag->Filename(), p.folder)) found.emplace(name, flag);
-  return found;
-}
-
 flags_by_name flags_and_aliases(const program& p) {
-  auto found = flags_of(p);
+  flags_by_name found;
+  for (const auto& flag : flags_of(p)) found.emplace(flag.name, flag);
   for (const auto& [alias, name] : p.aliases)
     if (found.contains(name)) found.emplace(alias, found.at(name));
   return found;
@@ -53,8 +47,8 @@ std::string normalize_name(std::string name) {
 }
 
 std::string normalize_value(const absl::CommandLineFlag& flag, const std::string& value) {
-  if (flag.IsOfType<absl::Duration>()) return normalize_duration(value);
-  return flag.IsOfType<bool>() ? normalize_switch(value) : value;
+  if (flag.IsOfType<absl::Duration>()) return options::normalize_duration(value);
+  return flag.IsOfType<bool>() ? options::normalize_switch(value) : value;
 }
 
 // How many letters must be inserted, removed, changed or swapped with the next one (the
@@ -83,6 +77,13 @@ const char* kind_of_value(const absl::CommandLineFlag& flag) {
   return "a number";
 }
 
+bool set_flag(absl::CommandLineFlag* flag, const std::string& value) {
+  std::string why;
+  // Abseil would take this for no value, but it is more likely a variable that was not set.
+  const bool is_empty = value.empty() && flag->IsOfType<std::optional<byte_size>>();
+  return !is_empty && flag->ParseFrom(normalize_value(*flag, value), &why);
+}
+
 [[noreturn]] void mistake(const program& p, const std::string& what) {
   print_mistake(p.name, what);
   std::exit(2);
@@ -96,9 +97,9 @@ std::vector<std::string> names(const flags_by_name& flags) {
 
 [[noreturn]] void help(const program& p) {
   std::printf("%s\n\nFlags:\n", p.usage.c_str());
-  for (const auto& [name, flag] : flags_of(p)) {
-    const auto standard = flag->DefaultValue();
-    auto text = flag->Help();
+  for (const auto& flag : flags_of(p)) {
+    const auto &name = flag.name, &standard = flag.by_default;
+    auto text = flag.help;
     for (const auto& [alias, of] : p.aliases)
       if (of == name) absl::StrAppend(&text, "; alias: --", alias);
     std::printf("  --%s%s\n      %s\n", name.c_str(),
@@ -109,7 +110,7 @@ std::vector<std::string> names(const flags_by_name& flags) {
 
 // One flag, with the value that it is given.
 struct setting {
-  absl::CommandLineFlag* flag = nullptr;
+  const known_flag* flag = nullptr;
   std::string given_as;  // "--id", "TROUPE_ID", or "FILE: line 3: id"
   std::string value;
 };
@@ -122,14 +123,10 @@ std::map<std::string, std::string, std::less<>>& sources() {
 
 void apply(const program& p, const setting& s) {
   constexpr size_t shown = 100;
-  std::string why;
-  // Abseil would take this for no value, but it is more likely a variable that was not set.
-  const bool is_empty = s.value.empty() && s.flag->IsOfType<std::optional<byte_size>>();
-  if (is_empty || !s.flag->ParseFrom(normalize_value(*s.flag, s.value), &why))
-    mistake(p,
-            absl::StrCat(s.given_as, ": '", s.value.substr(0, shown),
-                         s.value.size() > shown ? "…" : "", "' is not ", kind_of_value(*s.flag)));
-  sources().insert_or_assign(std::string(s.flag->Name()), s.given_as);
+  if (!s.flag->set(s.value))
+    mistake(p, absl::StrCat(s.given_as, ": '", s.value.substr(0, shown),
+                            s.value.size() > shown ? "…" : "", "' is not ", s.flag->kind_of_value));
+  sources().insert_or_assign(s.flag->name, s.given_as);
 }
 
 // Reads the flag `text` of the command line, which "--" preceded. `next` returns the next word, or
@@ -142,18 +139,16 @@ setting read_flag(const program& p, const flags_by_name& known, std::string_view
   const auto given_as = "--" + typed;
   const auto flag = known.find(name);
   if (equals != std::string_view::npos && flag != known.end())
-    return {flag->second, given_as, std::string(text.substr(equals + 1))};
-  if (flag != known.end() && flag->second->IsOfType<bool>())
-    return {flag->second, given_as, "true"};
+    return {&flag->second, given_as, std::string(text.substr(equals + 1))};
+  if (flag != known.end() && flag->second.is_switch) return {&flag->second, given_as, "true"};
   if (flag != known.end()) {
     const char* value = next();
     if (value == nullptr) mistake(p, given_as + ": needs a value");
-    return {flag->second, given_as, value};
+    return {&flag->second, given_as, value};
   }
   if (equals == std::string_view::npos && name.starts_with("no")) {
     const auto off = known.find(name.substr(name.starts_with("no_") ? 3 : 2));
-    if (off != known.end() && off->second->IsOfType<bool>())
-      return {off->second, given_as, "false"};
+    if (off != known.end() && off->second.is_switch) return {&off->second, given_as, "false"};
   }
   mistake(p, absl::StrCat(given_as, ": no such flag", did_you_mean(name, names(known)),
                           "; --help lists them"));
@@ -180,7 +175,8 @@ std::vector<setting> read_environment(const program& p, const flags_by_name& kno
     const auto variable = p.variables + absl::AsciiStrToUpper(name);
     // Aliases come first, so that the present name wins.
     if (const char* value = std::getenv(variable.c_str()))
-      found.insert(p.aliases.contains(name) ? found.begin() : found.end(), {flag, variable, value});
+      found.insert(p.aliases.contains(name) ? found.begin() : found.end(),
+                   {&flag, variable, value});
   }
   warn_of_slips(p, known);
   return found;
@@ -197,10 +193,10 @@ std::vector<setting> read_file(const program& p, const flags_by_name& known,
     if (flag == known.end())
       mistake(p, absl::StrCat(given_as, ": no such flag", did_you_mean(name, names(known))));
     if (name == config_flag) mistake(p, given_as + ": a file cannot name another one");
-    if (std::ranges::count(found, flag->second, &setting::flag) > 0)
-      mistake(p,
-              absl::StrCat(given_as, ": an earlier line sets ", flag->second->Name(), " already"));
-    found.push_back({flag->second, given_as, value});
+    if (std::ranges::any_of(found,
+                            [&](const auto& s) { return s.flag->name == flag->second.name; }))
+      mistake(p, absl::StrCat(given_as, ": an earlier line sets ", flag->second.name, " already"));
+    found.push_back({&flag->second, given_as, value});
   }
   return found;
 }
@@ -214,6 +210,20 @@ void open_standard_descriptors() {
 }
 
 }  // namespace
+
+std::vector<known_flag> flags_of(const program& p) {
+  std::vector<known_flag> all;
+  for (const auto& [name, flag] : absl::GetAllFlags())
+    if (absl::StrContains(flag->Filename(), p.folder))
+      all.push_back({std::string(name), flag->Help(), flag->DefaultValue(), kind_of_value(*flag),
+                     flag->IsOfType<bool>(), std::bind_front(set_flag, flag)});
+  for (const auto& o : p.options)
+    all.push_back({o.name, o.help, o.value_as_text(), o.kind_of_value(),
+                   std::holds_alternative<bool*>(o.variable),
+                   std::bind_front(&options::option::set, o)});
+  std::ranges::sort(all, {}, &known_flag::name);
+  return all;
+}
 
 std::string did_you_mean(std::string_view word, std::span<const std::string> known) {
   constexpr size_t most = 2;
@@ -250,11 +260,13 @@ std::vector<std::string> parse_flags(const program& p, int argc, char** argv) {
   given.insert(given.end(), line.begin(), line.end());
   sources().clear();
   // What is applied later wins, and the file has to be known first.
-  const auto config = known.find(config_flag);
   for (const auto& s : given)
-    if (config != known.end() && s.flag == config->second) apply(p, s);
-  if (config != known.end() && !config->second->CurrentValue().empty())
-    for (const auto& s : read_file(p, known, config->second->CurrentValue())) apply(p, s);
+    if (s.flag->name == config_flag) apply(p, s);
+  const auto file = known.contains(config_flag)
+                        ? absl::FindCommandLineFlag(std::string(config_flag))->CurrentValue()
+                        : "";
+  if (!file.empty())
+    for (const auto& s : read_file(p, known, file)) apply(p, s);
   for (const auto& s : given) apply(p, s);
   return words;
 }

@@ -2,12 +2,23 @@
 // the process with exit code 1 and may print pages; here every mistake is one line and exit code 2.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "actors/options/option.h"
+
 namespace troupe::tools {
+
+// A flag of Abseil, or an option of the library.
+struct known_flag {
+  std::string name, help, by_default;
+  const char* kind_of_value;
+  bool is_switch;
+  std::function<bool(const std::string& value)> set;  // false: it is no such value
+};
 
 struct program {
   std::string name;    // the first word of an error line
@@ -18,7 +29,11 @@ struct program {
   std::string variables = "";
   // Former names of flags, each with the present one. They work wherever that does.
   std::map<std::string, std::string> aliases = {};
+  std::vector<options::option> options = {};  // beside the flags of the folder
 };
+
+// Sorted by name. The defaults of options are their present values.
+std::vector<known_flag> flags_of(const program& p);
 
 // Returns ", did you mean 'WORD'?" when `word` is one of `known` with a typo, else nothing.
 std::string did_you_mean(std::string_view word, std::span<const std::string> known);

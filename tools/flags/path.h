@@ -1,5 +1,4 @@
-// A flag that names a file or a directory. `~/` at its beginning is the home directory, which a
-// shell does not put there in `--data_dir=~/data`.
+// A flag that names a file or a directory, which may begin with `~/` (options::expand_home).
 #pragma once
 
 #include <string>
@@ -12,8 +11,7 @@ struct path {
   std::string text;
 };
 
-// Abseil finds these by their names. Where a file of the working directory has that very name, as
-// in a directory `~`, it is meant: older versions knew no home directory, and made such ones.
+// Abseil finds these by their names.
 bool AbslParseFlag(absl::string_view text, path* to, std::string* why);
 std::string AbslUnparseFlag(const path& p);
 

@@ -1,95 +1,13 @@
 #include "tools/flags/values.h"
 
-#include <algorithm>
-#include <cmath>
-#include <map>
-#include <optional>
-
-#include "absl/flags/marshalling.h"
-#include "absl/strings/ascii.h"
-#include "absl/strings/numbers.h"
-#include "absl/strings/str_cat.h"
-#include "absl/strings/strip.h"
-
 namespace troupe::tools {
-namespace {
 
-struct quantity {
-  std::string number;
-  std::string unit;  // in lower case
-};
-
-// Removes a number and its unit from the front of `text`, with the spaces around them.
-quantity take_quantity(absl::string_view& text) {
-  const auto take = [&](auto belongs) {
-    const std::string taken(text.begin(), std::ranges::find_if_not(text, belongs));
-    text = absl::StripLeadingAsciiWhitespace(text.substr(taken.size()));
-    absl::ConsumePrefix(&text, "\u00a0");  // web pages put a no-break space before a unit
-    return absl::AsciiStrToLower(taken);
-  };
-  take(absl::ascii_isspace);
-  return {take([](char c) { return absl::ascii_isdigit(c) || c == '.'; }),
-          take(absl::ascii_isalpha)};
+bool AbslParseFlag(absl::string_view text, byte_size* to, std::string* /*why*/) {
+  const auto size = options::parse_size(text);
+  if (size) to->bytes = *size;
+  return size.has_value();
 }
 
-// As in redis.conf, "m" is a million and "mb" is 2^20. Kubernetes' "M" and "Mi" agree with that.
-std::optional<double> bytes_in(const std::string& unit) {
-  if (unit.empty() || unit == "b" || unit == "bytes") return 1;
-  const auto prefix = std::string_view("kmgt").find(unit.front());
-  if (prefix == std::string_view::npos) return std::nullopt;
-  const auto rest = unit.substr(1);
-  if (rest.empty()) return std::pow(1000, prefix + 1);
-  if (rest == "b" || rest == "i" || rest == "ib") return std::pow(1024, prefix + 1);
-  return std::nullopt;
-}
-
-std::string short_time_unit(const std::string& unit) {
-  static const std::map<std::string, std::string> symbols = {
-      {"msec", "ms"}, {"millisecond", "ms"}, {"sec", "s"}, {"second", "s"},
-      {"min", "m"},   {"minute", "m"},       {"hr", "h"},  {"hour", "h"}};
-  const auto found = symbols.find(unit.ends_with('s') ? unit.substr(0, unit.size() - 1) : unit);
-  return found == symbols.end() ? unit : found->second;
-}
-
-}  // namespace
-
-bool AbslParseFlag(absl::string_view text, byte_size* to, std::string* why) {
-  if (absl::ParseFlag(text, &to->bytes.value, why)) return true;
-  const auto [digits, unit] = take_quantity(text);
-  const auto factor = bytes_in(unit);
-  double number = 0;
-  if (!factor || !absl::SimpleAtod(digits, &number) || !(text.empty() || text == "/s"))
-    return false;
-  // "1.000" may mean a thousand.
-  if (*factor == 1 && digits.find('.') != std::string::npos) return false;
-  const double bytes = std::round(number * *factor);
-  // Nothing is rounded to 0, which switches limits off.
-  if (bytes >= 0x1p64 || (bytes == 0 && number > 0)) return false;
-  to->bytes = byte_count(static_cast<uint64_t>(bytes));
-  return true;
-}
-
-std::string AbslUnparseFlag(byte_size size) {
-  const auto bytes = size.bytes.value, mebibyte = MiB(1).value;
-  return bytes > 0 && bytes % mebibyte == 0 ? absl::StrCat(bytes / mebibyte, "MiB")
-                                            : absl::StrCat(bytes);
-}
-
-std::string normalize_switch(absl::string_view text) {
-  auto word = absl::AsciiStrToLower(absl::StripAsciiWhitespace(text));
-  if (word == "on" || word == "enabled") return "true";
-  if (word == "off" || word == "disabled") return "false";
-  return word;
-}
-
-std::string normalize_duration(absl::string_view text) {
-  std::string normal;
-  for (auto rest = text; !rest.empty();) {
-    const auto [number, unit] = take_quantity(rest);
-    if (number.empty() || unit.empty()) return std::string(text);
-    absl::StrAppend(&normal, number, short_time_unit(unit));
-  }
-  return normal;
-}
+std::string AbslUnparseFlag(byte_size size) { return options::text_of_size(size.bytes); }
 
 }  // namespace troupe::tools

@@ -35,11 +35,11 @@ TEST(Values, SizesHaveTheUnitsOfRedisAndKubernetes) {
 
 TEST(Values, DurationsMayHaveSpacesAndWords) {
   for (const auto* text : {"2s", "2 s", "2\u00a0s", " 2S ", "2 sec", "2 seconds"})
-    EXPECT_EQ(normalize_duration(text), "2s") << text;
-  EXPECT_EQ(normalize_duration("1 min 1.5 ms"), "1m1.5ms");
+    EXPECT_EQ(options::normalize_duration(text), "2s") << text;
+  EXPECT_EQ(options::normalize_duration("1 min 1.5 ms"), "1m1.5ms");
   absl::Duration parsed;
   for (const auto* text : {"", "2", "1 5s", "1,5s", "s", "2 months", "2 m s"})
-    EXPECT_FALSE(absl::ParseDuration(normalize_duration(text), &parsed)) << text;
+    EXPECT_FALSE(absl::ParseDuration(options::normalize_duration(text), &parsed)) << text;
 }
 
 TEST(Values, AHostAloneGetsTheDefaultPort) {

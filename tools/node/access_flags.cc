@@ -1,6 +1,5 @@
 #include "tools/node/access_flags.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -11,20 +10,6 @@
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"
 
-ABSL_FLAG(std::string, network, "troupe",
-          "between nodes, and to ctl: troupe, or CAF's remote actors: middleman, middleman-tls");
-ABSL_FLAG(troupe::tools::path, tls_cert, {},
-          "PEM file with this node's certificate: nodes and ctl then use mutual TLS");
-ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
-ABSL_FLAG(troupe::tools::path, tls_ca, {},
-          "PEM file with the CAs that sign the certificates of all nodes and operators");
-ABSL_FLAG(std::string, tls_name, "",
-          "the name in all nodes' certificates, if it is not the host of each one's address");
-ABSL_FLAG(std::string, tls_allowed_names, "",
-          "names, separated by commas: a node or operator needs one of them in its certificate to "
-          "use the raft port (any certificate of --tls_ca)");
-ABSL_FLAG(bool, tls_allow_plaintext, false,
-          "while a cluster moves to TLS: also allow plaintext with unauthenticated peers");
 ABSL_FLAG(troupe::tools::path, client_tls_cert, {},
           "PEM file with the certificate for Redis clients: they must then use TLS");
 ABSL_FLAG(troupe::tools::path, client_tls_key, {}, "PEM file with the key of that certificate");
@@ -37,15 +22,9 @@ ABSL_FLAG(troupe::tools::path, users, {},
 namespace troupe::tools {
 namespace {
 
-tls_files raft_tls_files() {
-  return {absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
-          absl::GetFlag(FLAGS_tls_ca).text};
-}
-
-absl::StatusOr<security> read_raft_security() {
-  auto how = read_tls(raft_tls_files(), absl::GetFlag(FLAGS_tls_name),
-                      absl::GetFlag(FLAGS_tls_allow_plaintext));
-  const auto names = absl::GetFlag(FLAGS_tls_allowed_names);
+absl::StatusOr<security> read_raft_security(const member_options& given) {
+  auto how = read_tls(given.tls, given.tls_name, given.tls_allow_plaintext);
+  const auto& names = given.tls_allowed_names;
   if (!how.ok() || names.empty()) return how;
   if (!how->tls) return absl::InvalidArgumentError("--tls_allowed_names: needs --tls_cert");
   how->allowed_names = split_list(names);
@@ -54,20 +33,14 @@ absl::StatusOr<security> read_raft_security() {
   return how;
 }
 
-std::string raft_certificate_fault(const security& how, const std::string& address) {
-  if (!how.tls) return {};
-  const auto is_own = [&](const std::string& name) { return how.tls->is_for(name); };
-  if (!how.allowed_names.empty() && std::ranges::none_of(how.allowed_names, is_own))
-    return "it has none of --tls_allowed_names";
-  return how.tls->own_fault(how.name_at(address));
-}
-
 }  // namespace
 
-absl::StatusOr<access> read_access() {
+absl::StatusOr<access> read_access(const options::option_values& given) {
   access a;
-  TROUPE_TRY_LET(a.nodes, read_raft_security());
-  TROUPE_TRY_LET(a.network, read_network(absl::GetFlag(FLAGS_network), raft_tls_files(), a.nodes));
+  TROUPE_TRY_LET(a.nodes, read_raft_security(given.member));
+  TROUPE_TRY_LET(a.network, read_network(given.network, given.member.tls, a.nodes));
+  // Only Redis clients have a use for this node, and they need the file descriptors.
+  a.network.options.max_clients = 16;
   const tls_files for_clients{absl::GetFlag(FLAGS_client_tls_cert).text,
                               absl::GetFlag(FLAGS_client_tls_key).text,
                               absl::GetFlag(FLAGS_client_tls_ca).text};
@@ -82,7 +55,7 @@ absl::StatusOr<access> read_access() {
 }
 
 absl::Status check_certificates(const access& a, const std::string& raft_address) {
-  if (const auto why = raft_certificate_fault(a.nodes, raft_address); !why.empty())
+  if (const auto why = a.nodes.own_fault(raft_address); !why.empty())
     return absl::InvalidArgumentError("--tls_cert: other nodes will refuse this certificate: " +
                                       why);
   if (const auto why = a.clients.tls ? a.clients.tls->server_fault() : ""; !why.empty())

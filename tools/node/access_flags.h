@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/network/encryption.h"
+#include "actors/options/option_table.h"
 #include "tools/flags/network_flag.h"
 #include "tools/gateway/users_file.h"
 
@@ -21,7 +22,7 @@ struct access {
   chosen_network network = {};
 };
 
-absl::StatusOr<access> read_access();
+absl::StatusOr<access> read_access(const options::option_values& given);
 
 // Fails if other nodes or Redis clients will refuse a certificate of the node at `raft_address`
 // (host:port). The message begins with the flag.

@@ -117,11 +117,9 @@ int check_start(const std::vector<node_flags>& nodes) {
 
 int run_node(int argc, char** argv) {
   parse_command_line(argc, argv);
-  auto level = log_level();
-  if (!level.ok()) return not_started(level.status());
-  trace::verbosity = *level;
   auto nodes = read_flags();
   if (!nodes.ok()) return not_started(nodes.status());
+  trace::verbosity = static_cast<int>(nodes->front().log_level);
   prepare_signals();
   service::raise_descriptor_limit();
   if (auto s = check_ports(*nodes); !s.ok()) return not_started(s);

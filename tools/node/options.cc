@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/core/quorum_text.h"
 #include "actors/join/member_list.h"
+#include "actors/options/option_table.h"
 #include "storage/offline/trial.h"
 #include "storage/try.h"
 #include "tools/flags/address.h"
@@ -12,11 +13,8 @@
 #include "tools/flags/path.h"
 #include "tools/gateway/lua_runner.h"
 #include "tools/kv/engine/notifications.h"
-#include "tools/node/config_flags.h"
 #include "tools/node/limits.h"
 #include "tools/node/this_host.h"
-
-static constexpr char default_http_address[] = "127.0.0.1:8371";
 
 ABSL_FLAG(troupe::tools::path, config, {},
           "configuration file with a line `name = value` for each flag; environment variables "
@@ -24,14 +22,6 @@ ABSL_FLAG(troupe::tools::path, config, {},
 ABSL_FLAG(bool, check, false,
           "check the configuration and exit, with code 0 if the node would start; changes nothing, "
           "and works while the node is running");
-ABSL_FLAG(uint64_t, id, 1,
-          "this node's id, from 1; with --cluster, that of this host's entry by default");
-ABSL_FLAG(std::string, raft_address, "",
-          "host[:port] advertised to the other nodes (127.0.0.1:7101; with --cluster, this node's "
-          "entry there)");
-ABSL_FLAG(std::string, listen_address, "",
-          "host[:port] to listen on for the other nodes, if it differs from --raft_address, as in "
-          "a container");
 ABSL_FLAG(std::string, client_address, "127.0.0.1:6371", "host[:port] for Redis clients");
 ABSL_FLAG(std::string, advertise_client_address, "",
           "host[:port] at which Redis clients reach this node, for SENTINEL and ROLE "
@@ -43,24 +33,9 @@ ABSL_FLAG(uint16_t, sentinel_port, 0,
 ABSL_FLAG(bool, followers_as_replicas, false,
           "unless this node leads, it is a replica in INFO, HELLO and SENTINEL REPLICAS; it takes "
           "writes all the same");
-ABSL_FLAG(std::string, http_address, default_http_address,
-          "host[:port] of the HTTP endpoints: status page, probes and metrics; empty or off: none "
-          "(if the default port is in use, one of the next nine)");
-ABSL_FLAG(troupe::tools::path, data_dir, {},
-          "the data directory ($HOME/.local/share/troupe/node-ID)");
-ABSL_FLAG(std::string, cluster, "",
-          "the initial membership, 1=host[:port],2=host[:port],… (raft addresses), the same on "
-          "each node");
-ABSL_FLAG(
-    std::string, quorum, "",
-    "the quorums of the initial membership, for elections and for commits, e.g. 'read 3 write "
-    "2 of (1,2,3,4)' (a majority of all)");
-ABSL_FLAG(std::string, join, "",
-          "raft addresses of one or more members, separated by commas: an empty node joins their "
-          "cluster");
-ABSL_FLAG(bool, voter, true, "with --join: become a voter; false: stay a learner");
 ABSL_FLAG(uint64_t, local_cluster, 0,
-          "run this many nodes in one process, with consecutive ids and ports: to try things out");
+          "run this many nodes in one process, at most 9, with consecutive ids and ports: to try "
+          "things out");
 ABSL_FLAG(
     std::string, machine, "memory",
     "storage of the state machine: memory, or rocksdb in the data directory, for a state that is "
@@ -68,8 +43,10 @@ ABSL_FLAG(
 ABSL_FLAG(
     absl::Duration, retry_timeout, absl::Seconds(5),
     "for how long commands are held and retried while there is no leader; 0: they fail at once");
-ABSL_FLAG(absl::Duration, script_timeout, absl::FromChrono(troupe::redis::default_script_timeout),
-          "for how long a script may run while this node leads; then it is undone");
+ABSL_FLAG(
+    absl::Duration, script_timeout, absl::FromChrono(troupe::redis::default_script_timeout),
+    "for how long a script may run while this node leads, from 10ms to 25s; then it is undone; it "
+    "also adds to the time after which a leader whose state machine hangs is replaced");
 ABSL_FLAG(
     std::string, sync, "always",
     "always: acknowledge after fdatasync; never: for benchmarks only, a power failure loses data");
@@ -78,12 +55,19 @@ ABSL_FLAG(bool, lease_reads, false,
           "more than --clock_drift times as fast as another");
 ABSL_FLAG(std::string, notify_keyspace_events, "",
           "the keyspace notifications for this node's subscribers, in Redis' letters, such as Ex");
-ABSL_FLAG(std::string, log_level, "info", "error, warn, info, debug or trace");
 
 namespace troupe::tools {
 namespace {
 
 constexpr uint16_t default_client_port = 6371, default_http_port = 8371;
+constexpr char default_http_address[] = "127.0.0.1:8371";
+
+// The values of the library's options. They are global, as those of the flags above are.
+options::option_values& values() {
+  static options::option_values all;
+  return all;
+}
+const member_options& given() { return values().member; }
 
 absl::Status bad(const std::string& flag, const std::string& why) {
   return absl::InvalidArgumentError(absl::StrCat("--", flag, ": ", why));
@@ -139,10 +123,10 @@ absl::Status read_sentinel(node_flags& f) {
   if (f.master_names.empty()) return bad("master_names", "needs a name");
   f.sentinel_port = absl::GetFlag(FLAGS_sentinel_port);
   f.followers_as_replicas = absl::GetFlag(FLAGS_followers_as_replicas);
-  const auto given = absl::GetFlag(FLAGS_advertise_client_address);
-  const auto at = given.empty()
+  const auto text = absl::GetFlag(FLAGS_advertise_client_address);
+  const auto at = text.empty()
                       ? f.client_address
-                      : read_endpoint("advertise_client_address", given, f.client_address.port);
+                      : read_endpoint("advertise_client_address", text, f.client_address.port);
   if (at.ok()) advertise(f, *at);
   return at.status();
 }
@@ -156,7 +140,7 @@ absl::StatusOr<std::map<node_id, std::string>> read_cluster(const std::string& t
 
 // The first membership: a majority of `members`, unless --quorum says otherwise.
 absl::StatusOr<core::membership> first_membership(const std::map<node_id, std::string>& members) {
-  const auto text = absl::GetFlag(FLAGS_quorum);
+  const auto& text = given().quorum;
   if (text.empty()) return core::membership::of_majority(members);
   auto quorum = core::parse_quorum(text);
   if (!quorum.ok()) return bad("quorum", std::string(quorum.status().message()));
@@ -168,14 +152,14 @@ absl::StatusOr<core::membership> first_membership(const std::map<node_id, std::s
 
 // Checks that the flags name only one way into a cluster: --cluster, --local_cluster or --join.
 absl::Status check_way_in() {
-  const bool cluster = !absl::GetFlag(FLAGS_cluster).empty();
+  const bool cluster = !given().cluster.empty();
   const bool several = absl::GetFlag(FLAGS_local_cluster) != 0;
-  const auto join = absl::GetFlag(FLAGS_join);
+  const auto& join = given().join;
   if (several && cluster) return bad("local_cluster", "cannot be used with --cluster");
-  if (!absl::GetFlag(FLAGS_quorum).empty() && !cluster)
+  if (!given().quorum.empty() && !cluster)
     return bad("quorum", "needs --cluster, which names the nodes");
   if (join.empty()) {
-    if (!absl::GetFlag(FLAGS_voter)) return bad("voter", "needs --join");
+    if (!given().voter) return bad("voter", "needs --join");
     return absl::OkStatus();
   }
   if (cluster) return bad("join", "cannot be used with --cluster, which begins a new cluster");
@@ -185,7 +169,7 @@ absl::Status check_way_in() {
 }
 
 absl::StatusOr<std::string> read_data_dir(node_id id) {
-  if (auto given = absl::GetFlag(FLAGS_data_dir).text; !given.empty()) return given;
+  if (!given().data_dir.empty()) return given().data_dir;
   const char* home = std::getenv("HOME");
   if (home == nullptr || *home == '\0')
     return bad("data_dir", "must be given where $HOME is not set");
@@ -198,7 +182,7 @@ absl::StatusOr<std::set<node_id>> own_entries(const std::map<node_id, std::strin
   std::set<node_id> advertised;
   for (const auto& [id, text] : members) {
     const auto& at = addresses[id] = *parse_endpoint(text);
-    const auto own = read_endpoint("raft_address", absl::GetFlag(FLAGS_raft_address), at.port);
+    const auto own = read_endpoint("raft_address", given().address, at.port);
     if (own.ok() && *own == at) advertised.insert(id);
   }
   if (!advertised.empty()) return advertised;
@@ -206,7 +190,7 @@ absl::StatusOr<std::set<node_id>> own_entries(const std::map<node_id, std::strin
 }
 
 absl::StatusOr<node_id> read_id(const std::map<node_id, std::string>& members) {
-  const node_id id(absl::GetFlag(FLAGS_id));
+  const node_id id(given().id);
   if (!id) return bad("id", "must be at least 1");
   if (is_given("id") || members.empty()) return id;
   const auto own = own_entries(members);
@@ -225,13 +209,13 @@ absl::StatusOr<node_id> read_id(const std::map<node_id, std::string>& members) {
 
 // All nodes may have the same list, so this node's own address is left out.
 absl::Status read_join(node_flags& f) {
-  auto members = complete_addresses(absl::GetFlag(FLAGS_join));
+  auto members = complete_addresses(given().join);
   if (!members.ok()) return bad("join", std::string(members.status().message()));
   f.join = *std::move(members);
   std::erase_if(f.join, [&](const auto& at) { return parse_endpoint(at) == f.raft_address; });
   if (f.join.empty())
     return bad("join", "is this node's own --raft_address; name that of a member");
-  f.voter = absl::GetFlag(FLAGS_voter);
+  f.voter = given().voter;
   return absl::OkStatus();
 }
 
@@ -240,7 +224,7 @@ absl::Status read_join(node_flags& f) {
 absl::StatusOr<endpoint> raft_address(node_id id, const std::map<node_id, std::string>& members) {
   const auto listed = members.contains(id) ? *parse_endpoint(members.at(id))
                                            : endpoint{"127.0.0.1", default_raft_port};
-  const auto text = absl::GetFlag(FLAGS_raft_address);
+  const auto& text = given().address;
   if (text.empty()) return listed;
   const auto address = public_address(text, listed.port);
   if (!address.ok()) return bad("raft_address", std::string(address.status().message()));
@@ -249,7 +233,7 @@ absl::StatusOr<endpoint> raft_address(node_id id, const std::map<node_id, std::s
 
 // Where this node listens for the others.
 absl::StatusOr<endpoint> listen_address(const endpoint& raft_address) {
-  const auto text = absl::GetFlag(FLAGS_listen_address);
+  const auto& text = given().listen;
   if (text.empty()) return raft_address;
   if (absl::GetFlag(FLAGS_local_cluster) != 0)
     return bad("listen_address", "cannot be used with --local_cluster");
@@ -257,18 +241,23 @@ absl::StatusOr<endpoint> listen_address(const endpoint& raft_address) {
 }
 
 // Several nodes on one host start without further flags, so the default may give way.
-absl::Status read_http_address(node_flags& f) {
-  const auto text = absl::GetFlag(FLAGS_http_address);
-  const std::set<std::string> none = {"", "off", "none", "no", "false"};
-  if (none.contains(keyword(FLAGS_http_address))) return absl::OkStatus();
+absl::Status read_http_address(const std::string& text, node_flags& f) {
+  if (text.empty()) return absl::OkStatus();
   TROUPE_TRY_LET(f.http_address, read_endpoint("http_address", text, default_http_port));
   f.http_may_move = text == default_http_address;
   return absl::OkStatus();
 }
 
 absl::StatusOr<node_flags> one_node() {
+  const auto common = options::complete(values(), is_given);
+  if (!common.ok())
+    return absl::InvalidArgumentError(absl::StrCat("--", common.status().message()));
+  if (!common->skip_entries_by_group.empty())
+    return bad("skip_entries", "must be log indices, separated by commas");
   node_flags f;
-  TROUPE_TRY_LET(auto members, read_cluster(absl::GetFlag(FLAGS_cluster)));
+  f.config = common->node;
+  f.log_level = common->log_level.value_or(f.log_level);
+  TROUPE_TRY_LET(auto members, read_cluster(given().cluster));
   TROUPE_TRY_LET(f.id, read_id(members));
   if (!members.empty() && !members.contains(f.id))
     return bad("cluster", absl::StrCat("does not list this node, id ", f.id.value));
@@ -278,10 +267,9 @@ absl::StatusOr<node_flags> one_node() {
   TROUPE_TRY_LET(
       f.client_address,
       read_endpoint("client_address", absl::GetFlag(FLAGS_client_address), default_client_port));
-  TROUPE_TRY(read_http_address(f));
-  TROUPE_TRY_LET(f.access, read_access());
+  TROUPE_TRY(read_http_address(common->http_address, f));
+  TROUPE_TRY_LET(f.access, read_access(values()));
   TROUPE_TRY_LET(f.data_dir, read_data_dir(f.id));
-  TROUPE_TRY_LET(f.config, read_config());
   const auto sync = keyword(FLAGS_sync);
   if (sync != "always" && sync != "never") return bad("sync", "must be always or never");
   f.sync = sync == "always";
@@ -293,7 +281,7 @@ absl::StatusOr<node_flags> one_node() {
   f.on_rocksdb = machine == "rocksdb";
   TROUPE_TRY_LET(f.limits, read_limits(absl::GetFlag(FLAGS_local_cluster), f.on_rocksdb));
   f.cluster_given = !members.empty();
-  if (!absl::GetFlag(FLAGS_join).empty()) {
+  if (!given().join.empty()) {
     TROUPE_TRY(read_join(f));
     return f;
   }
@@ -320,8 +308,8 @@ absl::StatusOr<std::vector<node_flags>> local_cluster(const node_flags& first, u
   for (uint64_t i = 0; i < count; ++i)
     members.emplace(first.id + i, address_text(beside(first.raft_address, i)));
   // By default next to the directory of a single node.
-  const auto given = absl::GetFlag(FLAGS_data_dir).text;
-  const auto parent = given.empty() ? first.data_dir.substr(0, first.data_dir.rfind('/')) : given;
+  const auto parent = given().data_dir.empty() ? first.data_dir.substr(0, first.data_dir.rfind('/'))
+                                               : given().data_dir;
   std::vector<node_flags> all;
   for (uint64_t i = 0; i < count; ++i) {
     auto f = first;
@@ -355,31 +343,31 @@ absl::StatusOr<std::vector<node_flags>> read_flags() {
   return std::vector{first};
 }
 
+program node_program() {
+  program node{"node",
+               "A node of a durable, replicated key-value store that speaks Redis' protocol.\n"
+               "With no flags: a one-node cluster, ready to use.",
+               "tools/node/",
+               "TROUPE_",
+               {{"under_way", "max_pending_bytes"},
+                {"caught_up_within", "max_promotion_lag"},
+                {"tls_plain_too", "tls_allow_plaintext"}}};
+  for (const auto& section : options::option_table(values()))
+    for (auto o : section.options) {
+      if (!o.at_redis_node.empty()) o.help += "; " + o.at_redis_node;
+      if ((o.used_by & options::redis_node) != 0) node.options.push_back(std::move(o));
+    }
+  return node;
+}
+
 void parse_command_line(int argc, char** argv) {
-  const auto rest =
-      parse_flags({"node",
-                   "A node of a durable, replicated key-value store that speaks Redis' protocol.\n"
-                   "With no flags: a one-node cluster, ready to use.",
-                   "tools/node/",
-                   "TROUPE_",
-                   {{"under_way", "max_pending_bytes"},
-                    {"caught_up_within", "max_promotion_lag"},
-                    {"tls_plain_too", "tls_allow_plaintext"}}},
-                  argc, argv);
+  values() = {.member = {.http_address = default_http_address}};
+  const auto rest = parse_flags(node_program(), argc, argv);
   if (rest.empty()) return;
   print_mistake("node", absl::StrCat("'", rest[0], "' is not a flag; --help lists them"));
   std::exit(2);
 }
 
 bool only_check() { return absl::GetFlag(FLAGS_check); }
-
-absl::StatusOr<int> log_level() {
-  auto text = keyword(FLAGS_log_level);
-  if (text == "warning") text = "warn";
-  const std::vector<std::string_view> names = {"error", "warn", "info", "debug", "trace"};
-  const auto at = std::ranges::find(names, text);
-  if (at == names.end()) return bad("log_level", "must be error, warn, info, debug or trace");
-  return static_cast<int>(at - names.begin());
-}
 
 }  // namespace troupe::tools

@@ -9,6 +9,8 @@
 #include "actors/core/membership.h"
 #include "actors/network/dialer.h"
 #include "actors/node_config.h"
+#include "proto/trace.h"
+#include "tools/flags/flags.h"
 #include "tools/kv/engine/quotas.h"
 #include "tools/node/access_flags.h"
 
@@ -29,6 +31,7 @@ struct node_flags {
   std::string raft_text;          // raft_address, as the other nodes get it
   bool voter = true;              // with --join: become a voter
   node_config config;
+  trace::level log_level = trace::level::info;
   uint64_t nodes_in_process = 1;
   bool sync = true;
   bool on_rocksdb = false;  // keep the state in a kv::rocksdb_machine
@@ -49,14 +52,14 @@ std::string address_text(const endpoint& e);
 // line.
 absl::StatusOr<std::vector<node_flags>> read_flags();
 
+// The node's flags, for parse_flags.
+program node_program();
+
 // Parses the command line, the environment and the file of --config. A mistake there ends the
 // process with exit code 2 and one line.
 void parse_command_line(int argc, char** argv);
 
 // Whether the node is only to say if it would start (--check).
 bool only_check();
-
-// Verbosity of traces, from --log_level.
-absl::StatusOr<int> log_level();
 
 }  // namespace troupe::tools

@@ -1,0 +1,20 @@
+// Options of a program's config whose values Troupe parses itself.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "caf/fwd.hpp"
+
+namespace troupe::compat {
+
+// It takes a value of any type from a file, where CAF would silently drop a number that is given
+// for a string.
+void add_text_option(caf::config_option_set& options, const std::string& group,
+                     const std::string& name, const std::string& help);
+
+// All that is set in this group, by name.
+std::map<std::string, std::string> settings_as_text(const caf::actor_system_config& config,
+                                                    const std::string& group);
+
+}  // namespace troupe::compat

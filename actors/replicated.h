@@ -24,7 +24,9 @@ using starter = absl::AnyInvocable<absl::StatusOr<raft>(std::shared_ptr<machine>
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  starter start, duration timeout, const caf::actor& receiver);
 absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
-                                   const std::string& group, duration timeout);
+                                   const std::string& group, duration timeout,
+                                   connect_mode mode = connect_mode::checked);
+caf::actor handle_at(const raft& replica, const actor_description& what);
 group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver);
 std::optional<raft> node_of(const caf::actor& handle);
 absl::Status add_call_target(raft caller, const std::string& name, const caf::actor& target);
@@ -53,6 +55,19 @@ group_kind kind_of(caf::actor receiver = nullptr) {
   return untyped::kind_of(log_name_of<T>(), typed_state<T>::describe(), std::move(receiver));
 }
 
+// Gives each group of the kind an actor that runs wherever the group leads, by the rules of
+// raft::spawn_while_leading. After `args` it gets the group's name as a std::string, a
+// replicated<T> for it, and the fencing token.
+template <class T, class Behavior, class... Args>
+group_kind with_leader_actor(group_kind kind, Behavior behavior, Args... args) {
+  kind.on_start = [=, earlier = std::move(kind.on_start)](const std::string& group, raft replica) {
+    if (earlier) earlier(group, replica);
+    const auto handle = untyped::handle_at(replica, typed_state<T>::describe());
+    replica.spawn_while_leading(behavior, args..., group, caf::actor_cast<replicated<T>>(handle));
+  };
+  return kind;
+}
+
 // The handle of a group on this host or on any that it knows. It stays valid when replicas move,
 // and exits with the host. The group does not end with the handle. If this host never had a
 // replica, the call blocks until the group's leader has answered, with the errors of the other
@@ -60,14 +75,19 @@ group_kind kind_of(caf::actor receiver = nullptr) {
 template <class T>
 absl::StatusOr<replicated<T>> connect(const group_host& host, const std::string& group,
                                       duration request_timeout) {
-  if (const auto kind = host.kind_of(group); kind && *kind != log_name_of<T>())
-    return absl::FailedPreconditionError(group + " is of the kind '" + *kind + "'");
   return untyped::as<T>(untyped::connect(host, typed_state<T>::describe(), group, request_timeout));
 }
 
 template <class T>
 absl::StatusOr<replicated<T>> connect(const group_host& host, const std::string& group) {
   return connect<T>(host, group, host.request_timeout());
+}
+
+// The same without waiting, so an actor may call it. Requests wait for the group and its leader.
+template <class T>
+absl::StatusOr<replicated<T>> connect_async(const group_host& host, const std::string& group) {
+  return untyped::as<T>(untyped::connect(host, typed_state<T>::describe(), group,
+                                         host.request_timeout(), untyped::connect_mode::at_once));
 }
 
 // The same after group_host::create, which blocks. Each host may call it at each start. The other

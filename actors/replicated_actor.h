@@ -47,15 +47,22 @@ struct client_options {
   duration request_timeout = default_request_timeout;
   std::string group = {};  // its name, if the addresses are those of hosts of groups
   network_options network = {};
+  std::string tls_name = {};  // in the nodes' certificates, if it is not the host of each address
+  // The client also uses the addresses that the members or hosts name. False: only the given ones,
+  // as behind a proxy.
+  bool learns_addresses = true;
 };
 
 namespace untyped {
+
+enum class connect_mode : uint8_t { checked, at_once };
 
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  const member_options& options, const caf::actor& receiver);
 absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
                                    const std::vector<std::string>& addresses,
-                                   const client_options& options);
+                                   const client_options& options,
+                                   connect_mode mode = connect_mode::checked);
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode);
 void run_until_stopped(const caf::actor& handle, const service_hooks& hooks);
 
@@ -91,13 +98,24 @@ absl::StatusOr<replicated<T>> spawn_replicated(caf::actor_system& system,
 }
 
 // The same handle in a process without a node. `addresses` are raft ports of members; when one
-// fails, the next is used. Blocks until a leader has answered: kUnavailable if none does in time,
+// fails, the next is used, and the client learns the others. The handles of a process share their
+// connections. Blocks until a leader has answered: kUnavailable if none does in time,
 // and kFailedPrecondition if it lacks one of the messages of `T`, or has types that do not fit.
 template <class T>
 absl::StatusOr<replicated<T>> connect(caf::actor_system& system,
                                       const std::vector<std::string>& addresses,
                                       const client_options& options = {}) {
   return untyped::as<T>(untyped::connect(system, typed_state<T>::describe(), addresses, options));
+}
+
+// The same without waiting, so an actor may call it. Requests wait for a leader instead, and one
+// that the cluster cannot read gets an error.
+template <class T>
+absl::StatusOr<replicated<T>> connect_async(caf::actor_system& system,
+                                            const std::vector<std::string>& addresses,
+                                            const client_options& options = {}) {
+  return untyped::as<T>(untyped::connect(system, typed_state<T>::describe(), addresses, options,
+                                         untyped::connect_mode::at_once));
 }
 
 // A second handle of the same actor, whose reads have another mode. A sender's requests keep their

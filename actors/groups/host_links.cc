@@ -92,7 +92,7 @@ std::vector<peer_actor> servers_of_group(const server_actor& own,
                                          const std::string& group) {
   const auto id = id_of_group(group);
   std::vector servers{addressed_to(id, own)};
-  for (const auto& link : links->all()) servers.push_back(addressed_to(id, link->actor, link));
+  for (const auto& link : links->all()) servers.push_back(addressed_to(id, link->actor));
   return servers;
 }
 

@@ -66,7 +66,8 @@ class host_links {
   std::set<node_id> forgotten_;
 };
 
-// The group's replica on each host, that of `own` first.
+// The group's replica on each host, that of `own` first. They do not keep the links open, so a
+// handle makes nobody dial a host that is gone.
 std::vector<peer_actor> servers_of_group(const server_actor& own,
                                          const std::shared_ptr<host_links>& links,
                                          const std::string& group);

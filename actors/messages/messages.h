@@ -525,6 +525,8 @@ struct status {
   bool asleep = false;
   std::string obstacle = {};        // why it would not take a write (board/health.h)
   core::founding_id founding = {};  // as in metrics
+  // The addresses in `members` may be those of the cluster that this one was copied from.
+  bool is_relocated = false;
 };
 
 }  // namespace troupe

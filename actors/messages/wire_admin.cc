@@ -313,6 +313,7 @@ void put(const status& m, proto::StatusReply* out) {
   out->set_asleep(m.asleep);
   out->set_obstacle(m.obstacle);
   out->set_founding(m.founding.value);
+  out->set_is_relocated(m.is_relocated);
 }
 
 std::optional<status> get(const proto::StatusReply& in) {
@@ -355,6 +356,7 @@ std::optional<status> get(const proto::StatusReply& in) {
   m.asleep = in.asleep();
   m.obstacle = in.obstacle();
   m.founding = core::founding_id(in.founding());
+  m.is_relocated = in.is_relocated();
   return m;
 }
 

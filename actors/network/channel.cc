@@ -36,6 +36,8 @@ constexpr size_t max_idle_buffer = 16 << 20;
 constexpr auto linger = std::chrono::milliseconds(20);
 
 constexpr auto heartbeat_interval = std::chrono::milliseconds(100);
+// A host may have thousands of clients.
+constexpr auto client_heartbeat_interval = std::chrono::milliseconds(500);
 
 // Releases that use CAF's broker insist on an identifier that they know: CAF's default, or that of
 // their host program.
@@ -129,8 +131,9 @@ bool channel::on_handshake() {
       basp::read_handshake(reader_.payload(), accepted_ ? basp::side::client : basp::side::server);
   if (!theirs) return false;
   if (const auto& why = theirs->greeting.refusal; !why.empty()) return end(why), true;
-  if (const auto why = objection_to(theirs->greeting); !why.empty())
-    return greet(why), end(why), true;
+  auto objection = objection_to(theirs->greeting);
+  if (objection.empty() && accepted_) objection = take_place(theirs->greeting);
+  if (!objection.empty()) return greet(objection), end(objection), true;
   other_ = theirs->node;
   stage_ = stage::open;
   if (accepted_) {
@@ -161,6 +164,15 @@ std::string channel::objection_to(const hello& theirs) const {
   if (address.empty() || encryption_.peer_is(name)) return {};
   return absl::StrCat("the certificate is not for ", name, ", where node ", theirs.from.value,
                       " is");
+}
+
+// Empty unless there is no room.
+std::string channel::take_place(const hello& theirs) {
+  auto place = options_.room->admit(theirs);
+  if (!place.ok()) return std::string(place.status().message());
+  place_ = *std::move(place);
+  is_of_client_ = theirs.is_client;
+  return {};
 }
 
 bool channel::on_message() {
@@ -275,7 +287,9 @@ void channel::send_wire() {
 }
 
 void channel::greet(const std::string& refusal) {
-  basp::handshake mine{.node = alias_, .greeting = {options_.here->self, options_.to, refusal}};
+  basp::handshake mine{
+      .node = alias_,
+      .greeting = {options_.here->self, options_.to, refusal, options_.here->is_client}};
   mine.applications = applications_of(config());
   if (options_.here->server && refusal.empty()) {
     mine.server = options_.here->server.id();
@@ -298,7 +312,7 @@ void channel::on_tick() {
     basp::write_frame(output(), {frame_type::heartbeat}, {});
     send_output();
   }
-  tick_due_ = clock().now() + heartbeat_interval;
+  tick_due_ = clock().now() + (is_of_client_ ? client_heartbeat_interval : heartbeat_interval);
   scheduled_send(this, tick_due_, caf::tick_atom_v);
 }
 
@@ -318,6 +332,7 @@ void channel::end(const std::string& why) {
   if (stage_ == stage::greeting) answer({nullptr, {}, why});
   if (stage_ == stage::greeting && accepted_) send(options_.listener, refused{who_, why});
   stage_ = stage::ending;
+  place_ = nullptr;
   askers_.clear();
   proxy::disconnect(std::exchange(remote_server_, nullptr), context());
   delayed_send(this, linger, caf::close_atom_v);

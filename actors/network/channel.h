@@ -28,11 +28,13 @@
 #include "actors/compat/broker.h"
 #include "actors/core/timing.h"
 #include "actors/messages/interfaces.h"
+#include "actors/network/admission.h"
 #include "actors/network/basp.h"
 #include "actors/network/encryption.h"
 #include "actors/network/frame_reader.h"
 #include "actors/network/proxy.h"
 #include "actors/network/refusals.h"
+#include "actors/network_options.h"
 
 namespace troupe {
 
@@ -66,6 +68,8 @@ struct network_identity {
   std::function<std::string(node_id)> address_of = [](node_id) { return std::string(); };
   duration timeout = connection_timeout({});  // for a connection on which nothing arrives
   bool has_groups = false;                    // `server` is the router of a host
+  bool is_client = false;
+  size_t max_clients = network_options().max_clients;  // of a listener
 };
 
 class channel final : public compat::broker {
@@ -80,6 +84,7 @@ class channel final : public compat::broker {
     // moves it here.
     caf::actor listener = nullptr;
     uint64_t number = 0;
+    std::shared_ptr<admission> room = nullptr;
   };
 
   channel(caf::actor_config& config, options o);
@@ -94,6 +99,7 @@ class channel final : public compat::broker {
   void on_closed();
   bool on_handshake();
   std::string objection_to(const hello& theirs) const;
+  std::string take_place(const hello& theirs);
   bool on_message();
   caf::strong_actor_ptr receiver_of(basp::role role, caf::message_id id) const;
   void refuse_request();
@@ -119,6 +125,8 @@ class channel final : public compat::broker {
   bool gathers_ = false;             // a `wake` is in the mailbox
   bool caf_sends_ = false;           // what the kernel did not take
   stage stage_ = stage::greeting;
+  std::shared_ptr<void> place_;  // in the listener's room
+  bool is_of_client_ = options_.here->is_client;
   frame_reader reader_;
   const basp::node_name alias_ = basp::random_node_name();  // of this side
   const caf::node_id proxies_ = proxy::node_of(alias_);     // their node

@@ -106,7 +106,7 @@ TEST_F(channel_test, who_holds_a_connection_without_a_word_is_disconnected) {
   process there;
   const auto port = there.publish();
   std::vector<std::unique_ptr<socket_holder>> silent;
-  for (size_t i = 0; i < 2 * listener::most_connections; ++i) {
+  for (size_t i = 0; i < 2 * admission::max_tools; ++i) {
     auto socket = dial({"127.0.0.1", port}, patience);
     ASSERT_TRUE(socket.ok()) << socket.status();
     silent.push_back(std::move(*socket));

@@ -15,6 +15,7 @@ struct hello {
   node_id to;    // 0: whoever is there
   // Why the one who was called does not want to talk.
   std::string refusal = {};
+  bool is_client = false;  // with `from` 0: a client process, and no tool
 };
 
 std::string encode(const hello& h);

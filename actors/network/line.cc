@@ -15,7 +15,7 @@ line::line(peer_link_actor::pointer self, const link_options& options, bool urge
       urgent_(urgent),
       random_(options.seed + urgent),
       backoff_(options.backoff_min, options.backoff_max) {
-  connect();
+  if (urgent || !options.is_client) connect();
 }
 
 line::~line() { caf::anon_send_exit(channel_, caf::exit_reason::user_shutdown); }
@@ -30,7 +30,8 @@ std::shared_ptr<const network_identity> line::identity() const {
       network_identity{.self = options_.self,
                        .server = options_.owner,
                        .security = try_plain_ ? security() : options_.security,
-                       .timeout = connection_timeout(options_.timing)});
+                       .timeout = connection_timeout(options_.timing),
+                       .is_client = options_.is_client});
 }
 
 void line::connect() {
@@ -78,6 +79,7 @@ void line::on_greeting(const greeting& g) {
   self_->monitor(watched());
   backoff_.reset();
   last_failure_.clear();
+  if (options_.on_attempt) options_.on_attempt("");
 }
 
 // The actor whose exit ends the connection. A channel exits some time after its proxy. On CAF's
@@ -98,6 +100,7 @@ void line::retry(const std::string& why) {
   if (why != last_failure_ && is_logged())
     TROUPE_EVENT(warn) << "no connection to " << peer_name() << ": " << why;
   last_failure_ = why;
+  if (options_.on_attempt) options_.on_attempt(why);
   std::uniform_real_distribution<double> jitter(0.5, 1.0);
   const auto wait = std::chrono::duration_cast<duration>(backoff_.next() * jitter(random_));
   retry_.set(self_, self_->clock().now() + wait);

@@ -42,6 +42,10 @@ struct link_options {
   // It returns null for a second connection that the network cannot have.
   std::function<caf::actor(bool urgent)> connect = {};
   std::optional<duration> greeting_timeout = {};  // of that connection; by default an RPC's
+  // A client process has one connection to a peer, since it sends no votes and no heartbeats.
+  bool is_client = false;
+  // Gets the reason of each failure to connect, and an empty text with each connection.
+  std::function<void(const std::string& failure)> on_attempt = {};
 };
 
 class line {

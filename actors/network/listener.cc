@@ -22,7 +22,6 @@ caf::behavior listener::make_behavior() {
   monitor(options_.here->server);
   set_down_handler([this](const caf::down_msg& m) {
     if (m.source == options_.here->server.address()) return quit();
-    --open_;
     std::erase_if(silent_, [&](const auto& c) { return c.second == m.source; });
   });
   return {
@@ -34,28 +33,17 @@ caf::behavior listener::make_behavior() {
 }
 
 void listener::accept(caf::io::connection_handle socket) {
-  if (open_ >= most_connections && !make_room()) {
-    refusals_.add(clock().now(), {remote_addr(socket), "too many connections"});
-    close(socket);
-    return;
-  }
+  while (silent_.size() >= admission_->max_silent())
+    caf::anon_send_exit(caf::actor_cast<caf::actor>(silent_.extract(silent_.begin()).mapped()),
+                        caf::exit_reason::user_shutdown);
   const auto number = ++accepted_;
   caf::actor_config config{context()};
   const auto c = system().spawn_class<channel, caf::no_spawn_options>(
-      config, channel::options{.here = options_.here, .listener = this, .number = number});
+      config, channel::options{
+                  .here = options_.here, .listener = this, .number = number, .room = admission_});
   static_cast<channel*>(caf::actor_cast<caf::abstract_actor*>(c))->move_scribe(take(socket));
   monitor(c);
-  ++open_;
   silent_.emplace(number, c.address());
-}
-
-// False when all connections are in use.
-bool listener::make_room() {
-  if (silent_.empty()) return false;
-  const auto oldest = caf::actor_cast<caf::actor>(silent_.begin()->second);
-  silent_.erase(silent_.begin());
-  caf::anon_send_exit(oldest, caf::exit_reason::user_shutdown);
-  return true;
 }
 
 absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
@@ -76,6 +64,7 @@ absl::StatusOr<uint16_t> accept_connections(caf::actor_system& system, const end
                                             network_identity here, const network_options& network) {
   TROUPE_TRY(check_network(system, network, here.security.tls != nullptr));
   if (network.is_middleman()) return publish_on_middleman(system, at, here, network);
+  here.max_clients = network.max_clients;
   if (here.security.tls) spawn_certificate_watcher(system, here.security.tls);
   return listen(system, at, std::make_shared<network_identity>(std::move(here)));
 }

@@ -1,8 +1,8 @@
 // The listener actor: accepts connections for a node's server. Each gets a channel of its own.
 //
-// The number of connections is bounded. Where there are too many, those that have not greeted yet
-// make room, the oldest first: a node greets at once, whoever only holds a connection open does
-// not. The listener ends with the server.
+// The number of connections is bounded (admission.h). Where too many have not greeted yet, the
+// oldest of those makes room: a node greets at once, whoever only holds a connection open does not.
+// The listener ends with the server.
 #pragma once
 
 #include <map>
@@ -18,9 +18,6 @@ namespace troupe {
 
 class listener final : public compat::broker {
  public:
-  // A node needs file descriptors for its log and its clients, too.
-  static constexpr size_t most_connections = 128;
-
   struct options {
     caf::io::doorman_ptr door;
     std::shared_ptr<const network_identity> here;
@@ -33,11 +30,11 @@ class listener final : public compat::broker {
 
  private:
   void accept(caf::io::connection_handle socket);
-  bool make_room();
 
   options options_;
+  const std::shared_ptr<admission> admission_ =
+      std::make_shared<admission>(options_.here->max_clients);
   std::map<uint64_t, caf::actor_addr> silent_;  // those that have not greeted, in their order
-  size_t open_ = 0;
   uint64_t accepted_ = 0;
   refusals refusals_{"a connection"};
 };

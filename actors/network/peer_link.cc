@@ -2,11 +2,16 @@
 
 #include <algorithm>
 #include <limits>
+#include <random>
 #include <set>
 
+#include "actors/compat/middleman.h"
+#include "actors/compat/system.h"
 #include "actors/messages/patience.h"
 #include "actors/messages/tell.h"
+#include "actors/network/middleman_connection.h"
 #include "caf/typed_event_based_actor.hpp"
+#include "proto/trace.h"
 
 namespace troupe {
 namespace {
@@ -268,6 +273,29 @@ peer_link_actor::behavior_type peer_link::behavior() {
         if (doubt_.on_tick(self_, t)) ask_who_leads();
         if (end_.on_tick(self_, t)) self_->quit();
       });
+}
+
+peer_actor spawn_peer_link(caf::actor_system& system, link_options o,
+                           const network_options& network) {
+  o.seed = std::random_device{}();
+  if (network.is_middleman()) {
+    const middleman_peer to{o.address, o.peer, network, o.timing.rpc_timeout(),
+                            connection_timeout(o.timing)};
+    // CAF has one connection between two processes.
+    o.connect = [&system, to](bool urgent) {
+      return urgent ? connect_over_middleman(system, to) : caf::actor();
+    };
+    o.greeting_timeout = std::chrono::minutes(1);  // it includes the lookup of the host's name
+  }
+  return system.spawn(as_actor<peer_link>, std::move(o));
+}
+
+void warn_of_middleman_settings(caf::actor_system& system, const network_options& network) {
+  if (network.is_middleman() && !compat::closes_silent_connections(system.config()))
+    TROUPE_EVENT(warn) << "CAF's middleman keeps dead connections, so a peer may stay unreachable "
+                       << "for minutes after a partition. Set these in all processes: "
+                       << compat::setting("middleman.heartbeat-interval") << "=1s, "
+                       << compat::setting("middleman.connection-timeout") << "=5s";
 }
 
 }  // namespace troupe

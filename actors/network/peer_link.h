@@ -80,4 +80,10 @@ class peer_link {
   alarm end_;
 };
 
+// Starts a link on this network.
+peer_actor spawn_peer_link(caf::actor_system& system, link_options o,
+                           const network_options& network);
+// Logs a warning if the middleman's settings keep dead connections.
+void warn_of_middleman_settings(caf::actor_system& system, const network_options& network);
+
 }  // namespace troupe

@@ -1,7 +1,6 @@
 #include "actors/remote.h"
 
 #include <algorithm>
-#include <random>
 #include <thread>
 
 #include "actors/compat/io.h"
@@ -10,7 +9,6 @@
 #include "actors/compat/system.h"
 #include "actors/network/listener.h"
 #include "actors/network/middleman_certificates.h"
-#include "actors/network/middleman_connection.h"
 #include "actors/network/peer_link.h"
 #include "actors/options/value_text.h"
 #include "actors/runtime/tuned_scheduler.h"
@@ -36,8 +34,8 @@ void load_openssl_if_chosen(caf::actor_system& system) {
   auto& config = const_cast<caf::actor_system_config&>(system.config());
   if (!chooses_middleman_tls(config)) return;
   auto files = compat::openssl_settings_of(config);
-  const auto choose = [&](const char* option, std::string& file) {
-    if (auto given = get_or(config, option, ""); !given.empty())
+  const auto choose = [&](const std::string& option, std::string& file) {
+    if (auto given = get_or(std::as_const(config), option, ""); !given.empty())
       file = options::expand_home(given).value_or(given);
     return !file.empty();
   };
@@ -81,11 +79,7 @@ void tune(caf::actor_system_config& config) {
 resolver remote_resolver(caf::actor_system& system, const core::timing& timing, node_id self,
                          const security& how, const network_options& network) {
   TROUPE_CHECK(system.has_middleman(), "nodes that talk over TCP need prepare_remote");
-  if (network.is_middleman() && !compat::closes_silent_connections(system.config()))
-    TROUPE_EVENT(warn) << "CAF's middleman keeps dead connections, so a peer may stay unreachable "
-                       << "for minutes after a partition. Set these in all processes: "
-                       << compat::setting("middleman.heartbeat-interval") << "=1s, "
-                       << compat::setting("middleman.connection-timeout") << "=5s";
+  warn_of_middleman_settings(system, network);
   return [&system, timing, self, how, network](const server_actor& owner, node_id id,
                                                const std::string& address) -> peer_actor {
     peer_link::options o;
@@ -93,19 +87,9 @@ resolver remote_resolver(caf::actor_system& system, const core::timing& timing, 
     o.peer = id;
     o.address = address;
     o.timing = timing;
-    o.seed = std::random_device{}();
     o.self = self;
     o.security = how;
-    if (network.is_middleman()) {
-      const middleman_peer to{address, id, network, timing.rpc_timeout(),
-                              connection_timeout(timing)};
-      // CAF has one connection between two processes.
-      o.connect = [&system, to](bool urgent) {
-        return urgent ? connect_over_middleman(system, to) : caf::actor();
-      };
-      o.greeting_timeout = std::chrono::minutes(1);  // it includes the lookup of the host's name
-    }
-    return system.spawn(as_actor<peer_link>, std::move(o));
+    return spawn_peer_link(system, std::move(o), network);
   };
 }
 

@@ -7,12 +7,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/groups/routing.h"
+#include "actors/client/ask_in_turn.h"
+#include "actors/client/server_directory.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
 #include "actors/service/run.h"
-#include "actors/start/client_links.h"
 #include "actors/start/program_check.h"
 #include "storage/try.h"
 
@@ -40,11 +40,10 @@ absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::opt
   const auto is_complete = [&](const outcome& got) {
     return got.results.size() == question.queries.size();
   };
-  if (auto answer = ask_in_turn<outcome>(system, o.servers, question, o.attempt_timeout, timeout,
-                                         is_complete))
+  if (auto answer = ask_in_turn<outcome>(system, o.find_servers, question, o.attempt_timeout,
+                                         timeout, is_complete))
     return std::move(answer->results);
-  return absl::UnavailableError(
-      "no leader answered in time; the log says why a connection has failed");
+  return absl::UnavailableError("no leader answered in time");
 }
 
 absl::Status check_cluster(caf::actor_system& system, const actor_description& what,
@@ -111,48 +110,68 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
 
 absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_description& what,
                                    const std::vector<std::string>& addresses,
-                                   const client_options& options) {
+                                   const client_options& options, connect_mode mode) {
   TROUPE_TRY(check_names(what));
   TROUPE_TRY(check_prepared(system, options.network, options.tls));
   TROUPE_TRY(check_addresses("addresses", addresses, options.network));
-  TROUPE_TRY_LET(const auto links, client_links::make(system, options.tls, options.network));
-  const core::timing timing;
+  if (!options.group.empty()) TROUPE_TRY(storage::check_group_name(options.group));
+  TROUPE_TRY_LET(const auto pool,
+                 link_pool::of(system, options.tls, options.tls_name, options.network));
+  using source = server_directory::source;
+  const auto from = options.group.empty() ? source::members : source::hosts;
+  const auto directory =
+      server_directory::of(pool, addresses, options.learns_addresses ? from : source::none);
+  const auto find_servers = directory->finder(options.group);
   front::options o{.servers = {},
                    .timeout = options.request_timeout,
-                   .attempt_timeout = front::attempt_timeout(timing),
-                   .partner = links.owner,
-                   .owns_partner = true};
-  for (const auto& address : addresses) o.servers.push_back(links.open(address));
-  if (!options.group.empty())
-    for (auto& server : o.servers) server = addressed_to(id_of_group(options.group), server);
-  if (auto s = check_cluster(system, what, o, options.connect_timeout); !s.ok()) {
-    caf::anon_send_exit(o.partner, caf::exit_reason::user_shutdown);
-    return absl::Status(s.code(), absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message()));
-  }
+                   .attempt_timeout = front::attempt_timeout(core::timing()),
+                   .partner = pool->owner(),
+                   .find_servers = find_servers,
+                   .kept = directory};
+  if (mode == connect_mode::checked)
+    if (const auto s = check_cluster(system, what, o, options.connect_timeout); !s.ok())
+      return absl::Status(s.code(), absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message(),
+                                                 directory->failures()));
+  o.servers = find_servers();
   return front::start(system, with_program(what, std::move(o)));
 }
 
 absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
-                                   const std::string& group, duration timeout) {
+                                   const std::string& group, duration timeout, connect_mode mode) {
   TROUPE_TRY(check_names(what));
   TROUPE_TRY(storage::check_group_name(group));
+  const auto kind = host.kind_of(group);
+  if (kind && *kind != what.types.state_name)
+    return absl::FailedPreconditionError(group + " is of the kind '" + *kind + "'");
   const auto find_servers = host.servers_of(group);
   front::options o{.servers = find_servers(),
                    .timeout = timeout,
                    .attempt_timeout = front::attempt_timeout(host.config().timing),
                    .partner = caf::actor_cast<caf::actor>(host.server()),
                    .find_servers = find_servers};
-  if (!host.kind_of(group)) TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
+  if (!kind && mode == connect_mode::checked)
+    TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
   return front::start(host.system(), with_program(what, std::move(o)));
+}
+
+caf::actor handle_at(const raft& replica, const actor_description& what) {
+  return front::start(
+      replica.server().home_system(),
+      with_program(what, {.servers = {replica.server()},
+                          .timeout = default_request_timeout,
+                          .attempt_timeout = front::attempt_timeout(replica.config().timing),
+                          .partner = caf::actor_cast<caf::actor>(replica.server())}));
 }
 
 group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver) {
   group_kind kind{std::move(name), {}};
   const bool lacks_receiver = what.decode_output != nullptr && !receiver;
-  kind.make_machine = [&what, lacks_receiver](const std::string&) {
+  kind.make_machine = [&what, lacks_receiver](const std::string& group) {
     if (lacks_receiver)
       throw std::invalid_argument("it has outputs, and needs a receiver for them");
-    return exactly_once(std::make_shared<actor_machine>(what.make_state(), /*is_group=*/true));
+    auto state = what.make_state();
+    state->set_group(group);
+    return exactly_once(std::make_shared<actor_machine>(std::move(state), /*is_group=*/true));
   };
   kind.on_start = [&what, receiver = std::move(receiver)](const std::string&, raft node) {
     node.extension<call_targets>().set_fallback(node.extension<other_groups_of_host>().servers_of);

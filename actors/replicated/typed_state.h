@@ -58,6 +58,9 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   void migrate([[maybe_unused]] machine_version to) override {
     if constexpr (requires { state_.migrate(to.value); }) state_.migrate(to.value);
   }
+  void set_group([[maybe_unused]] const std::string& name) override {
+    if constexpr (has_group_identity<T>) state_.group.name = name;
+  }
 
   void save([[maybe_unused]] codec::image& into) const override {
     if constexpr (!has_own_snapshots) static_cast<void>(codec::writer(into)(state_));
@@ -66,6 +69,7 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
                                     [[maybe_unused]] bool keeps) override {
     if constexpr (is_loadable) {
       T loaded{};
+      if constexpr (has_group_identity<T>) loaded.group = state_.group;
       codec::reader from(bytes, codec::max_state_depth, codec::description_of<T>().initial_fields);
       if (from.get_all(loaded) && keeps) state_ = std::move(loaded);
       return from;
@@ -79,7 +83,15 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     return nullptr;
   }
   absl::Status restore([[maybe_unused]] snapshot_source& from) override {
-    if constexpr (has_own_snapshots) return state_.restore(from);
+    if constexpr (has_own_snapshots && has_group_identity<T>) {
+      // The function may assign a whole new struct.
+      const auto group = state_.group;
+      auto restored = state_.restore(from);
+      state_.group = group;
+      return restored;
+    } else if constexpr (has_own_snapshots) {
+      return state_.restore(from);
+    }
     return absl::FailedPreconditionError("the snapshot is of another version of the program");
   }
   std::optional<std::unique_ptr<digest_source>> begin_digest() override {
@@ -163,12 +175,19 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   static void add_notice_decoder(actor_description& d, types<Notices...> /*all*/) {
     d.decode_notice = [](const message_entry& entry) { return decode_any<Notices...>(entry); };
   }
-  static caf::message decode_output([[maybe_unused]] uint64_t life, uint64_t id,
+  static caf::message decode_output([[maybe_unused]] const std::string& group,
+                                    [[maybe_unused]] uint64_t life, uint64_t id,
                                     const message_entry& entry) {
-    if constexpr (has_life_in_outputs<T>)
-      return decode_any<Outputs...>(entry, life, id);
+    const auto decode = [&](auto... first) {
+      if constexpr (has_life_in_outputs<T>)
+        return decode_any<Outputs...>(entry, first..., life, id);
+      else
+        return decode_any<Outputs...>(entry, first..., id);
+    };
+    if constexpr (has_group_in_outputs<T>)
+      return decode(group);
     else
-      return decode_any<Outputs...>(entry, id);
+      return decode();
   }
   template <class... Candidates>
   static caf::message decode_any([[maybe_unused]] const message_entry& entry,

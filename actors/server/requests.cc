@@ -99,6 +99,7 @@ caf::result<status> server::on_status_request(const status_request& m) {
   if (node().format) s.machine.description = node().format->description();
   s.incarnation = voter_.incarnation();
   s.run = guard_.run();
+  s.is_relocated = whereabouts_.is_relocated();
   s.client_address = node().config.client_address;
   return s;
 }

@@ -38,6 +38,7 @@ class whereabouts : server_part {
   void on_membership();
   // Where the node's options say that others are.
   std::map<node_id, core::member> configured(const core::membership& genesis) const;
+  bool is_relocated() const { return !relocation_.empty(); }
   // `members` with the addresses at which this node looks for them.
   core::membership relocated(const core::membership& members) const;
   // `leads`: this node itself does, so it looks after its address in another way. True when

@@ -8,12 +8,13 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "actors/client/ask_in_turn.h"
+#include "actors/client/link_pool.h"
 #include "actors/command_format.h"
 #include "actors/groups/backup_list.h"
 #include "actors/groups/host_survey.h"
 #include "actors/groups/routing.h"
 #include "actors/join/member_list.h"
-#include "actors/start/client_links.h"
 #include "actors/state/seed_replay.h"
 #include "storage/env/posix_env.h"
 #include "storage/try.h"
@@ -77,25 +78,22 @@ class running_cluster {
                                                      "' is neither a file nor HOST:PORT,..."));
     if (const auto s = check_prepared(system, o.network, o.tls); !s.ok())
       return absl::InvalidArgumentError(s.message());
-    auto links = client_links::make(system, o.tls, o.network);
+    auto links = link_pool::of(system, o.tls, o.tls_name, o.network);
     if (!links.ok()) return absl::InvalidArgumentError(links.status().message());
     auto made = std::make_unique<running_cluster>(system, *std::move(links), o.request_timeout);
-    for (const auto& address : addresses) made->given_.push_back(made->links_.open(address));
+    for (const auto& address : addresses) made->given_.push_back(made->open(address));
     return made;
   }
 
-  running_cluster(caf::actor_system& system, client_links links, duration timeout)
+  running_cluster(caf::actor_system& system, std::shared_ptr<link_pool> links, duration timeout)
       : system_(system), links_(std::move(links)), timeout_(timeout) {}
-  ~running_cluster() { caf::anon_send_exit(links_.owner, caf::exit_reason::user_shutdown); }
-  running_cluster(const running_cluster&) = delete;
-  running_cluster& operator=(const running_cluster&) = delete;
 
   // Asks every host that the first one to answer knows.
   absl::StatusOr<kinds_by_group> list_groups() {
     TROUPE_TRY_LET(const auto first, list_at(given_, "no host"));
     kinds_by_group found;
     for (const auto& host : first.hosts()) {
-      const auto link = links_.open(host.address());
+      const auto link = open(host.address());
       TROUPE_TRY_LET(const auto reply, list_at({link}, absl::StrCat("host ", host.id(), " never")));
       for (const auto& r : reply.replicas()) {
         found[r.group().name()] = r.group().kind();
@@ -111,9 +109,14 @@ class running_cluster {
   }
 
  private:
+  peer_actor open(const std::string& address) {
+    return open_.emplace_back(links_->open(address))->actor();
+  }
+
   template <class Reply, class Request, class Good>
   std::optional<Reply> ask(const std::vector<peer_actor>& servers, const Request& m, Good good) {
-    return ask_in_turn<Reply>(system_, servers, m, std::chrono::seconds(5), timeout_, good);
+    return ask_in_turn<Reply>(
+        system_, [&] { return servers; }, m, std::chrono::seconds(5), timeout_, good);
   }
 
   absl::StatusOr<proto::HostReply> list_at(const std::vector<peer_actor>& hosts,
@@ -168,7 +171,8 @@ class running_cluster {
   }
 
   caf::actor_system& system_;
-  const client_links links_;
+  const std::shared_ptr<link_pool> links_;
+  std::vector<std::shared_ptr<link_pool::link>> open_;
   const duration timeout_;
   std::vector<peer_actor> given_;
   std::map<std::string, std::vector<peer_actor>> replicas_;  // by group

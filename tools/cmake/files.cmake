@@ -1,17 +1,21 @@
 # Generated from the Bazel build: tools/bazel run //tools/cmake:update
 set(troupe_library_units
-  "actors/groups/backup_list.cc"
   "actors/board/disk_watch.cc
     actors/board/health.cc
     actors/board/metrics.cc
     actors/board/observed.cc
     actors/board/status.cc
     actors/board/tracer.cc"
+  "actors/client/address_book.cc
+    actors/client/link_pool.cc
+    actors/client/server_directory.cc"
   "actors/compat/errors.cc
     actors/compat/system.cc
     actors/compat/type_ids.cc"
   "actors/compat/io.cc
     actors/compat/middleman.cc"
+  "actors/compat/openssl.cc"
+  "actors/compat/options.cc"
   "actors/compat/shared_behavior.cc
     actors/compat/shared_messages.cc"
   "actors/context/clock_watch.cc
@@ -50,6 +54,7 @@ set(troupe_library_units
     actors/edge/intake.cc
     actors/edge/supervised_worker.cc
     actors/edge/watchdog.cc"
+  "actors/groups/backup_list.cc"
   "actors/groups/catalog_sync.cc
     actors/groups/registry.cc
     actors/groups/replica_restarts.cc"
@@ -68,6 +73,10 @@ set(troupe_library_units
     actors/handle/raft_observe.cc
     actors/handle/raft_snapshots.cc
     actors/handle/snapshot_stream.cc"
+  "actors/http/event_loop.cc
+    actors/http/request.cc
+    actors/http/server.cc
+    actors/http/worker.cc"
   "actors/join/join.cc"
   "actors/join/member_list.cc"
   "actors/join/new_cluster.cc"
@@ -103,6 +112,14 @@ set(troupe_library_units
     actors/messages/wire.cc
     actors/messages/wire_admin.cc
     actors/messages/wire_snapshot.cc"
+  "actors/monitoring/cluster_view.cc
+    actors/monitoring/health.cc
+    actors/monitoring/node_pages.cc
+    actors/monitoring/page_content.cc
+    actors/monitoring/process_metrics.cc
+    actors/monitoring/stall_detector.cc"
+  "actors/monitoring/group_health.cc
+    actors/monitoring/host_pages.cc"
   "actors/network/channel.cc
     actors/network/certificate_watcher.cc
     actors/network/dialer.cc
@@ -116,9 +133,11 @@ set(troupe_library_units
     actors/network/refusals.cc
     actors/network/versions.cc"
   "actors/network/frame_reader.cc
+    actors/network/admission.cc
     actors/network/basp.cc
     actors/network/hello.cc
-    actors/network/proxy.cc"
+    actors/network/proxy.cc
+    actors/network/sockets.cc"
   "actors/network/remote.cc"
   "actors/network/tls/caf_module.cc
     actors/network/tls/certificates.cc
@@ -128,6 +147,13 @@ set(troupe_library_units
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
   "actors/network/tls/hello_guard.cc"
+  "actors/options/caf_options.cc
+    actors/options/complete.cc
+    actors/options/option_table.cc"
+  "actors/options/option.cc
+    actors/options/value_text.cc"
+  "actors/otlp/otlp.cc"
+  "actors/otlp/protocol.cc"
   "actors/prometheus/exposition.cc
     actors/prometheus/raft_metrics.cc"
   "actors/prometheus/host_metrics.cc"
@@ -192,9 +218,13 @@ set(troupe_library_units
     actors/server/requests.cc
     actors/server/snapshots.cc"
   "actors/server/server.cc"
-  "actors/start/client_links.cc"
-  "actors/start/host.cc"
-  "actors/start/member.cc"
+  "actors/service/run.cc
+    actors/service/service_manager.cc
+    actors/service/stop_signals.cc"
+  "actors/start/host.cc
+    actors/start/common_steps.h"
+  "actors/start/member.cc
+    actors/start/common_steps.h"
   "actors/start/node.cc"
   "actors/start/node_config.cc"
   "actors/start/program_check.cc"
@@ -211,6 +241,7 @@ set(troupe_library_units
     actors/state/state_machine.cc
     actors/state/subscribers.cc"
   "actors/state/machine.cc"
+  "actors/status/status_json.cc"
   "actors/transport/callee.cc
     actors/transport/caller.cc
     actors/transport/envelope.cc
@@ -333,7 +364,6 @@ set(troupe_kit_units
     testing/simulator/simulation.cc"
 )
 set(troupe_ctl_units
-  "actors/compat/openssl.cc"
   "tools/cmake/without_rdb.cc"
   "tools/ctl/backup/backup.cc
     tools/ctl/backup/snapshot_commands.cc
@@ -344,6 +374,7 @@ set(troupe_ctl_units
     tools/ctl/cluster/status_commands.cc
     tools/ctl/cluster/watch_command.cc
     tools/ctl/common/admin.cc
+    tools/ctl/common/app_identifiers.cc
     tools/ctl/common/command.cc
     tools/ctl/groups/group_commands.cc
     tools/ctl/keys/bulk_writer.cc
@@ -355,6 +386,7 @@ set(troupe_ctl_units
     tools/ctl/offline/restore_command.cc
     tools/ctl/offline/trace_command.cc
     tools/ctl/groups/host_backup.cc
+    tools/ctl/groups/host_check.cc
     tools/ctl/groups/host_commands.cc
     tools/ctl/offline/host_files.cc"
   "tools/ctl/backup/backup_source.cc
@@ -380,7 +412,6 @@ set(troupe_ctl_units
   "tools/kv/format/entry.cc"
   "tools/resp/writer.cc
     tools/resp/reply_form.cc"
-  "tools/status/status_json.cc"
 )
 set(troupe_headers
   "actors/board/disk_watch.h"
@@ -394,6 +425,11 @@ set(troupe_headers
   "actors/board/status.h"
   "actors/board/tracer.h"
   "actors/board/until.h"
+  "actors/client/address_book.h"
+  "actors/client/ask_in_turn.h"
+  "actors/client/link_pool.h"
+  "actors/client/server_directory.h"
+  "actors/client/shared_objects.h"
   "actors/command_format.h"
   "actors/compat/actor.h"
   "actors/compat/broker.h"
@@ -403,7 +439,10 @@ set(troupe_headers
   "actors/compat/io.h"
   "actors/compat/mail.h"
   "actors/compat/middleman.h"
+  "actors/compat/monitor_owner.h"
+  "actors/compat/openssl.h"
   "actors/compat/operations_for.h"
+  "actors/compat/options.h"
   "actors/compat/proxy.h"
   "actors/compat/shared_behavior.h"
   "actors/compat/shared_messages.h"
@@ -465,6 +504,7 @@ set(troupe_headers
   "actors/edge/ask.h"
   "actors/edge/callbacks.h"
   "actors/edge/edge.h"
+  "actors/edge/exit_failure.h"
   "actors/edge/exits.h"
   "actors/edge/extensions.h"
   "actors/edge/herald.h"
@@ -473,14 +513,17 @@ set(troupe_headers
   "actors/edge/slots.h"
   "actors/edge/supervised_worker.h"
   "actors/edge/watchdog.h"
+  "actors/edge/weak_handle.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
+  "actors/groups/backup_list.h"
   "actors/groups/catalog_sync.h"
   "actors/groups/coordinator.h"
   "actors/groups/group_admin.h"
   "actors/groups/group_kind.h"
   "actors/groups/host_links.h"
   "actors/groups/host_survey.h"
+  "actors/groups/host_vitals.h"
   "actors/groups/journal_writer.h"
   "actors/groups/known_hosts.h"
   "actors/groups/leader_balance.h"
@@ -491,6 +534,11 @@ set(troupe_headers
   "actors/groups/replica_set.h"
   "actors/groups/routing.h"
   "actors/groups/wake_queue.h"
+  "actors/http/event_loop.h"
+  "actors/http/request.h"
+  "actors/http/response.h"
+  "actors/http/server.h"
+  "actors/http/worker.h"
   "actors/in_process.h"
   "actors/join/join.h"
   "actors/join/member_list.h"
@@ -555,6 +603,15 @@ set(troupe_headers
   "actors/messages/version.h"
   "actors/messages/wire.h"
   "actors/messages/wire_vocabulary.h"
+  "actors/monitoring/cluster_view.h"
+  "actors/monitoring/group_health.h"
+  "actors/monitoring/health.h"
+  "actors/monitoring/last_lines.h"
+  "actors/monitoring/leader_changes.h"
+  "actors/monitoring/page_content.h"
+  "actors/monitoring/process_metrics.h"
+  "actors/monitoring/stall_detector.h"
+  "actors/network/admission.h"
   "actors/network/basp.h"
   "actors/network/basp_bytes.h"
   "actors/network/certificate_watcher.h"
@@ -571,6 +628,7 @@ set(troupe_headers
   "actors/network/peer_link.h"
   "actors/network/proxy.h"
   "actors/network/refusals.h"
+  "actors/network/sockets.h"
   "actors/network/tls/caf_module.h"
   "actors/network/tls/certificates.h"
   "actors/network/tls/faults.h"
@@ -582,6 +640,11 @@ set(troupe_headers
   "actors/network_options.h"
   "actors/node.h"
   "actors/node_config.h"
+  "actors/options/option.h"
+  "actors/options/option_table.h"
+  "actors/options/value_text.h"
+  "actors/otlp/otlp.h"
+  "actors/otlp/protocol.h"
   "actors/prometheus/exposition.h"
   "actors/prometheus/host_metrics.h"
   "actors/prometheus/raft_metrics.h"
@@ -675,10 +738,15 @@ set(troupe_headers
   "actors/server/snapshot_fetcher.h"
   "actors/server/state_repairer.h"
   "actors/server/whereabouts.h"
+  "actors/service.h"
+  "actors/service/periodic.h"
+  "actors/service/run.h"
+  "actors/service/service_manager.h"
+  "actors/service/stop_signals.h"
   "actors/session_storage.h"
   "actors/snapshot_stream.h"
   "actors/spans.h"
-  "actors/start/client_links.h"
+  "actors/start/common_steps.h"
   "actors/start/program_check.h"
   "actors/state/apply_queue.h"
   "actors/state/bytes_source.h"
@@ -693,6 +761,11 @@ set(troupe_headers
   "actors/state/snapshot_sink.h"
   "actors/state/state_machine.h"
   "actors/state/subscribers.h"
+  "actors/status/json_text.h"
+  "actors/status/resident_memory.h"
+  "actors/status/status_json.h"
+  "actors/status_page_options.h"
+  "actors/status_pages.h"
   "actors/system_config.h"
   "actors/transport.h"
   "actors/transport/connections.h"

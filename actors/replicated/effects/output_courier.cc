@@ -55,7 +55,9 @@ void output_courier::send_more() {
     const auto position = batch_.sent++;
     const auto& [id, bytes] = batch_.outputs[position];
     const auto entry = parse_entry(bytes);
-    auto output = entry ? program_.decode_output(batch_.life, id, *entry) : caf::message();
+    auto output = entry
+                      ? program_.decode_output(node_.board()->group_name(), batch_.life, id, *entry)
+                      : caf::message();
     ++batch_.in_flight;
     if (output.empty()) return on_response(position, make_error(raft_errc::invalid));
     request(receiver_, response_timeout, std::move(output))

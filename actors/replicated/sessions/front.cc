@@ -24,7 +24,10 @@ caf::actor front::start(caf::actor_system& system, options o) {
 }
 
 front::front(caf::actor_config& config, options o)
-    : base(config), options_(std::move(o)), queue_(options_.timeout, options_.session) {}
+    : base(config),
+      kept_(std::move(o.kept)),
+      options_(std::move(o)),
+      queue_(options_.timeout, options_.session) {}
 
 caf::behavior front::make_behavior() {
   lifetime::manage(this);
@@ -48,6 +51,7 @@ caf::behavior front::make_behavior() {
 void front::on_exit() {
   queue_.abandon();
   if (wrapper_) wrapper_->on_exit();
+  kept_ = nullptr;
   if (options_.owns_partner) caf::anon_send_exit(options_.partner, caf::exit_reason::user_shutdown);
 }
 

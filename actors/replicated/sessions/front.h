@@ -43,6 +43,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
         make_wrapper = {};
     read_mode reads = read_mode::linearizable;
     bool has_notices = false;  // if true, no reply is delayed, since a notice could overtake it
+    std::shared_ptr<void> kept = nullptr;  // until the front exits; settings() does not have it
   };
 
   // How long the front waits for the outcome of one attempt. A server reports most failures sooner.
@@ -83,6 +84,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   void on_read_outcome(const read_attempt& attempt, const outcome& o);
   void take_read(round& r, const outcome& o);
 
+  std::shared_ptr<void> kept_;
   const options options_;
   request_queue queue_;
   server_rotation servers_{options_.servers, options_.find_servers};

@@ -21,7 +21,8 @@ class agenda;
 class erased_state;
 
 // Makes the message for the receiver of outputs, which is empty if the entry cannot be read.
-using output_decoder = caf::message (*)(uint64_t life, uint64_t id, const message_entry& entry);
+using output_decoder = caf::message (*)(const std::string& group, uint64_t life, uint64_t id,
+                                        const message_entry& entry);
 
 struct actor_description {
   std::vector<request_kind> kinds;
@@ -80,6 +81,7 @@ class erased_state {
   virtual bool read(const message_entry& entry, std::string& result) const = 0;
   virtual version_range versions() const = 0;
   virtual void migrate(machine_version to) = 0;
+  virtual void set_group(const std::string& /*name*/) {}
 
   // -- snapshots through the struct's `inspect` --
   virtual void save(codec::image& into) const = 0;

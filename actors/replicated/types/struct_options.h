@@ -87,6 +87,20 @@ concept has_life_in_outputs = requires {
   requires T::outputs_have_life;
 };
 
+// The receiver gets the name of the group first, as a std::string.
+template <class T>
+concept has_group_in_outputs = requires {
+  requires T::outputs_have_group;
+};
+
+// A struct learns which group it is by a member `troupe::group_identity group`. The member is no
+// part of the state, so `inspect` leaves it out.
+struct group_identity {
+  std::string name;  // empty on a plain node
+};
+template <class T>
+concept has_group_identity = std::same_as<decltype(T::group), group_identity>;
+
 // Only a struct that declares `notices` is told who has sent a request.
 template <class T>
 concept has_clients = requires {

@@ -1,0 +1,35 @@
+#include "actors/network/admission.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+
+namespace troupe {
+
+// The log, the links to other nodes and the program need file descriptors too.
+size_t admission::limit_of(kind of) const {
+  rlimit files{RLIM_INFINITY, RLIM_INFINITY};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  if (of == client) return std::min<size_t>(max_clients_, files.rlim_cur / 2);
+  return of == node ? std::clamp<size_t>(files.rlim_cur / 8, max_tools, max_nodes) : max_tools;
+}
+
+absl::StatusOr<std::shared_ptr<void>> admission::admit(const hello& caller) {
+  const kind of = caller.from ? node : caller.is_client ? client : tool;
+  const auto limit = limit_of(of);
+  const bool has_room = open_[of]++ < limit;
+  std::shared_ptr<void> place(this, [me = shared_from_this(), of](void*) { --me->open_[of]; });
+  if (has_room) return place;
+  if (of != client) return absl::ResourceExhaustedError("too many connections");
+  return absl::ResourceExhaustedError(
+      absl::StrCat("too many clients: the limit there is ", limit, ", which is ",
+                   limit == max_clients_ ? "max-clients" : "half of `ulimit -n`"));
+}
+
+size_t admission::max_silent() const {
+  return max_tools - std::min(open_[tool].load(), max_tools * 3 / 4);
+}
+
+}  // namespace troupe

@@ -3,6 +3,7 @@
 #include "actors/compat/system.h"
 #include "caf/actor_registry.hpp"
 #include "caf/actor_system.hpp"
+#include "caf/binary_deserializer.hpp"
 #include "caf/defaults.hpp"
 #include "caf/io/middleman.hpp"
 
@@ -66,6 +67,26 @@ bool closes_silent_connections(const caf::actor_system_config& config) {
   };
   return is_on("middleman.heartbeat-interval", defaults::heartbeat_interval) &&
          is_on("middleman.connection-timeout", defaults::connection_timeout);
+}
+
+// A header has the size of its payload at offset 4, in big-endian order.
+std::optional<std::vector<std::string>> applications_in_handshake(std::string_view bytes) {
+  constexpr size_t header_size = 32, max_payload = 64 << 10;
+  if (bytes.size() < header_size) return std::nullopt;
+  size_t size = 0;
+  for (const unsigned char byte : bytes.substr(4, 4)) size = size << 8 | byte;
+  std::vector<std::string> applications;
+  if (bytes[0] != 0 || size > max_payload) return applications;
+  if (bytes.size() < header_size + size) return std::nullopt;
+  caf::node_id process;
+#if TROUPE_CAF_1
+  caf::binary_deserializer source(bytes.data() + header_size, size);
+  if (!source.apply(process) || !source.apply(applications)) applications.clear();
+#else
+  caf::binary_deserializer source(nullptr, bytes.data() + header_size, size);
+  if (source(process, applications)) applications.clear();
+#endif
+  return applications;
 }
 
 caf::actor registered_greeter(caf::actor_system& system) {

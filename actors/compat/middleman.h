@@ -1,7 +1,10 @@
 // CAF's own middleman, for nodes that talk over it (network/middleman_connection.h).
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "caf/actor.hpp"
 #include "caf/fwd.hpp"
@@ -22,6 +25,10 @@ void set_openssl_files(caf::actor_system_config& config, const std::string& cert
 
 // Whether the middleman closes a connection on which nothing arrives.
 bool closes_silent_connections(const caf::actor_system_config& config);
+
+// The `middleman.app-identifiers` in the first bytes that a port of CAF sends. Nothing while they
+// are incomplete, and none if they are no handshake.
+std::optional<std::vector<std::string>> applications_in_handshake(std::string_view bytes);
 
 // The actor by which other processes find the node of this system. Null: there is none.
 caf::actor registered_greeter(caf::actor_system& system);

@@ -13,6 +13,7 @@
 #include "caf/actor_system_config.hpp"
 #include "proto/trace.h"
 #include "storage/try.h"
+#include "tools/ctl/common/app_identifiers.h"
 #include "tools/ctl/common/command.h"
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"
@@ -35,6 +36,9 @@ ABSL_FLAG(absl::Duration, timeout, absl::Seconds(5),
           "for new voters to catch up");
 ABSL_FLAG(std::string, network, "troupe",
           "the network that the nodes use: troupe, middleman or middleman-tls");
+ABSL_FLAG(std::string, app_identifier, "",
+          "on CAF's middleman: one of the program's middleman.app-identifiers, if ctl cannot read "
+          "them at --node");
 ABSL_FLAG(troupe::tools::path, tls_cert, {},
           "PEM file with the operator's certificate, for nodes with TLS");
 ABSL_FLAG(troupe::tools::path, tls_key, {}, "PEM file with the key of that certificate");
@@ -96,9 +100,8 @@ std::string usage_text() {
   absl::StrAppend(&text, "Commands on the files of a node that is not running:\n");
   for (const auto& c : offline_commands()) text += help_line(c);
   return text +
-         "At a host of groups, health and backup DIR without --group are for all groups, and so "
-         "are "
-         "verify, recover and restore with a host's directory or backup.\n"
+         "At a host of groups, health, check and backup DIR without --group are for all groups, "
+         "and so are verify, recover and restore with a host's directory or backup.\n"
          "Exit codes:\n  most commands: 0 done, 1 refused and nothing changed, 2 usage error, 3 "
          "outcome unknown\n  verify, log:   0 clean, 1 repaired, 2 corrupt, 3 could not be read\n  "
          "health:        0 healthy, 1 unavailable, 4 degraded\n  check:         0 equal, 1 "
@@ -196,6 +199,10 @@ command_result run_ctl(int argc, char** argv) {
     return say(usage, as_given(absl::StrCat("--node: ", addresses.status().message())));
   system_config config;
   network.configure(config);
+  if (const auto given = absl::GetFlag(FLAGS_app_identifier); !given.empty())
+    config.set(compat::setting("middleman.app-identifiers"), std::vector{given});
+  else if (network.options.is_middleman())
+    adopt_app_identifiers(config, *addresses, tls, chosen.patience);
   caf::actor_system system{config};
   auto node =
       remote_node::connect_to_any(system, *addresses, chosen.patience, {tls, network.options});

@@ -1,4 +1,6 @@
 // Commands about the members' state machines: their versions, and whether their states are equal.
+#include "tools/ctl/cluster/machine_commands.h"
+
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "tools/ctl/common/admin.h"
@@ -73,34 +75,13 @@ absl::StatusOr<action> parse_upgrade(words args) {
   return [to](session& s) { return upgrade(s, machine_version(to)); };
 }
 
-// A member gives no digest during a snapshot or another digest, so the next round waits for its
-// end.
 exit_code on_check(session& s) {
-  constexpr int max_rounds = 3;
-  for (int round = 1;; ++round) {
-    const auto reply = ask_cluster(s, check_states{});
-    if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
-    const auto known = status_of(s);
-    if (!known) return say(refused, no_status);
-    const auto at = reply->at.index;
-    const auto finished = [at](const status& m) {
-      const auto& check = m.machine.check;
-      return !m.machine.owes_digest(at, m.applied) && !check.pending && (check.digest || !m.making);
-    };
-    member_statuses all;
-    for (const auto& [id, member] : known->members.nodes())
-      all[id] =
-          await_member(s, id, finished, [](const status& m) { return m.machine.check.pending; });
-    const auto result = assess_digests(all, known->members.voters(), at);
-    const bool missed = std::ranges::any_of(all, [at](const auto& m) {
-      return m.second && m.second->machine.check.at &&
-             (m.second->machine.check.at != at || !m.second->machine.check.digest);
-    });
-    if (result.is == check_result::level::incomplete && missed && round < max_rounds) continue;
-    show(s, result.shown);
-    if (result.is == check_result::level::different) return refused;
-    return result.is == check_result::level::equal ? done : degraded;
-  }
+  const auto compared = compare_states(s);
+  const auto* result = std::get_if<check_result>(&compared);
+  if (result == nullptr) return std::get<exit_code>(compared);
+  show(s, result->shown);
+  if (result->is == check_result::level::different) return refused;
+  return result->is == check_result::level::equal ? done : degraded;
 }
 
 exit_code rebuild_member(session& s, node_id who) {
@@ -122,6 +103,34 @@ exit_code rebuild_member(session& s, node_id who) {
 }
 
 }  // namespace
+
+// A member gives no digest during a snapshot or another digest, so the next round waits for its
+// end.
+std::variant<check_result, exit_code> compare_states(session& s) {
+  constexpr int max_rounds = 3;
+  for (int round = 1;; ++round) {
+    const auto reply = ask_cluster(s, check_states{});
+    if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
+    const auto known = status_of(s);
+    if (!known) return say(refused, no_status);
+    const auto at = reply->at.index;
+    const auto finished = [at](const status& m) {
+      const auto& check = m.machine.check;
+      return !m.machine.owes_digest(at, m.applied) && !check.pending && (check.digest || !m.making);
+    };
+    member_statuses all;
+    for (const auto& [id, member] : known->members.nodes())
+      all[id] =
+          await_member(s, id, finished, [](const status& m) { return m.machine.check.pending; });
+    auto result = assess_digests(all, known->members.voters(), at);
+    const bool missed = std::ranges::any_of(all, [at](const auto& m) {
+      return m.second && m.second->machine.check.at &&
+             (m.second->machine.check.at != at || !m.second->machine.check.digest);
+    });
+    if (result.is != check_result::level::incomplete || !missed || round == max_rounds)
+      return result;
+  }
+}
 
 std::span<const command> machine_commands() {
   static constexpr command all[] = {

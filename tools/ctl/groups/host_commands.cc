@@ -275,6 +275,7 @@ std::span<const command> host_commands() {
 std::span<const command> commands_for_all_groups() {
   static constexpr command all[] = {
       {"health", just<show_hosts_health>},
+      {"check", just<check_all_groups>},
       {"backup DIR", parse_host_backup},
   };
   return all;

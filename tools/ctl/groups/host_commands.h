@@ -12,8 +12,9 @@ namespace troupe::tools {
 
 // `drain`, `replace-host`, `add-host` and `forget-host`.
 std::span<const command> host_commands();
-// What `health` and `backup` do at a host without --group.
+// What `health`, `check` and `backup` do at a host without --group.
 std::span<const command> commands_for_all_groups();
+command_result check_all_groups(session& s);
 
 // Asks each host that the connected one knows.
 absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& further = {});

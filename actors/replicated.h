@@ -26,7 +26,7 @@ absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_descript
 absl::StatusOr<caf::actor> connect(const group_host& host, const actor_description& what,
                                    const std::string& group, duration timeout,
                                    connect_mode mode = connect_mode::checked);
-caf::actor handle_at(const raft& replica, const actor_description& what);
+caf::actor handle_at(raft replica, const actor_description& what);
 group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver);
 std::optional<raft> node_of(const caf::actor& handle);
 absl::Status add_call_target(raft caller, const std::string& name, const caf::actor& target);

@@ -128,7 +128,8 @@ absl::StatusOr<caf::typed_actor<Signatures...>> with_read_mode(
   return caf::actor_cast<caf::typed_actor<Signatures...>>(*second);
 }
 
-// As in service.h, for the node behind a handle. For any other handle it ends with that actor.
+// As in service.h, for the node behind a handle. A client's handle is only ended. For a group's
+// handle, pass its host instead.
 template <class... Signatures>
 void run_until_stopped(const caf::typed_actor<Signatures...>& handle,
                        const service_hooks& hooks = {}) {

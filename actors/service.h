@@ -13,11 +13,12 @@ class group_host;
 
 struct service_hooks {
   // The program's own main loop, if it has one. It runs in the calling thread, and the service
-  // stops when it returns. If the service stops first, the process exits without waiting for it.
+  // stops when it returns. After a signal or a failure, the process exits without waiting for it.
   std::function<void()> work = {};
   // These two may be called from another thread. On SIGHUP:
   std::function<void()> on_reload = {};
-  // Before the node stops, unless it has failed. /readyz fails already, and requests still work.
+  // Before the node stops, unless it has failed. Requests still work. After a signal, /readyz
+  // fails.
   std::function<void()> on_stop = {};
 };
 

@@ -11,6 +11,12 @@
 
 namespace troupe {
 
+// What a member or host says of its cluster. An incarnation names a data directory; 0: unknown.
+struct cluster_roll {
+  uint64_t own_incarnation = 0;
+  std::map<std::string, uint64_t> incarnations = {};  // of all, by address
+};
+
 class address_book {
  public:
   // A member that is behind names fewer addresses than the others, so one answer removes none.
@@ -21,18 +27,25 @@ class address_book {
 
   explicit address_book(std::vector<std::string> given) : given_(std::move(given)) {}
 
-  // A member or host has answered with the addresses of all.
-  void on_answer(const std::vector<std::string>& named, instant now);
-  void on_failure(instant now);
+  // Returns false, and takes nothing, if another node than the named one runs at a learned address.
+  // It may be of another cluster.
+  bool on_answer(const std::string& from, const cluster_roll& roll, instant now);
+  void on_tick(instant now);
 
+  bool is_given(const std::string& address) const;
   // The given ones come first, in their order. One that the cluster never names stays, since it may
   // be another name of a member.
   std::vector<std::string> addresses() const;
 
  private:
+  struct mention {
+    instant at;
+    uint64_t incarnation = 0;
+  };
+
   const std::vector<std::string> given_;
-  // When each was last named. Nothing: it is a given one, and has left the cluster.
-  std::map<std::string, std::optional<instant>> named_;
+  // The last one of each address. Nothing: it is a given one, and has left the cluster.
+  std::map<std::string, std::optional<mention>> named_;
   instant answered_;
 };
 

@@ -194,7 +194,7 @@ TEST_F(connect_test, a_client_of_a_plain_cluster_outlives_all_members_that_it_wa
   using kind = core::member_change::kind;
   const change_members remove{{{kind::remove_voters, {{node_id(1), {}}}, {}}}};
   raft_errc code = raft_errc::busy;
-  while (code == raft_errc::busy || code == raft_errc::in_progress)
+  while (code == raft_errc::busy || code == raft_errc::change_in_progress)
     code = got(node.order(remove)).code;
   ASSERT_EQ(got(node.wait([](const metrics& m) { return m.role == node_role::leader; }, patience)),
             waited::ok);

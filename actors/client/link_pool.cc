@@ -3,6 +3,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/messages/addressing.h"
 #include "actors/messages/lifetime.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/peer_link.h"
@@ -13,15 +14,16 @@ namespace troupe {
 namespace {
 
 // Stands in for the server as the owner of a client's peer_links. A link exits with its owner and
-// asks it who leads, and a client has no server.
+// asks it who leads, and a client has no server. It also stands in when no link is usable.
 caf::behavior link_owner(caf::event_based_actor* self) {
   lifetime::manage(self);
-  return {[](const read& m) { return outcome{m.id, raft_errc::not_leader, {}, {}, {}}; }};
+  return {[](const read& m) { return no_replica(m); },
+          [](const propose& m) { return no_replica(m); }};
 }
 
 }  // namespace
 
-link_pool::link::link(const link_pool& of, const std::string& address) {
+link_pool::link::link(const link_pool& of, const std::string& address, bool reconnects) {
   const auto note = [attempt = attempt_](const std::string& failure) {
     const std::lock_guard lock(attempt->mutex);
     attempt->failure = failure;
@@ -31,8 +33,10 @@ link_pool::link::link(const link_pool& of, const std::string& address) {
                             .address = address,
                             .security = of.security_,
                             .is_client = true,
+                            .reconnects = reconnects,
                             .on_attempt = note},
                            of.network_);
+  actor_->attach_functor([attempt = attempt_] { attempt->has_exited = true; });
 }
 
 link_pool::link::~link() { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
@@ -76,8 +80,9 @@ link_pool::link_pool(caf::actor_system& system, security how, network_options ne
 
 link_pool::~link_pool() { caf::anon_send_exit(owner_, caf::exit_reason::user_shutdown); }
 
-std::shared_ptr<link_pool::link> link_pool::open(const std::string& address) {
-  return links_.get(address, [&] { return std::make_shared<link>(*this, address); });
+std::shared_ptr<link_pool::link> link_pool::open(const std::string& address, bool reconnects) {
+  return links_.get({address, reconnects},
+                    [&] { return std::make_shared<link>(*this, address, reconnects); });
 }
 
 }  // namespace troupe

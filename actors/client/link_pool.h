@@ -2,6 +2,7 @@
 // whatever number of handles use it.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -18,7 +19,7 @@ class link_pool {
   // It connects in the background, and is closed when nobody holds it any more.
   class link {
    public:
-    link(const link_pool& of, const std::string& address);
+    link(const link_pool& of, const std::string& address, bool reconnects);
     ~link();
     link(const link&) = delete;
     link& operator=(const link&) = delete;
@@ -26,11 +27,13 @@ class link_pool {
     const peer_actor& actor() const { return actor_; }
     // Why there is no connection; empty if there is one, or no attempt has ended yet.
     std::string failure() const;
+    bool has_exited() const { return attempt_->has_exited; }
 
    private:
     struct last_attempt {
       std::mutex mutex;
       std::string failure;
+      std::atomic<bool> has_exited = false;
     };
 
     const std::shared_ptr<last_attempt> attempt_ = std::make_shared<last_attempt>();
@@ -48,7 +51,8 @@ class link_pool {
   link_pool(const link_pool&) = delete;
   link_pool& operator=(const link_pool&) = delete;
 
-  std::shared_ptr<link> open(const std::string& address);
+  // One that never `reconnects` exits with its connection, so it always leads to the same process.
+  std::shared_ptr<link> open(const std::string& address, bool reconnects = true);
   const network_options& network() const { return network_; }
   // It exits with the pool, with the system, and if a link fails.
   const caf::actor& owner() const { return owner_; }
@@ -57,7 +61,7 @@ class link_pool {
   const security security_;
   const network_options network_;
   const caf::actor owner_;
-  shared_objects<std::string, link> links_;
+  shared_objects<std::pair<std::string, bool>, link> links_;
 };
 
 }  // namespace troupe

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/core/backoff.h"
 #include "actors/groups/host_survey.h"
+#include "actors/groups/known_hosts.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
@@ -18,18 +19,22 @@ namespace {
 
 using address_list = std::vector<std::string>;
 
-address_list addresses_in(const status& member) {
-  address_list all;
+cluster_roll roll_in(const status& member) {
+  cluster_roll roll{member.incarnation};
   if (!member.is_relocated)
-    for (const auto& [id, node] : member.members.nodes()) all.push_back(node.address);
-  return all;
+    for (const auto& [id, node] : member.members.nodes())
+      roll.incarnations[node.address] = node.incarnation;
+  return roll;
 }
 
-address_list addresses_in(const admin_reply& answer) {
-  address_list all;
-  if (proto::HostReply reply; answer.code == raft_errc::none && reply.ParseFromString(answer.bytes))
-    for (const auto& host : reply.hosts()) all.push_back(host.address());
-  return all;
+std::optional<cluster_roll> roll_in(const admin_reply& answer) {
+  proto::HostReply reply;
+  if (answer.code != raft_errc::none || !reply.ParseFromString(answer.bytes)) return std::nullopt;
+  cluster_roll roll{reply.incarnation()};
+  for (const auto& host : reply.hosts())
+    roll.incarnations[host.address()] =
+        host.id() == reply.id() ? reply.incarnation() : incarnation_met(reply, node_id(host.id()));
+  return roll;
 }
 
 class discovery {
@@ -45,9 +50,7 @@ class discovery {
 
   handle::behavior_type behavior() {
     next_.set(self_, now());
-    return {[this](const wake&) {
-              if (next_.armed()) next_.set_by(self_, asked_ + min_interval);
-            },
+    return {[this](const wake&) { next_.set_by(self_, asked_ + min_interval); },
             [this](const tick& t) {
               if (next_.on_tick(self_, t)) ask();
             }};
@@ -58,43 +61,40 @@ class discovery {
 
   instant now() const { return self_->clock().now(); }
 
+  // New links take a moment to connect, so it asks often at first.
   void ask() {
     const auto directory = options_.directory.lock();
     if (!directory) return self_->quit();
-    const auto servers = directory->servers();
-    const auto& server = servers[turn_++ % servers.size()];
     asked_ = now();
-    if (options_.from == server_directory::source::members)
-      return ask<status>(server, status_request{});
+    next_.set(self_, asked_ + backoff_.next());
     proto::HostRequest request;
     request.set_list(".");  // no group has this name, so the answer has only the hosts
-    ask<admin_reply>(server, to_admin_request(request, timeout));
+    for (const auto& server : directory->next_to_ask(asked_)) {
+      if (options_.from == server_directory::source::members)
+        ask<status>(server, status_request{});
+      else
+        ask<admin_reply>(server, to_admin_request(request, timeout));
+    }
   }
 
   template <class Reply>
   void ask(const peer_actor& server, auto request) {
     self_->request(server, timeout, std::move(request))
-        .then([this](const Reply& reply) { take(addresses_in(reply)); },
-              [this](const caf::error&) { take({}); });
+        .then([this, server](const Reply& reply) { take(server, roll_in(reply)); },
+              [](const caf::error&) { /* it is asked again */ });
   }
 
-  void take(address_list named) {
+  void take(const peer_actor& from, std::optional<cluster_roll> roll) {
     const auto directory = options_.directory.lock();
-    if (!directory) return self_->quit();
-    if (named.empty()) {
-      directory->on_failure(now());
-      return next_.set(self_, now() + backoff_.next());
-    }
-    directory->on_answer(std::move(named), now());
+    if (!directory || !roll || !directory->on_answer(from, *std::move(roll), now())) return;
     backoff_.reset();
-    next_.set(self_, now() + interval);
+    next_.set_by(self_, now() + backoff_.next());
   }
 
   handle::pointer self_;
   const options options_;
-  alarm next_;  // not set while a request is under way
+  alarm next_;
   instant asked_;
-  size_t turn_ = 0;
   core::backoff backoff_{std::chrono::milliseconds(5), interval};
 };
 
@@ -124,31 +124,48 @@ server_directory::~server_directory() {
   caf::anon_send_exit(discovery_, caf::exit_reason::user_shutdown);
 }
 
-void server_directory::update_links() {
-  const auto kept = std::exchange(links_, {});
-  for (const auto& address : book_.addresses()) links_.emplace_back(address, pool_->open(address));
+bool server_directory::update_links() {
+  const auto before = std::exchange(servers_, {});
+  bool has_new = false;
+  for (const auto& address : book_.addresses()) {
+    const auto link = pool_->open(address, /*reconnects=*/book_.is_given(address));
+    const auto known = std::ranges::find(before, link, &server::link);
+    has_new |= known == before.end();
+    servers_.push_back({address, link, known != before.end() && known->has_answered});
+  }
+  return has_new;
 }
 
-void server_directory::on_answer(address_list named, instant now) {
-  std::erase_if(named, [this](const std::string& address) {
-    return !check_addresses("", {address}, pool_->network()).ok();
+std::vector<peer_actor> server_directory::next_to_ask(instant now) {
+  const std::lock_guard lock(mutex_);
+  book_.on_tick(now);
+  update_links();
+  const auto* in_turn = &servers_[turn_++ % servers_.size()];
+  std::vector<peer_actor> due;
+  for (const auto& s : servers_)
+    if (!s.has_answered || &s == in_turn) due.push_back(s.link->actor());
+  return due;
+}
+
+bool server_directory::on_answer(const peer_actor& from, cluster_roll roll, instant now) {
+  std::erase_if(roll.incarnations, [this](const auto& named) {
+    return !check_addresses("", {named.first}, pool_->network()).ok();
   });
   const std::lock_guard lock(mutex_);
-  book_.on_answer(named, now);
-  update_links();
+  const auto asked =
+      std::ranges::find(servers_, from, [](const auto& s) { return s.link->actor(); });
+  if (asked == servers_.end() || !book_.on_answer(asked->address, roll, now)) return false;
+  asked->has_answered = true;
+  return update_links();
 }
 
-void server_directory::on_failure(instant now) {
-  const std::lock_guard lock(mutex_);
-  book_.on_failure(now);
-  update_links();
-}
-
-std::vector<peer_actor> server_directory::servers() const {
+std::vector<peer_actor> server_directory::usable_servers() const {
   std::vector<peer_actor> all;
   const std::lock_guard lock(mutex_);
-  all.reserve(links_.size());
-  for (const auto& [address, link] : links_) all.push_back(link->actor());
+  for (const auto& s : servers_)
+    if (s.has_answered || book_.is_given(s.address)) all.push_back(s.link->actor());
+  // A front needs one. The owner of the links is no server, so it only refuses.
+  if (all.empty()) all.push_back(caf::actor_cast<peer_actor>(pool_->owner()));
   return all;
 }
 
@@ -157,7 +174,7 @@ std::function<std::vector<peer_actor>()> server_directory::finder(const std::str
     const auto directory = weak.lock();
     if (!directory) return std::vector<peer_actor>();
     if (directory->discovery_) caf::anon_send(directory->discovery_, wake{});
-    auto all = directory->servers();
+    auto all = directory->usable_servers();
     if (!group.empty())
       for (auto& server : all) server = addressed_to(id_of_group(group), server);
     return all;
@@ -167,9 +184,9 @@ std::function<std::vector<peer_actor>()> server_directory::finder(const std::str
 std::string server_directory::failures() const {
   std::string text;
   const std::lock_guard lock(mutex_);
-  for (const auto& [address, link] : links_)
-    if (const auto why = link->failure(); !why.empty())
-      absl::StrAppend(&text, "; no connection to ", address, ": ", why);
+  for (const auto& s : servers_)
+    if (const auto why = s.link->failure(); !why.empty())
+      absl::StrAppend(&text, "; no connection to ", s.address, ": ", why);
   return text;
 }
 

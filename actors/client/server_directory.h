@@ -1,5 +1,8 @@
 // The members or hosts of one cluster, as a client process knows them. An actor asks one of them
 // each second for the others, so the client follows them when they are replaced.
+//
+// A learned address may belong to another cluster by now. So it gets requests only after the named
+// node has answered there, and only over that very connection.
 #pragma once
 
 #include <functional>
@@ -28,8 +31,6 @@ class server_directory : public std::enable_shared_from_this<server_directory> {
   server_directory(const server_directory&) = delete;
   server_directory& operator=(const server_directory&) = delete;
 
-  // Never empty.
-  std::vector<peer_actor> servers() const;
   // For a server_rotation. `group` may be empty. The function also makes the directory ask soon,
   // and does not keep it.
   std::function<std::vector<peer_actor>()> finder(const std::string& group);
@@ -37,17 +38,28 @@ class server_directory : public std::enable_shared_from_this<server_directory> {
   std::string failures() const;
 
   // -- for its actor --
-  void on_answer(std::vector<std::string> named, instant now);
-  void on_failure(instant now);
+
+  // Those that have not answered yet, and one of the others in turn.
+  std::vector<peer_actor> next_to_ask(instant now);
+  // Returns whether there is a new link.
+  bool on_answer(const peer_actor& from, cluster_roll roll, instant now);
 
  private:
-  void update_links();
+  struct server {
+    std::string address;
+    std::shared_ptr<link_pool::link> link;
+    bool has_answered = false;
+  };
+
+  bool update_links();
+  std::vector<peer_actor> usable_servers() const;
 
   const std::shared_ptr<link_pool> pool_;
   caf::actor discovery_;  // null: it learns nothing
   mutable std::mutex mutex_;
   address_book book_;
-  std::vector<std::pair<std::string, std::shared_ptr<link_pool::link>>> links_;
+  std::vector<server> servers_;
+  size_t turn_ = 0;
 };
 
 }  // namespace troupe

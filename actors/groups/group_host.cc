@@ -1,11 +1,11 @@
 #include "actors/group_host.h"
 
 #include <algorithm>
-#include <future>
 #include <random>
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "actors/edge/exit_failure.h"
 #include "actors/edge/exits.h"
 #include "actors/groups/coordinator.h"
 #include "actors/groups/group_admin.h"
@@ -45,7 +45,7 @@ struct group_host::shared {
   std::weak_ptr<storage::group_storage> storage;
   caf::actor_addr root;
   troupe::exits exits;
-  std::shared_future<std::string> failure;  // ready when the root has exited; empty: on purpose
+  std::optional<exit_failure> failure;  // of the root
 };
 
 // -- the start ------------------------------------------------------------------------------------
@@ -99,14 +99,6 @@ duration time_until(instant deadline) {
   return std::max<duration>(deadline - std::chrono::steady_clock::now(), duration());
 }
 
-std::shared_future<std::string> failure_of(const caf::actor& root) {
-  const auto failure = std::make_shared<std::promise<std::string>>();
-  root->attach_functor([failure](const caf::error& why) {
-    failure->set_value(!why || why == caf::exit_reason::user_shutdown ? "" : to_text(why));
-  });
-  return failure->get_future();
-}
-
 // Loads the catalog of groups and the known hosts from the storage, and starts the replicas.
 absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_given, instant now,
                                  host_context& host, replica_set& replicas) {
@@ -150,7 +142,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
       system, {}, {own, host, o.storage, journal, p->config, o.balance_leaders});
   p->replicas = std::make_shared<replica_set>(
       system, replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router,
-                                   version, o.skip_entries_by_group});
+                                   version, o.skip_entries_by_group, o.request_timeout});
   const auto loaded = load(o, is_cluster_given, system.clock().now(), *host, *p->replicas);
   const auto root = caf::actor_cast<caf::actor>(spawn_at<registry>(
       system, {.pool = host->disk_threads},
@@ -164,7 +156,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->exits =
       exits({root, caf::actor_cast<caf::actor>(host->coordinator),
              caf::actor_cast<caf::actor>(journal), caf::actor_cast<caf::actor>(checkpoints)});
-  p->failure = failure_of(root);
+  p->failure.emplace(root);
   TROUPE_TRY(loaded.status());
   // Until it was opened, the router dropped the coordinator's reports of changed catalogs. So tell
   // the registry that the catalog of any host may have changed.
@@ -225,8 +217,7 @@ std::function<std::vector<peer_actor>()> group_host::servers_of(const std::strin
 host_vitals host_vitals::of(const group_host& host) {
   const auto& p = *host.p_;
   const auto context = p.context.lock();
-  if (p.failure.wait_for(duration()) == std::future_status::ready)
-    return {.has_exited = true, .failure = p.failure.get()};
+  if (auto failure = p.failure->get()) return {.has_exited = true, .failure = *std::move(failure)};
   if (!context) return {.is_stopping = true};
   return {.is_stopping = context->stopping,
           .next_pulse = context->next_pulse,

@@ -24,6 +24,7 @@ struct group_kind {
 struct other_groups_of_host {
   // As group_host::servers_of. Null at a plain node.
   std::function<std::vector<peer_actor>(const std::string& group)> servers_of;
+  duration request_timeout = default_request_timeout;  // as in group_host_options
 };
 
 }  // namespace troupe

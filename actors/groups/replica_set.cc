@@ -257,8 +257,9 @@ absl::Status replica_set::run(const proto::Group& record, bool joins) {
   try {
     node = start_node_of(record, joins);
     if (node.ok())
-      node->extension<other_groups_of_host>().servers_of =
-          std::bind_front(servers_of_group, options_.router, options_.links);
+      node->extension<other_groups_of_host>() = {
+          std::bind_front(servers_of_group, options_.router, options_.links),
+          options_.request_timeout};
     set_node(name, node);
     if (node.ok() && kind_named(record.kind())->on_start)
       kind_named(record.kind())->on_start(name, *node);

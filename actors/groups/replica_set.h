@@ -37,6 +37,7 @@ class replica_set {
     server_actor router;
     std::shared_ptr<std::atomic<uint64_t>> version;  // of the catalog; it counts the changes
     std::map<std::string, std::set<log_index>> skip_entries = {};  // by group
+    duration request_timeout = default_request_timeout;
   };
   struct replica {
     proto::Group record;

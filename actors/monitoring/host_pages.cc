@@ -78,12 +78,10 @@ class host_source final : public page_source {
   void look_for_stalls() override {
     const auto v = vitals();
     const std::lock_guard lock(stalls_mutex_);
-    const auto extend = [](duration& stall, bool continues) {
-      stall = continues ? stall + stall_detector::interval : duration();
-    };
     const bool is_same = std::exchange(next_pulse_, v.next_pulse) == v.next_pulse;
-    extend(stalls_.server, is_same && v.next_pulse < std::chrono::steady_clock::now());
-    extend(stalls_.disk, v.disk_hangs);
+    stall_detector::extend(stalls_.server,
+                           is_same && v.next_pulse < std::chrono::steady_clock::now());
+    stall_detector::extend(stalls_.disk, v.disk_hangs);
   }
 
   std::string why_unhealthy() override { return host_fault(unhealthy_after); }
@@ -97,11 +95,13 @@ class host_source final : public page_source {
     if (const auto host = host_.lock()) add_host_metrics(*host, series_, to);
   }
 
-  std::string status_as_json() override { return json_text(describe("", SIZE_MAX)); }
+  std::string status_as_json(const std::string& unready) override {
+    return json_text(describe("", SIZE_MAX, unready));
+  }
 
   // The query is a part of the names that are wanted.
-  std::string view_as_json(std::string_view query) override {
-    auto view = describe(query, max_shown_groups);
+  std::string view_as_json(std::string_view query, const std::string& unready) override {
+    auto view = describe(query, max_shown_groups, unready);
     view["lines"] = lines_.get();
     return json_text(view);
   }
@@ -156,7 +156,7 @@ class host_source final : public page_source {
     return {.state = group_state::failed, .problem = std::string(why.message())};
   }
 
-  json describe(std::string_view name_part, size_t max_groups) {
+  json describe(std::string_view name_part, size_t max_groups, const std::string& unready) {
     const auto s = current();
     json groups = json::array();
     std::map<std::string, size_t> counts;
@@ -168,7 +168,7 @@ class host_source final : public page_source {
     }
     return {{"id", id_.value},
             {"version", version},
-            {"unready", why_unready()},
+            {"unready", unready},
             {"disk",
              {{"free_bytes", s->disk.free == no_bound ? json() : json(s->disk.free.value)},
               {"takes_writes", !s->disk.full}}},

@@ -42,10 +42,12 @@ class node_source final : public page_source {
     to.add_seconds(leaders_->without());
     add_raft_metrics(board_->get(), board_->measured(), now(), to);
   }
-  std::string status_as_json() override {
+  std::string status_as_json(const std::string& /*unready*/) override {
     return status_json(status_of(*board_, now(), timing_), machine_);
   }
-  std::string view_as_json(std::string_view /*query*/) override { return cluster_(); }
+  std::string view_as_json(std::string_view /*query*/, const std::string& /*unready*/) override {
+    return cluster_();
+  }
 
  private:
   static instant now() { return std::chrono::steady_clock::now(); }

@@ -85,11 +85,15 @@ absl::StatusOr<std::shared_ptr<const status_pages::content>> make_content(page_s
   const auto s = std::make_shared<const page_setup>(std::move(setup));
   made->pages = {
       {"/", [s](auto) { return page_of(s->html); }},
-      {"/cluster", [s](auto query) { return json_response(s->source->view_as_json(query)); }},
+      {"/cluster",
+       [s](auto query) {
+         return json_response(s->source->view_as_json(query, readiness_fault(*s)));
+       }},
       {"/healthz", [s](auto) { return verdict(s->source->why_unhealthy()); }},
       {"/readyz", [s](auto) { return verdict(readiness_fault(*s)); }},
       {"/metrics", [s](auto) { return metrics_page(*s); }},
-      {"/status", [s](auto) { return json_response(s->source->status_as_json()); }},
+      {"/status",
+       [s](auto) { return json_response(s->source->status_as_json(readiness_fault(*s))); }},
   };
   made->stall_checks.emplace(stall_detector::interval, [s] { s->source->look_for_stalls(); });
   return made;

@@ -20,9 +20,10 @@ class page_source {
   virtual std::string why_unhealthy() = 0;
   virtual std::string why_unready() = 0;
   virtual void add_metrics(exposition& to) = 0;
-  virtual std::string status_as_json() = 0;
+  // `unready` is the text of /readyz.
+  virtual std::string status_as_json(const std::string& unready) = 0;
   // What the status page asks for.
-  virtual std::string view_as_json(std::string_view query) = 0;
+  virtual std::string view_as_json(std::string_view query, const std::string& unready) = 0;
 };
 
 struct page_setup {

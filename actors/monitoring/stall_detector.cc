@@ -8,10 +8,6 @@ bool is_pending(const std::future<T>& reply) {
   return reply.valid() && reply.wait_for(duration()) != std::future_status::ready;
 }
 
-void extend(duration& stall, bool continues) {
-  stall = continues ? stall + stall_detector::interval : duration();
-}
-
 }  // namespace
 
 void stall_detector::tick() {

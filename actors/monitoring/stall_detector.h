@@ -15,6 +15,11 @@ class stall_detector {
  public:
   static constexpr duration interval = std::chrono::milliseconds(500);
 
+  // Counts one more interval, or ends the stall.
+  static void extend(duration& stall, bool continues) {
+    stall = continues ? stall + interval : duration();
+  }
+
   explicit stall_detector(const raft& node) : node_(node) {}
 
   // Call it once in each interval, from a thread that runs no actors. Time is counted in ticks, so

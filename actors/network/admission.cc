@@ -29,7 +29,9 @@ absl::StatusOr<std::shared_ptr<void>> admission::admit(const hello& caller) {
 }
 
 size_t admission::max_silent() const {
-  return max_tools - std::min(open_[tool].load(), max_tools * 3 / 4);
+  const size_t for_clients = limit_of(client);
+  return max_tools - std::min(open_[tool].load(), max_tools * 3 / 4) + for_clients -
+         std::min(open_[client].load(), for_clients);
 }
 
 }  // namespace troupe

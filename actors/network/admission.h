@@ -22,7 +22,8 @@ class admission : public std::enable_shared_from_this<admission> {
 
   // The connection keeps the result for as long as it is open. The error is for the caller.
   absl::StatusOr<std::shared_ptr<void>> admit(const hello& caller);
-  // The room for connections that have not greeted yet.
+  // The room for connections that have not greeted yet. It includes what the clients leave, so that
+  // their handshakes after a restart displace none of a node.
   size_t max_silent() const;
 
  private:

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/compat/io.h"
+#include "actors/compat/monitor_owner.h"
 #include "actors/compat/system.h"
 #include "actors/messages/errors.h"
 #include "actors/messages/lifetime.h"
@@ -64,7 +65,7 @@ caf::behavior channel::make_behavior() {
   lifetime::manage(this);
   if (options_.socket) add_scribe(std::exchange(options_.socket, nullptr));
   set_exit_handler([this](caf::exit_msg&) { end("closed"); });
-  if (options_.here->server) monitor(options_.here->server);
+  if (options_.here->server) compat::monitor_owner(this, options_.here->server);
   set_down_handler([this](const caf::down_msg& m) { on_down(m); });
   if (num_connections() == 0) {
     end("closed");
@@ -333,7 +334,8 @@ void channel::end(const std::string& why) {
   if (stage_ == stage::greeting && accepted_) send(options_.listener, refused{who_, why});
   stage_ = stage::ending;
   place_ = nullptr;
-  askers_.clear();
+  for (const auto& [id, asker] : std::exchange(askers_, {}))
+    demonitor(caf::actor_cast<caf::actor>(asker));
   proxy::disconnect(std::exchange(remote_server_, nullptr), context());
   delayed_send(this, linger, caf::close_atom_v);
 }

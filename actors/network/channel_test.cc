@@ -104,7 +104,7 @@ TEST_F(channel_test, a_channel_that_has_exited_refuses_requests_and_is_destroyed
 
 TEST_F(channel_test, who_holds_a_connection_without_a_word_is_disconnected) {
   process there;
-  const auto port = there.publish();
+  const auto port = there.publish(0, {.max_clients = 0});
   std::vector<std::unique_ptr<socket_holder>> silent;
   for (size_t i = 0; i < 2 * admission::max_tools; ++i) {
     auto socket = dial({"127.0.0.1", port}, patience);

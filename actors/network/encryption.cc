@@ -11,7 +11,7 @@ std::string security::own_fault(const std::string& address) const {
   if (!tls) return {};
   const auto is_own = [this](const std::string& allowed) { return tls->is_for(allowed); };
   if (!allowed_names.empty() && std::ranges::none_of(allowed_names, is_own))
-    return "it has none of --tls_allowed_names";
+    return "it has none of the allowed names";
   return tls->own_fault(name_at(address));
 }
 

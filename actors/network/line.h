@@ -44,6 +44,7 @@ struct link_options {
   std::optional<duration> greeting_timeout = {};  // of that connection; by default an RPC's
   // A client process has one connection to a peer, since it sends no votes and no heartbeats.
   bool is_client = false;
+  bool reconnects = true;  // false: the link exits when it loses a connection
   // Gets the reason of each failure to connect, and an empty text with each connection.
   std::function<void(const std::string& failure)> on_attempt = {};
 };

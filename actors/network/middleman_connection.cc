@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/compat/actor.h"
 #include "actors/compat/middleman.h"
+#include "actors/compat/monitor_owner.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/lifetime.h"
 #include "actors/network/channel.h"
@@ -115,7 +116,7 @@ class middleman_connection final : public compat::event_actor {
   // The middleman may have given a proxy that is dead. Its monitor then fires at once.
   void greet(const caf::strong_actor_ptr& greeter) {
     greeter_ = caf::actor_cast<caf::actor>(greeter);
-    monitor(greeter_);
+    compat::monitor_owner(this, greeter_);
     request(greeter_, caf::infinite, caf::connect_atom_v)
         .then(
             [this](uint64_t id, const caf::strong_actor_ptr& server,

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/compat/middleman.h"
+#include "actors/compat/monitor_owner.h"
 #include "actors/compat/system.h"
 #include "actors/messages/patience.h"
 #include "actors/messages/tell.h"
@@ -108,7 +109,7 @@ peer_link::peer_link(handle::pointer self, options o)
       bulk_(self, options_, /*urgent=*/false) {
   self_->set_exit_handler([this](caf::exit_msg& m) { on_exit(m); });
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
-  self_->monitor(options_.owner);
+  compat::monitor_owner(self_, options_.owner);
   lifetime::escalate(caf::actor_cast<caf::actor>(self_), options_.owner.address());
 }
 
@@ -124,7 +125,10 @@ void peer_link::on_exit(const caf::exit_msg& m) {
 void peer_link::on_down(const caf::down_msg& m) {
   if (m.source == options_.owner.address()) return self_->quit();
   for (line* l : {&urgent_, &bulk_})
-    if (l->on_down(m)) fail_if([l](const flight& f) { return f.over == l; });
+    if (l->on_down(m)) {
+      fail_if([l](const flight& f) { return f.over == l; });
+      if (!options_.reconnects) self_->quit();
+    }
 }
 
 void peer_link::fail_if(const std::function<bool(const flight&)>& over) {

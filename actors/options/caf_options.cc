@@ -45,7 +45,8 @@ void add_options(caf::config_option_set& custom_options) {
     const auto by_default = o.value_as_text();
     auto help = by_default.empty() ? o.help : absl::StrCat(o.help, " (", by_default, ")");
     if (name == o.caf_alias) help = "the same as " + with_dashes(o.name);
-    if (std::holds_alternative<bool*>(o.variable))
+    // A flag of CAF takes no value, so it cannot be switched off.
+    if (std::holds_alternative<bool*>(o.variable) && by_default == "false")
       group.add<bool>(name, help);
     else if (std::holds_alternative<duration*>(o.variable))
       group.add<caf::timespan>(name, help);

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/compat/version.h"
+#include "actors/compat/system.h"
 #include "actors/member_options.h"
 
 namespace troupe {
@@ -11,11 +11,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// `lines` are those of the group "troupe" in the file.
+// `lines` are those of the group "troupe" in the file. Only CAF 0.17, whose settings have no
+// prefix, has files with sections.
 absl::StatusOr<member_options> parsed(std::vector<std::string> words,
                                       const std::string& lines = "") {
   for (auto& word : words) word.insert(0, "--troupe.");
-  std::istringstream file(compat::is_caf_1 ? "troupe {\n" + lines + "}\n" : "[troupe]\n" + lines);
+  std::istringstream file(compat::setting("").empty() ? "[troupe]\n" + lines
+                                                      : "troupe {\n" + lines + "}\n");
   host_config config;
   if (config.parse(std::move(words), file)) return absl::AbortedError("CAF refuses it");
   return options_of(config);

@@ -75,7 +75,7 @@ absl::StatusOr<std::shared_ptr<span_sink>> sink_in(const option_values& v) {
   if (v.otlp_endpoint.empty()) return nullptr;
 #ifdef TROUPE_WITHOUT_OTLP
   static_cast<void>(read_authorization);
-  return wrong("otlp_endpoint", "this build of Troupe has found no cpp-httplib");
+  return wrong("otlp_endpoint", "this build of Troupe lacks the CMake option TROUPE_WITH_OTLP");
 #else
   TROUPE_TRY_LET(const auto authorization, read_authorization(v.otlp_authorization_file));
   auto sink = otlp_sink(v.otlp_endpoint, "troupe", authorization);

@@ -157,7 +157,7 @@ std::vector<option> of_diagnosis(option_values& v) {
   auto& c = v.member.node;
   return {
       {"http_address", &v.member.http_address,
-       "host:port of the status page, the probes and the metrics; empty or off: none", everyone,
+       "host:port of the status page, the probes and the metrics; off: none", everyone,
        "by default 127.0.0.1:8371, or one of the next nine ports if that is in use"},
       {"log_level", &v.log_level, "error, warn, info, debug or trace; for the whole process"},
       {"check_interval", &c.check_interval,

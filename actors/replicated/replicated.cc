@@ -9,6 +9,8 @@
 #include "absl/strings/str_join.h"
 #include "actors/client/ask_in_turn.h"
 #include "actors/client/server_directory.h"
+#include "actors/edge/exit_failure.h"
+#include "actors/edge/exits.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
@@ -148,17 +150,18 @@ absl::StatusOr<caf::actor> connect(const group_host& host, const actor_descripti
                    .timeout = timeout,
                    .attempt_timeout = front::attempt_timeout(host.config().timing),
                    .partner = caf::actor_cast<caf::actor>(host.server()),
-                   .find_servers = find_servers};
+                   .find_servers = find_servers,
+                   .is_of_host = true};
   if (!kind && mode == connect_mode::checked)
     TROUPE_TRY(check_cluster(host.system(), what, o, timeout));
   return front::start(host.system(), with_program(what, std::move(o)));
 }
 
-caf::actor handle_at(const raft& replica, const actor_description& what) {
+caf::actor handle_at(raft replica, const actor_description& what) {
   return front::start(
       replica.server().home_system(),
       with_program(what, {.servers = {replica.server()},
-                          .timeout = default_request_timeout,
+                          .timeout = replica.extension<other_groups_of_host>().request_timeout,
                           .attempt_timeout = front::attempt_timeout(replica.config().timing),
                           .partner = caf::actor_cast<caf::actor>(replica.server())}));
 }
@@ -198,8 +201,18 @@ std::optional<raft> node_of(const caf::actor& handle) {
 
 void run_until_stopped(const caf::actor& handle, const service_hooks& hooks) {
   if (const auto node = node_of(handle)) return troupe::run_until_stopped(*node, hooks);
-  service::run({handle, [](duration) { return true; }, [] { return ""; }, [] { return true; }},
-               hooks);
+  if (const auto* o = settings_of(handle); o != nullptr && o->is_of_host)
+    exit_with_error(
+        absl::InvalidArgumentError("run_until_stopped needs the host, not one of its groups"));
+  const exits exited({handle});
+  const exit_failure failure(handle);
+  const auto stop = [&] {
+    caf::anon_send_exit(handle, caf::exit_reason::user_shutdown);
+    return exited.await(service::shutdown_timeout);
+  };
+  service::run(
+      {handle, [](duration) { return true; }, [&] { return failure.get().value_or(""); }, stop},
+      hooks);
 }
 
 // If `target` is a client's handle, the caller keeps it alive, because the client's links end with

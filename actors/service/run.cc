@@ -71,7 +71,8 @@ void run(const subject& what, const service_hooks& hooks) {
     server = std::jthread([&, ended = work_ended.get_future()] {
       serve(what, hooks, signals);
       // The work may be blocked for good, as in a read of its input.
-      if (ended.wait_for(std::chrono::milliseconds(250)) != std::future_status::ready) exit_now(0);
+      while (ended.wait_for(std::chrono::milliseconds(250)) != std::future_status::ready)
+        if (stop_signals::is_stopping()) exit_now(0);
     });
   } catch (const std::system_error& e) {
     exit_with_error(absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));

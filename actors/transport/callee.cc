@@ -1,5 +1,6 @@
 // The acceptor, and the callee actors that it spawns: the ends of connections that take requests.
 #include "actors/compat/actor.h"
+#include "actors/compat/monitor_owner.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/lifetime.h"
 #include "actors/messages/message_name.h"
@@ -24,7 +25,7 @@ class callee final : public compat::event_actor {
   caf::behavior make_behavior() override {
     lifetime::manage(this);
     end_.port->inbox->add(end_.own, this);
-    monitor(options_.server);
+    compat::monitor_owner(this, options_.server);
     set_down_handler([this](const caf::down_msg&) {
       end_.send(proto::Envelope::RESET);
       quit();

@@ -16,17 +16,15 @@ caf::behavior client(caf::event_based_actor* self, const troupe::replicated<lock
           [](const locks::granted& m) { std::cout << m.lock << " " << m.token << std::endl; }};
 }
 
-void read_lines(const caf::actor& user) {
-  for (std::string verb, lock; std::cin >> verb >> lock;) {
-    if (verb == "acquire") caf::anon_send(user, locks::acquire{lock});
-    if (verb == "release") caf::anon_send(user, locks::release{lock});
-  }
-}
-
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
   const auto service = troupe::value_or_exit(troupe::spawn_replicated<locks::service>(system));
-  const auto user = system.spawn(client, service);
-  const auto end_user = [&] { caf::anon_send_exit(user, caf::exit_reason::user_shutdown); };
-  troupe::run_until_stopped(service, {.work = [&] { read_lines(user); }, .on_stop = end_user});
+  const auto read_lines = [user = system.spawn(client, service)] {
+    for (std::string verb, lock; std::cin >> verb >> lock;) {
+      if (verb == "acquire") caf::anon_send(user, locks::acquire{lock});
+      if (verb == "release") caf::anon_send(user, locks::release{lock});
+    }
+    caf::anon_send_exit(user, caf::exit_reason::user_shutdown);
+  };
+  troupe::run_until_stopped(service, {.work = read_lines});
 }
 CAF_MAIN()

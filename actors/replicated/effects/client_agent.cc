@@ -54,12 +54,21 @@ void client_agent::on_written(log_index at, uint64_t life, const std::vector<uin
   advance();
 }
 
+void client_agent::on_exit() {
+  while (!alive_.empty()) forget(alive_.begin()->first);
+  held_.clear();
+}
+
 void client_agent::on_tick(const tick& t) {
   if (alarm_.on_tick(self_, t)) advance();
 }
 
 void client_agent::forget(uint64_t number) {
-  if (const auto client = alive_.extract(number)) numbers_.erase(client.mapped());
+  if (const auto client = alive_.extract(number)) {
+    numbers_.erase(client.mapped());
+    if (const auto running = caf::actor_cast<caf::actor>(client.mapped()))
+      self_->demonitor(running);
+  }
   if (monitored_.contains(number)) next_.gone.insert(number);
   held_.erase(number);
 }

@@ -35,7 +35,7 @@ class client_agent {
   // Notes that these clients' writes were applied at log index `at`, in this life of the actor (0:
   // unknown). The agent polls at least up to that index, since the writes may have caused notices.
   void on_written(log_index at, uint64_t life, const std::vector<uint64_t>& senders);
-  void on_exit() { held_.clear(); }
+  void on_exit();
   void on_tick(const tick& t);
 
  private:

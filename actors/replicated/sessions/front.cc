@@ -4,6 +4,7 @@
 #include <random>
 #include <utility>
 
+#include "actors/compat/monitor_owner.h"
 #include "actors/messages/lifetime.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
@@ -31,7 +32,7 @@ front::front(caf::actor_config& config, options o)
 
 caf::behavior front::make_behavior() {
   lifetime::manage(this);
-  if (options_.partner) monitor(options_.partner);
+  if (options_.partner) compat::monitor_owner(this, options_.partner);
   set_down_handler([this](const caf::down_msg& m) {
     if (m.source == options_.partner.address()) return quit(m.reason);
     if (wrapper_) wrapper_->on_down(m.source);

@@ -44,6 +44,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     read_mode reads = read_mode::linearizable;
     bool has_notices = false;  // if true, no reply is delayed, since a notice could overtake it
     std::shared_ptr<void> kept = nullptr;  // until the front exits; settings() does not have it
+    bool is_of_host = false;
   };
 
   // How long the front waits for the outcome of one attempt. A server reports most failures sooner.

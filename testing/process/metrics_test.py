@@ -60,7 +60,9 @@ class MetricsTest(unittest.TestCase):
         with open(RULES, encoding='ascii') as file:
             used = set(re.findall(r'troupe_\w+', ' '.join(re.findall(r'expr: (.*)', file.read()))))
         only_with_tls = {'troupe_certificate_expiry_timestamp_seconds'}
-        self.assertEqual(used - {re.sub('{.*', '', name) for name in now}, only_with_tls)
+        only_at_hosts = {name for name in used if name.startswith(('troupe_groups', 'troupe_host'))}
+        self.assertEqual(used - {re.sub('{.*', '', name) for name in now},
+                         only_with_tls | only_at_hosts)
 
     def test_commands_count_one_by_one_in_pipelines_and_transactions(self):
         nodes.await_leader(self.cluster)

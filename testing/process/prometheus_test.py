@@ -94,7 +94,7 @@ class PrometheusTest(unittest.TestCase):
         node = next(iter(self.start_three()))
         node.call('SET', 'k', 'v')
         with open(DASHBOARD, encoding='ascii') as file:
-            panels = json.load(file)['panels']
+            panels = [p for p in json.load(file)['panels'] if not p['title'].startswith('Hosts: ')]
         for panel in panels:
             for target in panel['targets']:
                 # Grafana puts the cluster that is chosen, and some scrapes, in these places.

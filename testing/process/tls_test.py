@@ -77,7 +77,7 @@ class TlsTest(unittest.TestCase):
         tls = certificates.flags(self.files)
         for flag, why in (('--tls_name=db1', 'not for db1'),
                           (certificates.flags(certificates.make())[2], 'unknown CA'),
-                          ('--tls_allowed_names=alice', 'none of --tls_allowed_names')):
+                          ('--tls_allowed_names=alice', 'none of the allowed names')):
             code, said = self.check(*tls, flag)
             self.assertEqual(code, 2, said)
             self.assertIn(why, said)

@@ -1,4 +1,4 @@
-# Alerts for Prometheus on the metrics of Troupe's nodes. The nodes of one cluster are one job.
+# Alerts for Prometheus on the metrics of Troupe's nodes and hosts. Those of one cluster are one job.
 #
 # Each alert says what causes it and what to do. tools/docs/troubleshooting.md explains log messages.
 groups:
@@ -174,6 +174,45 @@ groups:
         annotations:
           cause: The reader of the stderr of {{ $labels.instance }} is too slow or gone.
           action: Check journald, the container's log driver or the log file's disk. Lower --log_level.
+
+      - alert: TroupeHostSilent
+        expr: min by (job, host) (troupe_host_up) == 0
+        for: 1m
+        annotations:
+          cause: In {{ $labels.job }}, host {{ $labels.host }} does not answer the pulses of another host.
+          action: Start it, or check the network. If it is gone for good, run `ctl replace-host`.
+
+      - alert: TroupeGroupsWithoutLeader
+        expr: troupe_groups_without_leader > 0
+        for: 1m
+        annotations:
+          cause: '{{ $value }} groups on {{ $labels.instance }} have no leader, so their requests wait.'
+          action: Its status page and `ctl health` name them. Start the hosts that are down.
+
+      - alert: TroupeGroupsFailed
+        expr: max_over_time(troupe_groups_failed[1m]) > 0
+        for: 2m
+        annotations:
+          cause: Replicas on {{ $labels.instance }} have failed, or fail again after each restart.
+          action: Its status page and `ctl groups` say why.
+
+      - alert: TroupeDeliveriesStalled
+        expr: sum by (job) (troupe_stalled_deliveries) > 0
+        for: 2m
+        annotations:
+          cause: >-
+            Calls or outputs of replicated actors in {{ $labels.job }} are not delivered. When 64 MiB of
+            them wait, the actor takes no more writes.
+          action: >-
+            `ctl health` names the target. Start it, or end its calls with `ctl fail-calls`. For outputs,
+            look at their receiver.
+
+      - alert: TroupeDegraded
+        expr: troupe_degraded > 0 or troupe_groups_degraded > 0
+        for: 10m
+        annotations:
+          cause: The program on {{ $labels.instance }} reports a problem, such as a member that is refused.
+          action: '`ctl health` says what it is.'
 
       - alert: TroupeVersionsDiffer
         expr: count by (job) (count by (job, version, commit) (troupe_info)) > 1

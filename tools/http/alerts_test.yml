@@ -118,3 +118,27 @@ tests:
           - {labels: '{alertname="TroupeBusy"}', value: 1}
           - {labels: '{alertname="TroupeClockSkew"}', value: 1}
           - {labels: '{alertname="TroupeClocksWentBack"}', value: 1}
+
+  - name: hosts of groups, of which those of job a have only a bad moment
+    interval: 10s
+    input_series:
+      - {series: 'troupe_host_up{job="a",instance="1",host="2"}', values: '1x86 0x3 1x10'}
+      - {series: 'troupe_groups_without_leader{job="a",instance="1"}', values: '0x86 7x3 0x10'}
+      - {series: 'troupe_groups_failed{job="a",instance="1"}', values: '0x86 1 0x12'}
+      - {series: 'troupe_stalled_deliveries{job="a",instance="1"}', values: '0x86 1x3 0x10'}
+      - {series: 'troupe_groups_degraded{job="a",instance="1"}', values: '0x86 1x3 0x10'}
+      - {series: 'troupe_host_up{job="b",instance="1",host="2"}', values: '0x100'}
+      - {series: 'troupe_host_up{job="b",instance="2",host="2"}', values: '1x100'}
+      - {series: 'troupe_groups_without_leader{job="b",instance="1"}', values: '7x100'}
+      - {series: 'troupe_groups_failed{job="b",instance="1"}', values: '1x86 0x3 1x10'}
+      - {series: 'troupe_stalled_deliveries{job="b",instance="1"}', values: '1x100'}
+      - {series: 'troupe_groups_degraded{job="b",instance="1"}', values: '1x100'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="TroupeHostSilent",job="b"}', value: 1}
+          - {labels: '{alertname="TroupeGroupsWithoutLeader",job="b"}', value: 1}
+          - {labels: '{alertname="TroupeGroupsFailed",job="b"}', value: 1}
+          - {labels: '{alertname="TroupeDeliveriesStalled",job="b"}', value: 1}
+          - {labels: '{alertname="TroupeDegraded",job="b"}', value: 1}

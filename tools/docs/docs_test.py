@@ -92,7 +92,8 @@ class DocsTest(unittest.TestCase):
     def test_every_flag_of_ctl_is_documented(self):
         flags = set(re.findall(r'ABSL_FLAG\(\s*[^,]+,\s*(\w+)', self.tree['tools/ctl/main.cc']))
         self.assertIn('tls_ca', flags)
-        self.assertEqual(flags - set(re.findall(r'`--(\w+)', self.tree['tools/docs/ctl.md'])), set())
+        documented = set(re.findall(r'`--(\w+)', self.tree['tools/docs/ctl.md']))
+        self.assertEqual(flags - documented, set())
 
     def test_the_upgrade_page_has_the_current_version(self):
         version, = re.findall(r'version = "(.*)"', self.tree['actors/messages/version.h'])

@@ -1,5 +1,6 @@
 #include "actors/replicated/actor_feed.h"
 
+#include "actors/messages/compression.h"
 #include "actors/replicated/types/own_entries.h"
 
 namespace troupe {
@@ -60,59 +61,78 @@ class feed_reader {
 
 }  // namespace
 
-size_t feed_notes::cost_of_note(const note& n) {
-  size_t bytes = cost_of("");
-  for (const auto& entry : n.unlogged) bytes += cost_of(entry);
-  return bytes;
+std::optional<feed_notes::note_map> feed_notes::block::unpack() const {
+  return codec::decode<note_map>(decompress(bytes, length).value_or(""));
 }
 
-// Returns null for an entry that subscribers can no longer get.
-feed_notes::note* feed_notes::note_at(log_index at) {
-  while (bytes_ > max_bytes) drop_oldest();
-  if (at < known_from()) return nullptr;
-  const auto [found, is_new] = notes_.try_emplace(at.value);
-  if (is_new) bytes_ += cost_of_note({});
-  return &found->second;
+feed_notes::note& feed_notes::note_at(log_index at) {
+  constexpr size_t max_newest_bytes = 32 << 10;
+  if (!newest_.contains(at.value)) {
+    if (newest_bytes_ > max_newest_bytes) pack_newest();
+    newest_bytes_ += cost_of("");
+  }
+  return newest_[at.value];
+}
+
+void feed_notes::pack_newest() {
+  const auto plain = codec::encode(newest_);
+  auto& packed = blocks_[newest_.rbegin()->first] = {plain.size(), compress(plain, 1)};
+  packed.bytes.shrink_to_fit();
+  block_bytes_ += cost_of(packed.bytes);
+  newest_.clear();
+  newest_bytes_ = 0;
+  while (block_bytes_ > max_bytes) drop_oldest_block();
+}
+
+void feed_notes::drop_oldest_block() {
+  const auto oldest = blocks_.extract(blocks_.begin());
+  block_bytes_ -= cost_of(oldest.mapped().bytes);
+  known_from_ = std::max(known_from_, oldest.key() + 1);
 }
 
 void feed_notes::add_unlogged(log_index at, std::string entry) {
-  auto* n = note_at(at);
-  if (n == nullptr) return;
-  bytes_ += cost_of(entry);
-  n->unlogged.push_back(std::move(entry));
+  auto& n = note_at(at);
+  newest_bytes_ += cost_of(entry);
+  n.unlogged.push_back(std::move(entry));
 }
 
-void feed_notes::add_exception(log_index at, id_range handled) {
-  if (auto* n = note_at(at)) n->handled = handled;
-}
-
-void feed_notes::drop_oldest() {
-  const auto oldest = notes_.extract(notes_.begin());
-  bytes_ -= cost_of_note(oldest.mapped());
-  known_from_ = oldest.key() + 1;
-}
+void feed_notes::add_exception(log_index at, id_range handled) { note_at(at).handled = handled; }
 
 void feed_notes::forget(log_index up_to) {
-  while (!notes_.empty() && notes_.begin()->first <= up_to.value) drop_oldest();
+  while (!blocks_.empty() && blocks_.begin()->first <= up_to.value) drop_oldest_block();
 }
 
 void feed_notes::adopt(const translator& messages) {
-  log_index unreadable;
-  for (auto& [at, n] : notes_) {
-    for (auto& entry : n.unlogged) {
-      if (auto own = messages.convert_entry(entry); own.ok())
-        entry = *std::move(own);
-      else
-        unreadable = log_index(at);
+  feed_notes converted;
+  converted.known_from_ = known_from_;
+  const auto convert = [&](const note_map& notes) {
+    for (const auto& [at, n] : notes) {
+      for (const auto& entry : n.unlogged) {
+        if (auto own = messages.convert_entry(entry); own.ok())
+          converted.add_unlogged(log_index(at), *std::move(own));
+        else
+          converted.known_from_ = std::max(converted.known_from_, at + 1);
+      }
+      if (n.handled) converted.add_exception(log_index(at), *n.handled);
     }
-    bytes_ += cost_of_note(n);
+  };
+  for (const auto& [last, packed] : blocks_) {
+    if (const auto notes = packed.unpack())
+      convert(*notes);
+    else
+      converted.known_from_ = std::max(converted.known_from_, last + 1);
   }
-  forget(unreadable);
+  convert(newest_);
+  *this = std::move(converted);
 }
 
 const feed_notes::note* feed_notes::find(log_index at) const {
-  const auto found = notes_.find(at.value);
-  return found != notes_.end() ? &found->second : nullptr;
+  const auto packed = blocks_.lower_bound(at.value);
+  if (packed != blocks_.end() && !unpacked_.contains(packed->first))
+    unpacked_ = packed->second.unpack().value_or(note_map());
+  const auto& notes = packed != blocks_.end() ? unpacked_ : newest_;
+  const auto found = notes.find(at.value);
+  return found != notes.end() ? &found->second : nullptr;
 }
 
 wrapper_hooks::effect_reader read_feed(const feed_notes& notes, const program_types& own,

@@ -13,7 +13,8 @@
 
 namespace troupe {
 
-// Snapshots have the notes, but no result and no digest depends on them.
+// Snapshots have the notes, but no result and no digest depends on them. They stay for as long as
+// the log does, and most are alike, so all but the newest are compressed.
 class feed_notes {
  public:
   // Beyond this size the oldest notes are dropped, and their entries count as purged.
@@ -22,32 +23,46 @@ class feed_notes {
   // The ids of the first and the last call or response that were handled; (0, 0) for none.
   using id_range = std::pair<uint64_t, uint64_t>;
   struct note {
-    std::vector<std::string>
-        unlogged;                     // timers and events, handled before the entry's own messages
+    // Timers and events, handled before the entry's own messages.
+    std::vector<std::string> unlogged;
     std::optional<id_range> handled;  // unless all messages of the entry were
 
     friend auto inspect(auto& f, note& n) { return f(n.unlogged, n.handled); }
   };
 
+  // `at` never decreases.
   void add_unlogged(log_index at, std::string entry);
   void add_exception(log_index at, id_range handled = {});
+  // Some of these notes may stay.
   void forget(log_index up_to);
   // Converts the loaded notes from an earlier program's types to this program's.
   void adopt(const translator& messages);
 
+  // The result is valid until the next call.
   const note* find(log_index at) const;
   log_index known_from() const { return log_index(known_from_); }
 
-  friend auto inspect(auto& f, feed_notes& n) { return f(n.known_from_, n.notes_); }
+  friend auto inspect(auto& f, feed_notes& n) { return f(n.known_from_, n.blocks_, n.newest_); }
 
  private:
-  static size_t cost_of_note(const note& n);
-  note* note_at(log_index at);
-  void drop_oldest();
+  using note_map = std::map<uint64_t, note>;
+  struct block {
+    uint64_t length = 0;  // before compression
+    std::string bytes;
+
+    std::optional<note_map> unpack() const;
+    friend auto inspect(auto& f, block& b) { return f(b.length, b.bytes); }
+  };
+
+  note& note_at(log_index at);
+  void pack_newest();
+  void drop_oldest_block();
 
   uint64_t known_from_ = 0;
-  std::map<uint64_t, note> notes_;
-  size_t bytes_ = 0;
+  std::map<uint64_t, block> blocks_;  // by the index of their last note
+  note_map newest_;
+  size_t block_bytes_ = 0, newest_bytes_ = 0;
+  mutable note_map unpacked_;  // the block that was read last
 };
 
 // Both references must outlive the result.

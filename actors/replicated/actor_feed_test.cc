@@ -1,5 +1,8 @@
 #include "actors/replicated/actor_feed.h"
 
+#include <algorithm>
+#include <random>
+
 #include "actors/replicated/cluster_fixture.h"
 #include "actors/replicated/typed_front.h"
 
@@ -88,16 +91,34 @@ TEST_F(actor_feed_test, a_feed_has_each_message_that_a_handler_took_as_that_hand
 }
 
 TEST(feed_notes_test, entries_whose_notes_are_dropped_count_as_purged) {
+  std::string incompressible(feed_notes::max_bytes, 0);
+  std::ranges::generate(incompressible, [rng = std::mt19937(1)]() mutable { return rng(); });
   feed_notes notes;
-  notes.add_unlogged(log_index(5), std::string(feed_notes::max_bytes, 'x'));
+  notes.add_unlogged(log_index(5), incompressible);
   notes.add_exception(log_index(7));
   notes.add_unlogged(log_index(9), "timer");
-  EXPECT_EQ(notes.known_from(), log_index(6));
   auto loaded = codec::decode<feed_notes>(codec::encode(notes)).value();
   loaded.adopt({});
-  loaded.forget(log_index(8));
-  EXPECT_EQ(loaded.known_from(), log_index(8));
+  EXPECT_EQ(loaded.known_from(), log_index(6));
+  EXPECT_TRUE(loaded.find(log_index(7))->handled);
   EXPECT_EQ(loaded.find(log_index(9))->unlogged, std::vector<std::string>{"timer"});
+}
+
+TEST(feed_notes_test, many_similar_notes_take_a_few_bytes_each_and_end_with_the_log) {
+  constexpr uint64_t count = 10'000;
+  const auto timer = [](uint64_t n) { return "the timer of account " + std::to_string(n % 7); };
+  feed_notes notes;
+  for (uint64_t n = 1; n <= count; ++n) notes.add_unlogged(log_index(2 * n), timer(n));
+  EXPECT_LT(codec::encode(notes).size(), 10 * count);
+  auto loaded = codec::decode<feed_notes>(codec::encode(notes)).value();
+  loaded.adopt({});
+  loaded.forget(log_index(count));
+  EXPECT_EQ(loaded.find(log_index(2)), nullptr);
+  EXPECT_LE(loaded.known_from(), log_index(count + 1));
+  for (uint64_t n = count / 2 + 1; n <= count; ++n) {
+    ASSERT_EQ(loaded.find(log_index(2 * n - 1)), nullptr);
+    ASSERT_EQ(loaded.find(log_index(2 * n))->unlogged, std::vector{timer(n)});
+  }
 }
 
 }  // namespace

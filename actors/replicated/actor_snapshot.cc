@@ -15,7 +15,7 @@ namespace {
 constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV1",
                            types_section = "TROUPET1", large_state_section = "TROUPEV2",
                            lives_section = "TROUPEL1";
-constexpr char agreed_part[] = "agreed", feed_part[] = "feed";
+constexpr char agreed_part[] = "agreed", feed_part[] = "feed notes";
 
 // The content of the types_section.
 struct snapshot_types {

@@ -63,6 +63,8 @@ class command_format {
   struct member_review {
     std::map<node_id, std::string> refused;  // why these members cannot read what was decided
     std::string conflict;                    // why the others may come to different states
+    // Nothing is decided yet, and the refused members only contradict the leader's program.
+    bool is_undecided = false;
   };
   virtual member_review review_members(const readers& /*members*/) const { return {}; }
 

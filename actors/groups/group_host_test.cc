@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "actors/command_format.h"
 #include "actors/groups/group_admin.h"
 #include "actors/groups/routing.h"
 #include "actors/handle/raft_fixture.h"
@@ -367,12 +368,13 @@ TEST_F(group_host_test, a_replica_that_is_removed_while_it_is_added_is_started_a
   await(host(4).find("a").value(), [](const metrics& m) { return m.members.is_voter(m.id); });
 }
 
-TEST_F(group_host_test, a_replica_that_failed_starts_again_but_not_one_that_was_stopped) {
+TEST_F(group_host_test, a_replica_that_failed_starts_again_unless_it_was_stopped_or_refused) {
   // The command fails the first machine, and making the second one fails.
   class fickle_machine final : public machine {
    public:
     explicit fickle_machine(bool fails) : fails_(fails) {}
     void apply(log_index /*first*/, frames_view commands, frames& results) override {
+      if (*commands.begin() == "unfit") throw unfit_program("it lacks a type");
       if (fails_) throw std::bad_alloc();
       for (uint32_t i = 0; i < commands.size(); ++i) results.add("");
     }
@@ -386,8 +388,14 @@ TEST_F(group_host_test, a_replica_that_failed_starts_again_but_not_one_that_was_
                       if (++*made == 2) throw std::bad_alloc();
                       return std::make_shared<fickle_machine>(*made == 1);
                     }});
+  kinds_.push_back(
+      {"steady", [](const std::string&) { return std::make_shared<fickle_machine>(false); }});
   start_cluster(1);
-  create("stopped", "counter"), create("a", "fickle");
+  create("stopped", "counter"), create("refused", "steady"), create("a", "fickle");
+  auto refused = host(1).find("refused").value();
+  await(refused, until::leader_known());
+  EXPECT_FALSE(got(refused.write("unfit")).ok());
+  ASSERT_TRUE(becomes_true([&] { return refused.board()->ended(); }));
   ASSERT_TRUE(host(1).find("stopped").value().shutdown(patience));
   await(host(1).find("a").value(), until::leader_known());
   EXPECT_FALSE(got(host(1).find("a").value().write("")).ok());
@@ -397,6 +405,7 @@ TEST_F(group_host_test, a_replica_that_failed_starts_again_but_not_one_that_was_
   }));
   EXPECT_EQ(*made, 3);
   EXPECT_TRUE(host(1).find("stopped").value().board()->ended());
+  EXPECT_EQ(host(1).find("refused").value().board(), refused.board());
 }
 
 TEST_F(group_host_test, a_request_is_retried_for_as_long_as_the_options_of_the_host_say) {

@@ -96,20 +96,23 @@ bool format_guard::has_heard_all() const {
                              [this](const auto& m) { return described(m.first) != nullptr; });
 }
 
+// Before the first decision nothing says which program is the right one, so a quorum's is.
+bool format_guard::dissents(node_id id) const {
+  return described(id) != nullptr &&
+         (described(id)->is_other_program || (decision_ && is_undecided_ && refused_.contains(id)));
+}
+
 bool format_guard::is_ready() const {
   if (!node_.format || filter_) return true;
-  const auto agrees = [this](node_id id) {
-    return described(id) != nullptr && !described(id)->is_other_program;
-  };
+  const auto agrees = [this](node_id id) { return described(id) != nullptr && !dissents(id); };
   return decision_ && protocol_.members().satisfied(core::quorum_kind::write, agrees) &&
          (!grace_.armed() || has_heard_all());
 }
 
 bool format_guard::is_outnumbered() const {
   return node_.format &&
-         !protocol_.members().satisfied(core::quorum_kind::write, [this](node_id id) {
-           return described(id) == nullptr || !described(id)->is_other_program;
-         });
+         !protocol_.members().satisfied(core::quorum_kind::write,
+                                        [this](node_id id) { return !dissents(id); });
 }
 
 std::string format_guard::objection_to(node_id id) const {
@@ -139,6 +142,7 @@ void format_guard::review() {
   filter_ = nullptr;
   auto found = node_.format->review_members(readers());
   refused_ = std::move(found.refused);
+  is_undecided_ = found.is_undecided;
   for (const auto& [id, m] : members_)
     if (m.is_other_program && protocol_.members().contains(id))
       refused_[id] = "it runs another program";

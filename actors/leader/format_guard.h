@@ -42,7 +42,8 @@ class format_guard {
   // The last decision is known, a quorum runs this program, and the other members have had a moment
   // to answer.
   bool is_ready() const;
-  // So many members run another program that the rest is no quorum.
+  // So many members run another program, or one with contradictory types, that the rest is no
+  // quorum.
   bool is_outnumbered() const;
   // Why this member must not become a voter; empty: it may.
   std::string objection_to(node_id id) const;
@@ -64,6 +65,7 @@ class format_guard {
   void learn(node_id id, uint64_t hash, std::string description);
   const member* described(node_id id) const;
   bool has_heard_all() const;
+  bool dissents(node_id id) const;
   void ask_for_decision();
   command_format::readers readers() const;
   void review();
@@ -86,6 +88,7 @@ class format_guard {
   bool may_upgrade_ = false;             // as when the filter was made
   machine_version version_;              // likewise
   std::map<node_id, std::string> refused_;
+  bool is_undecided_ = false;  // as in member_review
   problem_slot problem_{node_.board};
 };
 

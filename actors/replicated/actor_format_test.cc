@@ -19,6 +19,13 @@ struct newer_add {
 
   friend auto inspect(auto& f, newer_add& m) { return TROUPE_FIELDS(f, m.n, m.times); }
 };
+struct add_with_note {
+  static constexpr std::string_view log_name = "add";
+  uint32_t n = 0;
+  std::string note = {};
+
+  friend auto inspect(auto& f, add_with_note& m) { return TROUPE_FIELDS(f, m.n, m.note); }
+};
 struct wider_add {
   static constexpr std::string_view log_name = "add";
   int64_t n = 0;
@@ -45,7 +52,8 @@ struct sum {
 
 }  // namespace versions
 
-TROUPE_MESSAGE_TYPES(260, versions::add, versions::newer_add, versions::wider_add, versions::put);
+TROUPE_MESSAGE_TYPES(260, versions::add, versions::newer_add, versions::wider_add, versions::put,
+                     versions::add_with_note);
 
 namespace troupe {
 namespace {
@@ -113,6 +121,23 @@ TEST_F(actor_format_test, a_founder_with_another_program_does_not_stop_the_other
   EXPECT_TRUE(ask(stranger, versions::put{1}).starts_with("raft: "));
   EXPECT_EQ(ask(ours[0], add{2}), "2");
   EXPECT_EQ(ask(ours[1], add{2}), "4");
+}
+
+class first_decision_test : public actor_format_test, public testing::WithParamInterface<size_t> {};
+INSTANTIATE_TEST_SUITE_P(first_leader, first_decision_test, testing::Values(0, 1));
+
+TEST_P(first_decision_test, of_contradictory_types_those_of_a_quorum_prevail) {
+  c_.holds_elections = false;
+  add_node<sum<versions::add_with_note>>(c_);
+  const auto ours = add_node<sum<newer_add>>(c_);
+  add_node<sum<newer_add>>(c_);
+  pass(std::chrono::seconds(1));
+  got(c_.nodes[GetParam()].order(elect{c_.nodes[GetParam()].id()}));
+  ASSERT_TRUE(run_until([&] { return c_.has_leader(); }));
+  for (auto& node : c_.nodes) got(node.enable_elections(true));
+  EXPECT_EQ(ask(ours, newer_add{5, 2}), "10");
+  EXPECT_TRUE(c_.leader().metrics().machine.problem.starts_with(
+      "node 1 is refused: its program cannot read add: field 2"));
 }
 
 TEST_F(actor_format_test,

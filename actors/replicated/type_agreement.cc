@@ -7,6 +7,19 @@
 #include "storage/try.h"
 
 namespace troupe {
+namespace {
+
+// Fails if the programs have versions of a type of which neither covers the other.
+absl::Status check_reconcilable(const program_types& own, const program_types& other) {
+  if (other.is_before_0_5) return absl::OkStatus();
+  for (const auto& [id, type] : other.messages)
+    if (own.find(id) != nullptr && !own.check_covers(id, type).ok())
+      TROUPE_TRY(other.check_covers(id, *own.find(id)));
+  if (own.check_covers_state(other.state).ok()) return absl::OkStatus();
+  return other.check_covers_state(own.state);
+}
+
+}  // namespace
 
 type_agreement::type_agreement(const actor_description& own, const command_format::readers& members)
     : own_(&own),
@@ -18,10 +31,13 @@ type_agreement::type_agreement(const actor_description& own, const command_forma
   for (const auto& [id, description] : members.descriptions) {
     if (description == own_description) continue;
     auto types = program_types::parse(description);
-    const auto fit = types && agreed_ ? check_covers(*types, *agreed_) : absl::OkStatus();
-    if (!types)
+    if (!types) {
       undescribed_ = id;
-    else if (fit.ok())
+      continue;
+    }
+    const auto fit =
+        agreed_ ? check_covers(*types, *agreed_) : check_reconcilable(own.types, *types);
+    if (fit.ok())
       others_.push_back({id, *std::move(types)});
     else
       refused_[id] = absl::StrCat("its program cannot read ", fit.message());
@@ -38,9 +54,11 @@ node_id type_agreement::unaware_of(own_entry_id id) const {
 command_format::member_review type_agreement::review() const {
   for (const auto& m : others_)
     if (const auto field = other_initial_value(m.types); !field.empty())
-      return {refused_, absl::StrCat("node ", m.id.value, " may come to another state: ", field,
-                                     " has another initial value there")};
-  return {refused_, ""};
+      return {refused_,
+              absl::StrCat("node ", m.id.value, " may come to another state: ", field,
+                           " has another initial value there"),
+              !agreed_};
+  return {refused_, "", !agreed_};
 }
 
 // The log has every field of the agreed messages. A program fills in the others, and those of a new

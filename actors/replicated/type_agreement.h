@@ -2,7 +2,8 @@
 //
 // The first decision has what all members can read. After that a type is widened only when a
 // message needs it, so a release can be rolled back until its additions are used. A member that
-// cannot read the agreed types is refused, and has no say.
+// cannot read the agreed types is refused, and has no say. Before the first decision, so is one
+// whose types contradict the leader's; format_guard sees to it that the rest is a quorum.
 #pragma once
 
 #include <functional>

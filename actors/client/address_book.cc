@@ -8,14 +8,27 @@ bool address_book::is_given(const std::string& address) const {
   return std::ranges::count(given_, address) != 0;
 }
 
+// A given address may be another name of any member.
+bool address_book::expects(const std::string& address, uint64_t incarnation) const {
+  const auto is_named = [&](const auto& entry) {
+    const auto& [at, last] = entry;
+    if (!last) return false;
+    if (last->incarnation == 0) return at == address && is_given(address);
+    return last->incarnation == incarnation && (at == address || is_given(address));
+  };
+  return std::ranges::any_of(named_, is_named);
+}
+
 bool address_book::on_answer(const std::string& from, const cluster_roll& roll, instant now) {
-  const auto known = named_.find(from);
-  const auto expected = known != named_.end() && known->second ? known->second->incarnation : 0;
-  if (!is_given(from) && (expected == 0 || expected != roll.own_incarnation)) return false;
+  const bool is_expected = expects(from, roll.own_incarnation);
+  if (!is_expected && !trusts(from)) return false;
   if (roll.incarnations.empty()) return true;
+  if (!is_expected && now >= answered_ + max_silence) named_.clear();
+  unchecked_.erase(from);
   answered_ = now;
   for (const auto& [address, incarnation] : roll.incarnations) {
     if (named_.size() >= max_addresses && !named_.contains(address)) continue;
+    unchecked_.erase(address);
     auto& last = named_[address];
     last = {now, incarnation == 0 && last ? last->incarnation : incarnation};
   }
@@ -27,8 +40,9 @@ bool address_book::on_answer(const std::string& from, const cluster_roll& roll, 
 }
 
 void address_book::on_tick(instant now) {
-  if (now >= answered_ + max_silence)
-    std::erase_if(named_, [](const auto& entry) { return !entry.second; });
+  if (now < answered_ + max_silence) return;
+  unchecked_.insert(given_.begin(), given_.end());
+  std::erase_if(named_, [](const auto& entry) { return !entry.second; });
 }
 
 std::vector<std::string> address_book::addresses() const {

@@ -181,6 +181,26 @@ TEST_F(connect_test, a_client_and_the_leaders_actor_follow_a_group_to_another_ho
   EXPECT_EQ(ask(outside, add{}), "4");
 }
 
+TEST_F(connect_test, a_client_stays_with_its_hosts_when_others_take_the_address_that_it_was_given) {
+  auto first = start_host(1);
+  const auto second = start_host(2);
+  ASSERT_TRUE(spawn_replicated<connecting::counter>(first, "sum").ok());
+  ASSERT_TRUE(first.move_replica("sum", first.id(), second.id()).ok());
+  const auto client = connect_to(new_system(), "sum").value();
+  EXPECT_EQ(ask(client, add{}), "1");
+  first.shutdown();
+
+  auto o = options_for(1);
+  o.data_dir += "-stranger";
+  auto& system = new_system();
+  const auto stranger =
+      start_group_host(system, o, {kind_of<connecting::counter>(receiver_in(system))}).value();
+  ASSERT_TRUE(stranger.create("sum", log_name_of<connecting::counter>()).ok());
+  const auto other_handle = connect_to(client.home_system(), "sum").value();
+  EXPECT_EQ(ask(other_handle, add{}), "2");
+  EXPECT_EQ(ask(client, add{}), "3");
+}
+
 TEST_F(connect_test, a_client_of_a_plain_cluster_outlives_all_members_that_it_was_given) {
   const auto first = start_member(1);
   const auto client = connect_to(new_system(), "").value();

@@ -105,7 +105,7 @@ std::shared_ptr<server_directory> server_directory::of(const std::shared_ptr<lin
   using key = std::tuple<const link_pool*, address_list, source>;
   static auto& all = *new shared_objects<key, server_directory>;
   return all.get({pool.get(), given, from}, [&] {
-    auto made = std::make_shared<server_directory>(pool, given);
+    auto made = std::make_shared<server_directory>(pool, given, from);
     if (from == source::none) return made;
     made->discovery_ = caf::actor_cast<caf::actor>(
         pool->owner().home_system().spawn(as_actor<discovery>, discovery::options{made, from}));
@@ -115,8 +115,8 @@ std::shared_ptr<server_directory> server_directory::of(const std::shared_ptr<lin
   });
 }
 
-server_directory::server_directory(std::shared_ptr<link_pool> pool, address_list given)
-    : pool_(std::move(pool)), book_(std::move(given)) {
+server_directory::server_directory(std::shared_ptr<link_pool> pool, address_list given, source from)
+    : pool_(std::move(pool)), learns_(from != source::none), book_(std::move(given)) {
   update_links();
 }
 
@@ -128,7 +128,7 @@ bool server_directory::update_links() {
   const auto before = std::exchange(servers_, {});
   bool has_new = false;
   for (const auto& address : book_.addresses()) {
-    const auto link = pool_->open(address, /*reconnects=*/book_.is_given(address));
+    const auto link = pool_->open(address, /*reconnects=*/!learns_);
     const auto known = std::ranges::find(before, link, &server::link);
     has_new |= known == before.end();
     servers_.push_back({address, link, known != before.end() && known->has_answered});
@@ -163,7 +163,7 @@ std::vector<peer_actor> server_directory::usable_servers() const {
   std::vector<peer_actor> all;
   const std::lock_guard lock(mutex_);
   for (const auto& s : servers_)
-    if (s.has_answered || book_.is_given(s.address)) all.push_back(s.link->actor());
+    if (s.has_answered || book_.trusts(s.address)) all.push_back(s.link->actor());
   // A front needs one. The owner of the links is no server, so it only refuses.
   if (all.empty()) all.push_back(caf::actor_cast<peer_actor>(pool_->owner()));
   return all;

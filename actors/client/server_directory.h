@@ -1,8 +1,8 @@
 // The members or hosts of one cluster, as a client process knows them. An actor asks one of them
 // each second for the others, so the client follows them when they are replaced.
 //
-// A learned address may belong to another cluster by now. So it gets requests only after the named
-// node has answered there, and only over that very connection.
+// An address may belong to another cluster by now. So once the cluster has named its nodes, an
+// address gets requests only after one of them has answered there, and only over that connection.
 #pragma once
 
 #include <functional>
@@ -26,7 +26,7 @@ class server_directory : public std::enable_shared_from_this<server_directory> {
   static std::shared_ptr<server_directory> of(const std::shared_ptr<link_pool>& pool,
                                               const std::vector<std::string>& given, source from);
 
-  server_directory(std::shared_ptr<link_pool> pool, std::vector<std::string> given);
+  server_directory(std::shared_ptr<link_pool> pool, std::vector<std::string> given, source from);
   ~server_directory();
   server_directory(const server_directory&) = delete;
   server_directory& operator=(const server_directory&) = delete;
@@ -55,7 +55,8 @@ class server_directory : public std::enable_shared_from_this<server_directory> {
   std::vector<peer_actor> usable_servers() const;
 
   const std::shared_ptr<link_pool> pool_;
-  caf::actor discovery_;  // null: it learns nothing
+  const bool learns_;
+  caf::actor discovery_;  // null unless it learns
   mutable std::mutex mutex_;
   address_book book_;
   std::vector<server> servers_;

@@ -70,6 +70,12 @@ absl::Status check_cluster(caf::actor_system& system, const actor_description& w
   return absl::OkStatus();
 }
 
+// A client cannot tell these mistakes from an outage.
+std::string hint_for(const std::string& group) {
+  if (group.empty()) return " (a host of groups needs client_options.group)";
+  return " (`ctl groups` shows whether there is a group " + group + ")";
+}
+
 // Returns the options of the handle's front, or null if the handle is no front in this process.
 const front::options* settings_of(const caf::actor& handle) {
   const auto* actor =
@@ -132,8 +138,10 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
                    .kept = directory};
   if (mode == connect_mode::checked)
     if (const auto s = check_cluster(system, what, o, options.connect_timeout); !s.ok())
-      return absl::Status(s.code(), absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message(),
-                                                 directory->failures()));
+      return absl::Status(s.code(),
+                          absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message(),
+                                       absl::IsUnavailable(s) ? hint_for(options.group) : "",
+                                       directory->failures()));
   o.servers = find_servers();
   return front::start(system, with_program(what, std::move(o)));
 }

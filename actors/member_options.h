@@ -44,8 +44,8 @@ struct member_options {
   std::string http_address = {};  // "host:port" for the status pages; empty: they are not served
   status_page_options pages = {};
   bool voter = true;  // false: after joining, the node stays a learner
-  std::string quorum =
-      {};  // of `cluster`, such as "read 3 write 2 of (1,2,3,4)"; empty: a majority
+  // Of `cluster`, such as "read 3 write 2 of (1,2,3,4)"; empty: a majority.
+  std::string quorum = {};
   // As in `security` (network/encryption.h). The names are separated by commas.
   std::string tls_name = {}, tls_allowed_names = {};
   bool tls_allow_plaintext = false;

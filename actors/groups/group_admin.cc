@@ -214,6 +214,8 @@ absl::Status group_admin::remember(node_id host, uint64_t incarnation) {
 absl::Status group_admin::create(const std::string& name, const std::string& kind,
                                  const host_addresses& on) {
   TROUPE_TRY(storage::check_group_name(name));
+  if (name.ends_with(".before-recovery"))
+    return absl::InvalidArgumentError("`ctl recover` needs the names that end in .before-recovery");
   if (on.empty()) return absl::InvalidArgumentError("a group needs at least one host");
   for (const auto& [host, address] : on) name_host(host, address);
   for (;;)

@@ -42,7 +42,7 @@ leader::leader(handle::pointer self, options o)
   machines_.on_news(options_.news);
   self_->send(node().store, watch_news{});
   announce();
-  follow(options_.peers);
+  follow(std::exchange(options_.peers, {}));  // a handle that is kept would keep its link open
   write_first_entry();
   if (!time_.runs()) await_members();
   switch_if_agreed();

@@ -3,6 +3,7 @@
 #include <mutex>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "actors/edge/weak_handle.h"
 #include "actors/groups/host_vitals.h"
 #include "actors/messages/version.h"
@@ -144,6 +145,9 @@ class host_source final : public page_source {
       g.kind = r.record.kind();
     }
     s.why_unready = readiness_.update(s.groups, s.at);
+    if (s.groups.empty() && 2 * s.answering.size() <= s.hosts.size())
+      s.why_unready = absl::StrCat("it has no group, and only ", s.answering.size(), " of ",
+                                   s.hosts.size(), " hosts answer");
     if (s.disk.full) s.why_unready = "the disk is full";
     std::ranges::sort(s.groups, is_worse);
     return s;

@@ -116,6 +116,8 @@ absl::StatusOr<member_options> complete(option_values values, const is_given_fun
   m.network.kind = *network;
   const std::set<std::string> none = {"off", "none", "no", "false", ""};
   if (none.contains(keyword_in(m.http_address))) m.http_address.clear();
+  if (!m.http_address.empty() && m.http_address == m.address && !m.address.ends_with(":0"))
+    return wrong("http_address", "must differ from the node's address");
   m.node.auto_upgrade &= !values.manual_upgrade;
   TROUPE_TRY_LET(m.node.timing, timing_in(values, is_given));
   TROUPE_TRY(read_skipped(values.skip_entries, m));

@@ -157,7 +157,7 @@ std::string status_text(const status& s) {
 
 result parse_result(std::string_view reply) {
   result r;
-  r.text = "the answer cannot be read";
+  r.text = "the answer cannot be read; commands for keys need the Redis node";
   if (reply.empty()) return r;
   const std::string line(reply.substr(1, reply.find("\r\n") - 1));
   switch (reply.front()) {

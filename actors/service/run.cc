@@ -1,5 +1,6 @@
 #include "actors/service/run.h"
 
+#include <malloc.h>
 #include <sys/resource.h>
 
 #include <cstdio>
@@ -13,6 +14,8 @@
 #include "absl/cleanup/cleanup.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/raft.h"
+#include "actors/service/periodic.h"
+#include "actors/status/resident_memory.h"
 
 namespace troupe {
 namespace service {
@@ -24,6 +27,26 @@ namespace {
   std::cout.flush();
   static_cast<void>(std::fflush(stdout));
   std::quick_exit(code);
+}
+
+template <class Thread, class... Argument>
+Thread start_or_exit(Argument&&... arguments) {
+  try {
+    return Thread(std::forward<Argument>(arguments)...);
+  } catch (const std::system_error& e) {
+    exit_with_error(absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));
+  }
+}
+
+// Each arena of glibc's malloc keeps the most that its threads have ever used, so a process grows
+// for hours when buffers come and go, as with moves. Trimming takes time and locks, so it waits
+// until the process has grown by an eighth.
+void return_free_memory(uint64_t& after_last_trim) {
+  if (resident_bytes() <= after_last_trim + after_last_trim / 8) return;
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
+  after_last_trim = resident_bytes();
 }
 
 void serve(const subject& what, const service_hooks& hooks, stop_signals& signals) {
@@ -64,19 +87,16 @@ void run(const subject& what, const service_hooks& hooks) {
   stop_signals signals;
   raise_descriptor_limit();
   what.root->attach_functor(signals.trigger());
+  const auto trims = start_or_exit<periodic>(
+      std::chrono::seconds(5), [last = uint64_t{0}]() mutable { return_free_memory(last); });
   if (!hooks.work) return serve(what, hooks, signals);
   std::promise<void> work_ended;
-  std::jthread server;
-  try {
-    server = std::jthread([&, ended = work_ended.get_future()] {
-      serve(what, hooks, signals);
-      // The work may be blocked for good, as in a read of its input.
-      while (ended.wait_for(std::chrono::milliseconds(250)) != std::future_status::ready)
-        if (stop_signals::is_stopping()) exit_now(0);
-    });
-  } catch (const std::system_error& e) {
-    exit_with_error(absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));
-  }
+  const auto server = start_or_exit<std::jthread>([&, ended = work_ended.get_future()] {
+    serve(what, hooks, signals);
+    // The work may be blocked for good, as in a read of its input.
+    while (ended.wait_for(std::chrono::milliseconds(250)) != std::future_status::ready)
+      if (stop_signals::is_stopping()) exit_now(0);
+  });
   const absl::Cleanup stop = [&] {
     work_ended.set_value();
     signals.trigger()();

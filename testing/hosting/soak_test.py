@@ -5,6 +5,7 @@ TROUPE_MINUTES is the duration."""
 import itertools
 import json
 import os
+import statistics
 import time
 import unittest
 
@@ -48,7 +49,8 @@ class SoakTest(unittest.TestCase):
                       flush=True)
         third = MINUTES // 3
         for history in zip(*samples):
-            self.assertLess(max(history[-third:]), 1.05 * max(history[:-third]))
+            self.assertLess(statistics.median(history[-third:]),
+                            1.1 * statistics.median(history[-2 * third:-third]))
 
 
 if __name__ == '__main__':

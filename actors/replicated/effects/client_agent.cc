@@ -191,8 +191,10 @@ void client_agent::report() {
   });
 }
 
+// News without a life may be from a restored actor that has not named its own yet. The clients that
+// it lacks stay held, so that note_life tells them.
 void client_agent::release_clients(const client_news& news, log_index at) {
-  if (news.is_full()) return;
+  if (news.is_full() || (news.life() == 0 && life_ != 0)) return;
   std::erase_if(held_, [&](const auto& client) {
     return client.second.written <= at && !monitored_.contains(client.first);
   });

@@ -13,6 +13,9 @@ namespace troupe::storage {
 // Files that mark a data directory as incomplete, so that no engine opens it (offline/install.h).
 inline constexpr char restoring_marker[] = "RESTORE-UNFINISHED";
 inline constexpr char installing_marker[] = "RECOVER-UNFINISHED";
+// Has the content that a recovery has replaced: in the data directory, or beside it as the end of a
+// name.
+inline constexpr char before_recovery_dir[] = "before-recovery";
 
 enum class engine { files, rocksdb };
 

@@ -9,6 +9,7 @@
 #include "actors/messages/patience.h"
 #include "actors/messages/wire_vocabulary.h"
 #include "actors/server/peer_table.h"
+#include "storage/engine_check.h"
 #include "storage/groups/group_storage.h"
 #include "storage/try.h"
 
@@ -214,18 +215,18 @@ absl::Status group_admin::remember(node_id host, uint64_t incarnation) {
 absl::Status group_admin::create(const std::string& name, const std::string& kind,
                                  const host_addresses& on) {
   TROUPE_TRY(storage::check_group_name(name));
-  if (name.ends_with(".before-recovery"))
-    return absl::InvalidArgumentError("`ctl recover` needs the names that end in .before-recovery");
+  if (const auto end = absl::StrCat(".", storage::before_recovery_dir); name.ends_with(end))
+    return absl::InvalidArgumentError("`ctl recover` needs the names that end in " + end);
   if (on.empty()) return absl::InvalidArgumentError("a group needs at least one host");
   for (const auto& [host, address] : on) name_host(host, address);
-  for (;;)
-    if (auto status = try_to_create(name, kind, on); !absl::IsUnavailable(status) || !pause())
-      return status;
+  for (;;) {
+    auto status = try_to_create(name, kind, on, look_for(name));
+    if (!absl::IsUnavailable(status) || !pause()) return status;
+  }
 }
 
 absl::Status group_admin::try_to_create(const std::string& name, const std::string& kind,
-                                        const host_addresses& on) {
-  auto found = look_for(name);
+                                        const host_addresses& on, host_survey found) {
   // Hosts that have just started meet within a pulse. From then on, one of them may fail.
   if (!found.have_met() && steady_clock::now() < begun_ + std::chrono::seconds(1) &&
       patience() > std::chrono::seconds(1))
@@ -361,6 +362,9 @@ absl::StatusOr<std::pair<node_id, replica_info>> group_admin::find_leader(const 
     if (group ? group->state() == proto::Group::REMOVED : found.replies.size() == known_.size())
       return absl::NotFoundError(absl::StrCat("there is no group ", name));
     if (const auto leader = found.leader()) return std::pair(leader, *found.at(leader));
+    // The founders wait for each other, and one may have died since the group was created.
+    if (!found.waiting_founders().voters().empty())
+      try_to_create(name, group->kind(), {}, found).IgnoreError();
   } while (pause());
   return absl::UnavailableError(absl::StrCat(name, " has no leader"));
 }

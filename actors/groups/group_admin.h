@@ -56,7 +56,7 @@ class group_admin {
   void name_host(node_id host, const std::string& address);
 
   absl::Status try_to_create(const std::string& name, const std::string& kind,
-                             const host_addresses& on);
+                             const host_addresses& on, host_survey found);
   absl::Status reserve_name(const proto::Group& group, const host_survey& found);
   absl::Status start_founders(const proto::Group& group, host_survey& found,
                               const std::set<node_id>& witnesses);

@@ -316,6 +316,26 @@ TEST_F(group_host_test, a_majority_creates_a_group_and_the_third_host_joins_when
   EXPECT_TRUE(absl::IsUnavailable(host(3).create("b", "counter", {}, 200ms)));
 }
 
+TEST_F(group_host_test, the_replica_of_a_founder_that_died_before_the_bootstrap_can_be_moved) {
+  start_and_meet(3);
+  ASSERT_TRUE(host(3).shutdown(patience));
+  proto::HostRequest request;
+  auto& group = *request.mutable_start();
+  group.set_name("a"), group.set_kind(log_name_of<tally>()), group.set_generation(1);
+  *group.mutable_first() = to_proto(core::membership::of_majority(host(1).hosts()));
+  for (const uint64_t id : {1, 2})
+    ASSERT_EQ(call(node_id(id), to_admin_request(request, patience)).code, raft_errc::none);
+  start(4);
+  const auto direct = [this](node_id to, const auto&, const auto& m) {
+    return to == node_id(3) ? admin_reply{raft_errc::unreachable, {}, {}, ""} : call(to, m);
+  };
+  group_admin admin(direct, host(1).hosts(), patience);
+  ASSERT_EQ(admin.forget(node_id(3)), absl::OkStatus());
+  ASSERT_EQ(admin.move("a", node_id(3), node_id(4), address_of(4)), absl::OkStatus());
+  EXPECT_EQ(host(4).group_names(), std::vector<std::string>{"a"});
+  EXPECT_EQ(add(4, "a"), 1);
+}
+
 // Hosts 1 and 2 have acknowledged a write, and 2 is down.
 TEST_F(group_host_test, a_host_that_lost_its_disk_does_not_help_to_create_a_group_twice) {
   start_and_meet(3);

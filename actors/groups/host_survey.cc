@@ -143,6 +143,12 @@ const replica_info* host_survey::bootstrapped() const {
   return latest;
 }
 
+core::membership host_survey::waiting_founders() const {
+  const auto group = newest();
+  if (!group || group->state() != proto::Group::LIVE || bootstrapped() != nullptr) return {};
+  return from_proto(group->first()).value_or(core::membership());
+}
+
 node_id host_survey::leader() const {
   const auto generation = newest().value_or(proto::Group()).generation();
   node_id found;

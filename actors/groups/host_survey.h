@@ -45,13 +45,15 @@ struct host_survey {
   // its disk remembers nothing, so they belong to two clusters that had the same addresses.
   bool are_estranged(node_id a, node_id b) const;
 
-  // The next four leave out the records of `foreign`.
+  // The next five leave out the records of `foreign`.
   // The hosts whose record is of a generation before this one.
   std::vector<node_id> earlier_than(uint64_t generation) const;
   // Of the records with the newest generation: that of its end, else a founder's, else a replica's.
   std::optional<proto::Group> newest() const;
   // A replica of the newest generation that has members; null if there is none.
   const replica_info* bootstrapped() const;
+  // The first members, if a founder has answered but no replica has bootstrapped; else empty.
+  core::membership waiting_founders() const;
   // The host that leads the newest generation in the greatest term; 0 if there is none.
   node_id leader() const;
   // How many unrelated groups have enough replicas of the newest generation to elect a leader.

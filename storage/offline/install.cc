@@ -12,7 +12,6 @@ namespace {
 
 constexpr char building_dir[] = "ctl-building";
 constexpr char built_dir[] = "ctl-built";
-constexpr char old_dir[] = "before-recovery";
 
 bool belongs_to_volume(const std::string& subdir) {
   return subdir == "lost+found" || subdir.starts_with('.');
@@ -79,15 +78,16 @@ absl::StatusOr<std::vector<std::string>> content_of(env& files, const std::strin
   std::erase_if(names, belongs_to_volume);
   TROUPE_TRY_LET(const auto plain, files.list(dir));
   names.insert(names.end(), plain.begin(), plain.end());
-  for (const auto* own : {building_dir, built_dir, old_dir, restoring_marker, installing_marker})
+  for (const auto* own :
+       {building_dir, built_dir, before_recovery_dir, restoring_marker, installing_marker})
     std::erase(names, own);
   return names;
 }
 
-std::string put_aside(const std::string& dir) { return dir + "." + old_dir; }
+std::string put_aside(const std::string& dir) { return dir + "." + before_recovery_dir; }
 
 std::optional<std::string> find_old_content(env& files, const std::string& dir) {
-  for (const auto& place : {dir + "/" + old_dir, put_aside(dir)})
+  for (const auto& place : {dir + "/" + before_recovery_dir, put_aside(dir)})
     if (files.list(place).ok()) return place;
   return std::nullopt;
 }
@@ -101,7 +101,7 @@ absl::Status finish_install(env& files, const std::string& dir) {
   TROUPE_TRY(sync_tree(files, dir));
   TROUPE_TRY_LET(const bool old_is_in_place, has_dir(files, dir, building_dir));
   if (old_is_in_place) {
-    TROUPE_TRY(move_content(files, dir, dir + "/" + old_dir));
+    TROUPE_TRY(move_content(files, dir, dir + "/" + before_recovery_dir));
     TROUPE_TRY(rename_in(files, dir, building_dir, built_dir));
   }
   TROUPE_TRY_LET(const bool new_is_below, has_dir(files, dir, built_dir));
@@ -110,7 +110,7 @@ absl::Status finish_install(env& files, const std::string& dir) {
     TROUPE_TRY(files.remove(dir + "/" + built_dir));
   }
   // This fails at a mount point and below a read-only parent. The old content then stays inside.
-  if (files.rename(dir + "/" + old_dir, put_aside(dir)).ok())
+  if (files.rename(dir + "/" + before_recovery_dir, put_aside(dir)).ok())
     files.sync_dir(dir + "/..").IgnoreError();
   TROUPE_TRY(files.sync_dir(dir));
   TROUPE_TRY(files.remove(dir + "/" + installing_marker));

@@ -54,7 +54,7 @@ using move_planner = std::function<move_plan(const host_survey& group)>;
 
 core::membership members_of_group(const host_survey& group) {
   const auto* best = group.leader() ? group.at(group.leader()) : group.bootstrapped();
-  return best == nullptr ? core::membership() : members_in(*best);
+  return best == nullptr ? group.waiting_founders() : members_in(*best);
 }
 
 // A replica that is no member any more is left of an interrupted move.
@@ -62,7 +62,7 @@ move_plan plan_move(const host_survey& group, node_id from,
                     const std::function<move_plan()>& plan) {
   if (members_of_group(group).contains(from)) return plan();
   if (group.at(from) != nullptr && group.leader()) return replica_move{from, {}};
-  if (group.bootstrapped() != nullptr) return std::nullopt;
+  if (!members_of_group(group).voters().empty()) return std::nullopt;
   return absl::UnavailableError("no replica that answers knows its members");
 }
 

@@ -61,6 +61,7 @@ struct metrics {
   node_life life = node_life::starting;
   raft_errc failure = raft_errc::none;
   std::string failure_text;
+  bool is_program_refused = false;  // so a restart of the node in this process would fail again
 
   node_role role = node_role::learner;
   troupe::vote vote;  // on its disk

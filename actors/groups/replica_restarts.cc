@@ -23,10 +23,7 @@ void replica_restarts::watch() {
 void replica_restarts::on_down(const caf::actor_addr& server) {
   const auto gone = servers_.extract(server);
   const auto r = gone ? replicas_.find(gone.mapped()) : std::nullopt;
-  if (!r || !r->node.ok() || !r->has_failed()) return;
-  // A machine halts before it fails only if the program is refused, which a restart cannot change.
-  const auto m = r->node->metrics();
-  if (m.failure != raft_errc::machine_failed || m.failure_text != m.machine.halted)
+  if (r && r->node.ok() && r->has_failed() && !r->node->metrics().is_program_refused)
     on_failure(gone.mapped());
 }
 

@@ -1,7 +1,8 @@
 // Starts replicas again that have failed, as a service manager does with a node: after a pause that
 // grows with each failure. It gives up when a start fails for a reason that is final
-// (storage/env/errors.h). A replica that the program has stopped stays stopped. The files of one
-// that has ended are deleted in the same way, if they were still in use at first.
+// (storage/env/errors.h), or when the cluster refuses the program. A replica that the program has
+// stopped stays stopped. The files of one that has ended are deleted in the same way, if they were
+// still in use at first.
 //
 // Part of the registry actor.
 #pragma once

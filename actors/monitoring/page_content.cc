@@ -1,7 +1,6 @@
 #include "actors/monitoring/page_content.h"
 
 #include <array>
-#include <system_error>
 #include <utility>
 
 #include <openssl/sha.h>
@@ -78,7 +77,7 @@ http_response metrics_page(const page_setup& s) {
 
 }  // namespace
 
-absl::StatusOr<std::shared_ptr<const status_pages::content>> make_content(page_setup setup) try {
+absl::StatusOr<std::shared_ptr<const status_pages::content>> make_content(page_setup setup) {
   auto made = std::make_shared<status_pages::content>();
   made->server = std::exchange(setup.server, nullptr).address();
   made->probes = setup.probes;
@@ -95,10 +94,10 @@ absl::StatusOr<std::shared_ptr<const status_pages::content>> make_content(page_s
       {"/status",
        [s](auto) { return json_response(s->source->status_as_json(readiness_fault(*s))); }},
   };
-  made->stall_checks.emplace(stall_detector::interval, [s] { s->source->look_for_stalls(); });
+  TROUPE_TRY(service::start_threads([&] {
+    made->stall_checks.emplace(stall_detector::interval, [s] { s->source->look_for_stalls(); });
+  }));
   return made;
-} catch (const std::system_error& e) {
-  return absl::UnavailableError(absl::StrCat("cannot start a thread: ", e.what()));
 }
 
 }  // namespace monitoring
@@ -111,16 +110,19 @@ http_response status_pages::respond(std::string_view target) const {
   return page->second(parts.second);
 }
 
-absl::StatusOr<endpoint> status_pages::serve(server_options where) const try {
+absl::StatusOr<endpoint> status_pages::serve(server_options where) const {
   const auto owner = caf::actor_cast<caf::actor>(content_->server);
   if (!owner) return absl::FailedPreconditionError("the node has exited");
-  TROUPE_TRY_LET(std::shared_ptr<http::server> server,
-                 http::server::start({.at = std::move(where.at),
-                                      .ports = where.ports,
-                                      .names = std::move(where.names),
-                                      .pages = content_->pages,
-                                      .any_name = {"/healthz", "/readyz", "/metrics"},
-                                      .probes = content_->probes}));
+  absl::StatusOr<std::unique_ptr<http::server>> started;
+  TROUPE_TRY(service::start_threads([&] {
+    started = http::server::start({.at = std::move(where.at),
+                                   .ports = where.ports,
+                                   .names = std::move(where.names),
+                                   .pages = content_->pages,
+                                   .any_name = {"/healthz", "/readyz", "/metrics"},
+                                   .probes = content_->probes});
+  }));
+  TROUPE_TRY_LET(std::shared_ptr<http::server> server, std::move(started));
   auto at = server->at();
   // Ends them here and now, so that the port is free when shutdown() returns.
   owner->attach_functor([server = std::move(server), pages = content_]() mutable {
@@ -128,8 +130,6 @@ absl::StatusOr<endpoint> status_pages::serve(server_options where) const try {
     pages = nullptr;
   });
   return at;
-} catch (const std::system_error& e) {
-  return absl::UnavailableError(absl::StrCat("cannot start a thread: ", e.what()));
 }
 
 }  // namespace troupe

@@ -76,11 +76,15 @@ feed_notes::note& feed_notes::note_at(log_index at) {
 
 void feed_notes::pack_newest() {
   const auto plain = codec::encode(newest_);
-  auto& packed = blocks_[newest_.rbegin()->first] = {plain.size(), compress(plain, 1)};
-  packed.bytes.shrink_to_fit();
-  block_bytes_ += cost_of(packed.bytes);
+  add_block(newest_.rbegin()->first, {plain.size(), compress(plain, 1)});
   newest_.clear();
   newest_bytes_ = 0;
+}
+
+void feed_notes::add_block(uint64_t last, block packed) {
+  packed.bytes.shrink_to_fit();
+  block_bytes_ += cost_of(packed.bytes);
+  blocks_[last] = std::move(packed);
   while (block_bytes_ > max_bytes) drop_oldest_block();
 }
 
@@ -116,8 +120,10 @@ void feed_notes::adopt(const translator& messages) {
       if (n.handled) converted.add_exception(log_index(at), *n.handled);
     }
   };
-  for (const auto& [last, packed] : blocks_) {
-    if (const auto notes = packed.unpack())
+  for (auto& [last, packed] : blocks_) {
+    if (messages.keeps_all())
+      converted.add_block(last, std::move(packed));
+    else if (const auto notes = packed.unpack())
       convert(*notes);
     else
       converted.known_from_ = std::max(converted.known_from_, last + 1);

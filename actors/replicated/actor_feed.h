@@ -56,6 +56,7 @@ class feed_notes {
 
   note& note_at(log_index at);
   void pack_newest();
+  void add_block(uint64_t last, block packed);
   void drop_oldest_block();
 
   uint64_t known_from_ = 0;

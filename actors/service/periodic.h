@@ -5,9 +5,21 @@
 #include <chrono>
 #include <functional>
 #include <future>
+#include <string>
+#include <system_error>
 #include <thread>
 
+#include "absl/status/status.h"
+
 namespace troupe::service {
+
+// Calls `start`, which starts threads. The standard library throws if the system has none left.
+absl::Status start_threads(const auto& start) try {
+  start();
+  return absl::OkStatus();
+} catch (const std::system_error& e) {
+  return absl::UnavailableError(std::string("cannot start a thread: ") + e.what());
+}
 
 class periodic {
  public:

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <future>
 #include <iostream>
-#include <system_error>
+#include <optional>
 #include <thread>
 #include <utility>
 
@@ -29,13 +29,8 @@ namespace {
   std::quick_exit(code);
 }
 
-template <class Thread, class... Argument>
-Thread start_or_exit(Argument&&... arguments) {
-  try {
-    return Thread(std::forward<Argument>(arguments)...);
-  } catch (const std::system_error& e) {
-    exit_with_error(absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));
-  }
+void start_or_exit(const auto& start) {
+  if (const auto started = start_threads(start); !started.ok()) exit_with_error(started);
 }
 
 // Each arena of glibc's malloc keeps the most that its threads have ever used, so a process grows
@@ -75,7 +70,8 @@ bool node_answers(raft node, std::chrono::nanoseconds timeout) {
 
 void await_stop(stop_signals& signals, watchdog::check answers,
                 const std::function<void()>& on_reload) {
-  const watchdog alive(std::move(answers));
+  std::optional<watchdog> alive;
+  start_or_exit([&] { alive.emplace(std::move(answers)); });
   signals.await([&] {
     reload_certificates();
     if (on_reload) on_reload();
@@ -87,16 +83,21 @@ void run(const subject& what, const service_hooks& hooks) {
   stop_signals signals;
   raise_descriptor_limit();
   what.root->attach_functor(signals.trigger());
-  const auto trims = start_or_exit<periodic>(
-      std::chrono::seconds(5), [last = uint64_t{0}]() mutable { return_free_memory(last); });
+  uint64_t after_last_trim = 0;
+  std::optional<periodic> trims;
+  start_or_exit([&] {
+    trims.emplace(std::chrono::seconds(5), [&] { return_free_memory(after_last_trim); });
+  });
   if (!hooks.work) return serve(what, hooks, signals);
   std::promise<void> work_ended;
-  const auto server = start_or_exit<std::jthread>([&, ended = work_ended.get_future()] {
+  const auto serve_beside_work = [&, ended = work_ended.get_future()] {
     serve(what, hooks, signals);
     // The work may be blocked for good, as in a read of its input.
     while (ended.wait_for(std::chrono::milliseconds(250)) != std::future_status::ready)
       if (stop_signals::is_stopping()) exit_now(0);
-  });
+  };
+  std::jthread server;
+  start_or_exit([&] { server = std::jthread(std::cref(serve_beside_work)); });
   const absl::Cleanup stop = [&] {
     work_ended.set_value();
     signals.trigger()();

@@ -299,6 +299,7 @@ void state_machine::fail(const std::string& why) {
 void state_machine::refuse_program(const std::string& why) {
   using std::chrono::seconds;
   failed_ = true;
+  options_.node->board->post([](metrics& m) { m.is_program_refused = true; });
   halt(machine_state::cause::unsupported, why);
   const auto stay = 2 * options_.node->config.timing.election_timeout_max;
   exit_.set(self_, self_->clock().now() + std::clamp<duration>(stay, seconds(1), seconds(5)));

@@ -196,7 +196,8 @@ class real_host final : public host {
     if (!known.ok()) return absl::AbortedError(why_it_ended(node_->metrics(), known.code));
     warn_of_differences(flags_, known.value.members);
     warn_of_address(*node_, flags_);
-    each_second_.emplace(std::chrono::seconds(1), [this] { look_at_node(); });
+    TROUPE_TRY(service::start_threads(
+        [this] { each_second_.emplace(std::chrono::seconds(1), [this] { look_at_node(); }); }));
     announce_limits_soon();
     TROUPE_TRY_LET(gateway_, serve_redis(system_, *node_, options_for_gateway()));
     serving_ = true;

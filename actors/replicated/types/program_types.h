@@ -79,6 +79,7 @@ class translator {
 
   // Whether the bytes of the type `id` need no conversion.
   bool keeps(type_hash id) const { return !conversions_.contains(id); }
+  bool keeps_all() const { return conversions_.empty(); }
   // Precondition: !keeps(id).
   absl::StatusOr<std::string> convert(type_hash id, std::string_view bytes) const;
   // Unlike `convert`, these two take a whole entry or result, and also types that need no

@@ -408,6 +408,7 @@ set(troupe_ctl_units
     tools/flags/settings_file.cc
     tools/flags/values.cc"
   "tools/flags/network_flag.cc"
+  "tools/flags/text_file.cc"
   "tools/flags/tls_flags.cc"
   "tools/kv/format/entry.cc"
   "tools/resp/writer.cc

@@ -174,6 +174,23 @@ TEST(users, reads_what_redis_writes) {
     EXPECT_EQ(parsed(u.line())->find(name)->line(), u.line());
 }
 
+TEST(users, rules_of_newer_servers_give_no_right) {
+  const std::string rules = "~* alldbs +get +vsim +sentinel|failover +json.get +@json +@array";
+  EXPECT_EQ(outcome(rules, {"GET", "k"}), "may");
+  EXPECT_EQ(outcome(rules, {"SET", "k", "v"}), "command");
+  EXPECT_EQ(outcome(rules, {"SENTINEL", "masters"}), "command");
+}
+
+TEST(users, have_the_encodings_and_comments_of_the_configuration) {
+  const std::string text = "; first\ruser a on #" + std::string(hash) + " ~a#b +get # not +set\r";
+  std::string utf16;
+  for (const char c : text) utf16 += {c, '\0'};
+  for (const auto& file : {text, "\u00a0" + text, utf16, "\xff\xfe" + utf16})
+    EXPECT_EQ(parsed(file)->all().begin()->second.line(),
+              "user a on #" + std::string(hash) + " ~a#b -@all +get");
+  EXPECT_NE(why_not(utf16 + "x").find("UTF-16"), std::string::npos);
+}
+
 TEST(users, names_the_line_and_the_reason) {
   const auto refused = [](const std::string& rule, const std::string& reason) {
     const auto why = why_not("# one\n\nuser alice on " + rule + "\n");
@@ -183,6 +200,8 @@ TEST(users, names_the_line_and_the_reason) {
   refused("+gte", "'+gte' names no command");
   refused("+get|x", "'+get|x' names no command");
   refused("-@dangerouss", "'-@dangerouss' names no category");
+  refused("db=1,2", "some databases");
+  refused("resetdbs", "some databases");
   refused("&", "no channel pattern");
   refused("(+get ~x)", "selectors");
   refused("%X~a", "the ~ of a key pattern");
@@ -198,7 +217,7 @@ TEST(users, names_the_line_and_the_reason) {
   EXPECT_NE(why_not("alice on").find("line 1: it does not begin with"), std::string::npos);
   EXPECT_NE(why_not("user").find("line 1: it does not begin with"), std::string::npos);
   EXPECT_NE(why_not("user a ~* ~b").find("no effect"), std::string::npos);
-  EXPECT_NE(why_not(std::string("u\0s\0e\0r\0", 8)).find("plain text"), std::string::npos);
+  EXPECT_NE(why_not(std::string("user\0 a", 7)).find("plain text"), std::string::npos);
   EXPECT_NE(why_not("\n#" + std::string(users::max_line_bytes, 'x')).find("line 2: it is longer"),
             std::string::npos);
   EXPECT_NE(why_not(std::string(users::max_bytes + 1, '\n')).find("the file is"),

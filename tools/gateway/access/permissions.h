@@ -21,7 +21,9 @@ using permission = kv::command;
 // The command's own permission, or that of its subcommand; null if there is no such command.
 const permission* find_permission(words command);
 
-// Whether Redis has this command or subcommand. Files that Redis writes may name any.
+// Whether Redis or Valkey has this command or subcommand. Files that they write may name any.
 bool is_redis_command(std::string_view name);
+// Whether it is a category that Redis 8 adds. No command here is in one.
+bool is_newer_category(std::string_view name);
 
 }  // namespace troupe::redis

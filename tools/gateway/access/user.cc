@@ -56,6 +56,8 @@ std::string user::apply(std::string_view rule) {
     case '(':
       return "selectors in parentheses are not supported";
     default:
+      if (same_word(rule.substr(0, 3), "db=") || same_word(rule, "resetdbs"))
+        return "a user cannot be limited to some databases";
       return apply_word(rule) ? "" : "unknown rule; a password begins with > and its hash with #";
   }
 }
@@ -80,15 +82,18 @@ bool user::apply_word(std::string_view rule) {
   } else if (is("reset")) {
     *this = user(std::move(name_));
   } else {
-    // Redis writes these. There are no selectors here, and RESTORE always checks its payload.
-    return is("clearselectors") || is("sanitize-payload") || is("skip-sanitize-payload");
+    // Redis or Valkey write these. There are no selectors here, RESTORE always checks its payload,
+    // and every user has all databases.
+    return is("clearselectors") || is("sanitize-payload") || is("skip-sanitize-payload") ||
+           is("alldbs");
   }
   return true;
 }
 
 std::string user::add_hash(std::string_view hex) {
   if (hex.size() != hash_digits || !std::ranges::all_of(hex, absl::ascii_isxdigit))
-    return "# must be followed by the SHA-256 of a password, 64 hexadecimal digits";
+    return "# must be followed by the SHA-256 of a password, 64 hexadecimal digits, or by a space "
+           "and a comment";
   nopass_ = false;
   std::string hash = lower(hex);
   if (std::ranges::find(hashes_, hash) == hashes_.end()) hashes_.push_back(std::move(hash));
@@ -138,7 +143,8 @@ std::string user::change_commands(std::string_view rule) {
   size_t category = none;
   if (name.starts_with('@')) {
     category = std::ranges::find(kv::categories, name.substr(1)) - std::begin(kv::categories);
-    if (category == none) return quoted(rule) + " names no category of commands";
+    if (category == none && !is_newer_category(name.substr(1)))
+      return quoted(rule) + " names no category of commands";
   } else if (!is_redis_command(name)) {
     return quoted(rule) + " names no command";
   }

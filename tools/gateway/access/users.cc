@@ -3,16 +3,20 @@
 #include <algorithm>
 #include <utility>
 
+#include "tools/flags/text_file.h"
 #include "tools/resp/text.h"
 
 namespace troupe::redis {
 namespace {
 
-// Editors on Windows put it before UTF-8.
-constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
 constexpr std::string_view spaces = " \t";
 
 bool is_strange(char c) { return (c >= 0 && c < ' ' && c != '\t') || c == '\x7f'; }
+
+// A comment needs a space after its #. A mistyped hash would else hide the rules behind it.
+bool is_rule(std::string_view word) {
+  return word.find_first_not_of('#') != std::string_view::npos;
+}
 
 absl::Status refused(const std::string& why) { return absl::InvalidArgumentError(why); }
 
@@ -21,12 +25,12 @@ absl::Status refused(const std::string& why) { return absl::InvalidArgumentError
 absl::StatusOr<std::shared_ptr<const users>> users::parse(std::string_view file) {
   if (file.size() > max_bytes)
     return refused("the file is longer than " + std::to_string(max_bytes) + " bytes");
-  if (file.starts_with(byte_order_mark)) file.remove_prefix(byte_order_mark.size());
+  const auto text = tools::decode_text(std::string(file));
+  if (!text.ok()) return text.status();
+  file = *text;
   auto parsed = std::make_shared<users>();
   for (size_t number = 1; !file.empty(); ++number) {
-    std::string_view line = cut(file, "\n");
-    if (line.ends_with('\r')) line.remove_suffix(1);
-    if (const auto why = parsed->add(line); !why.empty())
+    if (const auto why = parsed->add(cut(file, "\n")); !why.empty())
       return refused("line " + std::to_string(number) + ": " + why);
   }
   // The file may be read while somebody writes it.
@@ -41,14 +45,16 @@ std::string users::add(std::string_view line) {
     return "it is longer than " + std::to_string(max_line_bytes) + " bytes";
   if (std::ranges::any_of(line, is_strange))
     return "it has control characters; save the file as plain text in UTF-8";
+  const auto trimmed = tools::trim_spaces({line.data(), line.size()});
+  if (trimmed.empty() || tools::is_comment(trimmed)) return {};
+  line = {trimmed.data(), trimmed.size()};
   const std::string_view first = next_word(line, spaces);
-  if (first.empty() || first.starts_with('#')) return {};
   const std::string name(next_word(line, spaces));
   if (!same_word(first, "user") || name.empty()) return "it does not begin with `user` and a name";
   const auto [at, is_new] = all_.try_emplace(name, name);
   if (!is_new) return "this user has a line already";
   int number = 1;
-  for (auto rule = next_word(line, spaces); !rule.empty(); rule = next_word(line, spaces), ++number)
+  for (auto rule = next_word(line, spaces); is_rule(rule); rule = next_word(line, spaces), ++number)
     if (const auto why = at->second.apply(rule); !why.empty())
       return "rule " + std::to_string(number) + " of this user: " + why;
   return {};

@@ -3,8 +3,8 @@
 //   user default off
 //   user alice on #<SHA-256 of the password> ~app:* +@read +set -@dangerous
 //
-// Empty lines and lines that begin with # are left out. Users never change; a file that is read
-// again gives others.
+// Empty lines and comments are left out. Users never change; a file that is read again gives
+// others.
 #pragma once
 
 #include <functional>

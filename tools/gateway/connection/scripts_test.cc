@@ -41,6 +41,12 @@ TEST_F(scripts, the_log_has_their_commands_and_not_their_source) {
   EXPECT_EQ(say(other_, "GET k\n"), "$2\r\n42\r\n");
 }
 
+TEST_F(scripts, scan_their_own_keys_page_by_page) {
+  EXPECT_EQ(
+      say(eval("for i = 1, 99 do redis.call('set', i, 1) end return #redis.call('scan', 0)[2]")),
+      ":10\r\n");
+}
+
 TEST_F(scripts, no_replica_runs_one_that_got_into_the_log) {
   const auto a = issued(connection_, eval("redis.call('set', 'k', 1)"));
   apply(a.commands);

@@ -180,9 +180,9 @@ void scan(call& c) {
 }
 
 // One of the keys that follow a random hash. The first alone, as in version 0, would favour keys
-// behind large gaps.
+// behind large gaps. A script takes fewer, since it may have to skip many keys that it has deleted.
 void randomkey(call& c) {
-  const size_t window = c.ctx.version < version_1 ? 1 : 64;
+  const size_t window = c.ctx.version < version_1 ? 1 : c.ctx.script_has_written ? 8 : 64;
   const uint64_t start = c.random(database::hash_limit);
   std::vector<std::string> some;
   bool wrapped = false, done = false;

@@ -44,6 +44,7 @@ struct context {
   std::optional<std::string_view> group =
       std::nullopt;                 // in whose lines it waits; one of the words
   bool changes_other_keys = false;  // the command wrote keys that it does not name in its database
+  bool script_has_written = false;  // while the leader runs one; never in the log
 
   uint8_t db = 0;
   const channels* subscribed = nullptr;

@@ -33,6 +33,8 @@ evaluator::evaluator(const services& with, const engine_state& state, const cont
                .subscribed = now.subscribed} {
   all_.begin(UINT64_MAX, UINT64_MAX);
   all_.set_time(time);
+  all_.use_merged_scans();
+  one_.use_merged_scans();
 }
 
 void evaluator::add(std::string_view bytes, frames& replacements) {

@@ -139,6 +139,7 @@ bool script_run::record(const invocation& i) {
   if (repeatable) context_.random = rng(seed_ + recorded_++);
   if (!freed_first_ && i.what->may_add_data()) freed_first_ = buffer_.has_changes();
   fetch_keys(buffer_, i);
+  context_.script_has_written = buffer_.has_changes();
   try {
     run_in_script(context_, [&] { execute(context_, i, reply_); });
   } catch (const budget_exceeded&) {

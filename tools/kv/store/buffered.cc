@@ -132,6 +132,7 @@ void buffered_database::commit(std::string_view key, const change& c) {
 
 void buffered_database::discard() {
   buffered_pages_.discard();
+  merged_.reset();
   changes_.clear();
   prefixed_sizes() = {};
   changed_hashes_ = std::vector<uint64_t>();
@@ -180,9 +181,23 @@ void buffered_database::read_stored(std::string_view key, const change& c, size_
   out.resize(count);
 }
 
+merged_scan& buffered_database::merged() const {
+  if (merged_) return *merged_;
+  merged_.emplace(cleared_ ? nullptr : &base_, [this](std::string_view key) {
+    using state = merged_scan::key_state;
+    const auto* found = changes_.find(key);
+    if (found == nullptr) return state::unchanged;
+    return found->second.exists && !is_over(found->second.expires) ? state::written
+                                                                   : state::removed;
+  });
+  for (const auto& [key, c] : changes_) merged_->on_change(key);
+  return *merged_;
+}
+
 uint64_t buffered_database::scan(uint64_t cursor, uint64_t count,
                                  absl::FunctionRef<void(std::string_view key)> visit,
                                  absl::FunctionRef<bool()> go_on) const {
+  if (merges_scans_ && !changes_.empty()) return merged().scan(cursor, count, visit, go_on);
   const auto visit_stored = [&](std::string_view key) {
     if (!changes_.contains(key)) visit(key);
   };
@@ -202,7 +217,11 @@ uint64_t buffered_database::scan(uint64_t cursor, uint64_t count,
 // -- changing -------------------------------------------------------------------------------------
 
 buffered_database::change& buffered_database::edit(std::string_view key) {
-  if (auto* known = changes_.find(key)) return known->second;
+  const auto noted = [this](auto& element) -> change& {
+    if (merged_) merged_->on_change(element.first);
+    return element.second;
+  };
+  if (auto* known = changes_.find(key)) return noted(*known);
   costs().hold(key.size() + key_overhead);
   change c;
   if (const auto v = stored_value(key)) {
@@ -211,7 +230,7 @@ buffered_database::change& buffered_database::edit(std::string_view key) {
     c.type = v->type;
     c.size = c.stored = v->size;
   }
-  return changes_.insert(key, std::move(c));
+  return noted(changes_.insert(key, std::move(c)));
 }
 
 void buffered_database::hold(change& c, uint64_t bytes) {
@@ -276,6 +295,7 @@ std::optional<database::removed> buffered_database::remove(std::string_view key)
 
 void buffered_database::clear_keys() {
   for (const auto& [key, c] : changes_) costs().release(key.size() + key_overhead + c.held);
+  merged_.reset();
   changes_.clear();
   cleared_ = true;
   keys_ = 0;

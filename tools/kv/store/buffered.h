@@ -14,6 +14,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "tools/kv/store/insertion_map.h"
+#include "tools/kv/store/merged_scan.h"
 #include "tools/kv/store/store.h"
 
 namespace troupe::kv {
@@ -81,7 +82,10 @@ class buffered_database final : public database {
     return database::prefixed(space) += cleared_ ? space_size() : base_.prefixed(space);
   }
   void fetch(std::span<const uint64_t> hashes) const override { base_.fetch(hashes); }
-  // Keys that were changed come last in their page.
+  // Without this, a scan passes over all changes, is charged for them, and has the changed keys
+  // last in its page. Transactions in the log depend on that; the scans of scripts are not in the
+  // log.
+  void use_merged_scans() { merges_scans_ = true; }
   uint64_t scan(uint64_t cursor, uint64_t count,
                 absl::FunctionRef<void(std::string_view key)> visit,
                 absl::FunctionRef<bool()> go_on) const override;
@@ -113,6 +117,7 @@ class buffered_database final : public database {
   void clear_keys() override;
 
   std::optional<value> stored_value(std::string_view key);
+  merged_scan& merged() const;
   change& edit(std::string_view key);
   void forget_value(std::string_view key, change& c);
   void hold(change& c, uint64_t bytes);
@@ -123,8 +128,9 @@ class buffered_database final : public database {
   database& base_;
   mutable buffered_pages buffered_pages_;  // a scan charges its meter
   insertion_map<change> changes_;
-  std::vector<uint64_t> changed_hashes_;  // for the store's observer
-  bool cleared_ = false;
+  std::vector<uint64_t> changed_hashes_;       // for the store's observer
+  mutable std::optional<merged_scan> merged_;  // from the first scan of changes on
+  bool cleared_ = false, merges_scans_ = false;
   uint64_t keys_ = 0;
   const std::pair<const std::string, change>* found_ = nullptr;  // last; null: in the store
   std::string loaded_;

@@ -28,10 +28,10 @@ class insertion_map {
   }
   bool contains(std::string_view key) const { return find(key) != nullptr; }
   // The key must be absent.
-  Value& insert(std::string_view key, Value value) {
+  element& insert(std::string_view key, Value value) {
     element& added = elements_.emplace_back(key, std::move(value));
     index_.insert(slot{hash_of(key), &added});
-    return added.second;
+    return added;
   }
   void clear() { index_.clear(), elements_.clear(); }
 

@@ -99,6 +99,7 @@ caf::behavior gateway::make_behavior() {
     feed->on_news([to = address()] {
       if (const auto self = caf::actor_cast<caf::actor>(to)) caf::anon_send(self, news_atom());
     });
+    feed->own_clients = kv::client_number(node_, 0);
     feed->take();
   }
   return {
@@ -265,9 +266,12 @@ std::string gateway::list_clients(uint64_t id) {
 // -- messages that answer no command ------------------------------------------------------------
 
 void gateway::on_news() {
-  const auto news = shared_->machine.feed->take();
+  auto news = shared_->machine.feed->take();
   subscriptions_.deliver(news);
   invalidations_.deliver(news);
+  for (auto& reply : news.replies)
+    with(connection_handle::from_int(static_cast<int64_t>(kv::socket_of(reply.client))),
+         [&](client& c) { c.connection().offer(std::move(reply)); });
 }
 
 void gateway::announce(const sentinel_events::event& e) {

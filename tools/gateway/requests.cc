@@ -106,8 +106,9 @@ void note_own_entries(const Parts& parts, log_index last) {
   uint64_t before = last.value - commands_in(parts);
   if (before > last.value) return;  // the outcome may come from another node
   for (const auto& p : parts) {
-    auto& mode = p.who->connection().who().tracking;
-    if (mode.noloop) mode.written.add(log_index(before + 1), log_index(before + p.count));
+    auto& who = p.who->connection().who();
+    who.last_written = log_index(before + p.count);
+    if (who.tracking.noloop) who.tracking.written.add(log_index(before + 1), who.last_written);
     before += p.count;
   }
 }

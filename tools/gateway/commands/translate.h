@@ -135,6 +135,7 @@ struct client {
   tracking_mode tracking = {};
   reply_mode replies = reply_mode::on;
   bool in_transaction = false;
+  log_index last_written = {};  // the entry of its last write that has an outcome
 };
 
 using kv::words;

@@ -11,14 +11,22 @@ void blocking_command::on_invited() {
     leaves_ = leaving::now;
 }
 
-bool blocking_command::on_reply(std::string_view reply) {
+bool blocking_command::on_reply(std::string_view reply, log_index at) {
   if (reply != resp::nil_reply && !reply.starts_with(resp::nil_array_reply)) {
     command_ = {};
     return true;
   }
-  command_.waits = true;
+  if (!std::exchange(command_.waits, true)) command_.since = at;
   command_.is_asked = std::exchange(command_.was_invited, false) && !command_.is_over;
   return false;
+}
+
+void blocking_command::offer(kv::stream_reply reply) {
+  if (on() && !has_offer()) command_.offered = std::move(reply);
+}
+
+std::string blocking_command::take_offer() {
+  return has_offer() ? std::exchange(command_.offered, {}).bytes : std::string();
 }
 
 bool blocking_command::end(std::string_view reply) {

@@ -32,8 +32,13 @@ class blocking_command {
   time longest() const { return command_.longest; }
 
   void on_invited();
-  // Returns whether the reply is for the client: then this is off.
-  bool on_reply(std::string_view reply);
+  // Returns whether the reply, that of the entry `at`, is for the client: then this is off.
+  bool on_reply(std::string_view reply, log_index at);
+  // This node's machine has answered an XREAD of the client. It may be ahead of the outcomes, or
+  // still be at an earlier command.
+  void offer(kv::stream_reply reply);
+  // That reply, if it is for this command; else empty. Call it while no attempt is under way.
+  std::string take_offer();
 
   // Ends the wait with this reply, unless an attempt that is under way brings a better one. Returns
   // whether the client gets it now.
@@ -59,7 +64,11 @@ class blocking_command {
     bool is_on = false, is_asked = false, waits = false, is_over = false;
     bool was_invited = false;  // since it was asked
     std::string_view last_reply = resp::nil_array_reply;
+    log_index since = {};  // of the first attempt that brought nothing
+    kv::stream_reply offered = {};
   };
+
+  bool has_offer() const { return waits() && command_.offered.at > command_.since; }
 
   state command_;
   leaving leaves_ = leaving::no;

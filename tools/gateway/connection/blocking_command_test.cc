@@ -15,6 +15,11 @@ class blocking_command_test : public testing::Test, protected served_connection 
     return say("");
   }
 
+  std::string after_offers() {
+    for (auto& reply : services_.feed->take().replies) connection_.offer(std::move(reply));
+    return say("");
+  }
+
   lone_connection other_{2};
 };
 
@@ -26,6 +31,41 @@ TEST_F(blocking_command_test, a_client_waits_until_there_is_something) {
   say(other_, "RPUSH r a\r\n");
   EXPECT_EQ(try_again(), "*2\r\n$1\r\nr\r\n$1\r\na\r\n+PONG\r\n");
   EXPECT_EQ(connection_.awaited(), nullptr);
+}
+
+TEST_F(blocking_command_test, xread_gets_an_entry_that_is_removed_right_after) {
+  for (const std::string writes :
+       {"XADD s 1 f seen\nDEL s\n", "GET k\nXADD s 1 f seen\nXDEL s 1\n",
+        "XADD s 1 f seen\nXADD s MAXLEN 1 2 f next\n", "XADD t 1 f seen\nRENAME t s\nFLUSHALL\n",
+        "SELECT 1\nXADD s 1 f seen\nSWAPDB 0 1\nSWAPDB 0 1\n"}) {
+    EXPECT_EQ(say("FLUSHALL\nXREAD BLOCK 0 STREAMS s $\n"), "+OK\r\n");
+    say(other_, writes);
+    ASSERT_TRUE(after_offers().ends_with("seen\r\n")) << writes;
+  }
+}
+
+TEST_F(blocking_command_test, xread_sees_nothing_inside_a_transaction) {
+  say("XREAD BLOCK 0 STREAMS s 0\n");
+  say(other_, "MULTI\nXADD s 1 f v\nDEL s\nEXEC\n");
+  EXPECT_EQ(after_offers(), "");
+}
+
+TEST_F(blocking_command_test, xread_does_not_get_the_entry_of_an_earlier_one) {
+  say("XREAD BLOCK 0 STREAMS s 0\n");
+  say(other_, "XADD s 1 f v\n");
+  EXPECT_NE(try_again(), "");
+  say("XREAD BLOCK 0 STREAMS s 1\n");
+  EXPECT_EQ(after_offers(), "");
+}
+
+TEST_F(blocking_command_test, xread_gets_an_entry_that_overtakes_its_first_outcome) {
+  connection_.on_bytes("XREAD BLOCK 0 STREAMS s 0\n");
+  const auto first = connection_.take_actions().at(0);
+  const auto nothing = results_of(first);
+  say(other_, "XADD s 1 f seen\nDEL s\n");
+  EXPECT_EQ(after_offers(), "");
+  connection_.on_results(first.id, nothing);
+  EXPECT_TRUE(say("").ends_with("seen\r\n"));
 }
 
 TEST_F(blocking_command_test, a_client_whose_time_is_over_gets_nil) {

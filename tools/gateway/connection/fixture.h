@@ -58,7 +58,9 @@ class served_connection {
     for (auto actions = client.take_actions(); !actions.empty(); actions = client.take_actions()) {
       for (const action& a : actions) {
         shapes_ += shape(a) + " ";
-        client.on_results(a.id, results_of(a));
+        const auto results = results_of(a);
+        client.who().last_written = next_ - 1;
+        client.on_results(a.id, results);
       }
     }
     client.on_sent();

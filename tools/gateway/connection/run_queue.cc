@@ -196,7 +196,7 @@ std::vector<action> run_queue::take_actions() {
     run& next = at(next_to_issue_);
     if (next.is != state::waiting) {
       ++next_to_issue_;
-    } else if (!refuse_if_revoked(next, actions)) {
+    } else if (!refuse_if_revoked(next, actions) && !accept_offer(next, actions)) {
       if (!may_issue(next)) break;
       if (next.kind == request_kind::read ? !ask(next, actions) : !find_room(next)) break;
       issue(next, actions);
@@ -204,6 +204,18 @@ std::vector<action> run_queue::take_actions() {
   }
   output_.end_round();
   return actions;
+}
+
+// Returns whether the run was answered: then it may be gone.
+bool run_queue::accept_offer(run& r, std::vector<action>& actions) {
+  if (!blocking_.waits() || &r != &runs_.back()) return false;
+  const auto reply = blocking_.take_offer();
+  if (reply.empty() || !budget_.try_grant(r.room, reply.size())) return false;
+  blocking_.abandon();
+  if (auto leave = blocking_.take_leave(client_.number)) actions.push_back(*std::move(leave));
+  append(r, reply);
+  settle(r);
+  return true;
 }
 
 void run_queue::issue(run& next, std::vector<action>& actions) {
@@ -294,7 +306,7 @@ bool run_queue::asks_again(run& r, std::string_view reply) {
     return r.todo.commands.add(r.again), take_back(r), true;
   const bool too_long = (error == kv::errc::returns_too_much || error == kv::errc::no_room) &&
                         (next.flags & kv::long_reply) == 0;
-  if (!too_long && (!waits || blocking_.on_reply(reply))) return false;
+  if (!too_long && (!waits || blocking_.on_reply(reply, client_.last_written))) return false;
   // The machine may say what to ask from now on (kv::context::next_ask).
   std::string args;
   if (!too_long && reply.size() > resp::nil_array_reply.size()) {

@@ -81,6 +81,7 @@ class run_queue {
   // these when the client is invited (kv/engine/lines.h), or when its time is over.
   const blocking_command* awaited() const { return blocking_.waits() ? &blocking_ : nullptr; }
   void try_again() { blocking_.on_invited(); }
+  void offer(kv::stream_reply reply) { blocking_.offer(std::move(reply)); }
   void end_wait(std::string_view reply = resp::nil_array_reply);
   // For a client that may have hung up.
   void end_all_waits() { blocking_.forbid_waits(), end_wait(); }
@@ -127,6 +128,7 @@ class run_queue {
   run& begin_run(request_kind kind);
   run& begin_lone_run(request_kind kind, std::string_view command, const required_rights& needs);
   bool asks_again(run& r, std::string_view reply);
+  bool accept_offer(run& r, std::vector<action>& actions);
   void on_watched(run& r, std::string_view reply);
   bool joins(const run& back, const request& r) const;
   bool may_issue(const run& next) const;

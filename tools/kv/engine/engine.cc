@@ -60,6 +60,7 @@ engine::engine(store& data, engine_state& state, std::shared_ptr<memory_gauge> g
 }
 
 void engine::on_restored() {
+  readers_.clear();
   show();
   if (gauge_) gauge_->show(state_.limits);
   if (with_.feed) with_.feed->add_gap();
@@ -196,7 +197,7 @@ void engine::run(const entry& e, bounds b) {
     case op::guarded:
       return guarded(e);
     case op::leave:
-      state_.waiting.leave(static_cast<uint64_t>(arguments(e.args).take_number()));
+      leave(static_cast<uint64_t>(arguments(e.args).take_number()));
       return reply_.ok();
     case op::open_session:
       busiest_.see("session", {});
@@ -228,7 +229,7 @@ void engine::run(const entry& e, bounds b) {
 void engine::run_command(const entry& e) {
   const bool waits = e.what == op::wait, as_words = is_words(e.what);
   const auto client = static_cast<uint64_t>(waits ? arguments(e.args).take_number() : 0);
-  if (waits && (e.flags & asked_before) == 0) state_.waiting.leave(client);
+  if (waits && (e.flags & asked_before) == 0) leave(client);
   const invocation i = decoder_.decode(e);
   const command* c = i.what;
   if (c == nullptr || c->run.in_machine == nullptr ||
@@ -252,7 +253,10 @@ void engine::run_command(const entry& e) {
   // Commands with an op check the length by themselves.
   if (as_words && reply_.full()) reply_.too_long();
   if (waits) wait(client, i);
-  if (std::exchange(context_.changes_other_keys, false)) state_.waiting.note_all();
+  if (std::exchange(context_.changes_other_keys, false)) {
+    state_.waiting.note_all();
+    readers_.note_all(state_.waiting);
+  }
   if (!state_.waiting.empty() && c->writes()) note_keys(e, i);
 }
 
@@ -325,7 +329,8 @@ void engine::wait(uint64_t client, const invocation& i) {
   lines& all = state_.waiting;
   const auto next_ask = std::exchange(context_.next_ask, {});
   const auto group = std::exchange(context_.group, std::nullopt);
-  if (!reply_.is_nil() && reply_.status() != errc::returns_too_much) return all.leave(client);
+  if (!reply_.is_nil() && reply_.status() != errc::returns_too_much) return leave(client);
+  if (!next_ask.empty()) readers_.add(client, context_.db, next_ask);
   if (reply_.is_nil()) reply_.append(next_ask);
   if (all.stay(client, data_.time())) return;
   const auto type = i.what->is_in(in("list"))     ? value_type::list
@@ -342,6 +347,11 @@ void engine::wait(uint64_t client, const invocation& i) {
     reply_.error("BUSY too many clients wait for elements; nothing happened, try again");
 }
 
+void engine::leave(uint64_t client) {
+  state_.waiting.leave(client);
+  readers_.remove(client);
+}
+
 // Notes the lines at the keys of a write, if it may have changed what their clients get.
 void engine::note_keys(const entry& e, const invocation& i) {
   const command& c = *i.what;
@@ -355,12 +365,13 @@ void engine::note_keys(const entry& e, const invocation& i) {
   const bool fills = (is_words(e.what) || deletes) && c.is_in(may_fill);
   if (!fills && !state_.waiting.has_groups()) return;
   each_key(c, i.args, [&](size_t at, key_use) {
-    if (fills) state_.waiting.note({e.db, i.args[at]});
+    if (fills) state_.waiting.note({e.db, i.args[at]}), readers_.note({e.db, i.args[at]});
     return state_.waiting.note_groups({e.db, i.args[at]}), true;
   });
 }
 
 void engine::invite() {
+  readers_.serve(state_.waiting, context_);
   constexpr uint64_t all = UINT64_MAX;  // the readers of a group that is gone get an error
   state_.waiting.invite(data_.time(), [this](value_type type, auto at) -> uint64_t {
     std::optional<selected_database> selected;
@@ -491,6 +502,7 @@ void engine::pipeline(entry e) {
     const auto part = e.args.take();
     bool writes = false;
     run_part(e, part, room, writes);
+    readers_.serve(state_.waiting, context_);
     if (reply_.status() == errc::no_room && static_cast<op>(part[0]) != op::in_session) break;
     room -= std::min(room, reply_.bytes().size());
     replies.add(reply_.bytes());

@@ -18,6 +18,7 @@
 #include "tools/kv/engine/opcodes.h"
 #include "tools/kv/engine/services.h"
 #include "tools/kv/engine/state.h"
+#include "tools/kv/engine/stream_readers.h"
 
 namespace troupe::kv {
 
@@ -64,6 +65,7 @@ class engine {
   bool is_too_new(const entry& e) const;
   bool is_too_new_to_ask(const entry& query) const;
   void wait(uint64_t client, const invocation& i);
+  void leave(uint64_t client);
   void note_keys(const entry& e, const invocation& i);
   void invite();
   void listen();
@@ -75,6 +77,7 @@ class engine {
   const services with_;
   context context_{.subscribed = &state_.subscribed};
   executor executor_{data_, state_, context_};
+  stream_readers readers_{with_.feed.get()};
   decoder decoder_;
   reply_builder reply_;
   bool in_log_ = false;

@@ -67,6 +67,11 @@ bool lines::has(uint64_t client, value_type type, key_in_database key) const {
   return own != places_.end() && std::ranges::count(own->second.names, name_of(type, key)) != 0;
 }
 
+void lines::each_in(const std::string& name, absl::FunctionRef<void(uint64_t client)> visit) const {
+  if (const auto found = lines_.find(name); found != lines_.end())
+    for (const standing& s : found->second) visit(s.client);
+}
+
 // -- clients come and go --------------------------------------------------------------------------
 
 bool lines::stay(uint64_t client, log_time now) {

@@ -70,6 +70,7 @@ class lines {
   // How many stand before the client, or before one that is new.
   uint64_t before(uint64_t client, value_type type, key_in_database key) const;
   bool has(uint64_t client, value_type type, key_in_database key) const;
+  void each_in(const std::string& name, absl::FunctionRef<void(uint64_t client)> visit) const;
 
   // The client got nothing, and goes on waiting. False: it has no place.
   bool stay(uint64_t client, log_time now);

@@ -1,6 +1,6 @@
 // Brings published messages from the machine of a node to its gateway, in the order of the log.
 // Every replica applies every PUBLISH, so no message is lost with another node. The changes of keys
-// that clients have cached come the same way.
+// that clients have cached come the same way, and so do the entries that XREAD waits for.
 //
 // Thread safe. Nothing here is part of the state.
 #pragma once
@@ -31,6 +31,13 @@ struct invalidation {
   std::optional<std::string> key;  // empty: all keys
 };
 
+// For a client that waits in XREAD (stream_readers.h).
+struct stream_reply {
+  log_index at;
+  uint64_t client = 0;
+  std::string bytes;
+};
+
 class message_feed {
  public:
   static constexpr size_t most_bytes = 64 << 20;
@@ -38,6 +45,7 @@ class message_feed {
   struct news {
     std::vector<message> messages;
     std::vector<invalidation> invalidations;
+    std::vector<stream_reply> replies;
     log_index declared;  // the last op::subscribers, if there was one
     bool gap = false;    // some are lost
   };
@@ -50,13 +58,14 @@ class message_feed {
   }
   news take() {
     const std::lock_guard lock(mutex_);
-    bytes_ = invalidation_bytes_ = 0;
+    bytes_ = invalidation_bytes_ = reply_bytes_ = 0;
     is_idle_ = true;
     return std::exchange(news_, {});
   }
   std::atomic<bool> has_subscribers = false;
   std::atomic<bool> tracks_keys = false;
   std::atomic<uint32_t> notifications = 0;  // notifications.h
+  std::atomic<uint64_t> own_clients = 0;    // the node_part of their numbers
 
   // -- for the machine --
   // Empties `messages`.
@@ -84,6 +93,17 @@ class message_feed {
     news_.invalidations = std::vector<invalidation>(1);
     invalidation_bytes_ = 0;
   }
+  // If not, readers get their entries by asking again.
+  bool takes_replies() {
+    const std::lock_guard lock(mutex_);
+    return reply_bytes_ <= most_bytes;
+  }
+  void add(stream_reply reply) {
+    const std::lock_guard lock(mutex_);
+    wake_if_idle();
+    reply_bytes_ += sizeof reply + reply.bytes.size();
+    news_.replies.push_back(std::move(reply));
+  }
   // All messages before this op::subscribers were added.
   void add_declaration(log_index at) {
     const std::lock_guard lock(mutex_);
@@ -105,7 +125,7 @@ class message_feed {
   std::mutex mutex_;
   std::function<void()> wake_;
   news news_;
-  size_t bytes_ = 0, invalidation_bytes_ = 0;
+  size_t bytes_ = 0, invalidation_bytes_ = 0, reply_bytes_ = 0;
   bool is_idle_ = true;  // there are no news
 };
 

@@ -86,12 +86,22 @@ class TrackingTest(unittest.TestCase):
                 self.assertEqual(client.read_bytes(), invalidation(brief))
             self.doCleanups()
 
+    def test_the_invalidation_of_an_own_write_comes_with_its_reply(self) -> None:
+        for node in self.cluster(*nodes.PATIENT)[:2]:
+            client = self.connect(node.client_port, 'ON')
+            for key in (f'{node.number}.{i}' for i in range(20)):
+                ask(client, 'GET', key)
+                heard = [ask(client, 'EVAL', f'redis.call("set", "{key}", 1) return 1', 0),
+                         ask(client, 'PING'), client.read_bytes()]
+                self.assertIn(heard[1], (invalidation(key), ALL_KEYS))
+
     def test_a_node_that_is_cut_off_invalidates_all_keys(self) -> None:
-        *others, alone = self.cluster()
+        *others, alone = self.cluster('--retry_timeout=60s')
         reader = self.connect(alone.client_port, 'ON')
         ask(reader, 'GET', 'k')
         for node in others:
             node.signal(signal.SIGSTOP)
+        reader.send(resp.encode(['GET', 'never answered']))
         self.assertEqual(reader.read_bytes(), ALL_KEYS)
 
 

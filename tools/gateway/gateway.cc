@@ -1,6 +1,7 @@
 #include "tools/gateway/gateway.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -27,8 +28,8 @@ using news_atom = caf::publish_atom;  // of the message feed
 
 // At the end, clients that have all their answers get so much time to hang up.
 constexpr auto linger = std::chrono::milliseconds(20);
-// A node that has not followed the log for so long cannot tell which cached keys have changed.
-constexpr auto max_time_behind = std::chrono::seconds(2);
+constexpr std::string_view cannot_follow =
+    "-NOLEADER this node cannot follow a leader; nothing happened, try another node\r\n";
 
 // Its feed stays empty: these clients get no message of the cluster.
 std::shared_ptr<redis::commons> sentinel_commons() {
@@ -43,6 +44,17 @@ absl::StatusOr<caf::io::doorman_ptr> open_door(caf::actor_system& system, const 
   if (door) return std::move(*door);
   return absl::UnavailableError(
       absl::StrCat(at.host, ":", at.port, ": cannot listen: ", to_text(door.error())));
+}
+
+// The events of a Sentinel and invalidations come without the log, and matter most during a fault.
+bool awaits_published_messages(const redis::client& who) {
+  bool found = false;
+  for (const std::string_view topic : who.topics) {
+    const auto name = topic.substr(1);
+    if (!name.starts_with('*') && sentinel_events::match(name)) return false;
+    found |= name != redis::invalidations::channel;
+  }
+  return found && !who.shared->is_sentinel;
 }
 
 // A command may wait for another client's script, and then be one itself.
@@ -75,15 +87,20 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
           {options_.machine, options_.users, [this]() -> const traffic& { return count_traffic(); },
            [this](uint64_t id) { return list_clients(id); }, options_.at.port,
            options_.sentinel_port, options_.master_names, options_.followers_as_replicas}),
-      requests_(this, {server_, node, attempt_deadline(options_), options_.retries,
-                       [this](const auto& who, const auto& a) { on_admin(who, a); }}),
+      requests_(this,
+                {server_, node, attempt_deadline(options_), options_.retries,
+                 [this](const auto& who, const auto& a) { on_admin(who, a); },
+                 [this](const outcome& o, auto reply) { on_tracked_write(o, std::move(reply)); }}),
       subscriptions_(node, shared_,
                      [this](const std::string& entry, auto done) {
                        requests_.propose_own(entry, std::move(done));
                      }),
       leader_(this, about_.members(),
               {[this](const sentinel_events::event& e) { announce(e); },
-               [this](bool is_replica) { shared_->is_replica = is_replica; }}) {}
+               [this](bool is_replica) { shared_->is_replica = is_replica; }}),
+      lag_(this, {server_, options_.failover_time,
+                  [this] { invalidations_.invalidate_all(), invalidations_.send_early(); },
+                  [this] { dismiss_listeners(); }}) {}
 
 caf::behavior gateway::make_behavior() {
   // Without its node there is nothing to serve.
@@ -117,6 +134,7 @@ caf::behavior gateway::make_behavior() {
       },
       [this](news_atom) { on_news(); },
       [this](leader_atom) { leader_.poll(); },
+      [this](lag_atom) { has_listeners() ? lag_.poll() : lag_.stop(); },
       [this](look_atom) { look(); },
       [this](poll_atom) { about_.members().poll(); },
       [this](retry_atom) { requests_.look(clock().now()); },
@@ -227,11 +245,6 @@ void gateway::look() {
   requests_.look(now);
   about_.look(now);
   subscriptions_.on_tick();
-  if (!shared_->tracked.clients().empty()) {
-    leader_.start();
-    if (now - leader_.current_at() > max_time_behind) invalidations_.invalidate_all();
-    invalidations_.send();
-  }
   transfer_.on_tick();
   for (const auto& [socket, c] : clients_) c->on_tick();
   std::vector<connection_handle> leaving;
@@ -272,6 +285,31 @@ void gateway::on_news() {
   for (auto& reply : news.replies)
     with(connection_handle::from_int(static_cast<int64_t>(kv::socket_of(reply.client))),
          [&](client& c) { c.connection().offer(std::move(reply)); });
+}
+
+// A node that is behind cannot tell which keys the write has changed.
+void gateway::on_tracked_write(const outcome& o, std::function<void()> reply) {
+  auto finish = [this, reply = std::move(reply)](bool is_applied) {
+    is_applied ? on_news() : invalidations_.invalidate_all();
+    reply();
+    has_tracked_write_ = true;
+  };
+  const bool leads = o.under.node == node_;
+  if (!leads && !lag_.may_be_stale()) return applied_.await(o.index, std::move(finish));
+  applied_.release(o.index, leads);
+  finish(leads);
+}
+
+bool gateway::has_listeners() const {
+  return waiting_.size() != 0 || !subscriptions_.empty() || !shared_->tracked.clients().empty();
+}
+
+// In order, so that a simulation can be repeated.
+void gateway::dismiss_listeners() {
+  for (const auto& [socket, c] : std::map(clients_.begin(), clients_.end())) {
+    if (c->connection().awaited() != nullptr) c->on_timeout(cannot_follow);
+    if (awaits_published_messages(c->connection().who())) c->connection().cut();
+  }
 }
 
 void gateway::announce(const sentinel_events::event& e) {
@@ -362,12 +400,13 @@ void gateway::touch(client& c) {
 }
 
 void gateway::on_round() {
-  invalidations_.send();
+  std::exchange(has_tracked_write_, false) ? invalidations_.send_early() : invalidations_.send();
   const auto touched = std::exchange(touched_, {});
   for (const auto& c : touched) c->ask(requests_);
   requests_.send();
   for (const auto& c : touched) c->answer();
   transfer_.go_on();
+  if (has_listeners()) lag_.start();
 }
 
 // -- for the node's process -----------------------------------------------------------------------

@@ -25,9 +25,11 @@
 #include "actors/network/refusals.h"
 #include "actors/raft.h"
 #include "tools/gateway/about_node.h"
+#include "tools/gateway/apply_barrier.h"
 #include "tools/gateway/client.h"
 #include "tools/gateway/connection/invalidations.h"
 #include "tools/gateway/connection/subscriptions.h"
+#include "tools/gateway/lag_monitor.h"
 #include "tools/gateway/leader_monitor.h"
 #include "tools/gateway/rdb_transfer.h"
 #include "tools/gateway/requests.h"
@@ -45,7 +47,8 @@ struct gateway_options {
   size_t max_connections = 20000;
   duration deadline = std::chrono::seconds(10);  // after it, a write's outcome is unknown
   retry_options retries;
-  bool lease_reads = false;  // a read without READ is one under the lease
+  duration failover_time{0};  // subscribers and blocked clients wait at least so long for a leader
+  bool lease_reads = false;   // a read without READ is one under the lease
   std::vector<std::string> master_names = {"mymaster"};  // for clients of a Sentinel; at least one
   size_t answer_bytes = 128 << 20;                 // of all connections, requested or not yet sent
   std::shared_ptr<kv::invitations> invited;        // the machine's; null: BLPOP finds nothing later
@@ -71,6 +74,9 @@ class gateway final : public compat::actor_base<compat::broker> {
  private:
   void accept(caf::io::connection_handle socket, port_kind at);
   void on_news();
+  void on_tracked_write(const outcome& o, std::function<void()> reply);
+  bool has_listeners() const;
+  void dismiss_listeners();
   void announce(const sentinel_events::event& e);
   void on_data(caf::io::new_data_msg& m);
   void on_lost(caf::io::connection_handle socket);
@@ -107,12 +113,15 @@ class gateway final : public compat::actor_base<compat::broker> {
   redis::subscriptions sentinel_subscriptions_{node_, sentinel_shared_, nullptr};
   redis::invalidations invalidations_{shared_};
   leader_monitor leader_;
+  lag_monitor lag_;
+  apply_barrier applied_{this, server_};
   rdb_transfer transfer_{options_.export_rdb};
   absl::flat_hash_map<int64_t, std::shared_ptr<client>> clients_;  // by their sockets
   std::vector<std::shared_ptr<client>> touched_;                   // in this round
   const std::shared_ptr<traffic> seen_ = std::make_shared<traffic>();
   refusals refusals_{"a Redis client"};
   bool draining_ = false;
+  bool has_tracked_write_ = false;  // among the replies of this round
   // Clients that hung up may outlive this object until the node has answered them.
   std::shared_ptr<void> alive_ = std::make_shared<char>();
 };

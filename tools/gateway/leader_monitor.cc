@@ -8,9 +8,7 @@ leader_monitor::leader_monitor(caf::io::broker* self, about_members& members, li
     : self_(self), members_(members), tell_(std::move(tell)), events_(members.master_names()) {}
 
 void leader_monitor::start() {
-  if (std::exchange(started_, true)) return;
-  current_at_ = self_->clock().now();
-  poll();
+  if (!std::exchange(started_, true)) poll();
 }
 
 void leader_monitor::poll() {
@@ -21,9 +19,6 @@ void leader_monitor::poll() {
 
 void leader_monitor::on_status(const status& own) {
   const node_id leader = working_leader(own);
-  const bool applies =
-      std::exchange(applied_, own.applied) < own.applied || own.applied >= own.committed;
-  if (leader && applies && own.state_lost.empty()) current_at_ = self_->clock().now();
   if (!leader) return on_survey({own});
   if (leader == announced_) return poll_later();
   members_.survey(

@@ -1,5 +1,5 @@
-// Follows who leads, for the clients that are to be told: subscribers of a Sentinel, and those that
-// cache keys. It polls the node from the first time that somebody needs it.
+// Follows the members, for the subscribers of a Sentinel. It polls from the first time that
+// somebody needs it.
 //
 // Belongs to the gateway, which passes on its timer.
 #pragma once
@@ -28,8 +28,6 @@ class leader_monitor {
   void start();
   void poll();
   void on_query(std::string_view name) { events_.on_query(name, self_->clock().now()); }
-  // When this node last had a leader, and a machine that applied its entries.
-  instant current_at() const { return current_at_; }
 
  private:
   void on_status(const status& own);
@@ -42,8 +40,6 @@ class leader_monitor {
   sentinel_events events_;
   bool started_ = false;
   node_id announced_;  // the leader, once its address is known
-  log_index applied_;
-  instant current_at_;
 };
 
 }  // namespace troupe::tools

@@ -55,22 +55,6 @@ raft_errc outcome_of(const caf::error& e) {
 constexpr read_mode node_read_modes[] = {read_mode::linearizable, read_mode::lease,
                                          read_mode::follower, read_mode::stale};
 
-// Gives each part its share of the results. A read gets those that fit: the first part without all
-// of its own had the answer that did not, and those behind it were not looked at.
-template <class Parts>
-void deliver(const Parts& parts, frames_view results) {
-  bool full = false;
-  for (const auto& p : parts) {
-    const auto own = results.first(p.count);
-    if (full)
-      p.who->on_passed_over(p.id);
-    else
-      p.who->on_results(p.id, own);
-    full = own.size() < p.count;
-    results = {results.bytes().substr(own.bytes().size()), results.size() - own.size()};
-  }
-}
-
 // A connection asks only for what this version knows. So a machine that does not know it is of an
 // older version, or acts like one because of a member that is (outcome::older).
 bool is_refused_for_older(std::string_view reply) {
@@ -255,9 +239,28 @@ void requests::on_outcome(const std::vector<part>& parts, const outcome& o, bool
   else if (!fits)
     fail(parts, redis::failure::unknown, "the node's reply does not match the request");
   else if (std::any_of(o.results.begin(), o.results.end(), is_refused_for_older))
-    deliver(parts, naming_older(o));
+    deliver(parts, o, naming_older(o), writes);
   else
-    deliver(parts, o.results);
+    deliver(parts, o, o.results, writes);
+}
+
+// Gives each part its share of the results. A read gets those that fit: the first part without all
+// of its own had the answer that did not, and those behind it were not looked at.
+void requests::deliver(const std::vector<part>& parts, const outcome& o, frames_view results,
+                       bool writes) {
+  bool full = false;
+  for (const auto& p : parts) {
+    const auto own = results.first(p.count);
+    const auto& tracking = p.who->connection().who().tracking;
+    if (full)
+      p.who->on_passed_over(p.id);
+    else if (writes && tracking.on && !tracking.noloop)
+      options_.on_tracked_write(o, [p, kept = frames(own)] { p.who->on_results(p.id, kept); });
+    else
+      p.who->on_results(p.id, own);
+    full = own.size() < p.count;
+    results = {results.bytes().substr(own.bytes().size()), results.size() - own.size()};
+  }
 }
 
 void requests::advance(call_queue& queue) {

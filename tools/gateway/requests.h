@@ -39,6 +39,8 @@ class requests {
     duration deadline;  // of an attempt
     retry_options retries;
     std::function<void(const std::shared_ptr<client>&, const redis::action&)> on_admin;
+    // Gets the write of a client that caches keys, and calls `reply` now or later, in order.
+    std::function<void(const outcome&, std::function<void()> reply)> on_tracked_write;
   };
 
   // `self` owns this object and sends the messages.
@@ -88,6 +90,7 @@ class requests {
   void ask(redis::read_mode mode, message m, std::vector<part> parts);
   void enqueue(redis::read_mode mode, message m, instant now, on_done done);
   void on_outcome(const std::vector<part>& parts, const outcome& o, bool writes, bool late);
+  void deliver(const std::vector<part>& parts, const outcome& o, frames_view results, bool writes);
   void advance(call_queue& queue);
   void send_attempts(call_queue& queue);
   template <class Message>

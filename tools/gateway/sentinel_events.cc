@@ -1,18 +1,24 @@
 #include "tools/gateway/sentinel_events.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "tools/kv/types/glob.h"
 
 namespace troupe::tools {
 
 bool sentinel_events::are_wanted_by(kv::arguments subscription) {
-  while (!subscription.done()) {
-    const auto pattern = subscription.take();
-    if (pattern.size() > 256) continue;  // the limits of the subscription are checked later
-    for (const auto* channel : {"+switch-master", "+slave", "+sdown", "-sdown"})
-      if (kv::glob_match(pattern, channel)) return true;
-  }
+  while (!subscription.done())
+    if (match(subscription.take())) return true;
   return false;
+}
+
+bool sentinel_events::match(std::string_view pattern) {
+  constexpr std::string_view channels[] = {"+switch-master", "+slave", "+sentinel", "+sdown",
+                                           "-sdown"};
+  // The limits of a subscription are checked later.
+  return pattern.size() <= 256 &&
+         std::ranges::any_of(channels, [&](auto name) { return kv::glob_match(pattern, name); });
 }
 
 void sentinel_events::on_query(std::string_view name, instant now) {

@@ -31,6 +31,7 @@ class sentinel_events {
 
   // Whether one of these channels or patterns matches a channel of the events.
   static bool are_wanted_by(kv::arguments subscription);
+  static bool match(std::string_view pattern);
 
   // A client has asked for the master by this name, and will ignore messages about others.
   void on_query(std::string_view name, instant now);

@@ -16,7 +16,7 @@ constexpr size_t max_keys_at_once = 1024;
 std::string invalidation_message(int protocol, std::span<const std::string> keys) {
   std::string out = protocol == 2 ? "*3\r\n" : ">2\r\n";
   if (protocol == 2) resp::append_bulk(out, "message");
-  resp::append_bulk(out, protocol == 2 ? "__redis__:invalidate" : "invalidate");
+  resp::append_bulk(out, protocol == 2 ? invalidations::channel : "invalidate");
   if (keys.empty()) return out.append(protocol == 2 ? resp::nil_reply : "_\r\n");
   resp::append_strings(out, keys);
   return out;
@@ -89,6 +89,22 @@ void invalidations::send() {
   for (auto at = held_.begin(); at != held_.end();) {
     send_due(*clients_.at(at->first), at->second);
     at = at->second.empty() ? held_.erase(at) : std::next(at);
+  }
+}
+
+void invalidations::send_early() {
+  send();
+  for (auto& [id, queue] : held_) {
+    connection& c = *clients_.at(id);
+    std::deque<held> copies;
+    for (auto at = queue.rbegin(); at != queue.rend() && !at->was_sent_early; ++at) {
+      at->was_sent_early = true;
+      // With NOLOOP, only the outcomes tell which changes are the client's own.
+      if (c.who().tracking.noloop && at->what.at) continue;
+      copies.push_front({at->what});
+      held_bytes_ += at->bytes();
+    }
+    send_due(c, copies);
   }
 }
 

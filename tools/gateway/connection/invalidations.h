@@ -21,6 +21,8 @@ namespace troupe::redis {
 
 class invalidations {
  public:
+  // On which a client of RESP2 gets them.
+  static constexpr std::string_view channel = "__redis__:invalidate";
   // Of those that wait. Beyond it, a client's become one invalidation of all keys.
   static constexpr size_t max_held_bytes = 32 << 20;
 
@@ -38,11 +40,15 @@ class invalidations {
   void invalidate_all();
   // Sends those that need wait no longer. Call it after outcomes.
   void send();
+  // Also sends a copy of those that wait, since clients read their caches while commands are under
+  // way. Call it after the reply to a write, and when replies may take long.
+  void send_early();
 
  private:
   struct held {
     kv::invalidation what;
     uint64_t mark = 0;  // run_queue::mark
+    bool was_sent_early = false;
 
     size_t bytes() const { return sizeof(held) + (what.key ? what.key->size() : 0); }
   };

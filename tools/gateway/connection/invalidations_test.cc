@@ -58,6 +58,16 @@ TEST_F(tracking, never_lets_an_invalidation_overtake_the_older_value) {
   EXPECT_EQ(pushed(), "$1\r\n1\r\n" + of('a'));
 }
 
+TEST_F(tracking, repeats_an_early_invalidation_after_the_replies_that_it_overtook) {
+  say("SET a 1\n"), say(reader_, "CLIENT TRACKING ON\n");
+  begin("GET a\n");
+  after("SET a 2\n");
+  all_.send_early(), all_.send_early();
+  EXPECT_EQ(pushed(), of('a'));
+  finish();
+  EXPECT_EQ(pushed(), "$1\r\n1\r\n" + of('a'));
+}
+
 TEST_F(tracking, does_not_wait_for_a_blocking_command) {
   say(reader_, "CLIENT TRACKING ON\nGET a\nBLPOP list 0\n");
   EXPECT_EQ(after("SET a 1\n"), of('a'));

@@ -42,6 +42,7 @@ class subscriptions {
   // A message of this node as a Sentinel. On the client port, a pattern that begins with `*` does
   // not get it: that is an application's.
   void announce(std::string channel, std::string payload);
+  bool empty() const { return topics_.empty(); }
   // Every second or so.
   void on_tick();
 

@@ -25,7 +25,7 @@ class ChannelsTest(unittest.TestCase):
         cluster = nodes.three_nodes(self, '--retry_timeout=60s')
         leader = nodes.await_leader(cluster)
         for node in cluster:
-            node.await_said('machine version 2 from entry')  # before that, no write is retried
+            node.await_said('machine version 3 from entry')  # before that, no write is retried
         publisher, subscriber = (self.connect(n.client_port) for n in cluster if n is not leader)
         doomed = self.connect(leader.client_port)
         for client in subscriber, doomed:

@@ -90,7 +90,7 @@ class LoopingScriptTest(unittest.TestCase):
 
     def test_one_that_only_reads_does_not_cost_the_leadership(self):
         leader = nodes.await_leader(nodes.three_nodes(self, '--script_timeout=4s'))
-        leader.await_said('machine version 2 from entry')
+        leader.await_said('machine version 3 from entry')
         with contextlib.closing(leader.connect()) as looping:
             looping.send(resp.encode(('EVAL_RO', 'while 1 do end', 0)))
             self.assertIn('time limit', str(looping.read()))

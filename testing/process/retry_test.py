@@ -67,7 +67,7 @@ class RetryTest(unittest.TestCase):
     def survive_failovers(self, *flags):
         cluster = nodes.three_nodes(self, RETRIES, *flags)
         for node in cluster:
-            node.await_said('machine version 2 from entry')
+            node.await_said('machine version 3 from entry')
         clients = Clients()
         for end in 'kill', 'stop', 'kill', 'kill':
             leader = nodes.await_leader(cluster)

@@ -16,7 +16,7 @@ class TraceTest(unittest.TestCase):
         cluster = nodes.three_nodes(self, '--log_level=trace', '--maxmemory=0',
                                     '--command_budget=256MiB')
         leader = nodes.await_leader(cluster)
-        leader.await_said('machine version 2 from entry')
+        leader.await_said('machine version 3 from entry')
         nodes.await_same_log(self, cluster)
         follower = next(node for node in cluster if node is not leader)
         self.assertEqual(follower.call('SET', 'traced', 'yes'), 'OK')

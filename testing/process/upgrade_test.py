@@ -43,6 +43,7 @@ class UpgradeTest(unittest.TestCase):
         self.older_has_expiry = self.expire_with(nodes.await_leader(self.cluster)) == 'OK'
         self.older_has_versions = 'supports versions' in ctl.do(self.cluster[0], 'versions')
         self.older_has_version_2 = 'versions 0 to 2' in ctl.do(self.cluster[0], 'versions')
+        self.older_has_version_3 = 'versions 0 to 3' in ctl.do(self.cluster[0], 'versions')
 
     def lead(self, node: nodes.Node) -> None:
         """Makes this node the leader, by either version of ctl."""
@@ -102,8 +103,8 @@ class UpgradeTest(unittest.TestCase):
         code, said, *_ = ctl.run(port, 'check')
         complete = upgraded == 3 or self.older_has_versions
         self.assertTrue(said.startswith('equal' if complete else 'incomplete'), (code, said))
-        self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 2'),
-                         3 if self.older_has_version_2 else upgraded)
+        self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 3'),
+                         3 if self.older_has_version_3 else upgraded)
 
     def await_founding_id(self) -> str:
         nodes.await_until('all have a founding id',
@@ -116,30 +117,35 @@ class UpgradeTest(unittest.TestCase):
         first, last = self.cluster[0], self.cluster[-1]
         if self.older_has_expiry:  # 6c8345e does not read batches with a time
             self.replace(last, f'{OLDER}/node')
-            if not self.older_has_version_2:
+            if not self.older_has_version_3:
                 self.assertNotEqual(ctl.run(first.raft_port, 'upgrade')[0], ctl.DONE)
             self.lead(last)  # it registers the next start in a membership without the founding id
             self.replace(first)
             self.replace(last)
-        if self.older_has_version_2:
+        if self.older_has_version_3:
             return  # there is no version to switch to
-        gated: list[tuple[str | int, ...]] = [('HSETEX', 'fields', 'EX', 100, 'FIELDS', 1, 'f', 1)]
+        gated: list[tuple[str | int, ...]] = []
+        if not self.older_has_version_2:
+            gated += [('HSETEX', 'fields', 'EX', 100, 'FIELDS', 1, 'f', 1)]
         if not self.older_has_versions:
             gated += [('EVAL', 'return 1', 0), ('XADD', 'stream', '*', 'f', 'v')]
         for command in gated:
             with self.assertRaisesRegex(resp.Error, 'later machine version; see `ctl versions`'):
                 first.call(*command)
+        rank = 'ZRANK', 'no set', 'member', 'WITHSCORE'
+        self.assertRaisesRegex(resp.Error, 'wrong number', first.call, *rank)
         nodes.await_until('the switch', lambda: ctl.run(first.raft_port, 'upgrade')[0] == ctl.DONE)
         for node in self.cluster:
-            node.await_said('machine version 2 from entry')
+            node.await_said('machine version 3 from entry')
         for command in gated:
             self.assertTrue(first.call(*command))
+        self.assertIsNone(first.call(*rank))
         self.assertGreater(last.call('MEMORY', 'USAGE', 'led-by'), 0)
         self.check_states(3)
         last.stop()
         last.program, last.flags = f'{OLDER}/node', last.flags[:-1]
         if self.older_has_versions:
-            last.launch().await_said('requires machine version 2')
+            last.launch().await_said('requires machine version 3')
             last.kill()
         else:
             self.assertEqual(last.launch().process.wait(30), 2, last.log())

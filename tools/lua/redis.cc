@@ -156,12 +156,12 @@ void add_redis_functions(lua_State* lua, call_state& call) {
       {"LOG_NOTICE", 2}, {"LOG_WARNING", 3},
       {"REPL_NONE", 0},  {"REPL_AOF", 1},
       {"REPL_SLAVE", 2}, {"REPL_REPLICA", 2},
-      {"REPL_ALL", 3},   {"REDIS_VERSION_NUM", 0x07000f}};
+      {"REPL_ALL", 3},   {"REDIS_VERSION_NUM", 0x070400}};
   for (const auto& [name, value] : constants) {
     lua_pushinteger(lua, value);
     lua_setfield(lua, -2, name);
   }
-  lua_pushliteral(lua, "7.0.15");
+  lua_pushliteral(lua, "7.4.0");
   lua_setfield(lua, -2, "REDIS_VERSION");
 }
 

@@ -15,7 +15,10 @@ _MAX = 2**64 - 1
 def without_times(reply: bytes) -> bytes:
     """Returns the reply without what depends on a clock, or on Redis' radix tree.
 
-    It also lacks how far groups have read, which Redis 7.0 miscounts after a trim."""
+    It also lacks how far groups have read, which Redis 7.0 miscounts after a trim, and the
+    fields of consumers that it does not have."""
+    reply = re.sub(rb'\$\d+\r\n(inactive|active-time)\r\n:\d+\r\n', b'', reply)
+    reply = re.sub(rb'(?<=[*%])\d+(?=\r\n\$4\r\nname\r\n)', b'', reply)
     reply = re.sub(rb'(entries-read|lag)\r\n(:-?\d+|\$-1|_)', rb'\1', reply)
     reply = re.sub(rb'(radix-tree-\w+|seen-time|idle)\r\n:\d+', rb'\1', reply)
     return re.sub(rb':\d+\r\n(?=:)', b'', reply)
@@ -89,7 +92,8 @@ def _reads(c: Chance, key: str) -> Any:
     options = (*_count(c), *c.one_of((), (), (), (), odd))
     reader = ('XREADGROUP', 'GROUP', _group(c), _consumer(c), *options, 'STREAMS')
     return (
-        ('XREAD', *options, 'STREAMS', *keys, *[c.one_of(_id(c), _id(c), '$') for _ in keys]),
+        ('XREAD', *options, 'STREAMS', *keys,  # Redis 7.0 has no `+`
+         *[c.one_of(_id(c), _id(c), '$').replace('+', '$') for _ in keys]),
         (*reader, *keys, *['>' for _ in keys]), (*reader, *keys, *['>' for _ in keys]),
         (*reader, *keys, *[c.one_of('0', '>', _id(c)) for _ in keys]),
         c.one_of((*reader, key, key, '>', '>'), (*reader, key, key, '>'),

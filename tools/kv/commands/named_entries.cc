@@ -9,15 +9,17 @@ namespace troupe::kv {
 
 std::optional<scan_options> read_scan_options(call& c, size_t first, bool of_keys) {
   scan_options o;
-  for (size_t i = first; i < c.size(); i += 2) {
+  const bool has_novalues = c.name() == "hscan" && c.ctx.version >= version_3;
+  for (size_t i = first; i < c.size(); ++i) {
+    if (has_novalues && c.read_flag(i, {{"novalues", &o.names_only}})) continue;
     if (i + 1 == c.size()) return c.reply.error(syntax_error), std::nullopt;
     if (c.is(i, "count")) {
-      if (!c.read(i + 1, o.count)) return std::nullopt;
+      if (!c.read(++i, o.count)) return std::nullopt;
       if (o.count < 1) return c.reply.error(syntax_error), std::nullopt;
     } else if (c.is(i, "match")) {
-      o.pattern = c[i + 1];
+      o.pattern = c[++i];
     } else if (of_keys && c.is(i, "type")) {
-      o.type = c[i + 1];
+      o.type = c[++i];
     } else {
       return c.reply.error(syntax_error), std::nullopt;
     }
@@ -39,8 +41,8 @@ void scan(call& c, int64_t cursor, const dictionary& of, uint64_t elements,
   uint64_t found = 0;
   const uint64_t next = of.scan(cursor, options->count, [&](dictionary::entry e) {
     if (hides(e.name) || (options->pattern && !c.matches(*options->pattern, e.name))) return true;
-    show(e);
-    found += elements;
+    options->names_only ? c.reply.bulk(e.name) : show(e);
+    found += options->names_only ? 1 : elements;
     return c.reply.mark() < page_bytes;
   });
   c.reply.begin_page(2, std::to_string(next), found);

@@ -14,7 +14,8 @@ namespace troupe::kv {
 struct scan_options {
   int64_t count = 10;
   std::optional<std::string_view> pattern;
-  std::string_view type;  // only SCAN has it; empty: any
+  std::string_view type;    // only SCAN has it; empty: any
+  bool names_only = false;  // NOVALUES of HSCAN
 };
 // The words from `first` on. Nothing: the reply is an error.
 std::optional<scan_options> read_scan_options(call& c, size_t first, bool of_keys);

@@ -99,11 +99,16 @@ void zcard(call& c) {
 }
 
 void show_rank(call& c, direction d) {
+  const bool with_score = c.size() == 4;
+  if (c.size() > 4) return c.wrong_number();
+  if (with_score && !c.is(3, "withscore")) return c.reply.error(syntax_error);
   const auto members = c.open<sorted_set>(c[1]);
   if (!members) return;
   const auto rank = members->rank_of(c[2]);
-  if (!rank) return c.reply.nil();
+  if (!rank) return with_score ? c.reply.nil_array() : c.reply.nil();
+  if (with_score) c.reply.begin(group::marked, 2);
   c.reply.count(d == direction::up ? *rank : members->size() - 1 - *rank);
+  if (with_score) c.reply.number(members->score_of(c[2]).value_or(0));
 }
 void zrank(call& c) { show_rank(c, direction::up); }
 void zrevrank(call& c) { show_rank(c, direction::down); }
@@ -210,6 +215,8 @@ constexpr uint32_t fast = in("fast"), slow = in("slow"), blocking = in("blocking
 constexpr key_words counted_keys{.counted = 1}, all_but_last{1, -2};
 constexpr auto both = key_use::read_and_write;
 
+constexpr traits of_ranks{.options_since = 3, .bounded_up_to = few_words};
+
 constexpr command table[] = {
     {{"zadd", -4, writes | fast, one_key, key_use::write}, zadd, bounded},
     {{"zincrby", 4, writes | fast, one_key, key_use::read_and_write}, zincrby, bounded},
@@ -219,8 +226,8 @@ constexpr command table[] = {
     {{"zscore", 3, reads | fast, one_key, key_use::read}, zscore, bounded},
     {{"zmscore", -3, reads | fast, one_key, key_use::read}, zmscore},
     {{"zcard", 2, reads | fast, one_key}, zcard, bounded_number},
-    {{"zrank", 3, reads | fast, one_key, key_use::read}, zrank, bounded},
-    {{"zrevrank", 3, reads | fast, one_key, key_use::read}, zrevrank, bounded},
+    {{"zrank", -3, reads | fast, one_key, key_use::read}, zrank, of_ranks},
+    {{"zrevrank", -3, reads | fast, one_key, key_use::read}, zrevrank, of_ranks},
     {{"zscan", -3, reads | slow, one_key, key_use::read}, zscan},
     {{"zrandmember", -2, reads | slow, one_key, key_use::read}, zrandmember},
     {{"zpopmin", -2, writes | fast, one_key, both}, zpopmin, pops_one},

@@ -39,14 +39,18 @@ void show_groups(call& c, const stream& s) {
   });
 }
 
+// A consumer is only seen when it gets entries, which Redis 7.2 calls active.
+bool shows_activity(const call& c) { return c.ctx.version >= version_3; }
+
 void show_consumers(call& c, const consumer_groups& groups) {
   if (!groups.find(c[3])) return refuse_missing_group(c);
   c.reply.begin(group::marked, groups.count_consumers(c[3]));
   groups.walk_consumers(c[3], [&](std::string_view name, log_time seen) {
-    c.reply.begin(group::map, 3);
+    c.reply.begin(group::map, shows_activity(c) ? 4 : 3);
     show_field(c, "name", name);
     show_field(c, "pending", groups.count_pending({c[3], name}));
     show_field(c, "idle", idle_since(c, seen));
+    if (shows_activity(c)) show_field(c, "inactive", idle_since(c, seen));
     return !c.reply.full();
   });
 }
@@ -102,9 +106,10 @@ void show_all_consumers(call& c, const consumer_groups& groups, std::string_view
                         uint64_t most) {
   c.reply.begin(group::array, groups.count_consumers(of));
   groups.walk_consumers(of, [&](std::string_view name, log_time seen) {
-    c.reply.begin(group::map, 4);
+    c.reply.begin(group::map, shows_activity(c) ? 5 : 4);
     show_field(c, "name", name);
     show_field(c, "seen-time", c.date_of(seen));
+    if (shows_activity(c)) show_field(c, "active-time", c.date_of(seen));
     show_pending(c, groups, {of, name}, most);
     return !c.reply.full();
   });

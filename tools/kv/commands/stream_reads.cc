@@ -56,6 +56,11 @@ bool read_read_option(call& c, size_t& i, stream_read& r) {
   return true;
 }
 
+// `+` reads the last entry, and is like `$` if there is none.
+stream_id before_last_entry(const stream& s) {
+  return s.top_id().previous().value_or(s.past().last);
+}
+
 bool read_source(call& c, size_t group_at, stream_read::source& from) {
   const auto refuse = [&](std::string_view why) { return c.reply.error(why), false; };
   const auto s = c.open<stream>(from.key);
@@ -63,6 +68,7 @@ bool read_source(call& c, size_t group_at, stream_read::source& from) {
   const auto id = c[from.id_at];
   if (group_at == 0) {
     if (id == "$") return from.after = s->past().last, true;
+    if (id == "+" && c.ctx.version >= version_3) return from.after = before_last_entry(*s), true;
     if (id != ">") return read_id(c, from.id_at, from.after.emplace());
     return refuse(
         "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> "

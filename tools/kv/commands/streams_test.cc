@@ -100,7 +100,8 @@ TEST_P(streams, give_an_entry_to_another_consumer_once_it_was_idle_long_enough) 
   EXPECT_EQ(run("xclaim s g b 100 1 1 idle 30"), "*1 *2 1-0 *2 f v");
   EXPECT_EQ(run("xpending s g - + 9"), "*2 *4 1-0 b :30 :2 *4 2-0 a :100 :1");
   EXPECT_EQ(run("xautoclaim s g c 50 - justid"), "*3 0-0 *1 2-0 *0");
-  EXPECT_EQ(run("xinfo consumers s g").substr(0, 36), "&3 %3 name a pending :0 idle :100 %3");
+  EXPECT_EQ(run("xinfo consumers s g").substr(0, 50),
+            "&3 %4 name a pending :0 idle :100 inactive :100 %4");
 }
 
 TEST_P(streams, deliver_nothing_if_the_reply_is_too_long) {

@@ -24,7 +24,9 @@ void execute(context& c, const invocation& i, reply_builder& reply) {
   call now(c, i, reply);
   const auto fits = [&](std::string_view word) { return word.size() <= max_key_bytes; };
   const auto key_fits = [&](size_t at, key_use) { return fits(i.args[at]); };
-  if (!i.what->fits(i.args.size())) return now.wrong_number();
+  const bool has_newer_options =
+      c.version.value < i.what->is.options_since && std::ssize(i.args) > -i.what->arity;
+  if (!i.what->fits(i.args.size()) || has_newer_options) return now.wrong_number();
   if (!std::ranges::all_of(i.args, fits) && !each_key(*i.what, i.args, key_fits))
     return reply.error(key_too_long);
   std::optional<selected_database> selected;

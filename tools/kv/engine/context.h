@@ -12,10 +12,11 @@
 
 namespace troupe::kv {
 
-// 0.1.0 and 0.2.0 have version 0, and 0.3.0 has version 1. README.md lists what each one changes.
+// 0.1.0 and 0.2.0 have version 0, 0.3.0 has 1, and 0.4.0 has 2. README.md lists what each changes.
 inline constexpr machine_version version_1{1};
 inline constexpr machine_version version_2{2};
-inline constexpr version_range kv_versions{0, 2};
+inline constexpr machine_version version_3{3};
+inline constexpr version_range kv_versions{0, 3};
 
 // Seeded with the index of the log entry.
 class rng {

@@ -87,7 +87,8 @@ struct handler {
 
 // The defaults are safe for any command.
 struct traits {
-  uint8_t since = 0;  // the first machine version that has it
+  uint8_t since = 0;          // the first machine version that has it
+  uint8_t options_since = 0;  // before this version, it takes only its least number of words
   // With no more words than this, its work is bounded by them, one value and the height of a tree.
   // It runs without a buffer and without a budget then, which is faster.
   uint16_t bounded_up_to = 0;

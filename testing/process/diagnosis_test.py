@@ -96,6 +96,24 @@ class LoopingScriptTest(unittest.TestCase):
             self.assertIn('time limit', str(looping.read()))
         self.assertNotIn('makes no progress', leader.log())
 
+    def test_resetstat_resets_the_statistics_but_not_the_ids_of_clients(self) -> None:
+        node = nodes.one_node(self).start()
+        node.call('MGET', 'a', 'b')
+        earlier = node.call('CLIENT', 'ID')
+        self.assertEqual(node.call('CONFIG', 'RESETSTAT'), 'OK')
+        node.call('GET', 'a')
+        self.assertRegex(node.call('INFO', 'stats'), r'(?s)received:2\r.*processed:2\r.*misses:1\r')
+        self.assertGreater(node.call('CLIENT', 'ID'), earlier)
+
+    def test_maxage_kills_only_older_clients(self) -> None:
+        node = nodes.one_node(self).start()
+        old = node.connect()
+        self.addCleanup(old.close)
+        nodes.await_until('it ages', lambda: ' age=0 ' not in old.call('CLIENT', 'INFO'))
+        self.assertEqual(node.call('CLIENT', 'KILL', 'MAXAGE', 3600), 0)
+        node.call('CLIENT', 'KILL', 'MAXAGE', 1)
+        self.assertRaises(OSError, old.call, 'PING')
+
 
 if __name__ == '__main__':
     unittest.main()

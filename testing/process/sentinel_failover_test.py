@@ -56,6 +56,7 @@ class SentinelFailoverTest(unittest.TestCase):
             'SENTINEL', 'get-master-addr-by-name', 'mymaster'))
         self.assertEqual(alone.call('SENTINEL', 'masters'), [])
         self.assertEqual(alone.call('ROLE')[0], 'slave')
+        self.assertRaisesRegex(resp.Error, '^NOQUORUM 1 ', alone.call, 'SENTINEL', 'ckquorum', 'm')
 
     def test_a_follower_that_is_alone_names_no_master(self) -> None:
         self.check_alone(self.followers[0])
@@ -67,11 +68,18 @@ class SentinelFailoverTest(unittest.TestCase):
         self.assertIn('role:master', self.followers[0].call('INFO'))
         self.assertEqual(self.leader.call('SENTINEL', 'replicas', 'mymaster'), [])
 
+    def test_info_does_not_count_a_dead_follower(self) -> None:
+        self.followers[0].kill()
+        nodes.await_until('one is left', lambda: 'connected_slaves:1' in nodes.await_leader(
+            [self.leader, self.followers[1]]).call('INFO'))
+
     def test_the_sentinel_port_is_only_a_sentinel(self) -> None:
         sentinel = self.connect(self.sentinel_ports[self.leader])
         self.assertIn('redis_mode:sentinel', sentinel.call('INFO'))
         self.assertIn('redis_mode:standalone', self.leader.call('INFO'))
         self.assertEqual(sentinel.call('ROLE'), ['sentinel', ['mymaster']])
+        self.assertEqual(sentinel.call('CLIENT', 'TRACKING', 'ON', 'OPTIN'), 'OK')
+        self.assertIn(f'run_id:{sentinel.call("SENTINEL", "myid")}\r', sentinel.call('INFO'))
         self.assertRaisesRegex(resp.Error, 'unknown command', sentinel.call, 'SET', 'k', 1)
         nodes.await_until('it lists the others with their Sentinel ports', lambda: {
             int(fields[5]) for fields in sentinel.call('SENTINEL', 'sentinels', 'mymaster')

@@ -78,7 +78,9 @@ class SentinelTest(unittest.TestCase):
             began = time.monotonic()
             self.assertEqual(client.call('WAIT', 2, 300), 1)
             self.assertGreaterEqual(time.monotonic() - began, 0.3)
+            self.assertEqual(client.call('WAITAOF', 1, 1, 0), [1, 1])
             paused.signal(signal.SIGCONT)
+            self.assertEqual(client.call('WAITAOF', 1, 2, 0), [1, 2])
             self.assertEqual(client.call('WAIT', 2, 0), 2)
 
 

@@ -18,10 +18,12 @@ constexpr size_t max_waiters = 20'000;
 }  // namespace
 
 void about_members::ask(const redis::action& a, port_kind asked_at, told tell, failed fail) {
-  if (a.admin == redis::admin_request::wait) {
+  const bool is_aof = a.admin == redis::admin_request::wait_aof;
+  if (a.admin == redis::admin_request::wait || is_aof) {
     if (waiters_.size() >= max_waiters) return tell("-BUSY too many clients wait for replicas\r\n");
     const std::chrono::milliseconds timeout(a.argument & UINT32_MAX);
-    waiters_.push_back({a.argument >> 32, self_->clock().now() + timeout, std::move(tell)});
+    waiters_.push_back({a.argument >> 32 & INT32_MAX, self_->clock().now() + timeout,
+                        std::move(tell), is_aof, (a.argument & redis::wait_for_leader) != 0});
     if (!std::exchange(polling_, true)) poll();
     return;
   }
@@ -29,9 +31,9 @@ void about_members::ask(const redis::action& a, port_kind asked_at, told tell, f
   auto names = a.commands.empty() ? names_ : std::vector{std::string(*a.commands.begin())};
   survey(
       scope::all,
-      [tell = std::move(tell), question, asked_at, names = std::move(names),
+      [this, tell = std::move(tell), question, asked_at, names = std::move(names),
        is_role = a.admin == redis::admin_request::role](const std::vector<status>& answers) {
-        const sentinel_view view(answers, asked_at);
+        const auto view = view_of(answers, asked_at);
         tell(is_role ? view.role(names) : view.reply(question, names));
       },
       std::move(fail));
@@ -57,6 +59,19 @@ void about_members::survey(scope of, std::function<void(const std::vector<status
   self_->request(server_, own_timeout, status_request{}).then(ask_others, std::move(fail));
 }
 
+// Only a member itself tells its client address.
+sentinel_view about_members::view_of(const std::vector<status>& answers, port_kind asked_at) {
+  const auto now = self_->clock().now();
+  for (const auto& s : answers) last_answers_[s.id] = {s, now};
+  std::erase_if(last_answers_,
+                [&](const auto& last) { return !answers.front().members.contains(last.first); });
+  sentinel_view view(answers, asked_at);
+  for (const auto& [id, last] : last_answers_)
+    if (std::ranges::count(answers, id, &status::id) == 0)
+      view.add_silent(last.first, now - last.second);
+  return view;
+}
+
 // An answer counts only for the clients that waited before it was asked for.
 void about_members::poll() {
   const auto on_answer = [this, count = waiters_.size()](const status& s) { on_polled(count, s); };
@@ -71,7 +86,24 @@ void about_members::poll() {
           on_error);
 }
 
-// The log of any leader has all acknowledged writes, so they end at its end or before.
+// The log of any leader has all acknowledged writes. Its followers may sync them before it does.
+void about_members::waiter::count(const status& leader) {
+  const auto end = std::max(leader.last, leader.committed);
+  const auto needed = std::min(index.value_or(end), end);
+  index = needed;
+  const auto has_it = [&](const status::peer& p) { return is_connected(p) && p.matched >= needed; };
+  replicas = std::max<size_t>(replicas, std::ranges::count_if(leader.replication, has_it));
+  wanted = std::min(wanted, leader.replication.size());
+  leader_has_it = leader.last >= needed;
+}
+
+std::string about_members::waiter::reply() const {
+  std::string out;
+  if (is_aof) resp::append_array(out, 2), resp::append_integer(out, leader_has_it ? 1 : 0);
+  resp::append_integer(out, static_cast<int64_t>(replicas));
+  return out;
+}
+
 void about_members::on_polled(size_t asked_for, const status& leader) {
   const bool leads = leader.id && leader.leader == leader.id;
   const auto now = self_->clock().now();
@@ -82,13 +114,10 @@ void about_members::on_polled(size_t asked_for, const status& leader) {
     asked_for -= is_asked_for ? 1 : 0;
     if (is_asked_for && leads) {
       has_new |= !w.index;
-      w.index = std::min(w.index.value_or(leader.last), leader.last);
-      const auto has_it = [&](const status::peer& p) { return p.matched >= *w.index; };
-      w.replicas = std::max<size_t>(w.replicas, std::ranges::count_if(leader.replication, has_it));
-      w.wanted = std::min(w.wanted, leader.replication.size());
+      w.count(leader);
     }
-    if (std::string reply; is_asked_for && (w.replicas >= w.wanted || now >= w.until))
-      resp::append_integer(reply, static_cast<int64_t>(w.replicas)), w.tell(reply);
+    if (is_asked_for && (w.is_satisfied() || now >= w.until))
+      w.tell(w.reply());
     else
       left.push_back(std::move(w));
   }

@@ -1,7 +1,8 @@
-// What clients ask about the other members: ROLE, SENTINEL and WAIT.
+// What clients ask about the other members: ROLE, SENTINEL, WAIT and WAITAOF.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,8 @@ class about_members {
   // The same. `then` gets the status of this node, and then those of members that answer soon.
   enum class scope : uint8_t { this_node, all };
   void survey(scope of, std::function<void(const std::vector<status>&)> then, failed fail);
+  // Of a survey of all members.
+  sentinel_view view_of(const std::vector<status>& answers, port_kind asked_at);
   const std::vector<std::string>& master_names() const { return names_; }
   // Asks the leader how far its followers are, for all clients that WAIT.
   void poll();
@@ -37,8 +40,14 @@ class about_members {
     size_t wanted;
     instant until;
     told tell;
+    bool is_aof = false, wants_leader = false;
     std::optional<log_index> index = {};  // behind all of the client's writes
     size_t replicas = 0;                  // that are known to have it
+    bool leader_has_it = false;
+
+    void count(const status& leader);
+    bool is_satisfied() const { return replicas >= wanted && (leader_has_it || !wants_leader); }
+    std::string reply() const;
   };
 
   void on_polled(size_t asked_for, const status& leader);
@@ -46,6 +55,7 @@ class about_members {
   caf::io::broker* self_;
   server_actor server_;
   const std::vector<std::string> names_;
+  std::map<node_id, std::pair<status, instant>> last_answers_;  // of the members
   std::vector<waiter> waiters_;
   bool polling_ = false;
 };

@@ -45,6 +45,8 @@ void about_node::ask(const redis::action& a, port_kind asked_at, told tell, fail
       return tell(bulk(options_.client_list(a.argument)));
     case redis::admin_request::load_users:
       return load_users(std::move(tell));
+    case redis::admin_request::reset_stats:
+      return reset_statistics(std::move(tell));
     case redis::admin_request::log_hash:
       return hash_log_up_to(log_index(a.argument), std::move(tell), std::move(fail));
     case redis::admin_request::members:
@@ -52,6 +54,7 @@ void about_node::ask(const redis::action& a, port_kind asked_at, told tell, fail
     case redis::admin_request::role:
     case redis::admin_request::sentinel:
     case redis::admin_request::wait:
+    case redis::admin_request::wait_aof:
       return members_.ask(a, asked_at, std::move(tell), std::move(fail));
     default:
       return show(/*members=*/false, std::move(tell), std::move(fail));
@@ -87,19 +90,41 @@ void about_node::inform(uint64_t sections, port_kind asked_at, told tell, failed
         self_->clock().now() - started_,
         asked_at,
         asked_at == port_kind::sentinel ? options_.sentinel_port : options_.port,
-        has_roles ? std::optional(sentinel_view(answers, asked_at)) : std::nullopt,
-        options_.master_names};
+        has_roles ? std::optional(members_.view_of(answers, asked_at)) : std::nullopt,
+        options_.master_names,
+        statistics_since_reset()};
     tell(bulk(info_text(facts, sections)));
   };
-  const auto count_keys = [this, finish](const std::vector<status>& answers) {
-    read question{request_id(), {}, read_mode::stale};
-    question.queries.add(redis::encoded(kv::op::keyspace, {}));
-    self_->request(server_, deadline_, std::move(question))
-        .then([finish, answers](const outcome& o) { finish(answers, o); },
-              [finish, answers](const caf::error&) { finish(answers, {}); });
+  const auto on_answers = [this, finish](const std::vector<status>& answers) {
+    count_keys([finish, answers](const outcome& o) { finish(answers, o); });
   };
   members_.survey(has_roles ? about_members::scope::all : about_members::scope::this_node,
-                  count_keys, std::move(fail));
+                  on_answers, std::move(fail));
+}
+
+// It also makes the machine update its gauge.
+void about_node::count_keys(std::function<void(const outcome&)> then) {
+  read question{request_id(), {}, read_mode::stale};
+  question.queries.add(redis::encoded(kv::op::keyspace, {}));
+  self_->request(server_, deadline_, std::move(question))
+      .then([then](const outcome& o) { then(o); }, [then](const caf::error&) { then({}); });
+}
+
+void about_node::reset_statistics(told tell) {
+  count_keys([this, tell = std::move(tell)](const outcome&) {
+    at_reset_ = statistics_of(options_.count_traffic());
+    tell(std::string(resp::ok_reply));
+  });
+}
+
+statistics about_node::statistics_since_reset() {
+  auto all = statistics_of(options_.count_traffic());
+  for (size_t i = 0; i < at_reset_.size(); ++i) {
+    // On RocksDB, the machine counts from 0 after it has loaded a snapshot.
+    if (all[i].second < at_reset_[i].second) at_reset_[i].second = 0;
+    all[i].second -= at_reset_[i].second;
+  }
+  return all;
 }
 
 // The thread that reads may outlive the node if the disk hangs, so it has an address only.

@@ -46,6 +46,9 @@ class about_node {
   void hash_log_up_to(log_index index, told tell, failed fail);
   void show(bool members, told tell, failed fail);
   void inform(uint64_t sections, port_kind asked_at, told tell, failed fail);
+  void count_keys(std::function<void(const outcome&)> then);
+  void reset_statistics(told tell);
+  statistics statistics_since_reset();
   void load_users(told tell);
 
   caf::io::broker* self_;
@@ -54,6 +57,7 @@ class about_node {
   options options_;
   about_members members_;
   const instant started_;
+  statistics at_reset_;  // the counters go on, for the metrics and for the ids of clients
   struct load {
     instant until;
     told tell;

@@ -96,7 +96,7 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                        requests_.propose_own(entry, std::move(done));
                      }),
       leader_(this, about_.members(),
-              {[this](const sentinel_events::event& e) { announce(e); },
+              {[this](port_kind at, const sentinel_events::event& e) { announce(at, e); },
                [this](bool is_replica) { shared_->is_replica = is_replica; }}),
       lag_(this, {server_, options_.failover_time,
                   [this] { invalidations_.invalidate_all(), invalidations_.send_early(); },
@@ -110,7 +110,7 @@ caf::behavior gateway::make_behavior() {
   const auto sentinel_door = sentinel_door_ ? std::optional(sentinel_door_->hdl()) : std::nullopt;
   add_doorman(std::exchange(door_, nullptr));
   if (sentinel_door) add_doorman(std::exchange(sentinel_door_, nullptr));
-  if (options_.followers_as_replicas) leader_.start();
+  if (options_.followers_as_replicas || sentinel_door) leader_.start();
   look_later();
   if (const auto& feed = shared_->machine.feed) {
     feed->on_news([to = address()] {
@@ -184,7 +184,8 @@ void gateway::accept(connection_handle socket, port_kind at) {
                     .memory = options_.memory.get(),
                     .disk_full = &requests_.disk_full(),
                     .shared = at == port_kind::sentinel ? sentinel_shared_ : shared_,
-                    .address = absl::StrCat(remote_addr(socket), ":", remote_port(socket))};
+                    .address = absl::StrCat(remote_addr(socket), ":", remote_port(socket)),
+                    .connected_at = clock().now()};
   const auto* users = options_.users ? &options_.users->users() : nullptr;
   const auto on_touch = [this, alive = std::weak_ptr(alive_)](client& c) {
     if (!alive.expired()) touch(c);
@@ -192,7 +193,7 @@ void gateway::accept(connection_handle socket, port_kind at) {
   const auto fresh = std::make_shared<client>(
       std::move(own), std::move(who), client::options{answers_, users, &waiting_, seen_, on_touch});
   clients_[socket.id()] = fresh;
-  invalidations_.add(fresh->connection());
+  invalidations_of(*fresh).add(fresh->connection());
 }
 
 void gateway::on_data(caf::io::new_data_msg& m) {
@@ -234,7 +235,7 @@ void gateway::on_invited(uint64_t who) {
 void gateway::remove(connection_handle socket) {
   with(socket, [this](client& c) {
     subscriptions_of(c).drop(c.connection());
-    invalidations_.drop(c.connection());
+    invalidations_of(c).drop(c.connection());
   });
   clients_.erase(socket.id());
   if (draining_ && clients_.empty()) quit();
@@ -272,7 +273,8 @@ const traffic& gateway::count_traffic() {
 std::string gateway::list_clients(uint64_t id) {
   std::string text;
   for (const auto& [number, c] : clients_)
-    if (id == 0 || id == c->connection().who().id) text += client_text(c->connection());
+    if (id == 0 || id == c->connection().who().id)
+      text += client_text(c->connection(), clock().now());
   return text;
 }
 
@@ -312,9 +314,13 @@ void gateway::dismiss_listeners() {
   }
 }
 
-void gateway::announce(const sentinel_events::event& e) {
-  subscriptions_.announce(e.channel, e.payload);
-  sentinel_subscriptions_.announce(e.channel, e.payload);
+void gateway::announce(port_kind at, const sentinel_events::event& e) {
+  (at == port_kind::sentinel ? sentinel_subscriptions_ : subscriptions_)
+      .announce(e.channel, e.payload);
+}
+
+redis::invalidations& gateway::invalidations_of(const client& c) {
+  return c.connection().who().shared->is_sentinel ? sentinel_invalidations_ : invalidations_;
 }
 
 redis::subscriptions& gateway::subscriptions_of(const client& c) {
@@ -355,7 +361,7 @@ std::string gateway::kill(client& sender, kv::words options) {
   if (const auto why = filter.read(options); !why.empty()) return resp::error_reply(why);
   std::vector<connection_handle> meant;
   for (const auto& [socket, c] : clients_)
-    if (filter.matches(c->connection().who(), sender.connection().who()))
+    if (filter.matches(c->connection().who(), sender.connection().who(), clock().now()))
       meant.push_back(connection_handle::from_int(socket));
   for (const auto& socket : meant) {
     const auto c = clients_.at(socket.id());

@@ -77,13 +77,14 @@ class gateway final : public compat::actor_base<compat::broker> {
   void on_tracked_write(const outcome& o, std::function<void()> reply);
   bool has_listeners() const;
   void dismiss_listeners();
-  void announce(const sentinel_events::event& e);
+  void announce(port_kind at, const sentinel_events::event& e);
   void on_data(caf::io::new_data_msg& m);
   void on_lost(caf::io::connection_handle socket);
   void on_invited(uint64_t who);
   void ask_about_node(const std::shared_ptr<client>& who, const redis::action& a);
   void on_admin(const std::shared_ptr<client>& who, const redis::action& a);
   redis::subscriptions& subscriptions_of(const client& c);
+  redis::invalidations& invalidations_of(const client& c);
   std::string kill(client& sender, kv::words options);
   std::string unblock(kv::words options);
   void touch(client& c);
@@ -112,6 +113,8 @@ class gateway final : public compat::actor_base<compat::broker> {
   redis::subscriptions subscriptions_;
   redis::subscriptions sentinel_subscriptions_{node_, sentinel_shared_, nullptr};
   redis::invalidations invalidations_{shared_};
+  redis::invalidations sentinel_invalidations_{
+      sentinel_shared_};  // they may track, but have no keys
   leader_monitor leader_;
   lag_monitor lag_;
   apply_barrier applied_{this, server_};

@@ -65,14 +65,7 @@ void add_persistence(const node_facts& f, std::string& to) {
 }
 
 void add_stats(const node_facts& f, std::string& to) {
-  uint64_t commands = 0;
-  for (const auto& [name, count] : f.seen.commands) commands += count;
-  add_line(to, "total_connections_received", f.seen.accepted);
-  add_line(to, "total_commands_processed", commands);
-  add_line(to, "expired_keys", f.seen.memory.expired);
-  add_line(to, "evicted_keys", f.seen.memory.evicted);
-  add_line(to, "keyspace_hits", f.seen.memory.hits);
-  add_line(to, "keyspace_misses", f.seen.memory.misses);
+  for (const auto& [name, count] : f.stats) add_line(to, name, count);
 }
 
 void add_replication(const node_facts& f, std::string& to) {
@@ -80,7 +73,7 @@ void add_replication(const node_facts& f, std::string& to) {
     to += f.roles->replication_info();
   } else {
     add_line(to, "role", "master");
-    add_line(to, "connected_slaves", f.raft.replication.size());
+    add_line(to, "connected_slaves", std::ranges::count_if(f.raft.replication, is_connected));
   }
   add_line(to, "master_repl_offset", f.raft.last.value);
 }
@@ -120,6 +113,14 @@ static_assert(std::size(sections) == std::size(redis::info_sections));
 
 }  // namespace
 
+statistics statistics_of(const traffic& seen) {
+  uint64_t commands = 0;
+  for (const auto& [name, count] : seen.commands) commands += count;
+  return {{"total_connections_received", seen.accepted}, {"total_commands_processed", commands},
+          {"expired_keys", seen.memory.expired},         {"evicted_keys", seen.memory.evicted},
+          {"keyspace_hits", seen.memory.hits},           {"keyspace_misses", seen.memory.misses}};
+}
+
 std::string info_text(const node_facts& f, uint64_t wanted) {
   std::string text;
   for (size_t i = 0; i < std::size(sections); ++i) {
@@ -131,7 +132,7 @@ std::string info_text(const node_facts& f, uint64_t wanted) {
 }
 
 // Client libraries expect all of these fields. Those that a node does not count are 0.
-std::string client_text(const redis::connection& s) {
+std::string client_text(const redis::connection& s, instant now) {
   const auto& who = s.who();
   const auto* const user = who.rights.who();
   const auto queued = s.queued();
@@ -145,7 +146,8 @@ std::string client_text(const redis::connection& s) {
                                  [&](const auto& t) { return kv::topic_kind(t[0]) == kind; });
   };
   return absl::StrCat(
-      "id=", who.id, " addr=", who.address, " name=", who.name, " age=0 idle=0 flags=", flags,
+      "id=", who.id, " addr=", who.address, " name=", who.name,
+      " age=", (now - who.connected_at) / std::chrono::seconds(1), " idle=0 flags=", flags,
       " db=", int{who.db}, " sub=", topics(kv::topic_kind::channel),
       " psub=", topics(kv::topic_kind::pattern), " ssub=", topics(kv::topic_kind::shard),
       " multi=", queued ? absl::StrCat(*queued) : "-1",

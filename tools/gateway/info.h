@@ -14,6 +14,10 @@
 
 namespace troupe::tools {
 
+// The counters of the section `stats`, by name.
+using statistics = std::vector<std::pair<const char*, uint64_t>>;
+statistics statistics_of(const traffic& seen);
+
 struct node_facts {
   status raft;
   const traffic& seen;
@@ -23,11 +27,12 @@ struct node_facts {
   uint16_t port = 0;                   // of that kind
   std::optional<sentinel_view> roles;  // empty: every node is a master to its clients
   std::vector<std::string> master_names;
+  statistics stats;  // since CONFIG RESETSTAT
 };
 
 // `wanted` has a bit for each section.
 std::string info_text(const node_facts& f, uint64_t wanted);
 // A line of CLIENT LIST.
-std::string client_text(const redis::connection& s);
+std::string client_text(const redis::connection& s, instant now);
 
 }  // namespace troupe::tools

@@ -5,7 +5,14 @@
 namespace troupe::tools {
 
 leader_monitor::leader_monitor(caf::io::broker* self, about_members& members, listeners tell)
-    : self_(self), members_(members), tell_(std::move(tell)), events_(members.master_names()) {}
+    : self_(self), members_(members), tell_(std::move(tell)) {
+  for (const auto port : {port_kind::clients, port_kind::sentinel})
+    events_.emplace(port, members.master_names());
+}
+
+void leader_monitor::on_query(std::string_view name) {
+  for (auto& [port, events] : events_) events.on_query(name, self_->clock().now());
+}
 
 void leader_monitor::start() {
   if (!std::exchange(started_, true)) poll();
@@ -18,20 +25,24 @@ void leader_monitor::poll() {
 }
 
 void leader_monitor::on_status(const status& own) {
-  const node_id leader = working_leader(own);
-  if (!leader) return on_survey({own});
-  if (leader == announced_) return poll_later();
+  constexpr std::chrono::milliseconds survey_interval(500);
+  const bool is_settled = announced_ && working_leader(own) == announced_;
+  if (is_settled && self_->clock().now() < surveyed_at_ + survey_interval) return poll_later();
   members_.survey(
       about_members::scope::all, [this](const auto& answers) { on_survey(answers); },
       [this](const caf::error&) { poll_later(); });
 }
 
 void leader_monitor::on_survey(const std::vector<status>& answers) {
-  const sentinel_view view(answers, port_kind::clients);
-  tell_.on_role(view.is_replica());
-  for (const auto& event : events_.on_master(view.master(), self_->clock().now()))
-    tell_.on_event(event);
-  announced_ = view.master() && !events_.delays_switch() ? answers.front().leader : node_id();
+  const auto now = surveyed_at_ = self_->clock().now();
+  for (auto& [port, events] : events_) {
+    const auto view = members_.view_of(answers, port);
+    tell_.on_role(view.is_replica());
+    for (const auto& event : events.on_master(view.master(), now)) tell_.on_event(port, event);
+    for (const auto& event : events.on_instances(view.instances(), now))
+      tell_.on_event(port, event);
+    announced_ = view.master() && !events.delays_switch() ? answers.front().leader : node_id();
+  }
   poll_later();
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string_view>
 
 #include "tools/gateway/about_members.h"
@@ -17,7 +18,7 @@ using leader_atom = caf::connect_atom;  // for the owner of leader_monitor: call
 class leader_monitor {
  public:
   struct listeners {
-    std::function<void(const sentinel_events::event&)> on_event;
+    std::function<void(port_kind, const sentinel_events::event&)> on_event;
     std::function<void(bool is_replica)> on_role;
   };
 
@@ -27,7 +28,7 @@ class leader_monitor {
   // Does nothing the second time.
   void start();
   void poll();
-  void on_query(std::string_view name) { events_.on_query(name, self_->clock().now()); }
+  void on_query(std::string_view name);
 
  private:
   void on_status(const status& own);
@@ -37,9 +38,10 @@ class leader_monitor {
   caf::io::broker* self_;
   about_members& members_;
   const listeners tell_;
-  sentinel_events events_;
+  std::map<port_kind, sentinel_events> events_;  // the Sentinels have other addresses at each
   bool started_ = false;
   node_id announced_;  // the leader, once its address is known
+  instant surveyed_at_;
 };
 
 }  // namespace troupe::tools

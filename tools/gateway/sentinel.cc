@@ -21,22 +21,45 @@ node_id working_leader(const status& s) {
   return s.members.satisfied(core::quorum_kind::write, answers) ? s.id : node_id();
 }
 
+bool is_connected(const status::peer& follower) {
+  return follower.state != "unreachable" && follower.state != "replaced";
+}
+
 std::string run_id(const status& s) {
   return absl::StrCat("00000000", absl::Hex(s.run, absl::kZeroPad16),
                       absl::Hex(s.id.value, absl::kZeroPad16));
 }
 
 sentinel_view::sentinel_view(const std::vector<status>& answers, port_kind asked_at)
-    : asked_at_(asked_at) {
+    : asked_at_(asked_at), membership_(answers.front().members) {
   const status& own = answers.front();
   for (const auto& s : answers) {
     if (&s != &own && !own.members.admits(s.id, s.incarnation)) continue;
+    answered_.insert(s.id);
     const auto ports = advertisement::parse(s.client_address);
     const bool is_listed = ports || &s == &own;
     // This node stands in for a leader of a release that tells no address.
     if (s.id == own.leader && working_leader(s) == s.id) master_ = is_listed ? members_.size() : 0;
     if (is_listed) members_.push_back({ports.value_or(advertisement()), run_id(s), s.applied});
   }
+}
+
+void sentinel_view::add_silent(const status& last, duration silence) {
+  if (const auto ports = advertisement::parse(last.client_address))
+    silent_.push_back({*ports, run_id(last), last.applied, silence});
+}
+
+std::map<sentinel_events::instance, bool> sentinel_view::instances() const {
+  using instance = sentinel_events::instance;
+  std::map<instance, bool> found;
+  const auto add = [&](instance::role kind, const member& m) {
+    found[{kind, m.ports.at.host, m.ports.at.port}] |= !m.silence;
+  };
+  for (const auto* some : {&members_, &silent_})
+    for (const auto& m : *some)
+      if (m.ports.as_replica) add(instance::replica, m);
+  for (const auto& m : other_sentinels()) add(instance::sentinel, m);
+  return found;
 }
 
 std::optional<endpoint> sentinel_view::master() const {
@@ -48,17 +71,36 @@ std::vector<sentinel_view::member> sentinel_view::replicas() const {
   std::vector<member> found;
   for (size_t i = 0; master_ && i < members_.size(); ++i)
     if (i != *master_ && members_[i].ports.as_replica) found.push_back(members_[i]);
+  for (const auto& m : silent_)
+    if (master_ && m.ports.as_replica) found.push_back(m);
   return found;
 }
 
 // With their ports of the kind that the client has chosen.
 std::vector<sentinel_view::member> sentinel_view::other_sentinels() const {
-  std::vector<member> found;
-  for (member m : std::span(members_).subspan(1)) {
-    if (asked_at_ == port_kind::sentinel) m.ports.at.port = m.ports.sentinel_port;
-    if (m.ports.at.port != 0) found.push_back(std::move(m));
-  }
+  std::vector<member> found(members_.begin() + 1, members_.end());
+  found.insert(found.end(), silent_.begin(), silent_.end());
+  if (asked_at_ == port_kind::sentinel)
+    for (member& m : found) m.ports.at.port = m.ports.sentinel_port;
+  std::erase_if(found, [](const member& m) { return m.ports.at.port == 0; });
   return found;
+}
+
+// Also the members whose address is unknown: clients distrust a Sentinel that counts too few.
+size_t sentinel_view::count_other_sentinels() const {
+  const size_t all = membership_.nodes().size(), known = answered_.size() + silent_.size();
+  return other_sentinels().size() + all - std::min(all, known);
+}
+
+std::string sentinel_view::check_quorum() const {
+  const auto answers = [this](node_id id) { return answered_.contains(id); };
+  const auto usable = std::ranges::count_if(membership_.voters(), answers);
+  if (!membership_.empty() && membership_.satisfied(core::quorum_kind::read, answers) &&
+      membership_.satisfied(core::quorum_kind::write, answers))
+    return absl::StrCat("+OK ", usable,
+                        " usable Sentinels. Quorum and failover authorization can be reached\r\n");
+  return absl::StrCat("-NOQUORUM ", usable,
+                      " usable Sentinels. Too few voters answer for a failover\r\n");
 }
 
 // A replication offset is the index of the last applied entry.
@@ -93,16 +135,20 @@ std::string sentinel_view::role(const std::vector<std::string>& names) const {
 
 std::string sentinel_view::describe(const member& m, const std::string& name,
                                     const std::string& flags) const {
+  constexpr std::chrono::milliseconds millisecond(1);
   std::vector<std::pair<std::string_view, std::string>> fields = {
       {"name", name},
       {"ip", m.ports.at.host},
       {"port", absl::StrCat(m.ports.at.port)},
       {"runid", m.run_id},
-      {"flags", flags}};
+      {"flags", m.silence ? "s_down," + flags + ",disconnected" : flags},
+      {"down-after-milliseconds", absl::StrCat(sentinel_events::down_after / millisecond)}};
+  if (m.silence) fields.emplace_back("s-down-time", absl::StrCat(*m.silence / millisecond));
   if (flags == "master")
     fields.insert(fields.end(), {{"role-reported", flags},
                                  {"num-slaves", absl::StrCat(replicas().size())},
-                                 {"num-other-sentinels", absl::StrCat(other_sentinels().size())}});
+                                 {"num-other-sentinels", absl::StrCat(count_other_sentinels())},
+                                 {"quorum", absl::StrCat(membership_.voters().size() / 2 + 1)}});
   if (flags == "slave")
     fields.insert(fields.end(), {{"role-reported", flags},
                                  {"master-link-status", "ok"},
@@ -121,7 +167,10 @@ std::string sentinel_view::reply(redis::sentinel_question question,
                                  const std::vector<std::string>& names) const {
   using asked = redis::sentinel_question;
   std::string out;
-  if (question == asked::address) {
+  if (question == asked::quorum) return check_quorum();
+  if (question == asked::id) {
+    resp::append_bulk(out, members_.front().run_id);
+  } else if (question == asked::address) {
     if (!master_) return std::string(resp::nil_array_reply);
     resp::append_strings(out, std::array{master()->host, absl::StrCat(master()->port)});
   } else if (question == asked::master) {
@@ -150,7 +199,8 @@ std::string sentinel_view::replication_info() const {
         "\r\nmaster_sync_in_progress:0\r\nslave_repl_offset:", members_.front().applied.value,
         "\r\nslave_read_only:0\r\nconnected_slaves:0\r\n");
   }
-  const auto all = replicas();
+  auto all = replicas();
+  std::erase_if(all, [](const member& m) { return m.silence.has_value(); });
   auto out = absl::StrCat("role:master\r\nconnected_slaves:", all.size(), "\r\n");
   for (size_t i = 0; i < all.size(); ++i)
     absl::StrAppend(&out, "slave", i, ":ip=", all[i].ports.at.host, ",port=", all[i].ports.at.port,
@@ -164,7 +214,7 @@ std::string sentinel_view::sentinel_info(const std::vector<std::string>& names) 
   for (size_t i = 0; i < names.size(); ++i)
     absl::StrAppend(&out, "master", i, ":name=", names[i], ",status=", master_ ? "ok" : "sdown",
                     ",address=", at.host, ":", at.port, ",slaves=", replicas().size(),
-                    ",sentinels=", other_sentinels().size() + 1, "\r\n");
+                    ",sentinels=", count_other_sentinels() + 1, "\r\n");
   return out;
 }
 

@@ -1,6 +1,7 @@
 #include "tools/gateway/sentinel_events.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "tools/kv/types/glob.h"
@@ -61,6 +62,37 @@ std::vector<sentinel_events::event> sentinel_events::on_master(
   lost_at_.reset();
   is_down_ = false;
   return events;
+}
+
+std::vector<sentinel_events::event> sentinel_events::on_instances(
+    const std::map<instance, bool>& listed, instant now) {
+  constexpr size_t max_instances = 1024;  // removed members stay down for ever
+  if (instances_.size() > max_instances)
+    std::erase_if(instances_, [](const auto& known) { return known.second.is_down; });
+  std::vector<event> events;
+  const bool is_first = instances_.empty();
+  for (const auto& [one, answers] : listed)
+    if (instances_.try_emplace(one).second && !is_first)
+      publish(one.kind == instance::replica ? "+slave" : "+sentinel", one, events);
+  for (auto& [one, h] : instances_) {
+    const bool is_master = one.kind == instance::replica && last_ == endpoint{one.host, one.port};
+    const bool answers = listed.contains(one) && listed.at(one);
+    h.lost_at = answers ? std::nullopt : std::optional(h.lost_at.value_or(now));
+    const bool is_down = !is_master && h.lost_at && now - *h.lost_at >= down_after;
+    if (std::exchange(h.is_down, is_down) != is_down)
+      publish(is_down ? "+sdown" : "-sdown", one, events);
+  }
+  return events;
+}
+
+void sentinel_events::publish(const std::string& channel, const instance& about,
+                              std::vector<event>& to) const {
+  if (!last_) return;
+  const auto& [kind, host, port] = about;
+  for (const auto& name : names_)
+    to.push_back({channel, absl::StrCat(kind == instance::replica ? "slave " : "sentinel ", host,
+                                        ":", port, " ", host, " ", port, " @ ", name, " ",
+                                        last_->host, " ", last_->port)});
 }
 
 }  // namespace troupe::tools

@@ -1,6 +1,8 @@
-// The messages that a Sentinel publishes when its master changes. It has no actor and no clock.
+// The messages that a Sentinel publishes when its master changes, or another member comes or goes.
+// It has no actor and no clock.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -19,6 +21,15 @@ class sentinel_events {
     std::string channel, payload;
 
     bool operator==(const event&) const = default;
+  };
+  struct instance {
+    enum role : uint8_t { replica, sentinel };
+
+    role kind = replica;
+    std::string host;
+    uint16_t port = 0;
+
+    auto operator<=>(const instance&) const = default;
   };
   // An election takes less, and is no reason for clients to leave this Sentinel.
   static constexpr std::chrono::seconds down_after{1};
@@ -39,8 +50,18 @@ class sentinel_events {
   // switch is delayed.
   std::vector<event> on_master(const std::optional<endpoint>& master, instant now);
   bool delays_switch() const { return switch_at_.has_value(); }
+  // Call it again and again, after on_master(), with the known instances and whether each answers.
+  std::vector<event> on_instances(const std::map<instance, bool>& listed, instant now);
 
  private:
+  struct health {
+    std::optional<instant> lost_at;
+    bool is_down = false;  // that was published
+  };
+
+  void publish(const std::string& channel, const instance& about, std::vector<event>& to) const;
+
+  std::map<instance, health> instances_;
   std::set<std::string> names_;
   std::optional<endpoint> last_;
   std::optional<instant> lost_at_, switch_at_;

@@ -92,6 +92,23 @@ TEST(sentinel_events, announce_a_loss_once_and_only_if_it_lasts) {
   EXPECT_EQ(e.on_master(first, instant(5s)), (events{{"-sdown", "master m a 1"}}));
 }
 
+TEST(sentinel_events, announce_a_replica_that_stays_away_returns_or_is_new) {
+  const auto answering = [](const char* host, uint16_t port) {
+    return std::pair(sentinel_events::instance{.host = host, .port = port}, true);
+  };
+  const auto a = answering("a", 1), b = answering("b", 2), c = answering("c", 3);
+  sentinel_events e({"m"});
+  e.on_master(first, {});
+  EXPECT_EQ(e.on_instances({a, b}, {}), events());
+  EXPECT_EQ(e.on_instances({{b.first, false}}, instant(5s)), events());
+  EXPECT_EQ(e.on_instances({}, instant(6s)), (events{{"+sdown", "slave b:2 b 2 @ m a 1"}}));
+  EXPECT_EQ(e.on_instances({}, instant(7s)), events());
+  EXPECT_EQ(e.on_instances({b, c}, instant(8s)),
+            (events{{"+slave", "slave c:3 c 3 @ m a 1"}, {"-sdown", "slave b:2 b 2 @ m a 1"}}));
+  e.on_master(second, instant(9s));
+  EXPECT_EQ(e.on_instances({b, c}, instant(9s)), (events{{"+sdown", "slave a:1 a 1 @ m b 2"}}));
+}
+
 TEST(sentinel_events, announce_the_first_master_if_they_began_during_an_election) {
   sentinel_events e({"m"});
   e.on_master({}, {});

@@ -20,7 +20,7 @@ constexpr std::string_view elsewhere =
     "increx msetex trimslots vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember "
     "vrange vrem vsetattr vsim xackdel xcfgset xdelex xidmprecord xnack "
     "acl|deluser acl|dryrun acl|genpass acl|help acl|log acl|save acl|setuser client|help "
-    "client|pause client|unpause command|getkeysandflags command|help config|help config|resetstat "
+    "client|pause client|unpause command|getkeysandflags command|help config|help "
     "config|rewrite memory|doctor memory|help memory|malloc-stats memory|purge memory|stats "
     "object|freq object|help pubsub|help script|debug script|help slowlog|help xgroup|help "
     "xinfo|help client|capa client|import-source script|show sentinel|config sentinel|debug "

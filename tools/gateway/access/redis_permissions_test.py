@@ -14,7 +14,7 @@ NOT_IN_REDIS = {'cas', 'delifeq', 'loghash', 'logindex', 'members', 'read', 'sen
                 'status'}
 # Debian's Redis is older than these.
 NOT_IN_REDIS |= {'hexpire', 'hexpireat', 'hexpiretime', 'hgetdel', 'hgetex', 'hpersist', 'hpexpire',
-                 'hpexpireat', 'hpexpiretime', 'hpttl', 'hsetex', 'httl'}
+                 'hpexpireat', 'hpexpiretime', 'hpttl', 'hsetex', 'httl', 'waitaof'}
 
 # Arguments that a command's description does not suggest. K stands for a key.
 OPTIONS = {

@@ -121,9 +121,13 @@ void on_slowlog(gateway_call& c) {
 }
 
 constexpr kv::command table[] = {
-    {{"config", -2, slow}, on_unknown_subcommand},  {{"config|get", -3, for_admins}, get_settings},
-    {{"config|set", -4, for_admins}, set_settings}, {{"slowlog", -2, slow}, on_slowlog},
-    {{"slowlog|get", -2, for_admins}, on_slowlog},  {{"slowlog|len", 2, for_admins}, on_slowlog},
+    {{"config", -2, slow}, on_unknown_subcommand},
+    {{"config|get", -3, for_admins}, get_settings},
+    {{"config|set", -4, for_admins}, set_settings},
+    {{"config|resetstat", 2, for_admins}, ask_node<admin_request::reset_stats>},
+    {{"slowlog", -2, slow}, on_slowlog},
+    {{"slowlog|get", -2, for_admins}, on_slowlog},
+    {{"slowlog|len", 2, for_admins}, on_slowlog},
     {{"slowlog|reset", 2, for_admins}, on_slowlog},
 };
 const kv::registration of_settings{table};

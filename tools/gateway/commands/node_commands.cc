@@ -36,17 +36,36 @@ void on_sentinel(gateway_call& c) {
     c.out.bytes = c.args[2].substr(0, kv::max_key_bytes);
 }
 
-// WAIT replicas milliseconds
-void on_wait(gateway_call& c) {
+// The last word is the timeout.
+template <admin_request What>
+void wait_for(int64_t replicas, gateway_call& c) {
   constexpr int64_t longest = 60'000;
-  int64_t replicas = 0, timeout = 0;
-  if (!kv::parse_integer(c.args[1], replicas)) return set_error(kv::not_an_integer, c.out);
-  if (!kv::parse_integer(c.args[2], timeout))
+  int64_t timeout = 0;
+  if (!kv::parse_integer(c.args.back(), timeout))
     return set_error("ERR timeout is not an integer or out of range", c.out);
   if (timeout < 0) return set_error("ERR timeout is negative", c.out);
-  ask_node<admin_request::wait>(c);
+  ask_node<What>(c);
   c.out.argument = static_cast<uint64_t>(std::clamp<int64_t>(replicas, 0, INT32_MAX)) << 32 |
                    static_cast<uint64_t>(timeout == 0 ? longest : std::min(timeout, longest));
+}
+
+// WAIT replicas milliseconds
+void on_wait(gateway_call& c) {
+  int64_t replicas = 0;
+  if (!kv::parse_integer(c.args[1], replicas)) return set_error(kv::not_an_integer, c.out);
+  wait_for<admin_request::wait>(replicas, c);
+}
+
+// WAITAOF local replicas milliseconds
+void on_waitaof(gateway_call& c) {
+  int64_t local = 0, replicas = 0;
+  if (!kv::parse_integer(c.args[1], local)) return set_error(kv::not_an_integer, c.out);
+  if (local != 0 && local != 1)
+    return set_error("ERR value is out of range, value must between 0 and 1", c.out);
+  if (!kv::parse_integer(c.args[2], replicas) || replicas < 0)
+    return set_error(kv::not_positive, c.out);
+  wait_for<admin_request::wait_aof>(replicas, c);
+  if (local == 1) c.out.argument |= wait_for_leader;
 }
 
 constexpr auto on_subscription = pass_words<admin_request::subscribe>;
@@ -68,7 +87,10 @@ constexpr kv::command table[] = {
     {{"info", -1, dangerous}, on_info},
     {{"role", 1, in("admin") | in("dangerous") | fast}, ask_node<admin_request::role>},
     {{"wait", 3, slow_connection}, on_wait},
+    {{"waitaof", 4, slow_connection | in("blocking")}, on_waitaof},
     {{"sentinel", -2, slow}, on_unknown_subcommand},
+    {{"sentinel|ckquorum", 3, for_admins}, on_sentinel<sentinel_question::quorum>},
+    {{"sentinel|myid", 2, for_admins}, on_sentinel<sentinel_question::id>},
     {{"sentinel|get-master-addr-by-name", 3, for_admins}, on_sentinel<sentinel_question::address>},
     {{"sentinel|master", 3, for_admins}, on_sentinel<sentinel_question::master>},
     {{"sentinel|masters", 2, for_admins}, on_sentinel<sentinel_question::masters>},

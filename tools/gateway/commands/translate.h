@@ -52,6 +52,8 @@ enum class admin_request : uint8_t {
   role,
   sentinel,  // `argument`: a sentinel_question; `bytes`: the master's name, if it has one
   wait,      // `argument`: so many replicas, times 2^32, and the timeout in milliseconds
+  wait_aof,  // the same, and wait_for_leader
+  reset_stats,
   // These are about connections. `bytes`: the words as kv::arguments, the name in lower case.
   subscribe,  // and all other changes of a client's topics
   kill,
@@ -59,10 +61,20 @@ enum class admin_request : uint8_t {
   sync,
 };
 
-enum class sentinel_question : uint8_t { address, master, masters, replicas, sentinels };
+inline constexpr uint64_t wait_for_leader = uint64_t{1} << 63;
+
+enum class sentinel_question : uint8_t {
+  address,
+  master,
+  masters,
+  replicas,
+  sentinels,
+  quorum,
+  id
+};
 
 // Clients choose their commands by the version of Redis that the server reports.
-inline constexpr std::string_view redis_version = "7.0.0";
+inline constexpr std::string_view redis_version = "7.4.0";
 inline constexpr std::string_view info_sections[] = {"server",      "clients", "memory",
                                                      "persistence", "stats",   "replication",
                                                      "keyspace",    "cluster", "sentinel"};
@@ -122,6 +134,7 @@ struct client {
   const bool* disk_full = nullptr;  // the last write of any client was refused for that
   std::shared_ptr<commons> shared = std::make_shared<commons>();
   std::string address = {};
+  instant connected_at = {};
   uint8_t db = 0;
   std::set<std::string> topics = {};  // kv::topic_of
   int64_t shard_channels = 0;         // among them

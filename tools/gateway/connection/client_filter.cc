@@ -15,6 +15,10 @@ std::string client_filter::read(words options) {
     if (same_word(name, "id")) {
       if (!kv::parse_integer(value, id.emplace()) || *id < 1)
         return "ERR client-id should be greater than 0";
+    } else if (same_word(name, "maxage")) {
+      if (!kv::parse_integer(value, max_age.emplace()))
+        return "ERR maxage is not an integer or out of range";
+      if (*max_age < 1) return "ERR maxage should be greater than 0";
     } else if (same_word(name, "addr")) {
       address = value;
     } else if (same_word(name, "user")) {
@@ -33,10 +37,11 @@ std::string client_filter::read(words options) {
   return std::string(options.empty() ? "" : kv::syntax_error);
 }
 
-bool client_filter::matches(const client& other, const client& sender) const {
+bool client_filter::matches(const client& other, const client& sender, instant now) const {
   const user* const own = other.rights.who();
   return !(skips_sender && other.id == sender.id) &&
          (!id || static_cast<uint64_t>(*id) == other.id) &&
+         (!max_age || (now - other.connected_at) / std::chrono::seconds(1) >= *max_age) &&
          (!address || address == other.address) &&
          (!user_name || (own != nullptr && user_name == own->name())) &&
          (!type || type == (other.topics.empty() ? "normal" : "pubsub"));

@@ -198,6 +198,8 @@ TEST(users, names_the_line_and_the_reason) {
     EXPECT_NE(why.find(reason), std::string::npos) << why;
   };
   refused("+gte", "'+gte' names no command");
+  refused("-json.set,-flushall", "names no command");
+  refused("-json.set\u00a0-flushall", "names no command");
   refused("+get|x", "'+get|x' names no command");
   refused("-@dangerouss", "'-@dangerouss' names no category");
   refused("db=1,2", "some databases");

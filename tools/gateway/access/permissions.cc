@@ -35,6 +35,12 @@ constexpr std::string_view module_prefixes[] = {"bf.",   "cf.",      "cms.",  "f
 constexpr std::string_view newer_categories[] = {
     "array", "bloom", "cms", "cuckoo", "json", "search", "tdigest", "timeseries", "topk"};
 
+// Other characters may join two rules, as in `-json.set,-flushall`, and the second would be lost.
+bool is_module_command(std::string_view name) {
+  return name.find_first_not_of("abcdefghijklmnopqrstuvwxyz._|") == std::string_view::npos &&
+         std::ranges::any_of(module_prefixes, [name](auto p) { return name.starts_with(p); });
+}
+
 }  // namespace
 
 const permission* find_permission(words command) {
@@ -52,8 +58,7 @@ bool is_redis_command(std::string_view name) {
     for (std::string_view rest = elsewhere; !rest.empty();) set->insert(cut(rest, " "));
     return set;
   }();
-  const auto is_prefix = [name](std::string_view prefix) { return name.starts_with(prefix); };
-  if (names.contains(name) || std::ranges::any_of(module_prefixes, is_prefix)) return true;
+  if (names.contains(name) || is_module_command(name)) return true;
   const size_t bar = name.find('|');
   if (bar == std::string_view::npos) return kv::find_command(name) != nullptr;
   const auto whole = name.substr(0, bar);

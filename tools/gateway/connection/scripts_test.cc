@@ -47,6 +47,13 @@ TEST_F(scripts, scan_their_own_keys_page_by_page) {
       ":10\r\n");
 }
 
+TEST_F(scripts, draw_their_own_keys_evenly) {
+  EXPECT_EQ(say(eval("redis.call('mset', 1, 1, 2, 1, 3, 1) local n = {0, 0, 0} "
+                     "for i = 1, 3000 do local k = 0 + redis.call('randomkey') n[k] = n[k] + 1 end "
+                     "return math.min(unpack(n)) > 850")),
+            ":1\r\n");
+}
+
 TEST_F(scripts, no_replica_runs_one_that_got_into_the_log) {
   const auto a = issued(connection_, eval("redis.call('set', 'k', 1)"));
   apply(a.commands);

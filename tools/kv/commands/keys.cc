@@ -180,9 +180,11 @@ void scan(call& c) {
 }
 
 // One of the keys that follow a random hash. The first alone, as in version 0, would favour keys
-// behind large gaps. A script takes fewer, since it may have to skip many keys that it has deleted.
+// behind large gaps. A script may have to skip many keys that it has deleted, so it draws one of
+// fewer places first, and reads only up to there.
 void randomkey(call& c) {
-  const size_t window = c.ctx.version < version_1 ? 1 : c.ctx.script_has_written ? 8 : 64;
+  const bool draws_first = c.ctx.script_has_written;
+  const size_t window = c.ctx.version < version_1 ? 1 : draws_first ? 1 + c.random(8) : 64;
   const uint64_t start = c.random(database::hash_limit);
   std::vector<std::string> some;
   bool wrapped = false, done = false;
@@ -195,6 +197,7 @@ void randomkey(call& c) {
   wrapped = true;
   if (go_on()) c.scan(0, UINT64_MAX, std::nullopt, take, go_on);
   if (some.empty()) return c.reply.nil();
+  if (draws_first && some.size() == window) return c.reply.bulk(some.back());
   c.reply.bulk(some[some.size() == 1 ? 0 : c.random(some.size())]);
 }
 

@@ -62,6 +62,22 @@ TEST_P(merged_scans, do_not_pass_over_removed_keys_again_and_again) {
   EXPECT_LT(lookups, 10 * key_count);
 }
 
+TEST_P(merged_scans, skip_few_keys_when_those_at_random_places_are_removed) {
+  std::set<std::string, std::less<>> removed;
+  uint64_t lookups = 0;
+  merged_scan merged(&m.data(), [&](std::string_view key) {
+    ++lookups;
+    return removed.contains(key) ? merged_scan::key_state::removed
+                                 : merged_scan::key_state::unchanged;
+  });
+  for (rng random; removed.size() < key_count;) {
+    auto keys = page_of(merged, random.below(database::hash_limit), 1).second;
+    if (keys.empty()) keys = page_of(merged, 0, 1).second;
+    merged.on_change(*removed.insert(keys.at(0)).first);
+  }
+  EXPECT_LT(lookups, 40 * key_count);
+}
+
 INSTANTIATE_TEST_SUITE_P(on, merged_scans, both_kinds, name_of_kind);
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 import os
 import signal
+import time
 import unittest
 
 from testing.process import ctl, nodes, resp
@@ -51,6 +52,15 @@ class LaggingNodeTest(unittest.TestCase):
 
         self.client(leader).pipeline([('XADD', 's', 1, 'f', 'v'), ('DEL', 's')])
         self.assertEqual(reader.read(), [['s', [['1-0', ['f', 'v']]]]])
+
+    def test_a_leader_that_is_cut_off_tells_caches_before_it_gives_up(self):
+        leader, *others = self.start(*nodes.PATIENT)
+        cache = self.client(leader, 'HELLO 3', 'CLIENT TRACKING ON', 'GET k')
+        for node in others:
+            node.signal(signal.SIGSTOP)
+        cut_at = time.monotonic()
+        self.assertEqual(cache.read_bytes(), ALL_KEYS)
+        self.assertLess(time.monotonic() - cut_at, 2 * nodes.PATIENT_ELECTION_TIMEOUT_MAX)
 
     def test_without_a_leader_only_the_subscribers_of_the_sentinel_stay(self):
         *others, alone = self.start()

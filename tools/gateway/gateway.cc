@@ -98,7 +98,7 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
       leader_(this, about_.members(),
               {[this](port_kind at, const sentinel_events::event& e) { announce(at, e); },
                [this](bool is_replica) { shared_->is_replica = is_replica; }}),
-      lag_(this, {server_, options_.failover_time,
+      lag_(this, {server_, options_.failover_time, options_.heartbeat_interval,
                   [this] { invalidations_.invalidate_all(), invalidations_.send_early(); },
                   [this] { dismiss_listeners(); }}) {}
 

@@ -47,6 +47,7 @@ struct gateway_options {
   size_t max_connections = 20000;
   duration deadline = std::chrono::seconds(10);  // after it, a write's outcome is unknown
   retry_options retries;
+  duration heartbeat_interval{0};  // for so long a healthy leader may not hear its followers
   duration failover_time{0};  // subscribers and blocked clients wait at least so long for a leader
   bool lease_reads = false;   // a read without READ is one under the lease
   std::vector<std::string> master_names = {"mymaster"};  // for clients of a Sentinel; at least one

@@ -2,6 +2,7 @@
 // machine. It counts ticks and has no clock, so a pause of this process is no lag.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -20,18 +21,20 @@ class lag_meter {
     while (missing_.size() > 1 && is_overdue(missing_[1])) missing_.pop_front();
   }
   // The commit index would not do: a long command delays all machines, and no client has its reply.
-  void on_leader_applied(log_index index) {
-    answered_at_ = now_;
+  // A leader vouches only for the time before it was cut off from its quorum.
+  void on_leader_applied(log_index index, duration cut_off_for = {}) {
+    answered_at_ = std::max(answered_at_, now_ - cut_off_for);
     missing_.push_back({index, now_});
   }
   void on_applied(log_index index) {
     std::erase_if(missing_, [index](const sample& s) { return s.index <= index; });
   }
 
-  bool is_behind() const { return !missing_.empty() && is_overdue(missing_.front()); }
-  // For how long no leader has answered.
+  // It takes a leader that keeps answering: the last entries of a dead one wait for the election.
+  bool is_behind() const { return lacks_old_entry() && missing_.size() > max_lag / tick / 2; }
+  // For how long no leader with a quorum has answered.
   duration silence() const { return now_ - answered_at_; }
-  bool may_be_stale() const { return is_behind() || silence() >= max_lag; }
+  bool may_be_stale() const { return lacks_old_entry() || silence() >= max_lag; }
 
  private:
   struct sample {
@@ -40,6 +43,7 @@ class lag_meter {
   };
 
   bool is_overdue(const sample& s) const { return now_ - s.at >= max_lag; }
+  bool lacks_old_entry() const { return !missing_.empty() && is_overdue(missing_.front()); }
 
   duration now_{0}, answered_at_{0};
   std::deque<sample> missing_;  // what the leader had applied, and this node has not; oldest first

@@ -38,5 +38,25 @@ TEST(lag_meter, without_a_leader_a_node_may_be_stale_but_is_not_behind) {
   EXPECT_FALSE(meter.may_be_stale());
 }
 
+TEST(lag_meter, the_last_entry_of_a_dead_leader_does_not_put_a_node_behind) {
+  lag_meter meter;
+  step(meter, 4, 5);
+  for (uint64_t i = 0; i < ticks_below_two_seconds; ++i) meter.on_tick();
+  EXPECT_FALSE(meter.is_behind());
+  step(meter, 4, 6);
+  EXPECT_FALSE(meter.is_behind());
+  EXPECT_TRUE(meter.may_be_stale());
+}
+
+TEST(lag_meter, the_answers_of_a_leader_that_is_cut_off_do_not_count) {
+  lag_meter meter;
+  for (uint64_t i = 1; i <= ticks_below_two_seconds; ++i) {
+    meter.on_tick();
+    meter.on_leader_applied(log_index(5), i * lag_meter::tick);
+    meter.on_applied(log_index(5));
+  }
+  EXPECT_TRUE(meter.may_be_stale());
+}
+
 }  // namespace
 }  // namespace troupe::tools

@@ -1,5 +1,7 @@
 #include "tools/gateway/lag_monitor.h"
 
+#include <algorithm>
+
 #include "tools/gateway/sentinel.h"
 
 namespace troupe::tools {
@@ -29,8 +31,10 @@ void lag_monitor::on_own_status(const status& own) {
 }
 
 void lag_monitor::on_leader_status(const status& leader) {
-  if (working_leader(leader) == leader.id && leader.state_lost.empty())
-    meter_.on_leader_applied(leader.applied);
+  if (working_leader(leader) != leader.id || !leader.state_lost.empty()) return;
+  // The answer to a heartbeat may show in the status only with the next one.
+  const duration overdue = quorum_silence(leader) - 2 * options_.heartbeat_interval;
+  meter_.on_leader_applied(leader.applied, std::max(overdue, duration(0)));
 }
 
 }  // namespace troupe::tools

@@ -20,6 +20,7 @@ class lag_monitor {
   struct options {
     server_actor server;
     duration failover_time;  // to have no leader for less is no reason for `on_stalled`
+    duration heartbeat_interval;
     // Each is called once a second while its condition lasts.
     std::function<void()> on_stale;    // writes may be missing here
     std::function<void()> on_stalled;  // clients should go to another node

@@ -10,15 +10,23 @@
 
 namespace troupe::tools {
 
+duration quorum_silence(const status& leader) {
+  const auto has_quorum_within = [&](uint64_t ms) {
+    return leader.members.satisfied(core::quorum_kind::write, [&](node_id id) {
+      const auto peer = std::ranges::find(leader.replication, id, &status::peer::id);
+      return id == leader.id || (peer != leader.replication.end() && peer->last_ack_ms <= ms);
+    });
+  };
+  uint64_t least = has_quorum_within(0) ? 0 : UINT32_MAX;
+  for (const auto& peer : leader.replication)
+    if (peer.last_ack_ms < least && has_quorum_within(peer.last_ack_ms)) least = peer.last_ack_ms;
+  return std::chrono::milliseconds(least);
+}
+
 // A leader also has an obstacle when its memory or disk is full, and no other node is better then.
 node_id working_leader(const status& s) {
-  constexpr uint64_t silence_ms = 500;
   if (s.leader != s.id || s.obstacle.empty()) return s.leader;
-  const auto answers = [&](node_id id) {
-    const auto peer = std::ranges::find(s.replication, id, &status::peer::id);
-    return id == s.id || (peer != s.replication.end() && peer->last_ack_ms < silence_ms);
-  };
-  return s.members.satisfied(core::quorum_kind::write, answers) ? s.id : node_id();
+  return quorum_silence(s) < std::chrono::milliseconds(500) ? s.id : node_id();
 }
 
 bool is_connected(const status::peer& follower) {

@@ -20,6 +20,8 @@ enum class port_kind : uint8_t { clients, sentinel };
 
 // The leader that the node knows. None if that is the node itself, and no quorum answers it.
 node_id working_leader(const status& s);
+// For how long the leader has not heard from a quorum.
+duration quorum_silence(const status& leader);
 // Whether the leader reaches this follower.
 bool is_connected(const status::peer& follower);
 // 40 hexadecimal digits, other ones after each start.

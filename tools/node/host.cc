@@ -222,6 +222,7 @@ class real_host final : public host {
     g.traffic = traffic_;
     g.lease_reads = flags_.lease_reads;
     g.master_names = flags_.master_names;
+    g.heartbeat_interval = flags_.config.timing.heartbeat_interval;
     g.failover_time = 5 * flags_.config.timing.election_timeout_max;
     g.sentinel_port = flags_.sentinel_port;
     g.followers_as_replicas = flags_.followers_as_replicas;

@@ -69,8 +69,9 @@ calls_made cut_everywhere(const cutting& s) {
       expect_recovery(machine, remains);
     }
   };
-  machine.files().set_fault([&](std::string_view call, const std::string&) {
+  machine.files().set_fault([&](std::string_view call, const std::string& path) {
     cut_here();
+    if (call == "write" && path.ends_with(spare_suffix)) ++calls["reuse"];
     ++calls[std::string(machine.doing()) + " " + std::string(call)];
     return absl::OkStatus();
   });
@@ -95,7 +96,8 @@ TEST(crash_test, five_hundred_writes_survive_a_power_cut_at_every_call) {
   EXPECT_GT(calls["append rename"], 20u) << "segments are begun";
   EXPECT_GT(calls["truncate truncate"], 20u);
   EXPECT_GT(calls["truncate remove"], 5u) << "whole segments are truncated";
-  EXPECT_GT(calls["purge remove"], 5u) << "whole segments are purged";
+  EXPECT_GT(calls["purge rename"], 5u) << "whole segments are purged";
+  EXPECT_GT(calls["reuse"], 3u) << "and written again";
   EXPECT_GT(calls["reset remove"], 5u) << "a snapshot takes their place";
   EXPECT_GT(calls["save_vote sync"], 50u);
   EXPECT_GT(calls["open create_dirs"], 5u);

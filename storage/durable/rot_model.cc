@@ -85,7 +85,7 @@ class model {
       if (const auto sequence = parse_segment_name(name))
         segments[*sequence] = path;
       else
-        all_harmless("reserve", path);
+        all_harmless(name.ends_with(spare_suffix) ? "spare" : "reserve", path);
     }
     const auto last = segments.empty() ? std::string() : segments.rbegin()->second;
     bool newest = true;
@@ -136,9 +136,10 @@ class model {
       if (decode_mark(header, at, rest)) {
         add("mark in a " + which(newest), path, at, at + mark::size, verdict::harmless);
         last_mark = parts_.size();
-      } else if (const auto length = batch_length(rest)) {
-        add("batch in a " + which(newest), path, at, at + length, verdict::refused);
-      } else if (rest.size() > mark::size && batch_length(rest.substr(mark::size))) {
+      } else if (const auto length = batch_length(rest, header)) {
+        add("batch in a " + (newest && header.is_reused ? "reused segment" : which(newest)), path,
+            at, at + length, verdict::refused);
+      } else if (rest.size() > mark::size && batch_length(rest.substr(mark::size), header)) {
         add("lost mark", path, at, at + mark::size, verdict::harmless);
       } else {
         break;
@@ -160,14 +161,18 @@ class model {
       }
     }
     const bool zeros = all_zero(std::string_view(content).substr(at));
-    add(zeros ? "zeros written ahead" : "torn write", path, at, content.size(), verdict::harmless);
+    add(zeros              ? "zeros written ahead"
+        : header.is_reused ? "old bytes"
+                           : "torn write",
+        path, at, content.size(), verdict::harmless);
   }
 
-  // 0 when there is no intact batch.
-  static uint64_t batch_length(std::string_view rest) {
+  // 0 when there is no intact batch, or one of the file's earlier use.
+  static uint64_t batch_length(std::string_view rest, const segment_header& in) {
     const uint64_t length = batch::peek_length(rest);
     if (length == 0 || length > rest.size()) return 0;
-    return batch::parse(std::string(rest.substr(0, length))).ok() ? length : 0;
+    const auto found = batch::parse(std::string(rest.substr(0, length)));
+    return found.ok() && (*found)->first_index() > in.previous.last.index ? length : 0;
   }
   static std::string which(bool newest) { return newest ? "newest segment" : "sealed segment"; }
 

@@ -52,6 +52,25 @@ absl::StatusOr<std::unique_ptr<segment>> segment::create(env& files, const std::
   return made;
 }
 
+// The file gets its name last, so no segment ever has the old header.
+absl::StatusOr<std::unique_ptr<segment>> segment::reuse(env& files, const std::string& dir,
+                                                        segment_header header,
+                                                        const segment_options& options,
+                                                        const std::string& spare) {
+  header.is_reused = true;
+  const std::string path = segment_path(dir, header.sequence);
+  TROUPE_TRY_LET(auto file, files.open(spare, open_mode::existing));
+  TROUPE_TRY(file->write(0, encode_header(header).append(batch::header_size, '\0')));
+  TROUPE_TRY(file->sync());
+  TROUPE_TRY(files.rename(spare, path));
+  TROUPE_TRY(files.sync_dir(dir));
+  TROUPE_TRY_LET(file, files.open(path, open_mode::existing));
+  auto made = std::unique_ptr<segment>(new segment(std::move(file), header, options));
+  TROUPE_TRY_LET(made->zeroed_, made->file_->size());
+  TROUPE_TRY(made->take_back());
+  return made;
+}
+
 absl::StatusOr<std::unique_ptr<segment>> segment::recover(
     std::unique_ptr<file> from, const segment_header& header, const segment_options& options,
     bool newest, const log_id& durable, std::string& memory,
@@ -76,9 +95,11 @@ absl::StatusOr<std::unique_ptr<segment>> segment::recover(
   for (const mark& m : scanned.corrupt_marks)
     TROUPE_TRY(found->mend(m.offset, encode_mark(header, m)));
   if (!newest) return found;
-  if (scanned.torn) {
+  if (scanned.torn)
     TROUPE_EVENT(warn) << "cut torn tail of " << found->path() << " at offset " << scanned.end
                        << " after entry " << scanned.tail.last;
+  // Among old bytes, the rest of a torn write cannot be seen.
+  if (scanned.torn || header.is_reused) {
     TROUPE_TRY(found->file_->truncate(scanned.end));
     found->zeroed_ = scanned.end;
   }
@@ -144,8 +165,13 @@ absl::Status segment::zero_ahead(uint64_t written) {
   return absl::OkStatus();
 }
 
+// In a reused file zeros follow the mark, so that a start can tell the normal end from a torn
+// write.
 absl::Status segment::leave_mark() {
-  TROUPE_TRY(file_->write(end_, encode_mark(header_, {end_, tail_})));
+  auto bytes = encode_mark(header_, {end_, tail_});
+  if (header_.is_reused && end_ + mark::size < zeroed_)
+    bytes.resize(std::min(mark::size + batch::header_size, zeroed_ - end_));
+  TROUPE_TRY(file_->write(end_, bytes));
   end_ += mark::size;
   return absl::OkStatus();
 }

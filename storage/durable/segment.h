@@ -1,5 +1,5 @@
 // One segment file of the log: a header, then batches with marks between them (segment_format.h),
-// then zeros that were written ahead.
+// then zeros that were written ahead, or the old bytes of a reused file.
 //
 // An fdatasync after overwriting zeros is twice as fast as one after growing the file or filling
 // space that is merely allocated: no metadata has to be journaled (README.md has numbers).
@@ -43,6 +43,11 @@ class segment {
                                                          const segment_header& header,
                                                          const segment_options& options,
                                                          std::string_view from = {});
+  // The same in the file at `spare`, whose name is durable.
+  static absl::StatusOr<std::unique_ptr<segment>> reuse(env& files, const std::string& dir,
+                                                        segment_header header,
+                                                        const segment_options& options,
+                                                        const std::string& spare);
   // Opens an existing file. Verifies each batch and gives it to `visit`. In the newest segment,
   // cuts off a torn tail and makes everything that remains durable. Reads the file into `memory`,
   // which the next segment can use again. Errors as of scan_segment.
@@ -115,9 +120,9 @@ class segment {
   sparse_index places_;
   log_tail tail_;
   uint64_t end_ = segment_header::block_size;  // of the last batch or mark
-  uint64_t zeroed_ = end_;                     // the file holds zeros from end_ to here
-  bool dirty_ = false;                         // something was written since the last sync
-  std::string gathered_;                       // scratch for append
+  uint64_t zeroed_ = end_;  // the file holds zeros or old bytes from end_ to here
+  bool dirty_ = false;      // something was written since the last sync
+  std::string gathered_;    // scratch for append
 };
 
 }  // namespace troupe::storage

@@ -24,8 +24,8 @@ struct header_bytes {
   uint64_t incarnation;
   uint64_t sequence;
   log_tail previous;
-  uint64_t zero;
-  uint64_t checksum;  // XXH3-64 of all bytes before it
+  uint64_t is_reused;  // no flag, since versions before 0.5.0 would refuse that
+  uint64_t checksum;   // XXH3-64 of all bytes before it
 };
 static_assert(sizeof(header_bytes) == 88);
 
@@ -50,8 +50,8 @@ constexpr size_t digits = 20;
 
 std::string encode_header(const segment_header& header) {
   const uint32_t flags = header.starts_log ? flag_starts_log : 0;
-  const header_bytes h{header_magic,       format_version,  flags,          header.node,
-                       header.incarnation, header.sequence, header.previous};
+  const header_bytes h{header_magic,       format_version,  flags,           header.node,
+                       header.incarnation, header.sequence, header.previous, header.is_reused};
   std::string bytes(bytes_of(with_checksum(h)));
   bytes.resize(segment_header::block_size);
   return bytes;
@@ -66,7 +66,8 @@ absl::StatusOr<segment_header> decode_header(std::string_view bytes) {
                                                  " (flags ", h.flags,
                                                  "): a newer Troupe wrote it"));
   const bool starts_log = (h.flags & flag_starts_log) != 0;
-  return segment_header{h.node, h.incarnation, h.sequence, h.previous, starts_log};
+  return segment_header{h.node,     h.incarnation, h.sequence,
+                        h.previous, starts_log,    h.is_reused != 0};
 }
 
 std::string encode_mark(const segment_header& segment, const mark& m) {

@@ -28,6 +28,8 @@ struct segment_header {
   log_tail previous;
   // The log starts with this segment; earlier segments are void, because a snapshot replaced them.
   bool starts_log = false;
+  // The file was another segment before, whose bytes may follow the end of this one.
+  bool is_reused = false;
 
   bool operator==(const segment_header&) const = default;
 };
@@ -61,6 +63,8 @@ std::optional<mark> find_mark(const segment_header& segment, std::string_view co
 
 // The file that reserves space for the next segment: empty, but with a segment's space allocated.
 inline constexpr std::string_view reserve_name = "reserve";
+// Follows the name of a purged segment that is kept for reuse.
+inline constexpr std::string_view spare_suffix = ".spare";
 
 // "00000000000000000007.segment" for 7, and back; nothing for any other name.
 std::string segment_name(uint64_t sequence);

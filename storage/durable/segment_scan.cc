@@ -72,6 +72,14 @@ absl::StatusOr<scan_result> scan_segment(
       continue;
     }
     auto next = batch_at(rest);
+    const auto follows = next.ok() ? check_follows(at.tail, **next) : next.status();
+    // Old bytes may look like anything, so only a mark or the note can show that they are not.
+    if (!follows.ok() && header.is_reused && newest && at.tail.last >= durable &&
+        !goes_on_behind_a_mark(content, header, at.end, at.tail) &&
+        !find_mark(header, content, at.end)) {
+      at.torn = !all_zero(rest.substr(0, batch::header_size));
+      break;
+    }
     if (absl::IsUnimplemented(next.status()))
       return absl::UnimplementedError(
           absl::StrCat(path, " at offset ", at.end, ": ", next.status().message()));
@@ -90,7 +98,7 @@ absl::StatusOr<scan_result> scan_segment(
       break;
     }
     // An intact batch in the wrong place cannot be a torn write.
-    if (auto follows = check_follows(at.tail, **next); !follows.ok()) {
+    if (!follows.ok()) {
       at.damage = damage_at(path, at.end, std::string(follows.message()));
       return at;
     }

@@ -54,6 +54,7 @@ absl::StatusOr<std::unique_ptr<segmented_log>> segmented_log::open(env& files,
   log->purged_ = log->segments_.front()->header().previous;
   log->tail_ = log->newest().tail();
   if (!options.reserve) TROUPE_TRY(remove_if_there(files, dir + "/" + std::string(reserve_name)));
+  TROUPE_TRY(log->spares_.remove_all());
   TROUPE_TRY(log->make_room());
   TROUPE_EVENT(info) << "recovered " << batches << " batches in " << log->segments_.size()
                      << " segments from " << dir << ": entries after " << log->purged_.last.index
@@ -101,7 +102,10 @@ absl::Status segmented_log::append(std::span<const batch_ptr> batches) {
   return absl::OkStatus();
 }
 
-absl::Status segmented_log::sync() { return newest().sync(); }
+absl::Status segmented_log::sync() {
+  TROUPE_TRY(newest().sync());
+  return spares_.remove_if_space_is_short();
+}
 
 absl::Status segmented_log::roll() {
   TROUPE_TRY(newest().seal());
@@ -150,15 +154,26 @@ uint64_t segmented_log::reserve_left() const {
   return options_.reserve ? in_segment : std::min(in_segment, files_.reserve_left());
 }
 
+// A spare gets a new header, so no crash may bring back its name in the log.
+absl::StatusOr<std::unique_ptr<segment>> segmented_log::make_segment(const segment_header& header) {
+  TROUPE_TRY(spares_.remove_if_space_is_short());
+  if (!spares_.empty() && !header.starts_log) {
+    TROUPE_TRY(sync_removals());
+    auto reused = segment::reuse(files_, dir_, header, options_.segments, spares_.take());
+    if (!absl::IsNotFound(reused.status())) return reused;  // an operator may delete spares
+  }
+  const auto from = std::exchange(reserved_, false) ? reserve_name : std::string_view();
+  return segment::create(files_, dir_, header, options_.segments, from);
+}
+
 absl::Status segmented_log::add_segment(const log_tail& previous, bool starts_log) {
   const uint64_t sequence = segments_.empty() ? 1 : newest().header().sequence + 1;
   const segment_header header{owner_.node, owner_.incarnation, sequence, previous, starts_log};
-  const auto from = std::exchange(reserved_, false) ? reserve_name : std::string_view();
-  TROUPE_TRY_LET(auto made, segment::create(files_, dir_, header, options_.segments, from));
+  TROUPE_TRY_LET(auto made, make_segment(header));
   TROUPE_EVENT(debug) << "started segment " << made->path() << " after entry " << previous.last;
   segments_.push_back(std::move(made));
   lent_ = 0;
-  removal_pending_ = false;  // create() synced the directory
+  removal_pending_ = false;  // making it synced the directory
   return absl::OkStatus();
 }
 
@@ -173,8 +188,7 @@ absl::Status segmented_log::truncate_after(log_index last) {
     tail_ = newest().tail();
     TROUPE_TRY(remove_in_order(path));
   }
-  if (removal_pending_) TROUPE_TRY(files_.sync_dir(dir_));
-  removal_pending_ = false;
+  TROUPE_TRY(sync_removals());
   TROUPE_TRY(newest().cut(last));
   lent_ = 0;
   tail_ = newest().tail();
@@ -183,10 +197,14 @@ absl::Status segmented_log::truncate_after(log_index last) {
   return absl::OkStatus();
 }
 
-absl::Status segmented_log::remove_in_order(const std::string& path) {
-  if (removal_pending_) TROUPE_TRY(files_.sync_dir(dir_));
+absl::Status segmented_log::sync_removals() {
+  return std::exchange(removal_pending_, false) ? files_.sync_dir(dir_) : absl::OkStatus();
+}
+
+absl::Status segmented_log::remove_in_order(const std::string& path, bool may_reuse) {
+  TROUPE_TRY(sync_removals());
   removal_pending_ = true;
-  return files_.remove(path);
+  return may_reuse ? spares_.add(path) : files_.remove(path);
 }
 
 // -- the start of the log -------------------------------------------------------------------------
@@ -211,7 +229,7 @@ absl::Status segmented_log::purge(log_index last) {
     const std::string path = segments_.front()->path();
     segments_.pop_front();
     TROUPE_EVENT(debug) << "removing purged segment " << path;
-    TROUPE_TRY(remove_in_order(path));
+    TROUPE_TRY(remove_in_order(path, /*may_reuse=*/options_.reserve));
   }
   return absl::OkStatus();
 }
@@ -244,6 +262,8 @@ absl::Status segmented_log::reset(const log_tail& to) {
     segments_.pop_front();
     TROUPE_TRY(files_.remove(path));
   }
+  // The new log may end before the entries in them.
+  TROUPE_TRY(spares_.remove_all());
   runs_.clear();
   memberships_.clear();
   recent_.clear();

@@ -22,6 +22,7 @@
 #include "proto/batch.h"
 #include "proto/recent_batches.h"
 #include "storage/durable/segment.h"
+#include "storage/durable/spare_segments.h"
 #include "storage/env/env.h"
 #include "storage/identity.h"
 #include "storage/leader_runs.h"
@@ -97,9 +98,11 @@ class segmented_log {
   void remember(const batch_ptr& b);
   segment& segment_of(log_index index);
   absl::Status roll();
+  absl::StatusOr<std::unique_ptr<segment>> make_segment(const segment_header& header);
   absl::Status add_segment(const log_tail& previous, bool starts_log);
+  absl::Status sync_removals();
   // Makes the previous removal durable, then removes another file.
-  absl::Status remove_in_order(const std::string& path);
+  absl::Status remove_in_order(const std::string& path, bool may_reuse = false);
 
   segment& newest() { return *segments_.back(); }
 
@@ -108,6 +111,7 @@ class segmented_log {
   const identity owner_;
   const log_options options_;
   std::deque<std::unique_ptr<segment>> segments_;  // oldest first, never empty
+  spare_segments spares_{files_, dir_, options_.segments.size.value};
   leader_runs runs_;
   std::deque<batch_ptr> memberships_;
   recent_batches recent_;

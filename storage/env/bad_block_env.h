@@ -43,6 +43,10 @@ class bad_block_env final : public env {
     return real_.list_dirs(dir);
   }
   absl::Status sync_dir(const std::string& dir) override { return real_.sync_dir(dir); }
+  absl::Status sync_together(const std::string& dir,
+                             absl::FunctionRef<absl::Status()> write) override {
+    return real_.sync_together(dir, write);
+  }
   absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) override {
     return real_.lock_dir(dir);
   }

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include <absl/functional/function_ref.h>
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
@@ -130,6 +131,12 @@ class env {
     return absl::UnimplementedError("list the subdirectories of " + dir);
   }
   virtual absl::Status sync_dir(const std::string& dir) = 0;
+  // Calls `write`, and then makes the content of all files below `dir` durable at once. An error is
+  // as of file::sync() for each of them. kUnimplemented, without that call, when it cannot.
+  virtual absl::Status sync_together(const std::string& dir,
+                                     absl::FunctionRef<absl::Status()> /*write*/) {
+    return absl::UnimplementedError("sync all files of " + dir);
+  }
   // kFailedPrecondition when the directory is already locked.
   virtual absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) = 0;
   // How many bytes the disk of this directory has left; the greatest number when that is unknown.

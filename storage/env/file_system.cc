@@ -3,8 +3,11 @@
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <sys/ioctl.h>
+#include <sys/utsname.h>
 #include <sys/vfs.h>
 #include <unistd.h>
+
+#include <cstring>
 
 #include "proto/trace.h"
 
@@ -15,12 +18,14 @@ namespace {
 constexpr uint32_t bcachefs_magic = 0xca451a4e;
 constexpr uint32_t btrfs_magic = 0x9123683e;
 constexpr uint32_t cifs_magic = 0xff534d42;
+constexpr uint32_t ext4_magic = 0xef53;
 constexpr uint32_t f2fs_magic = 0xf2f52010;
 constexpr uint32_t fuse_magic = 0x65735546;
 constexpr uint32_t nfs_magic = 0x6969;
 constexpr uint32_t nilfs_magic = 0x3434;
 constexpr uint32_t smb2_magic = 0xfe534d42;
 constexpr uint32_t v9fs_magic = 0x01021997;
+constexpr uint32_t xfs_magic = 0x58465342;
 constexpr uint32_t zfs_magic = 0x2fc12fc1;
 
 uint32_t file_system_type(int fd) {
@@ -39,6 +44,13 @@ void disable_copy_on_write(int fd) {
   if (file_system_type(fd) != btrfs_magic) return;
   int flags = inode_flags(fd) | FS_NOCOW_FL;
   ::ioctl(fd, FS_IOC_SETFLAGS, &flags);  // warn_of_file_system reports a failure
+}
+
+bool has_reliable_syncfs(int fd) {
+  const auto type = file_system_type(fd);
+  utsname system{};
+  return (type == ext4_magic || type == xfs_magic || type == btrfs_magic) &&
+         ::uname(&system) == 0 && ::strverscmp(system.release, "5.17") >= 0;
 }
 
 std::string_view file_system_fault(uint32_t type, bool has_nocow_flag) {

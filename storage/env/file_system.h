@@ -11,6 +11,10 @@ namespace troupe::storage {
 // and allocated space is good for one write only. Does nothing elsewhere, or unless it is empty.
 void disable_copy_on_write(int fd);
 
+// Whether syncfs makes all files there durable, and reports each failure. It does on the usual
+// local file systems since Linux 5.17.
+bool has_reliable_syncfs(int fd);
+
 // What does not hold on a file system, by its type as statfs reports it; empty if all does.
 std::string_view file_system_fault(uint32_t type, bool has_nocow_flag);
 

@@ -514,6 +514,17 @@ absl::Status memory_env::sync_dir(const std::string& dir) {
   return absl::OkStatus();
 }
 
+absl::Status memory_env::sync_together(const std::string& dir,
+                                       absl::FunctionRef<absl::Status()> write) {
+  TROUPE_TRY(write());
+  for (const auto& [path, node] : live_) {
+    if (!path.starts_with(dir + "/") || node->unsynced.empty()) continue;
+    TROUPE_TRY_LET(const auto changed, open(path, open_mode::existing));
+    TROUPE_TRY(changed->sync());
+  }
+  return absl::OkStatus();
+}
+
 absl::StatusOr<std::unique_ptr<dir_lock>> memory_env::lock_dir(const std::string& dir) {
   TROUPE_TRY(power());
   TROUPE_TRY(require_dir(dir));

@@ -84,6 +84,8 @@ class memory_env final : public env {
   absl::StatusOr<std::vector<std::string>> list(const std::string& dir) override;
   absl::StatusOr<std::vector<std::string>> list_dirs(const std::string& dir) override;
   absl::Status sync_dir(const std::string& dir) override;
+  absl::Status sync_together(const std::string& dir,
+                             absl::FunctionRef<absl::Status()> write) override;
   absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) override;
   uint64_t free_space(const std::string&) override { return left(); }
 

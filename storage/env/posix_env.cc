@@ -295,6 +295,20 @@ class posix_env final : public env {
     return absl::OkStatus();
   }
 
+  // syncfs reports the errors since its descriptor was opened. ext4 without a journal writes some
+  // metadata after it has flushed the disk's cache, so an fsync follows.
+  absl::Status sync_together(const std::string& dir,
+                             absl::FunctionRef<absl::Status()> write) override {
+    if (mode_ == sync_mode::never) return write();
+    const descriptor fd(open_dir(dir));
+    if (fd.get() < 0) return error("open directory", dir, errno);
+    if (!has_reliable_syncfs(fd.get())) return env::sync_together(dir, write);
+    TROUPE_TRY(write());
+    if (::syncfs(fd.get()) < 0 || uninterrupted([&] { return ::fsync(fd.get()); }) < 0)
+      return error("sync the file system of", dir, errno);
+    return absl::OkStatus();
+  }
+
   absl::StatusOr<std::unique_ptr<dir_lock>> lock_dir(const std::string& dir) override {
     descriptor fd(open_dir(dir));
     if (fd.get() < 0) return error("open directory", dir, errno);

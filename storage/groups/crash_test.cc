@@ -12,9 +12,12 @@
 namespace troupe::storage {
 namespace {
 
+constexpr uint64_t with_large_appends = 10;  // the first such seed
+
 class scripted_host {
  public:
   explicit scripted_host(uint64_t seed) : random_(seed) {
+    if (seed >= with_large_appends) options_.large_append = KiB(1);
     for (size_t i = 0; i < groups_.size(); ++i) {
       groups_[i].name = absl::StrCat("g", i);
       begin_script(groups_[i]);
@@ -25,7 +28,7 @@ class scripted_host {
 
   // Opens everything; kInternal when a group holds what it must not.
   absl::Status start() {
-    TROUPE_TRY_LET(host_, open_groups(*disk_, tiny_host()));
+    TROUPE_TRY_LET(host_, open_groups(*disk_, options_));
     for (auto& g : groups_) TROUPE_TRY(open(g));
     return absl::OkStatus();
   }
@@ -97,6 +100,7 @@ class scripted_host {
   }
 
   numbers random_;
+  group_storage_options options_ = tiny_host();
   std::unique_ptr<memory_env> disk_ = std::make_unique<memory_env>();
   std::shared_ptr<group_storage> host_;
   std::array<group, 3> groups_;
@@ -128,7 +132,7 @@ bool survives(uint64_t seed, uint64_t cut, bool killed) {
 
 void end_at_every_call(bool killed) {
   const auto only = replayed("TROUPE_GROUPS");
-  for (const uint64_t seed : {killed ? 3 : 1, killed ? 4 : 2}) {
+  for (const uint64_t seed : {killed ? 3 : 1, killed ? 4 : 2, killed ? 11 : 10}) {
     uint64_t cut = 0;
     for (bool was_cut = true; was_cut && !testing::Test::HasFailure();) {
       const auto run = absl::StrCat(seed, ":", ++cut);
@@ -165,7 +169,7 @@ bool survives_failed_sync(uint64_t seed, uint64_t number) {
 
 TEST(crash_test, a_restart_after_any_failed_sync_and_a_power_cut_lose_nothing_committed) {
   const auto only = replayed("TROUPE_GROUPS");
-  for (const uint64_t seed : {5, 6, 7, 8}) {
+  for (const uint64_t seed : {5, 6, 7, 8, 12, 13}) {
     uint64_t number = 0;
     for (bool failed = true; failed && !testing::Test::HasFailure();) {
       const auto run = absl::StrCat(seed, ":", ++number);

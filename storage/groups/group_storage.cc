@@ -243,7 +243,7 @@ absl::StatusOr<std::unique_ptr<journal>> open_journal(env& files,
         absl::StrCat(ring.path(), ": it is the journal of host ", ring.header().host.value));
   TROUPE_TRY(remove_if_there(files, absl::StrCat(options.dir, "/", empty_journal_marker)));
   TROUPE_TRY(files.sync_dir(options.dir));
-  return journal::open(files, std::move(ring), groups_of(options.dir));
+  return journal::open(files, std::move(ring), groups_of(options.dir), options.large_append);
 }
 
 absl::StatusOr<std::shared_ptr<group_storage>> start_host(const std::shared_ptr<env>& files,

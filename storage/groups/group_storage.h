@@ -95,6 +95,9 @@ struct group_storage_options {
   uint64_t page = 4096;
   // Another engine for each group's log, in place of the journal. It gets the group's directory.
   std::function<absl::StatusOr<std::shared_ptr<log_storage>>(const std::string& dir)> open_log = {};
+  // An append of this size has a sync of its own, and is not written to the journal. Another size
+  // only in tests.
+  byte_count large_append = KiB(128);
 };
 
 // Opens a host's directory or sets up a new one. Has no thread, clock or randomness of its own.

@@ -21,6 +21,11 @@ void replay(const journal_record& record, pending_files& onto) {
   for (const auto& f : onto.below(record.path)) onto.drop(f);
 }
 
+absl::Status cut_to(file& real, uint64_t size) {
+  TROUPE_TRY_LET(const auto now, real.size());
+  return real.truncate(std::min(now, size));
+}
+
 absl::Status lost_its_name(const std::string& path) {
   return absl::FailedPreconditionError(path + ": it was removed or renamed while it was open");
 }
@@ -28,17 +33,21 @@ absl::Status lost_its_name(const std::string& path) {
 }  // namespace
 
 journal::journal(env& files, std::string root, block_ring ring, pending_files pending,
-                 bool has_records)
+                 bool has_records, byte_count large_append)
     : files_(files),
       root_(std::move(root)),
       shape_(ring.header()),
+      large_append_(large_append),
       ring_(std::move(ring)),
       pending_(std::move(pending)),
       ring_free_(ring_.free()),
-      has_records_(has_records) {}
+      has_records_(has_records) {
+  if (has_records) truncated_ = 0;
+}
 
 absl::StatusOr<std::unique_ptr<journal>> journal::open(env& files, ring_file ring,
-                                                       const std::string& root) {
+                                                       const std::string& root,
+                                                       byte_count large_append) {
   pending_files pending;
   bool has_records = false;
   const auto load = [&](std::string_view payload) {
@@ -48,7 +57,7 @@ absl::StatusOr<std::unique_ptr<journal>> journal::open(env& files, ring_file rin
   TROUPE_TRY_LET(auto blocks, block_ring::recover(std::move(ring), load));
   pending.prune();
   auto opened = std::unique_ptr<journal>(
-      new journal(files, root, std::move(blocks), std::move(pending), has_records));
+      new journal(files, root, std::move(blocks), std::move(pending), has_records, large_append));
   opened->look_at_disk();
   TROUPE_TRY(opened->find_real_files());
   return opened;
@@ -106,6 +115,43 @@ void journal::detach(const pending_ptr& which) {
 }
 
 absl::Status journal::write(const pending_ptr& to, uint64_t offset, std::string_view bytes) {
+  if (bytes.size() < large_append_.value) return add_write(to, offset, bytes);
+  if (offset == to->size) {
+    TROUPE_TRY_LET(const bool is_written, append_directly(*to, bytes));
+    return is_written ? absl::OkStatus() : add_write(to, offset, bytes);
+  }
+  // Opening a log writes its end again. That may be a direct append which only the cache has.
+  TROUPE_TRY(discard_cache(*to));
+  TROUPE_TRY(add_write(to, offset, bytes));
+  return commit();
+}
+
+// False: the bytes must go through the journal. The replay of a truncation would cut them off, and
+// a disk that is nearly full needs its space for the next checkpoint.
+absl::StatusOr<bool> journal::append_directly(pending_file& to, std::string_view bytes) {
+  if (const lock state(mutex_); truncated_ || to.gone) return false;
+  if (const auto disk = measure(); disk.full || disk.free < bytes.size() + shape_.capacity())
+    return false;
+  TROUPE_TRY(commit());
+  const lock disk(to.on_disk);
+  auto written = change_real_file(to, [&](file& real) { return real.write(to.size, bytes); });
+  if (absl::IsResourceExhausted(written)) {
+    TROUPE_TRY(outcome_of(change_real_file(to, [&](file& real) { return cut_to(real, to.size); })));
+    return false;
+  }
+  TROUPE_TRY(written);
+  const lock state(mutex_);
+  to.size += bytes.size();
+  return true;
+}
+
+absl::Status journal::discard_cache(pending_file& of) {
+  const lock disk(of.on_disk);
+  of.may_have_lost_pages = true;
+  return change_real_file(of, [](file&) { return absl::OkStatus(); });
+}
+
+absl::Status journal::add_write(const pending_ptr& to, uint64_t offset, std::string_view bytes) {
   // Opening a log writes its vote and its end again, which must work even if the journal is full.
   const auto is_there = [&](uint64_t at, std::string_view wanted) {
     return read(to, at, wanted.size()).value_or("") == wanted;
@@ -127,6 +173,11 @@ absl::Status journal::write(const pending_ptr& to, uint64_t offset, std::string_
 
 absl::Status journal::truncate(const pending_ptr& which, uint64_t size) {
   if (size == which->size) return absl::OkStatus();
+  // What is cut off may be a direct append whose sync has failed.
+  {
+    const lock disk(which->on_disk);
+    which->may_have_lost_pages = true;
+  }
   return add(which, {journal_record::kind::truncate, which->name, size, {}});
 }
 
@@ -149,6 +200,7 @@ absl::Status journal::add(const pending_ptr& to, const journal_record& change) {
 void journal::push(const journal_record& record) {
   encode_record(record, records_);
   ++position_;
+  if (record.what == journal_record::kind::truncate) truncated_ = position_;
   has_records_ = true;
 }
 

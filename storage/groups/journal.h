@@ -2,7 +2,8 @@
 // order, and stay in memory, where reads find them, until a checkpoint. After a crash the files
 // hold a prefix of that order, which includes all that was committed.
 //
-// - Real files get only what is committed.
+// - Real files get only what is committed, and large appends. Those bypass the journal after a
+//   commit, and are synced at once. So the prefix may end with a torn append, as in a plain file.
 // - A record is accepted only if the ring has space for it, so a commit never waits for a
 //   checkpoint. A writer that finds no space commits, or makes the checkpoint, by itself.
 // - When a file loses its name, a record voids its earlier records. The caller commits before it
@@ -15,6 +16,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -30,10 +32,15 @@ namespace troupe::storage {
 
 class journal {
  public:
+  // A checkpoint of so many files syncs their whole file system. That takes a tenth of the time of
+  // a sync for each, but also waits for what other programs have written.
+  static constexpr size_t many_files = 256;
+
   // Loads the records of `ring` as pending changes of the files in `root`. Needs no space. Errors
   // as of block_ring::recover. `files` must outlive the result.
   static absl::StatusOr<std::unique_ptr<journal>> open(env& files, ring_file ring,
-                                                       const std::string& root);
+                                                       const std::string& root,
+                                                       byte_count large_append);
 
   // -- files -------------------------------------------------------------------------------------
 
@@ -85,17 +92,25 @@ class journal {
  private:
   using lock = std::lock_guard<std::mutex>;
 
-  journal(env& files, std::string root, block_ring ring, pending_files pending, bool has_records);
+  journal(env& files, std::string root, block_ring ring, pending_files pending, bool has_records,
+          byte_count large_append);
 
   std::string path_of(const pending_file& f) const { return root_ + "/" + f.name; }
   absl::Status find_real_files();
+  absl::StatusOr<bool> append_directly(pending_file& to, std::string_view bytes);
+  absl::Status discard_cache(pending_file& of);
+  absl::Status add_write(const pending_ptr& to, uint64_t offset, std::string_view bytes);
   absl::Status add(const pending_ptr& to, const journal_record& change);
   absl::Status make_space(uint64_t bytes);
   absl::Status make_space_for_void(std::string_view name);
   absl::Status write_back(pending_file& to, const overlay& changes);
+  // With pending_file::on_disk. The second syncs the file after `change`.
+  absl::StatusOr<std::unique_ptr<file>> open_real_file(pending_file& of);
+  absl::Status change_real_file(pending_file& of, absl::FunctionRef<absl::Status(file&)> change);
   // With checkpointing_.
   absl::Status run_checkpoint();
   absl::Status write_frozen(const std::vector<pending_ptr>& frozen);
+  void write_together(const std::vector<pending_ptr>& frozen);
   // With committing_; releases `state`, which holds mutex_, while it waits for the disk.
   absl::Status write_block(std::unique_lock<std::mutex>& state, uint64_t oldest);
   // With mutex_.
@@ -107,6 +122,7 @@ class journal {
   bad_block_env files_;
   const std::string root_;
   const journal_header shape_;
+  const byte_count large_append_;
   std::atomic<uint64_t> disk_free_ = 0;
   std::atomic<bool> looked_ = false;  // at the disk, since a checkpoint found it full
 
@@ -122,6 +138,8 @@ class journal {
   std::string records_;  // those of the next block
   uint64_t position_ = 0;
   uint64_t committed_ = 0;  // a position
+  // The position of the last truncation that a recovery may replay, if there is one.
+  std::optional<uint64_t> truncated_;
   uint64_t commits_ = 0;
   uint64_t ring_free_;    // not counting the block that is being written
   bool has_records_;      // since the last checkpoint began

@@ -84,6 +84,7 @@ absl::Status journal::run_checkpoint() {
   if (!failure_.ok() || !(has_records_ || blocked_)) return failure_;
   // The frozen changes are exactly those of the blocks before `oldest`.
   const auto frozen = pending_.freeze();
+  const uint64_t frozen_upto = position_;
   has_records_ = false;
   if (!records_.empty()) TROUPE_TRY(write_block(state, ring_.oldest()));
   const uint64_t oldest = ring_.next();
@@ -101,10 +102,14 @@ absl::Status journal::run_checkpoint() {
   if (full && !blocked_) TROUPE_EVENT(warn) << "no checkpoint for now: " << written.message();
   blocked_ = full;
   looked_ = false;
-  return full ? failure_ : write_block(state, oldest);
+  if (full) return failure_;
+  TROUPE_TRY(write_block(state, oldest));
+  if (truncated_ <= frozen_upto) truncated_.reset();
+  return absl::OkStatus();
 }
 
 absl::Status journal::write_frozen(const std::vector<pending_ptr>& frozen) {
+  if (frozen.size() >= many_files) write_together(frozen);
   for (const auto& f : frozen) {
     const lock disk(f->on_disk);
     TROUPE_TRY(write_back(*f, f->frozen));
@@ -114,15 +119,44 @@ absl::Status journal::write_frozen(const std::vector<pending_ptr>& frozen) {
   return absl::OkStatus();
 }
 
-// A full disk is not final: the next checkpoint writes all changes again, into new pages.
+// A failure may be that of any file on the disk. The changes then stay, and are written one by one.
+void journal::write_together(const std::vector<pending_ptr>& frozen) {
+  const auto status = files_.sync_together(root_, [&] {
+    for (const auto& f : frozen) {
+      const lock disk(f->on_disk);
+      if (f->frozen.empty()) continue;
+      TROUPE_TRY_LET(const auto real, open_real_file(*f));
+      TROUPE_TRY(f->frozen.write_to(*real));
+    }
+    return absl::OkStatus();
+  });
+  if (absl::IsUnimplemented(status)) return;
+  for (const auto& f : frozen) {
+    const lock disk(f->on_disk);
+    f->may_have_lost_pages |= !status.ok();
+    const lock state(mutex_);
+    if (status.ok()) pending_.written(f);
+  }
+}
+
+absl::StatusOr<std::unique_ptr<file>> journal::open_real_file(pending_file& of) {
+  TROUPE_TRY_LET(auto real, files_.open(path_of(of), open_mode::existing));
+  if (std::exchange(of.may_have_lost_pages, false)) TROUPE_TRY(real->discard_cache());
+  return real;
+}
+
 absl::Status journal::write_back(pending_file& to, const overlay& changes) {
   if (changes.empty()) return absl::OkStatus();
-  const auto real = files_.open(path_of(to), open_mode::existing);
-  auto status = real.status();
-  if (status.ok() && to.may_have_lost_pages) status = (*real)->discard_cache();
-  if (status.ok()) status = changes.write_to(**real);
+  return change_real_file(to, [&](file& real) { return changes.write_to(real); });
+}
+
+// A full disk is not final: the next checkpoint writes all changes again, into new pages.
+absl::Status journal::change_real_file(pending_file& of,
+                                       absl::FunctionRef<absl::Status(file&)> change) {
+  const auto real = open_real_file(of);
+  auto status = real.ok() ? change(**real) : real.status();
   if (status.ok()) status = (*real)->sync();
-  to.may_have_lost_pages = !status.ok();
+  of.may_have_lost_pages = !status.ok();
   return absl::IsResourceExhausted(status) ? status : outcome_of(status);
 }
 

@@ -1,5 +1,7 @@
 // What the journal promises to the groups: shared syncs, and no loss to power cuts, rot, full disks
 // and groups that come back under an old name.
+#include "storage/groups/journal.h"
+
 #include <algorithm>
 
 #include <absl/strings/str_cat.h>
@@ -124,6 +126,35 @@ TEST_F(journal_test, a_checkpoint_leaves_no_later_write_without_the_earlier_ones
     cut_power(call);
     start();
     EXPECT_LE(log("a").tail().last.index, log("b").tail().last.index);
+  }
+}
+
+TEST_F(journal_test, a_checkpoint_that_syncs_many_files_together_loses_nothing_however_it_ends) {
+  options_.journal = MiB(8);
+  start();
+  std::vector<std::string> names;
+  while (names.size() < journal::many_files / 2) names.push_back(absl::StrCat("g", names.size()));
+  for (const auto& name : names) save_vote(name, 2), append(name);
+  commit();
+  const memory_env before(*disk_);
+  for (uint64_t call = 1, calls = 1; call <= calls + 97 && !HasFailure(); call += 97) {
+    SCOPED_TRACE(absl::StrCat("the disk is full at call ", call));
+    switch_to(before);
+    start();
+    calls = 0;
+    disk_->set_fault([&](std::string_view, const std::string& path) {
+      const bool fails = path != journal_path && ++calls >= call;
+      return fails ? absl::ResourceExhaustedError("full") : absl::OkStatus();
+    });
+    ASSERT_TRUE(is_ok(host_->checkpoint()));
+    EXPECT_EQ(host_->used().full, call <= calls);
+    disk_->set_fault(nullptr);
+    if (call % 2 == 0) {
+      ASSERT_TRUE(is_ok(host_->checkpoint()));
+    }
+    cut_power(call);
+    start();
+    for (const auto& name : names) expect_group(name, vote_in(2), 1);
   }
 }
 

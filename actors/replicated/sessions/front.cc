@@ -12,7 +12,7 @@
 namespace troupe {
 namespace {
 
-constexpr std::chrono::milliseconds deadline_check_interval(40);
+constexpr std::chrono::seconds deadline_check_interval(1);
 
 }  // namespace
 
@@ -75,12 +75,12 @@ bool front::on_request(const compat::content& message) {
   const auto kind =
       std::ranges::find_if(options_.kinds, [&](const auto& k) { return k.matches(message); });
   if (kind == options_.kinds.end()) return false;
-  if (!woken_) {
-    woken_ = clock().now();
-    send(this, wake{});
-  }
+  const auto now = woken_ ? *woken_ : clock().now();
   const auto sender = wrapper_ && !kind->is_read ? wrapper_->number_of(current_sender()) : 0;
-  queue_.add(*kind, message, make_response_promise(), *woken_, sender);
+  queue_.add(*kind, message, make_response_promise(), now, sender);
+  if (woken_ || (!kind->is_read && hold_.armed() && queue_.held_until(now))) return true;
+  woken_ = now;
+  send(this, wake{});
   return true;
 }
 
@@ -92,14 +92,16 @@ void front::on_tick(const tick& t) {
     servers_.on_failure(servers_.position());
     advance(clock().now());
   }
-  if (pause_.on_tick(this, t) || late_.on_tick(this, t)) advance(clock().now());
+  if (pause_.on_tick(this, t) || late_.on_tick(this, t) || hold_.on_tick(this, t))
+    advance(clock().now());
 }
 
 void front::advance(instant now) {
   queue_.respond(now);
-  // Deadlines are checked at short intervals instead of with one long timer, since a pending tick
+  // Deadlines are checked at intervals instead of with one long timer, since a pending tick
   // keeps this actor alive after its last handle is gone.
-  if (queue_.has_callers()) late_.set_by(this, now + deadline_check_interval);
+  if (queue_.has_callers())
+    late_.set_by(this, std::min(queue_.next_deadline(now), now + deadline_check_interval));
   for (const auto l : {lane::writes, lane::reads}) {
     while (auto* r = queue_.next(l, now)) {
       queue_.rounds(l).begin_attempt(*r);
@@ -111,6 +113,8 @@ void front::advance(instant now) {
     if (const auto until = queue_.rounds(l).paused_until(); until && now < *until)
       pause_.set_by(this, *until);
   }
+  const auto held = queue_.held_until(now);
+  held ? hold_.set(this, *held) : hold_.cancel();
 }
 
 // Sends `m` to the current server, and returns the id of the CAF request. `then` is called with

@@ -92,7 +92,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   const std::unique_ptr<round_wrapper> wrapper_ =
       options_.make_wrapper ? options_.make_wrapper(this, options_) : nullptr;
   std::optional<instant> woken_;  // when the pending `wake` message was sent
-  alarm pause_, late_;
+  alarm pause_, late_, hold_;
   alarm read_again_;
   std::vector<caf::message_id> open_reads_;  // the attempts of the oldest round of reads
   deadlines attempts_;

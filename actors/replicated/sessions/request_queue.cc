@@ -20,6 +20,10 @@ request_queue::lane other(request_queue::lane l) {
   return l == request_queue::writes ? request_queue::reads : request_queue::writes;
 }
 
+bool has_room(const request_queue::round& r) {
+  return !r.closed && r.items.bytes().size() < full_round;
+}
+
 retry_queue<request_queue::round> new_lane(uint64_t session) {
   return retry_queue<request_queue::round>({.session = session,
                                             .longest_pause = std::chrono::milliseconds(100),
@@ -34,6 +38,7 @@ request_queue::request_queue(duration timeout, uint64_t session)
 void request_queue::add(const request_kind& kind, const compat::content& message,
                         caf::response_promise promise, instant now, uint64_t sender_number) {
   replies_.on_request();
+  pacer_.on_request();
   encoded_.clear();
   std::optional<uint64_t> tag;
   try {
@@ -75,16 +80,38 @@ void request_queue::add(const request_kind& kind, const compat::content& message
 request_queue::round& request_queue::open_round(lane l, instant now) {
   auto& all = lanes_[l];
   const auto deadline = now + bounded(timeout_);
-  const auto takes_more = [&](const round& r) {
-    return !r.closed && r.items.bytes().size() < full_round && r.deadline >= deadline;
-  };
-  if (!all.empty() && takes_more(all.newest())) return all.newest();
-  return all.add(l == writes ? retry_kind::round : retry_kind::read, deadline + gathering_time);
+  if (!all.empty() && has_room(all.newest()) && all.newest().deadline >= deadline)
+    return all.newest();
+  auto& r = all.add(l == writes ? retry_kind::round : retry_kind::read, deadline + gathering_time);
+  r.opened = now;
+  return r;
 }
 
 request_queue::round* request_queue::next(lane l, instant now) {
   auto* r = lanes_[l].next(now);
-  return r != nullptr && may_send(l, *r) ? r : nullptr;
+  if (r == nullptr || !may_send(l, *r)) return nullptr;
+  if (l == reads) return r;
+  if (r == &lanes_[l].newest() && held_until(now)) return nullptr;
+  pacer_.on_sent(now);
+  return r;
+}
+
+std::optional<instant> request_queue::held_until(instant now) {
+  auto& all = lanes_[writes];
+  if (all.empty()) return std::nullopt;
+  const auto& r = all.newest();
+  return has_room(r) ? pacer_.holds(r.calls.size(), r.opened, all.size() > 1, now) : std::nullopt;
+}
+
+instant request_queue::next_deadline(instant now) {
+  auto first = instant::max();
+  for (auto& all : lanes_) {
+    // A round that was given up stays the oldest, and the next one has the deadline that counts.
+    for (size_t i = 0; i < std::min<size_t>(all.size(), 2); ++i)
+      if (const auto at = all.find(all.oldest().number + i)->deadline; at > now)
+        first = std::min(first, at);
+  }
+  return first;
 }
 
 bool request_queue::may_send(lane l, const round& r) const {
@@ -105,6 +132,7 @@ void request_queue::respond(instant now) {
 bool request_queue::settle_oldest(lane l, instant now) {
   auto& oldest = lanes_[l].oldest();
   if (oldest.is_finished()) {
+    if (l == writes) pacer_.on_answered(oldest.calls.size(), now);
     respond_to(l, oldest, oldest.code);
     const bool is_refused =
         oldest.code != raft_errc::none && oldest.code != raft_errc::outcome_unknown;

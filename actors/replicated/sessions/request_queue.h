@@ -12,6 +12,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "actors/replicated/sessions/reply_queue.h"
 #include "actors/replicated/sessions/retry_queue.h"
+#include "actors/replicated/sessions/round_pacer.h"
 #include "actors/replicated/types/request_kind.h"
 #include "caf/response_promise.hpp"
 
@@ -34,6 +35,7 @@ class request_queue {
     frames items;
     std::vector<call> calls;
     uint64_t after = 0;  // the round of the other lane that must be answered first
+    instant opened;
     bool closed = false;
     trace_context trace;  // of the round's one traced request, if any
     // The round's callers got `outcome_unknown`, and its items were dropped. The empty round is
@@ -60,6 +62,10 @@ class request_queue {
   // Responds to the callers of all rounds, finished or not. Called when the front exits.
   void abandon();
   bool has_callers() const { return !senders_.empty(); }
+  // When the newest round of writes leaves at the latest, if it waits for more (round_pacer.h).
+  std::optional<instant> held_until(instant now);
+  // The first deadline that has not passed.
+  instant next_deadline(instant now);
 
  private:
   struct sender_state {
@@ -75,6 +81,7 @@ class request_queue {
   duration timeout_;
   retry_queue<round> lanes_[2];
   reply_queue replies_;
+  round_pacer pacer_;
   absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
   size_t bytes_ = 0;
   std::string scratch_;

@@ -71,7 +71,7 @@ std::optional<uint64_t> session_table::evict() {
 }
 
 void session_table::keep_newest(session& s, size_t rounds) {
-  for (; s.rounds.size() > rounds; s.rounds.pop_front()) drop_results(s.rounds.front());
+  for (; s.rounds.size() > rounds; s.rounds.erase(s.rounds.begin())) drop_results(s.rounds.front());
 }
 
 void session_table::drop_results(uint64_t index) {

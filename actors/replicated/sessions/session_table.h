@@ -2,7 +2,6 @@
 // the same decisions from the same headers.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -49,9 +48,9 @@ class session_table {
 
  private:
   struct session {
-    uint64_t used_at = 0;         // log index of its latest header
-    uint64_t last = 0;            // the number of its newest round
-    std::deque<uint64_t> rounds;  // log indexes of the rounds up to `last` that it may repeat
+    uint64_t used_at = 0;          // log index of its latest header
+    uint64_t last = 0;             // the number of its newest round
+    std::vector<uint64_t> rounds;  // log indexes of the rounds up to `last` that it may repeat
 
     friend auto inspect(auto& f, session& s) { return f(s.used_at, s.last, s.rounds); }
   };

@@ -13,7 +13,9 @@ bool is_cut_off(const metrics& m, instant now, const core::timing& timing) {
   const auto only_this = [&](node_id id) { return id == m.id; };
   return m.role == node_role::leader && !m.asleep &&
          !m.members.satisfied(core::quorum_kind::write, only_this) &&
-         std::max(m.quorum_acked.value_or(instant()), m.woke_at) + 2 * timing.lease() < now;
+         std::max(m.quorum_acked.value_or(instant()), m.woke_at) + 2 * timing.lease() +
+                 m.stall_timeout <
+             now;
 }
 
 }  // namespace

@@ -110,9 +110,10 @@ struct metrics {
   // only while it is valid.
   std::optional<leader_lease> lease;
   machine_status machine;
-  bool asleep = false;   // an idle replica on a host, which sends and expects no heartbeats
-  instant woke_at;       // a leader's last sleep ended then
-  uint64_t cluster = 0;  // the id of the node's cluster; 0 while it has no log
+  bool asleep = false;        // an idle replica on a host, which sends and expects no heartbeats
+  instant woke_at;            // a leader's last sleep ended then
+  duration stall_timeout{0};  // on busy hosts, a leader waits so much longer for its followers
+  uint64_t cluster = 0;       // the id of the node's cluster; 0 while it has no log
   // Its leader takes only commands that free space: its disk is full, or those of a quorum are.
   bool short_of_space = false;
   log_id last_applied = {};  // `applied` with its leader

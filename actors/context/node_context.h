@@ -36,18 +36,20 @@ struct node_context {
   // Where an actor runs that reads files, or that calls the program's code.
   placement for_disk() const { return {storage_blocks, policy->disk_threads}; }
   placement for_program(bool blocks) const { return {blocks, policy->program_threads}; }
-  // Heartbeats that no client waits for can overload a busy process, so it sends only as many as
-  // keep the followers' leases. The leader's own, if in use, needs more margin.
+  // On a busy host the pulses stand in for most heartbeats, but they renew no lease.
   bool saves_heartbeats() const { return policy->is_busy() && !now->uses_lease(); }
   duration heartbeat_interval() const {
     const auto usual = config.timing.heartbeat_interval;
-    return saves_heartbeats() ? std::clamp(config.timing.lease() / 2, usual, 3 * usual) : usual;
+    return saves_heartbeats() ? std::max(usual, policy->busy_heartbeat_interval()) : usual;
+  }
+  // The period of other work that no client waits for, on a host.
+  duration background_interval() const {
+    return std::max(2 * config.timing.heartbeat_interval, heartbeat_interval() * 2 / 3);
   }
   // While writes follow each other, a follower may get what is committed to its machine so much
   // later.
   duration apply_step() const {
-    const auto& timing = config.timing;
-    return policy->is_busy() ? 2 * timing.heartbeat_interval : 2 * timing.commit_notice();
+    return policy->is_busy() ? background_interval() : 2 * config.timing.commit_notice();
   }
   // Timers at the same moments share wake-ups and packets.
   instant shared_moment(instant about) const {

@@ -51,20 +51,31 @@ struct node_policy {
   // -- how often it sends --
   // Disk and network are busy with other work, so messages that no client waits for may be late.
   virtual bool is_busy() const { return false; }
+  // The interval of heartbeats while it is busy, else 0.
+  virtual duration busy_heartbeat_interval() const { return {}; }
+  // How long another member may be silent while its host is up; 0 unless some host is busy.
+  virtual duration stall_timeout() const { return {}; }
+  // As in turn_queue.h.
+  virtual bool ask_for_turn(const caf::actor_addr& /*leader*/, byte_count /*bytes*/,
+                            instant /*now*/) const {
+    return true;
+  }
+  virtual void end_turn(caf::actor_id /*leader*/, instant /*now*/) const {}
   // How far the saved commit index may be behind while writes follow each other.
   virtual duration commit_note_interval() const { return std::chrono::milliseconds(10); }
 
   // -- sleep (core/sleep.h) --
   // The host watches the other processes, and wakes the node when it must act.
   virtual instant last_alive(node_id /*id*/) const { return instant::min(); }
-  virtual bool may_reach_quorum(const core::membership& /*members*/, instant /*now*/) const {
-    return true;
-  }
+  virtual bool is_up(node_id /*id*/) const { return false; }
+  virtual bool may_reach_quorum(const core::membership& /*members*/) const { return true; }
+  // So many groups are awake that a node campaigns only when the host tells it to.
+  virtual bool limits_elections() const { return false; }
   // These functions tell the host of each change of state. The policy fills in the group and the
   // board of `state.of`; the caller fills in the server.
   virtual void report(leader_state /*state*/) const {}
   virtual void report(follower_state /*state*/) const {}
-  virtual void count_awake_server(bool /*is_awake*/) const {}
+  virtual void count_awake(bool /*is_awake*/) const {}
 };
 
 using policy_ptr = std::shared_ptr<const node_policy>;

@@ -55,22 +55,25 @@ class replica_policy final : public node_policy {
   bool is_disk_full() const override { return host_->disk_full; }
 
   bool is_busy() const override { return host_->is_busy(); }
+  duration busy_heartbeat_interval() const override { return host_->busy_heartbeat_interval(); }
+  duration stall_timeout() const override { return host_->stall_timeout(); }
+  bool ask_for_turn(const caf::actor_addr& leader, byte_count bytes, instant now) const override {
+    return host_->turns.ask(leader, bytes, now);
+  }
+  void end_turn(caf::actor_id leader, instant now) const override { host_->turns.end(leader, now); }
   duration commit_note_interval() const override {
-    return std::chrono::milliseconds(is_busy() ? 1000 : 100);
+    return std::max<duration>(std::chrono::milliseconds(100), 8 * busy_heartbeat_interval());
   }
 
   instant last_alive(node_id id) const override { return host_->pulses.last(id); }
-  bool may_reach_quorum(const core::membership& members, instant now) const override {
-    return host_->pulses.has_quorum(members, core::quorum_kind::read, id_, now);
+  bool is_up(node_id id) const override { return host_->pulses.is_up(id); }
+  bool may_reach_quorum(const core::membership& members) const override {
+    return host_->pulses.has_quorum(members, core::quorum_kind::read, id_);
   }
+  bool limits_elections() const override { return host_->awake > 256; }
   void report(leader_state state) const override { tell_coordinator(std::move(state)); }
   void report(follower_state state) const override { tell_coordinator(std::move(state)); }
-  void count_awake_server(bool is_awake) const override {
-    if (is_awake)
-      ++host_->servers_awake;
-    else
-      --host_->servers_awake;
-  }
+  void count_awake(bool is_awake) const override { host_->awake += is_awake ? 1 : -1; }
 
  private:
   template <class State>

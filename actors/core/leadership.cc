@@ -63,7 +63,7 @@ std::optional<log_index> leadership::on_acked(node_id from, const log_id& durabl
     if (lease > duration(0)) p.lease = std::min(lease, own_lease);
     if (p.lease == duration(0)) p.lease = own_lease;
   }
-  p.answered = now;
+  p.alive = p.answered = now;
   p.round = std::max(p.round, std::min(round, round_));
   const auto committed = hold(p, durable);
   const log_id own = this->durable(elected_.leader.node);
@@ -171,13 +171,21 @@ void leadership::on_membership(const membership& next, const log_id& at) {
 }
 
 void leadership::on_woken(node_id id, instant now) {
-  if (const auto it = peers_.find(id); it != peers_.end()) it->second.answered = now;
+  if (const auto it = peers_.find(id); it != peers_.end())
+    it->second.alive = it->second.answered = now;
+}
+
+void leadership::on_host_alive(node_id id, instant at, duration stall_timeout) {
+  const auto it = peers_.find(id);
+  if (it == peers_.end() || it->second.answered == instant{}) return;
+  peer& p = it->second;
+  p.alive = std::max(p.alive, std::min(at, p.answered + stall_timeout));
 }
 
 bool leadership::answers(node_id id, instant now) const {
   const auto it = peers_.find(id);
   if (it == peers_.end()) return false;
-  const instant answered = it->second.answered;
+  const instant answered = it->second.alive;
   return id == elected_.leader.node ||
          (answered != instant{} && now < answered + options_.timing.lease());
 }
@@ -245,7 +253,7 @@ instant leadership::quorum_heard(instant now) const {
 }
 
 instant leadership::in_touch(instant now) const {
-  return std::max(since_ + 2 * options_.election, reached(&peer::answered, now));
+  return std::max(since_ + 2 * options_.election, reached(&peer::alive, now));
 }
 
 bool leadership::leased(instant now) const { return leased(now, 1); }

@@ -92,6 +92,9 @@ class leadership {
 
   // The member slept until now, so its silence says nothing. This renews no lease.
   void on_woken(node_id id, instant now);
+  // The member's host was alive `at` this time. That counts as an answer, but at most until
+  // `stall_timeout` after the member's own last one. It renews no lease and confirms no read.
+  void on_host_alive(node_id id, instant at, duration stall_timeout);
   // The member answered within the last lease.
   bool answers(node_id id, instant now) const;
   // The member also has some of the log, and lacks at most `lag` entries.
@@ -155,6 +158,7 @@ class leadership {
     instant heard;      // when the newest answered request was sent
     duration lease{0};  // how long the leader may rely on the answer to that request
     instant answered;   // when the last answer came
+    instant alive;      // the same, or later by on_host_alive()
     // How long it took to write something that this node's disk does not have yet.
     std::optional<duration> wrote_in;
     uint64_t round = 0;

@@ -47,6 +47,20 @@ TEST_F(sleep_test, a_silent_follower_is_awaited_for_a_lease_and_a_quorum_for_eve
   EXPECT_TRUE(sleeps());
 }
 
+TEST_F(sleep_test, pulses_keep_a_leader_active_until_the_stall_timeout_but_renew_no_lease) {
+  constexpr auto stall_timeout = std::chrono::seconds(5);
+  answer(second, false, now_);
+  now_ += stall_timeout;
+  ASSERT_FALSE(leader_.active(now_));
+  for (const auto id : {second, third}) leader_.on_host_alive(id, now_, stall_timeout);
+  EXPECT_TRUE(leader_.active(now_));
+  EXPECT_FALSE(leader_.leased(now_));
+  EXPECT_FALSE(leader_.answers(third, now_));
+  now_ += times.lease();
+  leader_.on_host_alive(second, now_, stall_timeout);
+  EXPECT_FALSE(leader_.active(now_));
+}
+
 TEST_F(sleep_test, an_agreement_from_before_the_last_work_does_not_count) {
   const auto earlier = now_;
   sleep_.doze(earlier);

@@ -16,6 +16,12 @@ constexpr size_t notice_cost = sizeof(std::pair<uint32_t, commit_callback>) + cl
 // Memory that is reserved ahead is not counted against the bound.
 constexpr size_t most_expected = 256;
 
+frames with_capacity(size_t bytes) {
+  std::string buffer;
+  buffer.reserve(bytes);
+  return {std::move(buffer), 0};
+}
+
 }  // namespace
 
 size_t intake::cost_of(const load& l) {
@@ -47,6 +53,7 @@ intake::pushed intake::push(std::string_view item, const terms& t, callback&& do
   if (!joins) {
     loads_.emplace_back().under = t;
     loads_.back().callbacks.reserve(std::exchange(expected_, 0));
+    loads_.back().items = with_capacity(std::exchange(expected_bytes_, 0));
   }
   auto& l = loads_.back();
   if (on_commit) l.on_commit.emplace_back(l.items.size(), std::move(on_commit));
@@ -77,6 +84,7 @@ std::optional<intake::load> intake::take() {
   oldest->last = loads_.empty();
   bytes_ -= cost_of(*oldest);
   expected_ = std::min(oldest->callbacks.size(), most_expected);
+  expected_bytes_ = oldest->items.bytes().size();
   return oldest;
 }
 

@@ -76,7 +76,8 @@ class intake {
   std::deque<load> loads_;
   size_t bytes_ = 0;     // of all loads
   size_t expected_ = 0;  // items in the next load: clients that are answered together ask together
-  bool awake_ = false;   // the edge will take the loads
+  size_t expected_bytes_ = 0;
+  bool awake_ = false;  // the edge will take the loads
   bool closed_ = false;
 };
 

@@ -52,19 +52,23 @@ most_urgent most_urgent_of(intakes& calls) {
   return found;
 }
 
-// A call that the edge does not take gets its deadline at the next look. With many groups, looks
-// that are more frequent than the deadlines need would cost much.
-duration pause_for(duration deadline) {
-  return std::clamp(deadline / 64, watchdog::interval, 10 * watchdog::interval);
-}
-
 }  // namespace
 
 watchdog::watchdog(handle::pointer self, options o)
-    : self_(self), calls_(std::move(o.calls)), board_(std::move(o.board)) {
+    : self_(self),
+      calls_(std::move(o.calls)),
+      board_(std::move(o.board)),
+      policy_(std::move(o.policy)) {
   end_after(self_, o.outlives);
   // Nobody else holds a handle (raft.cc). CAF drops this one when the actor exits.
   self_->attach_functor([alive = watchdog_actor(self_)] {});
+}
+
+// A call that the edge does not take gets its deadline at the next look. With many groups, looks
+// that are more frequent than the deadlines need would cost much.
+duration watchdog::pause_for(duration deadline) const {
+  return std::max(std::clamp(deadline / 64, interval, 10 * interval),
+                  std::min(deadline / 8, 2 * policy_->busy_heartbeat_interval()));
 }
 
 // `watched` is reset first: a later push either wakes this actor or is seen by it.

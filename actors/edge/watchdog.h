@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/board/observed.h"
+#include "actors/context/node_policy.h"
 #include "actors/edge/intake.h"
 #include "actors/messages/alarm.h"
 #include "actors/messages/as_actor.h"
@@ -35,19 +36,21 @@ class errand {
 class watchdog {
  public:
   static constexpr const char* actor_name = "watchdog";
-  // A deadline fires at most twice this late, or by 2 % of its length.
+  // A deadline fires at most twice this late, or by 2 % of its length; on a busy host by an eighth.
   static constexpr duration interval = std::chrono::milliseconds(20);
   using handle = watchdog_actor;
   struct options {
     std::shared_ptr<intakes> calls;
     std::shared_ptr<observed> board;
     std::vector<caf::actor> outlives;
+    policy_ptr policy = std::make_shared<node_policy>();
   };
 
   watchdog(handle::pointer self, options o);
   handle::behavior_type behavior();
 
  private:
+  duration pause_for(duration deadline) const;
   void look_at_calls();
   void ask_herald(instant now);
   void on_timeout(const wait_timeout& t);
@@ -56,6 +59,7 @@ class watchdog {
   handle::pointer self_;
   std::shared_ptr<intakes> calls_;
   std::shared_ptr<observed> board_;
+  policy_ptr policy_;
   std::weak_ptr<void> herald_asked_;  // expires when the herald has made the callbacks
   std::multimap<instant, std::weak_ptr<future_wait>> waits_;
   alarm next_call_, next_wait_;

@@ -12,8 +12,10 @@
 namespace troupe {
 namespace {
 
-// A catalog is sent as a whole, also while groups are created by the thousand.
+// A catalog is sent as a whole, also while groups are created by the thousand. So a large one is
+// asked for less often.
 constexpr std::chrono::seconds sync_interval(1), sync_timeout(3);
+constexpr std::chrono::milliseconds interval_per_replica(1);
 
 const proto::Membership::Node* node_in(const proto::Membership& members, node_id id) {
   const auto found = std::ranges::find(members.nodes(), id.value, &proto::Membership::Node::id);
@@ -47,7 +49,7 @@ void catalog_sync::on_tick(const tick& t) {
 // A host that is down is asked when it comes.
 void catalog_sync::advance() {
   for (auto& [id, host] : hosts_) {
-    host.wanted &= options_.host.pulses.is_up(id, now());
+    host.wanted &= options_.host.pulses.is_up(id);
     if (!host.wanted || host.asking) continue;
     if (now() < host.next)
       again_.set_by(self_, host.next);
@@ -65,7 +67,9 @@ void catalog_sync::advance() {
 void catalog_sync::ask(node_id id) {
   const auto link = options_.links.to(id, unknown_address(id));
   if (!link) return;  // its first pulse has not been handled to its end, and brings news
-  hosts_[id] = {.asking = true, .heard = hosts_[id].heard, .next = now() + sync_interval};
+  const auto pause =
+      std::max<duration>(sync_interval, options_.host.replicas.load() * interval_per_replica);
+  hosts_[id] = {.asking = true, .heard = hosts_[id].heard, .next = now() + pause};
   const auto finish = [this, id](const absl::Status& outcome) {
     auto& host = hosts_[id];
     host.asking = false;

@@ -55,15 +55,13 @@ void coordinator::on_leader(const leader_state& m) {
   const bool is_known = known != leaders_.end() && known->second.leader == m.leader;
   if (!is_known && (m.ended || m.asleep)) return;
   if (known != leaders_.end()) {
-    sleeping_leaders_ -= known->second.asleep ? 1 : 0;
     if (m.ended || !is_known) pulses_.remove_leadership(group, known->second.leader);
     leaders_.erase(known);
   }
-  if (!is_known) pulses_.add_leadership(group, m.leader);
+  if (!is_known) pulses_.add_leadership(group, m.leader), queue_.on_settled(group);
   if (!m.ended) leaders_.emplace(group, m);
   if (m.asleep && !m.ended) {
-    ++sleeping_leaders_;
-    queue_.on_asleep(group);
+    queue_.on_settled(group);
     if (disk_hangs_) queue_.add(group);
   } else if (!sleepers_.contains(group)) {
     queue_.remove(group);
@@ -76,9 +74,8 @@ void coordinator::on_follower(const follower_state& m) {
   if (m.asleep) {
     sleepers_[group] = {m.of, m.leader, now()};
     unchecked_.insert(m.leader.node);
-    queue_.on_asleep(group);
-    if (m.leader ? !host_.pulses.is_up(m.leader.node, now())
-                 : has_quorum(m.of, core::quorum_kind::read))
+    queue_.on_settled(group);
+    if (m.leader ? !host_.pulses.is_up(m.leader.node) : has_quorum(m.of, core::quorum_kind::read))
       queue_.add(group);
   } else {
     sleepers_.erase(group);
@@ -88,9 +85,8 @@ void coordinator::on_follower(const follower_state& m) {
 }
 
 bool coordinator::has_quorum(const replica_ref& r, core::quorum_kind kind) const {
-  return r.board->read([&](const metrics& m) {
-    return host_.pulses.has_quorum(m.members, kind, options_.own.id, now());
-  });
+  return r.board->read(
+      [&](const metrics& m) { return host_.pulses.has_quorum(m.members, kind, options_.own.id); });
 }
 
 void coordinator::wake_leaders_if(const std::function<bool(const replica_ref&)>& wanted) {
@@ -98,9 +94,13 @@ void coordinator::wake_leaders_if(const std::function<bool(const replica_ref&)>&
     if (leader.asleep && wanted(leader.of)) queue_.add(group);
 }
 
+void coordinator::update_pace() {
+  const auto longest =
+      std::max(host_.busy_heartbeat_interval(), pulses_.longest_heartbeat_interval());
+  host_.pace.update(longest, pulses_.has_older_host(), now());
+}
+
 void coordinator::wake_next() {
-  const size_t servers = host_.servers_awake;
-  host_.awake = servers - std::min(servers, sleeping_leaders_);
   while (const auto group = queue_.take(now())) {
     const auto leader = leaders_.find(*group);
     const auto follower = sleepers_.find(*group);
@@ -131,6 +131,7 @@ void coordinator::on_host_lost(node_id id) {
 
 // A leadership may have begun after the host answered a pulse from before the follower slept.
 void coordinator::check_sleepers(node_id id, instant asked, bool has_new_list) {
+  update_pace();
   if (unchecked_.erase(id) == 0 && !has_new_list) return;
   for (const auto& [group, s] : sleepers_) {
     if (s.leader.node != id || pulses_.is_listed(group, s.leader)) continue;
@@ -150,11 +151,16 @@ void coordinator::on_tick(const tick& t) {
   host_.disk_full = options_.storage->used().full;
   host_.disk_hangs = disk_hangs_;
   host_.next_pulse = *pulse_.deadline();
-  pulses_.send(due.value_or(now()));
+  update_pace();
+  // When thousands of groups wake at once, a pulse waits behind a message of each.
+  pulses_.send(due.value_or(now()),
+               std::max(host_.pace.peak() - host_.pace.shortest(), duration()) / 2);
   for (const auto& pool : {host_.disk_threads, host_.program_threads})
     if (pool) pool->relieve();
   if (now() >= next_sweep_) sweep();
-  queue_.on_pulse(now(), pulses_.take_late());
+  const bool late = pulses_.take_late();
+  queue_.on_pulse(now(), late);
+  host_.turns.on_pulse(now(), late, host_.pace.shortest());
   wake_next();
 }
 
@@ -179,7 +185,7 @@ void coordinator::sweep() {
   if (checks) next_check_ = now() + bounded(interval) + sweep_interval(options_.config);
   const auto misses_one = [this](const metrics& m) {
     return std::ranges::any_of(m.replication, [&](const auto& follower) {
-      return follower.second.state != "asleep" && host_.pulses.is_up(follower.first, now());
+      return follower.second.state != "asleep" && host_.pulses.is_up(follower.first);
     });
   };
   wake_leaders_if([&](const replica_ref& r) { return checks || r.board->read(misses_one); });
@@ -207,7 +213,8 @@ coordinator_actor::behavior_type coordinator::behavior() {
   return {
       [this](const admin_request& m) {
         const bool takes = !disk_hangs_ && !host_.stopping && !host_.disk_full;
-        return pulses_.answer(std::get<host_command>(m.command).bytes, takes);
+        return pulses_.answer(std::get<host_command>(m.command).bytes, takes,
+                              host_.busy_heartbeat_interval());
       },
       [this](const leader_state& m) { on_leader(m); },
       [this](const follower_state& m) { on_follower(m); },

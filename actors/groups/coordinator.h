@@ -1,4 +1,4 @@
-// The coordinator actor: does for all sleeping replicas of a host what each would need timers for.
+// The coordinator actor: does for all replicas of a host what each would need timers for.
 //
 // | it sees                                  | it wakes                                        |
 // | a host is lost                           | that host's followers; leaders without a quorum |
@@ -6,7 +6,7 @@
 // | a leadership is not listed by its host   | the follower                                    |
 // | the disk does not answer                 | all leaders, which then give way                |
 //
-// It also gives leaderships to hosts that have fewer.
+// It also gives leaderships to hosts that have fewer, and paces the work of a busy host.
 #pragma once
 
 #include <map>
@@ -54,6 +54,7 @@ class coordinator {
   bool has_quorum(const replica_ref& r, core::quorum_kind kind) const;
   void wake_leaders_if(const std::function<bool(const replica_ref&)>& wanted);
   void wake_next();
+  void update_pace();
 
   void on_tick(const tick& t);
   void probe_disk();
@@ -66,8 +67,7 @@ class coordinator {
   host_context& host_ = *options_.host;
   pulses pulses_;
   std::map<group_id, leader_state> leaders_;
-  size_t sleeping_leaders_ = 0;
-  std::map<group_id, sleeper> sleepers_;  // that do not lead
+  std::map<group_id, sleeper> sleepers_;  // that do not lead, and rely on pulses
   std::set<node_id> unchecked_;  // hosts with sleepers that were not looked for in their lists
   wake_queue queue_;
   bool probing_ = false, disk_hangs_ = false;

@@ -133,8 +133,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->router = router::make(system);
   p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
-  const auto journal = spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)},
-                                                {o.storage, checkpoints, host});
+  const auto journal =
+      spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)}, {o.storage, checkpoints});
   if (o.storage->defers_syncs()) host->journal = journal;
   const auto version = std::make_shared<std::atomic<uint64_t>>();
   const pulses::options own{o.id, o.address, std::mt19937_64(~o.seed)() | 1, p->links, version};
@@ -201,7 +201,7 @@ const server_actor& group_host::server() const { return p_->router; }
 
 bool group_host::reaches(node_id other) const {
   const auto host = p_->context.lock();
-  return host && (other == id() || host->pulses.is_up(other, system().clock().now()));
+  return host && (other == id() || host->pulses.is_up(other));
 }
 
 storage::group_storage::usage group_host::disk() const {

@@ -1,12 +1,9 @@
 // Hosts of groups with real threads and files. The simulation has the faults, in virtual time.
 #include "actors/group_host.h"
 
-#include <sched.h>
-
 #include <filesystem>
 #include <latch>
 #include <random>
-#include <ranges>
 #include <thread>
 
 #include "absl/strings/str_cat.h"
@@ -82,12 +79,6 @@ class direct_transport final : public transport {
 };
 
 size_t entries_of(const fs::path& dir) { return std::distance(fs::directory_iterator(dir), {}); }
-
-size_t batch_threads() {
-  return std::ranges::count_if(fs::directory_iterator("/proc/self/task"), [](const auto& task) {
-    return ::sched_getscheduler(std::stoi(task.path().filename())) == SCHED_BATCH;
-  });
-}
 
 class group_host_test : public testing::Test {
  protected:
@@ -182,26 +173,6 @@ class group_host_test : public testing::Test {
   std::shared_ptr<direct_transport::medium> medium_ = std::make_shared<direct_transport::medium>();
   std::map<uint64_t, group_host> hosts_;
 };
-
-TEST_F(group_host_test, the_thread_of_the_journal_preempts_no_other_while_the_host_is_busy) {
-  if (::sched_getscheduler(0) != SCHED_OTHER) GTEST_SKIP() << "another policy is in force";
-  start_cluster(1);
-  std::vector<raft> groups;
-  for (const auto* name : {"a", "b", "c", "d", "e", "f"}) {
-    create(name);
-    groups.push_back(host(1).find(name).value());
-  }
-  const auto becomes = [&](size_t threads, size_t writers) {
-    const auto end = std::chrono::steady_clock::now() + patience;
-    while (batch_threads() != threads) {
-      if (std::chrono::steady_clock::now() > end) return false;
-      for (auto& group : groups | std::views::take(writers)) group.write_blank().wait();
-    }
-    return true;
-  };
-  EXPECT_TRUE(becomes(1, groups.size()));
-  EXPECT_TRUE(becomes(0, 1));
-}
 
 TEST_F(group_host_test, groups_have_their_own_states_and_come_back_after_a_restart) {
   start_cluster(3);

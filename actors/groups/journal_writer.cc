@@ -1,10 +1,7 @@
 #include "actors/groups/journal_writer.h"
 
-#include <sched.h>
-
 #include <utility>
 
-#include "actors/compat/system.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -35,7 +32,6 @@ void journal_writer::add(commit_journal m) {
 
 void journal_writer::sync() {
   if (waiting_.empty()) return;
-  choose_policy();
   auto& storage = *options_.storage;
   const bool probes = std::exchange(probe_, false);
   if (const auto status = probes ? storage.probe() : storage.commit(); !status.ok()) {
@@ -49,17 +45,6 @@ void journal_writer::sync() {
   // An idle host gives back the memory of what is only in the journal.
   const bool idle = probes && !std::exchange(written_, false);
   if (storage.wants_checkpoint() || (idle && storage.used().pending)) checkpoint();
-}
-
-// On a busy host this thread should not preempt others when it wakes: they are about to add writes
-// to the same sync. A policy that the operator has chosen stays.
-void journal_writer::choose_policy() {
-  const auto host = options_.host.lock();
-  const bool busy = host && host->is_busy();
-  if (busy == is_batch_ || !compat::has_threads(self_->system())) return;
-  if (busy && ::sched_getscheduler(0) != SCHED_OTHER) return;
-  const sched_param none{};
-  if (::sched_setscheduler(0, busy ? SCHED_BATCH : SCHED_OTHER, &none) == 0) is_batch_ = busy;
 }
 
 void journal_writer::checkpoint() {

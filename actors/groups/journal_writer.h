@@ -7,7 +7,6 @@
 #include <memory>
 #include <vector>
 
-#include "actors/context/host_context.h"
 #include "actors/messages/as_actor.h"
 #include "actors/messages/interfaces.h"
 #include "actors/runtime/wakeups.h"
@@ -36,7 +35,6 @@ class journal_writer {
   struct options {
     std::shared_ptr<storage::group_storage> storage;
     checkpointer::handle checkpoints;
-    std::weak_ptr<const host_context> host;
   };
 
   journal_writer(handle::pointer self, options o) : self_(self), options_(std::move(o)) {}
@@ -46,7 +44,6 @@ class journal_writer {
   caf::result<done> on_probe();
   void add(commit_journal m);
   void sync();
-  void choose_policy();
   void checkpoint();
 
   handle::pointer self_;
@@ -56,7 +53,6 @@ class journal_writer {
   bool probe_ = false;
   bool written_ = false;  // since the last probe
   bool checkpointing_ = false;
-  bool is_batch_ = false;  // this actor has set its thread to SCHED_BATCH
 };
 
 }  // namespace troupe

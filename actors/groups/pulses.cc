@@ -39,17 +39,31 @@ bool pulses::is_listed(group_id group, leader_id leader) const {
 std::map<node_id, size_t> pulses::leadership_counts() const {
   std::map<node_id, size_t> counts;
   for (const auto& [id, host] : others_)
-    if (host.up && host.takes_leaderships) counts[id] = host.leads.size();
+    if (table_.is_up(id) && host.takes_leaderships) counts[id] = host.leads.size();
   return counts;
+}
+
+duration pulses::longest_heartbeat_interval() const {
+  duration longest{0};
+  for (const auto& [id, host] : others_)
+    if (table_.is_up(id)) longest = std::max(longest, host.heartbeat_interval.value_or(duration()));
+  return longest;
+}
+
+bool pulses::has_older_host() const {
+  return std::ranges::any_of(others_, [this](const auto& other) {
+    return table_.is_up(other.first) && !other.second.heartbeat_interval;
+  });
 }
 
 // Then a host with this id at `address` is a copy, or has another name for the same address.
 bool pulses::answers_elsewhere(node_id id, const std::string& address) const {
   const auto host = others_.find(id);
-  return host != others_.end() && host->second.address != address && table_.is_up(id, now());
+  return host != others_.end() && host->second.address != address && table_.is_up(id);
 }
 
-admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships) {
+admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
+                           duration heartbeat_interval) {
   proto::Pulse in;
   if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
   const node_id from(in.from());
@@ -61,6 +75,7 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships) {
   out.set_run(options_.run);
   out.set_epoch(epoch_);
   out.set_takes_leaderships(takes_leaderships);
+  out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
   out.set_catalog_version(*options_.catalog_version);
   if (in.run() != options_.run || in.epoch() != epoch_)
     out.mutable_leaderships()->Add(own_.begin(), own_.end());
@@ -68,26 +83,27 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships) {
 }
 
 // What arrived while this process was held up is not read yet, so only the time until `due` counts.
-void pulses::send(instant due) {
+void pulses::send(instant due, duration grace) {
+  const auto timeout = table_.timeout() + grace;
   std::erase_if(callers_, [&](const auto& c) { return due >= c.second.until; });
-  for (const auto& link : options_.links->all()) send_to(*link);
-  for (auto& [id, host] : others_) {
-    if (!host.up || table_.is_up(id, due)) continue;
+  for (const auto& link : options_.links->all()) send_to(*link, timeout);
+  for (const auto& [id, host] : others_) {
+    if (!table_.is_up(id) || due < table_.last(id) + timeout) continue;
     TROUPE_EVENT(warn) << "host " << id << " does not answer";
-    host.up = false;
+    table_.note_lost(id);
     on_.lost(id);
   }
 }
 
-void pulses::send_to(const host_links::link& to) {
+void pulses::send_to(const host_links::link& to, duration timeout) {
   const auto& host = others_[to.id];
   proto::Pulse out;
   out.set_from(options_.id.value);
   out.set_address(options_.address);
   out.set_run(host.run);
   out.set_epoch(host.epoch);
-  const admin_request request{{}, host_command{out.SerializeAsString(), true}, table_.timeout()};
-  self_->request(to.actor, table_.timeout(), request)
+  const admin_request request{{}, host_command{out.SerializeAsString(), true}, timeout};
+  self_->request(to.actor, timeout, request)
       .then(
           [this, id = to.id, address = to.address, run = host.run, epoch = host.epoch,
            asked = now()](const admin_reply& r) {
@@ -112,12 +128,13 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
   if (answers_elsewhere(from, address) && reply.run() != host.run) return;
   const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
   if (asked < host.asked || (!has_list && !is_known)) return;
-  // A replica may have given up its election since the timeout, before the next `send` noticed.
-  const bool came = !host.up || !table_.is_up(from, now()) || reply.run() != host.run;
+  const bool came = !table_.is_up(from) || reply.run() != host.run;
   if (!is_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
   note_round_trip(host, now() - asked);
-  host.up = true;
   host.takes_leaderships = reply.takes_leaderships();
+  host.heartbeat_interval.reset();
+  if (reply.has_heartbeat_interval_ms())
+    host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
   host.run = reply.run(), host.epoch = reply.epoch(), host.asked = asked;
   table_.note(from, now());
   if (came) {

@@ -1,5 +1,6 @@
-// The pulses between hosts, which stand in for the heartbeats of sleeping groups. An answer says
-// that a host runs, and which groups it leads. It renews no lease.
+// The pulses between hosts, which stand in for the heartbeats of sleeping groups, and for most of
+// those of a busy host. An answer says that a host runs, and which groups it leads. It renews no
+// lease.
 //
 // Part of the coordinator actor.
 #pragma once
@@ -41,9 +42,10 @@ class pulses {
   pulses(coordinator_actor::pointer self, pulse_table& table, options o, events on)
       : self_(self), table_(table), options_(std::move(o)), on_(std::move(on)) {}
 
-  // Asks all other hosts. Those that had not answered for long at `due` are lost.
-  void send(instant due);
-  admin_reply answer(const std::string& pulse, bool takes_leaderships);
+  // Asks all other hosts. Those that had not answered for the timeout and `grace` at `due` are
+  // lost.
+  void send(instant due, duration grace);
+  admin_reply answer(const std::string& pulse, bool takes_leaderships, duration heartbeat_interval);
 
   // Of this host.
   void add_leadership(group_id group, leader_id leader);
@@ -55,15 +57,19 @@ class pulses {
   bool is_listed(group_id group, leader_id leader) const;
   // Of the hosts that are up and take further ones.
   std::map<node_id, size_t> leadership_counts() const;
+  // Of the hosts that are up (heartbeat_pace.h).
+  duration longest_heartbeat_interval() const;
+  bool has_older_host() const;
 
  private:
   using leaderships = absl::flat_hash_set<uint64_t>;
   struct other_host {
-    bool up = false, takes_leaderships = false;
+    bool takes_leaderships = false;
     std::string address;  // at which it answers
     uint64_t run = 0, epoch = 0, catalog_version = 0;
-    instant asked = instant::min();      // the last pulse that was answered
-    std::optional<duration> round_trip;  // without load
+    instant asked = instant::min();              // the last pulse that was answered
+    std::optional<duration> round_trip;          // without load
+    std::optional<duration> heartbeat_interval;  // a host before 0.5.0 tells none
     leaderships leads;
   };
   // A host that shares no group with this one is known while it sends pulses.
@@ -72,7 +78,7 @@ class pulses {
     instant until;
   };
 
-  void send_to(const host_links::link& to);
+  void send_to(const host_links::link& to, duration timeout);
   void note_round_trip(other_host& host, duration took);
   bool answers_elsewhere(node_id id, const std::string& address) const;
   void on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,

@@ -1,5 +1,6 @@
 // The sleeping replicas that a host must wake, a few at a time. A thousand groups that elect at
-// once would make each other miss their timeouts. A replica that a client asks does not wait here.
+// once would make each other miss their timeouts. A replica that a client asks does not wait here,
+// unless hundreds are awake.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +24,8 @@ class wake_queue {
   void add(group_id group) { waiting_.insert(group.value ^ order_); }
   // The replica is awake already, or gone.
   void remove(group_id group) { waiting_.erase(group.value ^ order_); }
-  void on_asleep(group_id group) { waking_.erase(group); }
+  // The replica has a new leader, or sleeps again.
+  void on_settled(group_id group) { waking_.erase(group); }
   // Call it at each pulse. How many elections a host bears depends on its machine, so their number
   // halves while answers are late.
   void on_pulse(instant now, bool late) {
@@ -35,7 +37,9 @@ class wake_queue {
   // The group whose turn begins now.
   std::optional<group_id> take(instant now) {
     if (waiting_.empty() || waking_.size() >= window_) return std::nullopt;
-    const group_id group(waiting_.extract(waiting_.begin()).value() ^ order_);
+    const auto next = waiting_.upper_bound(last_);
+    last_ = waiting_.extract(next != waiting_.end() ? next : waiting_.begin()).value();
+    const group_id group(last_ ^ order_);
     waking_[group] = now;
     return group;
   }
@@ -44,6 +48,7 @@ class wake_queue {
 
  private:
   const uint64_t order_;
+  uint64_t last_ = 0;  // a group that is added again waits for all others
   size_t window_ = max_waking;
   std::set<uint64_t> waiting_;
   std::map<group_id, instant> waking_;

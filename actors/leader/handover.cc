@@ -78,6 +78,7 @@ void leader::on_tick(const tick& t) {
   const auto due = watch_.deadline();
   if (!watch_.on_tick(self_, t)) return;
   const auto time = now();
+  note_pulses();
   const bool silent = time >= protocol_.deadline(time);
   // After a tick that is late, as on a busy machine, there may be answers that were not read yet.
   if (silent && due < protocol_.deadline(time))
@@ -129,6 +130,14 @@ void leader::on_wake_up(const wake_up& m) {
   const bool writes = m.write && is_idle();
   note_work();
   if (writes) tell_time();
+  wake_replicators();
+}
+
+void leader::note_pulses() {
+  const auto& policy = *node().policy;
+  if (const auto timeout = policy.stall_timeout(); timeout > duration())
+    for (const auto& [id, member] : protocol_.members().nodes())
+      if (policy.is_up(id)) protocol_.on_host_alive(id, now(), timeout);
 }
 
 // Sets the alarm for the next deadline.
@@ -137,11 +146,13 @@ void leader::watch() {
   // While the disk writes, another voter's may turn out to be far quicker.
   const bool writing = protocol_.durable(own_id()) != protocol_.last().last;
   // The sooner groups sleep, the more of them can wake in a second.
-  const auto idle = node().policy->is_hosted ? 2 * timing().heartbeat_interval : timing().lease();
-  const auto look = node().policy->is_busy()
+  const auto idle = node().policy->is_hosted ? node().background_interval() : timing().lease();
+  // A leader without a quorum refuses requests, so on a busy host it may step down late.
+  const auto look = node().policy->is_busy() && !change_
                         ? node().shared_moment(time + idle)
-                        : time + (writing ? timing().heartbeat_interval : idle);
-  auto next = std::min({protocol_.deadline(time), look, change_.deadline(), transfer_.deadline()});
+                        : std::min(protocol_.deadline(time),
+                                   time + (writing ? timing().heartbeat_interval : idle));
+  auto next = std::min({look, change_.deadline(), transfer_.deadline()});
   if (transfer_) next = std::min(next, time + timing().heartbeat_interval);
   sleep_.is_asleep() ? watch_.cancel() : watch_.set(self_, next);
   publish();

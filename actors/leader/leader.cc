@@ -86,8 +86,11 @@ void leader::write_entry(batch_kind kind, std::string_view entry) {
   gathering_ = std::move(gathered);
 }
 
-raft_errc leader::refuse_now(size_t bytes) const {
-  if (!protocol_.active(now())) return raft_errc::quorum_lost;
+raft_errc leader::refuse_now(size_t bytes) {
+  if (const auto at = now(); !protocol_.active(at)) {
+    note_pulses();
+    if (!protocol_.active(at)) return raft_errc::quorum_lost;
+  }
   if (bytes > max_command_bytes) return raft_errc::too_large;
   if (!work_.allows(bytes, node().policy->memory_share())) return raft_errc::busy;
   return raft_errc::none;
@@ -196,6 +199,13 @@ void leader::on_seal() {
   evaluate_held();
 }
 
+void leader::on_turn_granted() {
+  turn_.on_granted();
+  tell_time_if_due();
+  on_seal();
+  if (uncommitted_.empty() && !reads_.has_unconfirmed()) turn_.release(now());
+}
+
 void leader::seal(batch_kind kind) {
   note_work();
   const auto at = now();
@@ -242,8 +252,8 @@ void leader::on_applied(const applied& m) {
 // Sends the batch to this node's disk and to the followers at the same time (thesis 10.2.1). The
 // replicators come first: the other order makes a lone write in one process a fifth slower.
 void leader::write(const batch_ptr& b) {
-  const bool may_delay_send = node().policy->is_busy() && b->kind() == batch_kind::commands &&
-                              notice_.batches_follow_within(timing().heartbeat_interval) &&
+  const bool may_delay_send = turn_.is_held() && b->kind() == batch_kind::commands &&
+                              notice_.batches_follow_within(node().heartbeat_interval()) &&
                               !change_ && !transfer_;
   followers_.replicate(b, protocol_.committed(), may_delay_send);
   self_->request(node().store, caf::infinite, append{options_.elected, {}, {b}})
@@ -278,6 +288,8 @@ void leader::commit(std::optional<log_index> committed, instant now) {
     uncommitted_.pop_front();
   }
   self_->send(options_.machine, std::move(m));
+  turn_.release(now);
+  if (!uncommitted_.empty()) take_turn();
   want_seal();
   release_reads();
   tend_members();
@@ -310,8 +322,8 @@ void leader::on_acked(const acked& m) {
 void leader::resume_waiting(const acked& m, instant at) {
   // The board shows the lease. An idle leader hears from each follower once in a heartbeat; a busy
   // one need not post more often. In a busy process, watch() does it.
-  const auto heartbeat = timing().heartbeat_interval;
-  if (m.sent >= published_ + (node().saves_heartbeats() ? 3 * heartbeat : heartbeat / 2)) publish();
+  const auto heartbeat = node().heartbeat_interval();
+  if (m.sent >= published_ + (node().saves_heartbeats() ? heartbeat : heartbeat / 2)) publish();
   if (reads_.has_unconfirmed()) confirm_reads();
   if (change_ || directories_.has_news() || lacks_founding()) tend_members();
   if (transfer_) step_transfer();
@@ -327,7 +339,7 @@ void leader::on_forgot(const forgot& m) {
 // The log keeps what the followers lack that have answered recently.
 purge_log leader::on_snapshot_kept(const snapshot_kept& m) const {
   std::vector<log_index> needed;
-  const auto recently = now() - 10 * timing().election_timeout_max;
+  const auto recently = now() - 10 * timing().election_timeout_max - node().policy->stall_timeout();
   for (const auto& [id, replicator] : followers_.actors())
     if (protocol_.last_heard(id) >= recently) needed.push_back(protocol_.durable(id).index);
   return {core::purge_point(node().compaction(), m.last, m.before, m.since, needed)};
@@ -355,6 +367,7 @@ void leader::publish() {
     m.asleep = sleep_.is_asleep();
     m.short_of_space = node().board->measured().short_of_space = space_.is_short();
     m.quorum_acked = acked;
+    m.stall_timeout = node().policy->stall_timeout();
     std::erase_if(m.replication, [&](const auto& p) { return !peers.contains(p.first); });
     for (const auto& [id, actor] : peers) m.replication[id].heard = protocol_.last_heard(id);
   });
@@ -365,6 +378,7 @@ leader_actor::behavior_type leader::behavior() {
       [this](const propose& m) { return on_propose(m); },
       [this](const acked& m) { on_acked(m); },
       [this](const applied& m) { on_applied(m); },
+      [this](const turn_granted&) { on_turn_granted(); },
       [this](const read& m) { return on_read(m); },
       [this](const admin_request& m) { return on_admin(m); },
       [this](const forgot& m) { on_forgot(m); },

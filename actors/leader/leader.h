@@ -28,6 +28,7 @@
 #include "actors/leader/evaluation_queue.h"
 #include "actors/leader/followers.h"
 #include "actors/leader/format_guard.h"
+#include "actors/leader/leader_turn.h"
 #include "actors/leader/leadership_transfer.h"
 #include "actors/leader/machine_orders.h"
 #include "actors/leader/membership_change.h"
@@ -90,12 +91,14 @@ class leader {
  private:
   // -- writes (leader.cc) --
   caf::result<outcome> on_propose(const propose& m);
-  raft_errc refuse_now(size_t bytes) const;
+  raft_errc refuse_now(size_t bytes);
   void evaluate_held();
   void end_evaluation();
   void gather(const propose& m, route to);
   void gather_unfiltered(const propose& m, route to);
-  bool may_seal() const { return protocol_.may_append() && time_.is_right(); }
+  bool take_turn() { return turn_.take(gathering_.size()); }
+  void on_turn_granted();
+  bool may_seal() { return protocol_.may_append() && time_.is_right() && take_turn(); }
   void want_seal();
   void on_seal();
   void seal(batch_kind kind);
@@ -136,6 +139,7 @@ class leader {
   void compare_clocks();
   raft_errc why_no_time() const;
   void tell_time();
+  void tell_time_if_due();
   void watch_due();
   void on_time_tick(const tick& t);
 
@@ -149,6 +153,7 @@ class leader {
   // -- orders and memberships (members.cc) --
   caf::result<admin_reply> on_admin(const admin_request& m);
   void start_change() {
+    wake_replicators();
     step_change();
     watch();
   }
@@ -165,6 +170,7 @@ class leader {
 
   // -- the timer and the end (handover.cc) --
   void start_transfer() {
+    wake_replicators();
     step_transfer();
     watch();
   }
@@ -174,9 +180,13 @@ class leader {
   void on_outvoted(const outvoted& m);
   void leave();
   void on_tick(const tick& t);
+  void note_pulses();
   void watch();
   bool is_idle() const;
   void on_wake_up(const wake_up& m);
+  void wake_replicators() {
+    if (node().policy->is_hosted) followers_.tell(wake_up{});
+  }
   void note_work() {
     sleep_.on_work();
     if (!sleep_.is_awake()) sleep_.wake(now());
@@ -214,6 +224,7 @@ class leader {
   followers followers_;
   commit_notice notice_{node()};
 
+  leader_turn turn_{self_, *node().policy};
   proposals gathering_;
   bool seal_wanted_ = false;  // seal_now is under way
   std::deque<claimed_batch> uncommitted_;

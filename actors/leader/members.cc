@@ -11,6 +11,7 @@ namespace troupe {
 
 caf::result<admin_reply> leader::on_admin(const admin_request& m) {
   note_work();
+  note_pulses();
   const admin_reply dropped{raft_errc::outcome_unknown, {}, {}, "the leader stepped down"};
   const admin_answer answer = [to = route::of_current(self_, dropped)](admin_reply reply) {
     to.deliver_in(nullptr, std::move(reply));

@@ -42,7 +42,7 @@ void leader::await_round(query q) {
 
 // Commands that were proposed before a read must be in the log for the read to see them.
 void leader::start_round() {
-  if (!gathering_.empty() && !time_.is_right()) return;
+  if ((!gathering_.empty() && !time_.is_right()) || !take_turn()) return;
   if (time_.is_due(now()))
     tell_time();
   else if (!gathering_.empty())
@@ -54,12 +54,15 @@ void leader::start_round() {
 void leader::confirm_reads() {
   const bool is_due = reads_.confirm_reads();
   release_reads();
+  if (turn_.is_held() && (is_due || !reads_.has_unconfirmed())) turn_.release(now());
   if (is_due) start_round();
 }
 
 void leader::release_reads() {
   while (auto q = reads_.take()) {
     work_.remove(q->cost());
+    // The asker's node waits for this commit, whose notice may be far off on a busy host.
+    if (q->asks_for_index && node().policy->is_busy()) tell_commit();
     self_->send(options_.machine, *std::move(q));
   }
 }

@@ -2,7 +2,8 @@
 // or a stalled machine to a node that is better off. Otherwise it goes on. With a full disk it
 // answers reads, and writes what core/space_policy.h allows. Without a state in its machine it
 // applies nothing: it leads because no other node has all of its log, and brings the others up to
-// date.
+// date. On a busy host, disk and machine may be late by the stall timeout, since they serve all
+// groups.
 #include "actors/leader/relief.h"
 
 #include "actors/leader/leader.h"
@@ -66,7 +67,7 @@ bool leader::watch_machine() {
     self_->request(options_.machine, caf::infinite, hash_log{})
         .then([&watch](const log_hash&) { watch.on_probe_answered(); },
               [](const caf::error&) { /* the node exits */ });
-  if (!watch.stalled(now())) return false;
+  if (!watch.stalled(now() - node().policy->stall_timeout())) return false;
   if (protocol_.last().last.index == watch.applied()) tell_time();
   return true;
 }
@@ -78,7 +79,7 @@ void leader::make_way() {
   if (transfer_ || change_helps || !relief_.may_ask(now())) return;
   auto better_off = !can_serve() ? protocol_.members().voters()
                     : stalled    ? relief_.machine().ahead()
-                                 : protocol_.quicker(now());
+                                 : protocol_.quicker(now() - node().policy->stall_timeout());
   const auto to = relief_.choose(std::move(better_off), protocol_, now());
   if (!to) return;
   if (can_serve())

@@ -58,13 +58,22 @@ void replicator::on_confirm(const confirm& m) {
   confirm_rest();
 }
 
-// The request that woke the leader follows this message, and saves a heartbeat.
+// The request that woke the leader follows this message, and saves a heartbeat. On a busy host
+// it may wait for its turn first.
 void replicator::on_activity(core::activity to) {
   const bool slept = std::exchange(activity_, to) == core::activity::asleep;
-  if (slept) heartbeat_.set(self_, now() + timing().commit_notice());
+  const auto& node = *options_.node;
+  const auto delay = node.saves_heartbeats() ? node.heartbeat_interval() : timing().commit_notice();
+  if (slept) heartbeat_.set(self_, now() + delay);
   if (to == core::activity::drowsy && progress_.may_confirm()) send(progress_.heartbeat(), {});
   if (to == core::activity::asleep) heartbeat_.cancel(), recent_.clear();
   publish();
+}
+
+// Something waits for this follower, so the longer intervals of a busy host do not apply.
+void replicator::on_wake_up() {
+  if (held_back_ || now() >= last_sent_ + timing().heartbeat_interval) send_now();
+  if (heartbeat_.armed()) heartbeat_.set_by(self_, next_heartbeat());
 }
 
 // What cannot be sent now goes with the next request, or after the next answer.
@@ -88,8 +97,8 @@ void replicator::remember(const batch_ptr& b) {
   recent_.add(b);
 }
 
-// The node's share of the memory may change at any time. Returns the window, which is also the size
-// of one read and so must fit into the cache.
+// The node's share of the memory may change at any time. Returns the window, which also bounds
+// one read and so must fit into the cache.
 byte_count replicator::update_bounds() {
   const auto share = options_.node->queue_share(no_bound);
   const auto window = std::min(share, options_.node->config.limits.replication.window);
@@ -138,7 +147,9 @@ void replicator::read_older(log_index from) {
   reading_ = true;
   // The leader tells its replicators of a batch before the log store, so this read may come first.
   const bool is_written = from <= options_.node->facts->log.durable.load().index;
-  self_->request(options_.node->store, caf::infinite, read_log{from, update_bounds()})
+  self_
+      ->request(options_.node->store, caf::infinite,
+                read_log{from, std::min(update_bounds(), MiB(1))})
       .then(
           [this, from](const log_slice& slice) {
             reading_ = false;
@@ -341,14 +352,17 @@ void replicator::on_tick(const tick& t) {
 void replicator::keep_alive() {
   if (progress_.on_time(now(), timing().rpc_timeout())) unreachable_ = true;
   const bool heartbeats = options_.node->now->heartbeats();
-  if (now() >= next_heartbeat()) {
-    const auto before = last_sent_;
-    paused_ = false;
-    held_back_ = {};
-    pump();
-    if (last_sent_ == before && heartbeats) send(progress_.heartbeat(), {});
-  }
+  if (now() >= next_heartbeat()) send_now();
   heartbeat_.set(self_, heartbeats ? next_heartbeat() : now() + timing().heartbeat_interval);
+}
+
+// Sends what was put off, or else a heartbeat.
+void replicator::send_now() {
+  const auto before = last_sent_;
+  paused_ = false;
+  held_back_ = {};
+  pump();
+  if (last_sent_ == before && options_.node->now->heartbeats()) send(progress_.heartbeat(), {});
 }
 
 instant replicator::next_heartbeat() const {
@@ -386,6 +400,7 @@ replicator_actor::behavior_type replicator::behavior() {
       [this](const streamed& m) { on_streamed(m); },
       [this](const set_activity& m) { on_activity(m.to); },
       [this](const leader_news& m) { options_.news = m; },
+      [this](const wake_up&) { on_wake_up(); },
       [this](const tick& t) { on_tick(t); },
   };
 }

@@ -44,6 +44,7 @@ class replicator {
   void on_replicate(const replicate& m);
   void on_confirm(const confirm& m);
   void on_activity(core::activity to);
+  void on_wake_up();
   void confirm_rest();
   bool untold() const;
   void hold_back(const replicate& m);
@@ -70,6 +71,7 @@ class replicator {
 
   void on_tick(const tick& t);
   void keep_alive();
+  void send_now();
   instant next_heartbeat() const;
   byte_count update_bounds();
   std::string_view state() const;

@@ -18,8 +18,14 @@ sleep_control::sleep_control(const node_context& node, caf::actor_addr server,
   report();
 }
 
+sleep_control::~sleep_control() {
+  if (is_asleep()) node_.policy->count_awake(true);
+  report(/*ended=*/true);
+}
+
 void sleep_control::wake(instant now) {
   const bool slept = is_asleep();
+  if (slept) node_.policy->count_awake(true);
   if (slept)
     for (const auto id : sleep_.sleepers()) protocol_.on_woken(id, now);
   sleep_.wake(now);
@@ -44,6 +50,7 @@ void sleep_control::sleep_if_agreed(instant now) {
   if (!sleep_.try_to_sleep(protocol_, now)) return;
   TROUPE_EVENT(debug) << "node " << node_.id << " sleeps";
   replicators_.tell(set_activity{core::activity::asleep});
+  node_.policy->count_awake(false);
   changed_();
   report();
 }

@@ -15,7 +15,7 @@ class sleep_control {
   // `changed` is called when the leader has fallen asleep, or has woken.
   sleep_control(const node_context& node, caf::actor_addr server, core::leadership& protocol,
                 followers& replicators, std::function<void()> changed, instant now);
-  ~sleep_control() { report(/*ended=*/true); }
+  ~sleep_control();
 
   bool is_awake() const { return sleep_.state() == core::activity::awake; }
   bool is_asleep() const { return sleep_.state() == core::activity::asleep; }

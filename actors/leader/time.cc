@@ -51,6 +51,13 @@ void leader::tell_time() {
   space_.on_time_told();
 }
 
+void leader::tell_time_if_due() {
+  if (!time_.is_due(now()))
+    watch_due();
+  else if (take_turn())
+    tell_time();
+}
+
 void leader::watch_due() {
   if (const auto at = time_.next_look(now()))
     due_alarm_.set(self_, *at);
@@ -59,12 +66,7 @@ void leader::watch_due() {
 }
 
 void leader::on_time_tick(const tick& t) {
-  if (due_alarm_.on_tick(self_, t)) {
-    if (time_.is_due(now()))
-      tell_time();
-    else
-      watch_due();
-  }
+  if (due_alarm_.on_tick(self_, t)) tell_time_if_due();
   if (members_alarm_.on_tick(self_, t)) {
     time_.give_up_members();
     on_seal();

@@ -27,17 +27,20 @@ struct leader_state {
   bool asleep = false;
   bool ended = false;
 };
-// From a server to its host. One that sleeps without a leader waits for its turn to campaign.
+// From a server to its host. It is `asleep` whenever it relies on pulses. One that sleeps without a
+// leader waits for its turn to campaign.
 struct follower_state {
   replica_ref of;
   leader_id leader;
   bool asleep = false;
 };
 
-// To a server, which passes it on to its leader.
+// To a server, which passes it on to its leader, and that to its replicators.
 struct wake_up {
   bool write = false;  // the disk may hang, and a write shows whether another node's is better
 };
+// From a host to a leader that has asked for a turn (context/turn_queue.h).
+struct turn_granted {};
 // From a leader to its replicators.
 struct set_activity {
   core::activity to;

@@ -31,17 +31,20 @@ using server_actor =
                        reacts_to<snapshot_news>, reacts_to<machine_news>, reacts_to<tick>>;
 
 // One for each leadership of this node.
-using leader_actor = caf::typed_actor<
-    replies_to<propose>::with<outcome>, replies_to<read>::with<outcome>,
-    replies_to<admin_request>::with<admin_reply>, reacts_to<acked>, reacts_to<forgot>,
-    reacts_to<outvoted>, reacts_to<applied>, reacts_to<seal_now>, reacts_to<handing_over>,
-    reacts_to<machine_state>, replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>,
-    reacts_to<disk_news>, reacts_to<machine_news>, reacts_to<purge_news>, reacts_to<tick>>;
+using leader_actor =
+    caf::typed_actor<replies_to<propose>::with<outcome>, replies_to<read>::with<outcome>,
+                     replies_to<admin_request>::with<admin_reply>, reacts_to<acked>,
+                     reacts_to<forgot>, reacts_to<outvoted>, reacts_to<applied>,
+                     reacts_to<seal_now>, reacts_to<handing_over>, reacts_to<machine_state>,
+                     replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>,
+                     reacts_to<disk_news>, reacts_to<machine_news>, reacts_to<purge_news>,
+                     reacts_to<turn_granted>, reacts_to<tick>>;
 
 // One for each follower and replication session.
 using replicator_actor =
     caf::typed_actor<reacts_to<replicate>, reacts_to<confirm>, reacts_to<streamed>,
-                     reacts_to<set_activity>, reacts_to<leader_news>, reacts_to<tick>>;
+                     reacts_to<set_activity>, reacts_to<leader_news>, reacts_to<wake_up>,
+                     reacts_to<tick>>;
 
 // One for each snapshot that is sent to a follower.
 using snapshot_streamer_actor = caf::typed_actor<reacts_to<tick>>;

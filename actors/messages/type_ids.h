@@ -58,7 +58,9 @@ using message_types = compat::type_list<
     struct founding_committed,
     // news
     struct watch_news, struct disk_news, struct snapshot_news, struct machine_news,
-    struct server_news, struct purge_news>;
+    struct server_news, struct purge_news,
+    // hosts of groups
+    struct turn_granted>;
 // clang-format on
 
 }  // namespace troupe

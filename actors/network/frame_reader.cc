@@ -8,7 +8,7 @@ namespace troupe {
 namespace {
 
 // A payload's memory is kept for the next one, unless it is larger than this.
-constexpr size_t most_kept = 1 << 20;
+constexpr size_t most_kept = 8 << 20;
 
 }  // namespace
 

@@ -154,11 +154,18 @@ void peer_link::fail_late() {
   for (const auto& [ticket, f] : flights_) late_.set_by(self_, f.until);
 }
 
+// Thousands of groups may wait for an overloaded host, and their questions must not add to that.
+void peer_link::ask_later(duration pause) {
+  const auto for_all = static_cast<int64_t>(groups_asked_) * std::chrono::milliseconds(1);
+  doubt_.set_by(self_, self_->clock().now() + std::max<duration>(pause, for_all));
+}
+
 // An election takes about as long as clients have waited now, or less.
 void peer_link::ask_who_leads() {
   std::set<group_id> groups;
   for (const auto& [ticket, f] : flights_)
     if (f.for_leader) groups.insert(f.group);
+  groups_asked_ = groups.size();
   for (const auto group : groups) ask_who_leads(group);
 }
 
@@ -179,7 +186,7 @@ void peer_link::ask_who_leads(group_id group) {
 // A leader that handed over in order still answers, so it gets a little time for that.
 void peer_link::on_answer(group_id group, bool another_leads) {
   const auto soon = self_->clock().now() + options_.timing.election_timeout_min;
-  if (!another_leads) return doubt_.set_by(self_, soon);
+  if (!another_leads) return ask_later(options_.timing.election_timeout_min);
   for (auto& [ticket, f] : flights_)
     if (f.for_leader && f.group == group) f.until = std::min(f.until, soon);
   late_.set_by(self_, soon);
@@ -211,8 +218,9 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
   const line* over = line_for(m);
   if (over == nullptr) return failure_of(m, raft_errc::unreachable);
   const auto size = size_of(m);
-  if (unanswered_ + size.value > options_.unanswered && !flights_.empty())
-    return failure_of(m, raft_errc::busy);
+  // Entries leave room for pulses and votes.
+  const auto bound = options_.unanswered + (is_urgent(m) ? options_.unanswered.value / 16 : 0);
+  if (unanswered_ + size.value > bound && !flights_.empty()) return failure_of(m, raft_errc::busy);
   caf::strong_actor_ptr proposer;
   if constexpr (std::is_same_v<request, propose>)
     if (m.notify_commit) proposer = self_->current_sender();  // making the promise clears it
@@ -229,7 +237,7 @@ caf::result<typename Exchange::reply> peer_link::relay(const typename Exchange::
       bounded(deadline_of(m, patience{options_.timing, options_.client_deadline, unanswered_}));
   late_.set_by(self_, until);
   constexpr bool for_leader = std::is_same_v<reply, outcome>;
-  if (for_leader) doubt_.set_by(self_, self_->clock().now() + options_.timing.election_timeout_max);
+  if (for_leader) ask_later(options_.timing.election_timeout_max);
   auto sent = self_->request(over->remote(), caf::infinite, m);
   flights_.emplace(ticket, flight{over, size, until, sent.id(), fail, for_leader, id,
                                   std::move(proposer), m.group});

@@ -62,6 +62,7 @@ class peer_link {
   void on_down(const caf::down_msg& m);
   void fail_if(const std::function<bool(const flight&)>& over);
   void fail_late();
+  void ask_later(duration pause);
   void ask_who_leads();
   void ask_who_leads(group_id group);
   void on_answer(group_id group, bool another_leads);
@@ -75,8 +76,9 @@ class peer_link {
   uint64_t tickets_ = 0;
   std::map<uint64_t, flight> flights_;
   byte_count unanswered_;
-  alarm late_;   // for the first deadline of a flight
-  alarm doubt_;  // whether the peer still leads
+  alarm late_;               // for the first deadline of a flight
+  alarm doubt_;              // whether the peer still leads
+  size_t groups_asked_ = 0;  // when `doubt_` last rang
   alarm end_;
 };
 

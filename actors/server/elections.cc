@@ -185,7 +185,9 @@ void server::on_led(const led& m) {
 // Sets the alarm for what this node does next, and shows what has changed.
 void server::arm() {
   if (founder_.at_work()) return publish();
-  if (voter_.asleep())
+  if (const auto stalled = sleep_.deadline())
+    election_.set(self_, *stalled);
+  else if (voter_.asleep())
     election_.cancel();
   else if (campaigns_by_itself())
     election_.set(self_, candidate_.next_look());

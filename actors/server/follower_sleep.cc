@@ -1,5 +1,6 @@
 #include "actors/server/follower_sleep.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/core/roll_call.h"
@@ -23,18 +24,49 @@ follower_sleep::~follower_sleep() {
 }
 
 void follower_sleep::fall_asleep(leader_id under) {
-  if (voter_.asleep()) return;
+  if (is_asleep()) return;
+  heard_.reset();
   voter_.fall_asleep(/*has_leader=*/static_cast<bool>(under));
   count_as_awake(false);
   changed_();
   report(under);
 }
 
+void follower_sleep::on_leader_heard(leader_id leader, instant at) {
+  if (!heard_ && !node_.policy->is_up(leader.node)) return wake();
+  if (std::exchange(heard_, at)) return;
+  voter_.fall_asleep(/*has_leader=*/true);
+  count_as_awake(true);
+  changed_();
+  report(leader);
+}
+
+void follower_sleep::on_client_request() {
+  if (!is_asleep()) return;
+  const auto leader = voter_.leader(now());
+  if (node_.policy->is_up(leader))
+    on_leader_heard(voter_.saved().leader, node_.policy->last_alive(leader));
+  else if (!node_.policy->limits_elections())
+    wake();
+}
+
+std::optional<instant> follower_sleep::deadline() const {
+  if (!heard_) return std::nullopt;
+  return *heard_ + std::max(node_.config.timing.lease(), node_.policy->stall_timeout());
+}
+
 void follower_sleep::wake_from_sleep() {
-  voter_.wake(node_.policy->last_alive(voter_.leader(now())));
+  const auto latest = deadline().value_or(instant::max()) - node_.config.timing.lease();
+  voter_.wake(std::min(node_.policy->last_alive(voter_.leader(now())), latest));
+  heard_.reset();
   count_as_awake(true);
   changed_();
   report({});
+}
+
+void follower_sleep::allow_campaign() {
+  may_campaign_until_ = now() + node_.config.timing.rpc_timeout();
+  wake();
 }
 
 void follower_sleep::await_turn() {
@@ -47,7 +79,8 @@ bool follower_sleep::skips_election(bool was_removed) {
     // Without a report it gets no turn, and sleeps until a leader or a client comes.
     voter_.fall_asleep(/*has_leader=*/false);
     count_as_awake(false);
-  } else if (!node_.policy->may_reach_quorum(memberships_.members(), now())) {
+  } else if (!node_.policy->may_reach_quorum(memberships_.members()) ||
+             (node_.policy->limits_elections() && now() >= may_campaign_until_)) {
     fall_asleep({});
   } else {
     return false;
@@ -68,7 +101,7 @@ void follower_sleep::wake_leader(const peer_table& peers) {
 }
 
 void follower_sleep::count_as_awake(bool is_awake) {
-  if (std::exchange(is_counted_, is_awake) != is_awake) node_.policy->count_awake_server(is_awake);
+  if (std::exchange(is_counted_, is_awake) != is_awake) node_.policy->count_awake(is_awake);
 }
 
 void follower_sleep::report(leader_id under) {

@@ -77,16 +77,16 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
     return;
   }
-  if (!m.sleep || m.session.leader.leader != shown_leader_) sleep_.wake();
+  if (m.session.leader.leader != shown_leader_) sleep_.wake();
   candidate_.note_writes(node().facts->log);
   const auto at = now();
   auto decision = voter_.on_append_request(m, at, space_.is_full(), space_.spare());
   show_news(m, std::holds_alternative<core::accepted_append>(decision));
   if (auto* accepted = std::get_if<core::accepted_append>(&decision))
     return accept_append(m, std::move(*accepted), std::move(promise), at);
-  sleep_.wake();
   if (auto* refusal = std::get_if<core::append_refusal>(&decision))
     return refuse_append(m, std::move(*refusal), std::move(promise));
+  sleep_.wake();
   follow_then(std::get<core::save_vote_first>(decision).wanted,
               [this, m, promise] { judge_append(m, promise); });
 }
@@ -111,7 +111,6 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
     for (const auto& b : accepted.batches) space_.take(b->size());
   const bool sleeps = m.sleep && node().policy->is_hosted && core::agrees_to_sleep(m, voter_) &&
                       !state_repairer_.state_missing();
-  if (!sleeps) sleep_.wake();
   const bool campaigned = candidate_.campaigns();
   candidate_.on_leader_alive(accepted.truncate_after || !accepted.batches.empty());
   if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), at);
@@ -119,7 +118,8 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
   watch_clock(m);
   if (auto* t = node().board->tracing())
     for (const auto& traced : m.traces) t->note(traced);
-  if (sleeps) sleep_.fall_asleep(voter_.saved().leader);
+  const auto leader = voter_.saved().leader;
+  sleeps ? sleep_.fall_asleep(leader) : sleep_.on_leader_heard(leader, at);
   accepted.reply.asleep = sleeps;
   if (sleeps && is_on_disk(node(), m)) accepted.reply.durable = m.previous;
   // Each hand-over wakes the machine's thread. A request with new entries is followed by another
@@ -130,7 +130,7 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
   write(m, std::move(accepted), std::move(promise));
   learn_founding();
   if (!may_wait) hand_committed_over();
-  if (campaigned || shown_leader_ != voter_.saved().leader) arm();
+  if (campaigned || shown_leader_ != leader) arm();
 }
 
 void server::refuse_append(const core::append_request& m, core::append_refusal refusal,
@@ -143,6 +143,9 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
   if (verdict == core::verdict::conflict || refusal.why == core::refusal_reason::no_room) {
     candidate_.on_leader_alive(false);
     watch_clock(m);
+    sleep_.on_leader_heard(voter_.saved().leader, now());
+  } else {
+    sleep_.wake();
   }
   if (refusal.why == core::refusal_reason::no_room) {
     hand_committed_over();

@@ -53,20 +53,19 @@ caf::result<outcome> request_router::forward(Request m, const peer_actor& leader
 }
 
 template <class Request>
-caf::result<outcome> request_router::to_leader(const Request& m) {
+caf::result<outcome> request_router::to_leader(Request m) {
   if (is_for_another(m.incarnation)) return outcome{m.id, raft_errc::not_leader};
-  auto traced = m;
-  traced.trace = trace_of(m);
-  if (leader_) return self_->delegate(leader_.actor(), std::move(traced));
+  m.trace = trace_of(m);
+  if (leader_) return self_->delegate(leader_.actor(), std::move(m));
   const auto leader = voter_.leader(now());
   const auto peer = peers_.find(leader);
   if (!peer || m.hops >= max_hops) return outcome{m.id, raft_errc::not_leader, leader};
   TROUPE_EVENT(debug) << "node " << node_.id << " forwards request=" << m.id << " to node "
                       << leader;
-  return forward(addressed(std::move(traced), leader), peer);
+  return forward(addressed(std::move(m), leader), peer);
 }
-template caf::result<outcome> request_router::to_leader(const propose& m);
-template caf::result<outcome> request_router::to_leader(const read& m);
+template caf::result<outcome> request_router::to_leader(propose m);
+template caf::result<outcome> request_router::to_leader(read m);
 
 // A read without an answer did nothing, so its route answers `not_leader`.
 query request_router::query_of(const read& m) {

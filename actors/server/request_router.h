@@ -25,7 +25,7 @@ class request_router : server_part {
 
   // For `propose` and `read`.
   template <class Request>
-  caf::result<outcome> to_leader(const Request& m);
+  caf::result<outcome> to_leader(Request m);
   caf::result<outcome> read_stale(const read& m);
   caf::result<outcome> read_at_follower(const read& m);
 

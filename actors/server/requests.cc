@@ -11,18 +11,18 @@ namespace troupe {
 // -- clients --------------------------------------------------------------------------------------
 
 template <class Request>
-caf::result<outcome> server::forward(const Request& m) {
-  sleep_.wake();
+caf::result<outcome> server::forward(Request& m) {
+  sleep_.on_client_request();
   // A leader whose machine has no state cannot serve, and looks for another leader.
   if (leader_ && state_repairer_.state_missing()) return outcome{m.id, raft_errc::not_leader};
-  return router_.to_leader(m);
+  return router_.to_leader(std::move(m));
 }
-template caf::result<outcome> server::forward(const propose& m);
+template caf::result<outcome> server::forward(propose& m);
 
-caf::result<outcome> server::on_read(const read& m) {
+caf::result<outcome> server::on_read(read& m) {
   if (m.mode == read_mode::stale) return router_.read_stale(m);
   if (m.mode != read_mode::follower || leader_) return forward(m);
-  sleep_.wake();
+  sleep_.on_client_request();
   return router_.read_at_follower(m);
 }
 
@@ -75,7 +75,7 @@ void server::publish() {
       m.members_before = before;
     }
     if (leader_) return;
-    m.asleep = voter_.asleep();
+    m.asleep = sleep_.is_asleep();
     m.short_of_space = news_.use_reserve;
     node().board->measured().short_of_space = false;
     m.quorum_acked.reset();
@@ -119,12 +119,12 @@ caf::result<done> server::on_initialize(const initialize& m) {
 
 void server::wake_group(const wake_up& m) {
   if (leader_ && node().policy->is_hosted) self_->send(leader_.actor(), m);
-  sleep_.wake();
+  sleep_.allow_campaign();
 }
 
 done server::on_configure(const configure& m) {
   node().now->change(m);
-  wake_group();
+  leader_ ? wake_group() : sleep_.on_client_request();
   if (m.compaction) self_->send(options_.machine, m);  // a snapshot may be due now
   arm();
   return {};
@@ -135,7 +135,7 @@ caf::result<admin_reply> server::on_admin(const admin_request& m) {
   if (std::holds_alternative<host_command>(m.command))
     return admin_reply{
         raft_errc::not_allowed, {}, {}, "this is a single node, and no host of groups"};
-  sleep_.wake();
+  sleep_.on_client_request();
   if (const auto* e = std::get_if<elect>(&m.command)) return on_elect(m, e->who);
   if (const auto* s = std::get_if<snapshot_now>(&m.command))
     return s->who == node().id ? compactor_.on_snapshot_order(m.patience)
@@ -155,6 +155,7 @@ caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
   if (!roster_.members().is_voter(who)) return refuse({}, "only a voter can be a candidate");
   if (who != node().id) return router_.to_node(m, who);
   if (leader_) return admin_reply{{}, node().id, {}, "it is already the leader"};
+  if (!known_leader()) sleep_.allow_campaign();
   // The leader's lease binds this node's own vote too: a lease read could be stale otherwise.
   if (voter_.lease_live(now()))
     return refuse(known_leader(),

@@ -288,14 +288,15 @@ void server::on_tick(const tick& t) {
   if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
   hand_committed_over();  // the leader may be lost
-  if (campaigns_by_itself()) campaign_in_time();
+  if (const auto stalled = sleep_.deadline(); stalled && now() >= *stalled) sleep_.wake();
+  if (campaigns_by_itself() && !voter_.asleep()) campaign_in_time();
   arm();
 }
 
 // A request may have been meant for a host of groups that was at this address before.
 template <class Request, class Reply>
-auto server::for_own_group(caf::result<Reply> (server::*handler)(const Request&)) {
-  return [this, handler](const Request& m) -> caf::result<Reply> {
+auto server::for_own_group(caf::result<Reply> (server::*handler)(Request&)) {
+  return [this, handler](Request& m) -> caf::result<Reply> {
     if (m.group && m.group != node().policy->group) return no_replica(m);
     if constexpr (requires { m.session; })
       if (voter_.cluster() == 0 && is_of_earlier_group(options_, m.cluster)) return no_replica(m);

@@ -94,7 +94,7 @@ class server {
   caf::result<peer_handles> on_adopt(const adopt& m);
   void prefer();
   template <class Request, class Reply>
-  auto for_own_group(caf::result<Reply> (server::*handler)(const Request&));
+  auto for_own_group(caf::result<Reply> (server::*handler)(Request&));
   void on_tick(const tick& t);
 
   // -- news from and to the other actors (server.cc) --
@@ -146,8 +146,8 @@ class server {
 
   // -- clients and operators (requests.cc) --
   template <class Request>
-  caf::result<outcome> forward(const Request& m);
-  caf::result<outcome> on_read(const read& m);
+  caf::result<outcome> forward(Request& m);
+  caf::result<outcome> on_read(read& m);
   caf::result<backup_reply> on_backup_request(const backup_request& m);
   caf::result<log_hash> on_hash_log(const hash_log& m);
   caf::result<fetch_reply> on_fetch_request(const fetch_request& m);

@@ -130,7 +130,7 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   const auto herald =
       spawn_at<troupe::herald>(system, node->for_program(threads), {node->board, company});
   const auto watchdog = spawn_at<troupe::watchdog>(system, {threads, policy->deadline_thread},
-                                                   {inputs, node->board, company});
+                                                   {inputs, node->board, company, policy});
   node->board->watch_timeout = [address = watchdog.address()](wait_timeout t) {
     caf::anon_send(caf::actor_cast<watchdog_actor>(address), std::move(t));
   };

@@ -36,10 +36,13 @@ class crowd_test : public scene {
     return shortest;
   }
 
-  // How many groups ask for votes in the first second after a host was killed.
+  // How many groups ask for votes after a host was killed, before the first has a new leader.
   size_t woken_by_a_failure() {
     std::set<group_id> woken;
-    watch<core::vote_request>([&](node_id, node_id, const auto& m) { woken.insert(m.group); });
+    const auto led = led_by(n1) + led_by(n2);
+    watch<core::vote_request>([&](node_id, node_id, const auto& m) {
+      if (led_by(n1) + led_by(n2) == led) woken.insert(m.group);
+    });
     at(n3).kill();
     run_for(1s);
     all().net().watch(nullptr);

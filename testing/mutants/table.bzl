@@ -708,7 +708,7 @@ _STORAGE = [
         name = "begin_a_segment_without_syncing_the_directory",
         why = "A power cut takes the whole file.",
         file = _SEGMENT,
-        edits = [_skip("TROUPE_TRY(files.sync_dir(dir));")],
+        edits = [_skip("TROUPE_TRY(files.sync_dir(dir));\n  return made;")],
         checks = {"storage": "crash_test.no_power_cut_loses_or_damages_what_was_durable"},
     ),
     dict(
@@ -726,10 +726,17 @@ _STORAGE = [
         why = "A power cut brings back a later segment without the one before.",
         file = "storage/durable/segmented_log.cc",
         edits = [(
-            "remove_in_order(const std::string& path) {",
-            "remove_in_order(const std::string& path) { if (BUG) removal_pending_ = false;",
+            "remove_in_order(const std::string& path, bool may_reuse) {",
+            "remove_in_order(const std::string& path, bool may_reuse) { if (BUG) removal_pending_ = false;",
         )],
         checks = {"storage": "interruption_test.a_truncation_of_several_segments_leaves_no_hole"},
+    ),
+    dict(
+        name = "forget_that_a_segment_is_reused",
+        why = "After a power cut, an old batch at the end of the log counts as corruption.",
+        file = _SEGMENT,
+        edits = [_skip("header.is_reused = true;")],
+        checks = {"storage": "reuse_test.an_old_command_that_looks_like_a_later_batch_is_no_entry"},
     ),
     dict(
         name = "reset_the_log_without_a_mark",
@@ -955,6 +962,13 @@ _GROUPS = [
         file = "actors/server/candidate.cc",
         edits = [_swap("e != caf::sec::request_timeout", "false")],
         checks = {"groups": "crowd_test.a_voter_that_was_unreachable_is_asked_again_in_the_next_roll_call"},
+    ),
+    dict(
+        name = "ignore_the_pulses_of_busy_followers",
+        why = "An overloaded host refuses writes, and its leaders step down.",
+        file = "actors/leader/handover.cc",
+        edits = [_swap("policy.is_up(id)", "false")],
+        checks = {"groups": "overload_test.late_answers_fail_no_write_while_pulses_arrive_but_end_the_lease"},
     ),
     dict(
         name = "revive_a_deleted_replica",

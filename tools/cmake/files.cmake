@@ -20,7 +20,8 @@ set(troupe_library_units
     actors/compat/shared_messages.cc"
   "actors/context/clock_watch.cc
     actors/context/wall_clock.cc"
-  "actors/context/replica_policy.cc"
+  "actors/context/replica_policy.cc
+    actors/context/turn_queue.cc"
   "actors/core/acceptor.cc"
   "actors/core/candidacy.cc"
   "actors/core/chunk_cursor.cc
@@ -276,6 +277,7 @@ set(troupe_library_units
     storage/durable/segment_scan.cc
     storage/durable/segment_walk.cc
     storage/durable/segmented_log.cc
+    storage/durable/spare_segments.cc
     storage/durable/sparse_index.cc"
   "storage/env/bad_block_env.cc
     storage/env/errors.cc
@@ -454,6 +456,7 @@ set(troupe_headers
   "actors/compat/version.h"
   "actors/compat/virtual_system.h"
   "actors/context/clock_watch.h"
+  "actors/context/heartbeat_pace.h"
   "actors/context/host_context.h"
   "actors/context/node_context.h"
   "actors/context/node_policy.h"
@@ -462,6 +465,7 @@ set(troupe_headers
   "actors/context/replica_policy.h"
   "actors/context/settings.h"
   "actors/context/shared_facts.h"
+  "actors/context/turn_queue.h"
   "actors/context/wall_clock.h"
   "actors/core/acceptor.h"
   "actors/core/backoff.h"
@@ -551,6 +555,7 @@ set(troupe_headers
   "actors/leader/followers.h"
   "actors/leader/format_guard.h"
   "actors/leader/leader.h"
+  "actors/leader/leader_turn.h"
   "actors/leader/leadership_transfer.h"
   "actors/leader/machine_orders.h"
   "actors/leader/machine_watch.h"
@@ -683,6 +688,7 @@ set(troupe_headers
   "actors/replicated/sessions/retry_queue.h"
   "actors/replicated/sessions/retry_rules.h"
   "actors/replicated/sessions/round.h"
+  "actors/replicated/sessions/round_pacer.h"
   "actors/replicated/sessions/round_wrapper.h"
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
@@ -802,6 +808,7 @@ set(troupe_headers
   "storage/durable/segment_scan.h"
   "storage/durable/segment_walk.h"
   "storage/durable/segmented_log.h"
+  "storage/durable/spare_segments.h"
   "storage/durable/sparse_index.h"
   "storage/durable/vote_file.h"
   "storage/engine_check.h"

@@ -14,6 +14,8 @@ from testing.process import ctl
 
 GROUPS = 8
 MINUTES = int(os.environ.get('TROUPE_MINUTES', '30'))
+# By default these logs would grow for many hours, and with them what a move has to buffer.
+SNAPSHOTS = '--troupe.snapshot-after-entries=5000', '--troupe.keep-entries=1000'
 
 
 class SoakTest(unittest.TestCase):
@@ -29,8 +31,8 @@ class SoakTest(unittest.TestCase):
         self.assertEqual(code, ctl.DONE, said)
 
     def test_memory_levels_off(self):
-        self.hosts = depots.three_hosts(self, GROUPS)
-        self.hosts.append(depots.Host(self, 4, self.hosts[0].raft_port).start())
+        self.hosts = depots.three_hosts(self, GROUPS, *SNAPSHOTS)
+        self.hosts.append(depots.Host(self, 4, self.hosts[0].raft_port, *SNAPSHOTS).start())
         self.turns = itertools.cycle('234')  # host 1 keeps its replicas for the whole run
         groups = itertools.cycle(f'g{n}' for n in range(GROUPS))
         began, samples = time.monotonic(), []

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <future>
 #include <thread>
 
 #include "absl/strings/str_cat.h"
@@ -42,8 +43,7 @@ class host_cluster final : public cluster {
       addresses_[node_id(i + 1)] = absl::StrCat("127.0.0.1:", ports[i]);
     for (size_t i = 0; i < ports.size(); ++i) TROUPE_TRY(add(node_id(i + 1), ports[i]));
     const auto start = std::chrono::steady_clock::now();
-    for (size_t i = 0; i < options_.group_count; ++i)
-      TROUPE_TRY(hosts_[0].create(absl::StrCat("group-", i), kind().name));
+    TROUPE_TRY(create_groups());
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - start;
     std::fprintf(stderr, "bench: created %zu groups in %.3f s\n", options_.group_count,
                  took.count());
@@ -55,6 +55,20 @@ class host_cluster final : public cluster {
   }
 
  private:
+  absl::Status create_groups() const {
+    constexpr size_t at_once = 8;
+    const auto create_from = [this](size_t first) {
+      for (size_t i = first; i < options_.group_count; i += at_once)
+        TROUPE_TRY(hosts_[0].create(absl::StrCat("group-", i), kind().name));
+      return absl::OkStatus();
+    };
+    std::vector<std::future<absl::Status>> creators;
+    while (creators.size() < at_once)
+      creators.push_back(std::async(std::launch::async, create_from, creators.size()));
+    for (auto& creator : creators) TROUPE_TRY(creator.get());
+    return absl::OkStatus();
+  }
+
   group_kind kind() const {
     if (options_.typed) return kind_of<put_counter>();
     return {"counter", [](const std::string&) { return make_counter(); }};

@@ -166,10 +166,15 @@ uint64_t measured::percentile(double p) const {
 
 measured run(std::vector<raft> leaders, const work& w) {
   const std::vector<int> self = {::getpid()};
+  std::vector<leader_id> led_by;
+  led_by.reserve(leaders.size());
+  for (const auto& node : leaders) led_by.push_back(node.metrics().leader);
   const auto before = usage_of(self);
   auto m = w.rate == 0 ? run_closed(leaders, w) : open_loop(w).run(leaders);
   m.used = usage_of(self);
   m.used.cpu_seconds -= before.cpu_seconds;
+  for (size_t i = 0; i < leaders.size(); ++i)
+    if (!leaders[i].is_leader() || leaders[i].metrics().leader != led_by[i]) ++m.lost_leaders;
   std::ranges::sort(m.latencies);
   return m;
 }

@@ -34,6 +34,7 @@ struct measured {
   uint64_t failures = 0;
   // The latencies of a sample of the batches, sorted, in nanoseconds.
   std::vector<uint64_t> latencies;
+  uint64_t lost_leaders = 0;
 
   double rate() const { return static_cast<double>(operations) / seconds; }
   uint64_t percentile(double p) const;

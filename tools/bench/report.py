@@ -43,7 +43,7 @@ class Section:
 
 def parse(output: str) -> list[Row]:
     """Returns the rows of all tables. A rate that counts failed commands is refused."""
-    if failed := re.search(r'\d+ commands failed', output):
+    if failed := re.search(r'\d+ (commands failed|leaders were lost)', output):
         raise ValueError(failed[0])
     rows = [line.split() for line in output.splitlines() if re.fullmatch(r'[\d. ]+', line)]
     if not rows:
@@ -156,11 +156,20 @@ def actors(machine: Machine) -> Section:
                           'plain, requests/s', 'ratio'], rows))
 
 
+def handles(machine: Machine) -> Section:
+    """Durable requests to a replicated actor beside calls."""
+    rows = []
+    for clients in 64, 1024:
+        raw, typed, *_ = parse(machine.output(clients, *DURABLE, '--handle=both'))
+        rows.append([f'{clients:,}', *typed.cells(), f'{typed.rate / raw.rate:.2f}'])
+    return Section(table(['callers', 'requests/s', 'p50, ms', 'p99, ms', 'ratio to calls'], rows))
+
+
 def groups(machine: Machine) -> Section:
     """Durable writes, spread over more and more groups."""
     rows = []
     points: list[tuple[float, float]] = []
-    for count in 1, 8, 64, 1000:
+    for count in 8, 64, 1000:
         output = machine.output(CROWD, *DURABLE, f'--groups={count}')
         row, = parse(output)
         created, = re.findall(r'created \d+ groups in (\S+) s', output)
@@ -174,24 +183,15 @@ def groups(machine: Machine) -> Section:
 
 
 def members(machine: Machine) -> Section:
-    """Durable writes in clusters of several sizes."""
+    """Durable writes in clusters of other sizes than three."""
     return Section(table(['members', 'writes/s', 'p50, ms', 'p99, ms'], [
         [str(count), *machine.row(CROWD, *DURABLE, f'--members={count}').cells()]
-        for count in (1, 3, 5)]))
-
-
-def redis(machine: Machine) -> Section:
-    """The Redis node."""
-    loads = ('set', 1, 1), ('set', 50, 1), ('set', 32, 64), ('get', 50, 1)
-    return Section(table(['command', 'clients', 'pipeline', 'commands/s', 'p50, ms', 'p99, ms'], [
-        [f'`{command.upper()}`', str(clients), str(batch),
-         *machine.row(clients, '--clients_over=resp', f'--command={command}', f'--batch={batch}',
-                      '--value_bytes=16').cells()] for command, clients, batch in loads]))
+        for count in (1, 5)]))
 
 
 SECTIONS: dict[str, Callable[[Machine], Section]] = {
     measure.__name__: measure
-    for measure in (calls, disk, durable, latency, actors, groups, members, redis)}
+    for measure in (calls, disk, durable, latency, actors, handles, groups, members)}
 
 
 def write(page: pathlib.Path, name: str, section: Section) -> None:
@@ -207,7 +207,7 @@ def main() -> None:
     parser.add_argument('sections', nargs='*', help=f'some of {", ".join(SECTIONS)} (all)')
     parser.add_argument('--dir', default=tempfile.gettempdir(),
                         help='an absolute path on the disk to measure (%(default)s)')
-    parser.add_argument('--seconds', type=float, default=1.5, help='of each run (%(default)s)')
+    parser.add_argument('--seconds', type=float, default=2, help='of each run (%(default)s)')
     args = parser.parse_args()
     if unknown := set(args.sections) - set(SECTIONS):
         parser.error(f'no such section: {", ".join(sorted(unknown))}')

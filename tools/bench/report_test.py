@@ -71,6 +71,7 @@ class ReportTest(unittest.TestCase):
         lines = path.read_text('utf-8').splitlines()
         for line in ('a machine', '| 1 KiB | 4,096 | 2,000 | 2.05 | 25 % | 12.3 |',
                      '| 75 % | 1,500 | 1.5 | 12.3 |', '| 64 | 64 | tuned | 2,000 | 8,000 | 0.25 |',
+                     '| 1,024 | 8,000 | 1.5 | 12.3 | 4.00 |',
                      '| 1,000 | 2,000 | 1.5 | 12.3 | 0.25 |'):
             self.assertIn(line, lines)
         self.assertEqual({plot.name for plot in self.folder.glob('*.svg')},

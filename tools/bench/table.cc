@@ -58,6 +58,8 @@ absl::StatusOr<measured> median_run(const subject& s, const work& w) {
   for (uint64_t i = 0; i < std::max<uint64_t>(1, absl::GetFlag(FLAGS_runs)); ++i) {
     auto m = s.run(w);
     if (!m.ok()) return m.status();
+    if (m->failures != 0) std::printf("         %lu commands failed\n", m->failures);
+    if (m->lost_leaders != 0) std::printf("         %lu leaders were lost\n", m->lost_leaders);
     all.push_back(*std::move(m));
   }
   std::ranges::sort(all, {}, [&](const measured& m) {
@@ -78,7 +80,6 @@ void print_row(size_t clients, const measured& m) {
   std::printf("%8zu %12.0f %10.0f %14.2f %10.1f %10.1f %10.1f %10lu\n", clients, m.rate(),
               m.seconds * 1e9 / n, m.used.cpu_seconds * 1e6 / n, us(0.50), us(0.99), us(0.999),
               m.used.resident_bytes >> 20);
-  if (m.failures != 0) std::printf("         %lu commands failed\n", m.failures);
   std::fflush(stdout);
 }
 

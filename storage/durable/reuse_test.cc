@@ -1,6 +1,7 @@
 // The files of purged segments become new segments. All batches have one size here, so an intact
 // old batch stands wherever a new one is missing.
 #include "storage/durable/log_repair_scene.h"
+#include "storage/offline/verify.h"
 
 namespace troupe::storage {
 namespace {
@@ -79,6 +80,13 @@ TEST_F(reuse_test, old_bytes_in_place_of_a_durable_batch_are_corruption) {
   EXPECT_TRUE(absl::IsDataLoss(try_open(/*cut_damage=*/false))) << "the note shows it";
   open();
   EXPECT_EQ(storage_->lost().value().last, end.last);
+}
+
+TEST_F(reuse_test, a_listing_of_intact_batches_leaves_out_the_old_ones) {
+  add(next());
+  log_tail last;
+  ASSERT_TRUE(visit_intact(files_, "data", [&](const batch_ptr& b) { last = b->tail(); }).ok());
+  EXPECT_EQ(last, storage_->tail());
 }
 
 TEST_F(reuse_test, a_version_that_knows_no_reuse_opens_the_log_of_a_stopped_node) {

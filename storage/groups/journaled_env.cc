@@ -36,7 +36,7 @@ class journaled_env::handle final : public file {
   absl::Status truncate(uint64_t size) override { return owner_.journal_.truncate(state_, size); }
   absl::Status allocate(uint64_t) override { return absl::OkStatus(); }
   absl::Status sync() override { return absl::OkStatus(); }
-  // The journal has all that the disk may lack, and discards the cache before it writes that back.
+  // The journal discards the cache itself, before it writes anything to the file again.
   absl::Status discard_cache() override { return absl::OkStatus(); }
 
  private:

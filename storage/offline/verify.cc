@@ -44,8 +44,11 @@ absl::Status visit_intact(env& files, const std::string& dir,
     TROUPE_TRY_LET(const auto content, read_file(tolerant, segment_path(log_dir, sequence)));
     segment_header segment{.sequence = sequence};
     if (owner.ok() && *owner) segment.incarnation = (*owner)->incarnation;
-    visit_readable(content, segment, segment_header::block_size,
-                   [&](uint64_t, const batch_ptr& b) { visit(b); });
+    // A reused file may still have batches of the segment that it was before.
+    const auto previous = decode_header(content).value_or(segment).previous.last.index;
+    visit_readable(content, segment, segment_header::block_size, [&](uint64_t, const batch_ptr& b) {
+      if (b->first_index() > previous) visit(b);
+    });
   }
   return absl::OkStatus();
 }

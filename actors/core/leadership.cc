@@ -175,19 +175,26 @@ void leadership::on_woken(node_id id, instant now) {
     it->second.alive = it->second.answered = now;
 }
 
-void leadership::on_host_alive(node_id id, instant at, duration stall_timeout) {
+void leadership::on_host_alive(node_id id, instant now, duration stall_timeout) {
   const auto it = peers_.find(id);
   if (it == peers_.end() || it->second.answered == instant{}) return;
   peer& p = it->second;
-  p.alive = std::max(p.alive, std::min(at, p.answered + stall_timeout));
+  p.alive = std::max(p.alive, std::min(now, p.answered + stall_timeout));
 }
 
 bool leadership::answers(node_id id, instant now) const {
   const auto it = peers_.find(id);
   if (it == peers_.end()) return false;
-  const instant answered = it->second.alive;
+  const instant answered = it->second.answered;
   return id == elected_.leader.node ||
          (answered != instant{} && now < answered + options_.timing.lease());
+}
+
+bool leadership::is_alive(node_id id, instant now) const {
+  if (answers(id, now)) return true;
+  const auto it = peers_.find(id);
+  const instant alive = it != peers_.end() ? it->second.alive : instant{};
+  return alive != instant{} && now < alive + options_.timing.lease();
 }
 
 bool leadership::keeps_up(node_id id, uint64_t lag, instant now) const {
@@ -205,7 +212,7 @@ node_id leadership::successor(instant now, const std::set<node_id>& among) const
   };
   for (const node_id id : members().voters()) {
     const bool asked = id != elected_.leader.node && among.contains(id);
-    if (!asked || !keeps_up(id, last_.last.index.value, now)) continue;
+    if (!asked || !is_alive(id, now) || !durable(id)) continue;
     if (!best || rank(id) > rank(best)) best = id;
   }
   return best;

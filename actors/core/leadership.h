@@ -92,12 +92,14 @@ class leadership {
 
   // The member slept until now, so its silence says nothing. This renews no lease.
   void on_woken(node_id id, instant now);
-  // The member's host was alive `at` this time. That counts as an answer, but at most until
-  // `stall_timeout` after the member's own last one. It renews no lease and confirms no read.
-  void on_host_alive(node_id id, instant at, duration stall_timeout);
+  // The member's host answers. That counts as a sign of life, but at most until `stall_timeout`
+  // after the member's own last answer. It renews no lease and confirms no read.
+  void on_host_alive(node_id id, instant now, duration stall_timeout);
   // The member answered within the last lease.
   bool answers(node_id id, instant now) const;
-  // The member also has some of the log, and lacks at most `lag` entries.
+  // The same, or its host did so for it.
+  bool is_alive(node_id id, instant now) const;
+  // The member answers, has some of the log, and lacks at most `lag` entries.
   bool keeps_up(node_id id, uint64_t lag, instant now) const;
   // The voter that should lead next: of those in `among` that answered within the last lease, the
   // one with the greatest priority, then with the longest log. 0 when there is none.

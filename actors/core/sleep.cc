@@ -31,7 +31,7 @@ bool leader_sleep::try_to_sleep(const leadership& of, instant now) {
   };
   const auto allows = [&](const auto& member) {
     return agrees(member.first) ||
-           (now >= woke_ + answer_within_ && !of.answers(member.first, now));
+           (now >= woke_ + answer_within_ && !of.is_alive(member.first, now));
   };
   const auto& members = of.members();
   if (!members.satisfied(quorum_kind::write, agrees) ||

@@ -55,7 +55,9 @@ TEST_F(sleep_test, pulses_keep_a_leader_active_until_the_stall_timeout_but_renew
   for (const auto id : {second, third}) leader_.on_host_alive(id, now_, stall_timeout);
   EXPECT_TRUE(leader_.active(now_));
   EXPECT_FALSE(leader_.leased(now_));
-  EXPECT_FALSE(leader_.answers(third, now_));
+  EXPECT_TRUE(leader_.is_alive(second, now_));
+  EXPECT_FALSE(leader_.answers(second, now_));
+  EXPECT_FALSE(leader_.is_alive(third, now_));
   now_ += times.lease();
   leader_.on_host_alive(second, now_, stall_timeout);
   EXPECT_FALSE(leader_.active(now_));

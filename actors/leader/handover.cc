@@ -92,6 +92,8 @@ void leader::on_tick(const tick& t) {
   }
   step_transfer();
   if (change_.on_time(now())) tend_members();
+  // These two need the followers' own answers, for which no pulse stands in.
+  if (change_ || transfer_) wake_replicators();
   if (protocol_.disk_hangs(time) && !transfer_) {
     TROUPE_EVENT(warn) << "node " << own_id() << ": the disk does not respond; stepping down";
     leave();
@@ -148,12 +150,13 @@ void leader::watch() {
   // The sooner groups sleep, the more of them can wake in a second.
   const auto idle = node().policy->is_hosted ? node().background_interval() : timing().lease();
   // A leader without a quorum refuses requests, so on a busy host it may step down late.
-  const auto look = node().policy->is_busy() && !change_
+  const auto look = node().policy->is_busy()
                         ? node().shared_moment(time + idle)
                         : std::min(protocol_.deadline(time),
                                    time + (writing ? timing().heartbeat_interval : idle));
   auto next = std::min({look, change_.deadline(), transfer_.deadline()});
-  if (transfer_) next = std::min(next, time + timing().heartbeat_interval);
+  if (transfer_ || (change_ && node().policy->is_busy()))
+    next = std::min(next, time + timing().heartbeat_interval);
   sleep_.is_asleep() ? watch_.cancel() : watch_.set(self_, next);
   publish();
 }

@@ -118,7 +118,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
     return caf::delegated<outcome>{};
   }
   gather(m, std::move(to));
-  if (gathering_.size() >= limits().batch.value && time_.is_right())
+  if (gathering_.size() >= limits().batch.value && time_.is_right() && take_turn())
     seal(batch_kind::commands);
   else
     want_seal();
@@ -197,13 +197,20 @@ void leader::on_seal() {
   if (!gathering_.empty() && may_seal()) seal(batch_kind::commands);
   if (reads_.is_round_due()) start_round();
   evaluate_held();
+  release_unused_turn();
 }
 
 void leader::on_turn_granted() {
   turn_.on_granted();
   tell_time_if_due();
   on_seal();
-  if (uncommitted_.empty() && !reads_.has_unconfirmed()) turn_.release(now());
+}
+
+// A batch keeps its turn until it is committed, since only a running turn gets a `wake_up` for the
+// followers that it has left out.
+void leader::release_unused_turn() {
+  const bool is_in_round = reads_.has_unconfirmed() && !reads_.is_round_due();
+  if (turn_.is_held() && uncommitted_.empty() && !is_in_round) turn_.release(now());
 }
 
 void leader::seal(batch_kind kind) {

@@ -98,6 +98,7 @@ class leader {
   void gather_unfiltered(const propose& m, route to);
   bool take_turn() { return turn_.take(gathering_.size()); }
   void on_turn_granted();
+  void release_unused_turn();
   bool may_seal() { return protocol_.may_append() && time_.is_right() && take_turn(); }
   void want_seal();
   void on_seal();

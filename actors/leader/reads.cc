@@ -54,7 +54,7 @@ void leader::start_round() {
 void leader::confirm_reads() {
   const bool is_due = reads_.confirm_reads();
   release_reads();
-  if (turn_.is_held() && (is_due || !reads_.has_unconfirmed())) turn_.release(now());
+  release_unused_turn();
   if (is_due) start_round();
 }
 

@@ -66,7 +66,10 @@ void leader::watch_due() {
 }
 
 void leader::on_time_tick(const tick& t) {
-  if (due_alarm_.on_tick(self_, t)) tell_time_if_due();
+  if (due_alarm_.on_tick(self_, t)) {
+    tell_time_if_due();
+    release_unused_turn();
+  }
   if (members_alarm_.on_tick(self_, t)) {
     time_.give_up_members();
     on_seal();

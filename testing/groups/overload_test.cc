@@ -128,6 +128,39 @@ TEST_F(overload_test, clients_do_not_wait_for_the_long_heartbeats_of_many_groups
   }
 }
 
+TEST_F(overload_test, a_confirmed_read_does_not_make_a_write_wait_for_a_long_heartbeat) {
+  options_.journal = MiB(1), options_.segment_size = KiB(2);
+  options_.timing = core::timing::with_election_timeout(30ms);
+  begin(300);
+  keep_busy_for(200ms);
+  const auto [a, b] = others(leader());
+  for (const auto slow : {a, b, a, b}) {
+    ASSERT_TRUE(write(leader()));
+    at(slow).stall_disk(true);
+    begin_read(leader(), read_mode::linearizable);
+    const auto written = begin_write(leader());
+    keep_busy_for(100ms);
+    EXPECT_TRUE(written->came);
+    at(slow).stall_disk(false);
+  }
+}
+
+TEST_F(overload_test, pulses_do_not_make_a_stalled_replica_part_of_a_new_quorum) {
+  begin(few);
+  keep_busy_for(500ms);
+  const auto [stalled, leaving] = others(leader());
+  const auto server = replica_on(stalled).handle().server().id();
+  all().steps().pause(server);
+  keep_busy_for(400ms);
+  change_members removal;
+  removal.changes.push_back({core::member_change::kind::remove_nodes, {{leaving, {}}}, {}});
+  send<admin_reply>(all().door(g(), leader()), admin_request{{}, removal, 100ms});
+  keep_busy_for(50ms);
+  EXPECT_FALSE(replica_on(leader()).metrics().members.joint());
+  EXPECT_TRUE(write(leader()));
+  all().steps().resume(server);
+}
+
 TEST_F(overload_test, hundreds_of_busy_groups_elect_in_turns_when_a_host_dies) {
   options_.journal = MiB(1), options_.segment_size = KiB(2);
   begin(300);

@@ -191,6 +191,23 @@ TEST(users, have_the_encodings_and_comments_of_the_configuration) {
   EXPECT_NE(why_not(utf16 + "x").find("UTF-16"), std::string::npos);
 }
 
+TEST(users, no_rule_hides_in_a_subcommand) {
+  for (const std::string rule :
+       {"-debug|sleep,-flushall", "-function|flush\u00a0-flushall", "-debug|sleep|-flushall"})
+    EXPECT_NE(why_not("user a +@all " + rule).find("names no command"), std::string::npos) << rule;
+  EXPECT_EQ(why_not("user a +@all -debug|set-active-expire -function|flush"), "");
+}
+
+TEST(users, no_rule_hides_in_a_pattern) {
+  for (const std::string rules :
+       {"&*\u00a0-flushall", "~*\u00a0-flushall", "%R~a\u00a0b\u00a0off", "~*\u00a0 -flushall"})
+    EXPECT_NE(why_not("user a +@all " + rules).find("U+00A0"), std::string::npos) << rules;
+}
+
+TEST(users, keys_and_passwords_may_have_a_no_break_space) {
+  EXPECT_EQ(outcome(">a\u00a0-b ~new\u00a0york:* +get", {"GET", "new\u00a0york:1"}), "may");
+}
+
 TEST(users, names_the_line_and_the_reason) {
   const auto refused = [](const std::string& rule, const std::string& reason) {
     const auto why = why_not("# one\n\nuser alice on " + rule + "\n");

@@ -41,6 +41,11 @@ bool is_module_command(std::string_view name) {
          std::ranges::any_of(module_prefixes, [name](auto p) { return name.starts_with(p); });
 }
 
+// Of a command that is not here, so its subcommands are unknown. Again, no rule may hide in it.
+bool may_be_subcommand(std::string_view name) {
+  return name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") == std::string_view::npos;
+}
+
 }  // namespace
 
 const permission* find_permission(words command) {
@@ -62,8 +67,9 @@ bool is_redis_command(std::string_view name) {
   const size_t bar = name.find('|');
   if (bar == std::string_view::npos) return kv::find_command(name) != nullptr;
   const auto whole = name.substr(0, bar);
-  if (kv::find_command(whole) == nullptr) return names.contains(whole);
-  return kv::find_command(name.substr(bar + 1), whole) != nullptr;
+  const auto sub = name.substr(bar + 1);
+  if (kv::find_command(whole) == nullptr) return names.contains(whole) && may_be_subcommand(sub);
+  return kv::find_command(sub, whole) != nullptr;
 }
 
 bool is_newer_category(std::string_view name) {

@@ -16,6 +16,8 @@ namespace {
 
 constexpr std::string_view all_keys = "*";
 constexpr size_t hash_digits = 64;
+constexpr char unknown_rule[] = "unknown rule; a password begins with > and its hash with #";
+constexpr char joined_rules[] = "a no-break space (U+00A0) follows the pattern; use a plain space";
 
 std::string hash_of(std::string_view password) { return absl::BytesToHexString(sha256(password)); }
 
@@ -24,6 +26,19 @@ std::string quoted(std::string_view rule) {
   const auto plain = [](char c) { return absl::ascii_isalpha(c) || c == '_' || c == '|'; };
   const auto name = rule.substr(rule.starts_with("+@") || rule.starts_with("-@") ? 2 : 1);
   return std::ranges::all_of(name, plain) ? "'" + std::string(rule) + "'" : "a rule for commands";
+}
+
+// Text from a web page may have a no-break space between two rules, and the second would be lost in
+// the pattern. Before other text it is taken as it is, since a key or a channel may have one.
+bool runs_into_next_rule(std::string_view pattern) {
+  constexpr std::string_view space = "\u00a0";
+  for (size_t at = pattern.find(space); at != std::string_view::npos;) {
+    pattern.remove_prefix(at + space.size());
+    at = pattern.find(space);
+    const auto next = pattern.substr(0, at);
+    if (next.empty() || user(std::string()).apply(next) != unknown_rule) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -58,7 +73,7 @@ std::string user::apply(std::string_view rule) {
     default:
       if (same_word(rule.substr(0, 3), "db=") || same_word(rule, "resetdbs"))
         return "a user cannot be limited to some databases";
-      return apply_word(rule) ? "" : "unknown rule; a password begins with > and its hash with #";
+      return apply_word(rule) ? "" : unknown_rule;
   }
 }
 
@@ -109,6 +124,7 @@ std::string user::add_pattern(std::string_view rule) {
   const auto keys = rule.substr(tilde + 1);
   if (keys.empty()) return "there is no key pattern after ~";
   if (keys.size() > kv::max_pattern_bytes) return "a key pattern is longer than 1024 bytes";
+  if (runs_into_next_rule(keys)) return joined_rules;
   const bool read = both || access == "%r";
   const bool write = both || access == "%w";
   if (may_use_all_keys())
@@ -124,6 +140,7 @@ std::string user::add_pattern(std::string_view rule) {
 std::string user::add_channels(std::string_view pattern) {
   if (pattern.empty()) return "there is no channel pattern after &";
   if (pattern.size() > kv::max_pattern_bytes) return "a channel pattern is longer than 1024 bytes";
+  if (runs_into_next_rule(pattern)) return joined_rules;
   if (pattern == "*") channels_.clear();
   if (!may_use_channels(pattern)) channels_.emplace_back(pattern);
   return {};

@@ -2,6 +2,7 @@
 
 import signal
 import threading
+import time
 import unittest
 
 from testing.process import nodes, redis_server, resp
@@ -23,6 +24,14 @@ def invalidation(key: str) -> bytes:
 def ask(connection: resp.Connection, *words: object) -> bytes:
     connection.send(resp.encode(words))
     return connection.read_bytes()
+
+
+def pushes_before_reply(connection: resp.Connection, *words: object) -> set[bytes]:
+    connection.send(resp.encode(words))
+    pushes = set()
+    while (message := connection.read_bytes()).startswith(b'>'):
+        pushes.add(message)
+    return pushes
 
 
 class TrackingTest(unittest.TestCase):
@@ -89,11 +98,18 @@ class TrackingTest(unittest.TestCase):
     def test_the_invalidation_of_an_own_write_comes_with_its_reply(self) -> None:
         for node in self.cluster(*nodes.PATIENT)[:2]:
             client = self.connect(node.client_port, 'ON')
-            for key in (f'{node.number}.{i}' for i in range(20)):
-                ask(client, 'GET', key)
-                heard = [ask(client, 'EVAL', f'redis.call("set", "{key}", 1) return 1', 0),
-                         ask(client, 'PING'), client.read_bytes()]
-                self.assertIn(heard[1], (invalidation(key), ALL_KEYS))
+            # A busy node may fall back to all keys, but not every time.
+            deadline = time.monotonic() + 60
+            rounds = exact = 0
+            while rounds < 20 or not exact:
+                self.assertTrue(exact or time.monotonic() < deadline, 'always all keys')
+                key = f'{node.number}.{rounds}'
+                pushes_before_reply(client, 'GET', key)
+                heard = pushes_before_reply(client, 'EVAL', f'redis.call("set", "{key}", 1)', 0)
+                heard |= pushes_before_reply(client, 'PING')
+                self.assertTrue(heard & {invalidation(key), ALL_KEYS}, heard)
+                exact += heard == {invalidation(key)}
+                rounds += 1
 
     def test_a_node_that_is_cut_off_invalidates_all_keys(self) -> None:
         *others, alone = self.cluster('--retry_timeout=60s')

@@ -292,7 +292,7 @@ void gateway::on_news() {
 // A node that is behind cannot tell which keys the write has changed.
 void gateway::on_tracked_write(const outcome& o, std::function<void()> reply) {
   auto finish = [this, reply = std::move(reply)](bool is_applied) {
-    is_applied ? on_news() : invalidations_.invalidate_all();
+    is_applied ? on_news() : invalidations_.invalidate_all_soon();
     reply();
     has_tracked_write_ = true;
   };

@@ -93,6 +93,7 @@ void invalidations::send() {
 }
 
 void invalidations::send_early() {
+  if (std::exchange(owes_all_, false)) invalidate_all();
   send();
   for (auto& [id, queue] : held_) {
     connection& c = *clients_.at(id);

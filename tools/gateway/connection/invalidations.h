@@ -3,7 +3,7 @@
 // The changes come from this node's machine, which applies every write whoever leads
 // (kv/engine/message_feed.h). But the leader answers the reads, so a change may be known here
 // before the reply with the older value. An invalidation therefore waits until all replies that its
-// client awaited at that moment are in the output.
+// client awaited at that moment are in the output. send_early() sends a copy ahead of them.
 //
 // One thread at a time.
 #pragma once
@@ -38,6 +38,8 @@ class invalidations {
   void deliver(const kv::message_feed::news& news);
   // For when changes may be missed.
   void invalidate_all();
+  // The same at the next send_early(), once for any number of calls, since it visits every client.
+  void invalidate_all_soon() { owes_all_ = true; }
   // Sends those that need wait no longer. Call it after outcomes.
   void send();
   // Also sends a copy of those that wait, since clients read their caches while commands are under
@@ -64,6 +66,7 @@ class invalidations {
   std::map<uint64_t, connection*> clients_;
   std::map<uint64_t, std::deque<held>> held_;  // by client, oldest first
   size_t held_bytes_ = 0;
+  bool owes_all_ = false;
 };
 
 }  // namespace troupe::redis

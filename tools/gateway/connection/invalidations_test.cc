@@ -68,6 +68,15 @@ TEST_F(tracking, repeats_an_early_invalidation_after_the_replies_that_it_overtoo
   EXPECT_EQ(pushed(), "$1\r\n1\r\n" + of('a'));
 }
 
+TEST_F(tracking, invalidates_all_keys_once_for_all_writes_of_a_round) {
+  say(reader_, "CLIENT TRACKING ON\nGET a\n");
+  for (int i = 0; i < 3; ++i) all_.invalidate_all_soon();
+  all_.send_early();
+  EXPECT_EQ(reader_.take_output(), of_all);
+  all_.send_early();
+  EXPECT_EQ(pushed(), "");
+}
+
 TEST_F(tracking, does_not_wait_for_a_blocking_command) {
   say(reader_, "CLIENT TRACKING ON\nGET a\nBLPOP list 0\n");
   EXPECT_EQ(after("SET a 1\n"), of('a'));

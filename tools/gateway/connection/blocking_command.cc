@@ -26,7 +26,9 @@ void blocking_command::offer(kv::stream_reply reply) {
 }
 
 std::string blocking_command::take_offer() {
-  return has_offer() ? std::exchange(command_.offered, {}).bytes : std::string();
+  auto reply = std::move(command_.offered.bytes);
+  abandon();
+  return reply;
 }
 
 bool blocking_command::end(std::string_view reply) {

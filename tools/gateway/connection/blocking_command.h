@@ -37,7 +37,10 @@ class blocking_command {
   // This node's machine has answered an XREAD of the client. It may be ahead of the outcomes, or
   // still be at an earlier command.
   void offer(kv::stream_reply reply);
-  // That reply, if it is for this command; else empty. Call it while no attempt is under way.
+  // Whether that reply is for this command. It is then older than that of any further attempt.
+  bool has_offer() const { return waits() && command_.offered.at > command_.since; }
+  size_t offered_bytes() const { return command_.offered.bytes.size(); }
+  // Ends the command. Call it if has_offer(), while no attempt is under way.
   std::string take_offer();
 
   // Ends the wait with this reply, unless an attempt that is under way brings a better one. Returns
@@ -67,8 +70,6 @@ class blocking_command {
     log_index since = {};  // of the first attempt that brought nothing
     kv::stream_reply offered = {};
   };
-
-  bool has_offer() const { return waits() && command_.offered.at > command_.since; }
 
   state command_;
   leaving leaves_ = leaving::no;

@@ -68,6 +68,32 @@ TEST_F(blocking_command_test, xread_gets_an_entry_that_overtakes_its_first_outco
   EXPECT_TRUE(say("").ends_with("seen\r\n"));
 }
 
+TEST_F(blocking_command_test, xread_prefers_an_offer_to_the_later_entry_of_a_repeated_ask) {
+  say("XREAD BLOCK 0 STREAMS s 0\n");
+  say(other_, "XADD s 1 f seen\nDEL s\nXADD s 2 f later\n");
+  connection_.try_again();
+  const auto repeated = connection_.take_actions().at(0);
+  const auto later = results_of(repeated);
+  EXPECT_EQ(after_offers(), "");
+  connection_.on_results(repeated.id, later);
+  EXPECT_TRUE(say("").ends_with("seen\r\n"));
+  EXPECT_EQ(say("PING\n"), "+PONG\r\n");
+}
+
+TEST_F(blocking_command_test, xread_keeps_an_offer_until_the_budget_has_room) {
+  budget scarce{1};
+  budget::share others(scarce, [] {});
+  connection reader({.id = 3, .number = 3}, {}, scarce, [] {});
+  const std::string value(2 * budget::free_bytes, 'x');
+  say(reader, "XREAD BLOCK 0 STREAMS s 0\n");
+  say(other_, "XADD s 1 f " + value + "\nDEL s\n");
+  others.hold(2 * budget::free_bytes);
+  reader.offer(services_.feed->take().replies.at(0));
+  EXPECT_EQ(say(reader, ""), "");
+  others.hold(0);
+  EXPECT_TRUE(say(reader, "").ends_with(value + "\r\n"));
+}
+
 TEST_F(blocking_command_test, a_client_whose_time_is_over_gets_nil) {
   EXPECT_EQ(say("BLMOVE q r LEFT LEFT 1\r\nPING\r\n"), "");
   connection_.end_wait();

@@ -196,7 +196,11 @@ std::vector<action> run_queue::take_actions() {
     run& next = at(next_to_issue_);
     if (next.is != state::waiting) {
       ++next_to_issue_;
-    } else if (!refuse_if_revoked(next, actions) && !accept_offer(next, actions)) {
+    } else if (refuse_if_revoked(next, actions)) {
+      continue;
+    } else if (blocking_.has_offer() && &next == &runs_.back()) {
+      if (!accept_offer(next, actions)) break;
+    } else {
       if (!may_issue(next)) break;
       if (next.kind == request_kind::read ? !ask(next, actions) : !find_room(next)) break;
       issue(next, actions);
@@ -206,12 +210,10 @@ std::vector<action> run_queue::take_actions() {
   return actions;
 }
 
-// Returns whether the run was answered: then it may be gone.
+// Returns whether the run was answered: then it may be gone. Otherwise the offer waits for room.
 bool run_queue::accept_offer(run& r, std::vector<action>& actions) {
-  if (!blocking_.waits() || &r != &runs_.back()) return false;
+  if (!budget_.try_grant(r.room, blocking_.offered_bytes())) return false;
   const auto reply = blocking_.take_offer();
-  if (reply.empty() || !budget_.try_grant(r.room, reply.size())) return false;
-  blocking_.abandon();
   if (auto leave = blocking_.take_leave(client_.number)) actions.push_back(*std::move(leave));
   append(r, reply);
   settle(r);
@@ -301,6 +303,8 @@ bool run_queue::asks_again(run& r, std::string_view reply) {
   const bool is_last = &r == &runs_.back(), waits = is_last && blocking_.on();
   if (r.again.empty() || !(is_last || r.has_scripts) || !kv::parse(r.again, next).empty())
     return false;
+  // The offer answers the run instead, since this reply may lack an entry that was removed.
+  if (waits && blocking_.has_offer()) return take_back(r), true;
   const kv::errc error = kv::error_in(reply);
   if (error == kv::errc::conflict && ++r.conflicts <= most_conflicts)
     return r.todo.commands.add(r.again), take_back(r), true;

@@ -1,5 +1,8 @@
 #include "tools/gateway/commands/translate.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include "tools/gateway/commands/local_commands.h"
 #include "tools/kv/engine/executor.h"
 #include "tools/kv/engine/opcodes.h"
@@ -73,6 +76,12 @@ bool is_before(machine_version version, const client& who) {
   return who.memory != nullptr && who.memory->get().version < version;
 }
 
+bool may_be_too_new(const kv::invocation& i, const kv::traits& is, const client& who) {
+  const bool has_options = std::ssize(i.args) > -i.what->arity;
+  const machine_version since(has_options ? std::max(is.since, is.options_since) : is.since);
+  return since > kv::version_1 && is_before(since, who);
+}
+
 // A stale read is answered without a leader, by what the node knows.
 void add_time_offset(const client& who, request& out) {
   const auto offset = who.offset ? who.offset() : std::chrono::seconds(0);
@@ -144,8 +153,7 @@ void encode_for_machine(kv::invocation i, const client& who, request& out) {
   if (is.timeout != 0) read_timeout(i.args, is, out);
   // A place in line is replicated state.
   if (out.waits && !writes) out.kind = request_kind::write, out.frees = true;
-  const machine_version since(is.since);
-  out.may_be_too_new = since > kv::version_1 && is_before(since, who);
+  out.may_be_too_new = may_be_too_new(i, is, who);
   add_prefixes(who, is.uses_dates, out);
 }
 

@@ -72,5 +72,16 @@ TEST_F(dates_test, before_version_2_a_deadline_of_a_field_is_refused_with_its_wh
   EXPECT_EQ(ask("HGET h f\r\n"), "$1\r\nv\r\n");
 }
 
+TEST_F(dates_test, before_version_3_a_rank_with_its_score_is_refused_with_its_whole_transaction) {
+  const std::string transaction = "MULTI\r\nSET k v\r\nZRANK z m WITHSCORE\r\nEXEC\r\n";
+  set_version(2);
+  EXPECT_NE(ask(transaction).find("-EXECABORT"), std::string::npos);
+  EXPECT_EQ(ask("GET k\r\n"), "$-1\r\n");
+  EXPECT_EQ(ask("MULTI\r\nZRANK z m\r\nEXEC\r\n"), "+OK\r\n+QUEUED\r\n*1\r\n$-1\r\n");
+  set_version(3);
+  ask(transaction);
+  EXPECT_EQ(ask("GET k\r\n"), "$1\r\nv\r\n");
+}
+
 }  // namespace
 }  // namespace troupe::redis

@@ -39,6 +39,7 @@ class machine final : public troupe::machine {
 
   table& data() { return data_; }
   const engine_state& rest() const { return rest_; }
+  const stream_readers& readers() const { return engine_.readers(); }
   const sessions& known_sessions() const { return rest_.known; }
   const lines& waiting() const { return rest_.waiting; }
 

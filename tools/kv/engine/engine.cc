@@ -52,6 +52,22 @@ bool has_short_reply(op what) {
          what == op::type || what == op::time;
 }
 
+// In which the command waits. It stops where they are more than the lines take.
+std::vector<std::string> names_of_lines(const invocation& i, uint8_t db,
+                                        std::optional<std::string_view> group) {
+  const auto type = i.what->is_in(in("list"))     ? value_type::list
+                    : i.what->is_in(in("stream")) ? value_type::stream
+                                                  : value_type::sorted_set;
+  std::vector<std::string> names;
+  size_t bytes = 0;  // each name repeats the group
+  each_key(*i.what, i.args, [&](size_t at, key_use use) {
+    if (use != key_use::write)
+      bytes += names.emplace_back(lines::name_of(type, {db, i.args[at], group})).size();
+    return bytes <= lines::most_bytes;
+  });
+  return names;
+}
+
 }  // namespace
 
 engine::engine(store& data, engine_state& state, std::shared_ptr<memory_gauge> gauge, services with)
@@ -78,7 +94,8 @@ void engine::set_time(log_time now) {
   executor_.collect_garbage();
   pass_on_messages();
   state_.subscribed.set_time(data_.time());
-  state_.waiting.set_time(data_.time(), most_dismissed);
+  for (const uint64_t client : state_.waiting.set_time(data_.time(), most_dismissed))
+    readers_.remove(client);
   if (!state_.waiting.empty()) invite();
 }
 
@@ -330,21 +347,12 @@ void engine::wait(uint64_t client, const invocation& i) {
   const auto next_ask = std::exchange(context_.next_ask, {});
   const auto group = std::exchange(context_.group, std::nullopt);
   if (!reply_.is_nil() && reply_.status() != errc::returns_too_much) return leave(client);
-  if (!next_ask.empty()) readers_.add(client, context_.db, next_ask);
   if (reply_.is_nil()) reply_.append(next_ask);
-  if (all.stay(client, data_.time())) return;
-  const auto type = i.what->is_in(in("list"))     ? value_type::list
-                    : i.what->is_in(in("stream")) ? value_type::stream
-                                                  : value_type::sorted_set;
-  std::vector<std::string> names;
-  size_t bytes = 0;  // each name repeats the group
-  each_key(*i.what, i.args, [&](size_t at, key_use use) {
-    if (use != key_use::write)
-      bytes += names.emplace_back(lines::name_of(type, {context_.db, i.args[at], group})).size();
-    return bytes <= lines::most_bytes;
-  });
-  if (!all.enter(client, context_.index, data_.time(), std::move(names)))
-    reply_.error("BUSY too many clients wait for elements; nothing happened, try again");
+  if (!all.stay(client, data_.time()) &&
+      !all.enter(client, context_.index, data_.time(), names_of_lines(i, context_.db, group)))
+    return reply_.error("BUSY too many clients wait for elements; nothing happened, try again");
+  // Only with a place, so that the limit of the lines bounds the readers too.
+  if (!next_ask.empty()) readers_.add(client, context_.db, next_ask);
 }
 
 void engine::leave(uint64_t client) {

@@ -44,6 +44,7 @@ class engine {
   troupe::machine::operations counts() const {
     return {writes_, reads_, data_.size() - data_.hidden_keys()};
   }
+  const stream_readers& readers() const { return readers_; }
 
  private:
   using bounds = reply_builder::bounds;

@@ -183,17 +183,19 @@ void lines::tell(uint64_t client) {
   if (gateway_) gateway_->invite(client);
 }
 
-void lines::set_time(log_time now, size_t most) {
+std::vector<uint64_t> lines::set_time(log_time now, size_t most) {
+  std::vector<uint64_t> dismissed;
   for (; most > 0 && !times_.empty() && times_.begin()->first <= now; --most) {
     const uint64_t client = times_.begin()->second;
     auto& p = places_.at(client);
     if (p.invited == most_invitations)
-      leave(client);
+      leave(dismissed.emplace_back(client));
     else if (p.invited == 1)
       call_the_roll(client, now);
     else
       invite(client, p, now);
   }
+  return dismissed;
 }
 
 // Invites all clients of this one's node, which may be gone with it.

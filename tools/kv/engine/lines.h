@@ -87,8 +87,9 @@ class lines {
   // stream without a group are all invited, since they take nothing away.
   void invite(log_time now,
               absl::FunctionRef<uint64_t(value_type type, key_in_database key)> elements);
-  // Invites those whose time is over once more, or lets them go: up to `most` of them.
-  void set_time(log_time now, size_t most);
+  // Invites those whose time is over once more, or lets them go: up to `most` of them. Returns
+  // those that have lost their places.
+  std::vector<uint64_t> set_time(log_time now, size_t most);
   // When set_time() has something to do; 0: never.
   log_time due() const { return times_.empty() ? log_time() : times_.begin()->first; }
 

@@ -1,6 +1,7 @@
 // Clients of any node that wait for elements get them in the order of the log.
 #include <gtest/gtest.h>
 
+#include "tools/kv/machine.h"
 #include "tools/kv/testing/any_machine.h"
 #include "tools/resp/writer.h"
 
@@ -327,6 +328,50 @@ TEST_P(group_lines, do_not_exist_in_version_1_whose_readers_are_served_later_too
 }
 
 INSTANTIATE_TEST_SUITE_P(both, group_lines, both_kinds, name_of_kind);
+
+class stream_readers_test : public testing::Test {
+ protected:
+  stream_readers_test() {
+    machine_.set_time(log_time(1));
+    machine_.set_version(kv_versions.newest);
+  }
+
+  static services with_feed() {
+    services with;
+    with.feed = std::make_shared<message_feed>();
+    return with;
+  }
+  // Returns whether the client waits.
+  bool begin_xread(uint64_t client, std::string_view key) {
+    const std::vector<std::string_view> command{"xread", "block", "0", "streams", key, "0"};
+    std::string bytes;
+    encode(op::call, 0, command, bytes);
+    put_in_line(client, bytes);
+    frames entries, results;
+    entries.add(bytes);
+    machine_.apply(log_index(++applied_), entries, results);
+    return (*results.begin()).starts_with(resp::nil_array_reply);
+  }
+
+  kv::machine machine_{nullptr, std::make_shared<memory_gauge>(), with_feed()};
+  uint64_t applied_ = 0;
+};
+
+TEST_F(stream_readers_test, keep_nothing_of_a_client_that_gets_no_place) {
+  const std::string key(max_key_bytes, 'k');
+  uint64_t waiting = 0;
+  while (begin_xread(waiting + 1, key)) ++waiting;
+  EXPECT_GT(waiting, 0u);
+  EXPECT_EQ(machine_.readers().size(), waiting);
+}
+
+TEST_F(stream_readers_test, keep_nothing_of_a_client_that_loses_its_place) {
+  ASSERT_TRUE(begin_xread(1, "s"));
+  EXPECT_EQ(machine_.readers().size(), 1u);
+  for (uint64_t hour = 1; hour < 10; ++hour) machine_.set_time(log_time(hour * 3'600'000));
+  ASSERT_TRUE(machine_.rest().waiting.empty());
+  EXPECT_EQ(machine_.readers().size(), 0u);
+}
 
 TEST(client_number, tells_clients_of_all_nodes_apart) {
   const auto of = [](uint64_t node) { return client_number(node_id(node), 5); };

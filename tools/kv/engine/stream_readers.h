@@ -23,6 +23,7 @@ class stream_readers {
   void add(uint64_t client, uint8_t db, std::string_view words);
   void remove(uint64_t client) { reads_.erase(client); }
   void clear() { reads_.clear(); }
+  size_t size() const { return reads_.size(); }
 
   // There may be new entries at the key, or at any.
   void note(lines::key_in_database key);

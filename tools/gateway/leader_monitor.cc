@@ -35,14 +35,17 @@ void leader_monitor::on_status(const status& own) {
 
 void leader_monitor::on_survey(const std::vector<status>& answers) {
   const auto now = surveyed_at_ = self_->clock().now();
+  const auto view = members_.view_of(answers, port_kind::clients);
+  const auto master = view.master();
+  tell_.on_role(view.is_replica());
   for (auto& [port, events] : events_) {
-    const auto view = members_.view_of(answers, port);
-    tell_.on_role(view.is_replica());
-    for (const auto& event : events.on_master(view.master(), now)) tell_.on_event(port, event);
-    for (const auto& event : events.on_instances(view.instances(), now))
+    for (const auto& event : events.on_master(master, now)) tell_.on_event(port, event);
+    for (const auto& event : events.on_instances(view.seen_at(port).instances(), now))
       tell_.on_event(port, event);
-    announced_ = view.master() && !events.delays_switch() ? answers.front().leader : node_id();
   }
+  // Both ports hear of the same queries and masters, so they delay a switch alike.
+  const bool is_announced = master && !events_.at(port_kind::clients).delays_switch();
+  announced_ = is_announced ? answers.front().leader : node_id();
   poll_later();
 }
 

@@ -57,6 +57,12 @@ void sentinel_view::add_silent(const status& last, duration silence) {
     silent_.push_back({*ports, run_id(last), last.applied, silence});
 }
 
+sentinel_view sentinel_view::seen_at(port_kind port) const {
+  sentinel_view view = *this;
+  view.asked_at_ = port;
+  return view;
+}
+
 std::map<sentinel_events::instance, bool> sentinel_view::instances() const {
   using instance = sentinel_events::instance;
   std::map<instance, bool> found;

@@ -33,6 +33,8 @@ class sentinel_view {
   sentinel_view(const std::vector<status>& answers, port_kind asked_at);
   // A member that has not answered, with the status that it told so long ago.
   void add_silent(const status& last, duration silence);
+  // The same members, for a client at that port.
+  sentinel_view seen_at(port_kind port) const;
 
   // Where clients should write. Nothing: they should ask another Sentinel.
   std::optional<endpoint> master() const;

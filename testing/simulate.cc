@@ -15,6 +15,7 @@
 #include "proto/trace.h"
 #include "testing/bank/customers.h"
 #include "testing/bank/lock_users.h"
+#include "testing/bank/payments.h"
 #include "testing/bank/releases.h"
 #include "testing/bank/transfers.h"
 #include "testing/redis/visitors.h"
@@ -33,11 +34,9 @@ bool number(const char* arg, const char* name, uint64_t& to) {
 
 int main(int argc, char** argv) {
   const std::map<std::string, troupe::sim::invitation> guests{
-      {"--redis", troupe::sim::redis_clients},
-      {"--bank", troupe::sim::bank_customers},
-      {"--transfers", troupe::sim::bank_transfers},
-      {"--locks", troupe::sim::lock_users},
-      {"--releases", troupe::sim::program_releases}};
+      {"--redis", troupe::sim::redis_clients},      {"--bank", troupe::sim::bank_customers},
+      {"--transfers", troupe::sim::bank_transfers}, {"--entities", troupe::sim::entity_payments},
+      {"--locks", troupe::sim::lock_users},         {"--releases", troupe::sim::program_releases}};
   troupe::sim::runner_options o;
   o.stop_at_failure = false;
   for (int i = 1; i < argc; ++i) {
@@ -59,7 +58,7 @@ int main(int argc, char** argv) {
       std::fprintf(stderr,
                    "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
                    "[--hosts | --machines_on_disk | --redis | --bank | --transfers | --locks | "
-                   "--releases] "
+                   "--entities | --releases] "
                    "[--verbose]\n",
                    argv[0]);
       return 2;

@@ -46,7 +46,7 @@ client sender_in(const types_envelope& e, size_t position) {
 
 }  // namespace
 
-std::string result_of_exception() {
+caf::error error_of_exception() {
   std::string what = "an exception that is no std::exception";
   try {
     throw;
@@ -54,7 +54,7 @@ std::string result_of_exception() {
     what = e.what();
   } catch (...) {  // NOLINT(bugprone-empty-catch): it has no text of its own
   }
-  return error_result(make_error(caf::sec::runtime_error, what));
+  return make_error(caf::sec::runtime_error, what);
 }
 
 void add_type(actor_description& to, std::string name, const std::string& schema,
@@ -161,6 +161,9 @@ void actor_machine::apply_own(const own_entry& entry) {
     case own_kind::fail_calls:
       if (is_approved) fail_calls(std::string(entry.payload));
       return;
+    case own_kind::pause_calls:
+      if (is_approved) result_ = result_with(agenda_.pause_calls(entry.request.id, at_));
+      return;
     default:
       return;
   }
@@ -221,6 +224,8 @@ void actor_machine::note_retirement(const pending_types* known) {
 // Applies the calls in order, and stops at one that has to wait. The calling actor sends again each
 // call that gets no result, including those whose results do not fit into the answer.
 void actor_machine::apply_calls(const open_envelope& calls, uint64_t since) {
+  if (agenda_.pauses_calls())
+    return decline(error_result(make_error(raft_errc::busy, "a backup has paused the calls")));
   auto& table = agenda_.callers();
   const auto caller = calls.what.source;
   const auto& messages = calls.what.messages;
@@ -333,7 +338,11 @@ void actor_machine::set_time(log_time now) {
   // The time is that of the next batch.
   while (clients.due() && clients.due() <= agenda_.now())
     tell_gone(clients.expire(agenda_.now()), at_.next());
-  while (auto due = agenda_.take_due()) write_unlogged(*std::move(due), at_.next());
+  for (auto left = state_->description().max_timers_per_batch; left > 0; --left) {
+    auto due = agenda_.take_due();
+    if (!due) break;
+    write_unlogged(*std::move(due), at_.next());
+  }
 }
 
 // -- queries --------------------------------------------------------------------------------------
@@ -345,7 +354,7 @@ void actor_machine::query(std::string_view question, frames& results) {
     const auto entry = parse_entry(question);
     if (!entry || !answer(*entry)) result_ = error_result(make_error(raft_errc::invalid));
   } catch (...) {
-    result_ = result_of_exception();
+    result_ = error_result(error_of_exception());
   }
   results.add(result_);
 }
@@ -388,7 +397,10 @@ std::string actor_machine::answer_own(const own_entry& entry) {
       return result_with(agenda_.outputs_after(entry.request.id));
     case own_kind::pending_calls: {
       const auto poll = codec::decode<call_poll>(entry.payload).value_or(call_poll());
-      return result_with(agenda_.calls().oldest(poll, agenda_.lives(), now));
+      auto found = agenda_.pauses_calls() ? call_batches()
+                                          : agenda_.calls().oldest(poll, agenda_.lives(), now);
+      found.problem = state_->problem();
+      return result_with(found);
     }
     case own_kind::waiting_calls:
       return result_with(agenda_.calls().backlogs(now));

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include <xxhash.h>
+
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/sessions/snapshot_section.h"
 #include "storage/try.h"
@@ -107,21 +109,32 @@ class image_digest final : public digest_source {
   uint64_t sum_ = 0;
 };
 
-// Adds a number to the value of a digest.
-class shifted_digest final : public digest_source {
+// Adds the hash of further bytes, as codec::hash_of computes it, to the value of a digest.
+class extended_digest final : public digest_source {
  public:
-  shifted_digest(std::unique_ptr<digest_source> digest, uint64_t more)
-      : digest_(std::move(digest)), more_(more) {}
+  extended_digest(std::unique_ptr<digest_source> digest, byte_pieces more)
+      : digest_(std::move(digest)), more_(std::move(more)) {
+    if (!hash_) throw std::bad_alloc();
+    XXH3_64bits_reset(hash_.get());
+  }
 
   std::optional<state_digest> next() override {
+    size_t done = 0;
+    for (auto piece = more_(); !piece.empty(); piece = more_()) {
+      XXH3_64bits_update(hash_.get(), piece.data(), piece.size());
+      done += piece.size();
+      if (done >= step_bytes) return std::nullopt;
+    }
     auto digest = digest_->next();
-    if (digest) digest->value += more_;
+    if (digest) digest->value += XXH3_64bits_digest(hash_.get());
     return digest;
   }
 
  private:
   std::unique_ptr<digest_source> digest_;
-  uint64_t more_;
+  byte_pieces more_;
+  std::unique_ptr<XXH3_state_t, decltype(&XXH3_freeState)> hash_{XXH3_createState(),
+                                                                 XXH3_freeState};
 };
 
 codec::schema schema_in(const std::string& bytes) {
@@ -290,7 +303,7 @@ std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& aske
     digest = std::make_unique<image_digest>(std::move(image), schema.shape());
   }
   if (!*digest) return nullptr;
-  return std::make_unique<shifted_digest>(*std::move(digest), codec::hash_of(asked.outline()));
+  return std::make_unique<extended_digest>(*std::move(digest), asked.outline());
 }
 
 }  // namespace troupe

@@ -76,7 +76,8 @@ command_filter::replacement command_filter::replace_own(const own_entry& entry) 
     return absl::InvalidArgumentError("only a leader approves");
   if (entry.request.has_envelope()) return replace_envelope(entry);
   if (what == own_kind::client_report) return replace_report(entry);
-  if (what != own_kind::name_life && what != own_kind::fail_calls) return std::nullopt;
+  if (what != own_kind::name_life && what != own_kind::fail_calls && what != own_kind::pause_calls)
+    return std::nullopt;
   if (const auto older = agreement_.unaware_of(own_entry_id::since_0_5))
     return absl::FailedPreconditionError(
         absl::StrCat("node ", older.value, " runs a release of Troupe before 0.5.0"));

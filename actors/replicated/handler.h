@@ -44,57 +44,100 @@ template <class T, class M>
 concept own_read = looks<T, M, const M&> || looks<T, M, M>;
 template <class T, class M>
 concept own_write = !own_read<T, M> && (changes<T, M, const M&> || changes<T, M, M>);
-template <class T, class M>
-concept own_effects = changes<T, M, const M&, effects<T>> || changes<T, M, M, effects<T>> ||
-    looks<T, M, const M&, effects<T>> || looks<T, M, M, effects<T>>;
-template <class T, class M>
-concept own = own_read<T, M> || own_write<T, M> || own_effects<T, M>;
+template <class T, class M, class Effects>
+concept own_effects = changes<T, M, const M&, Effects> || changes<T, M, M, Effects> ||
+    looks<T, M, const M&, Effects> || looks<T, M, M, Effects>;
+template <class T, class M, class Effects>
+concept own = own_read<T, M> || own_write<T, M> || own_effects<T, M, Effects>;
 
-template <class T, class M, class... Ms>
+template <class T, class M, class Effects, class... Ms>
 constexpr bool derives_from_a_write(types<Ms...> /*all*/) {
-  return ((std::is_base_of_v<Ms, M> && (own_write<T, Ms> || own_effects<T, Ms>)) || ...);
+  return ((std::is_base_of_v<Ms, M> && (own_write<T, Ms> || own_effects<T, Ms, Effects>)) || ...);
 }
 
-}  // namespace overloads
-
-// The error result for the exception that is being handled.
-std::string result_of_exception();
-
-template <class T, class M>
-struct handler {
+// The `on` of `T` that takes `M`, and perhaps `Effects&`.
+template <class T, class M, class Effects>
+struct chosen {
   static constexpr bool is_read =
-      overloads::own_read<T, M> ||
-      (!overloads::own<T, M> && requires(const T& state, const M& m) { state.on(m); });
+      own_read<T, M> ||
+      (!own<T, M, Effects> && requires(const T& state, const M& m) { state.on(m); });
   static constexpr bool takes_effects =
-      !is_read &&
-      (overloads::own_effects<T, M> || !requires(T & state, const M& m) { state.on(m); });
+      !is_read && (own_effects<T, M, Effects> || !requires(T & state, const M& m) { state.on(m); });
 
   static constexpr bool is_ambiguous() {
-    if constexpr (overloads::own_effects<T, M>)
-      return overloads::own_read<T, M> || overloads::own_write<T, M>;
-    else if constexpr (overloads::own_read<T, M>)
-      return requires { overloads::non_const<M>(&T::on); };
+    if constexpr (own_effects<T, M, Effects>)
+      return own_read<T, M> || own_write<T, M>;
+    else if constexpr (own_read<T, M>)
+      return requires { non_const<M>(&T::on); };
     else
-      return is_read && overloads::derives_from_a_write<T, M>(typename T::messages());
+      return is_read && derives_from_a_write<T, M, Effects>(typename T::messages());
   }
   static_assert(!is_ambiguous(), "two handlers could take this message: give it exactly one `on`");
 
-  static auto call(auto& state, const M& m, [[maybe_unused]] write_context in) {
-    if constexpr (is_read) {
+  // `fx` may be null unless the handler takes effects.
+  static auto call(auto& state, const M& m, [[maybe_unused]] Effects* fx) {
+    if constexpr (is_read)
       return std::as_const(state).on(m);
-    } else if constexpr (takes_effects) {
-      effects<T> fx(*in.asked, in.version, in.sender);
-      return state.on(m, fx);
-    } else {
+    else if constexpr (takes_effects)
+      return state.on(m, *fx);
+    else
       return state.on(m);
-    }
   }
 
-  using returned = decltype(call(std::declval<T&>(), std::declval<const M&>(), {}));
+  using returned = decltype(call(std::declval<T&>(), std::declval<const M&>(), nullptr));
   using value = typename value_in<returned>::type;
   using stored_value = std::conditional_t<std::is_void_v<value>, std::monostate, value>;
-  using signature = std::conditional_t<std::is_void_v<value>, reacts_to<M>,
-                                       typename replies_to<M>::template with<value>>;
+  // In a typed interface whose requests have `Before` in front of the message.
+  template <class... Before>
+  using signature_with =
+      std::conditional_t<std::is_void_v<value>, reacts_to<Before..., M>,
+                         typename replies_to<Before..., M>::template with<value>>;
+};
+
+}  // namespace overloads
+
+// The error for the exception that is being handled.
+caf::error error_of_exception();
+
+// The response to a request whose handler returns a `Value`.
+template <class Value>
+caf::message response_of_result(const request_result& r) {
+  if (r.code != raft_errc::none) return caf::make_message(make_error(r.code));
+  const auto result = *r.results.begin();
+  if (result.starts_with(value_follows)) {
+    if constexpr (std::is_void_v<Value>)
+      return {};
+    else if (auto decoded = codec::decode_stored<Value>(result.substr(1)))
+      return caf::make_message(*std::move(decoded));
+  }
+  return caf::make_message(error_in(result));
+}
+
+// As request_kind::encode.
+template <class M>
+std::optional<uint64_t> encode_request(const M& m, std::string& scratch, frames& out) {
+  write_entry(m, scratch);
+  out.add(scratch);
+  return is_readable<M>(scratch) ? std::optional(uint64_t{0}) : std::nullopt;
+}
+
+template <class T, class M>
+struct handler {
+  using chosen = overloads::chosen<T, M, effects<T>>;
+  using returned = typename chosen::returned;
+  using value = typename chosen::value;
+  using stored_value = typename chosen::stored_value;
+  using signature = typename chosen::template signature_with<>;
+  static constexpr bool is_read = chosen::is_read, takes_effects = chosen::takes_effects;
+
+  static auto call(auto& state, const M& m, [[maybe_unused]] write_context in) {
+    if constexpr (takes_effects) {
+      effects<T> fx(*in.asked, in.version, in.sender);
+      return chosen::call(state, m, &fx);
+    } else {
+      return chosen::call(state, m, nullptr);
+    }
+  }
 
   // Returns false when the entry is not for this handler, or cannot be read.
   static bool run(auto& state, const message_entry& entry, write_context in, std::string& result) {
@@ -104,7 +147,8 @@ struct handler {
       append_result(state, *m, in, result);
     } catch (...) {
       if (!is_read) throw;
-      result = result_of_exception();  // a read may also be in the log, as another actor's call
+      // A read may also be in the log, as another actor's call.
+      result = error_result(error_of_exception());
     }
     return true;
   }
@@ -122,26 +166,12 @@ struct handler {
     }
   }
 
-  static caf::message respond(const request_result& r) {
-    if (r.code != raft_errc::none) return caf::make_message(make_error(r.code));
-    const auto result = *r.results.begin();
-    if (result.starts_with(value_follows)) {
-      if constexpr (std::is_void_v<value>)
-        return {};
-      else if (auto decoded = codec::decode_stored<value>(result.substr(1)))
-        return caf::make_message(*std::move(decoded));
-    }
-    return caf::make_message(error_in(result));
-  }
-
   static request_kind kind() {
     request_kind k{[](const compat::content& m) { return m.match_elements<M>(); }, is_read,
                    [](const compat::content& m, std::string& scratch, frames& out) {
-                     write_entry(m.get_as<M>(0), scratch);
-                     out.add(scratch);
-                     return is_readable<M>(scratch) ? std::optional(uint64_t{0}) : std::nullopt;
+                     return encode_request(m.get_as<M>(0), scratch, out);
                    },
-                   respond};
+                   response_of_result<value>};
     if constexpr (requires(const M& m) { trace_context::parse(m.traceparent); })
       k.trace_of = [](const compat::content& m) {
         return trace_context::parse(m.get_as<M>(0).traceparent);

@@ -21,17 +21,6 @@
 namespace troupe::untyped {
 namespace {
 
-absl::Status check_names(const actor_description& what) {
-  std::map<type_hash, std::string> seen;
-  for (const auto& name : what.all_names)
-    if (const auto& first = seen.emplace(id_of_name(name), name).first->second; first != name)
-      return absl::InvalidArgumentError(absl::StrCat("the messages ", first, " and ", name,
-                                                     " have one id; give the newer a log_name"));
-  const std::set<std::string> distinct(what.messages.begin(), what.messages.end());
-  if (distinct.size() == what.messages.size()) return absl::OkStatus();
-  return absl::InvalidArgumentError("two messages have the same log_name");
-}
-
 // Asks the leader for the ids of its messages and for its program_types.
 absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::options& o,
                                      duration timeout) {
@@ -89,6 +78,17 @@ absl::Status foreign_handle() {
 }
 
 }  // namespace
+
+absl::Status check_names(const actor_description& what) {
+  std::map<type_hash, std::string> seen;
+  for (const auto& name : what.all_names)
+    if (const auto& first = seen.emplace(id_of_name(name), name).first->second; first != name)
+      return absl::InvalidArgumentError(absl::StrCat("the messages ", first, " and ", name,
+                                                     " have one id; give the newer a log_name"));
+  const std::set<std::string> distinct(what.messages.begin(), what.messages.end());
+  if (distinct.size() == what.messages.size()) return absl::OkStatus();
+  return absl::InvalidArgumentError("two messages have the same log_name");
+}
 
 absl::StatusOr<caf::actor> spawn(caf::actor_system& system, const actor_description& what,
                                  starter start, duration timeout, const caf::actor& receiver) {

@@ -15,6 +15,15 @@ void actor_guests::adapt(scenario& plan, dice /*chance*/) {
   plan.cluster.limits.under_way = leader_limits().under_way;
 }
 
+void actor_guests::adapt_to_two_groups(scenario& plan, dice chance) {
+  if (!plan.cluster.hosts) choose_hosts(chance, plan);
+  plan.other_groups = 1;
+  plan.removes_groups = false;
+  // The second group must be able to sleep between two checks.
+  plan.cluster.check_interval += std::chrono::seconds(5);
+  actor_guests::adapt(plan, chance);
+}
+
 void actor_guests::begin(const surroundings& where) {
   where_.emplace(where);
   later_.emplace(system());

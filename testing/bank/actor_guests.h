@@ -29,6 +29,8 @@ class actor_guests : public guests {
   // `program` outlives the nodes.
   explicit actor_guests(const actor_description& program) : program_(program) {}
 
+  // In place of adapt(), for hosts whose two groups call each other.
+  void adapt_to_two_groups(scenario& plan, dice chance);
   virtual void start_clients() = 0;
   // Once for each start of a replica.
   virtual void attend(raft replica) = 0;

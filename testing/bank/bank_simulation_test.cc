@@ -3,6 +3,7 @@
 #include "testing/bank/customers.h"
 #include "testing/bank/expect_no_failure.h"
 #include "testing/bank/lock_users.h"
+#include "testing/bank/payments.h"
 #include "testing/bank/transfers.h"
 
 namespace troupe::sim {
@@ -14,6 +15,10 @@ TEST(bank_simulation_test, a_replicated_actor_keeps_its_promises_under_faults) {
 
 TEST(bank_simulation_test, transfers_between_two_groups_neither_make_nor_lose_money) {
   expect_no_failure(bank_transfers, "--transfers", 60, 20);
+}
+
+TEST(bank_simulation_test, payments_between_entities_neither_make_nor_lose_money) {
+  expect_no_failure(entity_payments, "--entities", 60, 20);
 }
 
 TEST(bank_simulation_test, no_lock_has_two_holders) {

@@ -15,14 +15,7 @@ class transfers final : public actor_guests {
  public:
   transfers() : actor_guests(typed_state<branches::branch>::describe()) {}
 
-  void adapt(scenario& plan, dice chance) override {
-    if (!plan.cluster.hosts) choose_hosts(chance, plan);
-    plan.other_groups = 1;
-    plan.removes_groups = false;
-    // The second group must be able to sleep between two checks.
-    plan.cluster.check_interval += std::chrono::seconds(5);
-    actor_guests::adapt(plan, chance);
-  }
+  void adapt(scenario& plan, dice chance) override { adapt_to_two_groups(plan, chance); }
   bool at_rest() const override {
     return pending_ == 0 && std::ranges::all_of(accounts_, &account::is_settled);
   }

@@ -55,6 +55,11 @@ set(troupe_library_units
     actors/edge/intake.cc
     actors/edge/supervised_worker.cc
     actors/edge/watchdog.cc"
+  "actors/entities/entities.cc"
+  "actors/entities/entity_write.cc
+    actors/entities/key_router.cc
+    actors/entities/state_size.cc"
+  "actors/entities/keys.cc"
   "actors/groups/backup_list.cc"
   "actors/groups/catalog_sync.cc
     actors/groups/registry.cc
@@ -175,7 +180,8 @@ set(troupe_library_units
     actors/replicated/effects/client_table.cc
     actors/replicated/effects/courier.cc
     actors/replicated/effects/couriers.cc
-    actors/replicated/effects/output_courier.cc"
+    actors/replicated/effects/output_courier.cc
+    actors/replicated/effects/timer_table.cc"
   "actors/replicated/effects/delivery_loop.cc"
   "actors/replicated/replicated.cc"
   "actors/replicated/sessions/deduplicator.cc
@@ -387,6 +393,7 @@ set(troupe_ctl_units
     tools/ctl/offline/recover_command.cc
     tools/ctl/offline/restore_command.cc
     tools/ctl/offline/trace_command.cc
+    tools/ctl/groups/call_pause.cc
     tools/ctl/groups/host_backup.cc
     tools/ctl/groups/host_check.cc
     tools/ctl/groups/host_commands.cc
@@ -519,6 +526,14 @@ set(troupe_headers
   "actors/edge/supervised_worker.h"
   "actors/edge/watchdog.h"
   "actors/edge/weak_handle.h"
+  "actors/entities.h"
+  "actors/entities/entity_effects.h"
+  "actors/entities/entity_write.h"
+  "actors/entities/handle_description.h"
+  "actors/entities/key_router.h"
+  "actors/entities/keys.h"
+  "actors/entities/shard.h"
+  "actors/entities/shard_messages.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
   "actors/groups/backup_list.h"
@@ -674,6 +689,7 @@ set(troupe_headers
   "actors/replicated/effects/effects.h"
   "actors/replicated/effects/life_table.h"
   "actors/replicated/effects/output_courier.h"
+  "actors/replicated/effects/timer_table.h"
   "actors/replicated/envelope_plan.h"
   "actors/replicated/handler.h"
   "actors/replicated/library_state.h"

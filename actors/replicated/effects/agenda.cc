@@ -9,7 +9,7 @@
 namespace troupe {
 namespace {
 
-constexpr char agenda_part[] = "agenda";
+constexpr char agenda_part[] = "agenda", pause_part[] = "pause of calls";
 
 }  // namespace
 
@@ -42,10 +42,18 @@ uint64_t agenda::add_call(const std::string& target, std::string entry) {
   return last_id_;
 }
 
+uint64_t agenda::pause_calls(uint64_t ms, log_index at) {
+  constexpr uint64_t longest_ms = 3'600'000;
+  const auto began_at = pauses_calls() ? pause_.began_at : at.value;
+  pause_ = ms == 0 ? call_pause() : call_pause{began_at, now_ + std::min(ms, longest_ms)};
+  return began_at;
+}
+
 void agenda::begin_life(uint64_t last) {
   lives_.begin_life(last_id_);
   last_id_ = last_id_ < least_spread_id ? std::max(last_id_, last) : last_id_ + last;
   clients_.raise_version(last);
+  pause_ = {};
 }
 
 // The ids stay below 2^63, since programs may keep them in signed numbers.
@@ -57,55 +65,41 @@ void agenda::spread_ids(uint64_t random) {
 uint64_t agenda::add_timer(duration delay, std::string entry) {
   const auto ms = std::chrono::ceil<std::chrono::milliseconds>(delay).count();
   const auto due = now_ + static_cast<uint64_t>(std::max<int64_t>(ms, 1));
-  timer_bytes_ += cost_of(entry);
-  timers_.emplace_hint(timers_.end(), ++last_id_, timer{due, std::move(entry)});
-  by_time_.emplace(due, last_id_);
+  timers_.add(++last_id_, {due, std::move(entry)});
   return last_id_;
-}
-
-bool agenda::cancel_timer(uint64_t id) {
-  const auto cancelled = timers_.extract(id);
-  if (!cancelled) return false;
-  by_time_.erase({cancelled.mapped().first, id});
-  timer_bytes_ -= cost_of(cancelled.mapped().second);
-  return true;
 }
 
 // A log written by release 0.3.0 may begin without a time. Timers that were set before the first
 // time arrived count their delay from that time.
 void agenda::set_time(log_time now) {
   if (now_ == 0) {
-    for (auto& [id, t] : timers_) t.first += now.value;
-    index();
+    auto later = timers_.all();
+    for (const auto& [id, t] : timers_.all()) later[id].first += now.value;
+    timers_ = timer_table(std::move(later));
   }
   now_ = std::max(now_, now.value);
+  if (now_ >= pause_.until) pause_ = {};
 }
 
 log_time agenda::timer_due() const {
-  return log_time(by_time_.empty() || holds_timers_back() ? 0 : by_time_.begin()->first);
+  return log_time(holds_timers_back() ? 0 : timers_.first_due());
 }
 
 log_time agenda::due() const {
-  const auto of_timer = timer_due(), of_session = clients_.due();
-  return of_timer && of_session ? std::min(of_timer, of_session) : std::max(of_timer, of_session);
+  log_time first;
+  for (const auto at : {timer_due(), clients_.due(), log_time(pause_.until)})
+    if (at && (!first || at < first)) first = at;
+  return first;
 }
 
 std::optional<std::string> agenda::take_due() {
   if (!timer_due() || timer_due() > now()) return std::nullopt;
-  const auto id = by_time_.begin()->second;
-  auto entry = timers_.at(id).second;
-  cancel_timer(id);
-  return entry;
+  return timers_.take_first();
 }
 
-void agenda::index() {
-  by_time_.clear();
-  output_bytes_ = timer_bytes_ = 0;
+void agenda::count_output_bytes() {
+  output_bytes_ = 0;
   for (const auto& [id, entry] : outputs_) output_bytes_ += cost_of(entry);
-  for (const auto& [id, t] : timers_) {
-    by_time_.emplace(t.first, id);
-    timer_bytes_ += cost_of(t.second);
-  }
 }
 
 bool agenda::has_calls_or_clients() const {
@@ -118,33 +112,36 @@ own_entry_id agenda::newest_id() const {
 
 pending_types agenda::pending() const {
   pending_types found{.calls = calls_.types(), .notices = clients_.notice_types()};
-  for (const auto& [id, t] : timers_) found.timers.insert(type_of_entry(t.second));
+  for (const auto& [id, t] : timers_.all()) found.timers.insert(type_of_entry(t.second));
   for (const auto& [id, entry] : outputs_) found.outputs.insert(type_of_entry(entry));
   if (clients_.monitors_any()) found.timers.insert(id_of<client_down>());
   return found;
 }
 
-std::string agenda::outline() const {
-  auto bytes = codec::encode(std::tie(now_, last_id_));
+byte_pieces agenda::outline() const {
+  auto before = codec::encode(std::tie(now_, last_id_));
   for (const auto& [id, entry] : outputs_)
-    codec::append(bytes, std::pair(id, type_of_entry(entry)));
-  for (const auto& [id, t] : timers_)
-    codec::append(bytes, std::tuple(id, t.first, type_of_entry(t.second)));
-  if (!has_calls_or_clients()) return bytes;
-  codec::append(bytes, lives_.first());
-  for (const auto& life : lives_.later()) codec::append(bytes, life);
-  return bytes + calls_.outline() + callers_.outline() + clients_.outline();
+    codec::append(before, std::pair(id, type_of_entry(entry)));
+  std::string after;
+  if (has_calls_or_clients()) {
+    codec::append(after, lives_.first());
+    for (const auto& life : lives_.later()) codec::append(after, life);
+    after += calls_.outline() + callers_.outline() + clients_.outline();
+  }
+  return timers_.outline(std::move(before), std::move(after));
 }
 
-std::string agenda::save() const {
-  return codec::encode(std::tie(now_, last_id_, outputs_, timers_));
+section_content agenda::save() const {
+  return timers_.save(codec::encode(std::tie(now_, last_id_, outputs_)));
 }
 
 std::optional<agenda> agenda::load(std::string_view bytes) {
   agenda a;
-  auto parts = std::tie(a.now_, a.last_id_, a.outputs_, a.timers_);
+  timer_table::timers_by_id timers;
+  auto parts = std::tie(a.now_, a.last_id_, a.outputs_, timers);
   if (!codec::reader(bytes).get_all(parts)) return std::nullopt;
-  a.index();
+  a.timers_ = timer_table(std::move(timers));
+  a.count_output_bytes();
   return a;
 }
 
@@ -157,6 +154,7 @@ std::string agenda::save_more() const {
 void agenda::save_appendix(format_appendix& into) const {
   into[agenda_part] =
       codec::encode(std::tuple(newest_id_, lives_, calls_.save_more(), callers_.save_more()));
+  if (pauses_calls()) into[pause_part] = codec::encode(pause_);
 }
 
 bool agenda::load_more(std::string_view more, const format_appendix& added) {
@@ -166,6 +164,8 @@ bool agenda::load_more(std::string_view more, const format_appendix& added) {
   if (!codec::reader(more).get_all(parts)) return false;
   note_entry(is_upgraded ? own_entry_id::since_0_4 : own_entry_id::any);
   lives_.name_first(identity);
+  if (added.contains(pause_part) && !codec::reader(added.at(pause_part)).get_all(pause_))
+    return false;
   if (!added.contains(agenda_part)) return true;
   std::string of_calls, of_callers;
   auto newer_parts = std::tie(newest_id_, lives_, of_calls, of_callers);
@@ -182,10 +182,15 @@ absl::Status agenda::adopt(std::string_view more, const format_appendix& added,
   for (auto& [id, entry] : outputs_) {
     TROUPE_TRY_LET(entry, messages.convert_entry(entry));
   }
-  for (auto& [id, t] : timers_) {
-    TROUPE_TRY_LET(t.second, messages.convert_entry(t.second));
+  count_output_bytes();
+  if (!messages.keeps_all()) {
+    timer_table converted;
+    for (const auto& [id, t] : timers_.all()) {
+      TROUPE_TRY_LET(auto entry, messages.convert_entry(t.second));
+      converted.add(id, {t.first, std::move(entry)});
+    }
+    timers_ = std::move(converted);
   }
-  index();
   TROUPE_TRY(clients_.adopt(messages));
   callers_.adopt({all_types_of(written, part::result), own, part::result});
   return calls_.adopt(messages);

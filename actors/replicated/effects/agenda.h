@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +15,7 @@
 #include "caller_table.h"
 #include "client_table.h"
 #include "life_table.h"
+#include "timer_table.h"
 
 namespace troupe {
 
@@ -35,11 +35,12 @@ class agenda {
   // must have the same numbers.
   static constexpr size_t max_output_bytes = 64 << 20, max_timer_bytes = 1 << 30;
 
-  // Each add_ function returns an id that is greater than all earlier ids.
+  // Each add_ function returns the id after last_id().
+  uint64_t last_id() const { return last_id_; }
   uint64_t add_output(std::string entry);
   uint64_t add_timer(duration delay, std::string entry);
   uint64_t add_call(const std::string& target, std::string entry);
-  bool cancel_timer(uint64_t id);
+  bool cancel_timer(uint64_t id) { return timers_.take(id).has_value(); }
 
   call_table& calls() { return calls_; }
   caller_table& callers() { return callers_; }
@@ -47,19 +48,25 @@ class agenda {
   client_table& clients() { return clients_; }
   const client_table& clients() const { return clients_; }
 
-  bool is_full() const { return holds_timers_back() || timer_bytes_ >= max_timer_bytes; }
+  bool is_full() const { return holds_timers_back() || timers_.bytes() >= max_timer_bytes; }
   // Whether calls from other actors are accepted. This actor's own pending calls may reach twice
   // their bound here, so that two actors that are full of calls to each other do not deadlock.
   bool takes_calls() const {
     return std::max({output_bytes_, clients_.bytes(), calls_.bytes() / 2}) < max_output_bytes &&
-           timer_bytes_ < max_timer_bytes;
+           timers_.bytes() < max_timer_bytes;
   }
+  // While calls are paused, the actor neither sends nor handles one. So backups of actors that are
+  // all paused agree on what was handled. The pause ends after `ms`, unless it is renewed. Returns
+  // the entry at which it began, which is `at` if there was none.
+  uint64_t pause_calls(uint64_t ms, log_index at);
+  bool pauses_calls() const { return pause_.until != 0; }
+
   output_batch outputs_after(uint64_t id) const;
   void acknowledge(uint64_t up_to);
 
   log_time now() const { return log_time(now_); }
   void set_time(log_time now);
-  // When the next timer fires or the next client session expires; 0 if there is neither.
+  // When the next timer fires, a client session expires or a pause ends; 0 if there is none.
   log_time due() const;
   // Removes the earliest timer that is due, if any, and returns its entry.
   std::optional<std::string> take_due();
@@ -77,8 +84,8 @@ class agenda {
   pending_types pending() const;
   // A summary for the state's digest: ids, due times and types. The bytes of messages are left out,
   // since equal messages may be encoded differently.
-  std::string outline() const;
-  std::string save() const;
+  byte_pieces outline() const;
+  section_content save() const;
   static std::optional<agenda> load(std::string_view bytes);
   // Saves the parts that release 0.3.0 lacks: the upgrade flag, the calls and the clients.
   std::string save_more() const;
@@ -90,7 +97,11 @@ class agenda {
                      const program_types& written, const program_types& own);
 
  private:
-  using timer = std::pair<uint64_t, std::string>;  // when it is due, and its entry
+  struct call_pause {
+    uint64_t began_at = 0, until = 0;  // a log index and a log time
+
+    friend auto inspect(auto& f, call_pause& p) { return f(p.began_at, p.until); }
+  };
 
   static constexpr uint64_t least_spread_id = uint64_t{1} << 48;
 
@@ -100,19 +111,18 @@ class agenda {
   bool has_calls_or_clients() const;
   bool load_more(std::string_view more, const format_appendix& added);
   log_time timer_due() const;
-  void index();
+  void count_output_bytes();
 
   uint64_t now_ = 0, last_id_ = 0;
   std::map<uint64_t, std::string> outputs_;
-  std::map<uint64_t, timer> timers_;
+  timer_table timers_;
   call_table calls_;
   caller_table callers_;
   client_table clients_;
   life_table lives_;
   own_entry_id newest_id_ = own_entry_id::any;
-  // The following fields are derived from those above, and are not saved.
-  std::set<std::pair<uint64_t, uint64_t>> by_time_;
-  size_t output_bytes_ = 0, timer_bytes_ = 0;
+  call_pause pause_;
+  size_t output_bytes_ = 0;  // not saved
 };
 
 }  // namespace troupe

@@ -32,6 +32,7 @@ call_courier::call_courier(caf::actor_config& config, raft node, const actor_des
 void call_courier::on_exit() {
   courier::on_exit();
   servers_.clear();
+  state_problem_.set("");
 }
 
 frames call_courier::query() const {
@@ -42,6 +43,7 @@ frames call_courier::query() const {
 bool call_courier::deliver(std::string_view result) {
   auto found = value_in_result<call_batches>(result);
   if (!found) return false;
+  state_problem_.set(std::move(found->problem));
   for (const auto& target : found->idle) loop_.on_idle(target);
   for (auto& [target, batch] : found->of_target) {
     if (!loop_.begin_delivery(target)) continue;

@@ -56,6 +56,7 @@ class call_courier final : public courier {
   std::string types_of(const numbered_entries& messages) const;
 
   std::map<std::string, server_rotation> servers_;  // by target
+  problem_slot state_problem_ = node_.make_problem_slot();
 };
 
 }  // namespace troupe

@@ -68,6 +68,11 @@ std::map<uint64_t, std::string> call_table::abandon(const std::string& target) {
   return std::move(found.mapped());
 }
 
+size_t call_table::count(const std::string& target) const {
+  const auto found = pending_.find(target);
+  return found != pending_.end() ? found->second.size() : 0;
+}
+
 call_backlogs call_table::backlogs(uint64_t now) const {
   call_backlogs all;
   for (const auto& [target, calls] : pending_) {

@@ -33,8 +33,11 @@ struct call_batches {
   std::optional<identity_request> unnamed;  // if there is one, no batch may be sent
   std::map<std::string, batch> of_target = {};
   std::set<std::string> idle = {};  // those of call_poll::failing for which no call waits
+  std::string problem = {};         // erased_state::problem, for the node's health
 
-  friend auto inspect(auto& f, call_batches& b) { return f(b.unnamed, b.of_target, b.idle); }
+  friend auto inspect(auto& f, call_batches& b) {
+    return f(b.unnamed, b.of_target, b.idle, b.problem);
+  }
 };
 
 class call_table {
@@ -52,6 +55,7 @@ class call_table {
 
   size_t bytes() const { return bytes_; }
   bool empty() const { return pending_.empty(); }
+  size_t count(const std::string& target) const;
   call_backlogs backlogs(uint64_t now) const;
   std::set<type_hash> types() const;
   // A summary for the state's digest. Like agenda::outline, it leaves out the bytes of messages.

@@ -12,13 +12,17 @@ constexpr size_t name_size = 8, head_size = name_size + sizeof(uint64_t);
 
 class section_source final : public snapshot_source {
  public:
-  section_source(std::string head, std::string bytes, std::unique_ptr<snapshot_source> rest)
-      : head_(std::move(head)), bytes_(std::move(bytes)), rest_(std::move(rest)) {}
+  section_source(std::string head, byte_pieces content, std::unique_ptr<snapshot_source> rest)
+      : head_(std::move(head)),
+        content_(std::move(content)),
+        bytes_(content_()),
+        rest_(std::move(rest)) {}
 
   absl::StatusOr<std::string> next() override {
     constexpr size_t piece_size = 64 << 10;
     if (!head_.empty()) return std::exchange(head_, {});
-    if (given_ == bytes_.size()) return rest_ ? rest_->next() : std::string();
+    if (!bytes_.empty() && given_ == bytes_.size()) bytes_ = content_(), given_ = 0;
+    if (bytes_.empty()) return rest_ ? rest_->next() : std::string();
     auto piece = bytes_.substr(given_, piece_size);
     given_ += piece.size();
     return piece;
@@ -31,7 +35,9 @@ class section_source final : public snapshot_source {
   size_t held() const override { return bytes_.size() + (rest_ ? rest_->held() : 0); }
 
  private:
-  std::string head_, bytes_;
+  std::string head_;
+  byte_pieces content_;
+  std::string bytes_;  // its last piece
   size_t given_ = 0;
   std::unique_ptr<snapshot_source> rest_;
 };
@@ -40,11 +46,19 @@ class section_source final : public snapshot_source {
 
 std::unique_ptr<snapshot_source> with_section(std::string_view name, std::string bytes,
                                               std::unique_ptr<snapshot_source> rest) {
+  section_content content{bytes.size(), {}};
+  content.next = [all = std::move(bytes)]() mutable { return std::exchange(all, {}); };
+  return with_section(name, std::move(content), std::move(rest));
+}
+
+std::unique_ptr<snapshot_source> with_section(std::string_view name, section_content content,
+                                              std::unique_ptr<snapshot_source> rest) {
   TROUPE_CHECK(name.size() == name_size, "the name of a section has 8 bytes");
   std::string head(name);
   for (int shift = 0; shift < 64; shift += 8)
-    head.push_back(static_cast<char>(bytes.size() >> shift));
-  return std::make_unique<section_source>(std::move(head), std::move(bytes), std::move(rest));
+    head.push_back(static_cast<char>(content.size >> shift));
+  return std::make_unique<section_source>(std::move(head), std::move(content.next),
+                                          std::move(rest));
 }
 
 absl::Status section_reader::fill(uint64_t size) {

@@ -2,6 +2,7 @@
 // wraps another one keeps its own state there.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,6 +14,15 @@ namespace troupe {
 
 // Returns a source that yields the section and then `rest`, which may be null.
 std::unique_ptr<snapshot_source> with_section(std::string_view name, std::string bytes,
+                                              std::unique_ptr<snapshot_source> rest);
+
+// Bytes that are made in small steps, between which the state may change. An empty piece ends them.
+using byte_pieces = std::function<std::string()>;
+struct section_content {
+  uint64_t size = 0;  // of all pieces
+  byte_pieces next;
+};
+std::unique_ptr<snapshot_source> with_section(std::string_view name, section_content content,
                                               std::unique_ptr<snapshot_source> rest);
 
 // Takes sections from the front of `from`. As a snapshot_source, it yields what follows them.

@@ -60,6 +60,9 @@ struct actor_description {
   // if the struct declares no `notices`.
   caf::message (*decode_notice)(const message_entry& entry) = nullptr;
   duration client_timeout = {};
+
+  // Further timers that are due wait for the next batch of the log, so that they stall no request.
+  size_t max_timers_per_batch = SIZE_MAX;
 };
 
 // What a handler's `effects` are made of.
@@ -82,6 +85,8 @@ class erased_state {
   virtual version_range versions() const = 0;
   virtual void migrate(machine_version to) = 0;
   virtual void set_group(const std::string& /*name*/) {}
+  // What is wrong in the state, for operators; empty if nothing is.
+  virtual std::string problem() const { return {}; }
 
   // -- snapshots through the struct's `inspect` --
   virtual void save(codec::image& into) const = 0;

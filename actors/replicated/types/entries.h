@@ -28,6 +28,8 @@ template <class M>
 std::string log_name_of() {
   if constexpr (requires { M::log_name; })
     return std::string(M::log_name);
+  else if constexpr (requires { M::make_log_name(); })
+    return M::make_log_name();
   else if constexpr (requires { typename M::response_to; })
     return "troupe::response<" + log_name_of<typename M::response_to>() + ">";
   else if constexpr (codec::protobuf<M>)

@@ -44,6 +44,7 @@ struct own_request {
     name_life = 14,      // a command, with identity_request::after_id; `id` is the identity
     waiting_calls = 15,  // a query, for the call_backlog of each target
     fail_calls = 16,     // a command, with a target's name; returns how many calls it has failed
+    pause_calls = 17,    // a command, for `id` milliseconds; returns as agenda::pause_calls
   };
   kind what = kind::known_messages;
   uint64_t id = 0;

@@ -1,11 +1,14 @@
 #include "tools/ctl/groups/host_backup.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/entities/keys.h"
 #include "actors/groups/routing.h"
 #include "actors/status/json_text.h"
 #include "storage/env/files.h"
@@ -14,6 +17,7 @@
 #include "storage/try.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/backup/backup_source.h"
+#include "tools/ctl/groups/call_pause.h"
 #include "tools/ctl/groups/host_commands.h"
 
 namespace troupe::tools {
@@ -42,18 +46,98 @@ node_id source_of(const host_survey& group) {
   return best;
 }
 
-exit_code save_group(session& s, const all_groups& found, const std::string& dir,
-                     const std::string& name) {
-  const auto host = source_of(found.groups.at(name));
-  auto node = host && storage::check_group_name(name).ok()
-                  ? s.node.connect_to(found.known.at(host), s.chosen.patience, host)
-                  : absl::NotFoundError("no host that answers runs a replica");
-  if (!node.ok()) return say_why(node.status());
-  node->select(id_of_group(name));
-  session of_group{*std::move(node), s.chosen};
+absl::StatusOr<session> connect_to_group(session& s, const all_groups& found,
+                                         const std::string& name) {
+  const auto host = found.groups.contains(name) ? source_of(found.groups.at(name)) : node_id();
+  if (!host || !storage::check_group_name(name).ok())
+    return absl::NotFoundError("no host that answers runs a replica");
+  TROUPE_TRY_LET(auto node, s.node.connect_to(found.known.at(host), s.chosen.patience, host));
+  node.select(id_of_group(name));
+  session of_group{std::move(node), s.chosen};
   of_group.chosen.quiet = true;
-  return save_backup(of_group, backup_file_of(dir, name));
+  return of_group;
 }
+
+// Saves the groups one by one, and lists them.
+class group_saver {
+ public:
+  group_saver(session& s, const all_groups& found, std::string dir)
+      : session_(s), found_(found), dir_(std::move(dir)) {}
+
+  backup_list save_all() {
+    const auto shards = shard_names();
+    std::vector<std::string> others;
+    for (const auto& [name, group] : found_.groups)
+      if (std::ranges::find(shards, name) == shards.end()) others.push_back(name);
+    count_ = shards.size() + others.size();
+    if (session_.chosen.stale && !shards.empty()) {
+      say(done, "a stale backup pauses no calls, so it may have half of a call between entities");
+      for (const auto& name : shards) save(name);
+    } else {
+      save_shards(shards);
+    }
+    for (const auto& name : others) save(name);
+    return std::move(list_);
+  }
+
+ private:
+  proto::Group record_of(const std::string& name) const {
+    const auto group = found_.groups.find(name);
+    return group != found_.groups.end() ? group->second.newest().value_or(proto::Group())
+                                        : proto::Group();
+  }
+
+  // Also those of which no replica answers.
+  std::vector<std::string> shard_names() const {
+    size_t count = 0;
+    for (const auto& [name, group] : found_.groups)
+      count = std::max(count, entity_detail::shards_of_kind(record_of(name).kind()));
+    std::vector<std::string> names;
+    while (names.size() < count) names.push_back(entity_detail::group_of_shard(names.size()));
+    return names;
+  }
+
+  // All are paused before the first is saved, and until the last is.
+  void save_shards(const std::vector<std::string>& names) {
+    std::vector<std::pair<std::string, std::unique_ptr<call_pause>>> pauses;
+    for (const auto& name : names) {
+      if (auto pause = pause_calls_of(name); pause.ok()) {
+        pauses.emplace_back(name, *std::move(pause));
+      } else {
+        say(refused, absl::StrCat(name, ": ", pause.status().message()));
+        list_.missing.push_back(name);
+      }
+    }
+    for (const auto& [name, pause] : pauses) save(name);
+    bool have_lasted = true;
+    for (const auto& [name, pause] : pauses) have_lasted &= pause->end();
+    if (have_lasted) return;
+    say(refused, "calls between entities ran while their shards were saved; repeat the backup");
+    for (const auto& g : std::exchange(list_.groups, {})) list_.missing.push_back(g.name);
+  }
+
+  absl::StatusOr<std::unique_ptr<call_pause>> pause_calls_of(const std::string& name) {
+    TROUPE_TRY_LET(auto group, connect_to_group(session_, found_, name));
+    return call_pause::begin(std::move(group));
+  }
+
+  void save(const std::string& name) {
+    show_step(list_.groups.size() + list_.missing.size() + 1, count_, name, "saving");
+    auto group = connect_to_group(session_, found_, name);
+    const auto record = record_of(name);
+    if (!group.ok()) say_why(group.status());
+    if (group.ok() && save_backup(*group, backup_file_of(dir_, name)) == done)
+      list_.groups.push_back({name, record.kind(), record.generation()});
+    else
+      list_.missing.push_back(name);
+  }
+
+  session& session_;
+  const all_groups& found_;
+  const std::string dir_;
+  backup_list list_;
+  size_t count_ = 0;
+};
 
 absl::Status write_list(storage::env& files, storage::file& to, const std::string& dir,
                         const backup_list& list) {
@@ -72,16 +156,8 @@ command_result back_up_hosts(session& s, const std::string& dir) {
   TROUPE_TRY(files->create_dirs(dir));
   TROUPE_TRY_LET(const auto to,
                  files->open(dir + unfinished_list_file, storage::open_mode::create));
-  backup_list list;
-  size_t number = 0;
-  for (const auto& [name, group] : found.groups) {
-    show_step(++number, found.groups.size(), name, "saving");
-    const auto record = group.newest().value_or(proto::Group());
-    if (save_group(s, found, dir, name) == done)
-      list.groups.push_back({name, record.kind(), record.generation()});
-    else
-      list.missing.push_back(name);
-  }
+  const auto list = group_saver(s, found, dir).save_all();
+  const auto number = list.groups.size() + list.missing.size();
   if (const auto written = write_list(*files, *to, dir, list); !written.ok())
     return say(unknown, written.message());
   print_result(s.chosen, {{"groups", list.groups.size()}, {"missing", list.missing}},

@@ -1,0 +1,112 @@
+// One run of an entity's write handler. What the handler asks for is held back, and takes effect
+// only if the whole write succeeds.
+#pragma once
+
+#include <chrono>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <caf/error.hpp>
+
+#include "../cow_map.h"
+#include "../replicated/effects/agenda.h"
+#include "shard_messages.h"
+
+namespace troupe::entity_detail {
+
+// What a shard knows of its agenda. Replicated state.
+struct timer_index {
+  // By its entity and the id that the handler got: the id of a timer in the agenda. The two differ
+  // after a retry.
+  cow_map<std::pair<entity_id, uint64_t>, uint64_t> pending;
+  // The timers and responses whose handlers have failed, by the ids of timers and calls: the type
+  // and the key of the entity.
+  cow_map<uint64_t, std::pair<std::string, std::string>> failing;
+
+  std::string problem() const;
+  friend auto inspect(auto& f, timer_index& t) { return TROUPE_FIELDS(f, t.pending, t.failing); }
+};
+
+class entity_write {
+ public:
+  // These two decide what is applied, like entity_limits.
+  static constexpr std::chrono::seconds retry_delay{10};
+  static constexpr size_t max_waiting_calls = 1 << 17;  // each target has an equal share
+
+  enum class origin : uint8_t { client, timer, other_entity };
+  struct shard_parts {
+    agenda& asked;
+    timer_index& timers;
+    machine_version version;
+    size_t shard_count = 0;
+    std::span<const type_hash> entity_types;
+  };
+
+  // `sender` must outlive it.
+  entity_write(const shard_parts& shard, entity_id self, origin from, const std::string& sender)
+      : shard_(shard), self_(std::move(self)), origin_(from), sender_(sender) {}
+
+  const entity_id& self() const { return self_; }
+  const std::string& sender() const { return sender_; }
+  log_time now() const { return shard_.asked.now(); }
+  uint64_t version() const { return shard_.version.value; }
+
+  // -- for the handler --
+
+  // The id that the next timer or call will get.
+  uint64_t next_id() const { return shard_.asked.last_id() + held_.size() + 1; }
+  // `is_readable` says whether the entry could be decoded again.
+  uint64_t add_timer(duration delay, std::string entry, bool is_readable);
+  uint64_t add_call(const entity_id& to, std::string entry, bool is_readable);
+  bool cancel_timer(uint64_t id);
+  void erase() { erases_ = true; }
+
+  // -- after the handler --
+
+  // Why what the handler has asked for cannot be done, if that is so.
+  const caf::error& refusal() const { return refusal_; }
+  bool erases() const { return erases_; }
+  bool sets_timer() const;
+  void commit();
+
+  // -- for timers and responses, which have nobody to get an error --
+
+  // Call it before the handler of a timer.
+  void forget_timer(uint64_t id) { shard_.timers.pending.erase({self_, id}); }
+  void note_success(uint64_t id) { shard_.timers.failing.erase(id); }
+  // Has the shard handle `entry` again after `retry_delay`.
+  void retry(uint64_t id, std::string entry, const std::string& type, const caf::error& why);
+
+ private:
+  struct held_effect {
+    std::string entry;
+    std::string target;  // of a call; empty for a timer
+    duration delay{};
+  };
+
+  uint64_t hold(held_effect effect, bool is_readable);
+  void refuse(caf::error why);
+  void remove_timer(uint64_t id);
+
+  const shard_parts shard_;
+  const entity_id self_;
+  const origin origin_;
+  const std::string& sender_;
+  std::vector<held_effect> held_;
+  std::set<uint64_t> cancelled_;
+  bool erases_ = false;
+  caf::error refusal_;
+};
+
+// `bytes` are a readable value with this schema.
+caf::error check_state_size(std::string_view bytes, const std::string& schema);
+
+// For an error that the calling entity has no handler for.
+void log_failed_call(const std::string& caller, const std::string& target,
+                     const std::string& error);
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,74 @@
+// What the handle of one type of entity needs: its typed interface, and how its fronts turn
+// `(key, message)` into an entry.
+#pragma once
+
+#include <string>
+
+#include <caf/typed_actor.hpp>
+
+#include "../replicated/typed_state.h"
+#include "entity_effects.h"
+
+namespace troupe::entity_detail {
+
+template <class E, class Messages = typename E::messages>
+class handle_description;
+
+template <class E, class... Ms>
+class handle_description<E, types<Ms...>> {
+ public:
+  using handle =
+      caf::typed_actor<typename handler_of<E, Ms>::template signature_with<std::string>...,
+                       replies_to<list_entities>::with<entity_keys>>;
+
+  static const actor_description& get() {
+    static const auto made = make();
+    return made;
+  }
+
+ private:
+  static actor_description make() {
+    actor_description d;
+    d.types.state_name = kind_of_shards(shard_count<E>());
+    (add<request_to<E, Ms>, typename handler_of<E, Ms>::stored_value>(d, request_kind_of<Ms>()),
+     ...);
+    add<listing_of<E>, entity_keys>(d, listing_kind());
+    return d;
+  }
+
+  template <class Wrapper, class Result>
+  static void add(actor_description& d, request_kind kind) {
+    kind.type = id_of<Wrapper>();
+    d.kinds.push_back(kind);
+    d.messages.push_back(log_name_of<Wrapper>());
+    add_type(d, log_name_of<Wrapper>(), codec::description_of<Wrapper>().schema,
+             codec::description_of<Result>().schema);
+  }
+
+  template <class M>
+  static request_kind request_kind_of() {
+    request_kind k{[](const compat::content& m) { return m.match_elements<std::string, M>(); },
+                   handler_of<E, M>::is_read,
+                   [](const compat::content& m, std::string& scratch, frames& out) {
+                     const request_to<E, M> r{m.get_as<std::string>(0), {}, m.get_as<M>(1)};
+                     return encode_request(r, scratch, out);
+                   },
+                   response_of_result<typename handler_of<E, M>::value>};
+    if constexpr (requires(const M& m) { trace_context::parse(m.traceparent); })
+      k.trace_of = [](const compat::content& m) {
+        return trace_context::parse(m.get_as<M>(1).traceparent);
+      };
+    return k;
+  }
+
+  static request_kind listing_kind() {
+    return {[](const compat::content& m) { return m.match_elements<list_entities>(); },
+            /*is_read=*/true,
+            [](const compat::content& m, std::string& scratch, frames& out) {
+              return encode_request(listing_of<E>{m.get_as<list_entities>(0)}, scratch, out);
+            },
+            response_of_result<entity_keys>};
+  }
+};
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,14 @@
+// What the handle of entities points to. It passes each request on to the front of its key's shard,
+// in the sender's thread. So a sender's requests for one key keep their order.
+#pragma once
+
+#include <vector>
+
+#include "caf/actor.hpp"
+
+namespace troupe::entity_detail {
+
+// `fronts` has one for each shard. They exit together, and the router with them.
+caf::actor route_by_key(std::vector<caf::actor> fronts);
+
+}  // namespace troupe::entity_detail

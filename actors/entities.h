@@ -84,10 +84,12 @@ absl::StatusOr<entity_handle<E>> connect_entities(caf::actor_system& system,
 template <class... Es>
 group_kind entity_kind() {
   const auto& what = entity_detail::shard_description<Es...>();
-  return untyped::kind_of(what.types.state_name, what, nullptr);
+  auto kind = untyped::kind_of(what.types.state_name, what, nullptr);
+  kind.replicas = 3;
+  return kind;
 }
 
-// Creates the shards that do not exist on the hosts of `cluster`, and blocks like spawn_replicated.
+// Creates the shards that do not exist, and blocks like spawn_replicated.
 // Each host may call it at each start. kAlreadyExists if the cluster has another number of shards.
 template <class... Es>
 absl::Status create_entity_shards(const group_host& host) {
@@ -95,11 +97,12 @@ absl::Status create_entity_shards(const group_host& host) {
                                       entity_detail::shard<Es...>::count);
 }
 
-// All in one call: starts a host, creates the shards, and returns a handle for each type. The host
-// runs while the program holds it.
+// All in one call: starts a host that manages itself with the others, creates the shards, and
+// returns a handle for each type. The host runs while the program holds it.
 template <class... Es>
 absl::StatusOr<std::tuple<group_host, entity_handle<Es>...>> spawn_entities(
-    caf::actor_system& system, const member_options& options) {
+    caf::actor_system& system, member_options options) {
+  options.management.is_on = true;
   auto host = start_group_host(system, options, {entity_kind<Es...>()});
   if (!host.ok()) return host.status();
   if (auto created = create_entity_shards<Es...>(*host); !created.ok()) return created;

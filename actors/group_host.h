@@ -37,6 +37,7 @@ struct group_host_options : node_config {
   duration request_timeout = default_request_timeout;  // of its replicated actors
   // In place of node_config::skip_entries, since each group has its own log.
   std::map<std::string, std::set<log_index>> skip_entries_by_group = {};
+  host_management management = {};
 };
 
 // Cheap to copy, and thread safe. The host runs until shutdown() or stop() is called, its journal
@@ -59,9 +60,9 @@ class group_host {
   // These calls block, so an actor must not make them. Any host takes them for any group. They are
   // idempotent: after kUnavailable, the same call finishes what this one began.
 
-  // Starts a replica on each host of `on`, by default those of `cluster`. A majority of those and
-  // of `cluster` must answer, and the others must have run before. A group that exists keeps its
-  // members, and those of its first replicas that have failed start again.
+  // Starts a replica on each host of `on`, by default on as many of `cluster` as the kind asks for.
+  // A majority of those and of `cluster` must answer, and the others must have run before. A group
+  // that exists keeps its members, and those of its first replicas that have failed start again.
   absl::Status create(const std::string& group, const std::string& kind, host_addresses on = {},
                       duration timeout = default_request_timeout) const;
   // Deletes all replicas and their data. The name can then be used for a new group.
@@ -113,7 +114,9 @@ class group_host {
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_host_options options);
 
 // The usual host in one call: durable, and over TCP. `options.cluster` need not have this host if
-// `options.address` is set: that is how a host is added, and `join` is not used.
+// `options.address` is set: that is how a host is added by hand. With `options.join` it blocks
+// until hosts that manage themselves have given it an id, unless it has got one at an earlier
+// start.
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             const member_options& options,
                                             std::vector<group_kind> kinds);

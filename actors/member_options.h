@@ -20,13 +20,20 @@
 
 namespace troupe {
 
+// How hosts of groups place their replicas themselves (tools/docs/hosts.md).
+struct host_management {
+  bool is_on = false;
+  std::string zone = {};  // hosts of one zone may fail together
+  duration replace_after = std::chrono::minutes(10);
+};
+
 struct member_options {
   uint64_t id = 1;
   // The first members, the same text on each: "1=host:port,2=host:port,3=host:port".
   std::string cluster = {};
   std::string data_dir = {};
   // In place of `cluster`, for a new node: "host:port,…" of members of a running cluster. The node
-  // becomes a learner, and a voter when it has caught up.
+  // becomes a learner, and a voter when it has caught up. A host of groups gets its id from them.
   std::string join = {};
   // Where other nodes and `ctl` reach this one. Empty: its entry in `cluster`. With neither
   // `cluster` nor `join`, the node is a cluster of one.
@@ -54,6 +61,7 @@ struct member_options {
   bool balance_leaders = true;
   size_t disk_threads = 4;
   std::map<std::string, std::set<log_index>> skip_entries_by_group = {};
+  host_management management = {};
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor

@@ -82,6 +82,14 @@ absl::Status check_end_is_own(const proto::Group& next, const host_survey& found
 // An older version knows only `start`, `stop` and `list`, and does not tell what an order changed.
 bool is_of_older_version(const proto::HostReply& reply) { return !reply.has_changed(); }
 
+bool is_before_or_after_move(const core::membership& members, std::set<node_id> planned,
+                             node_id from, node_id to) {
+  if (members.joint() || members.voters() == planned) return true;
+  planned.erase(from);
+  if (to) planned.insert(to);
+  return members.voters() == planned;
+}
+
 // The next step from the leader's members towards a move; no changes when there is none left.
 change_members next_change(const replica_info& leader, node_id from, node_id to,
                            const std::string& address) {
@@ -105,15 +113,19 @@ change_members next_change(const replica_info& leader, node_id from, node_id to,
 
 }  // namespace
 
-group_admin::group_admin(caller call, host_addresses known, duration timeout)
-    : call_(std::move(call)), known_(std::move(known)), deadline_(begun_ + bounded(timeout)) {}
+group_admin::group_admin(caller call, host_addresses known, duration timeout,
+                         std::function<bool()> is_cancelled)
+    : call_(std::move(call)),
+      is_cancelled_(std::move(is_cancelled)),
+      known_(std::move(known)),
+      deadline_(begun_ + bounded(timeout)) {}
 
 // -- single hosts ---------------------------------------------------------------------------------
 
 // False after the deadline.
 bool group_admin::pause() const {
   std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  return steady_clock::now() < deadline_;
+  return steady_clock::now() < deadline_ && !(is_cancelled_ && is_cancelled_());
 }
 
 duration group_admin::patience() const {
@@ -400,6 +412,8 @@ absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id f
     TROUPE_TRY_LET(const auto found, find_leader(name));
     const auto& [host, leader] = found;
     const auto members = members_in(leader);
+    if (planned_voters_ && !is_before_or_after_move(members, *planned_voters_, from, to))
+      return absl::FailedPreconditionError("the voters have changed since the move was planned");
     // Another move has taken `to`. To remove `from` as well would leave the group a voter short.
     if (members.contains(from) && members.is_voter(to) && !members.joint())
       return absl::FailedPreconditionError(
@@ -434,7 +448,8 @@ absl::Status group_admin::move(const std::string& name, node_id from, node_id to
     return absl::FailedPreconditionError(
         absl::StrCat("host ", from.value, " has no replica of ", name));
   TROUPE_TRY_LET(const auto changed, change(name, from, to));
-  if (!from || is_gone) return absl::OkStatus();
+  if (!from || is_gone || (planned_voters_ && !look_for(name).has_answered(from)))
+    return absl::OkStatus();
   auto ended = leader.second.group();
   ended.set_moved_at(changed.value);
   // That host may be gone for good.
@@ -445,6 +460,12 @@ absl::Status group_admin::move(const std::string& name, node_id from, node_id to
                       absl::StrCat("the members are changed, but the old replica is not "
                                    "deleted yet; ",
                                    deleted.message()));
+}
+
+absl::Status group_admin::move_as_planned(const std::string& name, node_id from, node_id to,
+                                          std::set<node_id> voters) {
+  planned_voters_ = std::move(voters);
+  return move(name, from, to, "");
 }
 
 }  // namespace troupe

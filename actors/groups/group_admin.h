@@ -24,14 +24,20 @@ class group_admin {
   // Sends a request to one host and waits for the answer, a little longer than its `patience`.
   using caller = std::function<admin_reply(node_id, const std::string& address, admin_request)>;
 
-  // `known`: the hosts on which a group is looked for first.
-  group_admin(caller call, host_addresses known, duration timeout);
+  // `known`: the hosts on which a group is looked for first. Once `is_cancelled`, an operation ends
+  // as at its timeout.
+  group_admin(caller call, host_addresses known, duration timeout,
+              std::function<bool()> is_cancelled = nullptr);
 
   absl::Status create(const std::string& name, const std::string& kind, const host_addresses& on);
   absl::Status remove(const std::string& name);
   // `from` may be 0, to add a voter; or `to`, to remove a replica. Without an address, `to` must
   // be a known host.
   absl::Status move(const std::string& name, node_id from, node_id to, std::string address);
+  // The same, but only if the group has these voters, or already those after the move. So an
+  // outdated plan does nothing. It does not wait for `from` if that is down.
+  absl::Status move_as_planned(const std::string& name, node_id from, node_id to,
+                               std::set<node_id> voters);
   // Tells the hosts that answer which data directory `host` has now.
   absl::Status remember(node_id host, uint64_t incarnation);
   // Tells them that it is gone for good, so that nothing waits for it any more.
@@ -70,6 +76,8 @@ class group_admin {
   absl::StatusOr<log_index> change(const std::string& name, node_id from, node_id to);
 
   const caller call_;
+  const std::function<bool()> is_cancelled_;
+  std::optional<std::set<node_id>> planned_voters_;
   host_addresses known_;
   host_addresses heard_of_;  // what those know
   std::set<node_id> named_;  // by the caller, so they are asked even if they are forgotten

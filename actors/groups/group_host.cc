@@ -9,13 +9,15 @@
 #include "actors/edge/exits.h"
 #include "actors/groups/coordinator.h"
 #include "actors/groups/group_admin.h"
+#include "actors/groups/host_caller.h"
 #include "actors/groups/host_vitals.h"
 #include "actors/groups/journal_writer.h"
+#include "actors/groups/placement/directory_machine.h"
+#include "actors/groups/placement/manager.h"
 #include "actors/groups/registry.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/placement.h"
 #include "actors/network/listener.h"
-#include "caf/scoped_actor.hpp"
 #include "storage/try.h"
 
 namespace troupe {
@@ -28,8 +30,10 @@ struct group_host::shared {
   void stop() const {
     caf::anon_send_exit(caf::actor_cast<caf::actor>(root), caf::exit_reason::user_shutdown);
   }
-  admin_reply call(node_id host, const std::string& address, admin_request request,
-                   std::vector<host_links::link_ptr>& held) const;
+  planning::host_parts parts(duration replace_after) const {
+    return {system,   id,           config.timing, replace_after, links,
+            replicas, announcement, context,       exits};
+  }
   bool has_group(const std::string& name, const std::string& kind, instant deadline) const;
   absl::Status administer(duration timeout,
                           const std::function<absl::Status(group_admin&)>& change) const;
@@ -41,6 +45,7 @@ struct group_host::shared {
   server_actor router;
   std::shared_ptr<host_links> links;
   std::shared_ptr<replica_set> replicas;
+  std::shared_ptr<last_announcement> announcement;  // null unless the host is managed
   std::weak_ptr<host_context> context;
   std::weak_ptr<storage::group_storage> storage;
   caf::actor_addr root;
@@ -63,6 +68,10 @@ absl::Status check_host(const group_host_options& o) {
   if (o.disk_threads == 0 || o.disk_threads > 256)
     return bad("disk_threads: must be from 1 to 256");
   if (o.request_timeout <= duration()) return bad("request_timeout: must be above 0");
+  if (o.management.replace_after < std::chrono::seconds(1))
+    return bad("replace_after: must be at least 1s");
+  if (o.management.zone.size() > planning::max_zone_bytes)
+    return bad("zone: has at most 128 bytes");
   if (!o.skip_entries.empty())
     return bad("skip_entries: a host needs the group of each, as in GROUP:INDEX");
   for (const auto& [group, entries] : o.skip_entries_by_group)
@@ -115,9 +124,21 @@ absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_gi
   return others;
 }
 
+// A restart needs no system group for the list of hosts.
+std::shared_ptr<last_announcement> stored_announcement(const known_hosts& others,
+                                                       std::shared_ptr<host_links> links,
+                                                       caf::actor_system& system) {
+  proto::Announcement stored;
+  *stored.mutable_directory() = others.directory();
+  auto last = std::make_shared<last_announcement>(std::move(links));
+  last->set(stored, system.clock().now());
+  return last;
+}
+
 }  // namespace
 
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_host_options o) {
+  if (o.management.is_on) o.kinds.push_back(planning::directory_kind());
   TROUPE_TRY(check_host(o));
   if (std::random_device rng; o.seed == 0) o.seed = uint64_t{rng()} << 32 | rng();
   const bool is_cluster_given = !o.cluster.empty();
@@ -144,9 +165,11 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
       system, replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router,
                                    version, o.skip_entries_by_group, o.request_timeout});
   const auto loaded = load(o, is_cluster_given, system.clock().now(), *host, *p->replicas);
+  const auto others = loaded.value_or(known_hosts());
+  if (o.management.is_on) p->announcement = stored_announcement(others, p->links, system);
   const auto root = caf::actor_cast<caf::actor>(spawn_at<registry>(
       system, {.pool = host->disk_threads},
-      {o.id, p->replicas, p->links, host, journal, loaded.value_or(known_hosts())}));
+      {o.id, p->replicas, p->links, host, journal, others, o.management.zone, p->announcement}));
   router::of(p->router).open(caf::actor_cast<caf::strong_actor_ptr>(host->coordinator),
                              caf::actor_cast<caf::strong_actor_ptr>(root));
   lifetime::escalate(caf::actor_cast<caf::actor>(host->coordinator), root.address());
@@ -161,6 +184,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   // Until it was opened, the router dropped the coordinator's reports of changed catalogs. So tell
   // the registry that the catalog of any host may have changed.
   caf::anon_send(p->router, catalog_news(node_id()));
+  if (o.management.is_on) TROUPE_TRY(planning::start_manager(p->parts(o.management.replace_after)));
   return group_host(std::move(p));
 }
 
@@ -224,37 +248,21 @@ host_vitals host_vitals::of(const group_host& host) {
           .disk_hangs = context->disk_hangs};
 }
 
+std::optional<proto::Announcement> host_vitals::announcement_of(const group_host& host) {
+  const auto& last = host.p_->announcement;
+  return last ? last->get(std::chrono::steady_clock::now()) : std::nullopt;
+}
+
 std::vector<replica_set::replica> host_vitals::replicas_of(const group_host& host) {
   return host.p_->replicas->all();
 }
 
 // -- groups ---------------------------------------------------------------------------------------
 
-// Sends an admin request to a host and waits for the reply. A new link needs a moment to connect,
-// so `held` keeps the link alive for the next attempt.
-admin_reply group_host::shared::call(node_id host, const std::string& address,
-                                     admin_request request,
-                                     std::vector<host_links::link_ptr>& held) const {
-  const auto link = links->to(host, address);
-  if (!link) return {raft_errc::not_leader, {}, {}, ""};
-  if (std::ranges::find(held, link) == held.end()) held.push_back(link);
-  admin_reply reply{raft_errc::outcome_unknown, {}, {}, "no answer in time"};
-  const caf::scoped_actor self(*system);
-  const auto timeout = request.patience + config.timing.election_timeout_max;
-  self->request(link->actor, timeout, std::move(request))
-      .receive([&](admin_reply& got) { reply = std::move(got); }, [](const caf::error&) {});
-  return reply;
-}
-
 absl::Status group_host::shared::administer(
     duration timeout, const std::function<absl::Status(group_admin&)>& change) const {
   if (exits.await(duration())) return absl::FailedPreconditionError("this host has stopped");
-  std::vector<host_links::link_ptr> held;
-  group_admin admin(
-      [&](node_id host, const std::string& address, admin_request request) {
-        return call(host, address, std::move(request), held);
-      },
-      links->addresses(), timeout);
+  group_admin admin(caller_over(*system, links, config.timing), links->addresses(), timeout);
   return change(admin);
 }
 
@@ -269,7 +277,8 @@ bool group_host::shared::has_group(const std::string& name, const std::string& k
       return false;
   const auto own = replicas->find(name).value_or(replica_set::replica());
   if (own.record.kind() != kind) return false;
-  if (!own.runs()) return was_moved_away(own.record);
+  // Managed hosts have no fixed founders that should finish a creation.
+  if (!own.runs()) return was_moved_away(own.record) || (announcement && own.record.is_name_only());
   const auto has_started = [](const metrics& m) { return m.life != node_life::starting; };
   own.node->wait(has_started, time_until(deadline)).wait();
   return own.node->is_initialized();
@@ -279,7 +288,7 @@ absl::Status group_host::create(const std::string& group, const std::string& kin
                                 host_addresses on, duration timeout) const {
   const auto deadline = std::chrono::steady_clock::now() + bounded(timeout);
   if (p_->has_group(group, kind, deadline)) return absl::OkStatus();
-  if (on.empty()) on = p_->links->cluster();
+  if (on.empty()) on = planning::founders_of(group, kind, p_->parts({}));
   return p_->administer(time_until(deadline),
                         [&](group_admin& admin) { return admin.create(group, kind, on); });
 }

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
+#include "actors/groups/direct_transport.h"
 #include "actors/groups/group_admin.h"
 #include "actors/groups/routing.h"
 #include "actors/handle/raft_fixture.h"
@@ -51,31 +52,6 @@ class hanging_machine final : public machine {
 
  private:
   std::shared_ptr<std::latch> over_;
-};
-
-// Delivers at once, to the transports of the same test.
-class direct_transport final : public transport {
- public:
-  struct medium {
-    std::mutex mutex;
-    std::map<std::string, std::function<void(std::string)>> receivers;
-  };
-
-  explicit direct_transport(std::shared_ptr<medium> shared) : medium_(std::move(shared)) {}
-  absl::Status listen(const std::string& address, std::function<void(std::string)> to) override {
-    const std::lock_guard lock(medium_->mutex);
-    medium_->receivers[address] = std::move(to);
-    return absl::OkStatus();
-  }
-  void send(const std::string& address, lane /*over*/, std::string message) override {
-    std::unique_lock lock(medium_->mutex);
-    const auto receiver = medium_->receivers[address];
-    lock.unlock();
-    if (receiver) receiver(std::move(message));
-  }
-
- private:
-  std::shared_ptr<medium> medium_;
 };
 
 size_t entries_of(const fs::path& dir) { return std::distance(fs::directory_iterator(dir), {}); }

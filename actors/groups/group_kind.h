@@ -18,6 +18,9 @@ struct group_kind {
   std::function<std::shared_ptr<machine>(const std::string& group)> make_machine;
   // Called after each start of a replica, on a thread of the host. It must not wait for the host.
   std::function<void(const std::string& group, const raft& replica)> on_start = {};
+  // A new group gets so many replicas, on any hosts. Hosts that manage themselves add those that it
+  // lacks. 0: one on each host of `cluster`.
+  size_t replicas = 0;
 };
 
 // An extension of each replica's handle (raft::extension), which the host sets before `on_start`.

@@ -25,11 +25,12 @@ host_links::link_ptr host_links::open(node_id id, std::string address) {
   if (address == unknown_address(id)) address = answering_.contains(id) ? answering_[id] : "";
   if (!resolve_ || address.empty()) return nullptr;
   auto& known = links_[{id, address}];
-  if (auto found = known.lock()) return found;
-  auto actor = id == id_ && address == address_ ? peer_actor(own_) : resolve_(own_, id, address);
-  if (!actor) return nullptr;
-  auto made = std::make_shared<link>(id, address, std::move(actor));
-  known = made;
+  auto made = known.lock();
+  if (!made) {
+    auto actor = id == id_ && address == address_ ? peer_actor(own_) : resolve_(own_, id, address);
+    if (!actor) return nullptr;
+    known = made = std::make_shared<link>(id, address, std::move(actor));
+  }
   if (cluster_.contains(id) && cluster_.at(id) == address && !forgotten_.contains(id))
     of_cluster_[id] = made;
   return made;
@@ -51,7 +52,7 @@ std::vector<host_links::link_ptr> host_links::all() {
 }
 
 host_addresses host_links::addresses() {
-  auto known = cluster_;
+  auto known = cluster();
   for (const auto& other : all()) known.emplace(other->id, other->address);
   const std::lock_guard lock(mutex_);
   for (auto& [id, address] : known)
@@ -62,8 +63,8 @@ host_addresses host_links::addresses() {
 }
 
 host_addresses host_links::cluster() {
-  auto hosts = cluster_;
   const std::lock_guard lock(mutex_);
+  auto hosts = cluster_;
   for (const auto id : forgotten_) hosts.erase(id);
   return hosts;
 }
@@ -78,6 +79,12 @@ void host_links::set_forgotten(std::set<node_id> ids) {
   forgotten_ = std::move(ids);
   forgotten_.erase(id_);
   for (const auto id : forgotten_) of_cluster_.erase(id);
+}
+
+void host_links::set_cluster(host_addresses cluster) {
+  const std::lock_guard lock(mutex_);
+  cluster_ = std::move(cluster);
+  std::erase_if(of_cluster_, [this](const auto& kept) { return !cluster_.contains(kept.first); });
 }
 
 void host_links::close() {

@@ -47,6 +47,7 @@ class host_links {
 
   void on_answer(node_id id, const std::string& address);
   void set_forgotten(std::set<node_id> ids);
+  void set_cluster(host_addresses cluster);
 
   // Makes no further links.
   void close();
@@ -57,8 +58,8 @@ class host_links {
   const node_id id_;
   const std::string address_;
   const server_actor own_;
-  const host_addresses cluster_;
   std::mutex mutex_;
+  host_addresses cluster_;
   resolver resolve_;
   std::map<std::pair<node_id, std::string>, std::weak_ptr<link>> links_;
   std::map<node_id, link_ptr> of_cluster_;

@@ -40,9 +40,11 @@ absl::StatusOr<known_hosts> known_hosts::load(options o, const std::vector<proto
   known.has_durable_incarnation_ = record.incarnation() != 0;
   if (record.incarnation() == 0) record.set_incarnation(o.incarnation);
   record.set_relocated(has_relocated(record, o, catalog));
-  if (record.relocated() && record.address() != o.address)
+  if (record.relocated() && record.address() != o.address) {
     TROUPE_EVENT(warn) << "this host's address and all addresses in `cluster` are new, so its "
                           "groups look for their members only at the addresses in `cluster`";
+    record.clear_directory();
+  }
   known.last_address_ = record.address();
   record.set_address(o.address);
   record.clear_cluster();
@@ -89,6 +91,15 @@ void known_hosts::describe(proto::HostReply& reply) const {
 absl::Status known_hosts::meet(node_id id, uint64_t incarnation) {
   const bool is_new = incarnation != 0 && incarnation_met(record_, id) == 0;
   return is_new ? remember(id, incarnation) : absl::OkStatus();
+}
+
+absl::Status known_hosts::keep(const proto::HostDirectory& directory) {
+  if (directory.id() == record_.directory().id() &&
+      directory.version() == record_.directory().version())
+    return absl::OkStatus();
+  auto next = record_;
+  *next.mutable_directory() = directory;
+  return save(std::move(next));
 }
 
 absl::Status known_hosts::remember(node_id id, uint64_t incarnation) {

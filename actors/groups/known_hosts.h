@@ -46,11 +46,13 @@ class known_hosts {
   // False when one of the two remembers another data directory of the other.
   bool trusts(const proto::HostReply& other, node_id self) const;
   void describe(proto::HostReply& reply) const;
+  const proto::HostDirectory& directory() const { return record_.directory(); }
 
   // The first directory of a host counts.
   absl::Status meet(node_id id, uint64_t incarnation);
   // Replaces what is known of a host; 0 forgets it.
   absl::Status remember(node_id id, uint64_t incarnation);
+  absl::Status keep(const proto::HostDirectory& directory);
 
  private:
   absl::Status save(proto::HostRecord record);

@@ -90,9 +90,24 @@ void registry::describe_host(proto::HostReply& reply) const {
   options_.others.describe(reply);
 }
 
+void registry::describe_for_planner(proto::HostReply& reply) const {
+  reply.set_zone(options_.zone);
+  for (const auto& kind : options_.replicas->kinds()) {
+    auto& out = *reply.add_kinds();
+    out.set_name(kind.name);
+    out.set_replicas(kind.replicas);
+  }
+  for (const auto& host : reply.hosts())
+    if (options_.host->pulses.is_up(node_id(host.id()))) reply.add_reached(host.id());
+}
+
 void registry::list(const std::string& name, proto::HostReply& reply) const {
   describe_host(reply);
   const auto now = self_->clock().now();
+  if (name.empty() || name == system_group) describe_for_planner(reply);
+  if (name == system_group && options_.announcement)
+    if (auto last = options_.announcement->get(now))
+      *reply.mutable_announcement() = *std::move(last);
   if (name.empty())
     for (const auto& r : options_.replicas->all()) describe(r, now, *reply.add_replicas());
   else if (const auto r = options_.replicas->find(name))
@@ -119,6 +134,12 @@ absl::Status registry::reserve(const proto::Group& group) {
                         origin_of(known->record) != origin_of(group);
   if (!is_taken && reservations_.reserve(group, self_->clock().now())) return absl::OkStatus();
   return absl::AbortedError("a group of this name is being created on other hosts");
+}
+
+absl::Status registry::take(const proto::Announcement& announcement) {
+  if (!options_.announcement || !options_.announcement->set(announcement, self_->clock().now()))
+    return absl::OkStatus();
+  return options_.others.keep(announcement.directory());
 }
 
 // After an early answer the replica starts even if its creator is gone. Only a new record gets one:
@@ -153,6 +174,8 @@ absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostR
       replicas.count_change();  // a host that is trusted now asks again
       return options_.others.remember(node_id(request.remember().id()),
                                       request.remember().incarnation());
+    case proto::HostRequest::kAnnounce:
+      return take(request.announce());
     case proto::HostRequest::kList:
       list(request.list(), reply);
       return absl::OkStatus();

@@ -6,6 +6,7 @@
 
 #include "actors/context/host_context.h"
 #include "actors/groups/catalog_sync.h"
+#include "actors/groups/last_announcement.h"
 #include "actors/groups/name_reservations.h"
 #include "actors/groups/replica_restarts.h"
 #include "actors/messages/as_actor.h"
@@ -23,6 +24,8 @@ class registry {
     std::shared_ptr<host_context> host;
     journal_actor journal;
     known_hosts others;
+    std::string zone;
+    std::shared_ptr<last_announcement> announcement;  // null unless the host is managed
   };
 
   registry(handle::pointer self, options o);
@@ -34,7 +37,9 @@ class registry {
   absl::Status carry_out(const proto::HostRequest& request, proto::HostReply& reply);
   absl::Status start(proto::HostRequest request);
   absl::Status reserve(const proto::Group& group);
+  absl::Status take(const proto::Announcement& announcement);
   void describe_host(proto::HostReply& reply) const;
+  void describe_for_planner(proto::HostReply& reply) const;
   void list(const std::string& name, proto::HostReply& reply) const;
   void list_catalog(proto::HostReply& reply) const;
   void on_changed();

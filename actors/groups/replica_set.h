@@ -75,6 +75,7 @@ class replica_set {
   void count_change() const { ++*options_.version; }
   uint64_t version() const { return *options_.version; }
 
+  const std::vector<group_kind>& kinds() const { return options_.kinds; }
   std::optional<replica> find(const std::string& name) const;
   // Whether the record of this group's name is LIVE and of the same generation.
   bool has_live(const proto::Group& group) const;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/edge/weak_handle.h"
 #include "actors/groups/host_vitals.h"
+#include "actors/groups/placement/announcement_json.h"
 #include "actors/messages/version.h"
 #include "actors/monitoring/group_health.h"
 #include "actors/monitoring/last_lines.h"
@@ -35,6 +36,7 @@ struct survey {
   storage::group_storage::usage disk;
   std::vector<group_health> groups;  // worst first
   std::string why_unready;
+  json placement;  // null unless the hosts manage themselves
 };
 
 json json_of(const group_health& g) {
@@ -134,6 +136,8 @@ class host_source final : public page_source {
     survey s{.at = std::chrono::steady_clock::now(), .hosts = host.hosts(), .disk = host.disk()};
     for (const auto& [id, address] : s.hosts)
       if (host.reaches(id)) s.answering.insert(id);
+    if (const auto last = host_vitals::announcement_of(host))
+      s.placement = planning::json_of(*last);
     const host_facts facts{host.config(), s.at, s.answering};
     for (const auto& r : host_vitals::replicas_of(host)) {
       const auto assess = [&](const metrics& m) {
@@ -177,6 +181,7 @@ class host_source final : public page_source {
              {{"free_bytes", s->disk.free == no_bound ? json() : json(s->disk.free.value)},
               {"takes_writes", !s->disk.full}}},
             {"hosts", hosts_in(*s)},
+            {"placement", s->placement},
             {"counts", counts},
             {"matches", matches},
             {"groups", std::move(groups)}};

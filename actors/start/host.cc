@@ -3,6 +3,7 @@
 #include "actors/groups/host_vitals.h"
 #include "actors/service/run.h"
 #include "actors/start/common_steps.h"
+#include "actors/start/host_join.h"
 #include "actors/start/program_check.h"
 #include "storage/try.h"
 
@@ -13,8 +14,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             std::vector<group_kind> kinds) {
   if (!options.check_against.empty()) exit_with(check_host_program(system, options, kinds));
   TROUPE_TRY(prepare_start(system, options));
-  if (!options.join.empty())
-    return absl::InvalidArgumentError("join: a new host gets cluster and address instead");
+  if (!options.join.empty() && !options.cluster.empty())
+    return absl::InvalidArgumentError("join: does not go with cluster");
   if (!options.quorum.empty() || !options.voter)
     return absl::InvalidArgumentError(options.voter ? "quorum: is not for a host of groups"
                                                     : "voter: is not for a host of groups");
@@ -29,9 +30,19 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.disk_threads = options.disk_threads;
   o.skip_entries_by_group = options.skip_entries_by_group;
   o.request_timeout = options.request_timeout;
+  o.management = options.management;
   TROUPE_TRY_LET(const auto certificates, security_of(system, options, o.address));
   const auto how = for_own_connections(certificates, options.network);
-  TROUPE_TRY_LET(o.storage, storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
+  if (options.join.empty()) {
+    TROUPE_TRY_LET(o.storage,
+                   storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
+  } else {
+    TROUPE_TRY_LET(auto joined, join_hosts(system, options, o.address));
+    o.id = joined.id;
+    o.storage = std::move(joined.storage);
+    o.cluster.clear();
+    o.management.is_on = true;
+  }
   o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
   auto ready = place.http ? serve_pages(host, options.pages, *place.http, certificates.tls)

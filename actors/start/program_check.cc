@@ -13,6 +13,7 @@
 #include "actors/command_format.h"
 #include "actors/groups/backup_list.h"
 #include "actors/groups/host_survey.h"
+#include "actors/groups/last_announcement.h"
 #include "actors/groups/routing.h"
 #include "actors/join/member_list.h"
 #include "actors/state/seed_replay.h"
@@ -96,6 +97,7 @@ class running_cluster {
       const auto link = open(host.address());
       TROUPE_TRY_LET(const auto reply, list_at({link}, absl::StrCat("host ", host.id(), " never")));
       for (const auto& r : reply.replicas()) {
+        if (r.group().kind() == system_kind) continue;  // it is the library's
         found[r.group().name()] = r.group().kind();
         replicas_[r.group().name()].push_back(addressed_to(id_of_group(r.group().name()), link));
       }

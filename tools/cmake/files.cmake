@@ -73,6 +73,12 @@ set(troupe_library_units
     actors/groups/known_hosts.cc
     actors/groups/routing.cc"
   "actors/groups/group_host.cc"
+  "actors/groups/placement/announcement_json.cc"
+  "actors/groups/placement/cluster_reader.cc
+    actors/groups/placement/directory_machine.cc
+    actors/groups/placement/manager.cc
+    actors/groups/placement/move_runner.cc"
+  "actors/groups/placement/planner.cc"
   "actors/groups/replica_set.cc"
   "actors/handle/raft.cc
     actors/handle/raft_admin.cc
@@ -230,6 +236,7 @@ set(troupe_library_units
     actors/service/stop_signals.cc"
   "actors/start/host.cc
     actors/start/common_steps.h"
+  "actors/start/host_join.cc"
   "actors/start/member.cc
     actors/start/common_steps.h"
   "actors/start/node.cc"
@@ -397,6 +404,7 @@ set(troupe_ctl_units
     tools/ctl/groups/host_backup.cc
     tools/ctl/groups/host_check.cc
     tools/ctl/groups/host_commands.cc
+    tools/ctl/groups/managed_commands.cc
     tools/ctl/offline/host_files.cc"
   "tools/ctl/backup/backup_source.cc
     tools/ctl/common/progress.cc
@@ -541,13 +549,21 @@ set(troupe_headers
   "actors/groups/coordinator.h"
   "actors/groups/group_admin.h"
   "actors/groups/group_kind.h"
+  "actors/groups/host_caller.h"
   "actors/groups/host_links.h"
   "actors/groups/host_survey.h"
   "actors/groups/host_vitals.h"
   "actors/groups/journal_writer.h"
   "actors/groups/known_hosts.h"
+  "actors/groups/last_announcement.h"
   "actors/groups/leader_balance.h"
   "actors/groups/name_reservations.h"
+  "actors/groups/placement/announcement_json.h"
+  "actors/groups/placement/cluster_reader.h"
+  "actors/groups/placement/directory_machine.h"
+  "actors/groups/placement/manager.h"
+  "actors/groups/placement/move_runner.h"
+  "actors/groups/placement/planner.h"
   "actors/groups/pulses.h"
   "actors/groups/registry.h"
   "actors/groups/replica_restarts.h"
@@ -770,6 +786,7 @@ set(troupe_headers
   "actors/snapshot_stream.h"
   "actors/spans.h"
   "actors/start/common_steps.h"
+  "actors/start/host_join.h"
   "actors/start/program_check.h"
   "actors/state/apply_queue.h"
   "actors/state/bytes_source.h"

@@ -18,6 +18,7 @@
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"
 #include "tools/ctl/groups/host_commands.h"
+#include "tools/ctl/groups/managed_commands.h"
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/network_flag.h"
@@ -75,9 +76,10 @@ namespace {
 
 std::vector<command> all_commands() {
   std::vector<command> all;
-  for (const auto group : {status_commands(), member_commands(), leader_commands(),
-                           snapshot_commands(), machine_commands(), call_commands(),
-                           group_commands(), host_commands(), kv_commands(), offline_commands()})
+  for (const auto group :
+       {status_commands(), member_commands(), leader_commands(), snapshot_commands(),
+        machine_commands(), call_commands(), group_commands(), host_commands(), managed_commands(),
+        kv_commands(), offline_commands()})
     all.insert(all.end(), group.begin(), group.end());
   return all;
 }
@@ -208,7 +210,8 @@ command_result run_ctl(int argc, char** argv) {
       remote_node::connect_to_any(system, *addresses, chosen.patience, {tls, network.options});
   if (!node.ok()) return say_why(node.status());
   bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
-                     std::ranges::count(host_commands(), line[0], &command::name) > 0;
+                     std::ranges::count(host_commands(), line[0], &command::name) > 0 ||
+                     std::ranges::count(managed_commands(), line[0], &command::name) > 0;
   for (const auto& c : commands_for_all_groups())
     if (c.name() == line[0] && node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
       is_for_host = true;

@@ -1,4 +1,4 @@
-"""The accounts keep their money through kills, moves, and a backup under load."""
+"""The accounts keep their money while hosts join, die and are drained, and in a backup."""
 
 import json
 import random
@@ -9,20 +9,38 @@ from testing.process import ctl, nodes, programs
 
 NAMES = [f'account-{i}' for i in range(40)]
 FIRST_BALANCE = 1_000_000
+GROUPS = 17  # with the system group
 
 
 class AccountsTest(unittest.TestCase):
 
-    def host(self, number, first_port=None, size=3):
-        first = first_port or self.port
-        cluster = ','.join(f'{i + 1}=127.0.0.1:{first + i}' for i in range(size))
-        port = first + number - 1
-        return programs.Member(self, 'tools/examples/accounts', number, port,
-                               f'--troupe.cluster={cluster}', f'--troupe.address=127.0.0.1:{port}')
+    def host(self, offset, *flags):
+        port = self.port + offset
+        return programs.Member(self, 'tools/examples/accounts', 1, port,
+                               f'--troupe.address=127.0.0.1:{port}', '--troupe.replace-after=5s',
+                               *flags)
+
+    def join(self, offset, *flags):
+        host = self.host(offset, f'--troupe.join=127.0.0.1:{self.port}', *flags).start()
+        self.assertEqual(host.ask('get nobody'), '0')
+        return host
+
+    def placement(self):
+        return json.loads(ctl.do(self.hosts[0], '--json', 'hosts'))
+
+    def await_rest(self, replicas):
+        """`replicas` has the least number for each host that the planner lists."""
+        def rests():
+            now = self.placement()
+            counts = {host['id']: host['replicas'] for host in now['hosts']}
+            return (not (now['running'] or now['waiting'] or now['stuck']) and
+                    counts.keys() == replicas.keys() and sum(counts.values()) == 3 * GROUPS and
+                    all(counts[host] >= least for host, least in replicas.items()))
+        nodes.await_until(f'the replicas {replicas}', rests, 240)
 
     def setUp(self):
-        self.port = nodes.free_ports(6)
-        self.hosts = [self.host(number).start() for number in (1, 2, 3)]
+        self.port = nodes.free_ports(7)
+        self.hosts = [self.host(0).start()]
         for name in NAMES:
             self.assertEqual(self.hosts[0].ask(f'add {name} {FIRST_BALANCE}'), str(FIRST_BALANCE))
         self.expected = dict.fromkeys(NAMES, FIRST_BALANCE)
@@ -31,6 +49,8 @@ class AccountsTest(unittest.TestCase):
         self.payer = threading.Thread(target=self.pay_until_stopped)
         self.payer.start()
         self.addCleanup(self.stop_paying)
+        self.hosts += [self.join(1), self.join(2)]
+        self.await_rest(dict.fromkeys((1, 2, 3), GROUPS))
 
     def pay_until_stopped(self):
         host, rng = self.hosts[0], random.Random(1)
@@ -62,22 +82,29 @@ class AccountsTest(unittest.TestCase):
         self.assertEqual(self.errors, [])
         nodes.await_until('the money', lambda: self.balances(self.hosts[0]) == self.expected, 120)
 
-    def test_no_payment_fails_while_a_host_is_killed_and_replaced(self):
-        first, second, third = self.hosts
-        self.await_payments()
-        second.kill()
-        self.await_payments()
-        second.start()
-        ctl.do(first, 'health')
-        third.kill()
-        fourth = self.host(4).start()
-        ctl.do(first, 'replace-host', '3', f'4=127.0.0.1:{fourth.raft_port}')
+    def test_no_payment_fails_while_three_hosts_become_five_one_dies_and_one_is_drained(self):
+        self.hosts += [self.join(3), self.join(4)]
+        self.await_rest(dict.fromkeys(range(1, 6), 10))
+        self.hosts[1].kill()
+        self.await_rest(dict.fromkeys((1, 3, 4, 5), 12))
+        code, _, said = ctl.run(self.port, 'drain', '3', timeout=30)
+        self.assertEqual(code, ctl.DONE, said)
         self.await_payments()
         self.check_all_payments()
-        groups = json.loads(ctl.do(fourth, '--json', 'groups'))['groups']
-        self.assertEqual([g['voters'] for g in groups], [[1, 2, 4]] * 16)
-        self.assertEqual(self.balances(fourth), self.expected)
-        self.assertIn('cannot pay that', fourth.ask('pay nobody ann 1'))
+        groups = json.loads(ctl.do(self.hosts[3], '--json', 'groups'))['groups']
+        self.assertEqual([g['voters'] for g in groups], [[1, 4, 5]] * GROUPS)
+        self.assertIn('drained, 0 replicas', ctl.do(self.hosts[2], 'hosts'))
+        self.assertEqual(self.balances(self.hosts[2]), self.expected)
+        self.assertIn('cannot pay that', self.hosts[4].ask('pay nobody ann 1'))
+
+    def test_a_host_keeps_its_id_with_its_data_and_gets_a_new_one_without(self):
+        self.hosts[1].kill()
+        self.assertEqual(self.hosts[1].start().ask('get nobody'), '0')
+        self.assertEqual(json.loads(ctl.do(self.hosts[1], '--json', 'groups'))['id'], 2)
+        self.hosts[2].kill()
+        self.join(2)
+        self.await_rest(dict.fromkeys((1, 2, 4), GROUPS))
+        self.check_all_payments()
 
     def test_a_backup_under_load_has_no_half_of_a_payment(self):
         self.await_payments()
@@ -86,7 +113,7 @@ class AccountsTest(unittest.TestCase):
         self.assertEqual((code, out), (ctl.DONE, f'{backup} has 16 of 16 groups\n'), said)
         self.check_all_payments()
 
-        copy = self.host(1, self.port + 5, size=1)
+        copy = self.host(5)
         restore = ('restore', backup, f'{copy.directory}/data', f'1=127.0.0.1:{copy.raft_port}')
         self.assertEqual(ctl.run(0, *restore)[0], ctl.DONE)
         copy.start()

@@ -16,21 +16,6 @@
 namespace troupe::tools {
 namespace {
 
-// `group` empty: all of them.
-absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& group,
-                                         duration timeout) {
-  if (!host.has_groups())
-    return absl::FailedPreconditionError("this is a single node, and no host of groups");
-  proto::HostRequest request;
-  request.set_list(group);
-  const auto answer =
-      host.ask<admin_reply>(admin_request{{}, host_command{request.SerializeAsString()}}, timeout);
-  proto::HostReply reply;
-  if (answer && answer->code == raft_errc::none && reply.ParseFromString(answer->bytes))
-    return reply;
-  return absl::UnavailableError("the host did not list its groups in time; check that it runs");
-}
-
 host_addresses hosts_in(const proto::HostReply& reply) {
   host_addresses hosts;
   for (const auto& host : reply.hosts()) hosts[node_id(host.id())] = host.address();
@@ -131,6 +116,20 @@ absl::StatusOr<action> add_replica(words w) { return moving(w[0], {}, w.subspan(
 absl::StatusOr<action> remove_replica(words w) { return moving(w[0], w.subspan(1), {}); }
 
 }  // namespace
+
+absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& group,
+                                         duration timeout) {
+  if (!host.has_groups())
+    return absl::FailedPreconditionError("this is a single node, and no host of groups");
+  proto::HostRequest request;
+  request.set_list(group);
+  const auto answer =
+      host.ask<admin_reply>(admin_request{{}, host_command{request.SerializeAsString()}}, timeout);
+  proto::HostReply reply;
+  if (answer && answer->code == raft_errc::none && reply.ParseFromString(answer->bytes))
+    return reply;
+  return absl::UnavailableError("the host did not list its groups in time; check that it runs");
+}
 
 group_admin::caller caller_by(const remote_node& first) {
   // By id as well: only a new connection checks which host is at the address.

@@ -11,6 +11,9 @@ namespace troupe::tools {
 
 std::span<const command> group_commands();
 
+// `group` empty: all of them.
+absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& group,
+                                         duration timeout);
 // Reaches hosts as `first` was reached, which must outlive the result.
 group_admin::caller caller_by(const remote_node& first);
 absl::StatusOr<host_addresses> hosts_known_to(remote_node& host, duration timeout);

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/entities/keys.h"
+#include "actors/groups/last_announcement.h"
 #include "actors/groups/routing.h"
 #include "actors/status/json_text.h"
 #include "storage/env/files.h"
@@ -67,8 +68,10 @@ class group_saver {
   backup_list save_all() {
     const auto shards = shard_names();
     std::vector<std::string> others;
+    // A restored cluster has other hosts, and makes a new system group.
     for (const auto& [name, group] : found_.groups)
-      if (std::ranges::find(shards, name) == shards.end()) others.push_back(name);
+      if (std::ranges::find(shards, name) == shards.end() && name != system_group)
+        others.push_back(name);
     count_ = shards.size() + others.size();
     if (session_.chosen.stale && !shards.empty()) {
       say(done, "a stale backup pauses no calls, so it may have half of a call between entities");

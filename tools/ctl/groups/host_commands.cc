@@ -16,6 +16,7 @@
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"
 #include "tools/ctl/groups/host_backup.h"
+#include "tools/ctl/groups/managed_commands.h"
 
 namespace troupe::tools {
 namespace {
@@ -226,8 +227,7 @@ move_plan plan_drain(const host_survey& group, node_id from, std::map<node_id, s
   return replica_move{from, best};
 }
 
-absl::StatusOr<action> drain_host(words w) {
-  TROUPE_TRY_LET(const auto from, parse_id(w[0]));
+absl::StatusOr<action> drain_by_hand(node_id from) {
   return with_mover({}, [from](mover& all, node_id) {
     const auto& found = all.found();
     TROUPE_TRY(check_known(found, from));
@@ -243,6 +243,14 @@ absl::StatusOr<action> drain_host(words w) {
       return plan_move(group, from, [&] { return plan_drain(group, from, load); });
     });
   });
+}
+
+absl::StatusOr<action> drain_host(words w) {
+  TROUPE_TRY_LET(const auto from, parse_id(w[0]));
+  TROUPE_TRY_LET(const auto by_hand, drain_by_hand(from));
+  return [from, by_hand](session& s) {
+    return are_hosts_managed(s) ? drain_managed_host(s, from) : by_hand(s);
+  };
 }
 
 }  // namespace

@@ -1,0 +1,108 @@
+#include "actors/groups/placement/move_runner.h"
+
+#include <algorithm>
+#include <iterator>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "proto/trace.h"
+
+namespace troupe::planning {
+namespace {
+
+using std::chrono::steady_clock;
+
+constexpr duration shortest_rest = std::chrono::seconds(1), longest_rest = std::chrono::minutes(10);
+
+// The host that does the work.
+node_id site_of(const replica_move& m) { return m.to ? m.to : m.from; }
+
+std::string text_of(const replica_move& m) {
+  return absl::StrCat(m.group, m.from ? absl::StrCat(" from host ", m.from.value) : "",
+                      m.to ? absl::StrCat(" to host ", m.to.value) : "", " (", name_of(m.why), ")");
+}
+
+}  // namespace
+
+void move_runner::set_waiting(std::vector<replica_move> moves) {
+  std::erase_if(workers_,
+                [](const auto& w) { return w.wait_for(duration()) == std::future_status::ready; });
+  const std::lock_guard lock(mutex_);
+  waiting_.assign(std::make_move_iterator(moves.begin()), std::make_move_iterator(moves.end()));
+  while (const auto next = begin_next()) {
+    try {
+      workers_.push_back(std::async(std::launch::async, &move_runner::work, this, *next));
+    } catch (const std::system_error& e) {
+      note_result(**next,
+                  absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));
+      running_.erase(*next);
+    }
+  }
+}
+
+void move_runner::cancel(const std::string& group) {
+  const std::lock_guard lock(mutex_);
+  for (auto& m : running_)
+    if (m.what.group == group) m.cancelled = true;
+}
+
+void move_runner::cancel_all() {
+  const std::lock_guard lock(mutex_);
+  waiting_.clear();
+  for (auto& m : running_) m.cancelled = true;
+}
+
+move_runner::state move_runner::get() const {
+  const std::lock_guard lock(mutex_);
+  state now{.waiting = waiting_.size()};
+  for (const auto& m : running_) now.running.emplace(m.what.group, m.what);
+  for (const auto& [host, f] : failures_)
+    if (steady_clock::now() < f.until) now.resting.emplace(host, f);
+  return now;
+}
+
+// The caller has the lock.
+std::optional<move_runner::running_moves::iterator> move_runner::begin_next() {
+  if (running_.size() >= max_moves_at_once) return std::nullopt;
+  host_ids busy;
+  for (const auto& m : running_) busy.insert(site_of(m.what));
+  for (const auto& [host, f] : failures_)
+    if (steady_clock::now() < f.until) busy.insert(host);
+  const auto next =
+      std::ranges::find_if(waiting_, [&](const auto& m) { return !busy.contains(site_of(m)); });
+  if (next == waiting_.end()) return std::nullopt;
+  running_.emplace_back().what = std::move(*next);
+  waiting_.erase(next);
+  return std::prev(running_.end());
+}
+
+void move_runner::work(running_moves::iterator move) {
+  for (;;) {
+    const auto result = carry_out_(move->what, move->cancelled);
+    const std::lock_guard lock(mutex_);
+    note_result(*move, result);
+    running_.erase(move);
+    const auto next = begin_next();
+    if (!next) return;
+    move = *next;
+  }
+}
+
+// A cleanup that succeeds follows a move that has failed, so it ends no series of failures.
+void move_runner::note_result(const running_move& move, const absl::Status& result) {
+  const auto& m = move.what;
+  if (result.ok()) {
+    TROUPE_EVENT(info) << "moved " << text_of(m);
+    failures_.erase(m.to);
+    return;
+  }
+  auto& f = failures_[site_of(m)];
+  const auto rest = std::clamp(2 * f.rest, shortest_rest, longest_rest);
+  f = {m, move.cancelled ? "it was cancelled" : std::string(result.message()), rest,
+       steady_clock::now() + rest};
+  TROUPE_EVENT(warn) << "could not move " << text_of(m) << ": " << absl::CHexEscape(f.why);
+}
+
+}  // namespace troupe::planning

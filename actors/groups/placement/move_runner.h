@@ -1,0 +1,69 @@
+// Carries out planned moves on a few threads, one at a time for each target. One thread calls it.
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <functional>
+#include <future>
+#include <list>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "actors/groups/placement/planner.h"
+
+namespace troupe::planning {
+
+class move_runner {
+ public:
+  static constexpr size_t max_moves_at_once = 8;
+  // Blocks, and returns soon once the flag is set.
+  using mover =
+      std::function<absl::Status(const replica_move&, const std::atomic<bool>& cancelled)>;
+
+  explicit move_runner(mover carry_out) : carry_out_(std::move(carry_out)) {}
+  move_runner(const move_runner&) = delete;
+  move_runner& operator=(const move_runner&) = delete;
+  ~move_runner() { cancel_all(); }
+
+  // Replaces the moves that wait. They and the running ones are of different groups.
+  void set_waiting(std::vector<replica_move> moves);
+  void cancel(const std::string& group);
+  void cancel_all();
+
+  struct failure {
+    replica_move what;
+    std::string why;
+    duration rest{};  // it doubles with each failure in a row
+    instant until;
+  };
+  struct state {
+    std::map<std::string, replica_move> running;
+    size_t waiting = 0;
+    std::map<node_id, failure> resting;  // hosts that get no move for now
+  };
+  state get() const;
+
+ private:
+  struct running_move {
+    replica_move what;
+    std::atomic<bool> cancelled = false;
+  };
+  using running_moves = std::list<running_move>;
+
+  std::optional<running_moves::iterator> begin_next();
+  void work(running_moves::iterator move);
+  void note_result(const running_move& move, const absl::Status& result);
+
+  const mover carry_out_;
+  mutable std::mutex mutex_;
+  std::deque<replica_move> waiting_;
+  running_moves running_;
+  std::map<node_id, failure> failures_;
+  std::vector<std::future<void>> workers_;  // last, so that they end first
+};
+
+}  // namespace troupe::planning

@@ -28,6 +28,25 @@ struct other_count {
   friend auto inspect(auto& f, other_count& c) { return TROUPE_FIELDS(f, c.total); }
 };
 
+// The next release of `counter`.
+struct retiring_counter {
+  static constexpr const char* log_name = "samples::counter";
+  using messages = troupe::types<add, get, plan>;
+  using timers = troupe::types<plan>;
+  using retired = troupe::types<add>;
+  static constexpr size_t shard_count = 4;
+  int64_t total = 0;
+  std::string padding;
+
+  int64_t on(const add& m) { return total += m.n; }
+  int64_t on(const get& /*m*/) const { return total; }
+  static int64_t on(const plan& p, troupe::entity_effects<retiring_counter>& fx) {
+    for (const auto& key : p.to) fx.call(key, add{p.pay});
+    return 0;
+  }
+  friend auto inspect(auto& f, retiring_counter& c) { return TROUPE_FIELDS(f, c.total, c.padding); }
+};
+
 }  // namespace samples
 
 namespace troupe {
@@ -200,6 +219,17 @@ TEST_F(entities_test, a_shard_that_is_down_stops_only_the_writes_that_need_it) {
   EXPECT_LT(host(1).find(group_of_shard(1))->metrics().committed.value, 100U) << "in batches";
   ASSERT_EQ((create_entity_shards<counter, payer>(host(1))), absl::OkStatus());
   EXPECT_TRUE(becomes_true([&] { return ask(down, get{}) == std::to_string(share); }));
+}
+
+TEST_F(entities_test, a_retired_message_is_refused_from_clients_and_still_arrives_as_a_call) {
+  start_cluster(1);
+  ASSERT_EQ(ask("b", add{1}), "1");
+  ASSERT_TRUE(host(1).shutdown(timeout));
+  counters_ =
+      connect_entities<counter>(start(1, entity_kind<samples::retiring_counter, payer>())).value();
+  EXPECT_NE(ask("b", add{1}).find("retired"), std::string::npos);
+  EXPECT_EQ(ask("a", plan{.to = {"b"}, .pay = 10}), "0");
+  EXPECT_TRUE(becomes_true([&] { return ask("b", get{}) == "11"; }));
 }
 
 TEST_F(entities_test, a_timer_that_keeps_failing_shows_in_the_health_of_its_shard) {

@@ -26,7 +26,15 @@ bool may_log_failure() {
 
 }  // namespace
 
-std::string timer_index::problem() const {
+void agenda_index::on_response(uint64_t id) {
+  const auto call = large_calls.find(id);
+  if (call == large_calls.end()) return;
+  const auto& [target, extra] = call->second;
+  if ((extra_calls[target] -= extra) == 0) extra_calls.erase(target);
+  large_calls.erase(id);
+}
+
+std::string agenda_index::problem() const {
   if (failing.empty()) return "";
   const auto& [type, key] = failing.begin()->second;
   return absl::StrCat(
@@ -38,19 +46,29 @@ uint64_t entity_write::add_timer(duration delay, std::string entry, bool is_read
   return hold({std::move(entry), "", delay}, is_readable);
 }
 
-// The share of a target counts calls, since their bytes differ between versions of a program.
-// Another entity's call is not refused: that entity has acted on it, and could not try again.
-uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_readable) {
+// Another entity's call is not refused for a full target: that entity has acted on it, and could
+// not try again.
+uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_readable,
+                                const std::string& schema) {
   auto target = group_of_shard(shard_of(to.key, shard_.shard_count));
   refuse(check_key(to.key));
   if (std::ranges::find(shard_.entity_types, to.type) == shard_.entity_types.end())
     refuse(make_error(raft_errc::invalid, "it calls a type that is none of the host's entities"));
-  if (entry.size() > call_table::max_entry_bytes)
-    refuse(make_error(raft_errc::too_large, "a call has at most 8 MiB"));
-  if (origin_ != origin::other_entity &&
-      shard_.asked.calls().count(target) >= max_waiting_calls / shard_.shard_count)
+  const auto body = parse_entry(entry).value_or(message_entry{}).body;
+  const auto size = is_readable && body.size() >= bytes_per_call ? size_of_value(body, schema) : 0;
+  if (size > entity_limits::call_bytes || entry.size() > call_table::max_entry_bytes)
+    refuse(make_error(raft_errc::too_large,
+                      absl::StrCat("a call has at most ", entity_limits::call_bytes, " bytes")));
+  const auto extra = size / bytes_per_call;
+  if ((held_calls_ += 1 + extra) > max_waiting_calls)
+    refuse(make_error(raft_errc::too_large,
+                      absl::StrCat("a write makes at most ", max_waiting_calls, " calls")));
+  const auto& large = shard_.index.extra_calls;
+  const auto waiting =
+      shard_.asked.calls().count(target) + (large.contains(target) ? large.at(target) : 0);
+  if (origin_ != origin::other_entity && waiting >= max_waiting_calls / shard_.shard_count)
     refuse(make_error(raft_errc::busy, "too many calls wait for " + target));
-  return hold({std::move(entry), std::move(target)}, is_readable);
+  return hold({std::move(entry), std::move(target), {}, extra}, is_readable);
 }
 
 uint64_t entity_write::hold(held_effect effect, bool is_readable) {
@@ -69,7 +87,7 @@ bool entity_write::cancel_timer(uint64_t id) {
   const auto first_held = shard_.asked.last_id() + 1;
   const bool is_pending = id >= first_held && id < next_id()
                               ? held_[id - first_held].target.empty()
-                              : shard_.timers.pending.contains({self_, id});
+                              : shard_.index.pending.contains({self_, id});
   return is_pending && cancelled_.insert(id).second;
 }
 
@@ -79,13 +97,16 @@ bool entity_write::sets_timer() const {
 
 // Cancelled timers are added too, so that all ids are those that the handler got.
 void entity_write::commit() {
-  auto& pending = shard_.timers.pending;
+  auto& pending = shard_.index.pending;
   for (auto& e : held_) {
     if (e.target.empty()) {
       const auto id = shard_.asked.add_timer(e.delay, std::move(e.entry));
       pending[{self_, id}] = id;
     } else {
-      shard_.asked.add_call(e.target, std::move(e.entry));
+      const auto id = shard_.asked.add_call(e.target, std::move(e.entry));
+      if (e.extra_calls == 0) continue;
+      shard_.index.large_calls[id] = {e.target, e.extra_calls};
+      shard_.index.extra_calls[e.target] += e.extra_calls;
     }
   }
   if (erases_)
@@ -96,19 +117,19 @@ void entity_write::commit() {
 }
 
 void entity_write::remove_timer(uint64_t id) {
-  auto& [pending, failing] = shard_.timers;
+  auto& pending = shard_.index.pending;
   shard_.asked.cancel_timer(std::as_const(pending).at({self_, id}));
   pending.erase({self_, id});
-  failing.erase(id);
+  shard_.index.failing.erase(id);
 }
 
 // A response is not in `pending`, so it outlives its entity: it may bring a refund.
 void entity_write::retry(uint64_t id, std::string entry, const std::string& type,
                          const caf::error& why) {
   const auto again = shard_.asked.add_timer(retry_delay, std::move(entry));
-  if (origin_ == origin::timer) shard_.timers.pending[{self_, id}] = again;
+  if (origin_ == origin::timer) shard_.index.pending[{self_, id}] = again;
   if (why == raft_errc::busy) return;
-  shard_.timers.failing[id] = {type, self_.key};
+  shard_.index.failing[id] = {type, self_.key};
   if (may_log_failure())
     TROUPE_EVENT(warn) << "a " << (origin_ == origin::timer ? "timer" : "response") << " of "
                        << type << " '" << printable(self_.key)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -19,28 +20,36 @@
 namespace troupe::entity_detail {
 
 // What a shard knows of its agenda. Replicated state.
-struct timer_index {
+struct agenda_index {
   // By its entity and the id that the handler got: the id of a timer in the agenda. The two differ
   // after a retry.
   cow_map<std::pair<entity_id, uint64_t>, uint64_t> pending;
   // The timers and responses whose handlers have failed, by the ids of timers and calls: the type
   // and the key of the entity.
   cow_map<uint64_t, std::pair<std::string, std::string>> failing;
+  // A large call counts as several: how many more, by its id, and in sum by the target's group.
+  cow_map<uint64_t, std::pair<std::string, uint64_t>> large_calls;
+  std::map<std::string, uint64_t> extra_calls;
 
+  void on_response(uint64_t id);
   std::string problem() const;
-  friend auto inspect(auto& f, timer_index& t) { return TROUPE_FIELDS(f, t.pending, t.failing); }
+  friend auto inspect(auto& f, agenda_index& i) {
+    return TROUPE_FIELDS(f, i.pending, i.failing, i.large_calls, i.extra_calls);
+  }
 };
 
 class entity_write {
  public:
-  // These two decide what is applied, like entity_limits.
+  // These decide what is applied, like entity_limits.
   static constexpr std::chrono::seconds retry_delay{10};
-  static constexpr size_t max_waiting_calls = 1 << 17;  // each target has an equal share
+  // In one write, and for all targets, of which each has an equal share.
+  static constexpr size_t max_waiting_calls = 1 << 17;
+  static constexpr size_t bytes_per_call = 256;
 
   enum class origin : uint8_t { client, timer, other_entity };
   struct shard_parts {
     agenda& asked;
-    timer_index& timers;
+    agenda_index& index;
     machine_version version;
     size_t shard_count = 0;
     std::span<const type_hash> entity_types;
@@ -61,7 +70,8 @@ class entity_write {
   uint64_t next_id() const { return shard_.asked.last_id() + held_.size() + 1; }
   // `is_readable` says whether the entry could be decoded again.
   uint64_t add_timer(duration delay, std::string entry, bool is_readable);
-  uint64_t add_call(const entity_id& to, std::string entry, bool is_readable);
+  uint64_t add_call(const entity_id& to, std::string entry, bool is_readable,
+                    const std::string& schema);
   bool cancel_timer(uint64_t id);
   void erase() { erases_ = true; }
 
@@ -76,8 +86,8 @@ class entity_write {
   // -- for timers and responses, which have nobody to get an error --
 
   // Call it before the handler of a timer.
-  void forget_timer(uint64_t id) { shard_.timers.pending.erase({self_, id}); }
-  void note_success(uint64_t id) { shard_.timers.failing.erase(id); }
+  void forget_timer(uint64_t id) { shard_.index.pending.erase({self_, id}); }
+  void note_success(uint64_t id) { shard_.index.failing.erase(id); }
   // Has the shard handle `entry` again after `retry_delay`.
   void retry(uint64_t id, std::string entry, const std::string& type, const caf::error& why);
 
@@ -86,6 +96,7 @@ class entity_write {
     std::string entry;
     std::string target;  // of a call; empty for a timer
     duration delay{};
+    uint64_t extra_calls = 0;
   };
 
   uint64_t hold(held_effect effect, bool is_readable);
@@ -98,11 +109,14 @@ class entity_write {
   const std::string& sender_;
   std::vector<held_effect> held_;
   std::set<uint64_t> cancelled_;
+  uint64_t held_calls_ = 0;
   bool erases_ = false;
   caf::error refusal_;
 };
 
-// `bytes` are a readable value with this schema.
+// The size of a readable value with this schema, as limits count it (value_size.cc). It is at most
+// that of `bytes`.
+size_t size_of_value(std::string_view bytes, const std::string& schema);
 caf::error check_state_size(std::string_view bytes, const std::string& schema);
 
 // For an error that the calling entity has no handler for.

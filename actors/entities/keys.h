@@ -15,7 +15,7 @@ namespace troupe {
 
 // They decide what is applied, so all nodes and versions must have the same numbers.
 struct entity_limits {
-  static constexpr size_t key_bytes = 1024, state_bytes = 128 << 10;
+  static constexpr size_t key_bytes = 1024, state_bytes = 128 << 10, call_bytes = 128 << 10;
   static constexpr uint32_t listed_keys = 1000;
 };
 

@@ -172,6 +172,7 @@ struct shard {
 
   template <class Target, class M, class Result>
   void on(const response<request_to<Target, M>, Result>& r, effects<shard>& fx) {
+    index.on_response(r.id);
     const bool is_handled = (respond_as<Es>(r, fx) || ...);
     if (!is_handled && !r.result && !r.is_result_lost)
       log_failed_call(r.request.caller.key, r.request.key, r.error);
@@ -200,7 +201,7 @@ struct shard {
   }
 
   group_identity group;
-  timer_index index;
+  agenda_index index;
   std::tuple<cow_map<std::string, Es>...> tables;
 
   template <class E>

@@ -226,6 +226,21 @@ TEST_F(shard_test, a_full_target_refuses_clients_and_delays_timers_but_takes_cal
   EXPECT_EQ(total_of("a"), "10");
 }
 
+TEST_F(shard_test, large_calls_fill_their_target_by_their_size_until_they_are_answered) {
+  const auto calls_of = [](size_t count, size_t bytes) {
+    return plan{.next = "full",
+                .then = std::vector<plan>(count, {.next = std::string(bytes, 'x')})};
+  };
+  EXPECT_EQ(tell("a", calls_of(1, 128 << 10)), "raft: a call has at most 131072 bytes");
+  EXPECT_EQ(tell("a", calls_of(300, 120'000)), "raft: a write makes at most 131072 calls");
+  EXPECT_EQ(tell("a", calls_of(70, 120'000)), "0");
+  ASSERT_EQ(restart(), absl::OkStatus());
+  const auto target = group_of_shard(shard_of("full", 4));
+  EXPECT_EQ(tell("a", calls_of(1, 1)), "raft: too many calls wait for " + target);
+  apply(bytes_of({{own_kind::fail_calls}, target, own_entry_id::since_0_5}));
+  EXPECT_EQ(tell("a", calls_of(1, 1)), "0");
+}
+
 TEST_F(shard_test, a_call_to_a_type_that_the_shard_lacks_fails_its_write) {
   machine_ = machine_of_entities<payer>();
   EXPECT_EQ(tell<payer>("a", plan{.to = {"b"}}),

@@ -448,8 +448,13 @@ absl::Status group_admin::move(const std::string& name, node_id from, node_id to
     return absl::FailedPreconditionError(
         absl::StrCat("host ", from.value, " has no replica of ", name));
   TROUPE_TRY_LET(const auto changed, change(name, from, to));
-  if (!from || is_gone || (planned_voters_ && !look_for(name).has_answered(from)))
-    return absl::OkStatus();
+  if (!from || is_gone) return absl::OkStatus();
+  // Only an operator deletes what may be the last replica of another group.
+  if (planned_voters_) {
+    const auto found = look_for(name);
+    if (found.at(from) == nullptr || is_unrelated(*found.at(from), leader.second))
+      return absl::OkStatus();
+  }
   auto ended = leader.second.group();
   ended.set_moved_at(changed.value);
   // That host may be gone for good.

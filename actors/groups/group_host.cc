@@ -30,9 +30,9 @@ struct group_host::shared {
   void stop() const {
     caf::anon_send_exit(caf::actor_cast<caf::actor>(root), caf::exit_reason::user_shutdown);
   }
-  planning::host_parts parts(duration replace_after) const {
-    return {system,   id,           config.timing, replace_after, links,
-            replicas, announcement, context,       exits};
+  planning::host_parts parts() const {
+    return {system, id,       config.timing, replace_after, replicas_of_kind,
+            links,  replicas, announcement,  context,       exits};
   }
   bool has_group(const std::string& name, const std::string& kind, instant deadline) const;
   absl::Status administer(duration timeout,
@@ -41,7 +41,8 @@ struct group_host::shared {
   caf::actor_system* system = nullptr;
   node_id id;
   node_config config;
-  duration request_timeout{};
+  duration request_timeout{}, replace_after{};
+  std::map<std::string, size_t> replicas_of_kind;
   server_actor router;
   std::shared_ptr<host_links> links;
   std::shared_ptr<replica_set> replicas;
@@ -151,6 +152,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->context = host;
   p->storage = o.storage;
   p->request_timeout = o.request_timeout;
+  p->replace_after = o.management.replace_after;
+  for (const auto& kind : o.kinds) p->replicas_of_kind[kind.name] = kind.replicas;
   p->router = router::make(system);
   p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
@@ -184,7 +187,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   // Until it was opened, the router dropped the coordinator's reports of changed catalogs. So tell
   // the registry that the catalog of any host may have changed.
   caf::anon_send(p->router, catalog_news(node_id()));
-  if (o.management.is_on) TROUPE_TRY(planning::start_manager(p->parts(o.management.replace_after)));
+  if (o.management.is_on) TROUPE_TRY(planning::start_manager(p->parts()));
   return group_host(std::move(p));
 }
 
@@ -288,7 +291,7 @@ absl::Status group_host::create(const std::string& group, const std::string& kin
                                 host_addresses on, duration timeout) const {
   const auto deadline = std::chrono::steady_clock::now() + bounded(timeout);
   if (p_->has_group(group, kind, deadline)) return absl::OkStatus();
-  if (on.empty()) on = planning::founders_of(group, kind, p_->parts({}));
+  if (on.empty()) on = planning::founders_of(group, kind, p_->parts());
   return p_->administer(time_until(deadline),
                         [&](group_admin& admin) { return admin.create(group, kind, on); });
 }

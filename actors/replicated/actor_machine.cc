@@ -244,6 +244,7 @@ void actor_machine::apply_calls(const open_envelope& calls, uint64_t since) {
       if (entry && entry->since > version_) obstacle = too_early(*entry);
       if (!entry || entry->since > version_ || !agenda_.takes_calls()) break;
       write(*entry, calls.to_own);
+      if (library_.agreed && library_.agreed->retired.contains(entry->id)) library_.retired_at = 0;
       handled.add(id);
       table.keep_result(caller, id, entry->id, *(result = result_));
     }

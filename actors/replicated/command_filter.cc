@@ -119,12 +119,13 @@ command_filter::replacement command_filter::replace_report(const own_entry& entr
   return bytes_of({{own_kind::client_report}, codec::encode(client_report{report.session})});
 }
 
-// The call of a response was handled, so a result that a member cannot read counts as lost.
+// The call of a response was handled, so a result that a member cannot read counts as lost. Groups
+// of one program call each other, and may have calls of a retired type under way.
 absl::Status command_filter::replace_carried(own_kind what, std::string& message) {
   const auto entry = parse_entry(message);
   if (!entry) return absl::InvalidArgumentError("the bytes are no message");
   const bool is_response = what == own_kind::responses;
-  auto made = replace_described(*entry, is_response);
+  auto made = replace_described(*entry, is_response || own_.calls.contains(entry->id));
   if (!made.ok() && is_response && plan_->as_sent().is_as_own(entry->id) &&
       own_.lose_result.contains(entry->id)) {
     auto lost = own_.lose_result.at(entry->id)(entry->body);

@@ -80,8 +80,10 @@ absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_o
   TROUPE_TRY_LET(const auto bytes, storage->host_record());
   proto::HostRecord record;
   if (!record.ParseFromString(bytes)) return absl::DataLossError("the host's record is corrupt");
-  if (record.has_directory()) return joined_host{*id, std::move(storage)};
-  // The first start was interrupted, or the host was added by hand. Or it is of another cluster.
+  TROUPE_TRY_LET(const auto catalog, storage->catalog());
+  // `ctl recover` leaves groups and no list.
+  if (record.has_directory() || !catalog.empty()) return joined_host{*id, std::move(storage)};
+  // The first start was interrupted.
   TROUPE_TRY_LET(const auto directory, ask_directory(system, options, {}));
   const auto own = std::ranges::find(directory.hosts(), id->value, &host_entry::id);
   if (own == directory.hosts().end() || own->address() != address)

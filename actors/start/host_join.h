@@ -12,10 +12,11 @@ namespace troupe {
 
 struct joined_host {
   node_id id;
-  std::shared_ptr<storage::group_storage> storage;  // its record has the list of hosts
+  std::shared_ptr<storage::group_storage> storage;
 };
 
-// Asks the hosts of `options.join` for an id and the list, unless the data directory has both.
+// Asks the hosts of `options.join` for an id and the list, unless the data directory is in use
+// already.
 absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_options& options,
                                        const std::string& address);
 

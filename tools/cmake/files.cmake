@@ -58,7 +58,7 @@ set(troupe_library_units
   "actors/entities/entities.cc"
   "actors/entities/entity_write.cc
     actors/entities/key_router.cc
-    actors/entities/state_size.cc"
+    actors/entities/value_size.cc"
   "actors/entities/keys.cc"
   "actors/groups/backup_list.cc"
   "actors/groups/catalog_sync.cc
@@ -400,7 +400,7 @@ set(troupe_ctl_units
     tools/ctl/offline/recover_command.cc
     tools/ctl/offline/restore_command.cc
     tools/ctl/offline/trace_command.cc
-    tools/ctl/groups/call_pause.cc
+    tools/ctl/groups/call_pauses.cc
     tools/ctl/groups/host_backup.cc
     tools/ctl/groups/host_check.cc
     tools/ctl/groups/host_commands.cc

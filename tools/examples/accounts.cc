@@ -5,19 +5,19 @@
 #include <troupe/actors/entities.h>
 
 struct add {
-  int64_t cents = 0;
+  int32_t cents = 0;
 };
 struct pay {
   std::string to;
-  int64_t cents = 0;
+  int32_t cents = 0;
 };
-struct get {};
+struct balance {};
 struct account {
-  using messages = troupe::types<add, pay, get>;
+  using messages = troupe::types<add, pay, balance>;
   int64_t cents = 0;
 
   int64_t on(const add& m) { return cents += m.cents; }
-  int64_t on(const get& /*m*/) const { return cents; }
+  int64_t on(const balance& /*m*/) const { return cents; }
   int64_t on(const pay& m, troupe::entity_effects<account>& fx) {
     if (m.cents < 0 || m.cents > cents) throw std::runtime_error("the account cannot pay that");
     fx.call(m.to, add{m.cents});
@@ -26,9 +26,9 @@ struct account {
 };
 auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.cents); }
 auto inspect(auto& f, pay& m) { return TROUPE_FIELDS(f, m.to, m.cents); }
-auto inspect(auto& f, get& /*m*/) { return TROUPE_FIELDS(f); }
+auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
 auto inspect(auto& f, account& a) { return TROUPE_FIELDS(f, a.cents); }
-TROUPE_MESSAGE_TYPES(200, add, pay, get);  // their type ids on CAF 1.x
+TROUPE_MESSAGE_TYPES(200, add, pay, balance);  // their type ids on CAF 1.x
 
 void read_lines(const troupe::entity_handle<account>& accounts) {
   const caf::scoped_actor self(accounts.home_system());
@@ -40,7 +40,7 @@ void read_lines(const troupe::entity_handle<account>& accounts) {
     };
     if (add m; word == "add" && std::cin >> m.cents) ask(m);
     if (pay m; word == "pay" && std::cin >> m.to >> m.cents) ask(m);
-    if (word == "get") ask(get{});
+    if (word == "get") ask(balance{});
   }
 }
 

@@ -20,8 +20,8 @@ class AccountsTest(unittest.TestCase):
                                f'--troupe.address=127.0.0.1:{port}', '--troupe.replace-after=5s',
                                *flags)
 
-    def join(self, offset, *flags):
-        host = self.host(offset, f'--troupe.join=127.0.0.1:{self.port}', *flags).start()
+    def join(self, offset, at=0):
+        host = self.host(offset, f'--troupe.join=127.0.0.1:{self.port + at}').start()
         self.assertEqual(host.ask('get nobody'), '0')
         return host
 
@@ -105,6 +105,18 @@ class AccountsTest(unittest.TestCase):
         self.join(2)
         self.await_rest(dict.fromkeys((1, 2, 4), GROUPS))
         self.check_all_payments()
+
+    def test_a_host_that_has_joined_is_recovered_alone_and_grows_a_new_cluster(self):
+        self.stop_paying()
+        survivor = self.hosts[1]
+        for host in self.hosts:
+            host.kill()
+        code, _, said = ctl.run(0, 'recover', f'{survivor.directory}/data', '--yes')
+        self.assertEqual(code, ctl.DONE, said)
+        self.hosts = [survivor.start()]
+        self.assertEqual(survivor.ask('get nobody'), '0')
+        self.hosts += [self.join(3, at=1), self.join(4, at=1)]
+        self.await_rest(dict.fromkeys((2, 3, 4), GROUPS))
 
     def test_a_backup_under_load_has_no_half_of_a_payment(self):
         self.await_payments()

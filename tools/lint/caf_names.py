@@ -7,6 +7,7 @@ from tools.lint import cpp_text
 
 COMMON = 'actors/compat/common_names.txt'
 TYPE_IDS = 'actors/messages/type_ids.h'
+ENTITY_TYPE_IDS = 'actors/entities/keys.h'
 
 # Those in testing/ are programs for CAF 0.17 that must keep working as they are.
 _EXEMPT = ('actors/compat/', 'actors/runtime/', 'tools/package/built_with.h',
@@ -48,7 +49,8 @@ def only_common_names(texts: dict[str, str]) -> Found:
 
 def messages_have_type_ids(texts: dict[str, str]) -> Found:
     """Each type in the signature of one of the library's actors is in the list."""
-    listed = set(re.findall(r'\w+', cpp_text.code_only(texts[TYPE_IDS])))
+    lists = texts[TYPE_IDS] + texts.get(ENTITY_TYPE_IDS, '')
+    listed = set(re.findall(r'\w+', cpp_text.code_only(lists)))
     for path, text in _sources(texts):
         if not path.startswith('actors/') or path.endswith('_test.cc'):
             continue

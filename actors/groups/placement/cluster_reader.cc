@@ -89,6 +89,8 @@ cluster_reader::reading cluster_reader::read(const sources& from, instant now) {
       const auto* r = all.contains(id) ? all.at(id) : nullptr;
       const bool runs = r != nullptr && r->failure().empty() && is_of_same_group(*r, *best) &&
                         !is_replaced(*best, id);
+      g.has_rival |= r != nullptr && r->group().generation() == best->group().generation() &&
+                     is_unrelated(*r, *best);
       if (from.survey.has_answered(id)) note_member(g, id, runs, now, before);
     }
     for (const auto& [id, r] : all)

@@ -14,6 +14,7 @@
 #include "actors/groups/placement/move_runner.h"
 #include "actors/groups/routing.h"
 #include "actors/messages/lifetime.h"
+#include "proto/trace.h"
 
 namespace troupe::planning {
 namespace {
@@ -61,9 +62,10 @@ class manager {
   void run() {
     const auto interval = std::min<duration>(host_.replace_after / 4, std::chrono::seconds(1));
     for (duration took{}; !host_.exited.await(std::max(interval, 10 * took));) {
-      if (!has_system_group_) has_system_group_ = create_system_group();
+      const auto own = host_.replicas->find(system_group).value_or(replica_set::replica());
+      if (!has_system_group_ || own.record.state() == proto::Group::REMOVED) create_system_group();
       const auto began = steady_clock::now();
-      auto node = host_.replicas->find(system_group).value_or(replica_set::replica()).node;
+      auto node = own.node;
       if (!node.ok() || !node->is_leader() || is_stopping() || !plan_round(*node))
         runner_.cancel_all();
       took = std::min<duration>(steady_clock::now() - began, std::chrono::seconds(3));
@@ -77,10 +79,11 @@ class manager {
   }
 
   // It asks only hosts that answer pulses. So it waits for no dead one, and a copy of the cluster
-  // does not reach the original.
+  // does not reach the original. The requests are short, so that a move can be cancelled.
   group_admin::caller caller() const {
     return [this, call = caller_over(*host_.system, host_.links, host_.timing)](
                node_id id, const std::string& address, admin_request request) {
+      request.patience = std::min<duration>(request.patience, 2 * request_timeout);
       return reaches(host_, id) ? call(id, address, std::move(request))
                                 : admin_reply{raft_errc::not_leader, {}, {}, ""};
     };
@@ -89,18 +92,20 @@ class manager {
     return {caller(), host_.links->addresses(), request_timeout, [this] { return is_stopping(); }};
   }
 
-  // In a cluster that opts in, that waits until each host has been restarted with the option.
-  bool create_system_group() const {
+  // In a cluster that opts in, that waits until the running hosts have the option.
+  void create_system_group() {
     const auto has_kind = [](const auto& host) {
       return std::ranges::count(host.second.kinds(), system_kind, &proto::HostReply::Kind::name) !=
              0;
     };
     const auto found = admin().look_for(system_group);
-    if (found.leader()) return true;
-    return std::ranges::all_of(found.replies, has_kind) &&
-           admin()
-               .create(system_group, system_kind, founders_of(system_group, system_kind, host_))
-               .ok();
+    has_system_group_ = static_cast<bool>(found.leader());
+    if (has_system_group_ || !std::ranges::all_of(found.replies, has_kind)) return;
+    const auto made =
+        admin().create(system_group, system_kind, founders_of(system_group, system_kind, host_));
+    has_system_group_ = made.ok();
+    if (!made.ok() && !is_stopping() && std::exchange(last_refusal_, made) != made)
+      TROUPE_EVENT(warn) << "the hosts do not manage themselves yet: " << made.message();
   }
 
   absl::Status carry_out(const replica_move& m, const std::atomic<bool>& cancelled) const {
@@ -161,7 +166,7 @@ class manager {
     for (const auto& [why, groups] : next.stuck) add_obstacle(why, groups, news);
     for (const auto& group : next.hopeless) runner_.cancel(group);
     const auto planned = next.moves.size();
-    directory.paused() ? runner_.cancel_all() : runner_.set_waiting(std::move(next.moves));
+    directory.paused() ? runner_.cancel_all() : runner_.set_waiting(next.moves);
     describe(runner_.get(), news);
     if (directory.paused()) news.set_waiting(planned);
     *news.mutable_directory() = std::move(directory);
@@ -201,6 +206,7 @@ class manager {
   const host_parts host_;
   const instant started_ = steady_clock::now();
   bool has_system_group_ = false;
+  absl::Status last_refusal_;
   cluster_reader reader_{host_.replace_after};
   move_runner runner_{
       [this](const auto& m, const auto& cancelled) { return carry_out(m, cancelled); }};
@@ -237,9 +243,8 @@ host_addresses founders_of(const std::string& group, const std::string& kind,
                  .zone = listed != nullptr ? listed->zone() : "",
                  .is_drained = is_drained(directory, id)};
   }
-  const auto& kinds = host.replicas->kinds();
-  const auto known = std::ranges::find(kinds, kind, &group_kind::name);
-  const auto count = known != kinds.end() && known->replicas != 0 ? known->replicas : hosts.size();
+  const auto wanted = host.replicas_of_kind.contains(kind) ? host.replicas_of_kind.at(kind) : 0;
+  const auto count = wanted != 0 ? wanted : hosts.size();
   const auto chosen = choose_founders(hosts, count, id_of_group(group).value);
   std::erase_if(cluster, [&](const auto& entry) { return !chosen.contains(entry.first); });
   return cluster;

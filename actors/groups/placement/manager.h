@@ -2,6 +2,7 @@
 // the host leads that, it surveys the hosts, plans, starts moves, and tells all hosts.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 
@@ -19,6 +20,7 @@ struct host_parts {
   node_id id;
   core::timing timing;
   duration replace_after{};
+  std::map<std::string, size_t> replicas_of_kind;  // as in group_kind
   std::shared_ptr<host_links> links;
   std::shared_ptr<replica_set> replicas;
   std::shared_ptr<last_announcement> announcement;  // null unless the host is managed

@@ -26,11 +26,15 @@ std::string text_of(const replica_move& m) {
 
 }  // namespace
 
-void move_runner::set_waiting(std::vector<replica_move> moves) {
+void move_runner::set_waiting(const std::vector<replica_move>& moves) {
   std::erase_if(workers_,
                 [](const auto& w) { return w.wait_for(duration()) == std::future_status::ready; });
   const std::lock_guard lock(mutex_);
-  waiting_.assign(std::make_move_iterator(moves.begin()), std::make_move_iterator(moves.end()));
+  // A group that always fails makes its target rest, so it must not come before the others.
+  waiting_.clear();
+  for (const bool has_failed : {false, true})
+    for (const auto& m : moves)
+      if (failed_groups_.contains(m.group) == has_failed) waiting_.push_back(m);
   while (const auto next = begin_next()) {
     try {
       workers_.push_back(std::async(std::launch::async, &move_runner::work, this, *next));
@@ -96,8 +100,10 @@ void move_runner::note_result(const running_move& move, const absl::Status& resu
   if (result.ok()) {
     TROUPE_EVENT(info) << "moved " << text_of(m);
     failures_.erase(m.to);
+    if (m.to) failed_groups_.erase(m.group);
     return;
   }
+  failed_groups_.insert(m.group);
   auto& f = failures_[site_of(m)];
   const auto rest = std::clamp(2 * f.rest, shortest_rest, longest_rest);
   f = {m, move.cancelled ? "it was cancelled" : std::string(result.message()), rest,

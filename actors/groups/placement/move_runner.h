@@ -9,6 +9,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,7 @@ class move_runner {
   ~move_runner() { cancel_all(); }
 
   // Replaces the moves that wait. They and the running ones are of different groups.
-  void set_waiting(std::vector<replica_move> moves);
+  void set_waiting(const std::vector<replica_move>& moves);
   void cancel(const std::string& group);
   void cancel_all();
 
@@ -63,6 +64,7 @@ class move_runner {
   std::deque<replica_move> waiting_;
   running_moves running_;
   std::map<node_id, failure> failures_;
+  std::set<std::string> failed_groups_;     // whose last move has failed
   std::vector<std::future<void>> workers_;  // last, so that they end first
 };
 

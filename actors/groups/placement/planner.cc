@@ -64,8 +64,8 @@ class planner {
     const auto clashes = [&](node_id id) {
       return id != from && host(id).address == host(to).address;
     };
-    return !g.voters.contains(to) && can_hold(to, g) && !host(to).is_resting &&
-           std::ranges::none_of(g.voters, clashes);
+    return !g.voters.contains(to) && !g.leftovers.contains(to) && can_hold(to, g) &&
+           !host(to).is_resting && std::ranges::none_of(g.voters, clashes);
   }
   // How many more voters the zone of `from` has than that of `to`; 1 within a zone. A move keeps
   // the spread from 1 on, and improves it from 2 on.
@@ -115,7 +115,7 @@ class planner {
   bool repair(const group_state& g) {
     if (!g.has_leader) return give_up(g, "the group has no leader");
     if (g.is_changing) return give_up(g, "a membership change is unfinished");
-    if (!g.leftovers.empty()) return add(g, *g.leftovers.begin(), {}, move_reason::cleanup);
+    if (g.has_rival) return give_up(g, "a member has a replica of another group of this name");
     if (const auto id = first_of(g.learners, [&](node_id l) { return !can_hold(l, g); }))
       return add(g, id, {}, move_reason::cleanup);
     const auto is_gone = [&](node_id id) {
@@ -128,11 +128,16 @@ class planner {
     if (g.voters.size() < g.wanted_voters)
       return move_or_give_up(g, {}, move_reason::grow, "a further replica");
     // The other moves can wait until all voters run.
-    return !g.failing.empty() ||
+    return delete_leftover(g) || !g.failing.empty() ||
            first_of(g.voters, [&](node_id id) { return host(id).life != liveness::up; });
+  }
+  // It comes after the repairs, since a broken disk may refuse it for ever.
+  bool delete_leftover(const group_state& g) {
+    return !g.leftovers.empty() && add(g, *g.leftovers.begin(), {}, move_reason::cleanup);
   }
   bool move_or_give_up(const group_state& g, node_id from, move_reason why, const char* what) {
     if (const auto to = best_target(g, from)) return add(g, from, to, why);
+    if (delete_leftover(g)) return true;
     const auto where = from ? " of host " + std::to_string(from.value) : "";
     return give_up(g, std::string("no host can take ") + what + where);
   }

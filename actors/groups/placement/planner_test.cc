@@ -145,6 +145,18 @@ TEST_F(planner_test, an_interrupted_move_goes_on_with_its_learner) {
   EXPECT_EQ(std::ranges::find(moves, "2", &replica_move::group)->to, node_id(5));
 }
 
+TEST_F(planner_test, a_leftover_holds_up_no_repair_and_a_rival_group_is_left_to_an_operator) {
+  add_hosts(3), add_groups(2), add_hosts(2);
+  host(1).life = liveness::dead;
+  group("0").leftovers = {node_id(4)};
+  group("1").has_rival = true;
+  const auto moves = plan_moves(cluster_).moves;
+  ASSERT_EQ(moves.size(), 1U);
+  EXPECT_EQ(moves[0].to, node_id(5));
+  EXPECT_EQ(obstacles(),
+            std::vector<std::string>{"a member has a replica of another group of this name"});
+}
+
 TEST_F(planner_test, groups_spread_again_when_a_lost_zone_returns) {
   for (const auto* zone : {"a", "a", "b", "b", "c"}) add_host(zone);
   add_groups(20), settle();

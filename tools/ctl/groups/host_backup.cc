@@ -18,7 +18,7 @@
 #include "storage/try.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/backup/backup_source.h"
-#include "tools/ctl/groups/call_pause.h"
+#include "tools/ctl/groups/call_pauses.h"
 #include "tools/ctl/groups/host_commands.h"
 
 namespace troupe::tools {
@@ -47,11 +47,15 @@ node_id source_of(const host_survey& group) {
   return best;
 }
 
+absl::StatusOr<node_id> host_with(const all_groups& found, const std::string& name) {
+  const auto host = found.groups.contains(name) ? source_of(found.groups.at(name)) : node_id();
+  if (host && storage::check_group_name(name).ok()) return host;
+  return absl::NotFoundError("no host that answers runs a replica");
+}
+
 absl::StatusOr<session> connect_to_group(session& s, const all_groups& found,
                                          const std::string& name) {
-  const auto host = found.groups.contains(name) ? source_of(found.groups.at(name)) : node_id();
-  if (!host || !storage::check_group_name(name).ok())
-    return absl::NotFoundError("no host that answers runs a replica");
+  TROUPE_TRY_LET(const auto host, host_with(found, name));
   TROUPE_TRY_LET(auto node, s.node.connect_to(found.known.at(host), s.chosen.patience, host));
   node.select(id_of_group(name));
   session of_group{std::move(node), s.chosen};
@@ -102,26 +106,20 @@ class group_saver {
 
   // All are paused before the first is saved, and until the last is.
   void save_shards(const std::vector<std::string>& names) {
-    std::vector<std::pair<std::string, std::unique_ptr<call_pause>>> pauses;
+    if (names.empty()) return;
+    call_pauses pauses(session_);
+    std::vector<std::string> paused;
     for (const auto& name : names) {
-      if (auto pause = pause_calls_of(name); pause.ok()) {
-        pauses.emplace_back(name, *std::move(pause));
-      } else {
-        say(refused, absl::StrCat(name, ": ", pause.status().message()));
-        list_.missing.push_back(name);
-      }
+      const auto host = host_with(found_, name);
+      const auto added =
+          host.ok() ? pauses.add(name, *host, found_.known.at(*host)) : host.status();
+      (added.ok() ? paused : list_.missing).push_back(name);
+      if (!added.ok()) say(refused, absl::StrCat(name, ": ", added.message()));
     }
-    for (const auto& [name, pause] : pauses) save(name);
-    bool have_lasted = true;
-    for (const auto& [name, pause] : pauses) have_lasted &= pause->end();
-    if (have_lasted) return;
+    for (const auto& name : paused) save(name);
+    if (pauses.end()) return;
     say(refused, "calls between entities ran while their shards were saved; repeat the backup");
     for (const auto& g : std::exchange(list_.groups, {})) list_.missing.push_back(g.name);
-  }
-
-  absl::StatusOr<std::unique_ptr<call_pause>> pause_calls_of(const std::string& name) {
-    TROUPE_TRY_LET(auto group, connect_to_group(session_, found_, name));
-    return call_pause::begin(std::move(group));
   }
 
   void save(const std::string& name) {

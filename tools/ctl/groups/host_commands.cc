@@ -248,8 +248,9 @@ absl::StatusOr<action> drain_by_hand(node_id from) {
 absl::StatusOr<action> drain_host(words w) {
   TROUPE_TRY_LET(const auto from, parse_id(w[0]));
   TROUPE_TRY_LET(const auto by_hand, drain_by_hand(from));
-  return [from, by_hand](session& s) {
-    return are_hosts_managed(s) ? drain_managed_host(s, from) : by_hand(s);
+  return [from, by_hand](session& s) -> command_result {
+    TROUPE_TRY_LET(const bool are_managed, are_hosts_managed(s));
+    return are_managed ? drain_managed_host(s, from) : by_hand(s);
   };
 }
 

@@ -92,7 +92,7 @@ absl::StatusOr<proto::HostDirectory> change_directory(session& s,
   return absl::UnavailableError(absl::StrCat("the group ", system_group, " takes no write"));
 }
 
-exit_code change(session& s, const proto::DirectoryCommand& command) {
+exit_code change_and_report(session& s, const proto::DirectoryCommand& command) {
   return report_change(s, change_directory(s, command).status(), /*has_changed=*/false);
 }
 
@@ -100,13 +100,13 @@ template <bool Pauses>
 command_result set_paused(session& s) {
   proto::DirectoryCommand command;
   command.set_pause(Pauses);
-  return change(s, command);
+  return change_and_report(s, command);
 }
 
 exit_code undrain(session& s, node_id host) {
   proto::DirectoryCommand command;
   command.set_undrain(host.value);
-  return change(s, command);
+  return change_and_report(s, command);
 }
 
 // The timeout counts from the last progress, and not while one of the host's replicas moves.
@@ -135,7 +135,10 @@ absl::Status await_empty(session& s, node_id host, uint64_t version) {
 
 }  // namespace
 
-bool are_hosts_managed(session& s) { return announcement_at(s).ok(); }
+absl::StatusOr<bool> are_hosts_managed(session& s) {
+  TROUPE_TRY_LET(const auto reply, list_at(s.node, system_group, s.chosen.patience));
+  return reply.has_announcement();
+}
 
 command_result drain_managed_host(session& s, node_id host) {
   proto::DirectoryCommand command;

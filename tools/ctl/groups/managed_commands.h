@@ -9,7 +9,7 @@ namespace troupe::tools {
 
 std::span<const command> managed_commands();
 
-bool are_hosts_managed(session& s);
+absl::StatusOr<bool> are_hosts_managed(session& s);
 // Marks the host as drained, and waits while the planner moves its replicas away.
 command_result drain_managed_host(session& s, node_id host);
 

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/groups/host_survey.h"
+#include "actors/groups/last_announcement.h"
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/groups/host_directory.h"
@@ -122,12 +123,18 @@ absl::Status finish_restore(storage::env& files, const std::string& dir) {
 
 // -- recover --------------------------------------------------------------------------------------
 
-// The other hosts and the first members are those of the old cluster.
+// The other hosts, the first members and the system group are those of the old cluster.
 absl::Status forget_others(storage::env& files, const std::string& dir,
                            std::vector<proto::Group> recovered) {
   TROUPE_TRY_LET(const auto host, open_host(files, dir));
   for (auto& record : recovered) {
     record.clear_first(), record.clear_origin();
+    TROUPE_TRY(host->put(record.name(), record.SerializeAsString()));
+  }
+  TROUPE_TRY_LET(auto catalog, read_catalog(*host));
+  for (auto& record : catalog) {
+    if (record.name() != system_group) continue;
+    record.set_state(proto::Group::REMOVED), record.set_is_name_only(false);
     TROUPE_TRY(host->put(record.name(), record.SerializeAsString()));
   }
   return host->put_host_record("");
@@ -187,7 +194,8 @@ command_result recover_host(const std::string& dir, const std::string& address,
                             const choices& chosen) {
   TROUPE_TRY_LET(const auto files, env_for_writing(dir, chosen.owner));
   TROUPE_TRY_LET(const auto id, storage::read_host_id(*files, dir));
-  TROUPE_TRY_LET(const auto groups, read_live_groups(*files, dir));
+  TROUPE_TRY_LET(auto groups, read_live_groups(*files, dir));
+  std::erase_if(groups, [](const auto& g) { return g.name() == system_group; });
   std::cerr << "This makes host " << id.value << " the only member of its " << groups.size()
             << " groups.\n- Writes that it lacks are lost, acknowledged or not.\n"
                "- No other host may ever run with its old data again. But if this directory is a "

@@ -1,4 +1,4 @@
-// The size of an entity's state. During an upgrade the replicas have different versions of its
+// The size of a state or call. During an upgrade the replicas have different versions of its
 // type, and all must accept the same writes. So the size is the same for all versions: a field that
 // has its initial value counts nothing, and a number counts one byte.
 #include <algorithm>
@@ -53,7 +53,9 @@ class size_walk {
   std::string_view rest_;
 };
 
-size_t size_of_state(std::string_view bytes, const std::string& schema) {
+}  // namespace
+
+size_t size_of_value(std::string_view bytes, const std::string& schema) {
   const auto parsed = codec::schema::parse(schema);
   if (!parsed) return bytes.size();
   size_walk walk(*parsed, bytes);
@@ -61,11 +63,9 @@ size_t size_of_state(std::string_view bytes, const std::string& schema) {
   return size + walk.bytes_left();
 }
 
-}  // namespace
-
 caf::error check_state_size(std::string_view bytes, const std::string& schema) {
   if (bytes.size() <= entity_limits::state_bytes) return {};
-  const auto size = size_of_state(bytes, schema);
+  const auto size = size_of_value(bytes, schema);
   if (size <= entity_limits::state_bytes) return {};
   return make_error(raft_errc::too_large,
                     absl::StrCat("the state of an entity has at most ", entity_limits::state_bytes,

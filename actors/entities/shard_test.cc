@@ -82,7 +82,10 @@ class shard_test : public testing::Test {
  protected:
   static constexpr uint64_t retry_ms = entity_write::retry_delay / std::chrono::milliseconds(1);
 
-  shard_test() { pass(1); }
+  shard_test() {
+    compat::register_types();  // errors need them on CAF 1.x
+    pass(1);
+  }
 
   void pass(uint64_t ms) { machine_->set_time(log_time(now_ += ms)); }
   std::string apply(const std::string& entry) {

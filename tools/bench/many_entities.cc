@@ -127,7 +127,7 @@ class pause_meter {
 
   void run() {
     const auto before = mallinfo2().uordblks;
-    write_all(entities_, 0);
+    const auto rate = write_all(entities_, 0);
     const auto each = (mallinfo2().uordblks - before) / entities_;
     std::cout << entities_ << " entities: " << each << " bytes each, of which "
               << key_bytes + sizeof(many::counter) << " are key and state" << std::endl;
@@ -136,7 +136,8 @@ class pause_meter {
     take_snapshots("snapshots");
 
     constexpr uint64_t timers = 1'000'000;
-    const auto due = std::chrono::system_clock::now() + std::chrono::seconds(20);
+    const std::chrono::seconds time_to_set(10 + static_cast<int64_t>(2 * timers / rate));
+    const auto due = std::chrono::system_clock::now() + time_to_set;
     write_all(timers, due.time_since_epoch() / std::chrono::milliseconds(1));
     take_snapshots("snapshots with a million timers");
     if (many::rung != 0) exit_unless_ok(absl::UnknownError("the timers were due too soon"));
@@ -145,8 +146,8 @@ class pause_meter {
   }
 
  private:
-  void write_all(uint64_t count, uint64_t ring_at) {
-    send_all(host_.system(), 1024, count, [&](caf::event_based_actor* self, uint64_t n) {
+  double write_all(uint64_t count, uint64_t ring_at) {
+    return send_all(host_.system(), 1024, count, [&](caf::event_based_actor* self, uint64_t n) {
       return self->request(counters_, caf::infinite, key_of(n % entities_), many::add{ring_at});
     });
   }

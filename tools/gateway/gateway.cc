@@ -31,12 +31,8 @@ constexpr auto linger = std::chrono::milliseconds(20);
 constexpr std::string_view cannot_follow =
     "-NOLEADER this node cannot follow a leader; nothing happened, try another node\r\n";
 
-// Its feed stays empty: these clients get no message of the cluster.
-std::shared_ptr<redis::commons> sentinel_commons() {
-  auto shared = std::make_shared<redis::commons>();
-  shared->machine.feed = std::make_shared<kv::message_feed>();
-  shared->is_sentinel = true;
-  return shared;
+port_kind port_of(const client& c) {
+  return c.connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients;
 }
 
 absl::StatusOr<caf::io::doorman_ptr> open_door(caf::actor_system& system, const endpoint& at) {
@@ -80,7 +76,6 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                          .possible_clients = options_.max_connections,
                          .default_reads = options_.lease_reads ? redis::read_mode::lease
                                                                : redis::read_mode::linearizable})),
-      sentinel_shared_(sentinel_commons()),
       waiting_(this, node, options_.invited),
       about_(
           this, server_, attempt_deadline(options_),
@@ -91,15 +86,20 @@ gateway::gateway(caf::actor_config& config, gateway_options o, server_actor serv
                 {server_, node, attempt_deadline(options_), options_.retries,
                  [this](const auto& who, const auto& a) { on_admin(who, a); },
                  [this](const outcome& o, auto reply) { on_tracked_write(o, std::move(reply)); }}),
-      subscriptions_(node, shared_,
-                     [this](const std::string& entry, auto done) {
-                       requests_.propose_own(entry, std::move(done));
-                     }),
+      client_port_{shared_,
+                   {node, shared_,
+                    [this](const std::string& entry, auto done) {
+                      requests_.propose_own(entry, std::move(done));
+                    }}},
+      sentinel_port_(make_sentinel_port(node)),
       leader_(this, about_.members(),
               {[this](port_kind at, const sentinel_events::event& e) { announce(at, e); },
                [this](bool is_replica) { shared_->is_replica = is_replica; }}),
       lag_(this, {server_, options_.failover_time, options_.heartbeat_interval,
-                  [this] { invalidations_.invalidate_all(), invalidations_.send_early(); },
+                  [this] {
+                    client_port_.invalidations.invalidate_all();
+                    client_port_.invalidations.send_early();
+                  },
                   [this] { dismiss_listeners(); }}) {}
 
 caf::behavior gateway::make_behavior() {
@@ -183,7 +183,7 @@ void gateway::accept(connection_handle socket, port_kind at) {
                     .offset = options_.time_offset,
                     .memory = options_.memory.get(),
                     .disk_full = &requests_.disk_full(),
-                    .shared = at == port_kind::sentinel ? sentinel_shared_ : shared_,
+                    .shared = state_of(at).shared,
                     .address = absl::StrCat(remote_addr(socket), ":", remote_port(socket)),
                     .connected_at = clock().now()};
   const auto* users = options_.users ? &options_.users->users() : nullptr;
@@ -193,7 +193,7 @@ void gateway::accept(connection_handle socket, port_kind at) {
   const auto fresh = std::make_shared<client>(
       std::move(own), std::move(who), client::options{answers_, users, &waiting_, seen_, on_touch});
   clients_[socket.id()] = fresh;
-  invalidations_of(*fresh).add(fresh->connection());
+  state_of(port_of(*fresh)).invalidations.add(fresh->connection());
 }
 
 void gateway::on_data(caf::io::new_data_msg& m) {
@@ -234,8 +234,8 @@ void gateway::on_invited(uint64_t who) {
 
 void gateway::remove(connection_handle socket) {
   with(socket, [this](client& c) {
-    subscriptions_of(c).drop(c.connection());
-    invalidations_of(c).drop(c.connection());
+    state_of(port_of(c)).subscriptions.drop(c.connection());
+    state_of(port_of(c)).invalidations.drop(c.connection());
   });
   clients_.erase(socket.id());
   if (draining_ && clients_.empty()) quit();
@@ -245,7 +245,7 @@ void gateway::look() {
   const auto now = clock().now();
   requests_.look(now);
   about_.look(now);
-  subscriptions_.on_tick();
+  client_port_.subscriptions.on_tick();
   transfer_.on_tick();
   for (const auto& [socket, c] : clients_) c->on_tick();
   std::vector<connection_handle> leaving;
@@ -282,8 +282,8 @@ std::string gateway::list_clients(uint64_t id) {
 
 void gateway::on_news() {
   auto news = shared_->machine.feed->take();
-  subscriptions_.deliver(news);
-  invalidations_.deliver(news);
+  client_port_.subscriptions.deliver(news);
+  client_port_.invalidations.deliver(news);
   for (auto& reply : news.replies)
     with(connection_handle::from_int(static_cast<int64_t>(kv::socket_of(reply.client))),
          [&](client& c) { c.connection().offer(std::move(reply)); });
@@ -292,7 +292,7 @@ void gateway::on_news() {
 // A node that is behind cannot tell which keys the write has changed.
 void gateway::on_tracked_write(const outcome& o, std::function<void()> reply) {
   auto finish = [this, reply = std::move(reply)](bool is_applied) {
-    is_applied ? on_news() : invalidations_.invalidate_all_soon();
+    is_applied ? on_news() : client_port_.invalidations.invalidate_all_soon();
     reply();
     has_tracked_write_ = true;
   };
@@ -303,7 +303,8 @@ void gateway::on_tracked_write(const outcome& o, std::function<void()> reply) {
 }
 
 bool gateway::has_listeners() const {
-  return waiting_.size() != 0 || !subscriptions_.empty() || !shared_->tracked.clients().empty();
+  return waiting_.size() != 0 || !client_port_.subscriptions.empty() ||
+         !shared_->tracked.clients().empty();
 }
 
 // In order, so that a simulation can be repeated.
@@ -315,16 +316,19 @@ void gateway::dismiss_listeners() {
 }
 
 void gateway::announce(port_kind at, const sentinel_events::event& e) {
-  (at == port_kind::sentinel ? sentinel_subscriptions_ : subscriptions_)
-      .announce(e.channel, e.payload);
+  state_of(at).subscriptions.announce(e.channel, e.payload);
 }
 
-redis::invalidations& gateway::invalidations_of(const client& c) {
-  return c.connection().who().shared->is_sentinel ? sentinel_invalidations_ : invalidations_;
+// Its feed stays empty.
+gateway::port_state gateway::make_sentinel_port(node_id node) {
+  const auto shared = std::make_shared<redis::commons>();
+  shared->machine.feed = std::make_shared<kv::message_feed>();
+  shared->is_sentinel = true;
+  return {shared, {node, shared, nullptr}};
 }
 
-redis::subscriptions& gateway::subscriptions_of(const client& c) {
-  return c.connection().who().shared->is_sentinel ? sentinel_subscriptions_ : subscriptions_;
+gateway::port_state& gateway::state_of(port_kind at) {
+  return at == port_kind::sentinel ? sentinel_port_ : client_port_;
 }
 
 // -- commands about the node and about connections ------------------------------------------------
@@ -335,8 +339,7 @@ void gateway::ask_about_node(const std::shared_ptr<client>& who, const redis::ac
     for (const auto master : a.commands) leader_.on_query(master);
   }
   about_.ask(
-      a, who->connection().who().shared->is_sentinel ? port_kind::sentinel : port_kind::clients,
-      [who, id = a.id](const std::string& reply) { who->reply(id, reply); },
+      a, port_of(*who), [who, id = a.id](const std::string& reply) { who->reply(id, reply); },
       [who, id = a.id](const caf::error& e) { who->on_failure(id, failure_after(e)); });
 }
 
@@ -347,7 +350,7 @@ void gateway::on_admin(const std::shared_ptr<client>& who, const redis::action& 
   if (listens && !who->connected()) return who->reply(a.id, resp::ok_reply);
   if (a.admin == redis::admin_request::subscribe) {
     if (sentinel_events::are_wanted_by(kv::arguments(*a.commands.begin()))) leader_.start();
-    return subscriptions_of(*who).change(who->connection(), a);
+    return state_of(port_of(*who)).subscriptions.change(who->connection(), a);
   }
   if (a.admin == redis::admin_request::sync) return transfer_.begin(who, a.id);
   std::vector<std::string_view> words;
@@ -406,7 +409,8 @@ void gateway::touch(client& c) {
 }
 
 void gateway::on_round() {
-  std::exchange(has_tracked_write_, false) ? invalidations_.send_early() : invalidations_.send();
+  std::exchange(has_tracked_write_, false) ? client_port_.invalidations.send_early()
+                                           : client_port_.invalidations.send();
   const auto touched = std::exchange(touched_, {});
   for (const auto& c : touched) c->ask(requests_);
   requests_.send();

@@ -73,6 +73,16 @@ class gateway final : public compat::actor_base<compat::broker> {
   void on_exit() override;
 
  private:
+  // What the clients of one port share. Those of the Sentinel port have the same commands for
+  // channels and tracking, but hear nothing of the cluster.
+  struct port_state {
+    const std::shared_ptr<redis::commons> shared;
+    redis::subscriptions subscriptions;
+    redis::invalidations invalidations{shared};
+  };
+
+  static port_state make_sentinel_port(node_id node);
+  port_state& state_of(port_kind at);
   void accept(caf::io::connection_handle socket, port_kind at);
   void on_news();
   void on_tracked_write(const outcome& o, std::function<void()> reply);
@@ -84,8 +94,6 @@ class gateway final : public compat::actor_base<compat::broker> {
   void on_invited(uint64_t who);
   void ask_about_node(const std::shared_ptr<client>& who, const redis::action& a);
   void on_admin(const std::shared_ptr<client>& who, const redis::action& a);
-  redis::subscriptions& subscriptions_of(const client& c);
-  redis::invalidations& invalidations_of(const client& c);
   std::string kill(client& sender, kv::words options);
   std::string unblock(kv::words options);
   void touch(client& c);
@@ -107,15 +115,10 @@ class gateway final : public compat::actor_base<compat::broker> {
   caf::io::doorman_ptr door_, sentinel_door_;
   std::shared_ptr<redis::budget> answers_;
   const std::shared_ptr<redis::commons> shared_;
-  const std::shared_ptr<redis::commons> sentinel_shared_;  // by the clients of that port
   waiting waiting_;
   about_node about_;
   requests requests_;
-  redis::subscriptions subscriptions_;
-  redis::subscriptions sentinel_subscriptions_{node_, sentinel_shared_, nullptr};
-  redis::invalidations invalidations_{shared_};
-  redis::invalidations sentinel_invalidations_{
-      sentinel_shared_};  // they may track, but have no keys
+  port_state client_port_, sentinel_port_;
   leader_monitor leader_;
   lag_monitor lag_;
   apply_barrier applied_{this, server_};

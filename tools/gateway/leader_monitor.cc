@@ -40,7 +40,7 @@ void leader_monitor::on_survey(const std::vector<status>& answers) {
   tell_.on_role(view.is_replica());
   for (auto& [port, events] : events_) {
     for (const auto& event : events.on_master(master, now)) tell_.on_event(port, event);
-    for (const auto& event : events.on_instances(view.seen_at(port).instances(), now))
+    for (const auto& event : events.on_instances(view.instances(port), now))
       tell_.on_event(port, event);
   }
   // Both ports hear of the same queries and masters, so they delay a switch alike.

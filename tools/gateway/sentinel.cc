@@ -57,13 +57,7 @@ void sentinel_view::add_silent(const status& last, duration silence) {
     silent_.push_back({*ports, run_id(last), last.applied, silence});
 }
 
-sentinel_view sentinel_view::seen_at(port_kind port) const {
-  sentinel_view view = *this;
-  view.asked_at_ = port;
-  return view;
-}
-
-std::map<sentinel_events::instance, bool> sentinel_view::instances() const {
+std::map<sentinel_events::instance, bool> sentinel_view::instances(port_kind at) const {
   using instance = sentinel_events::instance;
   std::map<instance, bool> found;
   const auto add = [&](instance::role kind, const member& m) {
@@ -72,7 +66,7 @@ std::map<sentinel_events::instance, bool> sentinel_view::instances() const {
   for (const auto* some : {&members_, &silent_})
     for (const auto& m : *some)
       if (m.ports.as_replica) add(instance::replica, m);
-  for (const auto& m : other_sentinels()) add(instance::sentinel, m);
+  for (const auto& m : other_sentinels(at)) add(instance::sentinel, m);
   return found;
 }
 
@@ -90,11 +84,11 @@ std::vector<sentinel_view::member> sentinel_view::replicas() const {
   return found;
 }
 
-// With their ports of the kind that the client has chosen.
-std::vector<sentinel_view::member> sentinel_view::other_sentinels() const {
+// With their ports of that kind.
+std::vector<sentinel_view::member> sentinel_view::other_sentinels(port_kind at) const {
   std::vector<member> found(members_.begin() + 1, members_.end());
   found.insert(found.end(), silent_.begin(), silent_.end());
-  if (asked_at_ == port_kind::sentinel)
+  if (at == port_kind::sentinel)
     for (member& m : found) m.ports.at.port = m.ports.sentinel_port;
   std::erase_if(found, [](const member& m) { return m.ports.at.port == 0; });
   return found;
@@ -103,7 +97,7 @@ std::vector<sentinel_view::member> sentinel_view::other_sentinels() const {
 // Also the members whose address is unknown: clients distrust a Sentinel that counts too few.
 size_t sentinel_view::count_other_sentinels() const {
   const size_t all = membership_.nodes().size(), known = answered_.size() + silent_.size();
-  return other_sentinels().size() + all - std::min(all, known);
+  return other_sentinels(asked_at_).size() + all - std::min(all, known);
 }
 
 std::string sentinel_view::check_quorum() const {
@@ -195,7 +189,7 @@ std::string sentinel_view::reply(redis::sentinel_question question,
     resp::append_group(out, resp::group::marked, names.size());
     for (const auto& name : names) out += describe(members_[*master_], name, "master");
   } else {
-    const auto listed = question == asked::replicas ? replicas() : other_sentinels();
+    const auto listed = question == asked::replicas ? replicas() : other_sentinels(asked_at_);
     resp::append_group(out, resp::group::marked, listed.size());
     for (const auto& m : listed)
       out += describe(m, absl::StrCat(m.ports.at.host, ":", m.ports.at.port),

@@ -33,15 +33,13 @@ class sentinel_view {
   sentinel_view(const std::vector<status>& answers, port_kind asked_at);
   // A member that has not answered, with the status that it told so long ago.
   void add_silent(const status& last, duration silence);
-  // The same members, for a client at that port.
-  sentinel_view seen_at(port_kind port) const;
 
   // Where clients should write. Nothing: they should ask another Sentinel.
   std::optional<endpoint> master() const;
   // Whether INFO and HELLO say so of this node.
   bool is_replica() const { return members_.front().ports.as_replica && master_ != 0U; }
   // Whether each has answered. The master is among the replicas, since it may become one.
-  std::map<sentinel_events::instance, bool> instances() const;
+  std::map<sentinel_events::instance, bool> instances(port_kind at) const;
 
   // `names`: what clients call the master.
   std::string role(const std::vector<std::string>& names) const;
@@ -60,7 +58,7 @@ class sentinel_view {
 
   // These include the silent members.
   std::vector<member> replicas() const;
-  std::vector<member> other_sentinels() const;
+  std::vector<member> other_sentinels(port_kind at) const;
   size_t count_other_sentinels() const;
   std::string check_quorum() const;
   std::string describe(const member& m, const std::string& name, const std::string& flags) const;

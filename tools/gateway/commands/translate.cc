@@ -77,8 +77,7 @@ bool is_before(machine_version version, const client& who) {
 }
 
 bool may_be_too_new(const kv::invocation& i, const kv::traits& is, const client& who) {
-  const bool has_options = std::ssize(i.args) > -i.what->arity;
-  const machine_version since(has_options ? std::max(is.since, is.options_since) : is.since);
+  const machine_version since(std::max(is.since, i.what->takes_words_since(i.args.size())));
   return since > kv::version_1 && is_before(since, who);
 }
 

@@ -24,8 +24,7 @@ void execute(context& c, const invocation& i, reply_builder& reply) {
   call now(c, i, reply);
   const auto fits = [&](std::string_view word) { return word.size() <= max_key_bytes; };
   const auto key_fits = [&](size_t at, key_use) { return fits(i.args[at]); };
-  const bool has_newer_options =
-      c.version.value < i.what->is.options_since && std::ssize(i.args) > -i.what->arity;
+  const bool has_newer_options = c.version.value < i.what->takes_words_since(i.args.size());
   if (!i.what->fits(i.args.size()) || has_newer_options) return now.wrong_number();
   if (!std::ranges::all_of(i.args, fits) && !each_key(*i.what, i.args, key_fits))
     return reply.error(key_too_long);

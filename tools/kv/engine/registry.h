@@ -14,6 +14,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "absl/functional/function_ref.h"
 
@@ -121,6 +122,10 @@ struct command : description {
 
   bool writes() const { return is_in(in("write")) || is.is_logged; }
   bool may_add_data() const { return is_in(in("write")) && !is.frees; }
+  // The first machine version in which it takes so many words.
+  uint8_t takes_words_since(size_t count) const {
+    return std::cmp_greater(count, -arity) ? is.options_since : 0;
+  }
   bool is_subcommand() const { return name.find('|') != std::string_view::npos; }
 };
 inline constexpr size_t max_commands = 512;

@@ -53,9 +53,8 @@ absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t 
 
 template <class E>
 absl::StatusOr<entity_handle<E>> connect_as(auto&... where) {
-  const auto router = connect_router(handle_description<E>::get(), shard_count<E>(), where...);
-  if (!router.ok()) return router.status();
-  return caf::actor_cast<entity_handle<E>>(*router);
+  return untyped::as<E, entity_handle<E>>(
+      connect_router(handle_description<E>::get(), shard_count<E>(), where...));
 }
 
 }  // namespace entity_detail

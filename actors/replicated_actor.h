@@ -66,10 +66,10 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode);
 void run_until_stopped(const caf::actor& handle, const service_hooks& hooks);
 
-template <class T>
-absl::StatusOr<replicated<T>> as(const absl::StatusOr<caf::actor>& spawned) {
+template <class T, class Handle = replicated<T>>
+absl::StatusOr<Handle> as(const absl::StatusOr<caf::actor>& spawned) {
   if (!spawned.ok()) return spawned.status();
-  return caf::actor_cast<replicated<T>>(*spawned);
+  return caf::actor_cast<Handle>(*spawned);
 }
 
 }  // namespace untyped

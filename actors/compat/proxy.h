@@ -4,7 +4,10 @@
 #include <utility>
 
 #include "actors/compat/mail.h"
+#include "caf/actor_config.hpp"
 #include "caf/actor_proxy.hpp"
+#include "caf/actor_system.hpp"
+#include "caf/make_actor.hpp"
 
 namespace troupe::compat {
 
@@ -34,5 +37,13 @@ class proxy : public caf::actor_proxy {
   void force_close_mailbox() override {}
 #endif
 };
+
+// For a proxy that counts as an actor of this node.
+template <class Proxy, class... Argument>
+caf::strong_actor_ptr make_proxy(caf::actor_system& system, Argument... arguments) {
+  caf::actor_config config;
+  return caf::make_actor<Proxy, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
+                                                       &system, config, std::move(arguments)...);
+}
 
 }  // namespace troupe::compat

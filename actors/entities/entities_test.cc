@@ -181,6 +181,25 @@ TEST_F(entities_test,
   EXPECT_EQ(moves.get(), absl::OkStatus());
 }
 
+TEST_F(entities_test, a_system_without_a_host_writes_reads_and_lists_over_tcp) {
+  start_cluster(1);
+  const auto port = publish(host(1), {"127.0.0.1", 0}).value();
+  config of_client;
+  caf::actor_system client(of_client);
+  const auto remote = connect_entities<counter>(client, {absl::StrCat("127.0.0.1:", port)}).value();
+  const caf::scoped_actor self(client);
+  const auto fail = [](const caf::error& e) { ADD_FAILURE() << to_text(e); };
+  for (size_t shard = 0; shard < counter::shard_count; ++shard) {
+    self->request(remote, timeout, key_in(shard), add{2})
+        .receive([](int64_t n) { EXPECT_EQ(n, 2); }, fail);
+    EXPECT_EQ(ask(key_in(shard), add{1}), "3");
+    self->request(remote, timeout, key_in(shard), get{})
+        .receive([](int64_t n) { EXPECT_EQ(n, 3); }, fail);
+  }
+  self->request(remote, timeout, list_entities{})
+      .receive([&](const entity_keys& page) { EXPECT_EQ(page.keys, list_all("", 10)); }, fail);
+}
+
 TEST_F(entities_test, a_timer_may_call_its_own_key_and_calls_may_go_in_a_circle) {
   start_cluster(1);
   const auto a = key_in(0), b = key_in(1);

@@ -56,7 +56,7 @@ class entity_effects {
     auto entry = entry_of(call{to, write_.self(), std::move(request)});
     const bool is_valid = is_readable<call>(entry);
     return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid,
-                           codec::description_of<call>().schema);
+                           entity_detail::parsed_schema_of<call>());
   }
 
   // When the handler returns, the entity's state and all its timers are gone. Its calls go on.

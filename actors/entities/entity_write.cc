@@ -49,7 +49,7 @@ uint64_t entity_write::add_timer(duration delay, std::string entry, bool is_read
 // Another entity's call is not refused for a full target: that entity has acted on it, and could
 // not try again.
 uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_readable,
-                                const std::string& schema) {
+                                const parsed_schema& schema) {
   auto target = group_of_shard(shard_of(to.key, shard_.shard_count));
   refuse(check_key(to.key));
   if (std::ranges::find(shard_.entity_types, to.type) == shard_.entity_types.end())

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -19,6 +20,14 @@
 
 namespace troupe::entity_detail {
 
+using parsed_schema = std::optional<codec::schema>;
+
+template <class T>
+const parsed_schema& parsed_schema_of() {
+  static const auto parsed = codec::schema::parse(codec::description_of<T>().schema);
+  return parsed;
+}
+
 // What a shard knows of its agenda. Replicated state.
 struct agenda_index {
   // By its entity and the id that the handler got: the id of a timer in the agenda. The two differ
@@ -28,6 +37,7 @@ struct agenda_index {
   // and the key of the entity.
   cow_map<uint64_t, std::pair<std::string, std::string>> failing;
   // A large call counts as several: how many more, by its id, and in sum by the target's group.
+  // Each new call needs that sum, which would otherwise take a pass over all of them.
   cow_map<uint64_t, std::pair<std::string, uint64_t>> large_calls;
   std::map<std::string, uint64_t> extra_calls;
 
@@ -71,7 +81,7 @@ class entity_write {
   // `is_readable` says whether the entry could be decoded again.
   uint64_t add_timer(duration delay, std::string entry, bool is_readable);
   uint64_t add_call(const entity_id& to, std::string entry, bool is_readable,
-                    const std::string& schema);
+                    const parsed_schema& schema);
   bool cancel_timer(uint64_t id);
   void erase() { erases_ = true; }
 
@@ -116,8 +126,8 @@ class entity_write {
 
 // The size of a readable value with this schema, as limits count it (value_size.cc). It is at most
 // that of `bytes`.
-size_t size_of_value(std::string_view bytes, const std::string& schema);
-caf::error check_state_size(std::string_view bytes, const std::string& schema);
+size_t size_of_value(std::string_view bytes, const parsed_schema& schema);
+caf::error check_state_size(std::string_view bytes, const parsed_schema& schema);
 
 // For an error that the calling entity has no handler for.
 void log_failed_call(const std::string& caller, const std::string& target,

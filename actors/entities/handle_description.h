@@ -54,10 +54,7 @@ class handle_description<E, types<Ms...>> {
                      return encode_request(r, scratch, out);
                    },
                    response_of_result<typename handler_of<E, M>::value>};
-    if constexpr (requires(const M& m) { trace_context::parse(m.traceparent); })
-      k.trace_of = [](const compat::content& m) {
-        return trace_context::parse(m.get_as<M>(1).traceparent);
-      };
+    k.take_trace_from<M>();
     return k;
   }
 

@@ -12,7 +12,6 @@
 #include "caf/actor_config.hpp"
 #include "caf/actor_system.hpp"
 #include "caf/event_based_actor.hpp"
-#include "caf/make_actor.hpp"
 
 namespace troupe::entity_detail {
 namespace {
@@ -89,10 +88,8 @@ class key_router final : public compat::proxy {
 
 caf::actor route_by_key(std::vector<caf::actor> fronts) {
   const auto first = fronts.front();
-  auto& system = first.home_system();
-  caf::actor_config config;
-  auto router = caf::make_actor<key_router, caf::actor>(system.next_actor_id(), system.node(),
-                                                        &system, config, std::move(fronts));
+  auto router = caf::actor_cast<caf::actor>(
+      compat::make_proxy<key_router>(first.home_system(), std::move(fronts)));
   first->attach_functor([address = router.address()](const caf::error& reason) {
     if (const auto running = caf::actor_cast<caf::actor>(address))
       static_cast<key_router*>(caf::actor_cast<caf::abstract_actor*>(running))

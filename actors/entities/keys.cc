@@ -13,7 +13,15 @@ size_t shard_of(std::string_view key, size_t shards) {
   return (codec::hash_of(key) >> 56) * shards / max_shards;
 }
 
-std::string group_of_shard(size_t shard) { return absl::StrCat("entities-", shard); }
+const std::string& group_of_shard(size_t shard) {
+  // Never destroyed, since actors may still run while the process exits.
+  static const auto* const names = [] {
+    auto* all = new std::vector<std::string>();
+    while (all->size() < max_shards) all->push_back(absl::StrCat("entities-", all->size()));
+    return all;
+  }();
+  return names->at(shard);
+}
 
 std::string kind_of_shards(size_t shards) { return absl::StrCat("troupe::entities<", shards, ">"); }
 
@@ -42,7 +50,7 @@ caf::error check_listing(const list_entities& m) {
 caf::error check_own_key(std::string_view key, std::string_view group, size_t shards) {
   if (auto why = check_key(key)) return why;
   if (group.empty()) return {};
-  const auto owner = group_of_shard(shard_of(key, shards));
+  const auto& owner = group_of_shard(shard_of(key, shards));
   if (owner == group) return {};
   return make_error(raft_errc::invalid,
                     absl::StrCat("the key belongs to ", owner, ", since shard_count is ", shards));

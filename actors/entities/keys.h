@@ -53,7 +53,7 @@ constexpr size_t shard_count() {
 
 // Stored data depends on these three.
 size_t shard_of(std::string_view key, size_t shards);
-std::string group_of_shard(size_t shard);
+const std::string& group_of_shard(size_t shard);
 std::string kind_of_shards(size_t shards);
 // 0 for any other kind.
 size_t shards_of_kind(std::string_view kind);

@@ -79,7 +79,7 @@ template <class E>
 caf::error check_state(std::string_view bytes) {
   if (E loaded{}; !codec::reader(bytes, codec::max_state_depth / 2).get_all(loaded))
     return make_error(raft_errc::invalid, "the state of the entity could not be loaded again");
-  return check_state_size(bytes, codec::description_of<E>().schema);
+  return check_state_size(bytes, parsed_schema_of<E>());
 }
 
 template <class E>
@@ -142,7 +142,8 @@ struct shard {
   using retired = decltype((types<>() + ... + all_wrappers_of<Es>(retired_of<Es>())));
   static constexpr version_range versions{std::max({versions_of<Es>().oldest.value...}),
                                           std::max({versions_of<Es>().newest.value...})};
-  static constexpr size_t max_timers_per_batch = 512;
+  // A write may wait for one such batch of every shard on its host.
+  static constexpr size_t max_timers_per_batch = 256;
 
   template <class E, read_by<E> M>
   result_of<E, M> on(const request_to<E, M>& r) const {

@@ -78,6 +78,9 @@ using samples::releases::tag;
 using own_kind = own_request::kind;
 using keys = std::vector<std::string>;
 
+// NOLINTNEXTLINE(concurrency-mt-unsafe): nothing sets a variable
+const int many = std::getenv("TROUPE_FULL_SIZE") != nullptr ? 1'000'000 : 3000;
+
 class shard_test : public testing::Test {
  protected:
   static constexpr uint64_t retry_ms = entity_write::retry_delay / std::chrono::milliseconds(1);
@@ -155,7 +158,7 @@ TEST_F(shard_test, a_handler_that_fails_leaves_no_state_timer_or_call) {
 }
 
 TEST_F(shard_test, a_key_is_stored_only_if_a_write_changes_it_or_sets_a_timer) {
-  EXPECT_EQ(total_of("read"), "0");
+  for (int i = 0; i < many; ++i) ASSERT_EQ(total_of(std::to_string(i)), "0");
   tell("unchanged", add{0});
   tell("failed", add{-1});
   tell("caller", plan{.to = {"x"}});
@@ -189,13 +192,13 @@ TEST_F(shard_test, an_entity_cancels_only_its_own_timers_and_each_once) {
 }
 
 TEST_F(shard_test, timers_that_fall_due_together_fire_once_each_and_let_writes_pass) {
-  constexpr int count = 3000;
-  tell("a", plan{.delay_ms = 10, .later = std::vector<plan>(count, {.add = 1})});
+  for (int set = 0; set < many; set += 1000)
+    tell("a", plan{.delay_ms = 10, .later = std::vector<plan>(1000, {.add = 1})});
   pass(1000);
-  EXPECT_EQ(tell("a", add{0}), "512");
+  EXPECT_EQ(tell("a", add{0}), "256");
   ASSERT_EQ(restart(), absl::OkStatus());
   while (machine_->due()) pass(0);
-  EXPECT_EQ(total_of("a"), std::to_string(count));
+  EXPECT_EQ(total_of("a"), std::to_string(many));
 }
 
 TEST_F(shard_test, a_timer_that_fails_is_shown_and_repeated_until_it_succeeds_or_is_cancelled) {

@@ -55,15 +55,14 @@ class size_walk {
 
 }  // namespace
 
-size_t size_of_value(std::string_view bytes, const std::string& schema) {
-  const auto parsed = codec::schema::parse(schema);
-  if (!parsed) return bytes.size();
-  size_walk walk(*parsed, bytes);
+size_t size_of_value(std::string_view bytes, const parsed_schema& schema) {
+  if (!schema) return bytes.size();
+  size_walk walk(*schema, bytes);
   const auto size = walk.take(0);
   return size + walk.bytes_left();
 }
 
-caf::error check_state_size(std::string_view bytes, const std::string& schema) {
+caf::error check_state_size(std::string_view bytes, const parsed_schema& schema) {
   if (bytes.size() <= entity_limits::state_bytes) return {};
   const auto size = size_of_value(bytes, schema);
   if (size <= entity_limits::state_bytes) return {};

@@ -172,10 +172,7 @@ struct handler {
                      return encode_request(m.get_as<M>(0), scratch, out);
                    },
                    response_of_result<value>};
-    if constexpr (requires(const M& m) { trace_context::parse(m.traceparent); })
-      k.trace_of = [](const compat::content& m) {
-        return trace_context::parse(m.get_as<M>(0).traceparent);
-      };
+    k.take_trace_from<M>();
     k.type = id_of<M>();
     return k;
   }

@@ -32,6 +32,15 @@ struct request_kind {
   // Null if this type of message carries no trace context.
   trace_context (*trace_of)(const compat::content& message) = nullptr;
   uint32_t type = 0;  // of a replicated actor's message, as type_hash
+
+  // Sets `trace_of` if `M`, the last element of the message, has a `traceparent`.
+  template <class M>
+  void take_trace_from() {
+    if constexpr (requires(const M& m) { trace_context::parse(m.traceparent); })
+      trace_of = [](const compat::content& m) {
+        return trace_context::parse(m.get_as<M>(m.size() - 1).traceparent);
+      };
+  }
 };
 
 }  // namespace troupe

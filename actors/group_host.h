@@ -18,6 +18,9 @@
 #include "member.h"
 
 namespace troupe {
+namespace detail {
+class admin_threads;
+}
 
 // The node_config is that of each replica. Its rate of scrubbing is shared among them.
 struct group_host_options : node_config {
@@ -38,6 +41,7 @@ struct group_host_options : node_config {
   // In place of node_config::skip_entries, since each group has its own log.
   std::map<std::string, std::set<log_index>> skip_entries_by_group = {};
   host_management management = {};
+  std::shared_ptr<detail::admin_threads> simulated_threads = {};  // only for the simulation
 };
 
 // Cheap to copy, and thread safe. The host runs until shutdown() or stop() is called, its journal
@@ -63,6 +67,7 @@ class group_host {
   // Starts a replica on each host of `on`, by default on as many of `cluster` as the kind asks for.
   // A majority of those and of `cluster` must answer, and the others must have run before. A group
   // that exists keeps its members, and those of its first replicas that have failed start again.
+  // A managed host that has started empty and alone first waits about 2 s for a cluster to dial it.
   absl::Status create(const std::string& group, const std::string& kind, host_addresses on = {},
                       duration timeout = default_request_timeout) const;
   // Deletes all replicas and their data. The name can then be used for a new group.

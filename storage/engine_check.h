@@ -24,6 +24,7 @@ inline constexpr char rocksdb_dir_name[] = "rocksdb";
 
 // Files in the directory of a host with many groups (groups/host_directory.h).
 inline constexpr char host_identity_file[] = "host.identity";
+inline constexpr char host_record_file[] = "host.record";
 inline constexpr char journal_file[] = "journal";
 // Exists from a clean close to the next start: the groups' files lack nothing.
 inline constexpr char empty_journal_marker[] = "journal.empty";

@@ -49,6 +49,9 @@ absl::StatusOr<backup_list> read_backup_list(const std::string& dir) {
   const auto from = storage::make_posix_env()->open(path, storage::open_mode::reading);
   if (absl::IsNotFound(from.status()))
     return absl::DataLossError(path + ": it is missing: this is no backup, or it was interrupted");
+  if (absl::IsFailedPrecondition(from.status()))
+    return absl::DataLossError(
+        absl::StrCat(from.status().message(), "; a backup of all groups is a directory"));
   TROUPE_TRY(from.status());
   TROUPE_TRY_LET(const auto size, (*from)->size());
   TROUPE_TRY_LET(const auto text, (*from)->read(0, std::min(size, max_list_bytes)));

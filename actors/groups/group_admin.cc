@@ -1,7 +1,6 @@
 #include "actors/groups/group_admin.h"
 
 #include <algorithm>
-#include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "actors/groups/routing.h"
@@ -15,8 +14,6 @@
 
 namespace troupe {
 namespace {
-
-using std::chrono::steady_clock;
 
 bool may_retry(raft_errc code) {
   return code != raft_errc::invalid && code != raft_errc::not_allowed;
@@ -114,8 +111,10 @@ change_members next_change(const replica_info& leader, node_id from, node_id to,
 }  // namespace
 
 group_admin::group_admin(caller call, host_addresses known, duration timeout,
+                         std::shared_ptr<detail::admin_threads> threads,
                          std::function<bool()> is_cancelled)
     : call_(std::move(call)),
+      threads_(std::move(threads)),
       is_cancelled_(std::move(is_cancelled)),
       known_(std::move(known)),
       deadline_(begun_ + bounded(timeout)) {}
@@ -124,12 +123,12 @@ group_admin::group_admin(caller call, host_addresses known, duration timeout,
 
 // False after the deadline.
 bool group_admin::pause() const {
-  std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  return steady_clock::now() < deadline_ && !(is_cancelled_ && is_cancelled_());
+  threads_->block_for(std::chrono::milliseconds(10));
+  return threads_->now() < deadline_ && !(is_cancelled_ && is_cancelled_());
 }
 
 duration group_admin::patience() const {
-  return std::max<duration>(deadline_ - steady_clock::now(), std::chrono::milliseconds(100));
+  return std::max<duration>(deadline_ - threads_->now(), std::chrono::milliseconds(100));
 }
 
 // A host that hangs must not take all of the time.
@@ -240,7 +239,7 @@ absl::Status group_admin::create(const std::string& name, const std::string& kin
 absl::Status group_admin::try_to_create(const std::string& name, const std::string& kind,
                                         const host_addresses& on, host_survey found) {
   // Hosts that have just started meet within a pulse. From then on, one of them may fail.
-  if (!found.have_met() && steady_clock::now() < begun_ + std::chrono::seconds(1) &&
+  if (!found.have_met() && threads_->now() < begun_ + std::chrono::seconds(1) &&
       patience() > std::chrono::seconds(1))
     return absl::UnavailableError("the hosts have just started");
   auto witnesses = found.witnesses(known_);
@@ -313,6 +312,8 @@ absl::Status group_admin::order_founders(const proto::HostRequest& request,
     if (!found.has_answered(founder) || !members.contains(founder) || has_left(founder) ||
         found.foreign.contains(founder))
       continue;
+    // An only founder that has lost its disk would bootstrap a second group.
+    if (exists && first.voters().size() == 1 && found.at(founder) == nullptr) continue;
     // A replica that cannot start again fails alone: the group exists without it.
     const bool had_failed = found.at(founder) != nullptr && !found.at(founder)->failure().empty();
     auto started = order_once(founder, request);
@@ -384,8 +385,8 @@ absl::StatusOr<std::pair<node_id, replica_info>> group_admin::find_leader(const 
 // A host that has just started needs a moment to make itself known.
 absl::Status group_admin::find_host(node_id host, const std::string& name) {
   if (!host || known_.contains(host)) return absl::OkStatus();
-  const auto until = steady_clock::now() + std::chrono::seconds(3);
-  while (!heard_of_.contains(host) && steady_clock::now() < until && pause()) look_for(name);
+  const auto until = threads_->now() + std::chrono::seconds(3);
+  while (!heard_of_.contains(host) && threads_->now() < until && pause()) look_for(name);
   if (!heard_of_.contains(host))
     return absl::InvalidArgumentError(absl::StrCat("host ", host.value, " is not known"));
   name_host(host, heard_of_[host]);
@@ -458,7 +459,7 @@ absl::Status group_admin::move(const std::string& name, node_id from, node_id to
   auto ended = leader.second.group();
   ended.set_moved_at(changed.value);
   // That host may be gone for good.
-  deadline_ = std::min(deadline_, steady_clock::now() + std::chrono::seconds(10));
+  deadline_ = std::min(deadline_, threads_->now() + std::chrono::seconds(10));
   auto deleted = order(from, order_to_stop(std::move(ended), proto::Group::MOVED));
   if (deleted.ok()) return deleted;
   return absl::Status(deleted.code(),

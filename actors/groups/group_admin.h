@@ -8,13 +8,14 @@
 // (host_survey::witnesses). A founder that was down starts its replica when it is back.
 #pragma once
 
-#include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "actors/groups/admin_threads.h"
 #include "actors/groups/host_survey.h"
 
 namespace troupe {
@@ -27,6 +28,7 @@ class group_admin {
   // `known`: the hosts on which a group is looked for first. Once `is_cancelled`, an operation ends
   // as at its timeout.
   group_admin(caller call, host_addresses known, duration timeout,
+              std::shared_ptr<detail::admin_threads> threads = detail::admin_threads::real(),
               std::function<bool()> is_cancelled = nullptr);
 
   absl::Status create(const std::string& name, const std::string& kind, const host_addresses& on);
@@ -76,14 +78,15 @@ class group_admin {
   absl::StatusOr<log_index> change(const std::string& name, node_id from, node_id to);
 
   const caller call_;
+  const std::shared_ptr<detail::admin_threads> threads_;
   const std::function<bool()> is_cancelled_;
   std::optional<std::set<node_id>> planned_voters_;
   host_addresses known_;
   host_addresses heard_of_;  // what those know
   std::set<node_id> named_;  // by the caller, so they are asked even if they are forgotten
   std::set<node_id> forgotten_;
-  const std::chrono::steady_clock::time_point begun_ = std::chrono::steady_clock::now();
-  std::chrono::steady_clock::time_point deadline_;
+  const instant begun_ = threads_->now();
+  instant deadline_;
   std::string last_failure_;
   bool has_changed_ = false;
 };

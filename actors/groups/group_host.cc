@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "actors/compat/system.h"
 #include "actors/edge/exit_failure.h"
 #include "actors/edge/exits.h"
 #include "actors/groups/coordinator.h"
@@ -24,33 +25,21 @@ namespace troupe {
 
 // The state that all copies of a group_host share. It holds the context and the storage only
 // weakly, so that both are released when the host's actors exit.
-struct group_host::shared {
+struct group_host::shared : planning::host_parts {
   ~shared() { stop(); }
 
   void stop() const {
     caf::anon_send_exit(caf::actor_cast<caf::actor>(root), caf::exit_reason::user_shutdown);
   }
-  planning::host_parts parts() const {
-    return {system, id,       config.timing, replace_after, replicas_of_kind,
-            links,  replicas, announcement,  context,       exits};
-  }
   bool has_group(const std::string& name, const std::string& kind, instant deadline) const;
   absl::Status administer(duration timeout,
                           const std::function<absl::Status(group_admin&)>& change) const;
 
-  caf::actor_system* system = nullptr;
-  node_id id;
   node_config config;
-  duration request_timeout{}, replace_after{};
-  std::map<std::string, size_t> replicas_of_kind;
+  duration request_timeout{};
   server_actor router;
-  std::shared_ptr<host_links> links;
-  std::shared_ptr<replica_set> replicas;
-  std::shared_ptr<last_announcement> announcement;  // null unless the host is managed
-  std::weak_ptr<host_context> context;
   std::weak_ptr<storage::group_storage> storage;
   caf::actor_addr root;
-  troupe::exits exits;
   std::optional<exit_failure> failure;  // of the root
 };
 
@@ -109,20 +98,28 @@ duration time_until(instant deadline) {
   return std::max<duration>(deadline - std::chrono::steady_clock::now(), duration());
 }
 
+// It depends on the time too, since a program may use the same seed at each start.
+uint64_t seed_of_start(const group_host_options& o, instant now) {
+  return o.seed + o.clock.value_or(wall_clock(now))(now).value;
+}
+
 // Loads the catalog of groups and the known hosts from the storage, and starts the replicas.
-absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_given, instant now,
+absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_given, uint64_t seed,
                                  host_context& host, replica_set& replicas) {
   TROUPE_TRY_LET(const auto catalog, replicas.load());
-  // The incarnation depends on the time too, since a program may use the same seed at each start.
-  const auto time = o.clock.value_or(wall_clock(now))(now);
-  const auto incarnation = std::mt19937_64(o.seed + time.value)() | 1;
-  TROUPE_TRY_LET(
-      auto others,
-      known_hosts::load({o.storage, o.address, o.cluster, is_cluster_given, incarnation}, catalog));
+  const auto incarnation = std::mt19937_64(seed)() | 1;
+  TROUPE_TRY_LET(auto others, known_hosts::load({o.storage, o.address, o.cluster, is_cluster_given,
+                                                 incarnation, o.management.is_on},
+                                                catalog));
   host.last_address = others.last_address();
   host.relocated = others.is_relocated();
   replicas.start_all(host.disk_threads ? o.disk_threads : 0);
   return others;
+}
+
+// The first pulses go out before load() has ended, which also reports an unreadable record.
+uint64_t stored_directory_id(storage::group_storage& storage) {
+  return read_host_record(storage).value_or(proto::HostRecord()).directory().id();
 }
 
 // A restart needs no system group for the list of hosts.
@@ -141,13 +138,18 @@ std::shared_ptr<last_announcement> stored_announcement(const known_hosts& others
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_host_options o) {
   if (o.management.is_on) o.kinds.push_back(planning::directory_kind());
   TROUPE_TRY(check_host(o));
+  if (o.management.is_on && !o.simulated_threads && !compat::has_threads(system))
+    return absl::InvalidArgumentError("manage_hosts: needs an actor system with threads");
   if (std::random_device rng; o.seed == 0) o.seed = uint64_t{rng()} << 32 | rng();
   const bool is_cluster_given = !o.cluster.empty();
   if (!is_cluster_given) o.cluster[o.id] = o.address;
   const auto host = context_for(system, o);
   auto p = std::make_shared<group_host::shared>();
   p->system = &system;
+  p->threads = o.simulated_threads ? o.simulated_threads : detail::admin_threads::real();
   p->id = o.id;
+  p->seed = seed_of_start(o, system.clock().now());
+  p->timing = o.timing;
   p->config = config_of(o);
   p->context = host;
   p->storage = o.storage;
@@ -156,6 +158,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   for (const auto& kind : o.kinds) p->replicas_of_kind[kind.name] = kind.replicas;
   p->router = router::make(system);
   p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
+  if (o.management.is_on) p->links->set_managed(stored_directory_id(*o.storage));
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
   const auto journal =
       spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)}, {o.storage, checkpoints});
@@ -167,7 +170,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->replicas = std::make_shared<replica_set>(
       system, replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router,
                                    version, o.skip_entries_by_group, o.request_timeout});
-  const auto loaded = load(o, is_cluster_given, system.clock().now(), *host, *p->replicas);
+  const auto loaded = load(o, is_cluster_given, p->seed, *host, *p->replicas);
+  p->started = p->threads->now();
   const auto others = loaded.value_or(known_hosts());
   if (o.management.is_on) p->announcement = stored_announcement(others, p->links, system);
   const auto root = caf::actor_cast<caf::actor>(spawn_at<registry>(
@@ -187,7 +191,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   // Until it was opened, the router dropped the coordinator's reports of changed catalogs. So tell
   // the registry that the catalog of any host may have changed.
   caf::anon_send(p->router, catalog_news(node_id()));
-  if (o.management.is_on) TROUPE_TRY(planning::start_manager(p->parts()));
+  if (o.management.is_on) TROUPE_TRY(planning::start_manager(*p));
   return group_host(std::move(p));
 }
 
@@ -226,10 +230,7 @@ caf::actor_system& group_host::system() const { return *p_->system; }
 host_addresses group_host::hosts() const { return p_->links->addresses(); }
 const server_actor& group_host::server() const { return p_->router; }
 
-bool group_host::reaches(node_id other) const {
-  const auto host = p_->context.lock();
-  return host && (other == id() || host->pulses.is_up(other));
-}
+bool group_host::reaches(node_id other) const { return p_->reaches(other); }
 
 storage::group_storage::usage group_host::disk() const {
   const auto storage = p_->storage.lock();
@@ -253,7 +254,7 @@ host_vitals host_vitals::of(const group_host& host) {
 
 std::optional<proto::Announcement> host_vitals::announcement_of(const group_host& host) {
   const auto& last = host.p_->announcement;
-  return last ? last->get(std::chrono::steady_clock::now()) : std::nullopt;
+  return last ? last->get(host.p_->threads->now()) : std::nullopt;
 }
 
 std::vector<replica_set::replica> host_vitals::replicas_of(const group_host& host) {
@@ -265,7 +266,7 @@ std::vector<replica_set::replica> host_vitals::replicas_of(const group_host& hos
 absl::Status group_host::shared::administer(
     duration timeout, const std::function<absl::Status(group_admin&)>& change) const {
   if (exits.await(duration())) return absl::FailedPreconditionError("this host has stopped");
-  group_admin admin(caller_over(*system, links, config.timing), links->addresses(), timeout);
+  group_admin admin(caller_over(threads, links, timing), links->addresses(), timeout, threads);
   return change(admin);
 }
 
@@ -289,9 +290,10 @@ bool group_host::shared::has_group(const std::string& name, const std::string& k
 
 absl::Status group_host::create(const std::string& group, const std::string& kind,
                                 host_addresses on, duration timeout) const {
+  p_->await_own_cluster();
   const auto deadline = std::chrono::steady_clock::now() + bounded(timeout);
   if (p_->has_group(group, kind, deadline)) return absl::OkStatus();
-  if (on.empty()) on = planning::founders_of(group, kind, p_->parts());
+  if (on.empty()) on = planning::founders_of(group, kind, *p_);
   return p_->administer(time_until(deadline),
                         [&](group_admin& admin) { return admin.create(group, kind, on); });
 }

@@ -8,25 +8,22 @@
 
 #include "actors/core/timing.h"
 #include "actors/groups/group_admin.h"
-#include "caf/scoped_actor.hpp"
 
 namespace troupe {
 
 // A new link needs a moment to connect, so the caller keeps it alive for the next attempt.
-inline group_admin::caller caller_over(caf::actor_system& system, std::shared_ptr<host_links> links,
+inline group_admin::caller caller_over(std::shared_ptr<detail::admin_threads> threads,
+                                       std::shared_ptr<host_links> links,
                                        const core::timing& timing) {
-  return [&system, links = std::move(links), margin = timing.election_timeout_max,
-          held = std::set<host_links::link_ptr>()](node_id host, const std::string& address,
-                                                   admin_request request) mutable {
+  return [threads = std::move(threads), links = std::move(links),
+          margin = timing.election_timeout_max, held = std::set<host_links::link_ptr>()](
+             node_id host, const std::string& address, admin_request request) mutable {
     const auto link = links->to(host, address);
     if (!link) return admin_reply{raft_errc::not_leader, {}, {}, ""};
     held.insert(link);
-    admin_reply reply{raft_errc::outcome_unknown, {}, {}, "no answer in time"};
-    const caf::scoped_actor self(system);
     const auto timeout = request.patience + margin;
-    self->request(link->actor, timeout, std::move(request))
-        .receive([&](admin_reply& got) { reply = std::move(got); }, [](const caf::error&) {});
-    return reply;
+    return threads->ask(link->actor, std::move(request), timeout)
+        .value_or(admin_reply{raft_errc::outcome_unknown, {}, {}, "no answer in time"});
   };
 }
 

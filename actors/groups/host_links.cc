@@ -74,6 +74,31 @@ void host_links::on_answer(node_id id, const std::string& address) {
   answering_[id] = address;
 }
 
+bool host_links::adopt_directory(uint64_t id) {
+  if (!is_managed_ || id == 0) return true;
+  uint64_t known = 0;
+  return directory_id_.compare_exchange_strong(known, id) || known == id;
+}
+
+void host_links::confirm(node_id id, const std::string& address, bool is_own_cluster) {
+  const std::lock_guard lock(mutex_);
+  if (is_own_cluster)
+    confirmed_[id].insert(address);
+  else
+    confirmed_[id].erase(address);
+}
+
+void host_links::on_lost(node_id id) {
+  const std::lock_guard lock(mutex_);
+  confirmed_.erase(id);
+}
+
+bool host_links::is_avoided(node_id id, const std::string& address) {
+  if (!is_managed_) return false;
+  const std::lock_guard lock(mutex_);
+  return !confirmed_[id].contains(address);
+}
+
 void host_links::set_forgotten(std::set<node_id> ids) {
   const std::lock_guard lock(mutex_);
   forgotten_ = std::move(ids);
@@ -99,7 +124,10 @@ std::vector<peer_actor> servers_of_group(const server_actor& own,
                                          const std::string& group) {
   const auto id = id_of_group(group);
   std::vector servers{addressed_to(id, own)};
-  for (const auto& link : links->all()) servers.push_back(addressed_to(id, link->actor));
+  for (const auto& link : links->all())
+    servers.push_back(addressed_to(
+        id, link->actor, {},
+        [links, host = link->id, at = link->address] { return links->is_avoided(host, at); }));
   return servers;
 }
 

@@ -1,6 +1,7 @@
 // The links of a host to other hosts: one to each, for all groups. Thread safe.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -49,6 +50,17 @@ class host_links {
   void set_forgotten(std::set<node_id> ids);
   void set_cluster(host_addresses cluster);
 
+  // The id tells clusters of managed hosts apart (proto::HostDirectory); 0: it is not known.
+  void set_managed(uint64_t directory_id) { directory_id_ = directory_id, is_managed_ = true; }
+  uint64_t directory_id() const { return directory_id_; }
+  // A managed host belongs to the first cluster that it hears of. False if that is another one.
+  bool adopt_directory(uint64_t id);
+  // A managed host sends the requests of clients only where its pulses are answered: what comes
+  // back at an address may be a new cluster with groups of the same names.
+  void confirm(node_id id, const std::string& address, bool is_own_cluster);
+  void on_lost(node_id id);
+  bool is_avoided(node_id id, const std::string& address);
+
   // Makes no further links.
   void close();
 
@@ -65,6 +77,9 @@ class host_links {
   std::map<node_id, link_ptr> of_cluster_;
   host_addresses answering_;
   std::set<node_id> forgotten_;
+  std::map<node_id, std::set<std::string>> confirmed_;
+  std::atomic<uint64_t> directory_id_ = 0;
+  std::atomic<bool> is_managed_ = false;
 };
 
 // The group's replica on each host, that of `own` first. They do not keep the links open, so a

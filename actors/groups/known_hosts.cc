@@ -31,20 +31,29 @@ bool has_relocated(const proto::HostRecord& last, const known_hosts::options& no
 
 }  // namespace
 
+absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage) {
+  TROUPE_TRY_LET(const auto bytes, storage.host_record());
+  proto::HostRecord record;
+  if (!record.ParseFromString(bytes)) return absl::DataLossError("the host's record is corrupt");
+  return record;
+}
+
 absl::StatusOr<known_hosts> known_hosts::load(options o, const std::vector<proto::Group>& catalog) {
   known_hosts known;
   known.storage_ = o.storage;
-  TROUPE_TRY_LET(const auto bytes, o.storage->host_record());
   auto& record = known.record_;
-  if (!record.ParseFromString(bytes)) return absl::DataLossError("the host's record is corrupt");
+  TROUPE_TRY_LET(record, read_host_record(*o.storage));
+  const auto bytes = record.SerializeAsString();
   known.has_durable_incarnation_ = record.incarnation() != 0;
   if (record.incarnation() == 0) record.set_incarnation(o.incarnation);
   record.set_relocated(has_relocated(record, o, catalog));
   if (record.relocated() && record.address() != o.address) {
     TROUPE_EVENT(warn) << "this host's address and all addresses in `cluster` are new, so its "
                           "groups look for their members only at the addresses in `cluster`";
-    record.clear_directory();
+    // The id alone is that of a restore or recovery.
+    if (!record.directory().hosts().empty()) record.clear_directory();
   }
+  if (!o.is_managed) record.clear_directory();
   known.last_address_ = record.address();
   record.set_address(o.address);
   record.clear_cluster();
@@ -95,6 +104,7 @@ absl::Status known_hosts::meet(node_id id, uint64_t incarnation) {
 
 absl::Status known_hosts::keep(const proto::HostDirectory& directory) {
   if (directory.id() == record_.directory().id() &&
+      directory.generation() == record_.directory().generation() &&
       directory.version() == record_.directory().version())
     return absl::OkStatus();
   auto next = record_;

@@ -21,6 +21,8 @@ inline uint64_t incarnation_met(const auto& host, node_id other) {
   return 0;
 }
 
+absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage);
+
 class known_hosts {
  public:
   struct options {
@@ -29,6 +31,7 @@ class known_hosts {
     host_addresses cluster;
     bool is_cluster_given = true;  // or it has only this host, by default
     uint64_t incarnation = 0;      // for a new record
+    bool is_managed = false;
   };
 
   // Records this start. A full disk is no error. `catalog` stands in for the record in a directory

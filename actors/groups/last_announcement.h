@@ -19,12 +19,15 @@ class last_announcement {
  public:
   explicit last_announcement(std::shared_ptr<host_links> links) : links_(std::move(links)) {}
 
-  // Its hosts become this host's `cluster`. False if it is outdated, or has no directory.
+  // Its hosts become this host's `cluster`. False if it is outdated, of another cluster, or has no
+  // hosts.
   bool set(const proto::Announcement& next, instant now) {
     const std::lock_guard lock(mutex_);
     const auto &directory = next.directory(), &known = last_.directory();
-    if (directory.id() == 0 ||
-        (directory.id() == known.id() && directory.version() < known.version()))
+    if (directory.id() == 0 || !links_->adopt_directory(directory.id()) ||
+        directory.hosts().empty() ||
+        std::pair(directory.generation(), directory.version()) <
+            std::pair(known.generation(), known.version()))
       return false;
     host_addresses cluster;
     for (const auto& host : directory.hosts()) cluster[node_id(host.id())] = host.address();

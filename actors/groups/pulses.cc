@@ -13,7 +13,8 @@ namespace troupe {
 namespace {
 
 constexpr size_t max_callers = 256;
-constexpr std::chrono::minutes caller_timeout(1);
+// How long a silent caller stays known. One that has left the list of managed hosts is not missed.
+constexpr std::chrono::seconds caller_timeout(60), managed_caller_timeout(2);
 
 uint64_t hash_of_leadership(group_id group, leader_id leader) {
   return XXH3_64bits_withSeed(&leader.in.value, sizeof leader.in.value, group.value);
@@ -67,13 +68,17 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   proto::Pulse in;
   if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
   const node_id from(in.from());
-  if (!answers_elsewhere(from, in.address()) &&
+  auto& links = *options_.links;
+  const auto timeout =
+      links.directory_id() != 0 ? table_.timeout() + managed_caller_timeout : caller_timeout;
+  if (links.adopt_directory(in.directory_id()) && !answers_elsewhere(from, in.address()) &&
       (callers_.contains(from) || callers_.size() < max_callers))
-    callers_[from] = {options_.links->to(from, in.address()), now() + caller_timeout};
+    callers_[from] = {links.to(from, in.address()), now() + timeout};
   proto::PulseReply out;
   out.set_from(options_.id.value);
   out.set_run(options_.run);
   out.set_epoch(epoch_);
+  out.set_directory_id(links.directory_id());
   out.set_takes_leaderships(takes_leaderships);
   out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
   out.set_catalog_version(*options_.catalog_version);
@@ -91,6 +96,7 @@ void pulses::send(instant due, duration grace) {
     if (!table_.is_up(id) || due < table_.last(id) + timeout) continue;
     TROUPE_EVENT(warn) << "host " << id << " does not answer";
     table_.note_lost(id);
+    options_.links->on_lost(id);
     on_.lost(id);
   }
 }
@@ -102,6 +108,7 @@ void pulses::send_to(const host_links::link& to, duration timeout) {
   out.set_address(options_.address);
   out.set_run(host.run);
   out.set_epoch(host.epoch);
+  out.set_directory_id(options_.links->directory_id());
   const admin_request request{{}, host_command{out.SerializeAsString(), true}, timeout};
   self_->request(to.actor, timeout, request)
       .then(
@@ -121,10 +128,22 @@ void pulses::note_round_trip(other_host& host, duration took) {
   late_ |= took > *host.round_trip + table_.period();
 }
 
+bool pulses::check_cluster(const std::string& address, const proto::PulseReply& reply) {
+  const node_id from(reply.from());
+  const bool is_own = options_.links->adopt_directory(reply.directory_id());
+  options_.links->confirm(from, address, is_own);
+  if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
+    TROUPE_EVENT(warn) << "host " << from
+                       << " belongs to another cluster, and counts as down; to add it, start it "
+                          "with an empty directory and `join`";
+  return is_own;
+}
+
 void pulses::on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
                       instant asked) {
   const node_id from(reply.from());
   auto& host = others_[from];
+  if (!check_cluster(address, reply)) return;
   if (answers_elsewhere(from, address) && reply.run() != host.run) return;
   const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
   if (asked < host.asked || (!has_list && !is_known)) return;

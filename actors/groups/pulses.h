@@ -67,8 +67,9 @@ class pulses {
     bool takes_leaderships = false;
     std::string address;  // at which it answers
     uint64_t run = 0, epoch = 0, catalog_version = 0;
-    instant asked = instant::min();              // the last pulse that was answered
-    std::optional<duration> round_trip;          // without load
+    uint64_t foreign_run = 0;            // the last one that was logged as of another cluster
+    instant asked = instant::min();      // the last pulse that was answered
+    std::optional<duration> round_trip;  // without load
     std::optional<duration> heartbeat_interval;  // a host before 0.5.0 tells none
     leaderships leads;
   };
@@ -80,6 +81,7 @@ class pulses {
 
   void send_to(const host_links::link& to, duration timeout);
   void note_round_trip(other_host& host, duration took);
+  bool check_cluster(const std::string& address, const proto::PulseReply& reply);
   bool answers_elsewhere(node_id id, const std::string& address) const;
   void on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
                 instant asked);

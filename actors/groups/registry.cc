@@ -92,6 +92,7 @@ void registry::describe_host(proto::HostReply& reply) const {
 
 void registry::describe_for_planner(proto::HostReply& reply) const {
   reply.set_zone(options_.zone);
+  reply.set_directory_id(options_.links->directory_id());
   for (const auto& kind : options_.replicas->kinds()) {
     auto& out = *reply.add_kinds();
     out.set_name(kind.name);

@@ -8,9 +8,6 @@
 #include "actors/messages/addressing.h"
 #include "actors/messages/lifetime.h"
 #include "caf/actor_cast.hpp"
-#include "caf/actor_config.hpp"
-#include "caf/actor_system.hpp"
-#include "caf/make_actor.hpp"
 
 namespace troupe {
 namespace {
@@ -23,23 +20,31 @@ void visit_request(caf::message& m, exchange_list<Exchange...> /*all*/, Visit vi
                      ...));
 }
 
-template <class Proxy, class... Argument>
-caf::strong_actor_ptr make_proxy(caf::actor_system& system, Argument... arguments) {
-  caf::actor_config config;
-  return caf::make_actor<Proxy, caf::strong_actor_ptr>(system.next_actor_id(), system.node(),
-                                                       &system, config, std::move(arguments)...);
+void refuse_request(const auto& request, const caf::strong_actor_ptr& sender, caf::message_id id,
+                    compat::context* where) {
+  auto refusal = no_replica(request);
+  // An actor exits on an error that answers no request.
+  if (sender && (id.is_request() || !std::is_same_v<decltype(refusal), caf::error>))
+    compat::enqueue(sender, nullptr, id.response_id(), std::move(refusal), where);
 }
 
 class group_proxy final : public compat::proxy {
  public:
   group_proxy(caf::actor_config& config, group_id group, caf::strong_actor_ptr host,
-              std::shared_ptr<void> keep)
-      : proxy(config), group_(group), host_(std::move(host)), keep_(std::move(keep)) {}
+              std::shared_ptr<void> keep, std::function<bool()> refuses)
+      : proxy(config),
+        group_(group),
+        host_(std::move(host)),
+        keep_(std::move(keep)),
+        refuses_(std::move(refuses)) {}
 
  private:
   // An exit message is for this group's use of the link, and must not end it for the others.
   void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
                compat::context* where) override {
+    if (refuses_ && refuses_())
+      return visit_request(
+          m, exchanges(), [&](const auto& request) { refuse_request(request, sender, id, where); });
     bool is_request = false;
     visit_request(m, exchanges(),
                   [&](auto& request) { request.group = group_, is_request = true; });
@@ -49,6 +54,7 @@ class group_proxy final : public compat::proxy {
   const group_id group_;
   const caf::strong_actor_ptr host_;
   const std::shared_ptr<void> keep_;
+  const std::function<bool()> refuses_;
 };
 
 }  // namespace
@@ -61,14 +67,15 @@ uint64_t identity_of_group(std::string_view name, uint64_t generation) {
   return XXH3_64bits_withSeed(name.data(), name.size(), generation);
 }
 
-peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep) {
+peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep,
+                        std::function<bool()> refuses) {
   const auto target = caf::actor_cast<caf::strong_actor_ptr>(host);
-  return caf::actor_cast<peer_actor>(
-      make_proxy<group_proxy>(*target->home_system, group, target, std::move(keep)));
+  return caf::actor_cast<peer_actor>(compat::make_proxy<group_proxy>(
+      *target->home_system, group, target, std::move(keep), std::move(refuses)));
 }
 
 server_actor router::make(caf::actor_system& system) {
-  return caf::actor_cast<server_actor>(make_proxy<router>(system));
+  return caf::actor_cast<server_actor>(compat::make_proxy<router>(system));
 }
 
 router& router::of(const server_actor& handle) {
@@ -118,11 +125,7 @@ void router::forward(caf::strong_actor_ptr sender, caf::message_id id, caf::mess
   }
   visit_request(m, exchanges(), [&](const auto& request) {
     receiver = receiver_of(request);
-    if (receiver || !sender) return;
-    auto refusal = no_replica(request);
-    // An actor exits on an error that answers no request.
-    if (id.is_request() || !std::is_same_v<decltype(refusal), caf::error>)
-      compat::enqueue(sender, nullptr, id.response_id(), std::move(refusal), where);
+    if (!receiver) refuse_request(request, sender, id, where);
   });
   if (receiver) compat::enqueue(receiver, std::move(sender), id, std::move(m), where);
 }

@@ -5,6 +5,7 @@
 // Both ends are CAF proxies, which pass a message on in its sender's thread.
 #pragma once
 
+#include <functional>
 #include <mutex>
 #include <string_view>
 
@@ -20,8 +21,9 @@ group_id id_of_group(std::string_view name);
 uint64_t identity_of_group(std::string_view name, uint64_t generation);
 
 // A handle that makes each request one for `group`, and passes it to `host`. It holds `keep` for
-// as long as it lives.
-peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep = {});
+// as long as it lives. While `refuses` is true, it answers like a host without a replica.
+peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep = {},
+                        std::function<bool()> refuses = nullptr);
 
 // Stands for a host where a plain node has its server. Thread safe.
 class router final : public compat::proxy {

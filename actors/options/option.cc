@@ -45,7 +45,8 @@ std::string print_value(path_variable value) { return *value.text; }
 std::string print_value(const bool* value) { return *value ? "true" : "false"; }
 std::string print_value(const byte_count* value) { return text_of_size(*value); }
 std::string print_value(const duration* value) {
-  return absl::FormatDuration(absl::FromChrono(*value));
+  const auto text = absl::FormatDuration(absl::FromChrono(*value));
+  return text.ends_with('m') ? text + "in" : text;  // CAF takes only "min"
 }
 std::string print_value(const auto* number) { return absl::StrCat(*number); }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/groups/host_vitals.h"
 #include "actors/prometheus/raft_metrics.h"
 
 namespace troupe {
@@ -65,6 +66,16 @@ void add_host(const group_host& host, exposition& to) {
   if (disk.free != no_bound) to.add(disk.free.value);
 }
 
+void add_moves(const proto::Announcement& last, exposition& to) {
+  uint64_t stuck = 0;
+  for (const auto& obstacle : last.stuck()) stuck += obstacle.count();
+  to.gauge("troupe_moves_running", "Replicas that the planner is moving.", last.running_size());
+  to.gauge("troupe_moves_waiting", "Moves that are planned and have not begun.", last.waiting());
+  to.gauge("troupe_moves_stuck", "Moves that are needed and cannot be made.", stuck);
+  to.gauge("troupe_moves_paused", "1 while the moves are paused.",
+           last.directory().paused() ? 1 : 0);
+}
+
 void add_each(const group_metrics& all, exposition& to) {
   const auto each = [&](auto value) {
     for (const auto& [name, m] : all) to.add(value(m), {{"group", name}});
@@ -93,6 +104,7 @@ void add_host_metrics(const group_host& host, group_series series, exposition& t
       "Targets of calls and receivers of outputs that this host's leaders do not get through to.",
       stalled_deliveries);
   add_host(host, to);
+  if (const auto last = host_vitals::announcement_of(host)) add_moves(*last, to);
   if (series == group_series::each) add_each(all, to);
 }
 

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/client/ask_in_turn.h"
 #include "actors/client/server_directory.h"
+#include "actors/groups/known_hosts.h"
 #include "actors/groups/last_announcement.h"
 #include "actors/join/member_list.h"
 #include "storage/env/posix_env.h"
@@ -36,9 +37,10 @@ absl::StatusOr<proto::HostDirectory> ask_directory(caf::actor_system& system,
   if (ask_in_turn<outcome>(system, hosts->finder(system_group), m, std::chrono::seconds(5),
                            std::max(o.request_timeout, default_request_timeout), has_directory))
     return directory;
-  return absl::UnavailableError(absl::StrCat("join: the group ", system_group,
-                                             " did not answer at ", o.join,
-                                             "; those hosts need manage-hosts", hosts->failures()));
+  const auto failures = hosts->failures();
+  return absl::UnavailableError(absl::StrCat(
+      "join: the group ", system_group, " did not answer at ", o.join,
+      failures.empty() ? "; it has no leader, or those hosts lack manage-hosts" : failures));
 }
 
 absl::Status keep(proto::HostDirectory directory, proto::HostRecord record,
@@ -77,11 +79,9 @@ absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_o
   TROUPE_TRY(id.status());
   TROUPE_TRY_LET(auto storage,
                  storage::open_groups_on_disk({.dir = options.data_dir, .host = *id}));
-  TROUPE_TRY_LET(const auto bytes, storage->host_record());
-  proto::HostRecord record;
-  if (!record.ParseFromString(bytes)) return absl::DataLossError("the host's record is corrupt");
+  TROUPE_TRY_LET(auto record, read_host_record(*storage));
   TROUPE_TRY_LET(const auto catalog, storage->catalog());
-  // `ctl recover` leaves groups and no list.
+  // A start without management leaves groups and no list.
   if (record.has_directory() || !catalog.empty()) return joined_host{*id, std::move(storage)};
   // The first start was interrupted.
   TROUPE_TRY_LET(const auto directory, ask_directory(system, options, {}));

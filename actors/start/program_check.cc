@@ -97,7 +97,7 @@ class running_cluster {
       const auto link = open(host.address());
       TROUPE_TRY_LET(const auto reply, list_at({link}, absl::StrCat("host ", host.id(), " never")));
       for (const auto& r : reply.replicas()) {
-        if (r.group().kind() == system_kind) continue;  // it is the library's
+        if (r.group().name() == system_group) continue;  // it is the library's
         found[r.group().name()] = r.group().kind();
         replicas_[r.group().name()].push_back(addressed_to(id_of_group(r.group().name()), link));
       }

@@ -25,8 +25,6 @@
 namespace troupe::storage {
 namespace {
 
-constexpr char host_record_file[] = "host.record";
-
 // Destroyed from the last member to the first.
 struct open_group {
   std::shared_ptr<group_storage> host;

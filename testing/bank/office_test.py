@@ -60,6 +60,7 @@ class OfficeTest(unittest.TestCase):
             self.assertEqual(code, 1)
             self.assertRegex(why, f'^refused: group east: .*{LACKS_TIMER}$')
         self.assertEqual(self.check(backup + '.missing')[0], 2)
+        self.assertEqual(self.check(backup + '/east.backup')[0], 2)
 
         self.run_on(self.hosts[2], FAULTY, OFFICE)
         self.await_health(LACKS_TIMER)
@@ -107,6 +108,23 @@ class OfficeTest(unittest.TestCase):
         self.assertEqual(self.first.ask(f'count west {HANDLED}'), '25')
         self.await_health('healthy')
         self.assertEqual({int(n) for n in self.outputs.read_text().split()}, set(range(1, 26)))
+
+    def test_hosts_opt_in_to_manage_themselves_one_by_one_and_out_again(self):
+        before = f'{OLDER}/office' if OLDER else OFFICE
+        self.start(before)
+        self.outputs.touch()
+        for host in self.hosts:
+            self.run_on(host, OFFICE, '--troupe.manage-hosts')
+            self.assertEqual(host.ask('order east east 1'), '0')
+        nodes.await_until('the planner',
+                          lambda: ctl.do(self.first, 'hosts').count('up, 2 replicas') == 3, 60)
+        ctl.do(self.first, 'pause-moves')
+        for host in self.hosts:
+            self.run_on(host, OFFICE)
+            self.assertEqual(host.ask('order east east 1'), '0')
+        ctl.do(self.first, 'remove-group', 'troupe.hosts')
+        self.await_count('east', ANSWERED, 6)
+        self.await_health('healthy')
 
 
 if __name__ == '__main__':

@@ -60,6 +60,12 @@ set(troupe_library_units
     actors/entities/key_router.cc
     actors/entities/value_size.cc"
   "actors/entities/keys.cc"
+  "actors/groups/admin_threads.cc
+    actors/groups/group_admin.cc
+    actors/groups/host_links.cc
+    actors/groups/host_survey.cc
+    actors/groups/known_hosts.cc
+    actors/groups/routing.cc"
   "actors/groups/backup_list.cc"
   "actors/groups/catalog_sync.cc
     actors/groups/registry.cc
@@ -67,11 +73,6 @@ set(troupe_library_units
   "actors/groups/coordinator.cc
     actors/groups/journal_writer.cc
     actors/groups/pulses.cc"
-  "actors/groups/group_admin.cc
-    actors/groups/host_links.cc
-    actors/groups/host_survey.cc
-    actors/groups/known_hosts.cc
-    actors/groups/routing.cc"
   "actors/groups/group_host.cc"
   "actors/groups/placement/announcement_json.cc"
   "actors/groups/placement/cluster_reader.cc
@@ -338,7 +339,8 @@ set(troupe_rocksdb_units
 set(troupe_kit_units
   "actors/compat/virtual_system.cc"
   "storage/env/memory_env.cc"
-  "testing/groups/other_groups.cc
+  "testing/groups/managed_hosts.cc
+    testing/groups/other_groups.cc
     testing/groups/placement_plan.cc"
   "testing/kit/compared_machine.cc
     testing/kit/kit.cc"
@@ -362,6 +364,7 @@ set(troupe_kit_units
     testing/simulator/cluster/orders.cc
     testing/simulator/cluster/rot.cc
     testing/simulator/cluster/scheduler.cc
+    testing/simulator/cluster/virtual_threads.cc
     testing/simulator/cluster/watched_storage.cc
     testing/simulator/cluster/world.cc"
   "testing/simulator/cluster/cluster.cc
@@ -544,6 +547,7 @@ set(troupe_headers
   "actors/entities/shard_messages.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
+  "actors/groups/admin_threads.h"
   "actors/groups/backup_list.h"
   "actors/groups/catalog_sync.h"
   "actors/groups/coordinator.h"
@@ -892,6 +896,7 @@ set(troupe_headers
   "storage/snapshots/snapshot_file.h"
   "storage/snapshots/snapshot_store.h"
   "storage/try.h"
+  "testing/groups/managed_hosts.h"
   "testing/groups/other_groups.h"
   "testing/groups/placement_plan.h"
   "testing/kit/compared_machine.h"
@@ -929,6 +934,7 @@ set(troupe_headers
   "testing/simulator/cluster/scheduler.h"
   "testing/simulator/cluster/site.h"
   "testing/simulator/cluster/type_ids.h"
+  "testing/simulator/cluster/virtual_threads.h"
   "testing/simulator/cluster/watched_groups.h"
   "testing/simulator/cluster/watched_storage.h"
   "testing/simulator/cluster/world.h"

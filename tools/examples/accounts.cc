@@ -1,6 +1,6 @@
 // Durable accounts, one entity each. It reads the lines "add ann 5", "pay ann bob 3" and "get bob".
-//   accounts --troupe.id=1 --troupe.cluster=1=a:7101,2=b:7101,3=c:7101 --troupe.data-dir=DIR
 #include <iostream>
+#include <sstream>
 
 #include <troupe/actors/entities.h>
 
@@ -26,21 +26,20 @@ struct account {
 };
 auto inspect(auto& f, add& m) { return TROUPE_FIELDS(f, m.cents); }
 auto inspect(auto& f, pay& m) { return TROUPE_FIELDS(f, m.to, m.cents); }
-auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
 auto inspect(auto& f, account& a) { return TROUPE_FIELDS(f, a.cents); }
 TROUPE_MESSAGE_TYPES(200, add, pay, balance);  // their type ids on CAF 1.x
 
-void read_lines(const troupe::entity_handle<account>& accounts) {
-  const caf::scoped_actor self(accounts.home_system());
+void read_lines(const troupe::entity_handle<account>& to) {
+  const caf::scoped_actor self(to.home_system());
   const auto print = [](int64_t cents) { std::cout << cents << std::endl; };
   const auto fail = [](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; };
-  for (std::string word, key; std::cin >> word >> key;) {
-    const auto ask = [&](auto m) {
-      self->request(accounts, caf::infinite, key, m).receive(print, fail);
-    };
-    if (add m; word == "add" && std::cin >> m.cents) ask(m);
-    if (pay m; word == "pay" && std::cin >> m.to >> m.cents) ask(m);
-    if (word == "get") ask(balance{});
+  for (std::string line, verb, key; std::getline(std::cin, line);) {
+    const auto ask = [&](auto m) { self->request(to, caf::infinite, key, m).receive(print, fail); };
+    std::istringstream in(line);
+    if (in >> verb >> key && verb == "get") ask(balance{});
+    if (add m; verb == "add" && in >> m.cents) ask(m);
+    if (pay m; verb == "pay" && in >> m.to >> m.cents) ask(m);
+    if (!in || (verb != "get" && verb != "add" && verb != "pay")) std::cerr << "invalid line\n";
   }
 }
 

@@ -1,11 +1,14 @@
 """The accounts keep their money while hosts join, die and are drained, and in a backup."""
 
 import json
+import pathlib
 import random
+import signal
+import subprocess
 import threading
 import unittest
 
-from testing.process import ctl, nodes, programs
+from testing.process import certificates, ctl, nodes, programs
 
 NAMES = [f'account-{i}' for i in range(40)]
 FIRST_BALANCE = 1_000_000
@@ -37,6 +40,11 @@ class AccountsTest(unittest.TestCase):
                     counts.keys() == replicas.keys() and sum(counts.values()) == 3 * GROUPS and
                     all(counts[host] >= least for host, least in replicas.items()))
         nodes.await_until(f'the replicas {replicas}', rests, 240)
+
+    def await_stranger(self):
+        logs = [pathlib.Path(host.directory, 'log') for host in self.hosts]
+        nodes.await_until('the warning', lambda: any(
+            'host 1 belongs to another cluster' in log.read_text() for log in logs), 60)
 
     def setUp(self):
         self.port = nodes.free_ports(7)
@@ -95,6 +103,8 @@ class AccountsTest(unittest.TestCase):
         self.assertEqual([g['voters'] for g in groups], [[1, 4, 5]] * GROUPS)
         self.assertIn('drained, 0 replicas', ctl.do(self.hosts[2], 'hosts'))
         self.assertEqual(self.balances(self.hosts[2]), self.expected)
+        self.assertIn('host 99 is not known', ctl.run(self.port, 'undrain', '99')[2])
+        self.hosts[4].tell('add ann 99999999999')
         self.assertIn('cannot pay that', self.hosts[4].ask('pay nobody ann 1'))
 
     def test_a_host_keeps_its_id_with_its_data_and_gets_a_new_one_without(self):
@@ -105,6 +115,43 @@ class AccountsTest(unittest.TestCase):
         self.join(2)
         self.await_rest(dict.fromkeys((1, 2, 4), GROUPS))
         self.check_all_payments()
+
+    def test_the_first_host_returns_empty_with_its_old_flags_and_founds_no_second_cluster(self):
+        self.hosts += [self.join(3)]
+        self.await_rest(dict.fromkeys((1, 2, 3, 4), 12))
+        self.check_all_payments()
+        self.hosts[0].kill()
+        self.hosts[0] = self.host(0).start()
+        self.assertEqual(self.balances(self.hosts[0]), self.expected)
+        nodes.await_until('health', lambda: ctl.run(self.port, 'health')[0] == ctl.DONE, 240)
+
+    def test_a_second_cluster_at_the_address_of_a_host_gets_no_request_and_is_replaced(self):
+        self.hosts += [self.join(3)]
+        self.await_rest(dict.fromkeys((1, 2, 3, 4), 12))
+        self.check_all_payments()
+        self.hosts.pop(0).kill()
+        nodes.await_until('the loss', lambda: (1, 'up') not in [
+            (host['id'], host['state']) for host in self.placement()['hosts']], 60)
+        for host in self.hosts:
+            host.process.send_signal(signal.SIGSTOP)
+        stranger = self.host(0).start()
+        self.assertEqual(stranger.ask('add account-0 1'), '1')
+        for host in self.hosts:
+            host.process.send_signal(signal.SIGCONT)
+        for host in self.hosts:
+            self.assertEqual(self.balances(host), self.expected)
+        self.await_rest(dict.fromkeys((2, 3, 4), GROUPS))
+        self.await_stranger()
+
+    def test_a_recovered_host_stays_apart_from_its_old_cluster(self):
+        self.check_all_payments()
+        alone = self.hosts.pop(0)
+        alone.kill()
+        self.assertEqual(ctl.run(0, 'recover', f'{alone.directory}/data', '--yes')[0], ctl.DONE)
+        alone.command.append(f'--troupe.cluster=1=127.0.0.1:{self.port}')
+        self.assertEqual(alone.start().ask('add nobody 1'), '1')
+        self.await_stranger()
+        self.assertEqual([host.ask('get nobody') for host in self.hosts], ['0', '0'])
 
     def test_a_host_that_has_joined_is_recovered_alone_and_grows_a_new_cluster(self):
         self.stop_paying()
@@ -133,6 +180,33 @@ class AccountsTest(unittest.TestCase):
             nodes.await_until('the calls', lambda group=f'--group=entities-{shard}':
                               ctl.do(copy, group, 'calls') == 'no call waits\n', 60)
         self.assertEqual(sum(self.balances(copy).values()), len(NAMES) * FIRST_BALANCE)
+
+    def stopped_backup(self):
+        """Returns ctl, stopped before its last shard; None if it was too quick."""
+        folder = pathlib.Path(nodes.make_dir(), 'backup')
+        backup = self.enterContext(subprocess.Popen(
+            [nodes.CTL, f'--node=127.0.0.1:{self.port}', '--timeout=60s', 'backup', folder],
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+        self.addCleanup(backup.kill)
+        self.assertIn('saving', backup.stdout.readline())
+        backup.send_signal(signal.SIGSTOP)
+        return None if (folder / 'entities-15.backup').exists() else backup
+
+    def test_a_backup_whose_pause_runs_out_has_no_shard(self):
+        backup = nodes.await_until('a backup', self.stopped_backup, 120)
+        self.await_payments()
+        self.check_all_payments()
+        backup.send_signal(signal.SIGCONT)
+        self.assertIn('has 0 of 16 groups', backup.stdout.read())
+        self.assertEqual(backup.wait(), ctl.DEGRADED)
+
+    def test_a_host_joins_over_tls(self):
+        self.stop_paying()
+        files = certificates.make('node=127.0.0.1')
+        tls = [flag.replace('--tls_', '--troupe.tls-') for flag in certificates.flags(files)]
+        self.assertEqual(self.host(5, *tls).start().ask('add ann 5'), '5')
+        second = self.host(6, f'--troupe.join=127.0.0.1:{self.port + 5}', *tls).start()
+        self.assertEqual(second.ask('get ann'), '5')
 
     def test_a_backup_names_a_shard_that_no_host_has(self):
         self.stop_paying()

@@ -89,12 +89,13 @@ cluster_reader::reading cluster_reader::read(const sources& from, instant now) {
       const auto* r = all.contains(id) ? all.at(id) : nullptr;
       const bool runs = r != nullptr && r->failure().empty() && is_of_same_group(*r, *best) &&
                         !is_replaced(*best, id);
-      g.has_rival |= r != nullptr && r->group().generation() == best->group().generation() &&
-                     is_unrelated(*r, *best);
       if (from.survey.has_answered(id)) note_member(g, id, runs, now, before);
     }
-    for (const auto& [id, r] : all)
+    for (const auto& [id, r] : all) {
+      g.has_rival |=
+          r->group().generation() == best->group().generation() && is_unrelated(*r, *best);
       if (holders.insert(id).second && is_of_same_group(*r, *best)) g.leftovers.insert(id);
+    }
     for (const auto id : holders) result.counts[id].set_replicas(result.counts[id].replicas() + 1);
     if (g.has_leader) result.counts[host].set_leads(result.counts[host].leads() + 1);
   }

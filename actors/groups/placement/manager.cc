@@ -2,33 +2,26 @@
 
 #include <algorithm>
 #include <random>
-#include <system_error>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/compat/system.h"
-#include "actors/compat/thread.h"
 #include "actors/groups/host_caller.h"
 #include "actors/groups/placement/cluster_reader.h"
 #include "actors/groups/placement/directory_machine.h"
 #include "actors/groups/placement/move_runner.h"
 #include "actors/groups/routing.h"
-#include "actors/messages/lifetime.h"
 #include "proto/trace.h"
 
 namespace troupe::planning {
 namespace {
 
-using std::chrono::steady_clock;
-
 constexpr std::chrono::seconds request_timeout(5);
 // A large replica takes long. The planner cancels a move that cannot end.
 constexpr std::chrono::hours move_timeout(24);
+// A survey of thousands of groups keeps the hosts busy, so those rounds are further apart.
+constexpr std::chrono::microseconds interval_per_replica(250);
 
-bool reaches(const host_parts& host, node_id other) {
-  const auto context = host.context.lock();
-  return context && (other == host.id || context->pulses.is_up(other));
-}
+uint64_t new_directory_id(const host_parts& host) { return std::mt19937_64(~host.seed)() | 1; }
 
 void add_obstacle(const std::string& why, const std::vector<std::string>& groups,
                   proto::Announcement& to) {
@@ -41,13 +34,7 @@ void add_obstacle(const std::string& why, const std::vector<std::string>& groups
 }
 
 void describe(const move_runner::state& moves, proto::Announcement& to) {
-  for (const auto& [group, m] : moves.running) {
-    auto& out = *to.add_running();
-    out.set_group(group);
-    out.set_from(m.from.value);
-    out.set_to(m.to.value);
-    out.set_reason(name_of(m.why));
-  }
+  for (const auto& [group, m] : moves.running) *to.add_running() = to_proto(m);
   to.set_waiting(moves.waiting);
   for (const auto& [host, f] : moves.resting)
     add_obstacle(absl::StrCat("the last move at host ", host.value, " has failed: ", f.why),
@@ -58,38 +45,44 @@ class manager {
  public:
   explicit manager(host_parts host) : host_(std::move(host)) {}
 
-  // A survey of thousands of groups keeps the hosts busy, so the rounds take a tenth of the time.
   void run() {
-    const auto interval = std::min<duration>(host_.replace_after / 4, std::chrono::seconds(1));
-    for (duration took{}; !host_.exited.await(std::max(interval, 10 * took));) {
+    const auto has_exited = [this](duration timeout) { return host_.exits.await(timeout); };
+    host_.await_own_cluster();
+    while (!threads_.wait(next_interval(), has_exited)) {
       const auto own = host_.replicas->find(system_group).value_or(replica_set::replica());
       if (!has_system_group_ || own.record.state() == proto::Group::REMOVED) create_system_group();
-      const auto began = steady_clock::now();
       auto node = own.node;
-      if (!node.ok() || !node->is_leader() || is_stopping() || !plan_round(*node))
+      if (!node.ok() || !node->is_leader() || is_stopping() ||
+          !plan_round(*node, own.record.generation()))
         runner_.cancel_all();
-      took = std::min<duration>(steady_clock::now() - began, std::chrono::seconds(3));
     }
   }
 
  private:
+  duration next_interval() {
+    const auto shortest = std::min<duration>(host_.replace_after / 4, std::chrono::seconds(1));
+    return std::clamp<duration>(std::exchange(surveyed_replicas_, 0) * interval_per_replica,
+                                shortest, std::chrono::seconds(30));
+  }
+
   bool is_stopping() const {
     const auto context = host_.context.lock();
-    return !context || context->stopping || host_.exited.await(duration());
+    return !context || context->stopping || host_.exits.await(duration());
   }
 
   // It asks only hosts that answer pulses. So it waits for no dead one, and a copy of the cluster
   // does not reach the original. The requests are short, so that a move can be cancelled.
   group_admin::caller caller() const {
-    return [this, call = caller_over(*host_.system, host_.links, host_.timing)](
+    return [this, call = caller_over(host_.threads, host_.links, host_.timing)](
                node_id id, const std::string& address, admin_request request) {
       request.patience = std::min<duration>(request.patience, 2 * request_timeout);
-      return reaches(host_, id) ? call(id, address, std::move(request))
-                                : admin_reply{raft_errc::not_leader, {}, {}, ""};
+      return host_.reaches(id) ? call(id, address, std::move(request))
+                               : admin_reply{raft_errc::not_leader, {}, {}, ""};
     };
   }
   group_admin admin() const {
-    return {caller(), host_.links->addresses(), request_timeout, [this] { return is_stopping(); }};
+    return {caller(), host_.links->addresses(), request_timeout, host_.threads,
+            [this] { return is_stopping(); }};
   }
 
   // In a cluster that opts in, that waits until the running hosts have the option.
@@ -113,19 +106,20 @@ class manager {
     std::erase_if(hosts, [&](const auto& host) {
       return !m.voters.contains(host.first) && host.first != m.from && host.first != m.to;
     });
-    group_admin steps(caller(), std::move(hosts), move_timeout,
+    group_admin steps(caller(), std::move(hosts), move_timeout, host_.threads,
                       [&] { return cancelled || is_stopping(); });
     return steps.move_as_planned(m.group, m.from, m.to, m.voters);
   }
 
-  static bool take_directory(std::future<reply> answer, proto::HostDirectory& into) {
+  bool take_directory(std::future<reply> answer, proto::HostDirectory& into) const {
+    if (!threads_.wait(request_timeout, answer)) return false;
     const auto got = answer.get();
     return got.ok() && into.ParseFromString(got.result);
   }
 
   duration silence_of(node_id id) const {
     const auto context = host_.context.lock();
-    return context ? steady_clock::now() - std::max(context->pulses.last(id), started_)
+    return context ? threads_.now() - std::max(context->pulses.last(id), host_.started)
                    : duration();
   }
 
@@ -139,20 +133,30 @@ class manager {
     return survey;
   }
 
+  // A host that was added by hand sends pulses only to its `cluster`, which may lack this one.
+  host_addresses hosts_heard_of(const host_survey& survey) const {
+    auto known = host_.links->addresses();
+    for (const auto& [id, reply] : survey.replies)
+      for (const auto& other : reply.hosts())
+        if (std::ranges::count(reply.reached(), other.id()) != 0)
+          known.emplace(node_id(other.id()), other.address());
+    return known;
+  }
+
   // False if the system group does not answer. No move begins during the survey, so each one that
   // the survey may have missed counts as running.
-  bool plan_round(raft& node) {
+  bool plan_round(raft& node, uint64_t generation) {
     proto::HostDirectory directory;
     if (!take_directory(node.read("", read_mode::linearizable, request_timeout), directory))
       return false;
     runner_.set_waiting({});
     const auto moves = runner_.get();
     const auto survey = survey_all();
-    const auto known = host_.links->addresses();
+    const auto known = hosts_heard_of(survey);
     if (!survey.has_answered(host_.id)) return false;
-    auto seen =
-        reader_.read({survey, known, directory, [this](node_id id) { return silence_of(id); }},
-                     steady_clock::now());
+    for (const auto& [id, reply] : survey.replies) surveyed_replicas_ += reply.replicas_size();
+    auto seen = reader_.read(
+        {survey, known, directory, [this](node_id id) { return silence_of(id); }}, threads_.now());
     if (const auto command = update_of(directory, seen);
         command && !take_directory(node.write(command->SerializeAsString()), directory))
       return false;
@@ -169,9 +173,25 @@ class manager {
     directory.paused() ? runner_.cancel_all() : runner_.set_waiting(next.moves);
     describe(runner_.get(), news);
     if (directory.paused()) news.set_waiting(planned);
-    *news.mutable_directory() = std::move(directory);
+    directory.set_generation(generation);
+    *news.mutable_directory() = directory;
     announce(std::move(news), survey, known);
+    introduce_new_disks(survey, directory.id());
     return true;
+  }
+
+  // A host that has lost its disk and kept its id gets replicas again, so hosts and clients must
+  // trust its new data directory.
+  void introduce_new_disks(const host_survey& survey, uint64_t directory_id) const {
+    for (const auto& [observer, view] : survey.replies) {
+      for (const auto& met : view.met()) {
+        const auto own = survey.replies.find(node_id(met.id()));
+        if (own == survey.replies.end() || own->second.directory_id() != directory_id) continue;
+        const auto actual = own->second.incarnation();
+        if (actual != 0 && met.incarnation() != actual)
+          return admin().remember(own->first, actual).IgnoreError();
+      }
+    }
   }
 
   // The directory of a cluster that has moved, or of a copy, has the addresses of the original. Its
@@ -186,8 +206,8 @@ class manager {
     if (!changes) return std::nullopt;
     if (is_outdated)
       for (const auto& host : directory.hosts()) changes->add_gone(host.id());
-    std::random_device rng;
-    changes->set_id(uint64_t{rng()} << 32 | rng() | 1);
+    const auto known_id = host_.links->directory_id();
+    changes->set_id(known_id != 0 ? known_id : new_directory_id(host_));
     proto::DirectoryCommand command;
     *command.mutable_update() = *std::move(changes);
     return command;
@@ -195,6 +215,7 @@ class manager {
 
   void announce(proto::Announcement news, const host_survey& survey,
                 const host_addresses& known) const {
+    TROUPE_EVENT(debug) << "the planner announces " << news.ShortDebugString();
     proto::HostRequest request;
     *request.mutable_announce() = std::move(news);
     const auto order = to_admin_request(request, std::chrono::seconds(1));
@@ -204,42 +225,48 @@ class manager {
   }
 
   const host_parts host_;
-  const instant started_ = steady_clock::now();
+  detail::admin_threads& threads_ = *host_.threads;
+  int64_t surveyed_replicas_ = 0;  // in the last round
   bool has_system_group_ = false;
   absl::Status last_refusal_;
   cluster_reader reader_{host_.replace_after};
-  move_runner runner_{
-      [this](const auto& m, const auto& cancelled) { return carry_out(m, cancelled); }};
+  move_runner runner_{*host_.system, threads_, [this](const auto& m, const auto& cancelled) {
+                        return carry_out(m, cancelled);
+                      }};
 };
 
 }  // namespace
 
-absl::Status start_manager(host_parts host) {
-  auto& system = *host.system;
-  if (!compat::has_threads(system))
-    return absl::InvalidArgumentError("manage_hosts: needs an actor system with threads");
-  try {
-    compat::launch_thread(
-        system, "troupe.manager",
-        [held = lifetime::hold(system), parts = std::make_shared<host_parts>(std::move(host))] {
-          manager(std::move(*parts)).run();
-        })
-        .detach();
-  } catch (const std::system_error& e) {
-    return absl::UnavailableError(absl::StrCat("cannot start a thread: ", e.what()));
-  }
-  return absl::OkStatus();
+bool host_parts::reaches(node_id other) const {
+  const auto host = context.lock();
+  return host && (other == id || host->pulses.is_up(other));
+}
+
+void host_parts::await_own_cluster() const {
+  if (!announcement || links->directory_id() != 0 || links->cluster().size() > 1 ||
+      !replicas->all().empty())
+    return;
+  // Twice the longest pause between two attempts to connect, and the time for a pulse.
+  const auto until = started + std::chrono::seconds(2) + timing.election_timeout_max;
+  while (threads->now() < until && !exits.await(duration()))
+    threads->block_for(std::chrono::milliseconds(10));
+  links->adopt_directory(new_directory_id(*this));
+}
+
+absl::Status start_manager(const host_parts& host) {
+  return host.threads->launch(*host.system, "troupe.manager",
+                              [parts = host]() mutable { manager(std::move(parts)).run(); });
 }
 
 host_addresses founders_of(const std::string& group, const std::string& kind,
                            const host_parts& host) {
-  const auto last = host.announcement ? host.announcement->get(steady_clock::now()) : std::nullopt;
+  const auto last = host.announcement ? host.announcement->get(host.threads->now()) : std::nullopt;
   const auto directory = last.value_or(proto::Announcement()).directory();
   auto cluster = host.links->cluster();
   std::map<node_id, host_state> hosts;
   for (const auto& [id, address] : cluster) {
     const auto* listed = find_host(directory, id);
-    hosts[id] = {.life = reaches(host, id) ? liveness::up : liveness::down,
+    hosts[id] = {.life = host.reaches(id) ? liveness::up : liveness::down,
                  .zone = listed != nullptr ? listed->zone() : "",
                  .is_drained = is_drained(directory, id)};
   }

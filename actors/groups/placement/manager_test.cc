@@ -13,6 +13,7 @@
 #include "actors/groups/host_vitals.h"
 #include "actors/groups/last_announcement.h"
 #include "actors/handle/raft_fixture.h"
+#include "actors/prometheus/host_metrics.h"
 #include "actors/transport_network.h"
 #include "storage/on_disk.h"
 
@@ -218,6 +219,9 @@ TEST_F(manager_test, nothing_moves_during_a_pause) {
   start(4);
   EXPECT_TRUE(becomes_true([&] { return last().waiting() == 3; }));
   EXPECT_FALSE(becomes_true([&] { return !hosts_.at(4).group_names().empty(); }, 1s));
+  const auto metrics = prometheus_text(hosts_.at(1));
+  EXPECT_NE(metrics.find("troupe_moves_waiting 3\n"), std::string::npos) << metrics;
+  EXPECT_NE(metrics.find("troupe_moves_paused 1\n"), std::string::npos);
   pause(false);
   EXPECT_TRUE(comes_to_rest_with({{4, 3}}));
 }
@@ -236,6 +240,18 @@ TEST_F(manager_test, groups_serve_and_hosts_restart_while_the_system_group_is_do
   EXPECT_EQ(hosts_.at(5).create("new", "counter", {}, patience), absl::OkStatus());
   EXPECT_EQ(std::ranges::count_if(hosts_, [](const auto& h) { return h.second.find("new").ok(); }),
             3);
+}
+
+TEST_F(manager_test, a_system_group_that_is_removed_returns_for_the_same_cluster) {
+  start_cluster(4);
+  ASSERT_TRUE(comes_to_rest_with({{4, 3}}));
+  pause(true);
+  ASSERT_TRUE(becomes_true([&] { return last().directory().paused(); }));
+  const auto id = last().directory().id();
+  ASSERT_EQ(hosts_.at(1).remove(system_group, patience), absl::OkStatus());
+  EXPECT_TRUE(becomes_true([&] { return !last().directory().paused(); }));
+  EXPECT_EQ(last().directory().id(), id);
+  EXPECT_TRUE(comes_to_rest_with({{4, 3}}));
 }
 
 TEST_F(manager_test, a_cluster_at_new_addresses_forgets_the_old_ones) {

@@ -2,33 +2,39 @@
 
 #include <algorithm>
 #include <iterator>
-#include <system_error>
+#include <memory>
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_cat.h"
+#include "actors/groups/placement/announcement_json.h"
 #include "proto/trace.h"
 
 namespace troupe::planning {
 namespace {
-
-using std::chrono::steady_clock;
 
 constexpr duration shortest_rest = std::chrono::seconds(1), longest_rest = std::chrono::minutes(10);
 
 // The host that does the work.
 node_id site_of(const replica_move& m) { return m.to ? m.to : m.from; }
 
-std::string text_of(const replica_move& m) {
-  return absl::StrCat(m.group, m.from ? absl::StrCat(" from host ", m.from.value) : "",
-                      m.to ? absl::StrCat(" to host ", m.to.value) : "", " (", name_of(m.why), ")");
-}
-
 }  // namespace
 
+proto::Announcement::Move to_proto(const replica_move& m) {
+  proto::Announcement::Move out;
+  out.set_group(m.group);
+  out.set_from(m.from.value);
+  out.set_to(m.to.value);
+  out.set_reason(name_of(m.why));
+  return out;
+}
+
+move_runner::~move_runner() {
+  cancel_all();
+  for (const auto& worker : workers_) threads_.wait(duration::max(), worker);
+}
+
 void move_runner::set_waiting(const std::vector<replica_move>& moves) {
-  std::erase_if(workers_,
-                [](const auto& w) { return w.wait_for(duration()) == std::future_status::ready; });
+  std::erase_if(workers_, [this](const auto& w) { return threads_.wait(duration(), w); });
   const std::lock_guard lock(mutex_);
   // A group that always fails makes its target rest, so it must not come before the others.
   waiting_.clear();
@@ -36,13 +42,13 @@ void move_runner::set_waiting(const std::vector<replica_move>& moves) {
     for (const auto& m : moves)
       if (failed_groups_.contains(m.group) == has_failed) waiting_.push_back(m);
   while (const auto next = begin_next()) {
-    try {
-      workers_.push_back(std::async(std::launch::async, &move_runner::work, this, *next));
-    } catch (const std::system_error& e) {
-      note_result(**next,
-                  absl::UnavailableError(std::string("cannot start a thread: ") + e.what()));
-      running_.erase(*next);
-    }
+    const auto task =
+        std::make_shared<std::packaged_task<void()>>([this, move = *next] { work(move); });
+    workers_.push_back(task->get_future());
+    const auto started = threads_.launch(system_, "troupe.move", [task] { (*task)(); });
+    if (started.ok()) continue;
+    note_result(**next, started);
+    running_.erase(*next);
   }
 }
 
@@ -63,7 +69,7 @@ move_runner::state move_runner::get() const {
   state now{.waiting = waiting_.size()};
   for (const auto& m : running_) now.running.emplace(m.what.group, m.what);
   for (const auto& [host, f] : failures_)
-    if (steady_clock::now() < f.until) now.resting.emplace(host, f);
+    if (threads_.now() < f.until) now.resting.emplace(host, f);
   return now;
 }
 
@@ -73,7 +79,7 @@ std::optional<move_runner::running_moves::iterator> move_runner::begin_next() {
   host_ids busy;
   for (const auto& m : running_) busy.insert(site_of(m.what));
   for (const auto& [host, f] : failures_)
-    if (steady_clock::now() < f.until) busy.insert(host);
+    if (threads_.now() < f.until) busy.insert(host);
   const auto next =
       std::ranges::find_if(waiting_, [&](const auto& m) { return !busy.contains(site_of(m)); });
   if (next == waiting_.end()) return std::nullopt;
@@ -98,7 +104,7 @@ void move_runner::work(running_moves::iterator move) {
 void move_runner::note_result(const running_move& move, const absl::Status& result) {
   const auto& m = move.what;
   if (result.ok()) {
-    TROUPE_EVENT(info) << "moved " << text_of(m);
+    TROUPE_EVENT(info) << "moved " << text_of(to_proto(m));
     failures_.erase(m.to);
     if (m.to) failed_groups_.erase(m.group);
     return;
@@ -107,8 +113,9 @@ void move_runner::note_result(const running_move& move, const absl::Status& resu
   auto& f = failures_[site_of(m)];
   const auto rest = std::clamp(2 * f.rest, shortest_rest, longest_rest);
   f = {m, move.cancelled ? "it was cancelled" : std::string(result.message()), rest,
-       steady_clock::now() + rest};
-  TROUPE_EVENT(warn) << "could not move " << text_of(m) << ": " << absl::CHexEscape(f.why);
+       threads_.now() + rest};
+  TROUPE_EVENT(warn) << "could not move " << text_of(to_proto(m)) << ": "
+                     << absl::CHexEscape(f.why);
 }
 
 }  // namespace troupe::planning

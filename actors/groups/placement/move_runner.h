@@ -14,9 +14,13 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "actors/groups/admin_threads.h"
 #include "actors/groups/placement/planner.h"
+#include "troupe/proto/host.pb.h"
 
 namespace troupe::planning {
+
+proto::Announcement::Move to_proto(const replica_move& m);
 
 class move_runner {
  public:
@@ -25,10 +29,12 @@ class move_runner {
   using mover =
       std::function<absl::Status(const replica_move&, const std::atomic<bool>& cancelled)>;
 
-  explicit move_runner(mover carry_out) : carry_out_(std::move(carry_out)) {}
+  move_runner(caf::actor_system& system, detail::admin_threads& threads, mover carry_out)
+      : system_(system), threads_(threads), carry_out_(std::move(carry_out)) {}
   move_runner(const move_runner&) = delete;
   move_runner& operator=(const move_runner&) = delete;
-  ~move_runner() { cancel_all(); }
+  // Cancels the moves, and waits for their threads.
+  ~move_runner();
 
   // Replaces the moves that wait. They and the running ones are of different groups.
   void set_waiting(const std::vector<replica_move>& moves);
@@ -59,13 +65,15 @@ class move_runner {
   void work(running_moves::iterator move);
   void note_result(const running_move& move, const absl::Status& result);
 
+  caf::actor_system& system_;
+  detail::admin_threads& threads_;
   const mover carry_out_;
   mutable std::mutex mutex_;
   std::deque<replica_move> waiting_;
   running_moves running_;
   std::map<node_id, failure> failures_;
-  std::set<std::string> failed_groups_;     // whose last move has failed
-  std::vector<std::future<void>> workers_;  // last, so that they end first
+  std::set<std::string> failed_groups_;  // whose last move has failed
+  std::vector<std::future<void>> workers_;
 };
 
 }  // namespace troupe::planning

@@ -4,12 +4,20 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/node.h"
+#include "caf/actor_system.hpp"
+#include "caf/actor_system_config.hpp"
+
 namespace troupe::planning {
 namespace {
 
 TEST(move_runner_test, a_group_that_always_fails_does_not_keep_the_others_from_their_target) {
   std::promise<void> moved;
-  move_runner runner([&](const replica_move& m, const auto& /*cancelled*/) {
+  caf::actor_system_config config;
+  prepare(config);
+  caf::actor_system system(config);
+  const auto threads = detail::admin_threads::real();
+  move_runner runner(system, *threads, [&](const replica_move& m, const auto& /*cancelled*/) {
     if (m.group == "b") moved.set_value();
     return m.group == "b" ? absl::OkStatus() : absl::FailedPreconditionError("never");
   });

@@ -11,7 +11,9 @@ namespace {
 
 using host_states = std::map<node_id, host_state>;
 
+// A host without a zone shares none with any other.
 int count_in_zone(const host_states& hosts, const host_ids& ids, const std::string& zone) {
+  if (zone.empty()) return 0;
   return static_cast<int>(
       std::ranges::count_if(ids, [&](node_id id) { return hosts.at(id).zone == zone; }));
 }
@@ -42,9 +44,7 @@ class planner {
                                         : idle.push_back(&g);
     for (const auto* g : idle)
       if (!repair(*g) && !spread(*g) && !use_learner(*g)) sound.push_back(g);
-    // A host that is down may soon return with its replicas, or need others to take them.
-    const auto is_down = [](const auto& host) { return host.second.life == liveness::down; };
-    if (std::ranges::none_of(cluster_.hosts, is_down)) balance(sound);
+    balance(sound);
     for (const auto& [name, running] : cluster_.running)
       if (!followed_.contains(name)) plan_.hopeless.insert(name);
     std::ranges::sort(plan_.moves, {}, [](const auto& m) { return std::tie(m.why, m.group); });
@@ -72,7 +72,7 @@ class planner {
   int zone_surplus(const group_state& g, node_id from, node_id to) const {
     const auto &before = host(from).zone, &after = host(to).zone;
     if (before == after) return 1;
-    return count_in_zone(cluster_.hosts, g.voters, before) -
+    return std::max(count_in_zone(cluster_.hosts, g.voters, before), 1) -
            count_in_zone(cluster_.hosts, g.voters, after);
   }
 
@@ -106,7 +106,9 @@ class planner {
 
   void follow(const group_state& g, const replica_move& m) {
     count_as_done(g, m);
-    if (g.has_leader && (!m.to || (cluster_.hosts.contains(m.to) && can_hold(m.to, g))))
+    const auto bystanders = [&](host_ids ids) { return ids.erase(m.from), ids.erase(m.to), ids; };
+    if (g.has_leader && bystanders(g.voters) == bystanders(m.voters) &&
+        (!m.to || (cluster_.hosts.contains(m.to) && can_hold(m.to, g))))
       followed_.insert(g.name);
   }
 
@@ -115,7 +117,7 @@ class planner {
   bool repair(const group_state& g) {
     if (!g.has_leader) return give_up(g, "the group has no leader");
     if (g.is_changing) return give_up(g, "a membership change is unfinished");
-    if (g.has_rival) return give_up(g, "a member has a replica of another group of this name");
+    if (g.has_rival) return give_up(g, "a host has a replica of another group of this name");
     if (const auto id = first_of(g.learners, [&](node_id l) { return !can_hold(l, g); }))
       return add(g, id, {}, move_reason::cleanup);
     const auto is_gone = [&](node_id id) {
@@ -128,8 +130,12 @@ class planner {
     if (g.voters.size() < g.wanted_voters)
       return move_or_give_up(g, {}, move_reason::grow, "a further replica");
     // The other moves can wait until all voters run.
-    return delete_leftover(g) || !g.failing.empty() ||
-           first_of(g.voters, [&](node_id id) { return host(id).life != liveness::up; });
+    if (delete_leftover(g)) return true;
+    const auto silent = first_of(g.voters, [&](node_id id) {
+      return host(id).life != liveness::up || g.failing.contains(id);
+    });
+    return silent && give_up(g, "waiting up to replace-after for the replica of host " +
+                                    std::to_string(silent.value));
   }
   // It comes after the repairs, since a broken disk may refuse it for ever.
   bool delete_leftover(const group_state& g) {
@@ -170,6 +176,9 @@ class planner {
   // From the fullest host to the emptiest that can take one of its groups, so that no replica moves
   // twice.
   void balance(const std::vector<const group_state*>& groups) {
+    // A host that is down may soon return with its replicas, or need others to take them.
+    for (const auto& [id, h] : cluster_.hosts)
+      if (h.life == liveness::down && load_.at(id) > 0) return;
     for (const auto* g : groups)
       for (const auto id : g->voters) movable_[id].push_back(g);
     std::vector<node_id> by_load;

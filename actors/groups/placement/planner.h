@@ -33,7 +33,7 @@ struct group_state {
   host_ids leftovers = {};  // hosts that have a replica, and are no members
   bool has_leader = true;
   bool is_changing = false;  // its membership is joint or not committed
-  bool has_rival = false;    // a member has a replica of an unrelated group of this name
+  bool has_rival = false;    // a host has a replica of an unrelated group of this name
 };
 
 enum class move_reason : uint8_t { cleanup, replace, drain, grow, spread, balance };

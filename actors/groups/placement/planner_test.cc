@@ -109,9 +109,30 @@ TEST_F(planner_test, a_host_that_is_down_is_replaced_only_when_it_is_dead_and_ho
   host(1).life = liveness::down;
   add_hosts(1);
   EXPECT_EQ(settle(), 0U);
+  EXPECT_EQ(obstacles(),
+            std::vector<std::string>{"waiting up to replace-after for the replica of host 1"});
   host(1).life = liveness::dead;
   EXPECT_EQ(settle(), 9U);
   EXPECT_EQ(loads().at(node_id(1)), 0U);
+}
+
+TEST_F(planner_test, an_empty_host_that_is_down_does_not_hold_up_balancing) {
+  add_hosts(3), add_groups(12), add_hosts(2);
+  host(4).life = liveness::down;
+  EXPECT_EQ(settle(), 9U);
+}
+
+TEST_F(planner_test, the_first_host_with_a_zone_gets_only_its_share) {
+  for (int i = 0; i < 4; ++i) add_host();
+  add_groups(20), settle();
+  add_host("a");
+  EXPECT_EQ(settle(), 12U);
+}
+
+TEST_F(planner_test, a_running_move_for_other_voters_is_cancelled) {
+  add_hosts(3), add_groups(1), add_hosts(1);
+  cluster_.running["0"] = {"0", node_id(1), node_id(4), move_reason::balance, {node_id(1)}};
+  EXPECT_TRUE(plan_moves(cluster_).hopeless.contains("0"));
 }
 
 TEST_F(planner_test, no_group_shrinks_when_hosts_die_without_a_spare) {
@@ -154,7 +175,7 @@ TEST_F(planner_test, a_leftover_holds_up_no_repair_and_a_rival_group_is_left_to_
   ASSERT_EQ(moves.size(), 1U);
   EXPECT_EQ(moves[0].to, node_id(5));
   EXPECT_EQ(obstacles(),
-            std::vector<std::string>{"a member has a replica of another group of this name"});
+            std::vector<std::string>{"a host has a replica of another group of this name"});
 }
 
 TEST_F(planner_test, groups_spread_again_when_a_lost_zone_returns) {

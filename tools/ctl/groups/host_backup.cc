@@ -118,7 +118,9 @@ class group_saver {
     }
     for (const auto& name : paused) save(name);
     if (pauses.end()) return;
-    say(refused, "calls between entities ran while their shards were saved; repeat the backup");
+    say(refused,
+        "calls between entities may have run while their shards were saved, since a pause ran out "
+        "or its host failed; repeat the backup");
     for (const auto& g : std::exchange(list_.groups, {})) list_.missing.push_back(g.name);
   }
 

@@ -10,6 +10,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "actors/groups/last_announcement.h"
 #include "storage/try.h"
 #include "tools/ctl/cluster/status_commands.h"
 #include "tools/ctl/common/admin.h"
@@ -249,8 +250,8 @@ absl::StatusOr<action> drain_host(words w) {
   TROUPE_TRY_LET(const auto from, parse_id(w[0]));
   TROUPE_TRY_LET(const auto by_hand, drain_by_hand(from));
   return [from, by_hand](session& s) -> command_result {
-    TROUPE_TRY_LET(const bool are_managed, are_hosts_managed(s));
-    return are_managed ? drain_managed_host(s, from) : by_hand(s);
+    TROUPE_TRY_LET(const auto listed, list_at(s.node, system_group, s.chosen.patience));
+    return listed.has_announcement() ? drain_managed_host(s, listed, from) : by_hand(s);
   };
 }
 

@@ -58,7 +58,8 @@ exit_code report_host(const choices& chosen, node_id host, const std::string& di
       chosen, {{"node", host.value}, {"groups", groups}, {"data_dir", dir}},
       absl::StrCat("host ", host.value, " is the only member of ", groups,
                    " groups: start it, start the other hosts empty, and `ctl add-host` "
-                   "each\n",
+                   "each\nif the hosts manage themselves, as those of entities do, start the "
+                   "others with --troupe.join instead\n",
                    advice));
 }
 
@@ -67,8 +68,12 @@ exit_code report_host(const choices& chosen, node_id host, const std::string& di
 // The host is made in this directory below DATA_DIR, which may be a mount point.
 constexpr char staging_dir[] = "restoring";
 // In the order in which they are moved up. No host starts with a part of them.
-constexpr const char* host_parts[] = {"catalog", "groups", storage::journal_file,
-                                      storage::empty_journal_marker, storage::host_identity_file};
+constexpr const char* host_parts[] = {"catalog",
+                                      "groups",
+                                      storage::journal_file,
+                                      storage::empty_journal_marker,
+                                      storage::host_record_file,
+                                      storage::host_identity_file};
 
 // Begins anew after an interruption. As for a node, lost+found and hidden names do not count.
 absl::Status begin_restore(storage::env& files, const std::string& dir) {
@@ -91,6 +96,13 @@ absl::Status begin_restore(storage::env& files, const std::string& dir) {
   return files.sync_dir(dir);
 }
 
+// The new id keeps managed hosts of the old cluster from taking this one for theirs.
+absl::Status begin_new_cluster(storage::group_storage& host) {
+  proto::HostRecord record;
+  record.mutable_directory()->set_id(storage::draw_incarnation());
+  return host.put_host_record(record.SerializeAsString());
+}
+
 absl::Status make_host(storage::env& files, const std::string& backup, const backup_list& list,
                        const std::string& dir, const founder& who, const choices& chosen) {
   size_t number = 0;
@@ -106,7 +118,7 @@ absl::Status make_host(storage::env& files, const std::string& backup, const bac
     record.set_name(g.name), record.set_kind(g.kind), record.set_generation(g.generation);
     TROUPE_TRY(host->put(g.name, record.SerializeAsString()));
   }
-  return absl::OkStatus();
+  return begin_new_cluster(*host);
 }
 
 absl::Status finish_restore(storage::env& files, const std::string& dir) {
@@ -137,7 +149,7 @@ absl::Status forget_others(storage::env& files, const std::string& dir,
     record.set_state(proto::Group::REMOVED), record.set_is_name_only(false);
     TROUPE_TRY(host->put(record.name(), record.SerializeAsString()));
   }
-  return host->put_host_record("");
+  return begin_new_cluster(*host);
 }
 
 }  // namespace

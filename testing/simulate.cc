@@ -4,6 +4,8 @@
 //   simulate --seed=42 --verbose                  one, with everything that happens
 //   --machines_on_disk                            machines keep their state over restarts
 //   --hosts                                       hosts of several groups in place of plain nodes
+//   --managed                                     such hosts that manage themselves
+//   --entities                                    with several releases of entities
 //   --redis                                       with Redis clients
 //   --bank                                        with a replicated actor and its callers
 //   --releases                                    with several releases of such an actor
@@ -49,18 +51,21 @@ int main(int argc, char** argv) {
       o.each.machines_on_disk = true;
     } else if (std::strcmp(argv[i], "--hosts") == 0) {
       o.each.hosts = true;
+    } else if (std::strcmp(argv[i], "--managed") == 0) {
+      o.each.managed = true;
     } else if (guests.contains(argv[i])) {
       o.each.guests = guests.at(argv[i]);
       o.guests_flag = argv[i];
     } else if (std::strcmp(argv[i], "--verbose") == 0) {
       o.verbose = true;
     } else {
-      std::fprintf(stderr,
-                   "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
-                   "[--hosts | --machines_on_disk | --redis | --bank | --transfers | --locks | "
-                   "--entities | --releases] "
-                   "[--verbose]\n",
-                   argv[0]);
+      std::fprintf(
+          stderr,
+          "usage: %s [--seeds=N] [--first=N] [--seed=N] [--nodes=0|3|5] "
+          "[--hosts | --managed] [--machines_on_disk | --redis | --bank | --transfers | --locks | "
+          "--entities | --releases] "
+          "[--verbose]\n",
+          argv[0]);
       return 2;
     }
   }

@@ -25,6 +25,8 @@ class actor_guests : public guests {
   void leave() final;
   uint64_t answers() const final { return answers_; }
 
+  static constexpr const char* expected_error = "as asked";
+
  protected:
   // `program` outlives the nodes.
   explicit actor_guests(const actor_description& program) : program_(program) {}
@@ -53,6 +55,12 @@ class actor_guests : public guests {
   caf::actor open_handle(const group& g) { return open_handle(g, program_); }
   caf::actor open_handle(const group& g, const actor_description& of_client);
 
+  // Repeats a request that a full disk has refused. Any other error is a failure of the seed,
+  // unless it is `expected_error`.
+  template <class Result>
+  void insist(const caf::actor_addr& handle, std::function<void(Result)> then, auto... request);
+  uint64_t open_requests() const { return open_requests_; }
+
  private:
   void attend_new_replicas();
 
@@ -62,8 +70,32 @@ class actor_guests : public guests {
   std::shared_ptr<bool> present_ = std::make_shared<bool>(true);
   std::vector<caf::actor> actors_;
   std::set<caf::actor_id> attended_;
-  uint64_t last_session_ = 0, answers_ = 0;
+  uint64_t last_session_ = 0, answers_ = 0, open_requests_ = 0;
   instant calm_since_, answered_at_;
 };
+
+template <class Result>
+void actor_guests::insist(const caf::actor_addr& handle, std::function<void(Result)> then,
+                          auto... request) {
+  ++open_requests_;
+  const auto on_result = [this, then](Result result) {
+    --open_requests_;
+    count_answer();
+    then(std::move(result));
+  };
+  // A refused request has had no effect, or an audit finds money that was made.
+  const auto on_error = [=, this](const caf::error& e) {
+    if (to_text(e).find(expected_error) != std::string::npos)
+      return static_cast<void>(--open_requests_);
+    if (e != raft_errc::read_only) return complain("a caller got " + to_text(e));
+    call_after(std::chrono::milliseconds(100), [=, this] {
+      --open_requests_;
+      insist<Result>(handle, then, request...);
+    });
+  };
+  keep(system().spawn([=, to = caf::actor_cast<caf::actor>(handle)](caf::event_based_actor* self) {
+    self->request(to, caf::infinite, request...).then(on_result, on_error);
+  }));
+}
 
 }  // namespace troupe::sim

@@ -2,80 +2,37 @@
 
 #include <algorithm>
 #include <map>
-#include <stdexcept>
+#include <set>
 #include <string>
 
-#include "actors/entities.h"
 #include "actors/entities/key_router.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
-#include "testing/bank/actor_guests.h"
+#include "testing/bank/deployment.h"
+#include "testing/bank/payment_programs.h"
 #include "testing/simulator/cluster/scenario.h"
-
-namespace payments {
-
-struct credit {
-  int64_t cents = 0;
-
-  friend auto inspect(auto& f, credit& m) { return TROUPE_FIELDS(f, m.cents); }
-};
-struct pay {
-  std::string to;
-  int64_t cents = 0, delay_ms = 0;
-  bool throws = false;
-
-  friend auto inspect(auto& f, pay& m) {
-    return TROUPE_FIELDS(f, m.to, m.cents, m.delay_ms, m.throws);
-  }
-};
-struct balance {
-  friend auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
-};
-
-struct account {
-  using messages = troupe::types<credit, pay, balance>;
-  using timers = troupe::types<pay>;
-  using responses = troupe::types<troupe::response<credit, int64_t>>;
-  using effects = troupe::entity_effects<account>;
-  static constexpr size_t shard_count = 2;
-  int64_t cents = 0;
-
-  int64_t on(const credit& m, effects& fx) {
-    cents += m.cents;
-    if (fx.key() == "closed") throw std::runtime_error("closed");
-    return cents;
-  }
-  // The timer has a negative delay. Its money has left when it was set.
-  int64_t on(const pay& m, effects& fx) {
-    if (m.delay_ms >= 0) cents -= m.cents;
-    if (m.delay_ms > 0)
-      fx.after(std::chrono::milliseconds(m.delay_ms), pay{m.to, m.cents, -1});
-    else
-      fx.call(m.to, credit{m.cents});
-    if (m.throws) throw std::runtime_error("as asked");
-    return cents;
-  }
-  void on(const troupe::response<credit, int64_t>& r) {
-    if (!r.result && !r.is_result_lost) cents += r.request.cents;
-  }
-  int64_t on(const balance& /*m*/) const { return cents; }
-
-  friend auto inspect(auto& f, account& a) { return TROUPE_FIELDS(f, a.cents); }
-};
-
-}  // namespace payments
-
-TROUPE_MESSAGE_TYPES(410, payments::credit, payments::pay, payments::balance);
 
 namespace troupe::sim {
 namespace {
 
+using entity_detail::shard_description;
+
 class payers final : public actor_guests {
  public:
-  payers() : actor_guests(entity_detail::shard_description<payments::account>()) {}
+  payers() : actor_guests(shard_description<payments::first_release>()) {}
 
-  void adapt(scenario& plan, dice chance) override { adapt_to_two_groups(plan, chance); }
-  bool at_rest() const override { return pending_ == 0 && settled_ == expected_.size() + 1; }
+  void adapt(scenario& plan, dice chance) override {
+    adapt_to_two_groups(plan, chance);
+    if (!plan.cluster.is_managed() && chance.chance(0.5)) choose_managed_hosts(chance, plan);
+    choose_disk_errors(chance, plan);
+    plan.cluster.guest = [this](node_id id) { return releases_.make_machine(id); };
+    deploy_chance_ = chance.chance(0.7) ? 0.1 : 0;
+  }
+  bool served() const override {
+    const auto is_upgraded = [this](node_id id) { return releases_.at(id) == release::second; };
+    return actor_guests::served() && std::ranges::all_of(where().nodes.ids(), is_upgraded);
+  }
+  bool at_rest() const override { return open_requests() == 0 && settled_ == expected_.size() + 1; }
 
  private:
   static constexpr int64_t first_balance = 1'000'000;
@@ -84,31 +41,60 @@ class payers final : public actor_guests {
   static std::string name_of(uint64_t number) { return "account-" + std::to_string(number); }
 
   void start_clients() override {
-    const auto& client = entity_detail::handle_description<payments::account>::get();
+    const auto& client = entity_detail::handle_description<payments::first_release>::get();
     const auto& groups = where().nodes.groups();
     handle_ = keep(entity_detail::route_by_key(
                        {open_handle(groups.at(0), client), open_handle(groups.at(1), client)}))
                   .address();
     for (size_t i = 0; i < account_count; ++i) {
       expected_[name_of(i)] = first_balance;
-      ask<int64_t>([](int64_t /*balance*/) {}, name_of(i), payments::credit{first_balance});
+      insist<int64_t>(
+          handle_, [](int64_t /*balance*/) {}, name_of(i), payments::credit{first_balance});
     }
     go_on();
+    change_releases();
   }
 
   void attend(raft replica) override {
-    for (size_t i = 0; i < payments::account::shard_count; ++i)
+    for (size_t i = 0; i < payments::first_release::shard_count; ++i)
       replica.extension<call_targets>().add(
           entity_detail::group_of_shard(i),
           [links = links_to(where().nodes.groups().at(i))] { return links; });
-    attach_couriers(system(), replica, program(), nullptr);
+    attach_couriers(system(), replica, releases_.program_at(replica.id()), nullptr);
+  }
+
+  void change_releases() {
+    call_after(std::chrono::milliseconds(100), [this] { change_releases(); });
+    auto& nodes = where().nodes;
+    for (const auto& g : nodes.groups())
+      for (const auto id : nodes.ids()) check_release(g, id);
+    const auto has_agreed = [&](const group& g) { return has_agreed_on_types(nodes, g); };
+    may_deploy_ = may_deploy_ || std::ranges::all_of(nodes.groups(), has_agreed);
+    if (where().calm)
+      releases_.deploy_everywhere(nodes, release::second);
+    else if (may_deploy_ && where().chance.chance(deploy_chance_))
+      releases_.deploy_at_random(nodes);
+  }
+
+  void check_release(const group& g, node_id id) {
+    const auto* r = where().nodes.replica_of(g, id);
+    const auto& seen = g.rules.seen();
+    if (!releases_.is_faulty_at(id)) {
+      unfit_.erase({g.id, id});
+      if (r != nullptr && !r->metrics().machine.halted.empty())
+        complain("a good release has halted: " + r->metrics().machine.halted);
+    } else if (!seen.members.contains(id) && seen.disks.at(id).log.empty()) {
+      unfit_.insert({g.id, id});
+    } else if (unfit_.contains({g.id, id}) && seen.members.is_voter(id)) {
+      complain(g.name + " has moved to a host with a faulty release");
+    }
   }
 
   void go_on() {
-    if (where().stopped && pending_ == 0) return audit_all();
+    if (where().stopped && open_requests() == 0) return audit_all();
     call_after(where().chance.between(duration(0), std::chrono::milliseconds(40)),
                [this] { go_on(); });
-    if (!where().stopped && pending_ < 16) send_money();
+    if (!where().stopped && open_requests() < 16) send_money();
   }
 
   void send_money() {
@@ -122,7 +108,7 @@ class payers final : public actor_guests {
     const auto on_result = [this, m](int64_t /*balance*/) {
       if (m.throws) complain("a handler that threw has a result");
     };
-    ask<int64_t>(on_result, from, m);
+    insist<int64_t>(handle_, on_result, from, m);
   }
 
   void audit_all() {
@@ -132,7 +118,7 @@ class payers final : public actor_guests {
         complain("the listing has other keys than the accounts");
       ++settled_;
     };
-    ask<entity_keys>(on_page, list_entities{});
+    insist<entity_keys>(handle_, on_page, list_entities{});
   }
 
   // No money leaves an account any more, so a balance only grows. Money that is lost never arrives,
@@ -145,34 +131,20 @@ class payers final : public actor_guests {
       else
         call_after(std::chrono::milliseconds(100), [this, key] { audit(key); });
     };
-    ask<int64_t>(on_balance, key, payments::balance{});
+    insist<int64_t>(handle_, on_balance, key, payments::balance{});
   }
 
-  template <class Result>
-  void ask(std::function<void(Result)> then, auto... request) {
-    ++pending_;
-    const auto on_result = [this, then](Result result) {
-      --pending_;
-      count_answer();
-      then(std::move(result));
-    };
-    const auto on_error = [this, then, request...](const caf::error& e) {
-      if (to_text(e).find("as asked") != std::string::npos) return static_cast<void>(--pending_);
-      if (e != raft_errc::read_only) return complain("a caller got " + to_text(e));
-      call_after(std::chrono::milliseconds(100), [this, then, request...] {
-        --pending_;
-        ask<Result>(then, request...);
-      });
-    };
-    keep(system().spawn(
-        [=, to = caf::actor_cast<caf::actor>(handle_)](caf::event_based_actor* self) {
-          self->request(to, caf::infinite, request...).then(on_result, on_error);
-        }));
-  }
+  deployment releases_{{&program(), &shard_description<payments::second_release>(),
+                        &shard_description<payments::release_with_moved_field>(),
+                        &shard_description<payments::release_with_renamed_timer>()}};
+  double deploy_chance_ = 0;
+  bool may_deploy_ = false;
+  std::set<std::pair<group_id, node_id>>
+      unfit_;  // hosts that were faulty before they had a replica
 
   caf::actor_addr handle_;
   std::map<std::string, int64_t> expected_;  // when all accepted payments are done
-  uint64_t pending_ = 0, settled_ = 0;
+  uint64_t settled_ = 0;
 };
 
 }  // namespace

@@ -3,13 +3,12 @@
 #include <array>
 
 #include "actors/board/status.h"
-#include "actors/command_format.h"
-#include "actors/exactly_once.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
 #include "proto/trace.h"
 #include "testing/bank/actor_guests.h"
+#include "testing/bank/deployment.h"
 #include "testing/bank/release_programs.h"
 #include "testing/bank/side_actor.h"
 #include "testing/simulator/cluster/scenario.h"
@@ -22,16 +21,6 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-enum class release : uint8_t { first, second, moved_field, renamed_timer };
-
-const actor_description& program_of(release r) {
-  static const std::array all{&typed_state<shop::first_release>().description(),
-                              &typed_state<shop::second_release>().description(),
-                              &typed_state<shop::release_with_moved_field>().description(),
-                              &typed_state<shop::release_with_renamed_timer>().description()};
-  return *all.at(static_cast<size_t>(r));
-}
-
 class release_guests final : public actor_guests {
  public:
   release_guests() : actor_guests(typed_state<shop::second_release>::describe()) {
@@ -42,13 +31,7 @@ class release_guests final : public actor_guests {
 
   void adapt(scenario& plan, dice chance) override {
     actor_guests::adapt(plan, chance);
-    plan.cluster.guest = [this](node_id id) {
-      auto& n = nodes_[id];
-      n.running = n.installed;
-      auto made = exactly_once(std::make_shared<actor_machine>(program_of(n.running).make_state()));
-      n.hosted = made;
-      return made;
-    };
+    plan.cluster.guest = [this](node_id id) { return releases_.make_machine(id); };
     // Health is not green with these.
     plan.disk_hangs = false;
     plan.small_disks.clear();
@@ -69,10 +52,6 @@ class release_guests final : public actor_guests {
     remedy,
     drain,
     done
-  };
-  struct node_state {
-    release installed = release::first, running = release::first;
-    std::weak_ptr<machine> hosted;
   };
 
   cluster& nodes() const { return where().nodes; }
@@ -98,7 +77,7 @@ class release_guests final : public actor_guests {
 
   void attend(raft replica) override {
     replica.extension<call_targets>().add("branch", finder_of(*branch_));
-    attach_couriers(system(), replica, program_of(nodes_[replica.id()].running), nullptr);
+    attach_couriers(system(), replica, releases_.program_at(replica.id()), nullptr);
   }
 
   void go_on() {
@@ -119,14 +98,14 @@ class release_guests final : public actor_guests {
     switch (stage_) {
       case stage::founding:
         if (where().calm) replace_slow_disks();
-        return has_decision() ? stage::trouble : stage_;
+        return has_agreed_on_types(nodes(), nodes().main()) ? stage::trouble : stage_;
       case stage::trouble:
         return where().calm ? end_trouble() : make_trouble();
       case stage::recovery:  // the operators' last orders take seconds
         return is_green && now() > stage_began_ + seconds(4) ? deploy_canary() : stage_;
       case stage::canary:
         if (deposits_in_stage_ < 5 || now() < stage_began_ + seconds(2)) return stage_;
-        deploy_everywhere(release::second);
+        releases_.deploy_everywhere(nodes(), release::second);
         return stage::rollback;
       case stage::rollback:
         if (!is_green) return stage_;
@@ -146,39 +125,20 @@ class release_guests final : public actor_guests {
 
   // -- releases --
 
-  bool has_decision() const {
-    return std::ranges::any_of(nodes_, [](const auto& n) {
-      frames answer;
-      if (const auto m = n.second.hosted.lock()) m->query(m->format()->decision_query(), answer);
-      return !answer.empty() && agreed_types::in(*answer.begin());
-    });
-  }
-
-  void deploy(node_id id, release r) {
-    nodes_[id].installed = r;
-    if (nodes_[id].running != r && nodes().is_up(id)) nodes().kill(id);
-  }
-  void deploy_everywhere(release r) {
-    for (const auto id : nodes().ids()) deploy(id, r);
-  }
-  release faulty_release() const {
-    return chance().chance(0.5) ? release::moved_field : release::renamed_timer;
-  }
-
   stage deploy_canary() {
     std::vector<node_id> spare;
     for (const auto id : where().observer.seen().members.voters())
       if (can_lose(nodes(), where().observer.seen(), id)) spare.push_back(id);
     if (spare.empty()) return stage::rollback;
-    deploy(chance().one_of(spare), faulty_release());
+    releases_.deploy_faulty(nodes(), chance().one_of(spare));
     return stage::canary;
   }
 
   // Once a fee is sent, the cluster may have taken it.
   void check_good_releases_run() {
-    for (const auto& [id, n] : nodes_) {
-      const bool is_good =
-          n.running == release::second || (n.running == release::first && !has_sent_fee_);
+    for (const auto id : nodes().up()) {
+      const bool is_good = releases_.at(id) == release::second ||
+                           (releases_.at(id) == release::first && !has_sent_fee_);
       const auto* r = nodes().replica_of(nodes().main(), id);
       if (r != nullptr && is_good && !r->metrics().machine.halted.empty())
         complain("a good release has halted: " + r->metrics().machine.halted);
@@ -201,7 +161,7 @@ class release_guests final : public actor_guests {
     TROUPE_EVENT(debug) << "SIM " << tools::health_text(verdict);
     if (verdict.is != tools::health::level::healthy) return false;
     for (const auto& [id, member] : found.view.members.nodes())
-      if (nodes_[id].running > release::second)
+      if (releases_.is_faulty_at(id))
         complain("health is green although a member has a faulty release");
     return true;
   }
@@ -209,11 +169,7 @@ class release_guests final : public actor_guests {
   // -- faults --
 
   stage make_trouble() {
-    const auto ids = nodes().ids();
-    if (chance().chance(0.15))
-      deploy(chance().one_of(ids), chance().chance(0.25)  ? faulty_release()
-                                   : chance().chance(0.3) ? release::first
-                                                          : release::second);
+    if (chance().chance(0.15)) releases_.deploy_at_random(nodes());
     if (chance().chance(0.2) && branch_->exists() && has_named_life())
       backup_ = branch_->take_backup();
     if (chance().chance(0.06)) begin_life(chance().chance(0.7) ? backup_ : nullptr);
@@ -225,7 +181,7 @@ class release_guests final : public actor_guests {
 
   stage end_trouble() {
     replace_slow_disks();
-    deploy_everywhere(release::second);
+    releases_.deploy_everywhere(nodes(), release::second);
     copy_->remove();
     if (!branch_->exists()) begin_life(backup_);
     return stage::recovery;
@@ -329,7 +285,10 @@ class release_guests final : public actor_guests {
   }
 
   shop::witness witness_;
-  std::map<node_id, node_state> nodes_;
+  deployment releases_{{&typed_state<shop::first_release>().description(),
+                        &typed_state<shop::second_release>().description(),
+                        &typed_state<shop::release_with_moved_field>().description(),
+                        &typed_state<shop::release_with_renamed_timer>().description()}};
   bool uses_fees_ = false, has_sent_fee_ = false;
 
   stage stage_ = stage::founding;

@@ -17,7 +17,7 @@ class transfers final : public actor_guests {
 
   void adapt(scenario& plan, dice chance) override { adapt_to_two_groups(plan, chance); }
   bool at_rest() const override {
-    return pending_ == 0 && std::ranges::all_of(accounts_, &account::is_settled);
+    return open_requests() == 0 && std::ranges::all_of(accounts_, &account::is_settled);
   }
 
  private:
@@ -25,7 +25,7 @@ class transfers final : public actor_guests {
   // Each branch has one.
   struct account {
     std::string branch;
-    caf::actor handle;
+    caf::actor_addr handle;
     int64_t expected = first_balance;  // when all accepted transfers are done
     bool is_open = false, is_settled = false;
   };
@@ -33,9 +33,10 @@ class transfers final : public actor_guests {
   void start_clients() override {
     for (size_t i = 0; i < accounts_.size(); ++i) {
       const auto& g = where().nodes.groups().at(i);
-      auto& a = accounts_.at(i) = {g.name, open_handle(g)};
-      ask<bool>(a, branches::open_account{"ann", first_balance},
-                [&a](bool is_new) { a.is_open = is_new; });
+      auto& a = accounts_.at(i) = {g.name, open_handle(g).address()};
+      insist<bool>(
+          a.handle, [&a](bool is_new) { a.is_open = is_new; },
+          branches::open_account{"ann", first_balance});
     }
     go_on();
   }
@@ -47,10 +48,11 @@ class transfers final : public actor_guests {
   }
 
   void go_on() {
-    if (where().stopped && pending_ == 0) return audit(accounts_[0]), audit(accounts_[1]);
+    if (where().stopped && open_requests() == 0) return audit(accounts_[0]), audit(accounts_[1]);
     call_after(where().chance.between(duration(0), std::chrono::milliseconds(40)),
                [this] { go_on(); });
-    if (!where().stopped && pending_ < 16 && std::ranges::all_of(accounts_, &account::is_open))
+    if (!where().stopped && open_requests() < 16 &&
+        std::ranges::all_of(accounts_, &account::is_open))
       send_money();
   }
 
@@ -61,43 +63,23 @@ class transfers final : public actor_guests {
     const auto cents = static_cast<int64_t>(1 + chance.below(100));
     const bool arrives = chance.chance(0.8);
     if (arrives) from.expected -= cents, to.expected += cents;
-    ask<int64_t>(from, branches::transfer{"ann", to.branch, arrives ? "ann" : "nobody", cents},
-                 [](int64_t /*balance*/) {});
+    insist<int64_t>(
+        from.handle, [](int64_t /*balance*/) {},
+        branches::transfer{"ann", to.branch, arrives ? "ann" : "nobody", cents});
   }
 
   // No money leaves an account any more, so a balance only grows. Money that is lost never arrives,
   // and the simulation does not come to rest.
   void audit(account& a) {
-    ask<int64_t>(a, branches::balance_of{"ann"}, [this, &a](int64_t balance) {
+    const auto on_balance = [this, &a](int64_t balance) {
       if (balance > a.expected) complain(std::to_string(balance - a.expected) + " cents were made");
       a.is_settled = balance == a.expected;
       if (!a.is_settled) call_after(std::chrono::milliseconds(100), [this, &a] { audit(a); });
-    });
-  }
-
-  template <class Result, class Message>
-  void ask(const account& at, Message m, std::function<void(Result)> then) {
-    ++pending_;
-    const auto on_result = [this, then](Result result) {
-      --pending_;
-      count_answer();
-      then(result);
     };
-    // A refused request has had no effect, or the audit finds money that was made.
-    const auto on_error = [this, &at, m, then](const caf::error& e) {
-      if (e != raft_errc::read_only) return complain("a caller got " + to_text(e));
-      call_after(std::chrono::milliseconds(100), [this, &at, m, then] {
-        --pending_;
-        ask<Result>(at, m, then);
-      });
-    };
-    keep(system().spawn([to = at.handle, m, on_result, on_error](caf::event_based_actor* self) {
-      self->request(to, caf::infinite, m).then(on_result, on_error);
-    }));
+    insist<int64_t>(a.handle, on_balance, branches::balance_of{"ann"});
   }
 
   std::array<account, 2> accounts_;
-  uint64_t pending_ = 0;
 };
 
 }  // namespace

@@ -18,10 +18,12 @@ constexpr std::chrono::milliseconds slowest_disk_at_rest(100);
 
 other_groups::other_groups(const scenario& s, cluster& c) : scenario_(s), cluster_(c) {
   using namespace std::chrono_literals;
+  if (s.cluster.is_managed()) managed_.emplace(c);
   for (size_t number = 1; number <= s.other_groups; ++number)
     plans_.emplace_back(c, "g" + std::to_string(number), some_hosts());
   for (const auto id : hosts_) disks_[id] = c.at(id).disks();
   c.others_can_lose = [this](node_id id) {
+    if (managed_) return managed_->can_lose_a_disk();
     const auto is_known = [this](node_id host) {
       return disks_[host] == cluster_.at(host).disks();
     };
@@ -32,7 +34,8 @@ other_groups::other_groups(const scenario& s, cluster& c) : scenario_(s), cluste
   every(std::chrono::milliseconds(chance_.between(100, 600)), &other_groups::begin_a_burst);
   every(40ms, &other_groups::end_some_bursts);
   every(1s, &other_groups::transfer_a_leadership);
-  if (chance_.chance(0.5)) every(400ms, &other_groups::change_a_plan);
+  if (managed_ || chance_.chance(0.5))
+    every(managed_ ? 1000ms : 400ms, &other_groups::change_a_plan);
 }
 
 // -- time -----------------------------------------------------------------------------------------
@@ -57,12 +60,14 @@ void other_groups::act() {
 
 void other_groups::stop() {
   agenda_.resize(1);  // pursue_plans
+  if (managed_) managed_->end_trouble();
   std::ranges::fill(stopped_, true);
 }
 
 // -- the operator ---------------------------------------------------------------------------------
 
 std::set<node_id> other_groups::some_hosts() {
+  if (managed_) return members_of(chance_.between(1, cluster_options::first_hosts)).voters();
   const auto count = chance_.chance(0.7) ? 3 : chance_.between(1, hosts_.size());
   std::set<node_id> chosen;
   while (chosen.size() < std::min<size_t>(count, hosts_.size())) chosen.insert(any_host());
@@ -71,6 +76,8 @@ std::set<node_id> other_groups::some_hosts() {
 
 // The replicas on a lost disk are removed first.
 void other_groups::pursue_plans() {
+  for (const auto& g : cluster_.groups()) cluster_.check(g);
+  if (managed_) return managed_->pursue();
   for (const auto id : hosts_) {
     cluster_.host_at(id).order_main_replica();
     if (std::exchange(disks_[id], cluster_.at(id).disks()) == cluster_.at(id).disks()) continue;
@@ -78,10 +85,10 @@ void other_groups::pursue_plans() {
       if (plan.hosts().contains(id)) plan.move(id, {});
   }
   for (auto& plan : plans_) plan.pursue();
-  for (const auto& g : cluster_.groups()) cluster_.check(g);
 }
 
 void other_groups::change_a_plan() {
+  if (managed_) return managed_->make_trouble();
   pursue_plans();
   auto& plan = chance_.one_of(plans_);
   if (!plan.is_done()) return;
@@ -146,14 +153,20 @@ void other_groups::begin_to_rest() {
   every(std::chrono::milliseconds(50), &other_groups::await_rest);
 }
 
+std::string other_groups::why_restless() const {
+  for (const auto& plan : plans_) {
+    if (auto why = plan.is_removed() ? "" : cluster_.why_restless(plan.of()); !why.empty())
+      return why;
+    if (!managed_ && !plan.is_done()) return "the plan for " + plan.of().name + " is not done";
+  }
+  return managed_ ? managed_->obstacle() : "";
+}
+
 void other_groups::await_rest() {
   if (!at_rest_.empty()) return await_service();
-  for (const auto& plan : plans_) {
-    auto why = plan.is_removed() ? "" : cluster_.why_restless(plan.of());
-    if (why.empty() && !plan.is_done()) why = "the plan for " + plan.of().name + " is not done";
-    if (!why.empty()) obstacle_ = std::move(why), restless_at_ = cluster_.now();
-  }
-  if (cluster_.now() < restless_at_ + time_asleep) return;
+  if (auto why = why_restless(); !why.empty())
+    obstacle_ = std::move(why), restless_at_ = cluster_.now();
+  if (cluster_.now() < restless_at_ + time_asleep || (managed_ && managed_->lose_a_host())) return;
   for (const auto& plan : plans_)
     if (!plan.is_removed()) at_rest_[&plan.of()] = plan.of().truth.count(), start_client(plan.of());
   await_service();

@@ -1,5 +1,6 @@
 // What hosts have beside the main group in a simulation: further groups, whose clients come in
-// bursts, and an operator who moves, removes and creates them.
+// bursts, and an operator who moves, removes and creates them. Managed hosts have their own
+// operator.
 #pragma once
 
 #include <chrono>
@@ -7,10 +8,12 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "testing/groups/managed_hosts.h"
 #include "testing/groups/placement_plan.h"
 #include "testing/simulator/cluster/scenario.h"
 
@@ -32,11 +35,12 @@ class other_groups {
   // The clients stop, and the operator only finishes what is begun.
   void stop();
 
-  // From now on each group must sleep for three seconds on end, and then serve a client.
+  // From now on each group must sleep for three seconds on end, and then serve a client. Managed
+  // hosts rest twice, and lose a host in between.
   void begin_to_rest();
   bool are_done() const { return is_done_; }
   const std::string& obstacle() const { return obstacle_; }
-  uint64_t placements() const { return placements_; }
+  uint64_t placements() const { return managed_ ? managed_->moves() : placements_; }
 
  private:
   struct recurring {
@@ -56,6 +60,7 @@ class other_groups {
   void begin_a_burst();
   void end_some_bursts();
   void start_client(group& g);
+  std::string why_restless() const;
   void await_rest();
   void await_service();
 
@@ -64,6 +69,7 @@ class other_groups {
   dice& chance_ = cluster_.chance();
   const std::vector<node_id> hosts_ = cluster_.ids();
   std::vector<placement_plan> plans_;
+  std::optional<managed_hosts> managed_;  // then nothing pursues the plans
   std::vector<recurring> agenda_;
   std::deque<bool> stopped_;           // for each client
   std::map<node_id, uint64_t> disks_;  // how many each host has had, as the operator knows

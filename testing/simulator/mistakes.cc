@@ -56,7 +56,8 @@ void mistakes::make_one() {
   // A rollback is possible far less often than a clone, and either uses up the copy. So clones are
   // made rare wherever operators allow rollbacks.
   const bool in_place = may_replace(id);
-  if (in_place || scenario_.operators == 0 || chance_.chance(0.05)) start_copy(id, in_place);
+  if (in_place || !scenario_.replaces_lost_disks() || chance_.chance(0.05))
+    start_copy(id, in_place);
 }
 
 void mistakes::take_copy(node_id id) {
@@ -86,7 +87,7 @@ bool mistakes::is_known_as_old(node_id id, const copy& c) const {
 bool mistakes::may_replace(node_id id) const {
   const auto incarnation = judge_.seen().disks.at(id).incarnation;
   const auto knows = [&](const core::membership& m) { return m.incarnation_of(id) == incarnation; };
-  return scenario_.operators != 0 && incarnation != 0 && knows(judge_.seen().members) &&
+  return scenario_.replaces_lost_disks() && incarnation != 0 && knows(judge_.seen().members) &&
          all_others_know(judge_.seen(), id, knows) && can_lose(cluster_, judge_.seen(), id);
 }
 
@@ -188,7 +189,7 @@ void mistakes::observe() {
 }
 
 void mistakes::stop() {
-  if (scenario_.operators != 0) impostor_.reset();
+  if (scenario_.replaces_lost_disks()) impostor_.reset();
 }
 
 }  // namespace troupe::sim

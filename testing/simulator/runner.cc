@@ -138,7 +138,8 @@ std::string replay_command(const runner_options& o, uint64_t seed) {
   return "bazel run //testing:simulate -- --seed=" + std::to_string(seed) +
          (o.each.nodes != 0 ? " --nodes=" + std::to_string(o.each.nodes) : "") +
          (o.each.machines_on_disk ? " --machines_on_disk" : "") + (o.each.hosts ? " --hosts" : "") +
-         (o.each.guests ? " " + o.guests_flag : "") + " --verbose";
+         (o.each.managed ? " --managed" : "") + (o.each.guests ? " " + o.guests_flag : "") +
+         " --verbose";
 }
 
 std::string to_string(const summary& s) {

@@ -37,7 +37,8 @@ scenario choose(dice& chance, uint64_t seed, const simulation_options& o, guests
   choose_moves(more, s);
   choose_mistakes(more, s);
   choose_pauses(more, s);
-  if (o.hosts) choose_hosts(more, s);
+  if (o.hosts || o.managed) choose_hosts(more, s);
+  if (o.managed) choose_managed_hosts(more, s);
   // Some guests rely on nodes that never start again.
   if (visitors == nullptr) choose_disk_errors(more, s);
   s.cluster.machines_on_disk = o.machines_on_disk;
@@ -252,10 +253,11 @@ class simulation {
       complain("the leader is deposed although nothing is wrong");
   }
 
-  // Without faults, a leader transfers its leadership only for balance, or to a fast disk when its
-  // own has taken longer than a lease. One flush may have to wait for a few syncs.
+  // Without faults, a leader transfers its leadership only for balance, for a move, or to a fast
+  // disk when its own has taken longer than a lease. One flush may have to wait for a few syncs.
   bool may_take_over(leader_id leader, leader_id next) const {
-    if (next == leader || scenario_.cluster.balance_leaders) return true;
+    if (next == leader || scenario_.cluster.balance_leaders || scenario_.cluster.is_managed())
+      return true;
     const auto& slow = scenario_.slow_disks;
     const auto shortest_lease = scenario_.cluster.timing.lease() / scenario_.cluster.fastest;
     return slow.contains(leader.node) && !slow.contains(next.node) &&

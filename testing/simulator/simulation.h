@@ -15,8 +15,9 @@ struct simulation_options {
   // Judge only the harm: what is in logs, in machines and in answers, but not whether each promise
   // was kept on the way. This shows that the schedules are harsh enough (mutation_test).
   bool harm_only = false;
-  invitation guests;   // empty: none
-  bool hosts = false;  // hosts of several groups in place of plain nodes; guests may choose it
+  invitation guests;     // empty: none
+  bool hosts = false;    // hosts of several groups in place of plain nodes; guests may choose it
+  bool managed = false;  // the same, and they manage themselves
 };
 
 struct report {

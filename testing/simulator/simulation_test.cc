@@ -64,6 +64,14 @@ TEST(simulation_test, hosts_of_several_groups_keep_every_invariant_and_come_to_r
   EXPECT_GT(s.sum.refused_directories, 0);
 }
 
+TEST(simulation_test, hosts_that_manage_themselves_shrink_no_group_and_come_to_rest) {
+  const uint64_t seeds = seeds_to_run(120);
+  const auto s = expect_no_failure(0, seeds, {.managed = true});
+  EXPECT_LE(s.sum.given_up, 1 + seeds / 100);
+  EXPECT_GT(s.sum.placements, 5 * s.seeds);
+  EXPECT_GT(s.sum.wipes, 0);
+}
+
 // After a crash a machine has the state of some earlier moment.
 TEST(simulation_test, machines_that_keep_their_state_over_restarts_keep_every_invariant) {
   expect_no_failure(0, seeds_to_run(200), {.machines_on_disk = true});
@@ -73,7 +81,7 @@ TEST(simulation_test, the_same_seed_gives_the_same_trace) {
   trace::verbosity = -1;
   uint64_t last = 0;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    const simulation_options o{.hosts = seed % 3 == 0};
+    const simulation_options o{.hosts = seed % 3 == 0, .managed = seed % 6 == 0};
     const auto once = simulate(seed, o), again = simulate(seed, o);
     EXPECT_EQ(once.trace, again.trace) << "seed " << seed;
     EXPECT_EQ(once.steps, again.steps) << "seed " << seed;

@@ -51,6 +51,11 @@ struct cluster_options {
   byte_count journal = KiB(64);
   host_budgets budgets = {};
   bool balance_leaders = false;
+  // Unless this is empty, the hosts manage themselves. Only `first_hosts` are then in `cluster`.
+  std::map<node_id, std::string> zones;
+  static constexpr size_t first_hosts = 3;
+
+  bool is_managed() const { return !zones.empty(); }
 };
 
 // The time in a simulation, which a right clock shows.

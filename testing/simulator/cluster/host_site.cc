@@ -1,10 +1,12 @@
 #include "testing/simulator/cluster/host_site.h"
 
+#include "actors/groups/last_announcement.h"
 #include "actors/messages/membership_proto.h"
 #include "caf/send.hpp"
 #include "proto/check.h"
 #include "proto/trace.h"
 #include "testing/simulator/cluster/cluster.h"
+#include "testing/simulator/cluster/virtual_threads.h"
 #include "testing/simulator/cluster/watched_groups.h"
 
 namespace troupe::sim {
@@ -31,6 +33,13 @@ absl::Status host_site::launch() {
   const auto at = next_run();
   auto o = host_options_at(at);
   o.kinds = {kind_named(kind), kind_named(main_kind)};
+  if (cluster_.options().is_managed()) {
+    o.cluster.erase(o.cluster.upper_bound(node_id(cluster_options::first_hosts)), o.cluster.end());
+    o.management = {.is_on = true,
+                    .zone = cluster_.options().zones.at(id_),
+                    .replace_after = std::chrono::seconds(1)};
+    o.simulated_threads = threads_ = std::make_shared<virtual_threads>(cluster_.system());
+  }
   TROUPE_TRY_LET(o.storage, open_storage(at));
   TROUPE_TRY_LET(const auto handle, start_group_host(cluster_.system(), std::move(o)));
   handle_ = handle;
@@ -49,12 +58,13 @@ group_kind host_site::kind_named(const char* name) {
   const auto on_start = [this](const std::string& group, const raft& handle) {
     on_started(*last_replica(id_of_group(group)), handle);
   };
-  return {name, make, on_start};
+  return {.name = name, .make_machine = make, .on_start = on_start, .replicas = 3};
 }
 
 // The remaining actors would close the journal cleanly, which a killed process cannot do. So they
 // are left with an abandoned disk, on which every call fails.
 void host_site::stop() {
+  if (threads_) std::exchange(threads_, nullptr)->kill();
   if (handle_) handle_->stop();
   handle_.reset();
   log_stores_.clear();
@@ -159,6 +169,7 @@ void host_site::on_recorded(std::string_view bytes) {
 }
 
 absl::Status host_site::on_opened(const std::string& name, storage::group_files& files) {
+  if (name == system_group) return absl::OkStatus();  // it has no ledger, and so no judge
   auto& of = cluster_.find(name, records_.at(name).generation());
   // Opening a log commits what its last replica wrote.
   if (auto* last = last_replica(of.id)) last->on_commit();
@@ -198,7 +209,7 @@ void host_site::order(const proto::HostRequest& request) {
 }
 
 void host_site::order_main_replica() {
-  if (!cluster_.has_main()) return;
+  if (!cluster_.has_main() || cluster_.options().is_managed()) return;
   const auto* record = record_of(cluster_.main().name);
   if (record == nullptr || record->state() != proto::Group::LIVE)
     order(start_order(cluster_.main(), cluster_.genesis_of(id_)));

@@ -16,6 +16,8 @@
 
 namespace troupe::sim {
 
+class virtual_threads;
+
 class host_site final : public site {
  public:
   // An impostor knows only the kind of the main group (mistakes.h).
@@ -28,12 +30,15 @@ class host_site final : public site {
   // Corrupts the journal at most once between two starts, so that each block keeps an intact copy.
   bool rot_shared_files(bool is_unreadable) override;
 
+  // Empty while the host is down.
+  const std::optional<group_host>& handle() const { return handle_; }
   // The group's last durable catalog record on this host; null if there is none.
   const proto::Group* record_of(const std::string& name) const;
   // Sends what group_admin sends, but not over the network. No effect while the host is down.
   void order(admin_command command, group_id group = {});
   void order(const proto::HostRequest& request);
-  // Like a plain node, each host has a replica of the main group, a member or not.
+  // Like a plain node, each host has a replica of the main group, a member or not. No effect on
+  // managed hosts.
   void order_main_replica();
 
   // The options for a process with this site's id at the endpoint `at`. The caller adds the storage
@@ -55,6 +60,7 @@ class host_site final : public site {
   void on_committed(const absl::Status& status);
 
   std::optional<group_host> handle_;
+  std::shared_ptr<virtual_threads> threads_;  // of a managed host
   std::weak_ptr<storage::group_storage> storage_;
   // The abandoned disks of ended processes. Each is kept while actors still hold the storage on it.
   std::vector<std::pair<std::weak_ptr<const void>, std::unique_ptr<storage::memory_env>>> ended_;

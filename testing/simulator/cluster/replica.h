@@ -44,6 +44,7 @@ class replica {
   raft& handle() { return handle_.value(); }
   const raft& handle() const { return handle_.value(); }
   troupe::metrics metrics() const { return handle().metrics(); }
+  ledger& machine() { return *machine_; }
   const ledger& machine() const { return *machine_; }
   // The state of the server actor; null before the actor's first step and after its last.
   const server* inner() const;

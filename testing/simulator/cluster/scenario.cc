@@ -199,6 +199,22 @@ void choose_hosts(dice& chance, scenario& s) {
     size = byte_count(size.value * (1 + s.other_groups) + 2 * c.journal.value);
 }
 
+// A move takes longer than an election, so the faults last longer, and the clients are slower.
+void choose_managed_hosts(dice& chance, scenario& s) {
+  auto& c = s.cluster;
+  c.nodes = std::max<size_t>(c.nodes, chance.between(4, 6));
+  c.voters = chance.between(1, cluster_options::first_hosts);
+  c.quorum = {};
+  c.genesis = true, c.genesis_again = false;
+  const auto zones = chance.between(1, 4);
+  for (node_id id(1); id.value <= c.nodes; id = id.next())
+    c.zones[id] = std::to_string(chance.below(zones));
+  s.operators = 0;
+  s.wipes = any_of<duration>(chance, {duration(0), milliseconds(1000)});
+  for (auto* time : {&s.trouble, &s.think_max, &s.partitions, &s.crashes}) *time *= 3;
+  for (auto& [id, size] : s.small_disks) size += KiB(96).value;  // for the system group
+}
+
 // With a small cache, running nodes read their logs too. Data is destroyed only in the seeds that
 // have corruption.
 void choose_disk_errors(dice& chance, scenario& s) {
@@ -219,8 +235,9 @@ duration scenario::slowest() const {
 std::string describe(const scenario& s) {
   const auto ms = [](duration d) { return std::chrono::duration_cast<milliseconds>(d).count(); };
   std::ostringstream out;
-  out << s.cluster.nodes << (s.cluster.hosts ? " hosts, " : " nodes, ") << first_members(s.cluster)
-      << " at first, " << s.operators << " operators, "
+  out << s.cluster.nodes << (s.cluster.is_managed() ? " managed" : "")
+      << (s.cluster.hosts ? " hosts, " : " nodes, ") << first_members(s.cluster) << " at first, "
+      << s.operators << " operators, "
       << (s.cluster.mode == core::vote_mode::advanced ? "advanced" : "standard") << " votes, loss "
       << s.weather_.loss << ", duplication " << s.weather_.duplication << ", long delay "
       << s.weather_.long_delay << " up to " << ms(s.weather_.long_delay_max) << " ms, request "

@@ -38,6 +38,7 @@ struct scenario {
   std::map<node_id, byte_count> small_disks;
   double moves = 0;  // how often a node that starts again has another address
 
+  bool replaces_lost_disks() const { return operators != 0 || cluster.is_managed(); }
   // The longest time that a disk takes.
   duration slowest() const;
 };
@@ -54,6 +55,8 @@ void choose_mistakes(dice& chance, scenario& s);
 void choose_pauses(dice& chance, scenario& s);
 // Makes hosts of the nodes.
 void choose_hosts(dice& chance, scenario& s);
+// Lets the hosts manage themselves, in place of the operators.
+void choose_managed_hosts(dice& chance, scenario& s);
 // Reads that fail once or at a bad block, and writes that land elsewhere; or none. With those dice
 // too, and last.
 void choose_disk_errors(dice& chance, scenario& s);

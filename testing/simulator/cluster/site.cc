@@ -37,7 +37,7 @@ node_options site::options_at(const endpoint& at) {
 }
 
 void site::start() {
-  if (!is_gone() || cluster_.net().current(id_).is_impostor) return;
+  if (is_off_ || !is_gone() || cluster_.net().current(id_).is_impostor) return;
   *jumps_ = {};
   is_up_ = true;
   cluster_.assign_new_actors({});

@@ -39,6 +39,9 @@ class site {
   // Starts a process. Does nothing until is_gone(), or while an impostor has the site's address;
   // the caller must then try again later.
   void start();
+  // While a site is switched off, it has no process, and start() does nothing.
+  void switch_off() { cut_power(), is_off_ = true; }
+  void switch_on() { is_off_ = false; }
   // Ends the process. The files keep everything that was written, synced or not.
   void kill();
   // Ends the process by a power cut. Unsynced writes survive or are lost at random.
@@ -147,7 +150,7 @@ class site {
   std::shared_ptr<wall_clock::jumps> jumps_ = std::make_shared<wall_clock::jumps>();
   std::shared_ptr<ledger> machine_ = std::make_shared<ledger>(nullptr);
   ledger::state left_;  // what a machine on disk finds after a restart
-  bool machine_hangs_ = false;
+  bool machine_hangs_ = false, is_off_ = false;
   std::optional<core::timing> timing_;
 
   // The state of the current process.

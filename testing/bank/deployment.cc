@@ -1,0 +1,47 @@
+#include "testing/bank/deployment.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/command_format.h"
+#include "actors/exactly_once.h"
+#include "actors/replicated/actor_machine.h"
+#include "proto/trace.h"
+
+namespace troupe::sim {
+
+std::shared_ptr<machine> deployment::make_machine(node_id id) const {
+  return exactly_once(std::make_shared<actor_machine>(program_at(id).make_state()));
+}
+
+void deployment::deploy(cluster& nodes, node_id id, release r) {
+  if (std::exchange(releases_[id], r) == r) return;
+  TROUPE_EVENT(debug) << "SIM n" << id << " gets release " << static_cast<int>(r);
+  if (nodes.is_up(id)) nodes.kill(id);
+}
+
+void deployment::deploy_everywhere(cluster& nodes, release r) {
+  for (const auto id : nodes.ids()) deploy(nodes, id, r);
+}
+
+void deployment::deploy_faulty(cluster& nodes, node_id id) {
+  deploy(nodes, id, nodes.chance().chance(0.5) ? release::moved_field : release::renamed_timer);
+}
+
+void deployment::deploy_at_random(cluster& nodes) {
+  const auto ids = nodes.ids();
+  const auto id = nodes.chance().one_of(ids);
+  if (nodes.chance().chance(0.25)) return deploy_faulty(nodes, id);
+  deploy(nodes, id, nodes.chance().chance(0.3) ? release::first : release::second);
+}
+
+bool has_agreed_on_types(const cluster& nodes, const group& g) {
+  return std::ranges::any_of(nodes.up(), [&](node_id id) {
+    frames answer;
+    if (auto* r = nodes.replica_of(g, id))
+      r->machine().query(r->machine().format()->decision_query(), answer);
+    return !answer.empty() && agreed_types::in(*answer.begin());
+  });
+}
+
+}  // namespace troupe::sim

@@ -1,0 +1,101 @@
+// The programs of payments.h: four releases of an account.
+#pragma once
+
+#include <stdexcept>
+#include <string>
+
+#include "actors/entities.h"
+#include "testing/bank/actor_guests.h"
+
+namespace payments {
+
+struct credit {
+  static constexpr std::string_view log_name = "credit";
+  int64_t cents = 0;
+  std::string note = {};
+
+  friend auto inspect(auto& f, credit& m) { return TROUPE_FIELDS(f, m.cents, m.note); }
+};
+struct credit_with_fee : credit {
+  int64_t fee = 0;
+
+  friend auto inspect(auto& f, credit_with_fee& m) {
+    return TROUPE_FIELDS(f, m.cents, m.note, m.fee);
+  }
+};
+struct credit_with_moved_field : credit {
+  friend auto inspect(auto& f, credit_with_moved_field& m) {
+    return TROUPE_FIELDS(f, m.note, m.cents);
+  }
+};
+
+struct pay {
+  std::string to;
+  int64_t cents = 0, delay_ms = 0;
+  bool throws = false;
+
+  friend auto inspect(auto& f, pay& m) {
+    return TROUPE_FIELDS(f, m.to, m.cents, m.delay_ms, m.throws);
+  }
+};
+// Its money has left when it was set.
+template <int Name>
+struct payment_due {
+  static constexpr std::string_view log_name = Name == 0 ? "payment_due" : "renamed";
+  std::string to;
+  int64_t cents = 0;
+
+  friend auto inspect(auto& f, payment_due& m) { return TROUPE_FIELDS(f, m.to, m.cents); }
+};
+struct balance {
+  friend auto inspect(auto& f, balance& /*m*/) { return TROUPE_FIELDS(f); }
+};
+
+template <class Credit, class Timer = payment_due<0>>
+struct account {
+  static constexpr std::string_view log_name = "account";
+  using messages = troupe::types<Credit, pay, balance>;
+  using timers = troupe::types<Timer>;
+  using responses = troupe::types<troupe::response<Credit, int64_t>>;
+  using effects = troupe::entity_effects<account>;
+  static constexpr size_t shard_count = 2;
+  static constexpr bool has_fees = std::is_same_v<Credit, credit_with_fee>;
+  int64_t cents = 0, fees = 0;
+
+  int64_t on(const Credit& m, effects& fx) {
+    cents += m.cents;
+    if constexpr (has_fees) fees += m.fee;
+    if (fx.key() == "closed") throw std::runtime_error("closed");
+    return cents;
+  }
+  int64_t on(const pay& m, effects& fx) {
+    cents -= m.cents;
+    if (m.delay_ms > 0)
+      fx.after(std::chrono::milliseconds(m.delay_ms), Timer{m.to, m.cents});
+    else
+      on(Timer{m.to, m.cents}, fx);
+    if (m.throws) throw std::runtime_error(troupe::sim::actor_guests::expected_error);
+    return cents;
+  }
+  static void on(const Timer& m, effects& fx) { fx.call(m.to, Credit{credit{m.cents}}); }
+  void on(const troupe::response<Credit, int64_t>& r) {
+    if (!r.result && !r.is_result_lost) cents += r.request.cents;
+  }
+  int64_t on(const balance& /*m*/) const { return cents; }
+
+  friend auto inspect(auto& f, account& a) {
+    if constexpr (has_fees)
+      return TROUPE_FIELDS(f, a.cents, a.fees);
+    else
+      return TROUPE_FIELDS(f, a.cents);
+  }
+};
+
+using first_release = account<credit>;
+using second_release = account<credit_with_fee>;
+using release_with_moved_field = account<credit_with_moved_field>;
+using release_with_renamed_timer = account<credit_with_fee, payment_due<1>>;
+
+}  // namespace payments
+
+TROUPE_MESSAGE_TYPES(410, payments::credit, payments::pay, payments::balance);

@@ -1,0 +1,187 @@
+#include "testing/groups/managed_hosts.h"
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/groups/host_vitals.h"
+#include "actors/groups/last_announcement.h"
+#include "actors/groups/placement/directory_machine.h"
+#include "caf/send.hpp"
+#include "proto/trace.h"
+#include "testing/simulator/cluster/host_site.h"
+
+namespace troupe::sim {
+namespace {
+
+constexpr size_t wanted_voters = 3;
+
+}  // namespace
+
+managed_hosts::managed_hosts(cluster& all) : cluster_(all) {
+  for (const auto id : hosts_)
+    if (id.value > cluster_options::first_hosts && chance_.chance(0.3)) all.at(id).switch_off();
+}
+
+// -- the operator ---------------------------------------------------------------------------------
+
+void managed_hosts::pursue() {
+  start_founders();
+  if (chance_.chance(0.2)) send_orders();
+  for (const auto& [name, group] : survey())
+    for (const auto& [id, m] : group) check_voters(name, m);
+}
+
+void managed_hosts::start_founders() {
+  for (const auto& g : cluster_.groups())
+    for (const auto id : g.first.voters())
+      if (!cluster_.lost_disk(id) && cluster_.host_at(id).record_of(g.name) == nullptr)
+        cluster_.host_at(id).order(start_order(g, g.first));
+}
+
+void managed_hosts::send_orders() {
+  const auto directory = newest_directory();
+  propose m;
+  m.group = id_of_group(system_group);
+  proto::DirectoryCommand command;
+  command.set_pause(is_paused_);
+  if (directory.paused() != is_paused_) m.commands.add(command.SerializeAsString());
+  for (const auto id : hosts_) {
+    drained_.contains(id) ? command.set_drain(id.value) : command.set_undrain(id.value);
+    if (planning::is_drained(directory, id) != drained_.contains(id))
+      m.commands.add(command.SerializeAsString());
+  }
+  const auto& host = cluster_.host_at(chance_.one_of(hosts_)).handle();
+  if (host && !m.commands.empty()) caf::anon_send(host->server(), std::move(m));
+}
+
+void managed_hosts::make_trouble() {
+  const auto id = chance_.one_of(hosts_);
+  if (chance_.chance(0.4))
+    for (const auto other : hosts_) cluster_.at(other).switch_on();
+  if (chance_.chance(0.25)) cluster_.at(id).switch_off();
+  if (chance_.chance(0.4)) drained_.clear();
+  if (chance_.chance(0.4)) drained_.insert(chance_.one_of(hosts_));
+  is_paused_ = chance_.chance(0.1);
+}
+
+// A lost replica needs a spare host.
+void managed_hosts::end_trouble() {
+  for (const auto id : hosts_) cluster_.at(id).switch_on();
+  while (drained_.size() > 1 || usable_hosts().size() <= wanted_voters)
+    drained_.erase(drained_.begin());
+  is_paused_ = false;
+}
+
+bool managed_hosts::lose_a_host() {
+  if (lost_) return false;
+  lost_ = chance_.one_of(hosts_);
+  TROUPE_EVENT(debug) << "SIM n" << lost_ << " is lost for good";
+  cluster_.at(lost_).switch_off();
+  return true;
+}
+
+// -- what the hosts have --------------------------------------------------------------------------
+
+std::map<std::string, managed_hosts::replicas> managed_hosts::survey() const {
+  std::map<std::string, replicas> found{{system_group, {}}};
+  for (const auto& g : cluster_.groups()) found[g.name];
+  for (const auto id : cluster_.up())
+    for (const auto& r : host_vitals::replicas_of(cluster_.host_at(id).handle().value()))
+      found[r.record.name()][id] = r.runs() ? r.node->metrics() : metrics();
+  return found;
+}
+
+proto::HostDirectory managed_hosts::newest_directory() const {
+  proto::HostDirectory newest;
+  for (const auto id : cluster_.up())
+    if (const auto last = host_vitals::announcement_of(cluster_.host_at(id).handle().value());
+        last && last->directory().version() > newest.version())
+      newest = last->directory();
+  return newest;
+}
+
+void managed_hosts::check_voters(const std::string& group, const metrics& m) {
+  if (m.members.empty() || m.members.joint() || !m.members_committed()) return;
+  auto& history = voters_[group];
+  history[m.members_at.index] = m.members.voters();
+  if (!std::ranges::is_sorted(history, {}, [](const auto& entry) { return entry.second.size(); }))
+    cluster_.complain(group + " has fewer voters than before");
+}
+
+uint64_t managed_hosts::moves() const {
+  uint64_t count = 0;
+  for (const auto& [group, history] : voters_)
+    for (auto next = std::next(history.begin()); next != history.end(); ++next)
+      count += next->second != std::prev(next)->second ? 1 : 0;
+  return count;
+}
+
+// All replicas are whole, and know the disks and addresses of each other.
+bool managed_hosts::can_lose_a_disk() const {
+  for (const auto& [name, group] : survey()) {
+    if (group.size() != wanted_voters) return false;
+    for (const auto& [id, m] : group) {
+      const auto is_known = [&, &members = m.members](const auto& other) {
+        return members.is_voter(other.first) && cluster_.finds(members, other.first) &&
+               members.incarnation_of(other.first) != 0 && other.second.members == members;
+      };
+      if (m.members.nodes().size() != wanted_voters || !m.members_committed() ||
+          !std::ranges::all_of(group, is_known))
+        return false;
+      if (name != system_group && !cluster_.find(name, 1).rules.seen().disks.at(id).intact())
+        return false;
+    }
+  }
+  return true;
+}
+
+// -- at rest --------------------------------------------------------------------------------------
+
+managed_hosts::host_ids managed_hosts::usable_hosts() const {
+  host_ids usable;
+  for (const auto id : hosts_)
+    if (id != lost_ && !drained_.contains(id)) usable.insert(id);
+  return usable;
+}
+
+size_t managed_hosts::count_zones(const host_ids& hosts) const {
+  std::set<std::string> zones;
+  for (const auto id : hosts) zones.insert(cluster_.options().zones.at(id));
+  return zones.size();
+}
+
+std::string managed_hosts::obstacle_of(const replicas& group) const {
+  host_ids holders;
+  for (const auto& [id, m] : group) holders.insert(id);
+  for (const auto& [id, m] : group)
+    if (m.members.voters() != holders || m.members.nodes().size() != holders.size())
+      return (std::ostringstream()
+              << "has " << holders.size() << " replicas, and n" << id << " knows " << m.members)
+          .str();
+  if (holders.size() != wanted_voters) return absl::StrCat("has ", holders.size(), " replicas");
+  if (!std::ranges::includes(usable_hosts(), holders)) return "is on a drained host";
+  if (count_zones(holders) < std::min(wanted_voters, count_zones(usable_hosts())))
+    return "is in too few zones";
+  return "";
+}
+
+std::string managed_hosts::obstacle() const {
+  std::map<node_id, size_t> load;
+  for (const auto& [name, group] : survey()) {
+    if (const auto why = obstacle_of(group); !why.empty()) return absl::StrCat(name, " ", why);
+    for (const auto& [id, m] : group) ++load[id];
+  }
+  for (const auto a : usable_hosts())
+    for (const auto b : usable_hosts())
+      if (count_zones({a, b}) == 1 && load[a] >= load[b] + 2)
+        return absl::StrCat("n", a.value, " has more replicas than n", b.value);
+  const auto directory = newest_directory();
+  for (const auto id : hosts_)
+    if ((planning::find_host(directory, id) == nullptr) != (id == lost_))
+      return absl::StrCat("the list of hosts is wrong about n", id.value);
+  return "";
+}
+
+}  // namespace troupe::sim

@@ -1,0 +1,60 @@
+// The operator of simulated hosts that manage themselves. Hosts come late, are switched off and are
+// drained, and moves are paused. Only the real planner moves replicas. What must hold:
+//
+// - no group ever has fewer voters than before, the system group included;
+// - at rest each group has three voters in as many zones as possible, and no other replica;
+// - a drained or dead host is empty then, and the others of a zone differ by one replica at most.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "testing/simulator/cluster/cluster.h"
+#include "troupe/proto/host.pb.h"
+
+namespace troupe::sim {
+
+class managed_hosts {
+ public:
+  explicit managed_hosts(cluster& all);
+
+  // Repeats the orders that have not taken effect, and checks the members.
+  void pursue();
+  void make_trouble();
+  // All hosts may run again, moves go on, and at most one host stays drained.
+  void end_trouble();
+  // Switches a host off for good. False if one is already.
+  bool lose_a_host();
+
+  // Whether all groups would survive the loss of any one disk now.
+  bool can_lose_a_disk() const;
+  // Empty if all replicas are where they should be.
+  std::string obstacle() const;
+  uint64_t moves() const;
+
+ private:
+  using host_ids = std::set<node_id>;
+  // The running hosts that have a replica; its metrics are empty if it has not started.
+  using replicas = std::map<node_id, metrics>;
+
+  std::map<std::string, replicas> survey() const;
+  proto::HostDirectory newest_directory() const;
+  void start_founders();
+  void send_orders();
+  void check_voters(const std::string& group, const metrics& m);
+  host_ids usable_hosts() const;
+  size_t count_zones(const host_ids& hosts) const;
+  std::string obstacle_of(const replicas& group) const;
+
+  cluster& cluster_;
+  dice& chance_ = cluster_.chance();
+  const std::vector<node_id> hosts_ = cluster_.ids();
+  host_ids drained_;
+  node_id lost_;
+  bool is_paused_ = false;
+  std::map<std::string, std::map<log_index, host_ids>> voters_;  // of committed memberships
+};
+
+}  // namespace troupe::sim

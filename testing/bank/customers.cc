@@ -62,11 +62,11 @@ class customers final : public actor_guests {
  public:
   customers() : actor_guests(typed_state<bank>::describe()) {}
 
-  bool at_rest() const override { return pending_ == 0 && received_.size() == deposits_; }
-  void inspect() override {
+  // A leader must have started its work, which first waits for the lease of the one before.
+  bool at_rest() const override {
     // With a greater drift, a lease may be shorter than the time between heartbeats.
     const bool has_leases = checks_leases() && where().plan.cluster.limits.clock_drift < 2;
-    if (fencing_token_ == 0 && has_leases) complain("no leader ever started its work");
+    return pending_ == 0 && received_.size() == deposits_ && (fencing_token_ != 0 || !has_leases);
   }
 
  private:

@@ -143,8 +143,10 @@ void client_agent::poll(const delivery_loop::poll& p) {
   const client_report asking{next_.session, next_.seen, next_.delivered};
   read m{{}, only({{own_request::kind::client_news}, codec::encode(asking)}), read_mode::stale};
   m.min_applied = std::max(p.min_applied, written_);
-  ask(std::move(m), [this, p](const std::optional<client_news>& news, log_index at) {
-    if (!news) return loop_.on_poll_failed(p);
+  ask(std::move(m), [this, p, about = life_](const std::optional<client_news>& news, log_index at) {
+    // To a question with the versions of the life before, a new one answers that nothing has
+    // changed.
+    if (!news || is_other_life(about)) return loop_.on_poll_failed(p);
     // A replica of an old life may still answer, so only a report tells which life is the present.
     if (is_other_life(news->life())) {
       has_to_report_ = true;

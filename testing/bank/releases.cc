@@ -35,6 +35,7 @@ class release_guests final : public actor_guests {
     // Health is not green with these.
     plan.disk_hangs = false;
     plan.small_disks.clear();
+    plan.cluster.limits.replication = {};  // with a tiny window, a follower may never catch up
     uses_fees_ = chance.chance(0.5);
   }
   bool served() const override { return stage_ == stage::done; }
@@ -264,6 +265,7 @@ class release_guests final : public actor_guests {
   }
 
   void start_holder() {
+    TROUPE_EVENT(debug) << "SIM a new client asks for the lock";
     granted_at_.reset();
     keep(system().spawn([this](caf::event_based_actor* self) -> caf::behavior {
       self->set_error_handler([this, self](const caf::error&) {
@@ -277,6 +279,8 @@ class release_guests final : public actor_guests {
 
   // No call is made any more, so those that are open only become fewer.
   bool is_drained() {
+    TROUPE_EVENT(debug) << "SIM " << pending_ << " requests and " << open_calls_[0] << " + "
+                        << open_calls_[1] << " calls are open";
     if (pending_ != 0) return false;
     if (open_calls_ == std::array<int64_t, 2>{0, 0}) return granted_at_ >= branch_->born_at();
     ask(teller_, shop::open_calls{}, [this](const auto& n) { open_calls_[0] = n ? *n : -1; });

@@ -116,6 +116,7 @@ class OperationsTest(unittest.TestCase):
         second.start().await_ready()
         nodes.await_until('health', lambda: ctl.run(first.raft_port, 'health')[0] == ctl.DONE, 90)
 
+    @unittest.skipIf(nodes.ALLOWANCE > 1, 'sanitizers hold freed memory back')
     def test_connections_that_have_ended_leave_no_memory_behind(self):
         host = depots.Host(self, 1, nodes.free_ports(3)).start()
         nodes.await_until('a lone host', lambda: 'only 1 of 3 hosts' in host.get('/readyz')[1])

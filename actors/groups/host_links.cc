@@ -80,12 +80,9 @@ bool host_links::adopt_directory(uint64_t id) {
   return directory_id_.compare_exchange_strong(known, id) || known == id;
 }
 
-void host_links::confirm(node_id id, const std::string& address, bool is_own_cluster) {
+void host_links::confirm(node_id id, const std::string& address, instant until) {
   const std::lock_guard lock(mutex_);
-  if (is_own_cluster)
-    confirmed_[id].insert(address);
-  else
-    confirmed_[id].erase(address);
+  confirmed_[id][address] = until;
 }
 
 void host_links::on_lost(node_id id) {
@@ -96,7 +93,7 @@ void host_links::on_lost(node_id id) {
 bool host_links::is_avoided(node_id id, const std::string& address) {
   if (!is_managed_) return false;
   const std::lock_guard lock(mutex_);
-  return !confirmed_[id].contains(address);
+  return own_.home_system().clock().now() >= confirmed_[id][address];
 }
 
 void host_links::set_forgotten(std::set<node_id> ids) {

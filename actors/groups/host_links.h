@@ -56,8 +56,9 @@ class host_links {
   // A managed host belongs to the first cluster that it hears of. False if that is another one.
   bool adopt_directory(uint64_t id);
   // A managed host sends the requests of clients only where its pulses are answered: what comes
-  // back at an address may be a new cluster with groups of the same names.
-  void confirm(node_id id, const std::string& address, bool is_own_cluster);
+  // back at an address may be a new cluster with groups of the same names. A confirmation expires,
+  // since this process may be paused before it notices a loss.
+  void confirm(node_id id, const std::string& address, instant until);
   void on_lost(node_id id);
   bool is_avoided(node_id id, const std::string& address);
 
@@ -77,7 +78,7 @@ class host_links {
   std::map<node_id, link_ptr> of_cluster_;
   host_addresses answering_;
   std::set<node_id> forgotten_;
-  std::map<node_id, std::set<std::string>> confirmed_;
+  std::map<node_id, std::map<std::string, instant>> confirmed_;
   std::atomic<uint64_t> directory_id_ = 0;
   std::atomic<bool> is_managed_ = false;
 };

@@ -128,10 +128,13 @@ void pulses::note_round_trip(other_host& host, duration took) {
   late_ |= took > *host.round_trip + table_.period();
 }
 
-bool pulses::check_cluster(const std::string& address, const proto::PulseReply& reply) {
+bool pulses::check_cluster(const std::string& address, const proto::PulseReply& reply,
+                           instant asked) {
   const node_id from(reply.from());
   const bool is_own = options_.links->adopt_directory(reply.directory_id());
-  options_.links->confirm(from, address, is_own);
+  // It ends before a new cluster can have begun there (host_parts::await_own_cluster).
+  const auto until = asked + table_.period() + std::chrono::seconds(2);
+  options_.links->confirm(from, address, is_own ? until : instant());
   if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
     TROUPE_EVENT(warn) << "host " << from
                        << " belongs to another cluster, and counts as down; to add it, start it "
@@ -143,7 +146,7 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
                       instant asked) {
   const node_id from(reply.from());
   auto& host = others_[from];
-  if (!check_cluster(address, reply)) return;
+  if (!check_cluster(address, reply, asked)) return;
   if (answers_elsewhere(from, address) && reply.run() != host.run) return;
   const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
   if (asked < host.asked || (!has_list && !is_known)) return;

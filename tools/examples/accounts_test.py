@@ -129,11 +129,10 @@ class AccountsTest(unittest.TestCase):
         self.hosts += [self.join(3)]
         self.await_rest(dict.fromkeys((1, 2, 3, 4), 12))
         self.check_all_payments()
-        self.hosts.pop(0).kill()
-        nodes.await_until('the loss', lambda: (1, 'up') not in [
-            (host['id'], host['state']) for host in self.placement()['hosts']], 60)
+        first = self.hosts.pop(0)
         for host in self.hosts:
             host.process.send_signal(signal.SIGSTOP)
+        first.kill()
         stranger = self.host(0).start()
         self.assertEqual(stranger.ask('add account-0 1'), '1')
         for host in self.hosts:

@@ -419,8 +419,6 @@ absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id f
     if (members.contains(from) && members.is_voter(to) && !members.joint())
       return absl::FailedPreconditionError(
           absl::StrCat("host ", to.value, " already has a replica of ", name));
-    // A leader whose machine has halted cannot tell whether the program of `to` fits the group.
-    if (planned_voters_ && to && leader.applied() < leader.members_at().index()) continue;
     if (to) TROUPE_TRY(start_replica(to, leader));
     auto next = next_change(leader, from, to, to ? known_[to] : "");
     const bool settled = !members.joint() && leader.members_committed();

@@ -116,6 +116,8 @@ bool format_guard::is_outnumbered() const {
 }
 
 std::string format_guard::objection_to(node_id id) const {
+  // A leader whose machine has halted may never learn the decision that members must fit.
+  if (node_.format && !decision_) return "cannot be checked until the leader has applied its log";
   if (refused_.contains(id)) return "is refused: " + refused_.at(id);
   const bool is_asked = members_.contains(id) && described(id) == nullptr;
   return is_asked ? "has not described its types yet" : "";

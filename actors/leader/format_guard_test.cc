@@ -1,4 +1,4 @@
-// The decisions of a leader's filter reach the log.
+// The decisions of a leader's filter reach the log, and new voters are checked against them.
 #include "actors/command_format.h"
 #include "actors/handle/raft_fixture.h"
 #include "storage/durable/durable_storage.h"
@@ -8,7 +8,7 @@ namespace troupe {
 namespace {
 
 // Its filter makes a decision when it first sees the command "new".
-class deciding_format final : public command_format {
+class deciding_format : public command_format {
  public:
   const std::string& description() const override { return description_; }
   bool is_other_program(std::string_view /*description*/) const override { return false; }
@@ -40,11 +40,69 @@ class short_command_recorder final : public machine {
   std::vector<std::string> seen;
 };
 
+class format_with_query final : public deciding_format {
+ public:
+  std::string decision_query() const override { return "decision"; }
+};
+
+class program final : public machine {
+ public:
+  explicit program(bool fits) : fits_(fits) {}
+  void apply(log_index /*first*/, frames_view commands, frames& results) override {
+    if (!fits_) throw unfit_program("a field has moved");
+    for (uint32_t i = 0; i < commands.size(); ++i) results.add("");
+  }
+  void query(std::string_view /*question*/, frames& results) override { results.add(""); }
+  std::shared_ptr<const command_format> format() const override {
+    return std::make_shared<format_with_query>();
+  }
+
+ private:
+  const bool fits_;
+};
+
 // A base class, so that the files outlive the nodes.
 struct with_one_disk {
   storage::memory_env files;
 };
-class format_guard_test : public with_one_disk, public virtual_raft_test {};
+class format_guard_test : public with_one_disk, public virtual_raft_test {
+ protected:
+  // Node 1 is the only founder.
+  raft start_program(uint64_t id, bool fits) {
+    auto o = options_of(node_id(id), network_);
+    o.machine = std::make_shared<program>(fits);
+    if (id == 1) o.storage = first_storage_, o.genesis = members_of({1});
+    network_->add(nodes_.emplace_back(start_node(system_, std::move(o)).value()));
+    return nodes_.back();
+  }
+  // Node 1 restarts with a command in its log, and is asked to make node 2 a voter.
+  admin_reply grow_after_restart(bool fits) {
+    auto first = start_program(1, true);
+    EXPECT_TRUE(run_until([&] { return first.is_leader(); }));
+    EXPECT_TRUE(got(first.write("x")).ok());
+    first.stop();
+    run();
+    first = start_program(1, fits);
+    start_program(2, fits);
+    EXPECT_TRUE(run_until([&] { return first.is_leader(); }));
+    change_members grow;
+    grow.changes.push_back({core::member_change::kind::add_voters, members_of({2}).nodes(), {}});
+    return got(first.order(grow, std::chrono::milliseconds(500)));
+  }
+
+  const std::shared_ptr<storage::memory_storage> first_storage_ =
+      std::make_shared<storage::memory_storage>();
+};
+
+TEST_F(format_guard_test, a_leader_that_has_applied_its_log_adds_a_voter) {
+  EXPECT_EQ(grow_after_restart(/*fits=*/true).code, raft_errc::none);
+}
+
+TEST_F(format_guard_test, a_leader_whose_machine_has_halted_adds_no_voter) {
+  EXPECT_EQ(grow_after_restart(/*fits=*/false).why,
+            "the new quorum needs node 2, which cannot be checked until the leader has applied its "
+            "log");
+}
 
 TEST_F(format_guard_test, a_decision_that_a_full_disk_has_dropped_is_logged_later) {
   auto o = options_of(node_id(1), network_);

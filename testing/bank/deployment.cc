@@ -35,6 +35,12 @@ void deployment::deploy_at_random(cluster& nodes) {
   deploy(nodes, id, nodes.chance().chance(0.3) ? release::first : release::second);
 }
 
+void check_good_release_runs(cluster& nodes, const group& g, node_id id) {
+  const auto* r = nodes.replica_of(g, id);
+  if (r != nullptr && !r->metrics().machine.halted.empty())
+    nodes.complain("a good release has halted: " + r->metrics().machine.halted);
+}
+
 bool has_agreed_on_types(const cluster& nodes, const group& g) {
   return std::ranges::any_of(nodes.up(), [&](node_id id) {
     frames answer;

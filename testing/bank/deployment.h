@@ -40,6 +40,9 @@ class deployment {
   std::map<node_id, release> releases_;
 };
 
+// Complains if the host has a replica of the group whose machine has halted.
+void check_good_release_runs(cluster& nodes, const group& g, node_id id);
+
 // Until a group has agreed on its types, nothing tells a faulty release from a good one.
 bool has_agreed_on_types(const cluster& nodes, const group& g);
 

@@ -77,12 +77,10 @@ class payers final : public actor_guests {
   }
 
   void check_release(const group& g, node_id id) {
-    const auto* r = where().nodes.replica_of(g, id);
     const auto& seen = g.rules.seen();
     if (!releases_.is_faulty_at(id)) {
       unfit_.erase({g.id, id});
-      if (r != nullptr && !r->metrics().machine.halted.empty())
-        complain("a good release has halted: " + r->metrics().machine.halted);
+      check_good_release_runs(where().nodes, g, id);
     } else if (!seen.members.contains(id) && seen.disks.at(id).log.empty()) {
       unfit_.insert({g.id, id});
     } else if (unfit_.contains({g.id, id}) && seen.members.is_voter(id)) {

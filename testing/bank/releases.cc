@@ -140,9 +140,7 @@ class release_guests final : public actor_guests {
     for (const auto id : nodes().up()) {
       const bool is_good = releases_.at(id) == release::second ||
                            (releases_.at(id) == release::first && !has_sent_fee_);
-      const auto* r = nodes().replica_of(nodes().main(), id);
-      if (r != nullptr && is_good && !r->metrics().machine.halted.empty())
-        complain("a good release has halted: " + r->metrics().machine.halted);
+      if (is_good) check_good_release_runs(nodes(), nodes().main(), id);
     }
   }
 

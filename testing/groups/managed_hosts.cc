@@ -19,9 +19,11 @@ constexpr size_t wanted_voters = 3;
 
 }  // namespace
 
-managed_hosts::managed_hosts(cluster& all) : cluster_(all) {
+managed_hosts::managed_hosts(const scenario& s, cluster& all) : cluster_(all) {
   for (const auto id : hosts_)
     if (id.value > cluster_options::first_hosts && chance_.chance(0.3)) all.at(id).switch_off();
+  while (plans_.size() < s.other_groups)
+    add_group(all, members_of(chance_.between(1, cluster_options::first_hosts)).voters());
 }
 
 // -- the operator ---------------------------------------------------------------------------------
@@ -56,7 +58,7 @@ void managed_hosts::send_orders() {
   if (host && !m.commands.empty()) caf::anon_send(host->server(), std::move(m));
 }
 
-void managed_hosts::make_trouble() {
+void managed_hosts::change() {
   const auto id = chance_.one_of(hosts_);
   if (chance_.chance(0.4))
     for (const auto other : hosts_) cluster_.at(other).switch_on();
@@ -67,14 +69,14 @@ void managed_hosts::make_trouble() {
 }
 
 // A lost replica needs a spare host.
-void managed_hosts::end_trouble() {
+void managed_hosts::end_changes() {
   for (const auto id : hosts_) cluster_.at(id).switch_on();
   while (drained_.size() > 1 || usable_hosts().size() <= wanted_voters)
     drained_.erase(drained_.begin());
   is_paused_ = false;
 }
 
-bool managed_hosts::lose_a_host() {
+bool managed_hosts::change_at_rest() {
   if (lost_) return false;
   lost_ = chance_.one_of(hosts_);
   TROUPE_EVENT(debug) << "SIM n" << lost_ << " is lost for good";
@@ -119,7 +121,7 @@ uint64_t managed_hosts::moves() const {
 }
 
 // All replicas are whole, and know the disks and addresses of each other.
-bool managed_hosts::can_lose_a_disk() const {
+bool managed_hosts::can_lose(node_id /*any*/) const {
   for (const auto& [name, group] : survey()) {
     if (group.size() != wanted_voters) return false;
     for (const auto& [id, m] : group) {

@@ -11,28 +11,29 @@
 #include <string>
 #include <vector>
 
-#include "testing/simulator/cluster/cluster.h"
+#include "testing/groups/host_operator.h"
+#include "testing/simulator/cluster/scenario.h"
 #include "troupe/proto/host.pb.h"
 
 namespace troupe::sim {
 
-class managed_hosts {
+class managed_hosts final : public host_operator {
  public:
-  explicit managed_hosts(cluster& all);
+  // Nothing pursues the plans of the groups: only their founders count.
+  managed_hosts(const scenario& s, cluster& all);
 
-  // Repeats the orders that have not taken effect, and checks the members.
-  void pursue();
-  void make_trouble();
+  // It also checks the members.
+  void pursue() override;
+  std::optional<duration> draw_change_interval() override { return std::chrono::seconds(1); }
+  void change() override;
   // All hosts may run again, moves go on, and at most one host stays drained.
-  void end_trouble();
-  // Switches a host off for good. False if one is already.
-  bool lose_a_host();
+  void end_changes() override;
+  // Switches one host off for good.
+  bool change_at_rest() override;
 
-  // Whether all groups would survive the loss of any one disk now.
-  bool can_lose_a_disk() const;
-  // Empty if all replicas are where they should be.
-  std::string obstacle() const;
-  uint64_t moves() const;
+  bool can_lose(node_id id) const override;
+  std::string obstacle() const override;
+  uint64_t moves() const override;
 
  private:
   using host_ids = std::set<node_id>;

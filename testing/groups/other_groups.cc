@@ -4,7 +4,8 @@
 #include <utility>
 
 #include "caf/typed_event_based_actor.hpp"
-#include "proto/trace.h"
+#include "testing/groups/managed_hosts.h"
+#include "testing/groups/manual_operator.h"
 #include "testing/simulator/cluster/client.h"
 
 namespace troupe::sim {
@@ -14,28 +15,23 @@ constexpr std::chrono::seconds time_asleep(3);
 // A slower disk would be taken for one that hangs, and keep its groups awake.
 constexpr std::chrono::milliseconds slowest_disk_at_rest(100);
 
+std::unique_ptr<host_operator> make_operator(const scenario& s, cluster& c) {
+  if (s.cluster.is_managed()) return std::make_unique<managed_hosts>(s, c);
+  return std::make_unique<manual_operator>(s, c);
+}
+
 }  // namespace
 
-other_groups::other_groups(const scenario& s, cluster& c) : scenario_(s), cluster_(c) {
+other_groups::other_groups(const scenario& s, cluster& c)
+    : scenario_(s), cluster_(c), operator_(make_operator(s, c)) {
   using namespace std::chrono_literals;
-  if (s.cluster.is_managed()) managed_.emplace(c);
-  for (size_t number = 1; number <= s.other_groups; ++number)
-    plans_.emplace_back(c, "g" + std::to_string(number), some_hosts());
-  for (const auto id : hosts_) disks_[id] = c.at(id).disks();
-  c.others_can_lose = [this](node_id id) {
-    if (managed_) return managed_->can_lose_a_disk();
-    const auto is_known = [this](node_id host) {
-      return disks_[host] == cluster_.at(host).disks();
-    };
-    return std::ranges::all_of(hosts_, is_known) &&
-           std::ranges::all_of(plans_, [id](const auto& plan) { return plan.can_lose(id); });
-  };
+  c.others_can_lose = [this](node_id id) { return operator_->can_lose(id); };
   every(50ms, &other_groups::pursue_plans);
   every(std::chrono::milliseconds(chance_.between(100, 600)), &other_groups::begin_a_burst);
   every(40ms, &other_groups::end_some_bursts);
   every(1s, &other_groups::transfer_a_leadership);
-  if (managed_ || chance_.chance(0.5))
-    every(managed_ ? 1000ms : 400ms, &other_groups::change_a_plan);
+  if (const auto mean = operator_->draw_change_interval())
+    every(*mean, &other_groups::change_a_plan);
 }
 
 // -- time -----------------------------------------------------------------------------------------
@@ -60,67 +56,32 @@ void other_groups::act() {
 
 void other_groups::stop() {
   agenda_.resize(1);  // pursue_plans
-  if (managed_) managed_->end_trouble();
+  operator_->end_changes();
   std::ranges::fill(stopped_, true);
 }
 
 // -- the operator ---------------------------------------------------------------------------------
 
-std::set<node_id> other_groups::some_hosts() {
-  if (managed_) return members_of(chance_.between(1, cluster_options::first_hosts)).voters();
-  const auto count = chance_.chance(0.7) ? 3 : chance_.between(1, hosts_.size());
-  std::set<node_id> chosen;
-  while (chosen.size() < std::min<size_t>(count, hosts_.size())) chosen.insert(any_host());
-  return chosen;
-}
-
-// The replicas on a lost disk are removed first.
 void other_groups::pursue_plans() {
   for (const auto& g : cluster_.groups()) cluster_.check(g);
-  if (managed_) return managed_->pursue();
-  for (const auto id : hosts_) {
-    cluster_.host_at(id).order_main_replica();
-    if (std::exchange(disks_[id], cluster_.at(id).disks()) == cluster_.at(id).disks()) continue;
-    for (auto& plan : plans_)
-      if (plan.hosts().contains(id)) plan.move(id, {});
-  }
-  for (auto& plan : plans_) plan.pursue();
+  operator_->pursue();
 }
 
 void other_groups::change_a_plan() {
-  if (managed_) return managed_->make_trouble();
   pursue_plans();
-  auto& plan = chance_.one_of(plans_);
-  if (!plan.is_done()) return;
-  if (plan.is_removed()) {
-    plan = placement_plan(cluster_, plan.of().name, some_hosts());
-    return;
-  }
-  ++placements_;
-  if (scenario_.removes_groups && chance_.chance(0.2)) {
-    TROUPE_EVENT(debug) << "SIM " << plan.of().name << " is removed";
-    return plan.remove();
-  }
-  const auto from = any_host(), to = any_host();
-  const auto& has = plan.hosts();
-  if (!has.contains(to))
-    plan.move(has.contains(from) ? from : node_id(), to);
-  else if (has.contains(from) && has.size() > 2)
-    plan.move(from, {});
-  else
-    --placements_;
+  operator_->change();
 }
 
 void other_groups::transfer_a_leadership() {
   const auto to = chance_.chance(0.5) ? any_host() : node_id();
-  const auto group = chance_.one_of(plans_).of().id;
+  const auto group = chance_.one_of(operator_->plans()).of().id;
   cluster_.host_at(any_host()).order(transfer{to}, group);
 }
 
 // -- clients --------------------------------------------------------------------------------------
 
 void other_groups::begin_a_burst() {
-  const auto& plan = chance_.one_of(plans_);
+  const auto& plan = chance_.one_of(operator_->plans());
   if (plan.is_removed()) return;
   for (auto left = chance_.between(1, 3); left > 0; --left) start_client(plan.of());
 }
@@ -154,20 +115,18 @@ void other_groups::begin_to_rest() {
 }
 
 std::string other_groups::why_restless() const {
-  for (const auto& plan : plans_) {
+  for (const auto& plan : operator_->plans())
     if (auto why = plan.is_removed() ? "" : cluster_.why_restless(plan.of()); !why.empty())
       return why;
-    if (!managed_ && !plan.is_done()) return "the plan for " + plan.of().name + " is not done";
-  }
-  return managed_ ? managed_->obstacle() : "";
+  return operator_->obstacle();
 }
 
 void other_groups::await_rest() {
   if (!at_rest_.empty()) return await_service();
   if (auto why = why_restless(); !why.empty())
     obstacle_ = std::move(why), restless_at_ = cluster_.now();
-  if (cluster_.now() < restless_at_ + time_asleep || (managed_ && managed_->lose_a_host())) return;
-  for (const auto& plan : plans_)
+  if (cluster_.now() < restless_at_ + time_asleep || operator_->change_at_rest()) return;
+  for (const auto& plan : operator_->plans())
     if (!plan.is_removed()) at_rest_[&plan.of()] = plan.of().truth.count(), start_client(plan.of());
   await_service();
 }

@@ -1,6 +1,5 @@
 // What hosts have beside the main group in a simulation: further groups, whose clients come in
-// bursts, and an operator who moves, removes and creates them. Managed hosts have their own
-// operator.
+// bursts, and an operator.
 #pragma once
 
 #include <chrono>
@@ -8,13 +7,11 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <optional>
-#include <set>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "testing/groups/managed_hosts.h"
-#include "testing/groups/placement_plan.h"
+#include "testing/groups/host_operator.h"
 #include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
@@ -40,7 +37,7 @@ class other_groups {
   void begin_to_rest();
   bool are_done() const { return is_done_; }
   const std::string& obstacle() const { return obstacle_; }
-  uint64_t placements() const { return managed_ ? managed_->moves() : placements_; }
+  uint64_t placements() const { return operator_->moves(); }
 
  private:
   struct recurring {
@@ -52,7 +49,6 @@ class other_groups {
   void every(duration mean, void (other_groups::*call)());
   instant after(duration mean);
   node_id any_host() { return chance_.one_of(hosts_); }
-  std::set<node_id> some_hosts();
 
   void pursue_plans();
   void change_a_plan();
@@ -68,12 +64,9 @@ class other_groups {
   cluster& cluster_;
   dice& chance_ = cluster_.chance();
   const std::vector<node_id> hosts_ = cluster_.ids();
-  std::vector<placement_plan> plans_;
-  std::optional<managed_hosts> managed_;  // then nothing pursues the plans
+  const std::unique_ptr<host_operator> operator_;
   std::vector<recurring> agenda_;
-  std::deque<bool> stopped_;           // for each client
-  std::map<node_id, uint64_t> disks_;  // how many each host has had, as the operator knows
-  uint64_t placements_ = 0;
+  std::deque<bool> stopped_;  // for each client
   std::string obstacle_;
   instant restless_at_;
   std::map<const group*, oracle::totals> at_rest_;  // what its clients had done by then

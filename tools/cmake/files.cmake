@@ -340,6 +340,7 @@ set(troupe_kit_units
   "actors/compat/virtual_system.cc"
   "storage/env/memory_env.cc"
   "testing/groups/managed_hosts.cc
+    testing/groups/manual_operator.cc
     testing/groups/other_groups.cc
     testing/groups/placement_plan.cc"
   "testing/kit/compared_machine.cc
@@ -896,7 +897,9 @@ set(troupe_headers
   "storage/snapshots/snapshot_file.h"
   "storage/snapshots/snapshot_store.h"
   "storage/try.h"
+  "testing/groups/host_operator.h"
   "testing/groups/managed_hosts.h"
+  "testing/groups/manual_operator.h"
   "testing/groups/other_groups.h"
   "testing/groups/placement_plan.h"
   "testing/kit/compared_machine.h"

@@ -80,7 +80,9 @@ void catalog_sync::ask(node_id id) {
   };
   proto::HostRequest request;
   request.set_catalog(true);
-  self_->request(link->actor, sync_timeout, to_admin_request(request, sync_timeout))
+  auto question = to_admin_request(request, sync_timeout);
+  question.directory_id = options_.links.identity()->directory_id();
+  self_->request(link->actor, sync_timeout, std::move(question))
       .then(
           [this, id, finish](const admin_reply& answer) {
             proto::HostReply reply;

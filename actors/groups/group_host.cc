@@ -104,22 +104,18 @@ uint64_t seed_of_start(const group_host_options& o, instant now) {
 }
 
 // Loads the catalog of groups and the known hosts from the storage, and starts the replicas.
-absl::StatusOr<known_hosts> load(const group_host_options& o, bool is_cluster_given, uint64_t seed,
-                                 host_context& host, replica_set& replicas) {
+absl::StatusOr<known_hosts> load(const group_host_options& o, proto::HostRecord record,
+                                 bool is_cluster_given, uint64_t seed, host_context& host,
+                                 replica_set& replicas) {
   TROUPE_TRY_LET(const auto catalog, replicas.load());
   const auto incarnation = std::mt19937_64(seed)() | 1;
   TROUPE_TRY_LET(auto others, known_hosts::load({o.storage, o.address, o.cluster, is_cluster_given,
                                                  incarnation, o.management.is_on},
-                                                catalog));
+                                                std::move(record), catalog));
   host.last_address = others.last_address();
   host.relocated = others.is_relocated();
   replicas.start_all(host.disk_threads ? o.disk_threads : 0);
   return others;
-}
-
-// The first pulses go out before load() has ended, which also reports an unreadable record.
-uint64_t stored_directory_id(storage::group_storage& storage) {
-  return read_host_record(storage).value_or(proto::HostRecord()).directory().id();
 }
 
 // A restart needs no system group for the list of hosts.
@@ -143,6 +139,9 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   if (std::random_device rng; o.seed == 0) o.seed = uint64_t{rng()} << 32 | rng();
   const bool is_cluster_given = !o.cluster.empty();
   if (!is_cluster_given) o.cluster[o.id] = o.address;
+  TROUPE_TRY_LET(const auto record, read_host_record(*o.storage));
+  const auto identity =
+      std::make_shared<cluster_identity>(o.management.is_on, record.directory().id());
   const auto host = context_for(system, o);
   auto p = std::make_shared<group_host::shared>();
   p->system = &system;
@@ -156,9 +155,9 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->request_timeout = o.request_timeout;
   p->replace_after = o.management.replace_after;
   for (const auto& kind : o.kinds) p->replicas_of_kind[kind.name] = kind.replicas;
-  p->router = router::make(system);
-  p->links = std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster);
-  if (o.management.is_on) p->links->set_managed(stored_directory_id(*o.storage));
+  p->router = router::make(system, identity);
+  p->links =
+      std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster, identity);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
   const auto journal =
       spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)}, {o.storage, checkpoints});
@@ -170,7 +169,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   p->replicas = std::make_shared<replica_set>(
       system, replica_set::options{common_options(o, host), o.kinds, o.storage, p->links, p->router,
                                    version, o.skip_entries_by_group, o.request_timeout});
-  const auto loaded = load(o, is_cluster_given, p->seed, *host, *p->replicas);
+  const auto loaded = load(o, record, is_cluster_given, p->seed, *host, *p->replicas);
   p->started = p->threads->now();
   const auto others = loaded.value_or(known_hosts());
   if (o.management.is_on) p->announcement = stored_announcement(others, p->links, system);

@@ -9,10 +9,11 @@ namespace troupe {
 host_links::link::~link() { caf::anon_send_exit(actor, caf::exit_reason::normal); }
 
 host_links::host_links(node_id id, std::string address, server_actor own, resolver resolve,
-                       host_addresses cluster)
+                       host_addresses cluster, std::shared_ptr<cluster_identity> identity)
     : id_(id),
       address_(std::move(address)),
       own_(std::move(own)),
+      identity_(std::move(identity)),
       cluster_(std::move(cluster)),
       resolve_(std::move(resolve)) {}
 
@@ -38,7 +39,7 @@ host_links::link_ptr host_links::open(node_id id, std::string address) {
 
 peer_actor host_links::to(node_id id, const std::string& address, group_id group) {
   const auto shared = open(id, address);
-  return shared ? addressed_to(group, shared->actor, shared) : peer_actor();
+  return shared ? addressed_to(group, shared->actor, shared, identity_) : peer_actor();
 }
 
 std::vector<host_links::link_ptr> host_links::all() {
@@ -74,28 +75,6 @@ void host_links::on_answer(node_id id, const std::string& address) {
   answering_[id] = address;
 }
 
-bool host_links::adopt_directory(uint64_t id) {
-  if (!is_managed_ || id == 0) return true;
-  uint64_t known = 0;
-  return directory_id_.compare_exchange_strong(known, id) || known == id;
-}
-
-void host_links::confirm(node_id id, const std::string& address, instant until) {
-  const std::lock_guard lock(mutex_);
-  confirmed_[id][address] = until;
-}
-
-void host_links::on_lost(node_id id) {
-  const std::lock_guard lock(mutex_);
-  confirmed_.erase(id);
-}
-
-bool host_links::is_avoided(node_id id, const std::string& address) {
-  if (!is_managed_) return false;
-  const std::lock_guard lock(mutex_);
-  return own_.home_system().clock().now() >= confirmed_[id][address];
-}
-
 void host_links::set_forgotten(std::set<node_id> ids) {
   const std::lock_guard lock(mutex_);
   forgotten_ = std::move(ids);
@@ -122,9 +101,7 @@ std::vector<peer_actor> servers_of_group(const server_actor& own,
   const auto id = id_of_group(group);
   std::vector servers{addressed_to(id, own)};
   for (const auto& link : links->all())
-    servers.push_back(addressed_to(
-        id, link->actor, {},
-        [links, host = link->id, at = link->address] { return links->is_avoided(host, at); }));
+    servers.push_back(addressed_to(id, link->actor, {}, links->identity()));
   return servers;
 }
 

@@ -1,7 +1,6 @@
 // The links of a host to other hosts: one to each, for all groups. Thread safe.
 #pragma once
 
-#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -10,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/groups/cluster_identity.h"
 #include "actors/server/peer_table.h"
 
 namespace troupe {
@@ -32,7 +32,7 @@ class host_links {
 
   // `own`: the router of this host. `cluster`: the hosts that are known without any group.
   host_links(node_id id, std::string address, server_actor own, resolver resolve,
-             host_addresses cluster);
+             host_addresses cluster, std::shared_ptr<cluster_identity> identity);
 
   // Null if the resolver does not know the host yet. unknown_address(id) stands for the address
   // at which it has answered last.
@@ -50,17 +50,7 @@ class host_links {
   void set_forgotten(std::set<node_id> ids);
   void set_cluster(host_addresses cluster);
 
-  // The id tells clusters of managed hosts apart (proto::HostDirectory); 0: it is not known.
-  void set_managed(uint64_t directory_id) { directory_id_ = directory_id, is_managed_ = true; }
-  uint64_t directory_id() const { return directory_id_; }
-  // A managed host belongs to the first cluster that it hears of. False if that is another one.
-  bool adopt_directory(uint64_t id);
-  // A managed host sends the requests of clients only where its pulses are answered: what comes
-  // back at an address may be a new cluster with groups of the same names. A confirmation expires,
-  // since this process may be paused before it notices a loss.
-  void confirm(node_id id, const std::string& address, instant until);
-  void on_lost(node_id id);
-  bool is_avoided(node_id id, const std::string& address);
+  const std::shared_ptr<cluster_identity>& identity() const { return identity_; }
 
   // Makes no further links.
   void close();
@@ -71,6 +61,7 @@ class host_links {
   const node_id id_;
   const std::string address_;
   const server_actor own_;
+  const std::shared_ptr<cluster_identity> identity_;
   std::mutex mutex_;
   host_addresses cluster_;
   resolver resolve_;
@@ -78,9 +69,6 @@ class host_links {
   std::map<node_id, link_ptr> of_cluster_;
   host_addresses answering_;
   std::set<node_id> forgotten_;
-  std::map<node_id, std::map<std::string, instant>> confirmed_;
-  std::atomic<uint64_t> directory_id_ = 0;
-  std::atomic<bool> is_managed_ = false;
 };
 
 // The group's replica on each host, that of `own` first. They do not keep the links open, so a

@@ -38,11 +38,12 @@ absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& stora
   return record;
 }
 
-absl::StatusOr<known_hosts> known_hosts::load(options o, const std::vector<proto::Group>& catalog) {
+absl::StatusOr<known_hosts> known_hosts::load(options o, proto::HostRecord stored,
+                                              const std::vector<proto::Group>& catalog) {
   known_hosts known;
   known.storage_ = o.storage;
+  known.record_ = std::move(stored);
   auto& record = known.record_;
-  TROUPE_TRY_LET(record, read_host_record(*o.storage));
   const auto bytes = record.SerializeAsString();
   known.has_durable_incarnation_ = record.incarnation() != 0;
   if (record.incarnation() == 0) record.set_incarnation(o.incarnation);
@@ -50,8 +51,9 @@ absl::StatusOr<known_hosts> known_hosts::load(options o, const std::vector<proto
   if (record.relocated() && record.address() != o.address) {
     TROUPE_EVENT(warn) << "this host's address and all addresses in `cluster` are new, so its "
                           "groups look for their members only at the addresses in `cluster`";
-    // The id alone is that of a restore or recovery.
-    if (!record.directory().hosts().empty()) record.clear_directory();
+    proto::HostDirectory id_only;
+    id_only.set_id(record.directory().id());
+    if (record.has_directory()) *record.mutable_directory() = id_only;
   }
   if (!o.is_managed) record.clear_directory();
   known.last_address_ = record.address();
@@ -110,6 +112,13 @@ absl::Status known_hosts::keep(const proto::HostDirectory& directory) {
   auto next = record_;
   *next.mutable_directory() = directory;
   return save(std::move(next));
+}
+
+absl::Status known_hosts::keep_directory_id(uint64_t id) {
+  if (id == directory().id()) return absl::OkStatus();
+  proto::HostDirectory next;
+  next.set_id(id);
+  return keep(next);
 }
 
 absl::Status known_hosts::remember(node_id id, uint64_t incarnation) {

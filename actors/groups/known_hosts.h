@@ -36,7 +36,8 @@ class known_hosts {
 
   // Records this start. A full disk is no error. `catalog` stands in for the record in a directory
   // of a version that kept none.
-  static absl::StatusOr<known_hosts> load(options o, const std::vector<proto::Group>& catalog);
+  static absl::StatusOr<known_hosts> load(options o, proto::HostRecord stored,
+                                          const std::vector<proto::Group>& catalog);
 
   // Whether the host's address and all of its `cluster` changed at once: the whole cluster has
   // moved, or this is a copy of it. That holds until the address changes again.
@@ -56,6 +57,7 @@ class known_hosts {
   // Replaces what is known of a host; 0 forgets it.
   absl::Status remember(node_id id, uint64_t incarnation);
   absl::Status keep(const proto::HostDirectory& directory);
+  absl::Status keep_directory_id(uint64_t id);
 
  private:
   absl::Status save(proto::HostRecord record);

@@ -24,7 +24,7 @@ class last_announcement {
   bool set(const proto::Announcement& next, instant now) {
     const std::lock_guard lock(mutex_);
     const auto &directory = next.directory(), &known = last_.directory();
-    if (directory.id() == 0 || !links_->adopt_directory(directory.id()) ||
+    if (directory.id() == 0 || !links_->identity()->adopt(directory.id()) ||
         directory.hosts().empty() ||
         std::pair(directory.generation(), directory.version()) <
             std::pair(known.generation(), known.version()))

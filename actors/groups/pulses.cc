@@ -68,17 +68,16 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   proto::Pulse in;
   if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
   const node_id from(in.from());
-  auto& links = *options_.links;
   const auto timeout =
-      links.directory_id() != 0 ? table_.timeout() + managed_caller_timeout : caller_timeout;
-  if (links.adopt_directory(in.directory_id()) && !answers_elsewhere(from, in.address()) &&
+      identity_.directory_id() != 0 ? table_.timeout() + managed_caller_timeout : caller_timeout;
+  if (identity_.adopt(in.directory_id()) && !answers_elsewhere(from, in.address()) &&
       (callers_.contains(from) || callers_.size() < max_callers))
-    callers_[from] = {links.to(from, in.address()), now() + timeout};
+    callers_[from] = {options_.links->to(from, in.address()), now() + timeout};
   proto::PulseReply out;
   out.set_from(options_.id.value);
   out.set_run(options_.run);
   out.set_epoch(epoch_);
-  out.set_directory_id(links.directory_id());
+  out.set_directory_id(identity_.directory_id());
   out.set_takes_leaderships(takes_leaderships);
   out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
   out.set_catalog_version(*options_.catalog_version);
@@ -96,7 +95,6 @@ void pulses::send(instant due, duration grace) {
     if (!table_.is_up(id) || due < table_.last(id) + timeout) continue;
     TROUPE_EVENT(warn) << "host " << id << " does not answer";
     table_.note_lost(id);
-    options_.links->on_lost(id);
     on_.lost(id);
   }
 }
@@ -108,7 +106,7 @@ void pulses::send_to(const host_links::link& to, duration timeout) {
   out.set_address(options_.address);
   out.set_run(host.run);
   out.set_epoch(host.epoch);
-  out.set_directory_id(options_.links->directory_id());
+  out.set_directory_id(identity_.directory_id());
   const admin_request request{{}, host_command{out.SerializeAsString(), true}, timeout};
   self_->request(to.actor, timeout, request)
       .then(
@@ -128,13 +126,9 @@ void pulses::note_round_trip(other_host& host, duration took) {
   late_ |= took > *host.round_trip + table_.period();
 }
 
-bool pulses::check_cluster(const std::string& address, const proto::PulseReply& reply,
-                           instant asked) {
+bool pulses::check_cluster(const proto::PulseReply& reply) {
   const node_id from(reply.from());
-  const bool is_own = options_.links->adopt_directory(reply.directory_id());
-  // It ends before a new cluster can have begun there (host_parts::await_own_cluster).
-  const auto until = asked + table_.period() + std::chrono::seconds(2);
-  options_.links->confirm(from, address, is_own ? until : instant());
+  const bool is_own = identity_.adopt(reply.directory_id());
   if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
     TROUPE_EVENT(warn) << "host " << from
                        << " belongs to another cluster, and counts as down; to add it, start it "
@@ -146,7 +140,7 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
                       instant asked) {
   const node_id from(reply.from());
   auto& host = others_[from];
-  if (!check_cluster(address, reply, asked)) return;
+  if (!check_cluster(reply)) return;
   if (answers_elsewhere(from, address) && reply.run() != host.run) return;
   const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
   if (asked < host.asked || (!has_list && !is_known)) return;

@@ -81,7 +81,7 @@ class pulses {
 
   void send_to(const host_links::link& to, duration timeout);
   void note_round_trip(other_host& host, duration took);
-  bool check_cluster(const std::string& address, const proto::PulseReply& reply, instant asked);
+  bool check_cluster(const proto::PulseReply& reply);
   bool answers_elsewhere(node_id id, const std::string& address) const;
   void on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
                 instant asked);
@@ -91,6 +91,7 @@ class pulses {
   coordinator_actor::pointer self_;
   pulse_table& table_;
   const options options_;
+  cluster_identity& identity_ = *options_.links->identity();
   const events on_;
   leaderships own_;
   uint64_t epoch_ = 0;

@@ -86,13 +86,13 @@ void registry::describe_host(proto::HostReply& reply) const {
   for (const auto& [id, address] : options_.links->addresses())
     to_proto(id, core::member{address}, reply.add_hosts());
   for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
+  reply.set_directory_id(options_.links->identity()->directory_id());
   reply.set_disk_full(options_.host->disk_full);
   options_.others.describe(reply);
 }
 
 void registry::describe_for_planner(proto::HostReply& reply) const {
   reply.set_zone(options_.zone);
-  reply.set_directory_id(options_.links->directory_id());
   for (const auto& kind : options_.replicas->kinds()) {
     auto& out = *reply.add_kinds();
     out.set_name(kind.name);
@@ -193,6 +193,9 @@ absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostR
 }
 
 admin_reply registry::answer(const admin_request& m) {
+  // The id is stored before any replica: without it, a restarted host would join whichever cluster
+  // dials it. After a failure, the next request tries again.
+  options_.others.keep_directory_id(options_.links->identity()->directory_id()).IgnoreError();
   proto::HostRequest request;
   if (!request.ParseFromString(std::get<host_command>(m.command).bytes)) request.Clear();
   proto::HostReply reply;

@@ -20,41 +20,48 @@ void visit_request(caf::message& m, exchange_list<Exchange...> /*all*/, Visit vi
                      ...));
 }
 
-void refuse_request(const auto& request, const caf::strong_actor_ptr& sender, caf::message_id id,
-                    compat::context* where) {
-  auto refusal = no_replica(request);
-  // An actor exits on an error that answers no request.
-  if (sender && (id.is_request() || !std::is_same_v<decltype(refusal), caf::error>))
-    compat::enqueue(sender, nullptr, id.response_id(), std::move(refusal), where);
+// Writes, reads and orders. The requests between replicas have their group's own cluster id.
+template <class Request>
+concept names_directory = requires(Request m) {
+  m.directory_id;
+};
+
+template <class Request>
+bool is_for_other_cluster(const Request& m, const cluster_identity& own) {
+  if constexpr (names_directory<Request>) return own.is_foreign(m.directory_id);
+  return false;
 }
 
 class group_proxy final : public compat::proxy {
  public:
   group_proxy(caf::actor_config& config, group_id group, caf::strong_actor_ptr host,
-              std::shared_ptr<void> keep, std::function<bool()> refuses)
+              std::shared_ptr<void> keep, std::shared_ptr<const cluster_identity> cluster)
       : proxy(config),
         group_(group),
         host_(std::move(host)),
         keep_(std::move(keep)),
-        refuses_(std::move(refuses)) {}
+        cluster_(std::move(cluster)) {}
 
  private:
   // An exit message is for this group's use of the link, and must not end it for the others.
   void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
                compat::context* where) override {
-    if (refuses_ && refuses_())
-      return visit_request(
-          m, exchanges(), [&](const auto& request) { refuse_request(request, sender, id, where); });
     bool is_request = false;
-    visit_request(m, exchanges(),
-                  [&](auto& request) { request.group = group_, is_request = true; });
+    visit_request(m, exchanges(), [&](auto& request) { address(request), is_request = true; });
     if (is_request) compat::enqueue(host_, std::move(sender), id, std::move(m), where);
+  }
+
+  template <class Request>
+  void address(Request& m) const {
+    m.group = group_;
+    if constexpr (names_directory<Request>)
+      if (cluster_) m.directory_id = cluster_->directory_id();
   }
 
   const group_id group_;
   const caf::strong_actor_ptr host_;
   const std::shared_ptr<void> keep_;
-  const std::function<bool()> refuses_;
+  const std::shared_ptr<const cluster_identity> cluster_;
 };
 
 }  // namespace
@@ -68,14 +75,15 @@ uint64_t identity_of_group(std::string_view name, uint64_t generation) {
 }
 
 peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep,
-                        std::function<bool()> refuses) {
+                        std::shared_ptr<const cluster_identity> cluster) {
   const auto target = caf::actor_cast<caf::strong_actor_ptr>(host);
   return caf::actor_cast<peer_actor>(compat::make_proxy<group_proxy>(
-      *target->home_system, group, target, std::move(keep), std::move(refuses)));
+      *target->home_system, group, target, std::move(keep), std::move(cluster)));
 }
 
-server_actor router::make(caf::actor_system& system) {
-  return caf::actor_cast<server_actor>(compat::make_proxy<router>(system));
+server_actor router::make(caf::actor_system& system,
+                          std::shared_ptr<const cluster_identity> cluster) {
+  return caf::actor_cast<server_actor>(compat::make_proxy<router>(system, std::move(cluster)));
 }
 
 router& router::of(const server_actor& handle) {
@@ -106,6 +114,7 @@ void router::close() {
 
 template <class Request>
 caf::strong_actor_ptr router::receiver_of(const Request& m) {
+  if (is_for_other_cluster(m, *cluster_)) return nullptr;
   const std::lock_guard lock(mutex_);
   if constexpr (std::is_same_v<Request, admin_request>)
     if (const auto* command = std::get_if<host_command>(&m.command))
@@ -125,7 +134,13 @@ void router::forward(caf::strong_actor_ptr sender, caf::message_id id, caf::mess
   }
   visit_request(m, exchanges(), [&](const auto& request) {
     receiver = receiver_of(request);
-    if (!receiver) refuse_request(request, sender, id, where);
+    if (receiver) return;
+    auto refusal = no_replica(request);
+    if constexpr (std::is_same_v<decltype(refusal), admin_reply>)
+      if (is_for_other_cluster(request, *cluster_)) refusal.why = "it belongs to another cluster";
+    // An actor exits on an error that answers no request.
+    if (sender && (id.is_request() || !std::is_same_v<decltype(refusal), caf::error>))
+      compat::enqueue(sender, nullptr, id.response_id(), std::move(refusal), where);
   });
   if (receiver) compat::enqueue(receiver, std::move(sender), id, std::move(m), where);
 }

@@ -5,12 +5,14 @@
 // Both ends are CAF proxies, which pass a message on in its sender's thread.
 #pragma once
 
-#include <functional>
+#include <memory>
 #include <mutex>
 #include <string_view>
+#include <utility>
 
 #include "absl/container/flat_hash_map.h"
 #include "actors/compat/proxy.h"
+#include "actors/groups/cluster_identity.h"
 #include "actors/messages/interfaces.h"
 
 namespace troupe {
@@ -21,17 +23,19 @@ group_id id_of_group(std::string_view name);
 uint64_t identity_of_group(std::string_view name, uint64_t generation);
 
 // A handle that makes each request one for `group`, and passes it to `host`. It holds `keep` for
-// as long as it lives. While `refuses` is true, it answers like a host without a replica.
+// as long as it lives. With `cluster`, only a host of that cluster takes writes, reads and orders.
 peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep = {},
-                        std::function<bool()> refuses = nullptr);
+                        std::shared_ptr<const cluster_identity> cluster = {});
 
 // Stands for a host where a plain node has its server. Thread safe.
 class router final : public compat::proxy {
  public:
-  static server_actor make(caf::actor_system& system);
+  static server_actor make(caf::actor_system& system,
+                           std::shared_ptr<const cluster_identity> cluster);
   static router& of(const server_actor& handle);
 
-  using proxy::proxy;
+  router(caf::actor_config& config, std::shared_ptr<const cluster_identity> cluster)
+      : proxy(config), cluster_(std::move(cluster)) {}
 
   // The receivers of pulses, and of the host's other commands.
   void open(const caf::strong_actor_ptr& coordinator, const caf::strong_actor_ptr& registry);
@@ -46,6 +50,7 @@ class router final : public compat::proxy {
   template <class Request>
   caf::strong_actor_ptr receiver_of(const Request& m);
 
+  const std::shared_ptr<const cluster_identity> cluster_;
   std::mutex mutex_;
   absl::flat_hash_map<uint64_t, caf::strong_actor_ptr> servers_;
   caf::strong_actor_ptr coordinator_, registry_;

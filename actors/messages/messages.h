@@ -58,6 +58,7 @@ struct propose {
   bool frees_space = false;  // these two as in write_options
   bool evaluate = false;
   group_id group = {};
+  uint64_t directory_id = 0;  // the cluster of managed hosts that it is for; 0: any
 };
 // A plain message to the proposer, before the outcome: the commands are committed and will be
 // applied.
@@ -79,6 +80,7 @@ struct read {
   trace_context trace = {};
   group_id group = {};
   log_index min_applied = {};  // a stale read waits until the node has applied this entry
+  uint64_t directory_id = 0;   // as in propose
 };
 
 // The answer to propose and read.
@@ -473,6 +475,7 @@ struct admin_request {
   uint32_t hops = 0;
   uint64_t incarnation = 0;  // as in propose
   group_id group = {};
+  uint64_t directory_id = 0;  // as in propose
 };
 // With `none` the order is done: a change is committed, a new leader is known, or a candidate asks
 // for votes. After some errors a part is done, and `why` says which.

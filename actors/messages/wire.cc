@@ -273,6 +273,7 @@ parts encode(const propose& m) {
   h.set_incarnation(m.incarnation);
   if (m.trace.sampled) put(m.trace, h.mutable_trace());
   h.set_group(m.group.value);
+  h.set_directory_id(m.directory_id);
   return {h.SerializeAsString(), {&m.commands.bytes()}};
 }
 
@@ -290,6 +291,7 @@ bool decode(received bytes, propose& m) {
   m.incarnation = h.incarnation();
   m.trace = get(h.trace());
   m.group = group_id(h.group());
+  m.directory_id = h.directory_id();
   return take(bytes, h.count(), m.commands);
 }
 
@@ -306,6 +308,7 @@ parts encode(const read& m) {
   if (m.trace.sampled) put(m.trace, h.mutable_trace());
   h.set_group(m.group.value);
   h.set_min_applied(m.min_applied.value);
+  h.set_directory_id(m.directory_id);
   return {h.SerializeAsString(), {&m.queries.bytes()}};
 }
 
@@ -322,6 +325,7 @@ bool decode(received bytes, read& m) {
   m.trace = get(h.trace());
   m.group = group_id(h.group());
   m.min_applied = log_index(h.min_applied());
+  m.directory_id = h.directory_id();
   return take(bytes, h.count(), m.queries);
 }
 

@@ -192,14 +192,15 @@ void put(const admin_request& m, proto::AdminRequest* out) {
   out->set_incarnation(m.incarnation);
   put_command(m.command, out);
   out->set_group(m.group.value);
+  out->set_directory_id(m.directory_id);
 }
 
 std::optional<admin_request> get(const proto::AdminRequest& in) {
   auto command = command_of(in);
   if (!command) return std::nullopt;
-  return admin_request{request_id(in.request()), std::move(*command),
-                       of_ms(in.patience_ms()),  in.hops(),
-                       in.incarnation(),         group_id(in.group())};
+  return admin_request{
+      request_id(in.request()), std::move(*command),  of_ms(in.patience_ms()), in.hops(),
+      in.incarnation(),         group_id(in.group()), in.directory_id()};
 }
 
 TROUPE_HEADER_ONLY(admin_request, proto::AdminRequest)

@@ -409,6 +409,12 @@ TEST(wire_test, what_nodes_know_of_their_clocks_arrives) {
   EXPECT_EQ(std::pair(told.time_offset, told.clock_skew), std::pair(seconds(7), seconds(-8)));
 }
 
+TEST(wire_test, the_cluster_that_a_request_is_for_arrives) {
+  EXPECT_EQ(arrived(propose{.directory_id = 5}, 1).directory_id, 5u);
+  EXPECT_EQ(arrived(read{.directory_id = 5}, 1).directory_id, 5u);
+  EXPECT_EQ(arrived(admin_request{.directory_id = 5}, 0).directory_id, 5u);
+}
+
 TEST(wire_test, what_nodes_know_of_data_directories_arrives) {
   const core::known_directory known{5, at_9, log_time(6)};
   EXPECT_EQ(arrived(core::vote_request{.voter = known}, 0).voter, known);

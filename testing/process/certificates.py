@@ -24,6 +24,11 @@ def flags(directory: str, name: str = 'node', prefix: str = 'tls') -> tuple[str,
             f'--{prefix}_ca={directory}/authority.crt')
 
 
+def library_flags(directory: str) -> list[str]:
+    """Returns the same flags for a program that embeds Troupe."""
+    return [flag.replace('--tls_', '--troupe.tls-', 1) for flag in flags(directory)]
+
+
 def replace(old: str, new: str, *names: str) -> None:
     """Puts the files of one directory in the place of those in another, one after the other."""
     for name in names:

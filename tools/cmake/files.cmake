@@ -551,6 +551,7 @@ set(troupe_headers
   "actors/groups/admin_threads.h"
   "actors/groups/backup_list.h"
   "actors/groups/catalog_sync.h"
+  "actors/groups/cluster_identity.h"
   "actors/groups/coordinator.h"
   "actors/groups/group_admin.h"
   "actors/groups/group_kind.h"

@@ -41,6 +41,10 @@ class AccountsTest(unittest.TestCase):
                     all(counts[host] >= least for host, least in replicas.items()))
         nodes.await_until(f'the replicas {replicas}', rests, 240)
 
+    def signal_hosts(self, number):
+        for host in self.hosts:
+            host.process.send_signal(number)
+
     def await_stranger(self):
         logs = [pathlib.Path(host.directory, 'log') for host in self.hosts]
         nodes.await_until('the warning', lambda: any(
@@ -130,13 +134,11 @@ class AccountsTest(unittest.TestCase):
         self.await_rest(dict.fromkeys((1, 2, 3, 4), 12))
         self.check_all_payments()
         first = self.hosts.pop(0)
-        for host in self.hosts:
-            host.process.send_signal(signal.SIGSTOP)
+        self.signal_hosts(signal.SIGSTOP)
         first.kill()
         stranger = self.host(0).start()
         self.assertEqual(stranger.ask('add account-0 1'), '1')
-        for host in self.hosts:
-            host.process.send_signal(signal.SIGCONT)
+        self.signal_hosts(signal.SIGCONT)
         for host in self.hosts:
             self.assertEqual(self.balances(host), self.expected)
         self.await_rest(dict.fromkeys((2, 3, 4), GROUPS))
@@ -145,12 +147,19 @@ class AccountsTest(unittest.TestCase):
     def test_a_recovered_host_stays_apart_from_its_old_cluster(self):
         self.check_all_payments()
         alone = self.hosts.pop(0)
+        self.signal_hosts(signal.SIGSTOP)  # so that they do not notice the loss
         alone.kill()
         self.assertEqual(ctl.run(0, 'recover', f'{alone.directory}/data', '--yes')[0], ctl.DONE)
         alone.command.append(f'--troupe.cluster=1=127.0.0.1:{self.port}')
         self.assertEqual(alone.start().ask('add nobody 1'), '1')
-        self.await_stranger()
+        self.signal_hosts(signal.SIGCONT)
         self.assertEqual([host.ask('get nobody') for host in self.hosts], ['0', '0'])
+        self.await_stranger()
+        self.assertEqual([host.ask('add nobody 2') for host in self.hosts], ['2', '4'])
+        code, _, said = ctl.run(self.port + 1, 'remove-group', 'entities-3', timeout=5)
+        self.assertIn('belongs to another cluster', said, code)
+        self.assertEqual(alone.ask('get nobody'), '1')
+        self.assertIn('entities-3', ctl.do(alone, 'groups'))
 
     def test_a_host_that_has_joined_is_recovered_alone_and_grows_a_new_cluster(self):
         self.stop_paying()
@@ -202,7 +211,7 @@ class AccountsTest(unittest.TestCase):
     def test_a_host_joins_over_tls(self):
         self.stop_paying()
         files = certificates.make('node=127.0.0.1')
-        tls = [flag.replace('--tls_', '--troupe.tls-') for flag in certificates.flags(files)]
+        tls = certificates.library_flags(files)
         self.assertEqual(self.host(5, *tls).start().ask('add ann 5'), '5')
         second = self.host(6, f'--troupe.join=127.0.0.1:{self.port + 5}', *tls).start()
         self.assertEqual(second.ask('get ann'), '5')

@@ -126,7 +126,7 @@ class FailoverTest(unittest.TestCase):
 
     def test_a_bank_grows_with_tls_and_ctl_operates_it(self):
         files = certificates.make('node=127.0.0.1', 'operator')
-        tls = [flag.replace('--tls_', '--troupe.tls-') for flag in certificates.flags(files)]
+        tls = certificates.library_flags(files)
         port = nodes.free_ports(2)
         first = example(self, 'bank', 1, port, f'--troupe.address=127.0.0.1:{port}', *tls).start()
         self.assertEqual(first.ask('ann 5'), '5')

@@ -245,7 +245,7 @@ class ShardsTest(unittest.TestCase):
 
     def test_hosts_talk_over_tls(self):
         files = certificates.make('node=127.0.0.1', 'operator')
-        self.start(*(flag.replace('--tls_', '--troupe.tls-') for flag in certificates.flags(files)))
+        self.start(*certificates.library_flags(files))
         self.assertEqual(self.hosts[2].ask('add a 5'), '5')
         ctl.do(self.hosts[0], *certificates.flags(files, 'operator'), 'remove-group', 'shard-0')
         self.assertEqual(ctl.run(self.port, 'groups')[0], ctl.REFUSED)

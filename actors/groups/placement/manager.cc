@@ -206,7 +206,7 @@ class manager {
     if (!changes) return std::nullopt;
     if (is_outdated)
       for (const auto& host : directory.hosts()) changes->add_gone(host.id());
-    const auto known_id = host_.links->directory_id();
+    const auto known_id = host_.links->identity()->directory_id();
     changes->set_id(known_id != 0 ? known_id : new_directory_id(host_));
     proto::DirectoryCommand command;
     *command.mutable_update() = *std::move(changes);
@@ -243,14 +243,13 @@ bool host_parts::reaches(node_id other) const {
 }
 
 void host_parts::await_own_cluster() const {
-  if (!announcement || links->directory_id() != 0 || links->cluster().size() > 1 ||
+  if (!announcement || links->identity()->directory_id() != 0 || links->cluster().size() > 1 ||
       !replicas->all().empty())
     return;
   // Twice the longest pause between two attempts to connect, and the time for a pulse.
   const auto until = started + std::chrono::seconds(2) + timing.election_timeout_max;
-  while (threads->now() < until && !exits.await(duration()))
-    threads->block_for(std::chrono::milliseconds(10));
-  links->adopt_directory(new_directory_id(*this));
+  threads->wait(until - threads->now(), [this](duration timeout) { return exits.await(timeout); });
+  links->identity()->adopt(new_directory_id(*this));
 }
 
 absl::Status start_manager(const host_parts& host) {

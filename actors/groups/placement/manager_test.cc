@@ -15,6 +15,7 @@
 #include "actors/handle/raft_fixture.h"
 #include "actors/prometheus/host_metrics.h"
 #include "actors/transport_network.h"
+#include "caf/scoped_actor.hpp"
 #include "storage/on_disk.h"
 
 namespace troupe::planning {
@@ -36,7 +37,7 @@ class manager_test : public testing::Test {
   void start(uint64_t id) {
     group_host_options o;
     o.id = node_id(id), o.address = absl::StrCat(prefix_, id);
-    for (uint64_t other = 1; other <= 3; ++other)
+    for (uint64_t other = 1; other <= founder_count_; ++other)
       o.cluster[node_id(other)] = absl::StrCat(prefix_, other);
     const auto make = [this, id](const std::string& group) {
       return id == broken_host_ && group == "g0" ? nullptr : std::make_shared<counter>();
@@ -102,6 +103,16 @@ class manager_test : public testing::Test {
       });
     });
   }
+  // Sends a write to each host that `id` knows, as a handle does in turn. Returns how many took it.
+  size_t write_through_all(uint64_t id, const std::string& group) {
+    const caf::scoped_actor self(system_);
+    size_t taken = 0;
+    for (const auto& server : hosts_.at(id).servers_of(group)())
+      self->request(server, patience, propose{.commands = commands(1), .patience = 1s})
+          .receive([&](const outcome& o) { taken += o.code == raft_errc::none ? 1 : 0; },
+                   [](const caf::error&) {});
+    return taken;
+  }
   void drain(uint64_t id) {
     proto::DirectoryCommand command;
     command.set_drain(id);
@@ -131,6 +142,7 @@ class manager_test : public testing::Test {
   };
   const std::string dir_ = absl::StrCat(testing::TempDir(), "/hosts-", std::random_device()());
   std::string prefix_ = "host-";
+  uint64_t founder_count_ = 3;
   bool is_managed_ = true;
   duration replace_after_ = 1s;
   std::map<uint64_t, std::string> zones_;
@@ -252,6 +264,26 @@ TEST_F(manager_test, a_system_group_that_is_removed_returns_for_the_same_cluster
   EXPECT_TRUE(becomes_true([&] { return !last().directory().paused(); }));
   EXPECT_EQ(last().directory().id(), id);
   EXPECT_TRUE(comes_to_rest_with({{4, 3}}));
+}
+
+TEST_F(manager_test, a_new_cluster_at_the_address_of_a_host_takes_no_write_of_the_old_one) {
+  replace_after_ = 1min;
+  start_cluster(3);
+  ASSERT_TRUE(comes_to_rest_with({}));
+  for (uint64_t id = 1; id <= 3; ++id) stop(id);
+  std::filesystem::remove_all(dir_ + "/1");
+  founder_count_ = 1;
+  start(1);
+  ASSERT_EQ(hosts_.at(1).create("g0", "counter", {}, patience), absl::OkStatus());
+  stop(1), start(1);  // before its planner has announced the new id
+  founder_count_ = 3;
+  start(2), start(3);
+
+  ASSERT_TRUE(becomes_true([&] { return hosts_.at(1).find("g0")->is_leader(); }));
+  ASSERT_TRUE(becomes_true([&] { return write_through_all(2, "g0") >= 2; }));
+  EXPECT_FALSE(becomes_true([&] { return write_through_all(2, "g0") > 2; }, 1s));
+  EXPECT_FALSE(hosts_.at(2).reaches(node_id(1)));
+  EXPECT_EQ(got(hosts_.at(1).find("g0")->read("")).result, "0");
 }
 
 TEST_F(manager_test, a_cluster_at_new_addresses_forgets_the_old_ones) {

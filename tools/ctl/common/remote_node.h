@@ -38,13 +38,17 @@ class remote_node {
   absl::StatusOr<remote_node> connect_to(const std::string& address, duration patience,
                                          node_id id = {}) const {
     auto other = connect(*system_, address, patience, how_, id);
-    if (other.ok()) other->select(group_);
+    if (other.ok()) other->select(group_), other->keep_to_cluster(directory_id_);
     return other;
   }
 
   // Whether it is a host of groups. Requests are then for the group that was selected.
   bool has_groups() const { return has_groups_; }
   void select(group_id group) { group_ = group; }
+  // Managed hosts of other clusters refuse the requests from now on, also over later connections.
+  void keep_to_cluster(uint64_t directory_id) {
+    if (directory_id_ == 0) directory_id_ = directory_id;
+  }
 
   // Returns nothing when no answer came in time: the node may still have done what was asked. A
   // reply with the code `invalid` may come from a node of another version, which does not know the
@@ -54,6 +58,7 @@ class remote_node {
     caf::scoped_actor self{*system_};
     std::optional<Reply> answer;
     if (!m.group) m.group = group_;
+    if constexpr (requires { m.directory_id; }) m.directory_id = directory_id_;
     self->request(node_, patience, std::move(m))
         .receive([&](Reply& reply) { answer = std::move(reply); },
                  [&](const caf::error& e) {
@@ -74,6 +79,7 @@ class remote_node {
   peer_actor node_;
   bool has_groups_ = false;
   group_id group_;
+  uint64_t directory_id_ = 0;
 };
 
 }  // namespace troupe::tools

@@ -126,9 +126,10 @@ absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& g
   const auto answer =
       host.ask<admin_reply>(admin_request{{}, host_command{request.SerializeAsString()}}, timeout);
   proto::HostReply reply;
-  if (answer && answer->code == raft_errc::none && reply.ParseFromString(answer->bytes))
-    return reply;
-  return absl::UnavailableError("the host did not list its groups in time; check that it runs");
+  if (!answer || answer->code != raft_errc::none || !reply.ParseFromString(answer->bytes))
+    return absl::UnavailableError("the host did not list its groups in time; check that it runs");
+  host.keep_to_cluster(reply.directory_id());
+  return reply;
 }
 
 group_admin::caller caller_by(const remote_node& first) {

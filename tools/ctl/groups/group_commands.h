@@ -11,7 +11,7 @@ namespace troupe::tools {
 
 std::span<const command> group_commands();
 
-// `group` empty: all of them.
+// `group` empty: all of them. From then on `host` keeps to the cluster that has answered.
 absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& group,
                                          duration timeout);
 // Reaches hosts as `first` was reached, which must outlive the result.

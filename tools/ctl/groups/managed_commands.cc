@@ -86,26 +86,30 @@ absl::StatusOr<proto::HostDirectory> change_directory(session& s, const proto::H
   return absl::UnavailableError(absl::StrCat("the group ", system_group, " takes no write"));
 }
 
-exit_code change_and_report(session& s, const proto::DirectoryCommand& command) {
-  const auto listed = list_managed_host(s);
-  auto directory = listed.ok() ? change_directory(s, *listed, command) : listed.status();
-  if (directory.ok() && command.undrain() > directory->last_id())
-    directory =
-        absl::InvalidArgumentError(absl::StrCat("host ", command.undrain(), " is not known"));
-  return report_change(s, directory.status(), /*has_changed=*/false);
+absl::StatusOr<proto::HostDirectory> change_directory(session& s,
+                                                      const proto::DirectoryCommand& command) {
+  TROUPE_TRY_LET(const auto listed, list_managed_host(s));
+  return change_directory(s, listed, command);
+}
+
+absl::Status unknown_host(node_id host) {
+  return absl::InvalidArgumentError(absl::StrCat("host ", host.value, " is not known"));
 }
 
 template <bool Pauses>
 command_result set_paused(session& s) {
   proto::DirectoryCommand command;
   command.set_pause(Pauses);
-  return change_and_report(s, command);
+  return report_change(s, change_directory(s, command).status(), /*has_changed=*/false);
 }
 
 exit_code undrain(session& s, node_id host) {
   proto::DirectoryCommand command;
   command.set_undrain(host.value);
-  return change_and_report(s, command);
+  const auto directory = change_directory(s, command);
+  const bool is_unknown = directory.ok() && host.value > directory->last_id();
+  return report_change(s, is_unknown ? unknown_host(host) : directory.status(),
+                       /*has_changed=*/false);
 }
 
 // The timeout counts from the last progress, and not while one of the host's replicas moves.
@@ -144,8 +148,7 @@ command_result drain_managed_host(session& s, const proto::HostReply& listed, no
   command.set_drain(host.value);
   const auto directory = change_directory(s, listed, command);
   if (!directory.ok()) return report_change(s, directory.status(), /*has_changed=*/false);
-  if (std::ranges::count(directory->drained(), host.value) == 0)
-    return absl::InvalidArgumentError(absl::StrCat("host ", host.value, " is not known"));
+  if (std::ranges::count(directory->drained(), host.value) == 0) return unknown_host(host);
   return await_empty(s, host, directory->version());
 }
 

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <climits>
 #include <csignal>
+#include <ctime>
 #include <mutex>
 #include <utility>
 
@@ -73,9 +74,12 @@ void stop_signals::await(const std::function<void()>& on_hangup) {
   sigemptyset(&handled);
   for (const int number : handled_signals) sigaddset(&handled, number);
   ::pthread_sigmask(SIG_UNBLOCK, &handled, &earlier_mask);
+  // With a timeout, a signal ends the system call in spite of SA_RESTART. ThreadSanitizer runs the
+  // handler only after that.
+  constexpr timespec timeout{.tv_sec = 10};
   for (uint32_t seen = events; !has_stop_signal && !*is_triggered_; seen = events) {
     if (const uint32_t count = hangups; std::exchange(hangups_seen_, count) != count) on_hangup();
-    ::syscall(SYS_futex, &events, FUTEX_WAIT_PRIVATE, seen, nullptr, nullptr, 0);
+    ::syscall(SYS_futex, &events, FUTEX_WAIT_PRIVATE, seen, &timeout, nullptr, 0);
   }
   ::pthread_sigmask(SIG_SETMASK, &earlier_mask, nullptr);
 }

@@ -50,6 +50,8 @@ class evaluation_test : public raft_test {
   void SetUp() override {
     for (uint64_t id = 1; id <= 3; ++id) {
       auto o = options_of(node_id(id), network_);
+      // The cases need one leader throughout, also on a machine that stalls for seconds.
+      o.timing = core::timing::with_election_timeout(std::chrono::seconds(2));
       o.machine = machines_.emplace_back(std::make_shared<forecaster>());
       nodes_.push_back(*start_node(system_, std::move(o)));
       network_->add(nodes_.back());

@@ -107,9 +107,12 @@ TEST_F(protobuf_schema_test,
 
 // Concatenated messages are merged, so these bytes are one map in two orders.
 TEST_F(protobuf_schema_test, a_digest_depends_on_the_entries_of_a_map_and_not_on_their_order) {
-  const auto entry = [](const std::string& key, double value) {
+  // Not by mutable_fields(): with ThreadSanitizer, a map has another layout than in libprotobuf.
+  const auto entry = [](const std::string& key, int value) {
     pb::Struct one;
-    (*one.mutable_fields())[key].set_number_value(value);
+    EXPECT_TRUE(pb::TextFormat::ParseFromString(
+        "fields { key: '" + key + "' value { number_value: " + std::to_string(value) + " } }",
+        &one));
     return one.SerializeAsString();
   };
   const auto hash = [](const std::string& bytes) {

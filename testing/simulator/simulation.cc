@@ -242,7 +242,8 @@ class simulation {
       return truth_.open() == 0 && (!guests_ || guests_->at_rest()) &&
              scheduler_.now() >= no_orders;
     };
-    if (!run_until(limit, [&] { return quiet() && agreed(); }))
+    // A host may exit only now, at the first probe of a disk that has failed during the faults.
+    if (!run_until(limit, [&] { return restart_all(), quiet() && agreed(); }))
       return give_up("the nodes do not come to the same state");
     if (guests_) guests_->inspect();
     const auto leader = look().leader;

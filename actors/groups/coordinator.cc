@@ -62,7 +62,8 @@ void coordinator::on_leader(const leader_state& m) {
   if (!m.ended) leaders_.emplace(group, m);
   if (m.asleep && !m.ended) {
     queue_.on_settled(group);
-    if (disk_hangs_) queue_.add(group);
+    // Its followers may have agreed to the sleep before their hosts were lost.
+    if (disk_hangs_ || !has_quorum(m.of, core::quorum_kind::write)) queue_.add(group);
   } else if (!sleepers_.contains(group)) {
     queue_.remove(group);
   }

@@ -108,6 +108,29 @@ TEST_F(sleep_test, a_group_replaces_a_leader_that_stalls_while_its_host_pulses) 
   EXPECT_TRUE(all_sleep_within(40s));
 }
 
+TEST_F(sleep_test, a_leader_does_not_stay_asleep_if_its_quorum_was_lost_after_it_agreed) {
+  begin();
+  const auto old = leader();
+  const auto actor = replica_on(old).current_leader().id();
+  ASSERT_TRUE(write(old));
+  watch<core::append_request>([&](node_id, node_id, const core::append_request& m) {
+    if (m.sleep) all().steps().pause(actor);
+  });
+  const auto [first, second] = others(old);
+  ASSERT_TRUE(within(2s, [&, a = first, b = second] {
+    return replica_on(a).metrics().asleep && replica_on(b).metrics().asleep;
+  }));
+  run_for(10ms);
+  all().net().watch(nullptr);
+  ASSERT_FALSE(replica_on(old).metrics().asleep);
+  at(first).kill(), at(second).kill();
+  run_for(2s);
+  all().steps().resume(actor);
+  run_for(3s);
+  const auto m = replica_on(old).metrics();
+  EXPECT_FALSE(m.asleep && m.role == node_role::leader);
+}
+
 TEST_F(sleep_test, groups_sleep_while_a_host_is_dead_and_catch_it_up_on_its_return) {
   begin(8);
   at(n3).cut_power();

@@ -80,9 +80,7 @@ void catalog_sync::ask(node_id id) {
   };
   proto::HostRequest request;
   request.set_catalog(true);
-  auto question = to_admin_request(request, sync_timeout);
-  question.directory_id = options_.links.identity()->directory_id();
-  self_->request(link->actor, sync_timeout, std::move(question))
+  self_->request(link->actor, sync_timeout, to_admin_request(request, sync_timeout))
       .then(
           [this, id, finish](const admin_reply& answer) {
             proto::HostReply reply;

@@ -21,7 +21,6 @@ inline group_admin::caller caller_over(std::shared_ptr<detail::admin_threads> th
     const auto link = links->to(host, address);
     if (!link) return admin_reply{raft_errc::not_leader, {}, {}, ""};
     held.insert(link);
-    request.directory_id = links->identity()->directory_id();
     const auto timeout = request.patience + margin;
     return threads->ask(link->actor, std::move(request), timeout)
         .value_or(admin_reply{raft_errc::outcome_unknown, {}, {}, "no answer in time"});

@@ -5,8 +5,15 @@
 
 namespace troupe {
 
+host_links::link::link(node_id host, std::string at, peer_actor to,
+                       std::shared_ptr<const cluster_identity> cluster)
+    : id(host),
+      address(std::move(at)),
+      connection(std::move(to)),
+      actor(addressed_to({}, connection, {}, std::move(cluster))) {}
+
 // As in peer_table::leave.
-host_links::link::~link() { caf::anon_send_exit(actor, caf::exit_reason::normal); }
+host_links::link::~link() { caf::anon_send_exit(connection, caf::exit_reason::normal); }
 
 host_links::host_links(node_id id, std::string address, server_actor own, resolver resolve,
                        host_addresses cluster, std::shared_ptr<cluster_identity> identity)
@@ -30,7 +37,7 @@ host_links::link_ptr host_links::open(node_id id, std::string address) {
   if (!made) {
     auto actor = id == id_ && address == address_ ? peer_actor(own_) : resolve_(own_, id, address);
     if (!actor) return nullptr;
-    known = made = std::make_shared<link>(id, address, std::move(actor));
+    known = made = std::make_shared<link>(id, address, std::move(actor), identity_);
   }
   if (cluster_.contains(id) && cluster_.at(id) == address && !forgotten_.contains(id))
     of_cluster_[id] = made;
@@ -39,7 +46,7 @@ host_links::link_ptr host_links::open(node_id id, std::string address) {
 
 peer_actor host_links::to(node_id id, const std::string& address, group_id group) {
   const auto shared = open(id, address);
-  return shared ? addressed_to(group, shared->actor, shared, identity_) : peer_actor();
+  return shared ? addressed_to(group, shared->connection, shared, identity_) : peer_actor();
 }
 
 std::vector<host_links::link_ptr> host_links::all() {
@@ -101,7 +108,7 @@ std::vector<peer_actor> servers_of_group(const server_actor& own,
   const auto id = id_of_group(group);
   std::vector servers{addressed_to(id, own)};
   for (const auto& link : links->all())
-    servers.push_back(addressed_to(id, link->actor, {}, links->identity()));
+    servers.push_back(addressed_to(id, link->connection, {}, links->identity()));
   return servers;
 }
 

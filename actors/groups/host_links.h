@@ -18,14 +18,17 @@ class host_links {
  public:
   // It is closed when nobody holds it any more.
   struct link {
-    link(node_id host, std::string at, peer_actor to)
-        : id(host), address(std::move(at)), actor(std::move(to)) {}
+    link(node_id host, std::string at, peer_actor to,
+         std::shared_ptr<const cluster_identity> cluster);
     ~link();
     link(const link&) = delete;
     link& operator=(const link&) = delete;
 
     const node_id id;
     const std::string address;
+    // It passes requests on as they are. A pulse needs that: other clusters must answer it too.
+    const peer_actor connection;
+    // It names this host's cluster in each request.
     const peer_actor actor;
   };
   using link_ptr = std::shared_ptr<link>;

@@ -31,6 +31,12 @@ bool has_relocated(const proto::HostRecord& last, const known_hosts::options& no
 
 }  // namespace
 
+proto::HostDirectory directory_with_id(uint64_t id) {
+  proto::HostDirectory directory;
+  directory.set_id(id);
+  return directory;
+}
+
 absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage) {
   TROUPE_TRY_LET(const auto bytes, storage.host_record());
   proto::HostRecord record;
@@ -51,9 +57,8 @@ absl::StatusOr<known_hosts> known_hosts::load(options o, proto::HostRecord store
   if (record.relocated() && record.address() != o.address) {
     TROUPE_EVENT(warn) << "this host's address and all addresses in `cluster` are new, so its "
                           "groups look for their members only at the addresses in `cluster`";
-    proto::HostDirectory id_only;
-    id_only.set_id(record.directory().id());
-    if (record.has_directory()) *record.mutable_directory() = id_only;
+    if (record.has_directory())
+      *record.mutable_directory() = directory_with_id(record.directory().id());
   }
   if (!o.is_managed) record.clear_directory();
   known.last_address_ = record.address();
@@ -115,10 +120,7 @@ absl::Status known_hosts::keep(const proto::HostDirectory& directory) {
 }
 
 absl::Status known_hosts::keep_directory_id(uint64_t id) {
-  if (id == directory().id()) return absl::OkStatus();
-  proto::HostDirectory next;
-  next.set_id(id);
-  return keep(next);
+  return id == directory().id() ? absl::OkStatus() : keep(directory_with_id(id));
 }
 
 absl::Status known_hosts::remember(node_id id, uint64_t incarnation) {

@@ -21,6 +21,9 @@ inline uint64_t incarnation_met(const auto& host, node_id other) {
   return 0;
 }
 
+// Of a cluster whose hosts are not known yet.
+proto::HostDirectory directory_with_id(uint64_t id);
+
 absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage);
 
 class known_hosts {

@@ -108,7 +108,7 @@ void pulses::send_to(const host_links::link& to, duration timeout) {
   out.set_epoch(host.epoch);
   out.set_directory_id(identity_.directory_id());
   const admin_request request{{}, host_command{out.SerializeAsString(), true}, timeout};
-  self_->request(to.actor, timeout, request)
+  self_->request(to.connection, timeout, request)
       .then(
           [this, id = to.id, address = to.address, run = host.run, epoch = host.epoch,
            asked = now()](const admin_reply& r) {

@@ -20,16 +20,18 @@ void visit_request(caf::message& m, exchange_list<Exchange...> /*all*/, Visit vi
                      ...));
 }
 
-// Writes, reads and orders. The requests between replicas have their group's own cluster id.
-template <class Request>
-concept names_directory = requires(Request m) {
-  m.directory_id;
-};
-
 template <class Request>
 bool is_for_other_cluster(const Request& m, const cluster_identity& own) {
   if constexpr (names_directory<Request>) return own.is_foreign(m.directory_id);
   return false;
+}
+
+template <class Request>
+auto refusal_of_other_cluster(const Request& m) {
+  auto refusal = no_replica(m);
+  if constexpr (std::is_same_v<Request, admin_request>)
+    refusal.why = "it belongs to another cluster";
+  return refusal;
 }
 
 class group_proxy final : public compat::proxy {
@@ -53,7 +55,7 @@ class group_proxy final : public compat::proxy {
 
   template <class Request>
   void address(Request& m) const {
-    m.group = group_;
+    if (group_) m.group = group_;
     if constexpr (names_directory<Request>)
       if (cluster_) m.directory_id = cluster_->directory_id();
   }
@@ -114,7 +116,6 @@ void router::close() {
 
 template <class Request>
 caf::strong_actor_ptr router::receiver_of(const Request& m) {
-  if (is_for_other_cluster(m, *cluster_)) return nullptr;
   const std::lock_guard lock(mutex_);
   if constexpr (std::is_same_v<Request, admin_request>)
     if (const auto* command = std::get_if<host_command>(&m.command))
@@ -132,15 +133,15 @@ void router::forward(caf::strong_actor_ptr sender, caf::message_id id, caf::mess
     const std::lock_guard lock(mutex_);
     receiver = registry_;
   }
-  visit_request(m, exchanges(), [&](const auto& request) {
-    receiver = receiver_of(request);
-    if (receiver) return;
-    auto refusal = no_replica(request);
-    if constexpr (std::is_same_v<decltype(refusal), admin_reply>)
-      if (is_for_other_cluster(request, *cluster_)) refusal.why = "it belongs to another cluster";
+  const auto refuse = [&](auto refusal) {
     // An actor exits on an error that answers no request.
     if (sender && (id.is_request() || !std::is_same_v<decltype(refusal), caf::error>))
       compat::enqueue(sender, nullptr, id.response_id(), std::move(refusal), where);
+  };
+  visit_request(m, exchanges(), [&](const auto& request) {
+    if (is_for_other_cluster(request, *cluster_)) return refuse(refusal_of_other_cluster(request));
+    receiver = receiver_of(request);
+    if (!receiver) refuse(no_replica(request));
   });
   if (receiver) compat::enqueue(receiver, std::move(sender), id, std::move(m), where);
 }

@@ -22,8 +22,9 @@ group_id id_of_group(std::string_view name);
 // ids.
 uint64_t identity_of_group(std::string_view name, uint64_t generation);
 
-// A handle that makes each request one for `group`, and passes it to `host`. It holds `keep` for
-// as long as it lives. With `cluster`, only a host of that cluster takes writes, reads and orders.
+// A handle that makes each request one for `group`, unless that is 0, and passes it to `host`. It
+// holds `keep` for as long as it lives. With `cluster`, only a host of that cluster takes writes,
+// reads and orders.
 peer_actor addressed_to(group_id group, const peer_actor& host, std::shared_ptr<void> keep = {},
                         std::shared_ptr<const cluster_identity> cluster = {});
 

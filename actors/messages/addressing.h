@@ -1,4 +1,4 @@
-// Requests for a group that is not there.
+// Where requests are meant to go, and the answer to those for a group that is not there.
 #pragma once
 
 #include <type_traits>
@@ -6,6 +6,13 @@
 #include "actors/messages/messages.h"
 
 namespace troupe {
+
+// Writes, reads and orders name the cluster of managed hosts that they are for. The requests
+// between replicas have their group's own cluster id.
+template <class Request>
+concept names_directory = requires(Request m) {
+  m.directory_id;
+};
 
 // The answer of a node or host that has no replica of the request's group. Nothing has happened,
 // and another node may have one.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "actors/messages/addressing.h"
 #include "actors/messages/interfaces.h"
 #include "actors/network/dialer.h"
 #include "actors/network/encryption.h"
@@ -58,7 +59,7 @@ class remote_node {
     caf::scoped_actor self{*system_};
     std::optional<Reply> answer;
     if (!m.group) m.group = group_;
-    if constexpr (requires { m.directory_id; }) m.directory_id = directory_id_;
+    if constexpr (names_directory<Request>) m.directory_id = directory_id_;
     self->request(node_, patience, std::move(m))
         .receive([&](Reply& reply) { answer = std::move(reply); },
                  [&](const caf::error& e) {

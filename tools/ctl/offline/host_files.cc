@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/groups/host_survey.h"
+#include "actors/groups/known_hosts.h"
 #include "actors/groups/last_announcement.h"
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
@@ -99,7 +100,7 @@ absl::Status begin_restore(storage::env& files, const std::string& dir) {
 // The new id keeps managed hosts of the old cluster from taking this one for theirs.
 absl::Status begin_new_cluster(storage::group_storage& host) {
   proto::HostRecord record;
-  record.mutable_directory()->set_id(storage::draw_incarnation());
+  *record.mutable_directory() = directory_with_id(storage::draw_incarnation());
   return host.put_host_record(record.SerializeAsString());
 }
 

@@ -3,20 +3,26 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "testing/groups/placement_plan.h"
+#include "testing/simulator/cluster/cluster.h"
 
 namespace troupe::sim {
+
+struct further_group {
+  group* of = nullptr;
+  bool is_removed = false;
+};
+
+// They are counted from 1.
+inline std::string name_of_further_group(size_t number) { return "g" + std::to_string(number); }
 
 class host_operator {
  public:
   virtual ~host_operator() = default;
 
-  // One for each further group.
-  const std::vector<placement_plan>& plans() const { return plans_; }
+  virtual std::vector<further_group> groups() const = 0;
 
   // Repeats the orders that have not taken effect.
   virtual void pursue() = 0;
@@ -32,13 +38,6 @@ class host_operator {
   // Empty if all replicas are where they should be.
   virtual std::string obstacle() const = 0;
   virtual uint64_t moves() const = 0;
-
- protected:
-  void add_group(cluster& all, const std::set<node_id>& on) {
-    plans_.emplace_back(all, "g" + std::to_string(plans_.size() + 1), on);
-  }
-
-  std::vector<placement_plan> plans_;
 };
 
 }  // namespace troupe::sim

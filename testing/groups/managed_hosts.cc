@@ -22,8 +22,10 @@ constexpr size_t wanted_voters = 3;
 managed_hosts::managed_hosts(const scenario& s, cluster& all) : cluster_(all) {
   for (const auto id : hosts_)
     if (id.value > cluster_options::first_hosts && chance_.chance(0.3)) all.at(id).switch_off();
-  while (plans_.size() < s.other_groups)
-    add_group(all, members_of(chance_.between(1, cluster_options::first_hosts)).voters());
+  for (size_t number = 1; number <= s.other_groups; ++number) {
+    const auto founders = members_of(chance_.between(1, cluster_options::first_hosts)).voters();
+    groups_.push_back({&all.add_group(name_of_further_group(number), founders)});
+  }
 }
 
 // -- the operator ---------------------------------------------------------------------------------

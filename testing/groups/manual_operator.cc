@@ -9,8 +9,16 @@ namespace troupe::sim {
 
 manual_operator::manual_operator(const scenario& s, cluster& all)
     : removes_groups_(s.removes_groups), cluster_(all) {
-  while (plans_.size() < s.other_groups) add_group(all, some_hosts());
+  for (size_t number = 1; number <= s.other_groups; ++number)
+    plans_.emplace_back(all, name_of_further_group(number), some_hosts());
   for (const auto id : hosts_) disks_[id] = all.at(id).disks();
+}
+
+std::vector<further_group> manual_operator::groups() const {
+  std::vector<further_group> all;
+  all.reserve(plans_.size());
+  for (const auto& plan : plans_) all.push_back({&plan.of(), plan.is_removed()});
+  return all;
 }
 
 std::set<node_id> manual_operator::some_hosts() {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "testing/groups/host_operator.h"
+#include "testing/groups/placement_plan.h"
 #include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
@@ -16,6 +17,7 @@ class manual_operator final : public host_operator {
  public:
   manual_operator(const scenario& s, cluster& all);
 
+  std::vector<further_group> groups() const override;
   void pursue() override;
   std::optional<duration> draw_change_interval() override;
   void change() override;
@@ -31,6 +33,7 @@ class manual_operator final : public host_operator {
   cluster& cluster_;
   dice& chance_ = cluster_.chance();
   const std::vector<node_id> hosts_ = cluster_.ids();
+  std::vector<placement_plan> plans_;  // one for each group
   std::map<node_id, uint64_t> disks_;  // how many each host has had, as the operator knows
   uint64_t moves_ = 0;
 };

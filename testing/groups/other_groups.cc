@@ -7,6 +7,7 @@
 #include "testing/groups/managed_hosts.h"
 #include "testing/groups/manual_operator.h"
 #include "testing/simulator/cluster/client.h"
+#include "testing/simulator/cluster/host_site.h"
 
 namespace troupe::sim {
 namespace {
@@ -74,16 +75,16 @@ void other_groups::change_a_plan() {
 
 void other_groups::transfer_a_leadership() {
   const auto to = chance_.chance(0.5) ? any_host() : node_id();
-  const auto group = chance_.one_of(operator_->plans()).of().id;
+  const auto group = any_group().of->id;
   cluster_.host_at(any_host()).order(transfer{to}, group);
 }
 
 // -- clients --------------------------------------------------------------------------------------
 
 void other_groups::begin_a_burst() {
-  const auto& plan = chance_.one_of(operator_->plans());
-  if (plan.is_removed()) return;
-  for (auto left = chance_.between(1, 3); left > 0; --left) start_client(plan.of());
+  const auto chosen = any_group();
+  if (chosen.is_removed) return;
+  for (auto left = chance_.between(1, 3); left > 0; --left) start_client(*chosen.of);
 }
 
 void other_groups::end_some_bursts() {
@@ -115,9 +116,8 @@ void other_groups::begin_to_rest() {
 }
 
 std::string other_groups::why_restless() const {
-  for (const auto& plan : operator_->plans())
-    if (auto why = plan.is_removed() ? "" : cluster_.why_restless(plan.of()); !why.empty())
-      return why;
+  for (const auto& [g, is_removed] : operator_->groups())
+    if (auto why = is_removed ? "" : cluster_.why_restless(*g); !why.empty()) return why;
   return operator_->obstacle();
 }
 
@@ -126,8 +126,8 @@ void other_groups::await_rest() {
   if (auto why = why_restless(); !why.empty())
     obstacle_ = std::move(why), restless_at_ = cluster_.now();
   if (cluster_.now() < restless_at_ + time_asleep || operator_->change_at_rest()) return;
-  for (const auto& plan : operator_->plans())
-    if (!plan.is_removed()) at_rest_[&plan.of()] = plan.of().truth.count(), start_client(plan.of());
+  for (const auto& [g, is_removed] : operator_->groups())
+    if (!is_removed) at_rest_[g] = g->truth.count(), start_client(*g);
   await_service();
 }
 

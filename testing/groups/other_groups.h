@@ -49,6 +49,10 @@ class other_groups {
   void every(duration mean, void (other_groups::*call)());
   instant after(duration mean);
   node_id any_host() { return chance_.one_of(hosts_); }
+  further_group any_group() {
+    const auto all = operator_->groups();
+    return chance_.one_of(all);
+  }
 
   void pursue_plans();
   void change_a_plan();

@@ -221,8 +221,7 @@ class simulation {
     const duration hung = hangs ? core::timing::slowest_disk : duration(0);
     const auto limit =
         scheduler_.now() + time_to_settle + writes_to_settle * scenario_.slowest() + hung;
-    const bool works = run_until(limit, [&] {
-      restart_all();
+    const bool works = restart_until(limit, [&] {
       const bool all_up =
           std::ranges::all_of(cluster_.down(), [&](auto id) { return id == hangs; });
       if (!served_since(before) || !all_up || cluster_.leading().size() != 1) return false;
@@ -242,14 +241,13 @@ class simulation {
       return truth_.open() == 0 && (!guests_ || guests_->at_rest()) &&
              scheduler_.now() >= no_orders;
     };
-    // A host may exit only now, at the first probe of a disk that has failed during the faults.
-    if (!run_until(limit, [&] { return restart_all(), quiet() && agreed(); }))
+    if (!restart_until(limit, [&] { return quiet() && agreed(); }))
       return give_up("the nodes do not come to the same state");
     if (guests_) guests_->inspect();
     const auto leader = look().leader;
     run_until(scheduler_.now() + quiet_time, [] { return false; });
     // The leader registers the start of a node when a slow disk has written an entry.
-    const bool agrees = run_until(limit + quiet_time, [&] { return agreed(); });
+    const bool agrees = restart_until(limit + quiet_time, [&] { return agreed(); });
     if (good() && (!may_take_over(leader, look().leader) || !agrees))
       complain("the leader is deposed although nothing is wrong");
   }
@@ -269,7 +267,7 @@ class simulation {
   void let_others_rest() {
     others_->begin_to_rest();
     const auto limit = scheduler_.now() + other_groups::time_to_rest;
-    if (!run_until(limit, [&] { return restart_all(), others_->are_done(); }) && good())
+    if (!restart_until(limit, [&] { return others_->are_done(); }) && good())
       judge_.complain("no rest although all is well: " + others_->obstacle());
   }
 
@@ -313,16 +311,21 @@ class simulation {
                     std::to_string(truth_.open()) + " open requests");
   }
 
-  // Restarts also those nodes that a planned fault stopped after the last one.
-  void restart_all() {
-    if (scheduler_.now() < restart_at_) return;
-    restart_at_ = scheduler_.now() + milliseconds(50);
-    for (const auto id : cluster_.down()) cluster_.start(id);
+  // As run_until, and restarts the nodes that are down. A planned fault may stop one after the
+  // faults have ended, and a host may exit only at the first probe of a disk that has failed.
+  template <class Enough>
+  bool restart_until(instant limit, Enough enough) {
+    return run_until(limit, [&] {
+      if (scheduler_.now() >= restart_at_) {
+        restart_at_ = scheduler_.now() + milliseconds(50);
+        for (const auto id : cluster_.down()) cluster_.start(id);
+      }
+      return enough();
+    });
   }
 
   // There is one leader, and every member has the whole state and the same membership.
   bool agreed() {
-    restart_all();
     if (!cluster_.down().empty() || cluster_.leading().size() != 1) return false;
     if (mistakes_.impostor_runs()) return false;
     const auto* leading = cluster_.leadership_of(cluster_.leading().front());

@@ -43,6 +43,8 @@ SAMPLES = {
     'session': [b'*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\nGET k\r\nSTATUS\r\n',
                 b'HELLO 3\r\nMULTI\r\nSET a 1\r\nGET a\r\nEXEC\r\nSET a 1\r\nGET a\r\nINCR a\r\n',
                 b'WATCH a\r\nMULTI\r\nINCR a\r\nPING\r\nSESSION s 1 EXEC\r\n',
+                b'SUBSCRIBE a b\r\nPING\r\nRESET\r\nCLIENT KILL ID 2\r\nSYNC\r\n',
+                b'BLPOP a 1\r\nEVAL s 1 k\r\nCLIENT TRACKING ON\r\nSELECT 1\r\nGET a\r\n',
                 b'MSET a 1 b 2\r\nMGET a b\r\nSESSION s 1 INCR n\r\nREAD stale GET n\r\nQUIT\r\n'],
     'tls': [b'\x16\x03\x01\x00\x05\x01\x00\x00\x01\x00'],
     'users': [b'user alice on >secret ~app:* %R~x +@read +set -@dangerous +client|id\n'],

@@ -9,8 +9,21 @@
 namespace troupe::fuzz {
 namespace {
 
-// Everything that a client hears who sends its bytes in pieces of this size. The node answers each
-// command with its own bytes, and refuses pipelines.
+// The node answers each command of the machine with its own bytes, and refuses pipelines. What it
+// answers itself, such as SUBSCRIBE, has the client's words and no such command.
+frames replies_to(const redis::action& a) {
+  frames replies;
+  if (a.what == redis::action::kind::admin) return replies.add("admin"), replies;
+  for (const std::string_view command : a.commands) {
+    kv::entry parsed;
+    must(kv::parse(command, parsed).empty(), "a session sends no command that is refused");
+    if (parsed.what == kv::op::pipeline) replies.clear();
+    replies.add(parsed.what == kv::op::pipeline ? "-ERR" : command);
+  }
+  return replies;
+}
+
+// Everything that a client hears who sends its bytes in pieces of this size.
 std::string heard(std::string_view bytes, size_t piece) {
   redis::budget answers(SIZE_MAX);
   redis::connection session({.id = 1}, {}, answers, [] {});
@@ -21,16 +34,8 @@ std::string heard(std::string_view bytes, size_t piece) {
     while (true) {
       const auto actions = session.take_actions();
       if (actions.empty()) break;
-      for (const auto& a : actions) {
-        frames replies = a.commands;
-        if (a.what == redis::action::kind::admin) replies.add("admin");
-        for (const std::string_view command : a.commands) {
-          kv::entry parsed;
-          must(kv::parse(command, parsed).empty(), "a session sends no command that is refused");
-          if (parsed.what == kv::op::pipeline) replies.clear(), replies.add("-ERR");
-        }
-        must(session.on_results(a.id, replies), "an action waits for its results");
-      }
+      for (const auto& a : actions)
+        must(session.on_results(a.id, replies_to(a)), "an action waits for its results");
     }
     all += session.take_output();
     session.on_sent();

@@ -84,6 +84,7 @@ class HostsTest(unittest.TestCase):
             host.kill()
         self.assertEqual(self.hosts[0].ask('get a'), '4')
 
+    @unittest.skipIf('UBSAN_OPTIONS' in os.environ, 'the check of dynamic types needs a descriptor')
     def test_a_shortage_of_descriptors_stops_no_replica(self):
         host = self.hosts[0]
         usual = resource.prlimit(host.process.pid, resource.RLIMIT_NOFILE)

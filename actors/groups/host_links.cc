@@ -6,14 +6,15 @@
 namespace troupe {
 
 host_links::link::link(node_id host, std::string at, peer_actor to,
-                       std::shared_ptr<const cluster_identity> cluster)
-    : id(host),
-      address(std::move(at)),
-      connection(std::move(to)),
-      actor(addressed_to({}, connection, {}, std::move(cluster))) {}
+                       std::shared_ptr<const cluster_identity> identity)
+    : id(host), address(std::move(at)), connection(std::move(to)), cluster(std::move(identity)) {}
 
 // As in peer_table::leave.
 host_links::link::~link() { caf::anon_send_exit(connection, caf::exit_reason::normal); }
+
+peer_actor host_links::link::for_group(group_id group, std::shared_ptr<void> keep) const {
+  return addressed_to(group, connection, std::move(keep), cluster);
+}
 
 host_links::host_links(node_id id, std::string address, server_actor own, resolver resolve,
                        host_addresses cluster, std::shared_ptr<cluster_identity> identity)
@@ -46,7 +47,7 @@ host_links::link_ptr host_links::open(node_id id, std::string address) {
 
 peer_actor host_links::to(node_id id, const std::string& address, group_id group) {
   const auto shared = open(id, address);
-  return shared ? addressed_to(group, shared->connection, shared, identity_) : peer_actor();
+  return shared ? shared->for_group(group, shared) : peer_actor();
 }
 
 std::vector<host_links::link_ptr> host_links::all() {
@@ -107,8 +108,7 @@ std::vector<peer_actor> servers_of_group(const server_actor& own,
                                          const std::string& group) {
   const auto id = id_of_group(group);
   std::vector servers{addressed_to(id, own)};
-  for (const auto& link : links->all())
-    servers.push_back(addressed_to(id, link->connection, {}, links->identity()));
+  for (const auto& link : links->all()) servers.push_back(link->for_group(id));
   return servers;
 }
 

@@ -19,17 +19,20 @@ class host_links {
   // It is closed when nobody holds it any more.
   struct link {
     link(node_id host, std::string at, peer_actor to,
-         std::shared_ptr<const cluster_identity> cluster);
+         std::shared_ptr<const cluster_identity> identity);
     ~link();
     link(const link&) = delete;
     link& operator=(const link&) = delete;
+
+    // A handle that names `cluster` in each request, and `group` unless that is 0. It holds `keep`.
+    peer_actor for_group(group_id group, std::shared_ptr<void> keep = {}) const;
 
     const node_id id;
     const std::string address;
     // It passes requests on as they are. A pulse needs that: other clusters must answer it too.
     const peer_actor connection;
-    // It names this host's cluster in each request.
-    const peer_actor actor;
+    const std::shared_ptr<const cluster_identity> cluster;  // this host's
+    const peer_actor actor = for_group({});
   };
   using link_ptr = std::shared_ptr<link>;
 

@@ -24,8 +24,15 @@ managed_hosts::managed_hosts(const scenario& s, cluster& all) : cluster_(all) {
     if (id.value > cluster_options::first_hosts && chance_.chance(0.3)) all.at(id).switch_off();
   for (size_t number = 1; number <= s.other_groups; ++number) {
     const auto founders = members_of(chance_.between(1, cluster_options::first_hosts)).voters();
-    groups_.push_back({&all.add_group(name_of_further_group(number), founders)});
+    all.add_group(name_of_further_group(number), founders);
   }
+}
+
+std::vector<further_group> managed_hosts::groups() const {
+  std::vector<further_group> further;
+  for (auto& g : cluster_.groups())
+    if (!g.is_main()) further.push_back({&g});
+  return further;
 }
 
 // -- the operator ---------------------------------------------------------------------------------

@@ -21,7 +21,7 @@ class managed_hosts final : public host_operator {
  public:
   managed_hosts(const scenario& s, cluster& all);
 
-  std::vector<further_group> groups() const override { return groups_; }
+  std::vector<further_group> groups() const override;
   // It also checks the members.
   void pursue() override;
   std::optional<duration> draw_change_interval() override { return std::chrono::seconds(1); }
@@ -52,7 +52,6 @@ class managed_hosts final : public host_operator {
   cluster& cluster_;
   dice& chance_ = cluster_.chance();
   const std::vector<node_id> hosts_ = cluster_.ids();
-  std::vector<further_group> groups_;
   host_ids drained_;
   node_id lost_;
   bool is_paused_ = false;

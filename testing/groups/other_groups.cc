@@ -115,9 +115,16 @@ void other_groups::begin_to_rest() {
   every(std::chrono::milliseconds(50), &other_groups::await_rest);
 }
 
-std::string other_groups::why_restless() const {
+std::vector<group*> other_groups::live_groups() const {
+  std::vector<group*> live;
   for (const auto& [g, is_removed] : operator_->groups())
-    if (auto why = is_removed ? "" : cluster_.why_restless(*g); !why.empty()) return why;
+    if (!is_removed) live.push_back(g);
+  return live;
+}
+
+std::string other_groups::why_restless() const {
+  for (auto* g : live_groups())
+    if (auto why = cluster_.why_restless(*g); !why.empty()) return why;
   return operator_->obstacle();
 }
 
@@ -126,8 +133,7 @@ void other_groups::await_rest() {
   if (auto why = why_restless(); !why.empty())
     obstacle_ = std::move(why), restless_at_ = cluster_.now();
   if (cluster_.now() < restless_at_ + time_asleep || operator_->change_at_rest()) return;
-  for (const auto& [g, is_removed] : operator_->groups())
-    if (!is_removed) at_rest_[g] = g->truth.count(), start_client(*g);
+  for (auto* g : live_groups()) at_rest_[g] = g->truth.count(), start_client(*g);
   await_service();
 }
 

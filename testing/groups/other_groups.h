@@ -60,6 +60,7 @@ class other_groups {
   void begin_a_burst();
   void end_some_bursts();
   void start_client(group& g);
+  std::vector<group*> live_groups() const;
   std::string why_restless() const;
   void await_rest();
   void await_service();

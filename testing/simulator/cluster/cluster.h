@@ -193,6 +193,7 @@ class cluster {
   // Only makes its judge: replicas start on an order.
   group& add_group(const std::string& name, const std::set<node_id>& founders);
   group& find(const std::string& name, uint64_t generation);
+  group_list& groups() { return groups_; }
   const group_list& groups() const { return groups_; }
   // For the network; null when the site has no replica.
   judge* judge_of(node_id id, group_id group);

@@ -101,22 +101,23 @@ class OperationsTest(unittest.TestCase):
         self.assertEqual(client.counts()[1], 0)
 
     def test_a_host_serves_2000_clients_refuses_more_and_has_room_for_its_peers(self):
-        # Under sanitizers, the heartbeats of 2000 connections alone can take a whole core.
-        limit = 2000 // nodes.ALLOWANCE
         # On a busy machine, so many connections need longer timeouts, and cannot all open at once.
-        first, second, _ = depots.three_hosts(self, 1, f'--troupe.max-clients={limit}',
+        first, second, _ = depots.three_hosts(self, 1, '--troupe.max-clients=2000',
                                               '--troupe.election-timeout=3s')
         crowd = depots.Client(self, first, 1).start()
-        for size in range(200, limit + 1, 200):
+        for size in range(200, 2001, 200):
             crowd.ask(f'crowd {size}')
             nodes.await_until(f'{size} clients',
-                              lambda n=size: crowd.ask('connected') == str(n), 120)
-        crowd.ask(f'crowd {limit + 10}')
-        refusal = f'too many clients: the limit there is {limit}'
-        nodes.await_until('a refusal', lambda: refusal in first.log(), 60)
+                              lambda n=size: crowd.ask('connected') == str(n),
+                              120 * nodes.ALLOWANCE)
+        crowd.ask('crowd 2010')
+        nodes.await_until('a refusal',
+                          lambda: 'too many clients: the limit there is 2000' in first.log(),
+                          60 * nodes.ALLOWANCE)
         second.kill()
         second.start().await_ready()
-        nodes.await_until('health', lambda: ctl.run(first.raft_port, 'health')[0] == ctl.DONE, 90)
+        nodes.await_until('health', lambda: ctl.run(first.raft_port, 'health')[0] == ctl.DONE,
+                          90 * nodes.ALLOWANCE)
 
     @unittest.skipIf(nodes.ALLOWANCE > 1, 'sanitizers hold freed memory back')
     def test_connections_that_have_ended_leave_no_memory_behind(self):

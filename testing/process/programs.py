@@ -50,7 +50,8 @@ class Program:
     def ask(self, line: str) -> str:
         before = len(self.lines)
         self.tell(line)
-        nodes.await_until(f'an answer to {line}', lambda: len(self.lines) > before, 60)
+        nodes.await_until(f'an answer to {line}', lambda: len(self.lines) > before,
+                          60 * nodes.ALLOWANCE)
         return self.lines[before]
 
     def end(self) -> int:

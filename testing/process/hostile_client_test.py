@@ -121,7 +121,8 @@ class HostileClientTest(unittest.TestCase):
                 taken.append(([len(value) for value in values], pong))
 
         # The last client waits for all others.
-        clients = [resp.Connection(self.node.client_port, timeout=60) for _ in range(8)]
+        clients = [resp.Connection(self.node.client_port, timeout=60 * nodes.ALLOWANCE)
+                   for _ in range(8)]
         takers = [threading.Thread(target=take, args=(client,)) for client in clients]
         for taker in takers:
             taker.start()

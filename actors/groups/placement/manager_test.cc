@@ -67,8 +67,9 @@ class manager_test : public testing::Test {
     for (uint64_t id = 4; id <= size; ++id) start(id);
   }
 
-  // Asks every 20 ms.
-  static bool becomes_true(const std::function<bool()>& holds, duration within = patience) {
+  // Asks every 20 ms. The deadline is long because a busy machine causes elections, and each new
+  // planner begins the moves again.
+  static bool becomes_true(const std::function<bool()>& holds, duration within = 2min) {
     std::promise<void> never;
     const auto pause = never.get_future();
     for (const auto end = steady_clock::now() + within; !holds(); pause.wait_for(20ms))

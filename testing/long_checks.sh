@@ -18,7 +18,8 @@ run_tests() {
 }
 
 check_asan() { run_tests --config=asan -- //...; }
-check_debug() { run_tests --compilation_mode=dbg -- //...; }
+# Unoptimised code takes about seven times as long, so the timeouts are four times those of .bazelrc.
+check_debug() { run_tests --compilation_mode=dbg --test_timeout=720,3600,10800,28800 -- //...; }
 # The tests of the library's threads, and of the node's.
 check_tsan() {
   run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \

@@ -147,6 +147,7 @@ PUBLIC_HEADERS = [
     "storage/env/posix_env.h",
     "storage/env/retired_files.h",
     "storage/groups/group_storage.h",
+    "storage/groups/group_usage.h",
     "storage/identity.h",
     "storage/leader_runs.h",
     "storage/log_storage.h",

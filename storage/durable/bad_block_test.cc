@@ -1,4 +1,7 @@
-// A block that cannot be read is repaired like a corrupt one.
+// A log and a vote on a disk with a bad sector, where errors spread over a folio and differ between
+// reads.
+#include <string>
+
 #include <gtest/gtest.h>
 
 #include "storage/durable/log_repair_scene.h"
@@ -10,6 +13,26 @@ namespace {
 
 class bad_block_test : public log_repair_scene {
  protected:
+  using sector_fault = memory_env::sector_fault;
+  // Of the newest segment, which has two batches.
+  static constexpr uint64_t end = start + (2 * step);
+
+  bad_block_test() {
+    files_.set_folio_size(8192);
+    // Its batches are too large for the log to write zeros ahead.
+    const auto newest = files_.open(path_of(3), open_mode::existing).value();
+    EXPECT_TRUE(newest->truncate(8192).ok() && newest->sync().ok());
+  }
+
+  // As after a power cut: the note of the log's end is not synced.
+  void lose_the_note() {
+    storage_.reset();
+    const auto votes = files_.open("data/vote", open_mode::existing).value();
+    ASSERT_TRUE(votes->write(8192, std::string(72, '\0')).ok());
+  }
+  static bool is_upper_bound(const lost_entries& lost) {
+    return lost.where.ends_with("upper bound");
+  }
   void expect_all_entries() {
     EXPECT_EQ(storage_->saved_vote(), (vote{leader_of(9), true}));
     EXPECT_FALSE(storage_->lost());
@@ -23,25 +46,86 @@ class bad_block_test : public log_repair_scene {
   }
 };
 
-TEST_F(bad_block_test, any_bad_sector_of_the_log_or_the_vote_is_repaired_with_the_help_of_a_peer) {
-  storage_.reset();
+TEST_F(bad_block_test, any_bad_sector_of_the_log_or_the_vote_is_repaired_with_the_help_of_others) {
+  lose_the_note();
   memory_env peer_disk(files_);
   const auto peer = open_on(peer_disk).value();
   for (const auto& path : {path_of(1), path_of(2), path_of(3), std::string("data/vote")}) {
     const auto size = read_file(peer_disk, path).value().size();
     for (uint64_t at = 0; at < size; at += memory_env::sector_size) {
       SCOPED_TRACE(path + " at " + std::to_string(at));
-      storage_.reset();
-      memory_env disk(files_);
-      ASSERT_TRUE(disk.spoil_sector(path, at));
-      auto opened = open_on(disk);
-      ASSERT_TRUE(opened.ok()) << opened.status();
-      storage_ = *std::move(opened);
-      EXPECT_EQ(restore_from(*storage_, *peer), absl::OkStatus());
-      expect_all_entries();
-      EXPECT_EQ(storage_->append({{batch_after(whole_, leader_of(9))}}), absl::OkStatus());
-      EXPECT_EQ(storage_->save_vote({leader_of(10), true}), absl::OkStatus());
-      storage_.reset();
+      memory_env copy(files_);
+      ASSERT_TRUE(copy.spoil_sector(path, at));
+      const auto log = open_on(copy).value();
+      EXPECT_EQ(log->saved_vote(), (vote{leader_of(9), true}));
+      EXPECT_EQ(restore_from(*log, *peer), absl::OkStatus());
+      // Only the sector with the last mark hides the end, and then a leader must send the entries.
+      const bool hides_end =
+          path == path_of(3) && at < end && at + memory_env::sector_size > end - mark::size;
+      EXPECT_EQ(log->lost().has_value(), hides_end);
+      for (const auto& b : written_)
+        if (hides_end && b->first_index() > log->tail().last.index)
+          EXPECT_TRUE(log->append({{b}}).ok());
+      EXPECT_EQ(log->read(log_index(1), MiB(1)).value().size(), written_.size());
+      EXPECT_EQ(log->save_vote({leader_of(10), true}), absl::OkStatus());
+      EXPECT_EQ(log->append({{batch_after(whole_, leader_of(10))}}), absl::OkStatus());
+      EXPECT_EQ(log->sync(), absl::OkStatus());
+      EXPECT_FALSE(log->lost());
+    }
+  }
+}
+
+TEST_F(bad_block_test, a_bad_sector_in_the_zeros_behind_the_log_takes_no_entry) {
+  lose_the_note();
+  ASSERT_TRUE(files_.spoil_sector(path_of(3), end + memory_env::sector_size));
+  open();
+  expect_all_entries();
+  EXPECT_EQ(quarantined(), 0u);
+}
+
+TEST_F(bad_block_test, a_running_node_appends_over_a_bad_sector_behind_its_log) {
+  ASSERT_TRUE(files_.spoil_sector(path_of(3), end + memory_env::sector_size));
+  written_.push_back(batch_after(whole_, leader_of(9), 1, 500));
+  add(written_.back());
+  whole_ = storage_->tail();
+  open();
+  expect_all_entries();
+}
+
+TEST_F(bad_block_test, an_unreadable_end_is_no_torn_write_and_no_end_of_the_log) {
+  for (int i = 0; i < 2; ++i) add(batch_after(storage_->tail(), leader_of(9), 1, 10));
+  const auto acknowledged = storage_->tail().last;
+  lose_the_note();
+  ASSERT_TRUE(files_.spoil_sector(path_of(3), end + 200));
+  EXPECT_TRUE(absl::IsDataLoss(try_open(/*cut_damage=*/false)));
+  for (int starts = 0; starts < 2; ++starts) {
+    open();
+    ASSERT_TRUE(storage_->lost());
+    EXPECT_GE(storage_->lost()->last, acknowledged);
+    EXPECT_TRUE(is_upper_bound(*storage_->lost())) << storage_->lost()->where;
+  }
+}
+
+TEST_F(bad_block_test, a_flaky_sector_and_a_power_cut_never_make_the_node_forget_an_entry) {
+  lose_the_note();
+  for (const auto& path : {path_of(2), path_of(3)}) {
+    for (uint64_t at = 0; at < end + (path == path_of(3) ? 1024 : 0);
+         at += memory_env::sector_size) {
+      for (uint64_t call = 1; call <= 30; ++call) {
+        SCOPED_TRACE(path + " at " + std::to_string(at) + ", call " + std::to_string(call));
+        memory_env disk(files_);
+        ASSERT_TRUE(disk.spoil_sector(path, at, sector_fault::flaky));
+        // Each read moves the sector's phase on.
+        for (uint64_t i = 0; i < 3 * call; ++i) read_file(disk, path).IgnoreError();
+        disk.power_off_at(call);
+        open_on(disk).IgnoreError();
+        disk.crash(call);
+        auto log = open_on(disk);
+        for (int i = 0; i < 5 && absl::IsUnknown(log.status()); ++i) log = open_on(disk);
+        ASSERT_TRUE(log.ok()) << log.status();
+        const auto lost = (*log)->lost();
+        EXPECT_GE(lost ? lost->last : (*log)->tail().last, whole_.last);
+      }
     }
   }
 }

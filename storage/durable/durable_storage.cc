@@ -101,29 +101,39 @@ absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::set_up(
 absl::Status durable_storage::open_log(const durable_options& options) {
   const auto log_dir = log_dir_of(dir_);
   TROUPE_TRY_LET(lost_, read_promise(files_, dir_, owner_));
-  TROUPE_TRY_LET(auto known, read_log_note(files_, dir_, owner_));
-  first_ = known.first;
-  // Until the log is repaired, the note may be older than the corruption.
-  if (lost_ && known.end <= lost_->last) known.end = {};
-  auto log = segmented_log::open(files_, log_dir, owner_, options.log, known.end);
-  if (absl::IsDataLoss(log.status()) && options.cut_damage) {
-    TROUPE_TRY(cut(known));
-    log = segmented_log::open(files_, log_dir, owner_, options.log, {});
+  TROUPE_TRY_LET(const auto note, read_log_note(files_, dir_, owner_));
+  first_ = note.first;
+  // A flaky block can pass one read and fail the next, so a cut may have to be repeated.
+  constexpr int max_cuts = 4;
+  for (int cuts = 0; !log_; ++cuts) {
+    // Until the log is repaired, the note may be older than the corruption.
+    const log_id durable = lost_ && note.end <= lost_->last ? log_id() : note.end;
+    const noted_end noted{durable, options.is_note_durable && durable};
+    auto log = segmented_log::open(files_, log_dir, owner_, options.log, noted);
+    if (!absl::IsDataLoss(log.status()) || !options.cut_damage) {
+      TROUPE_TRY_LET(log_, std::move(log));
+    } else if (cuts == max_cuts) {
+      return absl::UnknownError(
+          absl::StrCat(log.status().message(), ": each read gives other bytes"));
+    } else {
+      TROUPE_TRY(cut(noted));
+    }
   }
-  TROUPE_TRY_LET(log_, std::move(log));
   // The removal of quarantined files may have been interrupted.
   return lost_ ? forget_promise() : salvage_.clear();
 }
 
 // Writes the promise first: until it is durable, only the corruption shows that entries are
 // missing.
-absl::Status durable_storage::cut(const log_note& known) {
+absl::Status durable_storage::cut(const noted_end& noted) {
   TROUPE_TRY_LET(const auto covered, newest_by_name(files_, snapshots_of(dir_)));
-  const known_of_log elsewhere{known.end, covered};
-  TROUPE_TRY_LET(auto lost, find_damage(files_, log_dir_of(dir_), owner_, elsewhere));
+  TROUPE_TRY_LET(const auto damage, find_damage(files_, log_dir_of(dir_), owner_,
+                                                {noted, covered, saved_vote().leader}));
+  if (!damage) return absl::OkStatus();
+  auto lost = damage->lost;
   if (lost_) lost.last = std::max(lost.last, lost_->last);
   if (lost_ && lost.first == 0) lost.first = lost_->first;
-  if (lost.first == 0) lost.first = known.first;
+  if (lost.first == 0) lost.first = first_;
   // Nothing readable shows how far the log went.
   if (!lost.last) return absl::DataLossError(lost.where);
   TROUPE_EVENT(warn) << lost.where
@@ -134,7 +144,7 @@ absl::Status durable_storage::cut(const log_note& known) {
       remove_if_there(files_, absl::StrCat(log_dir_of(dir_), "/", std::string(reserve_name))));
   TROUPE_TRY(write_promise(files_, dir_, owner_, lost));
   lost_ = std::move(lost);
-  return cut_damage(files_, log_dir_of(dir_), owner_, elsewhere);
+  return cut_damage(files_, log_dir_of(dir_), owner_, *damage);
 }
 
 absl::Status durable_storage::forget_promise() {

@@ -17,7 +17,7 @@
 #include "storage/durable/salvage.h"
 #include "storage/durable/segmented_log.h"
 #include "storage/durable/vote_file.h"
-#include "storage/env/bad_block_env.h"
+#include "storage/env/env.h"
 #include "storage/identity.h"
 #include "storage/log_storage.h"
 
@@ -34,6 +34,9 @@ struct durable_options {
   // Whether a corrupt log is cut where the corruption begins (log_repair.h). lost() then names the
   // missing entries until the log is repaired. Otherwise a corrupt log is refused.
   bool cut_damage = false;
+  // Whether the env makes the vote file's note of the log's end durable before an entry is
+  // acknowledged. The note then says how far the log went even if that end is unreadable.
+  bool is_note_durable = false;
 };
 
 class durable_storage final : public log_storage {
@@ -105,14 +108,14 @@ class durable_storage final : public log_storage {
                                                                  std::unique_ptr<dir_lock> lock);
   // Opens the log. Cuts it at the first corruption if the options allow that.
   absl::Status open_log(const durable_options& options);
-  absl::Status cut(const log_note& known);
+  absl::Status cut(const noted_end& noted);
   absl::Status put_back(std::vector<batch_ptr> piece);
   // Removes the promise once the log is as long as it was before the corruption.
   absl::Status forget_promise();
   // Remembers the first failure of the file system: every later write returns it.
   absl::Status outcome_of(absl::Status write);
 
-  bad_block_env files_;
+  env& files_;
   const std::string dir_;
   const std::unique_ptr<dir_lock> lock_;
   const identity owner_;

@@ -63,8 +63,8 @@ class recovery {
 
  private:
   absl::StatusOr<segment_header> header_of(file& from, uint64_t sequence) const {
-    TROUPE_TRY_LET(const auto bytes, from.read(0, segment_header::block_size));
-    auto header = decode_header(bytes);
+    TROUPE_TRY_LET(const auto content, file_content::read(from, 0, segment_header::block_size));
+    auto header = decode_header(content.from(0));
     const std::string where = absl::StrCat(from.path(), " at offset 0: ");
     if (absl::IsUnimplemented(header.status()))
       return absl::UnimplementedError(absl::StrCat(where, std::string(header.status().message())));
@@ -82,13 +82,9 @@ class recovery {
   absl::StatusOr<bool> never_finished(file& from, const absl::Status& problem) const {
     if (!absl::IsDataLoss(problem) || !found_.empty() || unfinished_ != 0 || sequences_.empty())
       return false;
-    TROUPE_TRY_LET(const auto content, from.read(0, segment_header::block_size));
-    if (decode_header(content).ok()) return false;  // intact, but from another log
-    TROUPE_TRY_LET(const auto size, from.size());
-    if (size <= segment_header::block_size) return true;
-    TROUPE_TRY_LET(const auto rest,
-                   from.read(segment_header::block_size, size - segment_header::block_size));
-    return all_zero(rest);
+    TROUPE_TRY_LET(const auto content, file_content::read_all(from));
+    // An intact header is from another log.
+    return !decode_header(content.from(0)).ok() && holds_nothing(content);
   }
 
   env& files_;
@@ -103,7 +99,7 @@ class recovery {
 
 absl::StatusOr<std::deque<std::unique_ptr<segment>>> recover_segments(
     env& files, const std::string& dir, const identity& owner, const segment_options& options,
-    const log_id& durable, absl::FunctionRef<void(const batch_ptr&)> visit) {
+    const noted_end& noted, absl::FunctionRef<void(const batch_ptr&)> visit) {
   recovery from(files, dir, owner);
   TROUPE_TRY(from.open());
   std::deque<std::unique_ptr<segment>> segments;
@@ -116,7 +112,7 @@ absl::StatusOr<std::deque<std::unique_ptr<segment>>> recover_segments(
           " but ", segment_name(next.header.sequence), " continues after entry ",
           next.header.previous.last.index.value));
     TROUPE_TRY_LET(auto taken, segment::recover(std::move(next.from), next.header, options, newest,
-                                                durable, memory, visit));
+                                                noted, memory, visit));
     segments.push_back(std::move(taken));
   }
   TROUPE_TRY(from.remove_leftovers());

@@ -8,6 +8,7 @@
 #include "proto/trace.h"
 #include "storage/append_check.h"
 #include "storage/durable/segment_scan.h"
+#include "storage/env/file_content.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
 
@@ -63,26 +64,30 @@ void salvage::index(std::vector<batch_run> more) {
   }
 }
 
-// Marks contain their offset in the segment, so the copied end of a segment is padded to its old
-// offset.
+// Marks contain their offset in the segment, so the copied end of a segment gets its old offset.
 absl::Status salvage::look_into(const std::string& name, const aside_origin& origin,
                                 std::vector<batch_run>& found) const {
   const auto path = dir_ + "/" + name;
   // An error that passes must not hide a file: it may not be read again until the next start.
-  TROUPE_TRY_LET(auto content, read_with_retries(files_, path));
-  content.insert(0, origin.offset, '\0');
+  auto content = file_content::read_all(files_, path);
+  for (int attempt = 1; attempt < max_read_attempts && absl::IsUnknown(content.status()); ++attempt)
+    content = file_content::read_all(files_, path);
+  TROUPE_TRY(content.status());
   const segment_header segment{.incarnation = owner_.incarnation, .sequence = origin.sequence};
   const bool has_header = origin.sequence != 0 && origin.offset == 0;
-  visit_readable(
-      content, segment, has_header ? segment_header::block_size : origin.offset,
-      [&](uint64_t at, const batch_ptr& b) { note_run(found, path, at - origin.offset, b); });
+  for (const auto& [offset, bytes] :
+       content->pieces_from(has_header ? segment_header::block_size : 0))
+    visit_readable({origin.offset + offset, bytes}, segment, [&](uint64_t at, const batch_ptr& b) {
+      note_run(found, path, at - origin.offset, b);
+    });
   return absl::OkStatus();
 }
 
 std::vector<batch_ptr> salvage::read(const batch_run& run) {
   std::vector<batch_ptr> found;
   auto from = files_.open(run.path, open_mode::existing);
-  const auto bytes = from.ok() ? (*from)->read(run.begin, run.end - run.begin) : from.status();
+  const auto bytes =
+      from.ok() ? read_with_retries(**from, run.begin, run.end - run.begin) : from.status();
   const std::string_view all = bytes.ok() ? std::string_view(*bytes) : std::string_view();
   log_tail tail{run.before.last, run.before.checksum};
   for (size_t at = 0; at < all.size();) {

@@ -7,7 +7,7 @@
 
 #include "proto/check.h"
 #include "proto/trace.h"
-#include "storage/durable/segment_scan.h"
+#include "storage/env/bad_blocks.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -60,7 +60,8 @@ absl::StatusOr<std::unique_ptr<segment>> segment::reuse(env& files, const std::s
   header.is_reused = true;
   const std::string path = segment_path(dir, header.sequence);
   TROUPE_TRY_LET(auto file, files.open(spare, open_mode::existing));
-  TROUPE_TRY(file->write(0, encode_header(header).append(batch::header_size, '\0')));
+  TROUPE_TRY(
+      write_over_bad_blocks(*file, 0, encode_header(header).append(batch::header_size, '\0')));
   TROUPE_TRY(file->sync());
   TROUPE_TRY(files.rename(spare, path));
   TROUPE_TRY(files.sync_dir(dir));
@@ -73,40 +74,44 @@ absl::StatusOr<std::unique_ptr<segment>> segment::reuse(env& files, const std::s
 
 absl::StatusOr<std::unique_ptr<segment>> segment::recover(
     std::unique_ptr<file> from, const segment_header& header, const segment_options& options,
-    bool newest, const log_id& durable, std::string& memory,
+    bool newest, const noted_end& noted, std::string& memory,
     absl::FunctionRef<void(const batch_ptr&)> visit) {
   auto found = std::unique_ptr<segment>(new segment(std::move(from), header, options));
-  TROUPE_TRY_LET(const auto size, found->file_->size());
-  TROUPE_TRY(found->file_->read_into(memory, 0, size));
+  TROUPE_TRY_LET(auto content, file_content::read_all(*found->file_, std::move(memory)));
   const auto add = [&](uint64_t offset, const batch_ptr& b) {
     found->places_.add(offset, *b);
     visit(b);
   };
   TROUPE_TRY_LET(const auto scanned,
-                 scan_segment(found->path(), memory, header, newest, durable, add));
+                 scan_segment(found->path(), content, header, newest, noted, add));
   TROUPE_TRY(scanned.damage);
   found->tail_ = scanned.tail;
   found->end_ = scanned.end;
-  found->zeroed_ = std::max<uint64_t>(memory.size(), scanned.end);
+  found->zeroed_ = std::max(content.end(), scanned.end);
   // What was read may only be in the kernel's cache, even as pages whose sync has failed.
-  if (newest)
-    TROUPE_TRY(found->file_->write(
-        scanned.proven, std::string_view(memory).substr(0, scanned.end).substr(scanned.proven)));
+  for (const auto& [offset, bytes] : content.pieces_from(scanned.proven))
+    if (newest && offset < scanned.end)
+      TROUPE_TRY(found->file_->write(offset, bytes.substr(0, scanned.end - offset)));
   for (const mark& m : scanned.corrupt_marks)
     TROUPE_TRY(found->mend(m.offset, encode_mark(header, m)));
-  if (!newest) return found;
-  if (scanned.torn)
-    TROUPE_EVENT(warn) << "cut torn tail of " << found->path() << " at offset " << scanned.end
-                       << " after entry " << scanned.tail.last;
-  // Among old bytes, the rest of a torn write cannot be seen.
-  if (scanned.torn || header.is_reused) {
-    TROUPE_TRY(found->file_->truncate(scanned.end));
-    found->zeroed_ = scanned.end;
-  }
-  TROUPE_TRY(found->take_back());
-  TROUPE_TRY(found->file_->sync());
-  if (!scanned.marked && !found->places_.empty()) TROUPE_TRY(found->leave_mark());
+  if (newest) TROUPE_TRY(found->settle_end(content, scanned));
+  memory = std::move(content).take_prefix();
   return found;
+}
+
+// Leaves only zeros after the last batch or mark, and makes all before them durable.
+absl::Status segment::settle_end(const file_content& content, const scan_result& scanned) {
+  if (scanned.torn)
+    TROUPE_EVENT(warn) << "cut torn tail of " << path() << " at offset " << end_ << " after entry "
+                       << tail_.last;
+  // Among old or unreadable bytes, the rest of a torn write cannot be seen.
+  if (scanned.torn || header_.is_reused || !content.is_readable(end_, zeroed_ - end_)) {
+    TROUPE_TRY(file_->truncate(end_));
+    zeroed_ = end_;
+  }
+  TROUPE_TRY(take_back());
+  TROUPE_TRY(file_->sync());
+  return scanned.marked || places_.empty() ? absl::OkStatus() : leave_mark();
 }
 
 size_t segment::room_for(std::span<const batch_ptr> batches) const {
@@ -143,7 +148,7 @@ absl::Status segment::append(std::span<const batch_ptr> batches) {
 
 absl::Status segment::write_at_end(std::string_view bytes) {
   dirty_ = true;
-  TROUPE_TRY(file_->write(end_, bytes));
+  TROUPE_TRY(write_over_bad_blocks(*file_, end_, bytes, /*keep=*/end_));
   end_ += bytes.size();
   return absl::OkStatus();
 }
@@ -171,7 +176,7 @@ absl::Status segment::leave_mark() {
   auto bytes = encode_mark(header_, {end_, tail_});
   if (header_.is_reused && end_ + mark::size < zeroed_)
     bytes.resize(std::min(mark::size + batch::header_size, zeroed_ - end_));
-  TROUPE_TRY(file_->write(end_, bytes));
+  TROUPE_TRY(write_over_bad_blocks(*file_, end_, bytes, /*keep=*/end_));
   end_ += mark::size;
   return absl::OkStatus();
 }
@@ -286,9 +291,11 @@ absl::Status segment::mend(uint64_t offset, const std::string& with) {
 
 absl::Status segment::check_header() {
   file_->uncache(0, segment_header::block_size);
-  TROUPE_TRY_LET(const auto bytes, file_->read(0, segment_header::block_size));
-  const auto found = decode_header(bytes);
-  return found.ok() && *found == header_ ? absl::OkStatus() : mend(0, encode_header(header_));
+  TROUPE_TRY_LET(const auto content, file_content::read(*file_, 0, segment_header::block_size));
+  const auto found = decode_header(content.from(0));
+  return found.ok() && *found == header_ && content.unreadable().empty()
+             ? absl::OkStatus()
+             : mend(0, encode_header(header_));
 }
 
 absl::Status segment::check_from(size_t place) {

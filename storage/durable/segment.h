@@ -18,6 +18,7 @@
 
 #include "proto/batch.h"
 #include "storage/durable/segment_format.h"
+#include "storage/durable/segment_scan.h"
 #include "storage/durable/segment_walk.h"
 #include "storage/durable/sparse_index.h"
 #include "storage/env/env.h"
@@ -53,7 +54,7 @@ class segment {
   // which the next segment can use again. Errors as of scan_segment.
   static absl::StatusOr<std::unique_ptr<segment>> recover(
       std::unique_ptr<file> from, const segment_header& header, const segment_options& options,
-      bool newest, const log_id& durable, std::string& memory,
+      bool newest, const noted_end& noted, std::string& memory,
       absl::FunctionRef<void(const batch_ptr&)> visit);
 
   const std::string& path() const { return file_->path(); }
@@ -109,6 +110,7 @@ class segment {
   absl::Status check_from(size_t place);
   absl::Status mend(uint64_t offset, const std::string& with);
   uint64_t end_of(size_t place) const;
+  absl::Status settle_end(const file_content& content, const scan_result& scanned);
   absl::Status write_at_end(std::string_view bytes);
   absl::Status allocate_again(uint64_t until);
   absl::Status zero_ahead(uint64_t written);

@@ -88,10 +88,17 @@ std::optional<mark> decode_mark(const segment_header& segment, uint64_t offset,
   return mark{offset, b.tail};
 }
 
-std::optional<mark> find_mark(const segment_header& segment, std::string_view content,
+std::optional<mark> find_mark(const segment_header& segment, const file_piece& piece) {
+  for (uint64_t at = 0; at + mark::size <= piece.bytes.size(); ++at)
+    if (const auto found = decode_mark(segment, piece.offset + at, piece.bytes.substr(at)))
+      return found;
+  return std::nullopt;
+}
+
+std::optional<mark> find_mark(const segment_header& segment, const file_content& content,
                               uint64_t from) {
-  for (uint64_t at = from; at + mark::size <= content.size(); ++at)
-    if (const auto found = decode_mark(segment, at, content.substr(at))) return found;
+  for (const auto& piece : content.pieces_from(from))
+    if (const auto found = find_mark(segment, piece)) return found;
   return std::nullopt;
 }
 

@@ -13,6 +13,7 @@
 #include "proto/batch.h"
 #include "proto/ids.h"
 #include "storage/env/env.h"
+#include "storage/env/file_content.h"
 
 namespace troupe::storage {
 
@@ -57,8 +58,10 @@ std::string encode_mark(const segment_header& segment, const mark& m);
 // The mark at the start of `bytes`, which were read at `offset`, if it belongs to this segment.
 std::optional<mark> decode_mark(const segment_header& segment, uint64_t offset,
                                 std::string_view bytes);
-// The first mark at or after `from` in `content`, the whole file.
-std::optional<mark> find_mark(const segment_header& segment, std::string_view content,
+// The first mark in `piece`.
+std::optional<mark> find_mark(const segment_header& segment, const file_piece& piece);
+// The first readable mark at or after `from`.
+std::optional<mark> find_mark(const segment_header& segment, const file_content& content,
                               uint64_t from);
 
 // The file that reserves space for the next segment: empty, but with a segment's space allocated.

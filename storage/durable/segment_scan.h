@@ -15,6 +15,13 @@
 
 namespace troupe::storage {
 
+// What the vote file says about the end of the log (vote_file.h).
+struct noted_end {
+  log_id durable;  // the log was durable at least up to here
+  // No later entry was acknowledged. Otherwise the note may be older than the log.
+  bool is_exact = false;
+};
+
 struct scan_result {
   // The end of the last batch or mark.
   uint64_t end = 0;
@@ -29,29 +36,39 @@ struct scan_result {
   uint64_t proven = 0;
   // Marks that are corrupt between intact batches.
   std::vector<mark> corrupt_marks;
-  // Not ok: bytes after `end` that were once durable are corrupt; kDataLoss, with path and offset.
+  // Not ok: bytes after `end` that were once durable are corrupt, or unreadable bytes there may
+  // have been durable; kDataLoss, with path and offset.
   absl::Status damage;
 };
 
 // `content` is the whole file, `header` its decoded header. Verifies every batch (its bytes, its
 // checksum chain, its index) and gives it to `visit` with its offset, up to the end or the first
 // corruption. In a sealed segment every byte was once durable; in the newest one everything before
-// a mark, and all entries up to `durable`, which comes from elsewhere (vote_file.h).
+// a mark, and all entries up to `noted`.
 //
 // kUnimplemented when an intact batch has an unknown version.
 absl::StatusOr<scan_result> scan_segment(
-    const std::string& path, std::string_view content, const segment_header& header, bool newest,
-    const log_id& durable, absl::FunctionRef<void(uint64_t offset, const batch_ptr& batch)> visit);
+    const std::string& path, const file_content& content, const segment_header& header, bool newest,
+    const noted_end& noted, absl::FunctionRef<void(uint64_t offset, const batch_ptr& batch)> visit);
+
+struct readable_end {
+  log_tail tail;  // empty when nothing is readable
+  // How many more entries there can be, where unreadable bytes follow the last batch or mark.
+  uint64_t max_hidden_entries = 0;
+};
 
 // The end of the log as far as it is readable after corruption, from `from` on: batches can begin
-// again after a mark. Empty when nothing is readable. Only the sequence and the incarnation of
-// `segment` matter.
-log_tail last_readable(std::string_view content, const segment_header& segment, uint64_t from);
+// again after a mark. Only the sequence and the incarnation of `segment` matter.
+readable_end last_readable(const file_content& content, const segment_header& segment,
+                           uint64_t from);
 
-// Gives each intact batch after `from` to `visit`, wherever it begins, even if it was never durable
+// Gives each intact batch in `piece` to `visit`, wherever it begins, even if it was never durable
 // or is only part of another batch's commands. `segment` as of last_readable.
-void visit_readable(std::string_view content, const segment_header& segment, uint64_t from,
+void visit_readable(const file_piece& piece, const segment_header& segment,
                     absl::FunctionRef<void(uint64_t offset, const batch_ptr& batch)> visit);
+
+// True when the readable bytes show that nothing was ever durable after the header.
+bool holds_nothing(const file_content& content);
 
 // The batch at the start of `rest`. kDataLoss when it is corrupt or incomplete, kUnimplemented when
 // it has an unknown version.

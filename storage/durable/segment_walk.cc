@@ -6,6 +6,7 @@
 #include <absl/strings/str_cat.h>
 
 #include "storage/append_check.h"
+#include "storage/env/file_content.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -33,7 +34,10 @@ std::string_view segment_walk::here() const {
 absl::Status segment_walk::fill(uint64_t length) {
   const uint64_t wanted = std::min(length, end_ - at_);
   if (here().size() >= wanted) return absl::OkStatus();
-  TROUPE_TRY(file_.read_into(bytes_, at_, std::min(std::max(piece_, wanted), end_ - at_)));
+  const uint64_t piece = std::min(std::max(piece_, wanted), end_ - at_);
+  TROUPE_TRY_LET(auto content, file_content::read(file_, at_, piece, std::exchange(bytes_, {})));
+  if (!content.is_readable(at_, wanted)) return damaged("batch: it cannot be read");
+  bytes_ = std::move(content).take_prefix();
   begin_ = at_;
   return absl::OkStatus();
 }

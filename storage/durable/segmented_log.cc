@@ -45,12 +45,12 @@ absl::StatusOr<std::unique_ptr<segmented_log>> segmented_log::open(env& files,
                                                                    const std::string& dir,
                                                                    const identity& owner,
                                                                    const log_options& options,
-                                                                   const log_id& durable) {
+                                                                   const noted_end& noted) {
   auto log = std::unique_ptr<segmented_log>(new segmented_log(files, dir, owner, options));
   uint64_t batches = 0;
   const auto remember = [&](const batch_ptr& b) { ++batches, log->remember(b); };
   TROUPE_TRY_LET(log->segments_,
-                 recover_segments(files, dir, owner, options.segments, durable, remember));
+                 recover_segments(files, dir, owner, options.segments, noted, remember));
   log->purged_ = log->segments_.front()->header().previous;
   log->tail_ = log->newest().tail();
   if (!options.reserve) TROUPE_TRY(remove_if_there(files, dir + "/" + std::string(reserve_name)));

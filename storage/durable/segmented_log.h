@@ -47,12 +47,12 @@ class segmented_log {
   static absl::StatusOr<std::unique_ptr<segmented_log>> create(env& files, const std::string& dir,
                                                                const identity& owner,
                                                                const log_options& options);
-  // Opens a log that was durable at least up to `durable`. log_recovery.h says what is repaired,
+  // Opens a log that was durable at least up to `noted`. log_recovery.h says what is repaired,
   // and which errors there are.
   static absl::StatusOr<std::unique_ptr<segmented_log>> open(env& files, const std::string& dir,
                                                              const identity& owner,
                                                              const log_options& options,
-                                                             const log_id& durable);
+                                                             const noted_end& noted);
 
   const log_tail& tail() const { return tail_; }
   // After opening, this is the start of the oldest segment: a purge that ended inside that segment

@@ -3,7 +3,8 @@
 #include <absl/strings/str_cat.h>
 
 #include "proto/trace.h"
-#include "storage/env/files.h"
+#include "storage/env/bad_blocks.h"
+#include "storage/env/file_content.h"
 #include "storage/number_note.h"
 #include "storage/raw_bytes.h"
 #include "storage/try.h"
@@ -44,17 +45,20 @@ static_assert(sizeof(end_bytes) == 72);
 
 constexpr uint64_t commit_offset = end_offset + sizeof(end_bytes);
 constexpr uint64_t lease_offset = commit_offset + note_size;
+constexpr uint64_t vote_file_size = lease_offset + note_size;
 
 constexpr uint32_t committed_flag = 1;
 constexpr uint32_t joined_flag = 2;
 
 vote slot_vote(const slot_bytes& b) { return {b.leader, (b.flags & committed_flag) != 0}; }
 
-absl::StatusOr<slot_bytes> read_slot(file& from, int number, const identity& owner) {
+absl::StatusOr<slot_bytes> decode_slot(const std::string& path, const file_content& content,
+                                       int number, const identity& owner) {
   const uint64_t offset = number * slot_distance;
-  TROUPE_TRY_LET(const auto bytes, from.read(offset, sizeof(slot_bytes)));
-  const auto b = raw_from<slot_bytes>(bytes);
-  const std::string where = absl::StrCat(from.path(), " at offset ", offset, ": ");
+  const auto b = raw_from<slot_bytes>(content.from(offset));
+  const std::string where = absl::StrCat(path, " at offset ", offset, ": ");
+  if (!content.is_readable(offset, sizeof b))
+    return absl::DataLossError(where + "the vote cannot be read");
   if (!is_intact(b, vote_magic)) return absl::DataLossError(where + "the vote is corrupt");
   if (b.version != vote_format || (b.flags & ~(committed_flag | joined_flag)) != 0)
     return absl::UnimplementedError(absl::StrCat(where, "unknown version ", b.version, " (flags ",
@@ -62,6 +66,14 @@ absl::StatusOr<slot_bytes> read_slot(file& from, int number, const identity& own
   if (b.owner != owner)
     return absl::DataLossError(where + "the vote comes from another data directory");
   return b;
+}
+
+// Without a valid note, recovery relies on the marks in the log.
+log_note decode_log_note(const file_content& content, const identity& owner) {
+  const auto b = raw_from<end_bytes>(content.from(end_offset));
+  const bool known =
+      is_intact(b, end_magic) && b.version == note_version && b.flags == 0 && b.owner == owner;
+  return known ? log_note{b.end, b.first} : log_note{};
 }
 
 }  // namespace
@@ -72,7 +84,7 @@ vote_file::vote_file(std::unique_ptr<file> file, const identity& owner)
 absl::StatusOr<std::unique_ptr<vote_file>> vote_file::create(env& files, const std::string& dir,
                                                              const identity& owner) {
   TROUPE_TRY_LET(auto file, files.open(dir + "/" + vote_file_name, open_mode::create));
-  TROUPE_TRY(file->allocate(lease_offset + note_size));
+  TROUPE_TRY(file->allocate(vote_file_size));
   auto made = std::unique_ptr<vote_file>(new vote_file(std::move(file), owner));
   TROUPE_TRY(made->write_slot(0));
   TROUPE_TRY(made->write_slot(1));
@@ -91,11 +103,14 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
   TROUPE_TRY(file.status());
   TROUPE_TRY((*file)->discard_cache());
   auto found = std::unique_ptr<vote_file>(new vote_file(*std::move(file), owner));
-  const absl::StatusOr<slot_bytes> slots[] = {read_slot(*found->file_, 0, owner),
-                                              read_slot(*found->file_, 1, owner)};
+  TROUPE_TRY_LET(const auto content, file_content::read(*found->file_, 0, vote_file_size));
+  const absl::StatusOr<slot_bytes> slots[] = {decode_slot(path, content, 0, owner),
+                                              decode_slot(path, content, 1, owner)};
   for (const auto& s : slots)
     if (!s.ok() && !absl::IsDataLoss(s.status())) return s.status();
-  if (!slots[0].ok() && !slots[1].ok()) return slots[0].status();
+  if (!slots[0].ok() && !slots[1].ok())
+    return content.is_readable(0, end_offset) ? slots[0].status()
+                                              : no_readable_copy(path, "the vote");
   for (const auto& s : slots)
     if (!s.ok()) {
       TROUPE_EVENT(warn) << "repairing from its copy: " << s.status().message();
@@ -109,35 +124,37 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
   // What was found may only be in the kernel's cache, even as pages whose sync has failed. Make it
   // durable before overwriting the other slot, which may hold the only durable vote.
   TROUPE_TRY(found->write_slot(found->durable_slot_));
-  TROUPE_TRY(rewrite(*found->file_, end_offset, sizeof(end_bytes)));
+  // Unreadable notes are cleared: they could be readable later, and outdated by then.
+  std::string note(content.from(end_offset).substr(0, sizeof(end_bytes)));
+  if (!content.is_readable(end_offset, sizeof(end_bytes)))
+    note.assign(content.end() - end_offset, '\0');
+  found->file_->uncache(end_offset, note.size());
+  TROUPE_TRY(found->write(end_offset, note));
   TROUPE_TRY(found->file_->sync());
   TROUPE_TRY(found->write_slot(1 - found->durable_slot_));
   TROUPE_TRY(found->file_->sync());
-  TROUPE_TRY_LET(found->note_, read_log_note(files, dir, owner));
-  TROUPE_TRY_LET(const auto committed, found->file_->read(commit_offset, note_size));
-  found->committed_ = log_index(decode_note(note_kind::committed, owner.incarnation, committed));
-  TROUPE_TRY_LET(const auto lease, found->file_->read(lease_offset, note_size));
-  found->lease_ = duration(decode_note(note_kind::lease, owner.incarnation, lease));
+  const auto number = [&](note_kind kind, uint64_t offset) {
+    return decode_note(kind, owner.incarnation, content.from(offset).substr(0, note_size));
+  };
+  found->note_ = decode_log_note(content, owner);
+  found->committed_ = log_index(number(note_kind::committed, commit_offset));
+  found->lease_ = duration(number(note_kind::lease, lease_offset));
   return found;
 }
 
-// Without a valid note, recovery relies on the marks in the log.
 absl::StatusOr<log_note> read_log_note(env& files, const std::string& dir, const identity& owner) {
   auto from = files.open(dir + "/" + vote_file_name, open_mode::existing);
   if (absl::IsNotFound(from.status())) return log_note{};
   TROUPE_TRY(from.status());
-  TROUPE_TRY_LET(const auto bytes, (*from)->read(end_offset, sizeof(end_bytes)));
-  const auto b = raw_from<end_bytes>(bytes);
-  const bool known =
-      is_intact(b, end_magic) && b.version == note_version && b.flags == 0 && b.owner == owner;
-  return known ? log_note{b.end, b.first} : log_note{};
+  TROUPE_TRY_LET(const auto content, file_content::read(**from, end_offset, sizeof(end_bytes)));
+  return decode_log_note(content, owner);
 }
 
 absl::Status vote_file::note(const log_note& log) {
   if (log == note_) return absl::OkStatus();
   note_ = log;
   const end_bytes b{end_magic, note_version, 0, owner_, log.end, log.first};
-  return file_->write(end_offset, bytes_of(with_checksum(b)));
+  return write(end_offset, bytes_of(with_checksum(b)));
 }
 
 absl::Status vote_file::forget_note() {
@@ -148,14 +165,12 @@ absl::Status vote_file::forget_note() {
 
 absl::Status vote_file::note_committed(log_index last) {
   committed_ = last;
-  return file_->write(commit_offset,
-                      encode_note(note_kind::committed, owner_.incarnation, last.value));
+  return write(commit_offset, encode_note(note_kind::committed, owner_.incarnation, last.value));
 }
 
 absl::Status vote_file::save_lease(duration lease) {
   lease_ = lease;
-  TROUPE_TRY(
-      file_->write(lease_offset, encode_note(note_kind::lease, owner_.incarnation, lease.count())));
+  TROUPE_TRY(write(lease_offset, encode_note(note_kind::lease, owner_.incarnation, lease.count())));
   return file_->sync();
 }
 
@@ -166,19 +181,19 @@ absl::Status vote_file::save(const vote& v, bool joined) {
   durable_slot_ = 1 - durable_slot_;
   TROUPE_TRY(write_slot(durable_slot_));
   TROUPE_TRY(file_->sync());
-  return write_slot(1 - durable_slot_);
+  TROUPE_TRY(write_slot(1 - durable_slot_));
+  return file_->sync();
 }
 
 absl::Status vote_file::scrub() {
   file_->uncache(0, 2 * slot_distance);
+  TROUPE_TRY_LET(const auto content, file_content::read(*file_, 0, end_offset));
   for (const int number : {0, 1}) {
-    const auto found = read_slot(*file_, number, owner_);
+    const auto found = decode_slot(file_->path(), content, number, owner_);
     const bool good = found.ok() && found->sequence == sequence_ && slot_vote(*found) == saved_;
     if (good) continue;
     if (!found.ok() && !absl::IsDataLoss(found.status())) return found.status();
     TROUPE_EVENT(warn) << "repairing from memory: " << file_->path() << ", slot " << number;
-    // Sync the other slot first: it may only be in the kernel's cache.
-    TROUPE_TRY(file_->sync());
     TROUPE_TRY(write_slot(number));
     TROUPE_TRY(file_->sync());
   }
@@ -188,7 +203,12 @@ absl::Status vote_file::scrub() {
 absl::Status vote_file::write_slot(int number) {
   const uint32_t flags = (saved_.committed ? committed_flag : 0) | (joined_ ? joined_flag : 0);
   const slot_bytes b{vote_magic, vote_format, flags, owner_, sequence_, saved_.leader};
-  return file_->write(number * slot_distance, bytes_of(with_checksum(b)));
+  return write(number * slot_distance, bytes_of(with_checksum(b)));
+}
+
+// A slot has a block of its own, and the notes may be lost.
+absl::Status vote_file::write(uint64_t offset, std::string_view bytes) {
+  return write_over_bad_blocks(*file_, offset, bytes);
 }
 
 }  // namespace troupe::storage

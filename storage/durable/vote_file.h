@@ -1,10 +1,9 @@
 // The saved vote of a node: one file with two slots, each in its own disk block.
 //
-// A save writes the slot that does not hold the last durable vote, syncs once, and then copies the
-// vote into the other slot, unsynced. So a torn write never hits the only copy, and usually there
-// are two: the checksum reveals a corrupt one, and the next opening repairs it from the other. When
-// both are corrupt the vote is lost. That is an error and never "no vote": a node that forgets its
-// vote can vote twice.
+// A save writes and syncs one slot, and then the other. So a torn write never hits the only copy,
+// and a saved vote has two: a corrupt or unreadable slot never held a later one than the other,
+// from which the next opening repairs it. When both are corrupt the vote is lost. That is an error
+// and never "no vote": a node that forgets its vote can vote twice.
 //
 // After the slots, the file notes how far the log was durable. The last mark in the log says the
 // same, but it is in the sector of the last batch, and one bad sector takes both.
@@ -73,6 +72,7 @@ class vote_file {
   vote_file(std::unique_ptr<file> file, const identity& owner);
 
   absl::Status write_slot(int slot);
+  absl::Status write(uint64_t offset, std::string_view bytes);
 
   const std::unique_ptr<file> file_;
   const identity owner_;

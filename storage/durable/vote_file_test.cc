@@ -52,20 +52,44 @@ TEST_F(vote_file_test, a_file_of_0_3_0_has_no_lease_and_takes_one) {
   EXPECT_EQ(votes_->saved(), vote_in(3));
 }
 
-TEST_F(vote_file_test, one_sync_saves_a_vote) {
+TEST_F(vote_file_test, a_save_takes_one_sync_for_each_slot) {
   int syncs = 0;
   files_.set_fault([&](std::string_view call, const std::string&) {
     syncs += call.find("sync") != std::string_view::npos;
     return absl::OkStatus();
   });
   ASSERT_TRUE(votes_->save(vote_in(1), false).ok());
-  EXPECT_EQ(syncs, 1);
+  EXPECT_EQ(syncs, 2);
+}
+
+TEST_F(vote_file_test, an_unreadable_slot_after_a_power_cut_does_not_bring_back_the_vote_before) {
+  for (uint64_t in = 1; in <= 40; ++in) {
+    ASSERT_TRUE(votes_->save(vote_in(in), false).ok());
+    files_.crash(in);
+    files_.set_folio_size(16384);
+    ASSERT_TRUE(files_.spoil_sector("d/vote", slots[in / 2 % 2]));
+    ASSERT_TRUE(open().ok());
+    EXPECT_EQ(votes_->saved(), vote_in(in));
+    EXPECT_FALSE(files_.has_bad_sectors());
+  }
+}
+
+// Releases up to 0.5.0 did not sync the second slot.
+TEST_F(vote_file_test, of_two_intact_slots_the_later_counts) {
+  uint64_t in = 0;
+  for (const uint64_t slot : slots) {
+    const std::string old = content_of(files_, "d/vote").substr(slot, 64);
+    ASSERT_TRUE(votes_->save(vote_in(++in), false).ok());
+    ASSERT_TRUE((*files_.open("d/vote", open_mode::existing))->write(slot, old).ok());
+    ASSERT_TRUE(open().ok());
+    EXPECT_EQ(votes_->saved(), vote_in(in));
+  }
 }
 
 TEST_F(vote_file_test, a_power_cut_leaves_the_vote_before_or_the_one_being_saved) {
   for (uint64_t in = 1; in <= 200; ++in) {
     const vote before = votes_->saved();
-    files_.power_off_at(1 + in % 4);
+    files_.power_off_at(1 + in % 5);
     const bool saved = votes_->save(vote_in(in), false).ok();
     files_.crash(in);
     // The power may be cut during opening, too.

@@ -34,13 +34,19 @@ class file {
   // Writes all of `bytes`, extending the file (with zeros up to `offset`) as needed. After an error
   // any part may have been written.
   virtual absl::Status write(uint64_t offset, std::string_view bytes) = 0;
-  // Up to `length` bytes; fewer only where the file ends.
+  // Up to `length` bytes; fewer only where the file ends. Linux reads whole folios, so a bad block
+  // near the range can fail it too (kUnknown). file_content.h reads around bad blocks.
   virtual absl::StatusOr<std::string> read(uint64_t offset, uint64_t length) = 0;
   // The same, in the memory that `bytes` has: new memory costs more than reading what is cached.
   virtual absl::Status read_into(std::string& bytes, uint64_t offset, uint64_t length) {
     auto found = read(offset, length);
     if (found.ok()) bytes = *std::move(found);
     return found.status();
+  }
+  // As read(), but past the system's cache, so that only a bad block within the range fails it.
+  virtual absl::StatusOr<std::string> read_uncached(uint64_t offset, uint64_t length) {
+    uncache(offset, length);
+    return read(offset, length);
   }
   virtual absl::StatusOr<uint64_t> size() = 0;
   // The unit in which bytes become unreadable, and can be overwritten without being read.

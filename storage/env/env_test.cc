@@ -45,6 +45,18 @@ class env_test : public testing::TestWithParam<variant> {
   std::string dir_;
 };
 
+TEST_P(env_test, an_uncached_read_takes_any_range_and_sees_unsynced_writes) {
+  const auto f = make("f");
+  std::string bytes;
+  for (int i = 0; bytes.size() < 10000; ++i) bytes += std::to_string(i);
+  ASSERT_TRUE(f->write(0, bytes).ok());
+  for (const uint64_t offset : {0, 1, 4095, 4096, 9999})
+    for (const uint64_t length : {0, 1, 4096, 4097, 20000})
+      EXPECT_EQ(f->read_uncached(offset, length).value(), bytes.substr(offset, length));
+  EXPECT_EQ(f->read_uncached(30000, 5).value(), "");
+  EXPECT_TRUE(f->write(1, "unaligned").ok());
+}
+
 TEST_P(env_test, no_file_is_where_a_program_prints) {
   for (const int standard : {STDIN_FILENO, STDERR_FILENO}) {
     const int kept = ::dup(standard);

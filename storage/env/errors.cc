@@ -7,6 +7,18 @@
 
 namespace troupe::storage {
 
+absl::Status status_of_errno(int error_number, const std::string& what) {
+  auto status = absl::ErrnoToStatus(error_number, what);
+  // Past the page cache, a bad sector of SCSI or NVMe is ENODATA, which Abseil takes for a full
+  // disk, and a failed integrity check is EILSEQ.
+  if (error_number == ENODATA || error_number == EILSEQ)
+    return absl::UnknownError(status.message());
+  // Abseil takes a busy device and a FUSE mount without its server for final.
+  if (error_number == EBUSY || error_number == ENOTCONN)
+    return absl::UnavailableError(status.message());
+  return status;
+}
+
 bool is_shortage(int error_number) {
   return error_number == EMFILE || error_number == ENFILE || error_number == ENOMEM;
 }

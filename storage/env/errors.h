@@ -2,10 +2,15 @@
 #pragma once
 
 #include <chrono>
+#include <string>
 
 #include <absl/status/status.h>
 
 namespace troupe::storage {
+
+// As absl::ErrnoToStatus, but each error of the medium is kUnknown, as EIO is, and a device that is
+// away for now is kUnavailable.
+absl::Status status_of_errno(int error_number, const std::string& what);
 
 // Whether an errno says that descriptors or kernel memory ran out. The call did nothing, so
 // posix_env repeats it, for `shortage_timeout` at most.

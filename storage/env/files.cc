@@ -5,18 +5,6 @@
 #include "storage/try.h"
 
 namespace troupe::storage {
-namespace {
-
-absl::StatusOr<std::string> retry_reading(const auto& read_once) {
-  constexpr int max_attempts = 3;
-  for (int attempt = 1;; ++attempt) {
-    auto bytes = read_once();
-    if (!absl::IsUnknown(bytes.status())) return bytes;
-    if (attempt == max_attempts) return absl::DataLossError(bytes.status().message());
-  }
-}
-
-}  // namespace
 
 absl::StatusOr<std::string> read_file(env& files, const std::string& path) {
   TROUPE_TRY_LET(auto from, files.open(path, open_mode::existing));
@@ -25,11 +13,12 @@ absl::StatusOr<std::string> read_file(env& files, const std::string& path) {
 }
 
 absl::StatusOr<std::string> read_with_retries(file& from, uint64_t offset, uint64_t length) {
-  return retry_reading([&] { return from.read(offset, length); });
-}
-
-absl::StatusOr<std::string> read_with_retries(env& files, const std::string& path) {
-  return retry_reading([&] { return read_file(files, path); });
+  auto bytes = from.read(offset, length);
+  for (int attempt = 0; absl::IsUnknown(bytes.status()); ++attempt) {
+    if (attempt == max_read_attempts) return absl::DataLossError(bytes.status().message());
+    bytes = from.read_uncached(offset, length);
+  }
+  return bytes;
 }
 
 absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::string& name) {

@@ -10,12 +10,13 @@
 
 namespace troupe::storage {
 
+// An input/output error (kUnknown) may pass, so a block is bad only after this many.
+inline constexpr int max_read_attempts = 3;
+
 absl::StatusOr<std::string> read_file(env& files, const std::string& path);
-// Repeats a read after an input/output error (kUnknown), which may pass. One that lasts is a bad
-// block, and becomes kDataLoss. For files that are treated as corrupt then.
+// For a caller that needs all of the range: a bad block within it is kDataLoss. Repeats a failed
+// read past the system's cache.
 absl::StatusOr<std::string> read_with_retries(file& from, uint64_t offset, uint64_t length);
-// The same for a whole file, where opening it may fail too.
-absl::StatusOr<std::string> read_with_retries(env& files, const std::string& path);
 absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::string& name);
 // A symbolic link counts as a file.
 absl::StatusOr<bool> has_dir(env& files, const std::string& dir, const std::string& name);

@@ -86,8 +86,8 @@ struct memory_env::inode {
   std::string live;
   std::string durable;
   std::vector<change> unsynced;
-  std::set<uint64_t> bad_sectors;  // their offsets
-  std::set<uint64_t> unwritten;    // the same for sectors whose writes stay in the cache
+  std::map<uint64_t, sector_fault> bad_sectors;  // by offset
+  std::set<uint64_t> unwritten;  // the offsets of sectors whose writes stay in the cache
   uint64_t allocated = 0;
   bool is_dir = false;
   bool locked = false;
@@ -129,10 +129,10 @@ struct memory_env::inode {
       return is_dropped;
     });
   }
-  // The bytes from `begin` to `end` were written or cut off.
+  // The bytes from `begin` to `end` were written.
   void renew_sectors(uint64_t begin, uint64_t end) {
-    std::erase_if(bad_sectors, [&](uint64_t at) {
-      return begin <= at && std::min<uint64_t>(at + sector_size, live.size()) <= end;
+    std::erase_if(bad_sectors, [&](const auto& bad) {
+      return begin <= bad.first && std::min<uint64_t>(bad.first + sector_size, live.size()) <= end;
     });
   }
   uint64_t cost() const { return std::max<uint64_t>(live.size(), allocated); }
@@ -149,8 +149,7 @@ class memory_file final : public file {
 
   absl::Status write(uint64_t offset, std::string_view bytes) override {
     TROUPE_TRY(enter("write"));
-    TROUPE_TRY(read_rest_of_sector(offset));
-    TROUPE_TRY(read_rest_of_sector(offset + bytes.size()));
+    TROUPE_TRY(read_before_write(offset, offset + bytes.size()));
     const uint64_t fits = room_for(offset + bytes.size());
     const bool full = fits < offset + bytes.size();
     if (full) bytes = bytes.substr(0, fits > offset ? fits - offset : 0);
@@ -162,14 +161,11 @@ class memory_file final : public file {
   }
 
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t length) override {
-    TROUPE_TRY(look("read"));
-    auto bytes = offset < node_->live.size() ? node_->live.substr(offset, length) : std::string();
-    const auto bad = node_->bad_sectors.lower_bound(offset - offset % memory_env::sector_size);
-    if (bytes.empty() || bad == node_->bad_sectors.end() || *bad >= offset + bytes.size())
-      return bytes;
-    ++env_.bad_reads_;
-    return absl::UnknownError(
-        absl::StrCat("read at ", *bad, " of ", path(), ": Input/output error"));
+    return read_in_units(offset, length, env_.folio_size_);
+  }
+
+  absl::StatusOr<std::string> read_uncached(uint64_t offset, uint64_t length) override {
+    return read_in_units(offset, length, memory_env::sector_size);
   }
 
   absl::StatusOr<uint64_t> size() override {
@@ -185,9 +181,10 @@ class memory_file final : public file {
 
   absl::Status truncate(uint64_t size) override {
     TROUPE_TRY(enter("truncate"));
+    if (size < node_->live.size()) TROUPE_TRY(read_rest_of_sector(size));
     if (room_for(size) < size) return full_error();
     node_->live.resize(size);
-    node_->renew_sectors(size, size);
+    node_->bad_sectors.erase(node_->bad_sectors.lower_bound(size), node_->bad_sectors.end());
     node_->unwritten.erase(node_->unwritten.lower_bound(size), node_->unwritten.end());
     node_->allocated = std::min(node_->allocated, size);
     node_->unsynced.push_back({true, size, {}});
@@ -243,12 +240,42 @@ class memory_file final : public file {
     return env_.look(call, path());
   }
 
-  // A write that begins or ends within a sector needs the sector's other bytes.
-  absl::Status read_rest_of_sector(uint64_t edge) const {
-    const uint64_t sector = edge - edge % memory_env::sector_size;
-    if (sector == edge || !node_->bad_sectors.contains(sector)) return absl::OkStatus();
-    return absl::UnknownError(
-        absl::StrCat("write at ", edge, " of ", path(), ": Input/output error"));
+  absl::StatusOr<std::string> read_in_units(uint64_t offset, uint64_t length, uint64_t unit) {
+    TROUPE_TRY(look("read"));
+    auto bytes = offset < node_->live.size() ? node_->live.substr(offset, length) : std::string();
+    if (bytes.empty()) return bytes;
+    const uint64_t end = (offset + bytes.size() + unit - 1) / unit * unit;
+    const auto& all = node_->bad_sectors;
+    for (auto bad = all.lower_bound(offset - offset % unit); bad != all.lower_bound(end); ++bad)
+      if (env_.fails(bad->second))
+        return absl::UnknownError(
+            absl::StrCat("read at ", bad->first, " of ", path(), ": Input/output error"));
+    return bytes;
+  }
+
+  // A change that begins or ends within a sector needs the sector's other bytes. Then all of the
+  // sector is written.
+  absl::Status read_rest_of_sector(uint64_t edge) {
+    const auto bad = node_->bad_sectors.find(edge - edge % memory_env::sector_size);
+    if (bad == node_->bad_sectors.end() || bad->first == edge) return absl::OkStatus();
+    if (env_.fails(bad->second))
+      return absl::UnknownError(
+          absl::StrCat("write at ", edge, " of ", path(), ": Input/output error"));
+    node_->bad_sectors.erase(bad);
+    return absl::OkStatus();
+  }
+
+  // With large folios, XFS reads all that an unaligned write covers.
+  absl::Status read_before_write(uint64_t begin, uint64_t end) {
+    constexpr uint64_t sector = memory_env::sector_size;
+    TROUPE_TRY(read_rest_of_sector(begin));
+    TROUPE_TRY(read_rest_of_sector(end));
+    if (env_.folio_size_ == sector || (begin % sector == 0 && end % sector == 0))
+      return absl::OkStatus();
+    for (uint64_t at = begin - begin % sector; at < end && !node_->bad_sectors.empty();
+         at += sector)
+      TROUPE_TRY(read_rest_of_sector(at + 1));
+    return absl::OkStatus();
   }
 
   // The size that this file can have on the disk, at most `wanted`.
@@ -285,7 +312,11 @@ class memory_lock final : public dir_lock {
 
 memory_env::memory_env() = default;
 
-memory_env::memory_env(const memory_env& from) : env(), bad_reads_(from.bad_reads_) {
+memory_env::memory_env(const memory_env& from)
+    : env(),
+      bad_reads_(from.bad_reads_),
+      flaky_reads_(from.flaky_reads_),
+      folio_size_(from.folio_size_) {
   // A file may have a live name, a durable name and unsynced ones: all must share one copy.
   std::map<const inode*, std::shared_ptr<inode>> copies;
   const auto copy_of = [&](const std::shared_ptr<inode>& node) {
@@ -332,11 +363,19 @@ void memory_env::crash(uint64_t seed) {
 
 void memory_env::power_off_at(uint64_t call) { power_off_call_ = calls_ + call; }
 
-bool memory_env::spoil_sector(const std::string& path, uint64_t offset) {
+bool memory_env::spoil_sector(const std::string& path, uint64_t offset, sector_fault kind) {
   const auto found = live_.find(path);
   if (found == live_.end() || offset >= found->second->live.size()) return false;
-  found->second->bad_sectors.insert(offset - offset % sector_size);
+  found->second->bad_sectors[offset - offset % sector_size] = kind;
   return true;
+}
+
+// A phase outlasts the attempts of one reader, or repeated reads would hide the fault.
+bool memory_env::fails(sector_fault kind) {
+  constexpr uint64_t phase = 7;
+  const bool failed = kind == sector_fault::lasting || random_bits(flaky_reads_++ / phase).below(3);
+  bad_reads_ += failed ? 1 : 0;
+  return failed;
 }
 
 // A crash may bring back a file whose removal is not durable.

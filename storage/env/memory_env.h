@@ -59,13 +59,21 @@ class memory_env final : public env {
   // As set_fault, for calls that only read: read, size, list, and opening an existing file.
   void set_read_fault(fault f) { read_fault_ = std::move(f); }
   // The sector with this byte cannot be read (kUnknown, as EIO is) until all of it is written again
-  // or cut off; a write to a part of it fails. It stays so in a crash and in a copy. False when the
-  // file has no such byte.
-  bool spoil_sector(const std::string& path, uint64_t offset);
+  // or cut off; a change of a part of it fails. It stays so in a crash and in a copy. False when
+  // the file has no such byte.
+  //
+  // A flaky sector is unreadable for some reads in a row, then readable for some, and so on.
+  enum class sector_fault { lasting, flaky };
+  bool spoil_sector(const std::string& path, uint64_t offset,
+                    sector_fault kind = sector_fault::lasting);
+  // From now on file::read() fails in all of a folio that has a bad sector, as in Linux. Only
+  // file::read_uncached() is exact. An unaligned write then fails at any bad sector that it covers.
+  // It stays so in a crash and in a copy.
+  void set_folio_size(uint64_t bytes) { folio_size_ = bytes; }
   // The bad sectors of the chosen files can be read again, with their old content.
   void mend_sectors(const std::function<bool(const std::string& path)>& is_chosen);
   bool has_bad_sectors() const;
-  // The number of reads that have failed at a bad sector.
+  // The number of calls that have failed because they had to read a bad sector.
   uint64_t bad_reads() const { return bad_reads_; }
   // Limits the size of the disk. A write beyond it writes what fits and fails with
   // kResourceExhausted.
@@ -111,6 +119,8 @@ class memory_env final : public env {
   absl::Status enter(std::string_view call, const std::string& path);
   // The same for a call that only reads, which is not counted.
   absl::Status look(std::string_view call, const std::string& path) const;
+  // Counts an access to a bad sector, and returns whether it fails.
+  bool fails(sector_fault kind);
   // kAborted while it is off.
   absl::Status power() const;
   absl::StatusOr<std::vector<std::string>> entries(const std::string& dir, bool dirs) const;
@@ -129,6 +139,8 @@ class memory_env final : public env {
   uint64_t capacity_ = std::numeric_limits<uint64_t>::max();
   uint64_t calls_ = 0;
   uint64_t bad_reads_ = 0;
+  uint64_t flaky_reads_ = 0;  // of flaky sectors, failed or not
+  uint64_t folio_size_ = sector_size;
   uint64_t power_off_call_ = 0;  // 0: none is planned
   bool power_off_ = false;
   bool files_in_order_ = false;

@@ -187,12 +187,38 @@ TEST_F(memory_env_test, a_bad_sector_cannot_be_read_until_all_of_it_is_written_a
   EXPECT_TRUE(absl::IsUnknown(f->read(0, 513).status()));
   EXPECT_TRUE(absl::IsUnknown(f->write(512, std::string(511, 'y'))));
   EXPECT_TRUE(absl::IsUnknown(f->read(1023, 1).status()));
-  EXPECT_EQ(files_.bad_reads(), 2u);
+  EXPECT_TRUE(absl::IsUnknown(f->truncate(600)));
+  EXPECT_EQ(files_.bad_reads(), 4u);
   ASSERT_TRUE(f->write(512, std::string(512, 'y')).ok());
   EXPECT_TRUE(f->read(0, 2000).ok());
   ASSERT_TRUE(files_.spoil_sector("d/f", 1999));
   ASSERT_TRUE(f->truncate(1536).ok() && f->truncate(2000).ok());
   EXPECT_FALSE(files_.has_bad_sectors());
+}
+
+TEST_F(memory_env_test, a_bad_sector_fails_its_whole_folio_unless_the_read_is_uncached) {
+  make_durable("d/f");
+  const auto f = *files_.open("d/f", open_mode::existing);
+  ASSERT_TRUE(f->write(0, std::string(9000, 'x')).ok());
+  ASSERT_TRUE(files_.spoil_sector("d/f", 6000));
+  files_.set_folio_size(4096);
+  EXPECT_TRUE(f->read(0, 4096).ok() && f->read(8192, 10).ok());
+  for (const uint64_t at : {4096, 8191}) {
+    EXPECT_TRUE(absl::IsUnknown(f->read(at, 1).status()));
+    EXPECT_EQ(f->read_uncached(at, 1).value(), "x");
+  }
+  EXPECT_TRUE(absl::IsUnknown(f->read_uncached(6000, 1).status()));
+}
+
+TEST_F(memory_env_test, a_flaky_sector_fails_and_works_in_turn) {
+  make_durable("d/f");
+  const auto f = *files_.open("d/f", open_mode::existing);
+  ASSERT_TRUE(f->write(0, "x").ok());
+  ASSERT_TRUE(files_.spoil_sector("d/f", 0, memory_env::sector_fault::flaky));
+  std::string results;
+  for (int i = 0; i < 200; ++i) results += f->read(0, 1).value_or("-");
+  EXPECT_NE(results.find("x-----"), std::string::npos) << results;
+  EXPECT_NE(results.find("-xxxxx"), std::string::npos) << results;
 }
 
 TEST_F(memory_env_test, a_copy_has_what_is_written_and_what_is_durable_and_a_life_of_its_own) {

@@ -24,9 +24,7 @@ namespace troupe::storage {
 namespace {
 
 absl::Status error(const std::string& doing, const std::string& path, int code) {
-  const auto status = absl::ErrnoToStatus(code, absl::StrCat(doing, " ", path));
-  // Abseil takes a busy device and a FUSE mount without its server for final (errors.h).
-  return code == EBUSY || code == ENOTCONN ? absl::UnavailableError(status.message()) : status;
+  return status_of_errno(code, absl::StrCat(doing, " ", path));
 }
 
 // Repeats a system call for as long as a signal interrupts it.
@@ -113,6 +111,20 @@ class posix_file final : public file {
     return absl::OkStatus();
   }
 
+  absl::StatusOr<std::string> read_uncached(uint64_t offset, uint64_t length) override {
+    const int flags = ::fcntl(fd_.get(), F_GETFL);
+    if (flags >= 0 && ::fcntl(fd_.get(), F_SETFL, flags | O_DIRECT) == 0) {
+      auto bytes = read_direct(offset, length);
+      if (::fcntl(fd_.get(), F_SETFL, flags) < 0) return error("set the flags of", path(), errno);
+      if (!absl::IsInvalidArgument(bytes.status())) return bytes;
+    }
+    // The file system has no direct reads. Without read-ahead, folios are as small as they can be.
+    ::posix_fadvise(fd_.get(), 0, 0, POSIX_FADV_RANDOM);
+    auto bytes = file::read_uncached(offset, length);
+    ::posix_fadvise(fd_.get(), 0, 0, POSIX_FADV_NORMAL);
+    return bytes;
+  }
+
   void uncache(uint64_t offset, uint64_t length) override {
     const uint64_t begin = offset / uncache_unit * uncache_unit;
     const uint64_t end = (offset + length + uncache_unit - 1) / uncache_unit * uncache_unit;
@@ -166,6 +178,24 @@ class posix_file final : public file {
   }
 
  private:
+  // O_DIRECT needs whole blocks, both in the file and in memory.
+  absl::StatusOr<std::string> read_direct(uint64_t offset, uint64_t length) {
+    const uint64_t block = block_size(), skipped = offset % block;
+    const uint64_t wanted = (skipped + length + block - 1) / block * block;
+    std::string memory(wanted + block, '\0');
+    char* const to = memory.data() + (-reinterpret_cast<uintptr_t>(memory.data()) % block);
+    uint64_t have = 0;
+    while (have < wanted && have % block == 0) {
+      const uint64_t at = offset - skipped + have;
+      const auto n = uninterrupted(
+          [&] { return ::pread(fd_.get(), to + have, wanted - have, static_cast<off_t>(at)); });
+      if (n < 0) return error(absl::StrCat("read at ", at, " of"), path(), errno);
+      if (n == 0) break;
+      have += static_cast<uint64_t>(n);
+    }
+    return std::string(to + skipped, std::min(length, have - std::min(have, skipped)));
+  }
+
   // False only when another handle's lock is in the way: a file system may have no locks.
   bool lock(short type) {
     struct flock whole = {.l_type = type, .l_whence = SEEK_SET};

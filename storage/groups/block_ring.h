@@ -24,6 +24,7 @@ class block_ring {
 
   // Gives the needed blocks to `visit`, in order. They are durable, in two copies, when it returns.
   // Needs no space. kDataLoss when both copies of one are corrupt and a later block exists.
+  // kUnknown, with nothing changed, when unreadable pages may hide both copies of one.
   static absl::StatusOr<block_ring> recover(ring_file from, visitor visit);
 
   const journal_header& header() const { return file_.header(); }

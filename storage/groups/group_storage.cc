@@ -150,7 +150,13 @@ class journaled_host final : public host_storage {
     o.log.cache = KiB(32);
     o.log.reserve = false;
     o.cut_damage = true;
+    o.is_note_durable = true;  // it is in the same commit as the entries
     TROUPE_TRY_LET(auto log, durable_storage::open(journaled_, o));
+    // The log may have entries whose note a crash took. They can be acknowledged from now on. On a
+    // full disk the journal may take no note, and the group must open all the same.
+    const uint64_t before = journal_->position();
+    if (!journal_->measure().full) TROUPE_TRY(log->sync());
+    if (journal_->position() != before) TROUPE_TRY(journal_->commit());
     return std::shared_ptr<log_storage>(log.release(), [this](log_storage* closed) {
       delete closed;
       const std::lock_guard guard(mutex_);
@@ -217,7 +223,8 @@ class host_of_separate_logs final : public host_storage {
     auto to = files_->open(path, open_mode::existing);
     if (absl::IsNotFound(to.status())) to = files_->open(path, open_mode::create);
     TROUPE_TRY(to.status());
-    TROUPE_TRY((*to)->write(0, "probe"));
+    // A whole block, so that the kernel need not read one that may be bad.
+    TROUPE_TRY((*to)->write(0, std::string((*to)->block_size(), 'p')));
     return (*to)->sync();
   }
 

@@ -26,6 +26,7 @@
 #include "../env/posix_env.h"
 #include "../log_storage.h"
 #include "../snapshots/snapshot_store.h"
+#include "group_usage.h"
 
 namespace troupe::storage {
 
@@ -69,12 +70,7 @@ class group_storage {
   // is no error, but shows in used(). An error is final for the host.
   virtual absl::Status checkpoint() = 0;
 
-  struct usage {
-    uint64_t commits = 0;  // syncs of the journal, probes aside
-    byte_count pending;    // in memory and not yet in the groups' files
-    byte_count free;       // on the disk beyond that, as of the last commit or probe
-    bool full = false;
-  };
+  using usage = group_usage;
   // Never waits for the disk.
   virtual usage used() const = 0;
 };

@@ -8,6 +8,7 @@
 
 #include <absl/strings/str_cat.h>
 
+#include "storage/env/bad_blocks.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -134,7 +135,8 @@ absl::StatusOr<bool> journal::append_directly(pending_file& to, std::string_view
     return false;
   TROUPE_TRY(commit());
   const lock disk(to.on_disk);
-  auto written = change_real_file(to, [&](file& real) { return real.write(to.size, bytes); });
+  auto written =
+      change_real_file(to, [&](file& real) { return write_over_bad_blocks(real, to.size, bytes); });
   if (absl::IsResourceExhausted(written)) {
     TROUPE_TRY(outcome_of(change_real_file(to, [&](file& real) { return cut_to(real, to.size); })));
     return false;
@@ -205,8 +207,8 @@ void journal::push(const journal_record& record) {
 }
 
 // A checkpoint may write to the real file meanwhile, but only bytes that the changes hide.
-absl::StatusOr<std::string> journal::read(const pending_ptr& from, uint64_t offset,
-                                          uint64_t length) {
+absl::StatusOr<std::string> journal::read(const pending_ptr& from, uint64_t offset, uint64_t length,
+                                          cache_use cache) {
   if (offset >= from->size) return std::string();
   length = std::min(length, from->size - offset);
   overlay changes;
@@ -219,7 +221,11 @@ absl::StatusOr<std::string> journal::read(const pending_ptr& from, uint64_t offs
   std::string bytes;
   if (!changes.hides(offset, offset + length)) {
     TROUPE_TRY_LET(const auto real, files_.open(path_of(*from), open_mode::reading));
-    TROUPE_TRY(real->read_into(bytes, offset, length));
+    if (cache == cache_use::bypass) {
+      TROUPE_TRY_LET(bytes, real->read_uncached(offset, length));
+    } else {
+      TROUPE_TRY(real->read_into(bytes, offset, length));
+    }
   }
   bytes.resize(length);
   changes.paint(offset, bytes);

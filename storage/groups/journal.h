@@ -24,7 +24,7 @@
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
-#include "storage/env/bad_block_env.h"
+#include "storage/env/env.h"
 #include "storage/groups/block_ring.h"
 #include "storage/groups/pending_files.h"
 
@@ -50,7 +50,11 @@ class journal {
   // kResourceExhausted when neither the journal nor the disk has space.
   absl::Status write(const pending_ptr& to, uint64_t offset, std::string_view bytes);
   absl::Status truncate(const pending_ptr& which, uint64_t size);
-  absl::StatusOr<std::string> read(const pending_ptr& from, uint64_t offset, uint64_t length);
+  enum class cache_use { allow, bypass };
+  absl::StatusOr<std::string> read(const pending_ptr& from, uint64_t offset, uint64_t length,
+                                   cache_use cache = cache_use::allow);
+  // The unit in which the disk is taken to fail.
+  uint64_t page() const { return shape_.page; }
 
   // -- names -------------------------------------------------------------------------------------
 
@@ -119,7 +123,7 @@ class journal {
   uint64_t margin() const;
   uint64_t disk_needed() const;
 
-  bad_block_env files_;
+  env& files_;
   const std::string root_;
   const journal_header shape_;
   const byte_count large_append_;

@@ -28,7 +28,11 @@ class journaled_env::handle final : public file {
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t length) override {
     return owner_.journal_.read(state_, offset, length);
   }
+  absl::StatusOr<std::string> read_uncached(uint64_t offset, uint64_t length) override {
+    return owner_.journal_.read(state_, offset, length, journal::cache_use::bypass);
+  }
   absl::StatusOr<uint64_t> size() override { return state_->size; }
+  uint64_t block_size() const override { return owner_.journal_.page(); }
   void uncache(uint64_t offset, uint64_t length) override {
     if (const auto real = owner_.real_.open(path(), open_mode::reading); real.ok())
       (*real)->uncache(offset, length);

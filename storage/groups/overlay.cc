@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "storage/env/bad_blocks.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -91,10 +92,11 @@ void overlay::paint(uint64_t offset, std::string& bytes) const {
 }
 
 absl::Status overlay::write_to(file& to) const {
-  if (cut_) TROUPE_TRY(to.truncate(*cut_));
-  for (const auto& [begin, held] : extents_) TROUPE_TRY(to.write(begin, held));
+  if (cut_) TROUPE_TRY(truncate_in_bad_block(to, *cut_));
+  for (const auto& [begin, held] : extents_) TROUPE_TRY(write_over_bad_blocks(to, begin, held));
   const uint64_t written = extents_.empty() ? 0 : end_of(*extents_.rbegin());
-  return end_ > std::max(cut_.value_or(0), written) ? to.truncate(end_) : absl::OkStatus();
+  return end_ > std::max(cut_.value_or(0), written) ? truncate_in_bad_block(to, end_)
+                                                    : absl::OkStatus();
 }
 
 }  // namespace troupe::storage

@@ -31,7 +31,8 @@ class overlay {
   bool hides(uint64_t begin, uint64_t end) const;
   // Changes `bytes`, which the file has at `offset`.
   void paint(uint64_t offset, std::string& bytes) const;
-  // Changes the file, without a sync. May be repeated after an error or a crash.
+  // Changes the file, without a sync. May be repeated after an error or a crash. A bad block does
+  // not stop it, since one group's file must not stop the checkpoints of all.
   absl::Status write_to(file& to) const;
 
  private:

@@ -7,7 +7,7 @@
 
 #include "proto/trace.h"
 #include "storage/engine_check.h"
-#include "storage/env/bad_block_env.h"
+#include "storage/env/bad_blocks.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
 
@@ -32,22 +32,45 @@ absl::Status format_ring(env& files, const std::string& path, const journal_head
 }
 
 absl::StatusOr<journal_header> read_journal_header(file& from) {
-  TROUPE_TRY_LET(const auto first, from.read(0, journal_header::size));
-  TROUPE_TRY_LET(const auto second, from.read(journal_header::second_copy, journal_header::size));
+  TROUPE_TRY_LET(const auto both,
+                 file_content::read(from, 0, journal_header::second_copy + journal_header::size));
+  const auto first = both.from(0).substr(0, journal_header::size);
+  const auto second = both.from(journal_header::second_copy);
   auto header = decode_journal_header(first);
   const bool first_is_corrupt = absl::IsDataLoss(header.status());
   if (first_is_corrupt) header = decode_journal_header(second);
+  if (absl::IsDataLoss(header.status()) && !both.unreadable().empty())
+    return no_readable_copy(from.path(), "the header");
   if (!header.ok())
     return absl::Status(header.status().code(),
                         absl::StrCat(from.path(), " at offset 0: ", header.status().message()));
   if (first == second) return header;
   TROUPE_EVENT(warn) << "repairing from its copy: the header of " << from.path();
-  TROUPE_TRY(from.write(first_is_corrupt ? 0 : journal_header::second_copy,
-                        encode_journal_header(*header)));
+  TROUPE_TRY(write_over_bad_blocks(from, first_is_corrupt ? 0 : journal_header::second_copy,
+                                   encode_journal_header(*header)));
   return header;
 }
 
 }  // namespace
+
+std::optional<std::string> ring_content::bytes(uint64_t position, uint64_t length) const {
+  std::string found;
+  while (found.size() < length) {
+    const auto more =
+        content_.from(journal_header::ring + ((position + found.size()) % header_.capacity()));
+    if (more.empty()) return std::nullopt;
+    found += more.substr(0, length - found.size());
+  }
+  return found;
+}
+
+std::vector<uint64_t> ring_content::unreadable_pages(uint64_t position, uint64_t length) const {
+  std::vector<uint64_t> found;
+  for (uint64_t at = position; at < position + length; at += header_.page)
+    if (!content_.is_readable(journal_header::ring + (at % header_.capacity()), header_.page))
+      found.push_back(at);
+  return found;
+}
 
 ring_file::ring_file(std::unique_ptr<file> opened, const journal_header& header)
     : file_(std::move(opened)), header_(header) {}
@@ -65,7 +88,7 @@ absl::Status ring_file::create(env& files, const std::string& dir, const journal
 
 absl::StatusOr<ring_file> ring_file::open(env& files, const std::string& dir) {
   const auto path = absl::StrCat(dir, "/", journal_file);
-  auto opened = bad_block_env(files).open(path, open_mode::existing);
+  auto opened = files.open(path, open_mode::existing);
   if (absl::IsNotFound(opened.status()))
     return absl::DataLossError(path + ": it is missing, and with it votes and entries of groups");
   TROUPE_TRY(opened.status());
@@ -85,30 +108,14 @@ absl::Status ring_file::write(uint64_t position, std::string_view bytes) {
   return file_->write(journal_header::ring, bytes.substr(first.size()));
 }
 
-absl::StatusOr<std::string> ring_file::read(uint64_t position, uint64_t length) {
-  position %= header_.capacity();
-  const uint64_t first = std::min(length, header_.capacity() - position);
-  TROUPE_TRY_LET(auto bytes, file_->read(journal_header::ring + position, first));
-  if (first == length) return bytes;
-  TROUPE_TRY_LET(const auto rest, file_->read(journal_header::ring, length - first));
-  return bytes + rest;
-}
-
-absl::StatusOr<std::vector<uint64_t>> ring_file::unreadable_pages(uint64_t position,
-                                                                  uint64_t length) {
-  TROUPE_TRY_LET(const auto plain, file_->open_beside(journal_file));
-  std::vector<uint64_t> found;
-  for (uint64_t at = position; at < position + length; at += header_.page) {
-    const auto offset = journal_header::ring + (at % header_.capacity());
-    const auto status = read_with_retries(*plain, offset, header_.page).status();
-    if (!absl::IsDataLoss(status)) TROUPE_TRY(status);
-    if (!status.ok()) found.push_back(at);
-  }
-  return found;
+absl::StatusOr<ring_content> ring_file::read() {
+  TROUPE_TRY_LET(auto content,
+                 file_content::read(*file_, journal_header::ring, header_.capacity()));
+  return ring_content(std::move(content), header_);
 }
 
 absl::Status ring_file::probe() {
-  TROUPE_TRY(file_->write(journal_header::scratch, "probe"));
+  TROUPE_TRY(write_over_bad_blocks(*file_, journal_header::scratch, "probe"));
   return file_->sync();
 }
 

@@ -4,17 +4,37 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
 #include "storage/env/env.h"
+#include "storage/env/file_content.h"
 #include "storage/groups/journal_format.h"
 
 namespace troupe::storage {
+
+// What one read found in the ring. Positions count modulo the capacity.
+class ring_content {
+ public:
+  ring_content(file_content content, const journal_header& header)
+      : content_(std::move(content)), header_(header) {}
+
+  const journal_header& header() const { return header_; }
+  // Nothing when any of the bytes is unreadable.
+  std::optional<std::string> bytes(uint64_t position, uint64_t length) const;
+  // The positions of the pages with an unreadable byte, among those in this range.
+  std::vector<uint64_t> unreadable_pages(uint64_t position, uint64_t length) const;
+
+ private:
+  file_content content_;
+  journal_header header_;
+};
 
 class ring_file {
  public:
@@ -29,9 +49,7 @@ class ring_file {
 
   // Positions count modulo the capacity.
   absl::Status write(uint64_t position, std::string_view bytes);
-  absl::StatusOr<std::string> read(uint64_t position, uint64_t length);
-  // Which of the pages from `position` on cannot be read. read() shows those as corrupt bytes.
-  absl::StatusOr<std::vector<uint64_t>> unreadable_pages(uint64_t position, uint64_t length);
+  absl::StatusOr<ring_content> read();
   absl::Status sync() { return file_->sync(); }
   // Writes outside of the ring and syncs.
   absl::Status probe();

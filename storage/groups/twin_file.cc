@@ -3,7 +3,7 @@
 #include <absl/strings/str_cat.h>
 
 #include "proto/trace.h"
-#include "storage/env/bad_block_env.h"
+#include "storage/env/file_content.h"
 #include "storage/env/files.h"
 #include "storage/raw_bytes.h"
 #include "storage/try.h"
@@ -61,11 +61,11 @@ absl::Status write_new_file(env& files, const std::string& path, std::string_vie
 // the second is corrupt, the first must not be at risk, so that order is reversed.
 absl::Status overwrite_twin(env& files, const std::string& path, const std::string& name,
                             std::string_view copy) {
-  TROUPE_TRY_LET(const auto to, bad_block_env(files).open(path, open_mode::existing));
+  TROUPE_TRY_LET(const auto to, files.open(path, open_mode::existing));
   TROUPE_TRY_LET(const auto size, to->size());
   if (size != 2 * copy.size()) return absl::ResourceExhaustedError(path + ": it would grow");
-  TROUPE_TRY_LET(const auto second, to->read(copy.size(), copy.size()));
-  const uint64_t begin = decode_twin(path, name, second).ok() ? 0 : copy.size();
+  TROUPE_TRY_LET(const auto second, file_content::read(*to, copy.size(), copy.size()));
+  const uint64_t begin = decode_twin(path, name, second.from(copy.size())).ok() ? 0 : copy.size();
   for (const uint64_t at : {begin, copy.size() - begin}) {
     TROUPE_TRY(to->write(at, copy));
     TROUPE_TRY(to->sync());
@@ -92,12 +92,15 @@ absl::Status write_twin_file(env& files, const std::string& dir, const std::stri
 absl::StatusOr<std::string> read_twin_file(env& files, const std::string& dir,
                                            const std::string& name) {
   const auto path = absl::StrCat(dir, "/", name);
-  bad_block_env tolerant(files);
-  TROUPE_TRY_LET(const auto bytes, read_file(tolerant, path));
-  const std::string_view all = bytes, second = all.substr(all.size() / 2);
-  auto content = decode_twin(path, name, all);
+  TROUPE_TRY_LET(const auto both, file_content::read_all(files, path));
+  const uint64_t middle = both.end() / 2;
+  const std::string_view first = both.from(0), second = both.from(middle);
+  auto content = decode_twin(path, name, first);
   if (absl::IsDataLoss(content.status())) content = decode_twin(path, name, second);
-  if (!content.ok() || all.substr(0, all.size() / 2) == second) return content;
+  if (absl::IsDataLoss(content.status()) && !both.unreadable().empty())
+    return no_readable_copy(path, "its content");
+  if (!content.ok() || (both.unreadable().empty() && first.substr(0, middle) == second))
+    return content;
   auto repaired = write_twin_file(files, dir, name, *content);
   TROUPE_EVENT(warn) << "repairing from its copy: " << path << ": " << repaired;
   // Two intact copies: the overwriting was interrupted, and the first may not be durable.

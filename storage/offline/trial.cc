@@ -31,6 +31,9 @@ class tried_file final : public file {
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t length) override {
     return real_->read(offset, length);
   }
+  absl::StatusOr<std::string> read_uncached(uint64_t offset, uint64_t length) override {
+    return real_->read_uncached(offset, length);
+  }
   absl::StatusOr<uint64_t> size() override { return real_->size(); }
   absl::StatusOr<std::unique_ptr<file>> open_beside(const std::string& name) override {
     return real_->open_beside(name);

@@ -6,8 +6,7 @@
 
 #include "storage/durable/segment_scan.h"
 #include "storage/engine_check.h"
-#include "storage/env/bad_block_env.h"
-#include "storage/env/files.h"
+#include "storage/env/file_content.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -39,16 +38,17 @@ absl::Status visit_intact(env& files, const std::string& dir,
   const auto owner = read_identity(files, dir);
   const auto log_dir = dir + "/log";
   TROUPE_TRY_LET(const auto sequences, list_segments(files, log_dir));
-  bad_block_env tolerant(files);
   for (const uint64_t sequence : sequences) {
-    TROUPE_TRY_LET(const auto content, read_file(tolerant, segment_path(log_dir, sequence)));
+    TROUPE_TRY_LET(const auto content,
+                   file_content::read_all(files, segment_path(log_dir, sequence)));
     segment_header segment{.sequence = sequence};
     if (owner.ok() && *owner) segment.incarnation = (*owner)->incarnation;
     // A reused file may still have batches of the segment that it was before.
-    const auto previous = decode_header(content).value_or(segment).previous.last.index;
-    visit_readable(content, segment, segment_header::block_size, [&](uint64_t, const batch_ptr& b) {
-      if (b->first_index() > previous) visit(b);
-    });
+    const auto previous = decode_header(content.from(0)).value_or(segment).previous.last.index;
+    for (const auto& piece : content.pieces_from(segment_header::block_size))
+      visit_readable(piece, segment, [&](uint64_t, const batch_ptr& b) {
+        if (b->first_index() > previous) visit(b);
+      });
   }
   return absl::OkStatus();
 }

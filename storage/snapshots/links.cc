@@ -94,11 +94,13 @@ class joined_file final : public file {
     const size_t number = next - ranges_.begin();
     const uint64_t in_range = state - std::min(state, next->begin);
     const uint64_t in_own = at - omitted_[number] - in_range;
-    if (within < frame) return own_->read(in_own, std::min(most, frame - within));
+    if (within < frame) return read_with_retries(*own_, in_own, std::min(most, frame - within));
     most = std::min(most, frame + block - within);
-    if (state < next->begin) return own_->read(in_own, std::min(most, next->begin - state));
+    if (state < next->begin)
+      return read_with_retries(*own_, in_own, std::min(most, next->begin - state));
     TROUPE_TRY(open_link(number, at));
-    return link_->read(next->offset + in_range, std::min(most, next->length - in_range));
+    return read_with_retries(*link_, next->offset + in_range,
+                             std::min(most, next->length - in_range));
   }
 
   absl::Status open_link(size_t number, uint64_t at) {

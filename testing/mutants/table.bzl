@@ -674,14 +674,35 @@ _STORAGE = [
             "slots[1]->sequence > slots[0]->sequence",
             "slots[1]->sequence < slots[0]->sequence",
         )],
-        checks = {"storage": "vote_file_test.a_power_cut_leaves_the_vote_before_or_the_one_being_saved"},
+        checks = {"storage": "vote_file_test.of_two_intact_slots_the_later_counts"},
     ),
     dict(
         name = "save_one_copy_of_the_vote",
         why = "One flipped bit brings back the vote before.",
         file = _VOTE_FILE,
-        edits = [_before("return write_slot(1 - durable_slot_);", "return absl::OkStatus();")],
+        edits = [_skip("TROUPE_TRY(write_slot(1 - durable_slot_));")],
         checks = {"storage": "vote_file_test.a_vote_that_was_just_saved_is_in_both_slots"},
+    ),
+    dict(
+        name = "sync_one_copy_of_the_vote",
+        why = "A power cut and a bad sector bring back the vote before.",
+        file = _VOTE_FILE,
+        edits = [_before("return file_->sync();\n}\n\nabsl::Status vote_file::scrub", "return absl::OkStatus();")],
+        checks = {"storage": "vote_file_test.an_unreadable_slot_after_a_power_cut_does_not_bring_back_the_vote_before"},
+    ),
+    dict(
+        name = "take_a_failed_folio_for_corrupt_bytes",
+        why = "One bad sector makes the newest blocks of a journal, or the last batches of a log, look torn.",
+        file = "storage/env/file_content.cc",
+        edits = [_before(
+            "TROUPE_TRY(content.read_past_cache(from));",
+            "for (uint64_t at = offset; at < content.end();) { const auto n = first_part({at, content.end()}, from.block_size()).end - at; " +
+            "content.bytes_.replace(at - offset, n, from.read(at, n).value_or(std::string(n, -1))); at += n; } return content;",
+        )],
+        checks = {
+            "journal": "host_bad_sector_test.no_sector_of_the_journal_takes_an_acknowledged_write",
+            "storage": "bad_block_test.a_bad_sector_in_the_zeros_behind_the_log_takes_no_entry",
+        },
     ),
     dict(
         name = "ignore_the_checksum_of_the_vote",

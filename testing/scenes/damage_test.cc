@@ -80,6 +80,29 @@ TEST_P(damage_test, a_leader_is_given_what_it_lost_before_it_leads_again) {
   EXPECT_GT(s.of(leader_).last, last);
 }
 
+// The node cannot know what it has acknowledged there. Only an entry of a later leader is certain
+// to follow all of that.
+TEST_P(damage_test,
+       a_follower_with_an_unreadable_end_of_its_log_follows_and_is_whole_after_an_election) {
+  auto& s = play_many_writes(3);
+  const auto victim = a_follower();
+  const auto batches = extents_of(victim, extent::kind::batch);
+  const auto& last = batches.back();
+  constexpr uint64_t size = storage::memory_env::sector_size;
+  const extent sector{last.what, last.path, (last.offset + last.size) / size * size, size};
+  s.nodes().spoil_log_block(victim, s.nodes().main(), sector, batches);
+  up_again(victim);
+  EXPECT_TRUE(s.run_until([&] { return lacks_entries(victim); }, 100ms));
+  EXPECT_GE(s.nodes().handle_of(victim).metrics().lost, last.entries->last());
+  EXPECT_EQ(s.write(leader_).code, raft_errc::none);
+  EXPECT_TRUE(s.run_until([&] { return s.applied_at(victim) == s.applied_at(leader_); }, 5s));
+  for (const auto id : s.nodes().ids()) {
+    if (id == leader_ || id == victim) continue;
+    ASSERT_EQ(order(transfer{id}), raft_errc::none) << reply_.why;
+  }
+  expect_whole_again(victim);
+}
+
 // Two disks of three have the write. One of them becomes corrupt, and the other node is down. The
 // third node never had the write, so it must not be elected.
 TEST_P(damage_test, who_lost_an_entry_helps_nobody_to_lead_without_it) {

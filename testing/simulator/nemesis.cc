@@ -197,11 +197,12 @@ void nemesis::fail_a_read() {
   victim.fail_read(chance_.between(1, victim.is_up() ? 4 : 100));
 }
 
-// A disk has one bad block at a time.
+// A disk has one bad block at a time. Its errors spread over a folio of up to 64 KiB.
 void nemesis::spoil_a_block() {
   auto& victim = cluster_.at(any_node());
   if (victim.files().has_bad_sectors()) return victim.rescue_bad_blocks();
   victim.fail_read(0);  // the search for a block would use it up
+  victim.files().set_folio_size(storage::memory_env::sector_size << chance_.below(8));
   const auto& g = any_group();
   if (cluster_.options().hosts && chance_.chance(0.2))
     return void(victim.rot_shared_files(/*is_unreadable=*/true));
@@ -220,7 +221,7 @@ void nemesis::spoil_a_log_block(node_id victim, const group& g) {
     return e.entries && e.overlaps(*sector) && !can_spoil(g.rules.seen(), victim, *e.entries);
   };
   if (sector && std::ranges::none_of(all, is_lost))
-    cluster_.spoil_log_block(victim, g, *sector, all);
+    cluster_.spoil_log_block(victim, g, *sector, all, any_sector_fault(chance_));
 }
 
 void nemesis::misdirect_a_write() {

@@ -293,8 +293,9 @@ set(troupe_library_units
     storage/durable/segmented_log.cc
     storage/durable/spare_segments.cc
     storage/durable/sparse_index.cc"
-  "storage/env/bad_block_env.cc
+  "storage/env/bad_blocks.cc
     storage/env/errors.cc
+    storage/env/file_content.cc
     storage/env/file_system.cc
     storage/env/files.cc
     storage/env/posix_env.cc
@@ -306,7 +307,8 @@ set(troupe_library_units
     storage/groups/journaled_env.cc
     storage/groups/overlay.cc
     storage/groups/pending_files.cc
-    storage/groups/ring_file.cc"
+    storage/groups/ring_file.cc
+    storage/groups/ring_scan.cc"
   "storage/groups/group_storage.cc
     storage/groups/groups_in_memory.cc
     storage/groups/host_directory.cc
@@ -851,9 +853,10 @@ set(troupe_headers
   "storage/durable/sparse_index.h"
   "storage/durable/vote_file.h"
   "storage/engine_check.h"
-  "storage/env/bad_block_env.h"
+  "storage/env/bad_blocks.h"
   "storage/env/env.h"
   "storage/env/errors.h"
+  "storage/env/file_content.h"
   "storage/env/file_system.h"
   "storage/env/files.h"
   "storage/env/memory_env.h"
@@ -863,6 +866,7 @@ set(troupe_headers
   "storage/groups/block_ring.h"
   "storage/groups/group_claims.h"
   "storage/groups/group_storage.h"
+  "storage/groups/group_usage.h"
   "storage/groups/host_directory.h"
   "storage/groups/journal.h"
   "storage/groups/journal_format.h"
@@ -870,6 +874,7 @@ set(troupe_headers
   "storage/groups/overlay.h"
   "storage/groups/pending_files.h"
   "storage/groups/ring_file.h"
+  "storage/groups/ring_scan.h"
   "storage/groups/twin_file.h"
   "storage/identity.h"
   "storage/leader_runs.h"

@@ -6,6 +6,7 @@
 #include "proto/check.h"
 #include "proto/trace.h"
 #include "testing/simulator/cluster/cluster.h"
+#include "testing/simulator/cluster/rot.h"
 #include "testing/simulator/cluster/virtual_threads.h"
 #include "testing/simulator/cluster/watched_groups.h"
 
@@ -123,7 +124,7 @@ bool host_site::rot_shared_files(bool is_unreadable) {
   if (byte.empty()) return false;
   byte[0] = static_cast<char>(~byte[0]);
   if (is_unreadable)
-    files().spoil_sector(file.path(), at);
+    files().spoil_sector(file.path(), at, any_sector_fault(cluster_.chance()));
   else
     TROUPE_CHECK(file.write(at, byte).ok() && file.sync().ok(), "the disk works");
   TROUPE_EVENT(debug) << "SIM the journal of n" << id_ << " is corrupt at " << at;

@@ -21,21 +21,26 @@ using storage::find_mark;
 
 constexpr uint64_t header_size = 88, vote_size = 64, second_vote = 4096;  // FORMAT.md
 
+storage::file_piece piece_from(std::string_view content, uint64_t offset) {
+  return {offset, content.substr(std::min<uint64_t>(offset, content.size()))};
+}
+
 // How many bytes of the newest segment surely were durable.
 uint64_t durable_bytes(std::string_view content) {
   const auto header = decode_header(content);
   if (!header.ok()) return 0;
   uint64_t durable = 0;
-  for (auto m = find_mark(*header, content, 0); m; m = find_mark(*header, content, m->offset + 1))
-    durable = m->offset;
+  while (const auto m = find_mark(*header, piece_from(content, durable + 1))) durable = m->offset;
   return durable;
 }
 
 bool is_in_mark(std::string_view content, uint64_t at) {
   const auto header = decode_header(content);
   const uint64_t from = at < storage::mark::size ? 0 : at - storage::mark::size + 1;
-  const auto m = header.ok() ? find_mark(*header, content.substr(0, at + storage::mark::size), from)
-                             : std::nullopt;
+  const auto m =
+      header.ok()
+          ? find_mark(*header, piece_from(content.substr(0, at + storage::mark::size), from))
+          : std::nullopt;
   return m && m->offset <= at;
 }
 
@@ -78,7 +83,7 @@ void add_extents_of_segment(const std::string& path, std::string_view content, b
   if (!header.ok()) return;
   const uint64_t durable = is_newest ? durable_bytes(content) : content.size();
   storage::visit_readable(
-      content.substr(0, durable), *header, storage::segment_header::block_size,
+      piece_from(content.substr(0, durable), storage::segment_header::block_size), *header,
       [&](uint64_t offset, const batch_ptr& b) {
         to.push_back({extent::kind::batch, path, offset, b->bytes().size(), durable - offset, b});
       });
@@ -98,7 +103,7 @@ bool flip_byte_of_entry(storage::env& files, const std::string& log_dir, log_ind
     const auto header = decode_header(content);
     if (!header.ok()) continue;
     uint64_t begin = 0, size = 0;
-    storage::visit_readable(content, *header, storage::segment_header::block_size,
+    storage::visit_readable(piece_from(content, storage::segment_header::block_size), *header,
                             [&](uint64_t offset, const batch_ptr& b) {
                               if (b->first_index() > entry || entry > b->last_index()) return;
                               begin = offset, size = b->bytes().size();
@@ -159,12 +164,17 @@ bool remove_snapshot(storage::env& files, const std::string& snapshots_dir) {
 
 std::optional<extent> any_sector_of(const extent& place, dice& chance) {
   constexpr uint64_t size = storage::memory_env::sector_size;
-  const uint64_t first = place.offset / size, end = (place.offset + place.room) / size;
-  const uint64_t chosen = (place.offset + chance.below(place.size + size)) / size;
-  // The last mark shows that a batch was durable, so it must stay readable.
-  const bool has_last_mark = place.what == extent::kind::end_of_log && chosen == first;
-  if (chosen >= end || has_last_mark) return {};
+  // The zeros that follow the last mark show where the log ends. Without them the node would wait
+  // for an election (damage_test has that).
+  const bool is_end = place.what == extent::kind::end_of_log;
+  const uint64_t begin = place.offset + (is_end ? size + batch::header_size : 0);
+  const uint64_t chosen = (begin + chance.below(place.size + size)) / size;
+  if (chosen >= (place.offset + place.room) / size) return {};
   return extent{place.what, place.path, chosen * size, size};
+}
+
+sector_fault any_sector_fault(dice& chance) {
+  return chance.chance(0.3) ? sector_fault::flaky : sector_fault::lasting;
 }
 
 bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,

@@ -1,8 +1,9 @@
 """`record PROGRAMS OUT.tar.xz` stores data directories that the programs of a release write.
 
-PROGRAMS is a directory with its `node`, `ctl`, `ledger` (from 0.3.0) and `depot` (0.4.0). Each data
-directory has a snapshot and later entries, and its process was killed. `replies.json` has what the
-node replied to QUESTIONS. Commands that the release refuses are left out."""
+PROGRAMS is a directory with its `node`, `ctl`, `ledger` (from 0.3.0), `depot` (0.4.0) and `parking`
+(0.5.0). Each data directory has a snapshot and later entries, and its process was killed.
+`replies.json` has what the node replied to QUESTIONS. Commands that the release refuses are left
+out. With `parking` there is also OUT-reused.tar.xz, which is slow to unpack."""
 
 import json
 import os
@@ -43,7 +44,7 @@ QUESTIONS: Sequence[Words] = (
     ('LRANGE', 'list', 0, -1), ('SORT', 'set', 'ALPHA'), ('ZRANGE', 'sorted', 0, -1, 'WITHSCORES'),
     ('XRANGE', 'stream', '-', '+'), ('XPENDING', 'stream', 'readers'), ('PFCOUNT', 'distinct'),
     ('HEXPIRETIME', 'fields', 'FIELDS', 3, 'early', 'late', 'expired'),
-    ('GEOHASH', 'places', 'x'), ('DBSIZE',))
+    ('GEOHASH', 'places', 'x'), ('ZRANK', 'sorted', 'y', 'WITHSCORE'), ('DBSIZE',))
 
 
 def replies(node: nodes.Node, commands: Sequence[Words]) -> list[tuple[Words, object]]:
@@ -64,6 +65,16 @@ def new_node(programs: str, *flags: str) -> nodes.Node:
     return node
 
 
+def kill_and_store(node: nodes.Node, questions: Sequence[Words], name: str,
+                   archive: tarfile.TarFile) -> None:
+    answered = replies(node, questions)
+    if founding_id := node.status().get('founding_id'):
+        pathlib.Path(node.data_dir(), 'founding_id.json').write_text(json.dumps(founding_id))
+    node.kill()
+    pathlib.Path(node.data_dir(), 'replies.json').write_text(json.dumps(answered), 'ascii')
+    archive.add(node.data_dir(), name, filter=stored)
+
+
 def record_node(programs: str, machine: str, archive: tarfile.TarFile) -> None:
     node = new_node(programs, f'--machine={machine}')
     address = f'127.0.0.1:{node.raft_port}'
@@ -78,13 +89,27 @@ def record_node(programs: str, machine: str, archive: tarfile.TarFile) -> None:
         subprocess.run([*ctl, 'snapshot', '1'], check=True)
         subprocess.run([*ctl, 'remove', '2'], check=True)
         replies(node, AFTER_SNAPSHOT)
-        answered = replies(node, QUESTIONS)
-        node.kill()
-        pathlib.Path(node.data_dir(), 'replies.json').write_text(json.dumps(answered), 'ascii')
-        archive.add(node.data_dir(), machine, filter=stored)
+        kill_and_store(node, QUESTIONS, machine, archive)
     finally:
         node.discard()
         learner.discard()
+
+
+def record_reused_segment(programs: str, archive: tarfile.TarFile) -> None:
+    """Fills two segments, so that the log ends among the old batches of the first one."""
+    node = new_node(programs, '--keep_entries=0')
+    ctl = [f'{programs}/ctl', f'--node=127.0.0.1:{node.raft_port}']
+    try:
+        node.start().call('SET', 'runs', 0)
+        for _ in range(2):
+            replies(node, [('SET', 'filler', 'x' * (1 << 20))] * 66)
+            subprocess.run([*ctl, 'snapshot', '1'], check=True)
+            nodes.await_until('a segment is purged',
+                              lambda: list(pathlib.Path(node.data_dir()).glob('log/*.spare')))
+        replies(node, [('SET', 'filler', 'last'), ('INCR', 'count')])
+        kill_and_store(node, [('MGET', 'filler', 'count')], 'memory', archive)
+    finally:
+        node.discard()
 
 
 def run(program: str, directory: str, port: int, mode: str) -> None:
@@ -129,6 +154,11 @@ def record(programs: str, out: str) -> None:
         elif os.path.exists(ledger):
             # These modes search the log for a round without an envelope, as only 0.3.0 writes it.
             record_modes(ledger, 'actor', ('begin-actor', 'write-actor'), archive)
+        if os.path.exists(parking := f'{programs}/parking'):
+            record_modes(parking, 'entities', ('write',), archive)
+    if os.path.exists(parking):
+        with tarfile.open(out.replace('.tar.xz', '-reused.tar.xz'), 'w:xz') as archive:
+            record_reused_segment(programs, archive)
 
 
 if __name__ == '__main__':

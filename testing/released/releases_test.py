@@ -43,6 +43,10 @@ class Programs(Case):
             self.run_mode('depot', mode, f'{self.directory}/node')
             shutil.rmtree(f'{self.directory}/node')
 
+    def test_entities_and_managed_hosts_of_0_5_0(self):
+        for mode in 'use', 'steps':
+            self.run_mode('parking', mode, f'{self.directory}/{mode}')
+
 
 class StoredData(Case):
     def unpack(self, release, name):
@@ -61,7 +65,7 @@ class StoredData(Case):
         """It replies as the release did, takes a write, and has both after a restart."""
         node = nodes.one_node(self)
         node.flags += [f'--data_dir={data}', f'--machine={machine}']
-        founding_ids = set()
+        founding_ids = {json.loads(file.read_text()) for file in data.glob('founding_id.json')}
         for run in 1, 2:
             node.start()
             for words, reply in json.loads((data / 'replies.json').read_text()):
@@ -136,6 +140,33 @@ class StoredData(Case):
         self.assert_snapshot_has(data / 'groups/central', b'TROUPET1', b'TROUPEV2')
         self.assert_snapshot_has(data / 'groups/early', b'TROUPET1')
         self.run_mode('depot', 'open', data)
+
+    def test_a_node_of_0_5_0(self):
+        data = self.unpack('0.5.0', 'memory')
+        snapshot, = data.glob('snapshots/*.snapshot')
+        self.assertEqual(snapshot.read_bytes()[84], 3, 'the machine version')
+        self.assertTrue((data / 'founding_id.json').exists())
+        self.check_release('0.5.0', b'TROUPEK3')
+
+    def test_a_reused_segment_of_0_5_0(self):
+        data = self.unpack('0.5.0-reused', 'memory')
+        newest = max(data.glob('log/*.segment')).read_bytes()
+        self.assertEqual(newest[72], 1, 'it is reused')
+        self.assertGreater(newest.rindex(b'xxxx'), newest.rindex(b'last'))
+        self.check_node(data, 'memory')
+
+    def test_replicated_actors_and_hosts_of_0_5_0(self):
+        for program, name, mode in (('depot', 'actor', 'open-actor'), ('depot', 'depot', 'open'),
+                                    ('ledger', 'host', 'open-host')):
+            with self.subTest(name):
+                self.run_mode(program, mode, self.unpack('0.5.0', name))
+
+    def test_entities_and_a_managed_host_of_0_5_0(self):
+        data = self.unpack('0.5.0', 'entities')
+        self.assertTrue(list(data.glob('groups/troupe.hosts/snapshots/*.snapshot')))
+        # This shard has the driver whom the lots have called.
+        self.assert_snapshot_has(data / 'groups/entities-0', b'TROUPEL1', b'TROUPET1')
+        self.run_mode('parking', 'open', data)
 
 
 if __name__ == '__main__':

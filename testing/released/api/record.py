@@ -13,8 +13,10 @@ DOCUMENTED = (
     'TROUPE_FIELDS', 'TROUPE_MESSAGE_TYPES', 'actors/board/until.h', 'actors/cow_map.h',
     'actors/member_options.h', 'actors/messages/errors.h', 'actors/replicated/client.h',
     'actors/replicated/effects.h', 'actors/session_storage.h', 'actors/system_config.h',
-    'proto/ids.h', 'troupe::configure', 'troupe::entry_of', 'troupe::fields', 'troupe::propose',
-    'troupe::read', 'troupe::response', 'troupe::types')
+    'proto/ids.h', 'troupe::configure', 'troupe::entity_effects', 'troupe::entity_keys',
+    'troupe::entity_limits', 'troupe::entry_of', 'troupe::fields', 'troupe::group_identity',
+    'troupe::list_entities', 'troupe::propose', 'troupe::read', 'troupe::response',
+    'troupe::types')
 # These define types that the supported headers only declare.
 NOT_INCLUDED = ('actors/command_format.h',)
 

@@ -27,6 +27,19 @@ class cow_map {
   struct node;
   struct tree;
   using node_ptr = std::shared_ptr<node>;
+  // A position in the order of keys. All searches take this one type, so they are compiled once.
+  struct position {
+    const Key* key = nullptr;  // null: before all keys
+    bool is_after_key = false;
+
+    bool follows(const Key& other) const {
+      return key != nullptr && (is_after_key ? !Less()(*key, other) : Less()(other, *key));
+    }
+    bool follows(const std::shared_ptr<cell>& c) const { return follows(c->entry->first); }
+  };
+  static position below(const Key& key) { return {&key, false}; }
+  static position not_above(const Key& key) { return {&key, true}; }
+
   struct place {
     const node* leaf = nullptr;  // null: the end
     size_t at = 0;
@@ -109,9 +122,7 @@ class cow_map {
 
   size_t size() const { return tree_ ? tree_->size : 0; }
   bool empty() const { return !tree_; }
-  const_iterator begin() const {
-    return iterator_at(seek(root(), [](const Key&) { return false; }));
-  }
+  const_iterator begin() const { return iterator_at(seek(root(), position())); }
   const_iterator end() const { return {}; }
   const_iterator lower_bound(const Key& key) const { return iterator_at(seek(root(), below(key))); }
   const_iterator upper_bound(const Key& key) const {
@@ -173,9 +184,7 @@ class cow_map {
     std::vector<Key> bounds;  // the keys of children[i] are below bounds[i], and the next are not
 
     bool is_full() const { return cells.size() + children.size() >= max_node_size; }
-    size_t child_for(const Key& key) const {
-      return std::ranges::upper_bound(bounds, key, Less()) - bounds.begin();
-    }
+    size_t child_for(const Key& key) const { return count_leading(bounds, not_above(key)); }
   };
 
   // What one map has for itself. Iterators point to it, so it stays when the map is moved.
@@ -198,7 +207,7 @@ class cow_map {
     value_type& entry_for(Key key) {
       ++changes;
       auto& cells = leaf_with_space_for(root, key).cells;
-      auto at = std::ranges::lower_bound(cells, key, Less(), key_in);
+      auto at = cells.begin() + count_leading(cells, below(key));
       if (at == cells.end() || Less()(key, key_in(*at))) {
         at = cells.insert(at, cell_with(std::make_unique<value_type>(std::move(key), Value())));
         ++size;
@@ -219,11 +228,11 @@ class cow_map {
   static cell_ptr cell_with(std::unique_ptr<value_type> entry) {
     return std::make_shared<cell>(cell{std::move(entry)});
   }
-  static auto below(const Key& key) {
-    return [&key](const Key& k) { return Less()(k, key); };
-  }
-  static auto not_above(const Key& key) {
-    return [&key](const Key& k) { return !Less()(key, k); };
+  // How many of the sorted cells or bounds come before a position.
+  template <class T>
+  static size_t count_leading(const std::vector<T>& all, position before) {
+    const auto is_before = [before](const T& one) { return before.follows(one); };
+    return std::partition_point(all.begin(), all.end(), is_before) - all.begin();
   }
 
   const node* root() const { return tree_ ? tree_->root.get() : nullptr; }
@@ -235,16 +244,13 @@ class cow_map {
     return found.leaf != nullptr && !Less()(key, found.get().entry->first) ? found : place();
   }
 
-  // The first entry under `from` whose key is not `before`.
-  template <class Before>
-  static place seek(const node* from, Before before) {
+  // The first entry under `from` at or after `start`.
+  static place seek(const node* from, position start) {
     if (from == nullptr) return {};
     const auto& [cells, children, bounds] = *from;
-    const auto at = std::ranges::partition_point(cells, before, key_in);
-    if (at != cells.end()) return {from, static_cast<size_t>(at - cells.begin())};
-    for (size_t i = std::ranges::partition_point(bounds, before) - bounds.begin();
-         i < children.size(); ++i)
-      if (const auto found = seek(children[i].get(), before); found.leaf != nullptr) return found;
+    if (const size_t at = count_leading(cells, start); at != cells.size()) return {from, at};
+    for (size_t i = count_leading(bounds, start); i < children.size(); ++i)
+      if (const auto found = seek(children[i].get(), start); found.leaf != nullptr) return found;
     return {};
   }
 
@@ -256,10 +262,9 @@ class cow_map {
   template <class T>
   static std::vector<T> take_upper_half(std::vector<T>& all) {
     if (all.empty()) return {};
-    const auto middle = all.begin() + max_node_size / 2;
-    std::vector<T> upper(std::make_move_iterator(middle), std::make_move_iterator(all.end()));
-    all.erase(middle, all.end());
-    all.shrink_to_fit();
+    const auto first = std::make_move_iterator(all.begin()), middle = first + max_node_size / 2;
+    std::vector<T> upper(middle, first + all.size());
+    all = std::vector<T>(first, middle);  // frees the capacity of a full node
     return upper;
   }
 
@@ -296,7 +301,7 @@ class cow_map {
   static bool erase_from(node& from, const Key& key) {
     auto& [cells, children, bounds] = from;
     if (children.empty()) {
-      cells.erase(std::ranges::lower_bound(cells, key, Less(), key_in));
+      cells.erase(cells.begin() + count_leading(cells, below(key)));
       return cells.empty();
     }
     const auto index = from.child_for(key);

@@ -65,6 +65,7 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
                                    connect_mode mode = connect_mode::checked);
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode);
 void run_until_stopped(const caf::actor& handle, const service_hooks& hooks);
+std::shared_ptr<machine> machine_of(std::unique_ptr<erased_state> state);
 
 template <class T, class Handle = replicated<T>>
 absl::StatusOr<Handle> as(const absl::StatusOr<caf::actor>& spawned) {
@@ -140,7 +141,7 @@ void run_until_stopped(const caf::typed_actor<Signatures...>& handle,
 // `entry_of(message)`.
 template <class T>
 std::shared_ptr<machine> machine_of() {
-  return std::make_shared<actor_machine>(std::make_unique<typed_state<T>>());
+  return untyped::machine_of(std::make_unique<typed_state<T>>());
 }
 
 // The message in a command of a subscription; nothing if it is of another type. The node has

@@ -12,6 +12,9 @@ template class caf::detail::tuple_vals_impl<caf::detail::message_data, caf::erro
 template class caf::detail::tuple_vals_impl<caf::type_erased_tuple, caf::error>;
 template class caf::detail::tuple_vals_impl<caf::detail::message_data, caf::exit_msg>;
 template class caf::detail::tuple_vals_impl<caf::type_erased_tuple, caf::exit_msg>;
+template class caf::detail::tuple_vals<caf::error>;
+template class caf::detail::type_erased_value_impl<caf::error>;
+template class caf::detail::type_erased_value_impl<std::string>;
 
 namespace troupe::compat {
 namespace {

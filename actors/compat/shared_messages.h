@@ -157,6 +157,10 @@ extern template class detail::tuple_vals_impl<detail::message_data, error>;
 extern template class detail::tuple_vals_impl<type_erased_tuple, error>;
 extern template class detail::tuple_vals_impl<detail::message_data, exit_msg>;
 extern template class detail::tuple_vals_impl<type_erased_tuple, exit_msg>;
+// Each request has an error for its timeout, and many messages have a string.
+extern template class detail::tuple_vals<error>;
+extern template class detail::type_erased_value_impl<error>;
+extern template class detail::type_erased_value_impl<std::string>;
 
 }  // namespace caf
 

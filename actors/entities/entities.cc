@@ -23,6 +23,12 @@ absl::StatusOr<caf::actor> connect_to_all(size_t shards, Connect connect_to) {
 
 }  // namespace
 
+group_kind kind_of(const actor_description& shard) {
+  auto kind = untyped::kind_of(shard.types.state_name, shard, nullptr);
+  kind.replicas = 3;
+  return kind;
+}
+
 // Each number of shards has the first one, and its kind names the number. So a host with another
 // number is refused before it creates any.
 absl::Status create_shards(const group_host& host, const actor_description& what, size_t shards) {
@@ -34,6 +40,15 @@ absl::Status create_shards(const group_host& host, const actor_description& what
   const auto timeout = std::max(host.request_timeout(), default_request_timeout);
   for (size_t i = 0; i < shards; ++i) TROUPE_TRY(host.create(group_of_shard(i), kind, {}, timeout));
   return absl::OkStatus();
+}
+
+absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_options* options,
+                                      const actor_description& what, size_t shards) {
+  TROUPE_TRY_LET(auto managed, options != nullptr ? *options : options_of(system.config()));
+  managed.management.is_on = true;
+  TROUPE_TRY_LET(auto host, start_group_host(system, managed, {kind_of(what)}));
+  TROUPE_TRY(create_shards(host, what, shards));
+  return host;
 }
 
 absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,

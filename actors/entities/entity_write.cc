@@ -17,6 +17,10 @@ std::string printable(const std::string& text) {
   return absl::CHexEscape(text.substr(0, max_shown)) + (text.size() > max_shown ? "..." : "");
 }
 
+compat::inspect_error inspect_index(auto& f, agenda_index& i) {
+  return TROUPE_FIELDS(f, i.pending, i.failing, i.large_calls, i.extra_calls);
+}
+
 // A million timers may fail at once, so the process logs one failure a second.
 bool may_log_failure() {
   static std::atomic<int64_t> last_second = 0;
@@ -25,6 +29,19 @@ bool may_log_failure() {
 }
 
 }  // namespace
+
+const parsed_schema& parse_schema(const codec::description& of) {
+  return *new parsed_schema(codec::schema::parse(of.schema));
+}
+
+agenda_index::agenda_index() = default;
+agenda_index::agenda_index(agenda_index&& other) noexcept = default;
+agenda_index& agenda_index::operator=(agenda_index&& other) noexcept = default;
+agenda_index::~agenda_index() = default;
+
+caf::error inspect(codec::reader& f, agenda_index& i) { return inspect_index(f, i); }
+caf::error inspect(codec::writer& f, agenda_index& i) { return inspect_index(f, i); }
+caf::error inspect(codec::describer& f, agenda_index& i) { return inspect_index(f, i); }
 
 void agenda_index::on_response(uint64_t id) {
   const auto call = large_calls.find(id);
@@ -41,6 +58,15 @@ std::string agenda_index::problem() const {
       "a timer or response of ", type, " '", printable(key), "' keeps failing",
       failing.size() > 1 ? absl::StrCat(", and ", failing.size() - 1, " more") : "");
 }
+
+entity_write::entity_write(const shard_parts& shard, type_hash type, const std::string& key,
+                           origin from, const std::string& sender)
+    : shard_(shard), self_{type, key}, origin_(from), sender_(sender) {}
+
+entity_write::~entity_write() = default;
+
+void entity_write::forget_timer(uint64_t id) { shard_.index.pending.erase({self_, id}); }
+void entity_write::note_success(uint64_t id) { shard_.index.failing.erase(id); }
 
 uint64_t entity_write::add_timer(duration delay, std::string entry, bool is_readable) {
   return hold({std::move(entry), "", delay}, is_readable);

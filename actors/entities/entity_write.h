@@ -22,14 +22,23 @@ namespace troupe::entity_detail {
 
 using parsed_schema = std::optional<codec::schema>;
 
+// The result lives until the process ends.
+const parsed_schema& parse_schema(const codec::description& of);
+
 template <class T>
 const parsed_schema& parsed_schema_of() {
-  static const auto parsed = codec::schema::parse(codec::description_of<T>().schema);
+  static const auto& parsed = parse_schema(codec::description_of<T>());
   return parsed;
 }
 
-// What a shard knows of its agenda. Replicated state.
+// What a shard knows of its agenda. Replicated state. None of its functions is inline, or each
+// program would compile its maps.
 struct agenda_index {
+  agenda_index();
+  agenda_index(agenda_index&& other) noexcept;
+  agenda_index& operator=(agenda_index&& other) noexcept;
+  ~agenda_index();
+
   // By its entity and the id that the handler got: the id of a timer in the agenda. The two differ
   // after a retry.
   cow_map<std::pair<entity_id, uint64_t>, uint64_t> pending;
@@ -43,9 +52,9 @@ struct agenda_index {
 
   void on_response(uint64_t id);
   std::string problem() const;
-  friend auto inspect(auto& f, agenda_index& i) {
-    return TROUPE_FIELDS(f, i.pending, i.failing, i.large_calls, i.extra_calls);
-  }
+  friend caf::error inspect(codec::reader& f, agenda_index& i);
+  friend caf::error inspect(codec::writer& f, agenda_index& i);
+  friend caf::error inspect(codec::describer& f, agenda_index& i);
 };
 
 class entity_write {
@@ -66,8 +75,9 @@ class entity_write {
   };
 
   // `sender` must outlive it.
-  entity_write(const shard_parts& shard, entity_id self, origin from, const std::string& sender)
-      : shard_(shard), self_(std::move(self)), origin_(from), sender_(sender) {}
+  entity_write(const shard_parts& shard, type_hash type, const std::string& key, origin from,
+               const std::string& sender);
+  ~entity_write();
 
   const entity_id& self() const { return self_; }
   const std::string& sender() const { return sender_; }
@@ -96,8 +106,8 @@ class entity_write {
   // -- for timers and responses, which have nobody to get an error --
 
   // Call it before the handler of a timer.
-  void forget_timer(uint64_t id) { shard_.index.pending.erase({self_, id}); }
-  void note_success(uint64_t id) { shard_.index.failing.erase(id); }
+  void forget_timer(uint64_t id);
+  void note_success(uint64_t id);
   // Has the shard handle `entry` again after `retry_delay`.
   void retry(uint64_t id, std::string entry, const std::string& type, const caf::error& why);
 

@@ -11,6 +11,9 @@
 
 namespace troupe::entity_detail {
 
+// As response_of_result, but compiled once.
+caf::message response_of_listing(const request_result& r);
+
 template <class E, class Messages = typename E::messages>
 class handle_description;
 
@@ -22,27 +25,20 @@ class handle_description<E, types<Ms...>> {
                        replies_to<list_entities>::with<entity_keys>>;
 
   static const actor_description& get() {
-    static const auto made = make();
+    static const auto& made = make();
     return made;
   }
 
  private:
-  static actor_description make() {
-    actor_description d;
-    d.types.state_name = kind_of_shards(shard_count<E>());
-    (add<request_to<E, Ms>, typename handler_of<E, Ms>::stored_value>(d, request_kind_of<Ms>()),
+  [[gnu::cold]] static const actor_description& make() {
+    description_builder b(kind_of_shards(shard_count<E>()));
+    (b.add_request(described_type::of<request_to<E, Ms>>(),
+                   codec::description_of<typename handler_of<E, Ms>::stored_value>(),
+                   request_kind_of<Ms>()),
      ...);
-    add<listing_of<E>, entity_keys>(d, listing_kind());
-    return d;
-  }
-
-  template <class Wrapper, class Result>
-  static void add(actor_description& d, request_kind kind) {
-    kind.type = id_of<Wrapper>();
-    d.kinds.push_back(kind);
-    d.messages.push_back(log_name_of<Wrapper>());
-    add_type(d, log_name_of<Wrapper>(), codec::description_of<Wrapper>().schema,
-             codec::description_of<Result>().schema);
+    b.add_request(described_type::of<listing_of<E>>(), codec::description_of<entity_keys>(),
+                  listing_kind());
+    return b.fields();
   }
 
   template <class M>
@@ -64,7 +60,7 @@ class handle_description<E, types<Ms...>> {
             [](const compat::content& m, std::string& scratch, frames& out) {
               return encode_request(listing_of<E>{m.get_as<list_entities>(0)}, scratch, out);
             },
-            response_of_result<entity_keys>};
+            response_of_listing};
   }
 };
 

@@ -159,14 +159,14 @@ struct shard {
   result_of<E, M> on(const request_to<E, M>& r, effects<shard>& fx) {
     if (auto why = check_own_key(r.key, group.name, count)) return why;
     const auto from = r.caller.key.empty() ? origin::client : origin::other_entity;
-    entity_write w(parts(fx), {id_of<E>(), r.key}, from, r.caller.key);
+    entity_write w(parts(fx), id_of<E>(), r.key, from, r.caller.key);
     return write(table_of<E>(), w, r.message);
   }
 
   template <class E, class M>
   void on(const timer_of<E, M>& t, effects<shard>& fx) {
     const std::string nobody;
-    entity_write w(parts(fx), {id_of<E>(), t.key}, origin::timer, nobody);
+    entity_write w(parts(fx), id_of<E>(), t.key, origin::timer, nobody);
     w.forget_timer(t.id);
     write_or_retry<E>(w, t.message, t);
   }
@@ -235,7 +235,8 @@ struct shard {
   bool respond_as(const response<request_to<Target, M>, Result>& r, effects<shard>& fx) {
     if constexpr (decltype(responses_of<E>())::template has<response<M, Result>>) {
       if (r.request.caller.type != id_of<E>()) return false;
-      entity_write w(parts(fx), r.request.caller, origin::other_entity, r.request.key);
+      entity_write w(parts(fx), id_of<E>(), r.request.caller.key, origin::other_entity,
+                     r.request.key);
       const response<M, Result> own{r.id, r.request.message, r.result, r.error, r.is_result_lost};
       write_or_retry<E>(w, own, r);
       return true;

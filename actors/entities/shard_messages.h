@@ -5,6 +5,8 @@
 #include <compare>
 #include <string>
 
+#include <absl/strings/str_cat.h>
+
 #include "../replicated/types/entries.h"
 #include "keys.h"
 
@@ -21,7 +23,9 @@ struct entity_id {
 // From a client, or as the call of another entity.
 template <class E, class M>
 struct request_to {
-  static std::string make_log_name() { return log_name_of<E>() + "/" + log_name_of<M>(); }
+  static std::string make_log_name() {
+    return absl::StrCat(log_name_of<E>(), "/", log_name_of<M>());
+  }
   static constexpr uint64_t since_version = troupe::since_version<M>().value;
 
   std::string key;
@@ -35,7 +39,9 @@ struct request_to {
 
 template <class E, class M>
 struct timer_of {
-  static std::string make_log_name() { return log_name_of<E>() + "/timer/" + log_name_of<M>(); }
+  static std::string make_log_name() {
+    return absl::StrCat(log_name_of<E>(), "/timer/", log_name_of<M>());
+  }
 
   std::string key;
   uint64_t id = 0;

@@ -1,4 +1,5 @@
-// The typed interfaces of the actors that run the protocol: read this first, then messages.h.
+// The typed interfaces of the actors that run the protocol: read server_interface.h and this
+// first, then messages.h.
 //
 //   clients ──propose, read──► server ──delegates──► leader ──replicate──► replicator ──► peer
 //                                │                     │ append               append_request │
@@ -11,24 +12,9 @@
 
 #include "host_messages.h"
 #include "messages.h"
+#include "server_interface.h"
 
 namespace troupe {
-
-// The interface of a node for other nodes and for their clients: it takes every request of
-// exchanges.h. A server implements it, and so does a peer_link, which stands in for a remote
-// server.
-using peer_actor = exchanges::apply<caf::typed_actor>;
-
-// The voter of its node, from start to end. It owns acceptor and candidacy, and spawns and ends the
-// leader.
-using server_actor =
-    peer_actor::extend<reacts_to<outvoted>, reacts_to<led>, replies_to<adopt>::with<peer_handles>,
-                       replies_to<configure>::with<done>, reacts_to<handing_over>,
-                       reacts_to<snapshot_kept>, reacts_to<machine_state>, reacts_to<digested>,
-                       replies_to<read_entries>::with<entry_slice>, reacts_to<wake_up>,
-                       replies_to<stage>::with<staged>, reacts_to<make_room>,
-                       reacts_to<founding_committed>, reacts_to<disk_news>,
-                       reacts_to<snapshot_news>, reacts_to<machine_news>, reacts_to<tick>>;
 
 // One for each leadership of this node.
 using leader_actor =

@@ -46,6 +46,11 @@ client sender_in(const types_envelope& e, size_t position) {
 
 }  // namespace
 
+caf::message response_of_error(const request_result& r) {
+  return caf::make_message(r.code != raft_errc::none ? make_error(r.code)
+                                                     : error_in(*r.results.begin()));
+}
+
 caf::error error_of_exception() {
   std::string what = "an exception that is no std::exception";
   try {
@@ -55,13 +60,6 @@ caf::error error_of_exception() {
   } catch (...) {  // NOLINT(bugprone-empty-catch): it has no text of its own
   }
   return make_error(caf::sec::runtime_error, what);
-}
-
-void add_type(actor_description& to, std::string name, const std::string& schema,
-              const std::string& result) {
-  const auto id = id_of_name(name);
-  to.all_names.push_back(name);
-  to.types.messages.emplace(id, message_type{std::move(name), schema, result});
 }
 
 // Decodes the entry's envelope into `into`, or returns false. The envelope's answer has the schemas

@@ -8,6 +8,7 @@
 
 #include <caf/expected.hpp>
 
+#include "../compat/shared_messages.h"
 #include "../compat/signatures.h"
 #include "effects/effects.h"
 #include "types/actor_description.h"
@@ -99,10 +100,13 @@ struct chosen {
 // The error for the exception that is being handled.
 caf::error error_of_exception();
 
+// The response to a request that has failed, or whose result has no readable value.
+caf::message response_of_error(const request_result& r);
+
 // The response to a request whose handler returns a `Value`.
 template <class Value>
 caf::message response_of_result(const request_result& r) {
-  if (r.code != raft_errc::none) return caf::make_message(make_error(r.code));
+  if (r.code != raft_errc::none) return response_of_error(r);
   const auto result = *r.results.begin();
   if (result.starts_with(value_follows)) {
     if constexpr (std::is_void_v<Value>)
@@ -110,7 +114,7 @@ caf::message response_of_result(const request_result& r) {
     else if (auto decoded = codec::decode_stored<Value>(result.substr(1)))
       return caf::make_message(*std::move(decoded));
   }
-  return caf::make_message(error_in(result));
+  return response_of_error(r);
 }
 
 // As request_kind::encode.

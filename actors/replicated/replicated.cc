@@ -174,6 +174,10 @@ caf::actor handle_at(raft replica, const actor_description& what) {
                           .partner = caf::actor_cast<caf::actor>(replica.server())}));
 }
 
+std::shared_ptr<machine> machine_of(std::unique_ptr<erased_state> state) {
+  return std::make_shared<actor_machine>(std::move(state));
+}
+
 group_kind kind_of(std::string name, const actor_description& what, caf::actor receiver) {
   group_kind kind{std::move(name), {}};
   const bool lacks_receiver = what.decode_output != nullptr && !receiver;

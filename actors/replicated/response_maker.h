@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "types/actor_description.h"
+#include "description_builder.h"
 #include "types/struct_options.h"
 
 namespace troupe {
@@ -15,20 +15,21 @@ namespace troupe {
 template <class Request, class Result>
 class response_maker {
  public:
-  static actor_description::call describe() {
-    return {codec::description_of<Result>().schema, id_of<made>(), make_response, make_failure};
+  static description_builder::call_functions describe() {
+    return {id_of<Request>(), id_of<made>(), &codec::description_of<Result>(),
+            make_response,    make_failure,  lose_result};
   }
 
-  static std::optional<std::string> lose_result(std::string_view body) {
+ private:
+  using made = response<Request, Result>;
+
+  [[gnu::cold]] static std::optional<std::string> lose_result(std::string_view body) {
     auto r = codec::decode_stored<made>(body);
     if (!r) return std::nullopt;
     r->result.reset();
     set_error(*r, make_error(raft_errc::outcome_unknown));
     return entry_for(*r);
   }
-
- private:
-  using made = response<Request, Result>;
 
   static std::optional<std::string> make_response(uint64_t id, std::string_view request,
                                                   std::string_view result) {
@@ -44,8 +45,9 @@ class response_maker {
     return entry_for(r);
   }
 
-  static std::optional<std::string> make_failure(uint64_t id, std::string_view request,
-                                                 std::string_view error) {
+  [[gnu::cold]] static std::optional<std::string> make_failure(uint64_t id,
+                                                               std::string_view request,
+                                                               std::string_view error) {
     auto sent = codec::decode_stored<Request>(request);
     return sent ? entry_for({id, *std::move(sent), {}, std::string(error)}) : std::nullopt;
   }

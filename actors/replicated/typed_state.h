@@ -4,24 +4,17 @@
 
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include <caf/typed_actor.hpp>
 
 #include "../compat/inspect_std.h"
-#include "actor_machine.h"
+#include "description_builder.h"
 #include "handler.h"
 #include "response_maker.h"
 
 namespace troupe {
-
-// Adds a message type to a description. A type that is already there is not replaced, so that it
-// keeps the result schema of its handler.
-void add_type(actor_description& to, std::string name, const std::string& schema,
-              const std::string& result = {});
 
 template <class T, class Messages = typename T::messages, class Own = own_messages_of<T>,
           class Outputs = decltype(outputs_of<T>())>
@@ -34,14 +27,14 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   using handle = caf::typed_actor<typename handler<T, Ms>::signature...>;
 
   static const actor_description& describe() {
-    static const auto made = with_caf_messages(make_description());
+    static const auto& made = with_caf_messages(make_description());
     return made;
   }
 
   // This description lacks the parts that handle CAF messages, so that a machine alone needs no CAF
   // type ids.
   const actor_description& description() const override {
-    static const auto made = make_description();
+    static const auto& made = make_description().fields();
     return made;
   }
   bool write(const message_entry& entry, write_context in, std::string& result) override {
@@ -110,73 +103,56 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   // keeps its `inspect`.
   static constexpr bool is_loadable = !has_own_snapshots || codec::inspectable<T, codec::reader>;
 
-  static actor_description make_description() {
-    actor_description d;
-    d.messages = {log_name_of<Ms>()...};
-    d.outputs = {id_of<Outputs>()...};
+  [[gnu::cold]] static description_builder make_description() {
+    description_builder b(log_name_of<T>());
+    auto& d = b.fields();
+    (b.add_client_message(log_name_of<Ms>()), ...);
+    (b.add_output(id_of<Outputs>()), ...);
     d.outputs_have_life = has_life_in_outputs<T>;
-    d.make_state = []() -> std::unique_ptr<erased_state> {
-      return std::make_unique<typed_state>();
-    };
-    d.types.state_name = log_name_of<T>();
-    d.types.retired = ids_of(retired_of<T>());
-    if constexpr (is_loadable) {
-      d.types.state = codec::description_of<T>().schema;
-      d.describe_again[own_message] = codec::describe_anew<T>;
-    }
-    (add_handled<Ms>(d), ...);
-    (add_handled<Own>(d), ...);
-    (add_sent<Outputs>(d), ...);
+    d.make_state = [] { return std::unique_ptr<erased_state>(new typed_state()); };
+    add_retired(b, retired_of<T>());
+    if constexpr (is_loadable) b.set_state(described_type::of<T>());
+    (add_handled<Ms>(b), ...);
+    (add_handled<Own>(b), ...);
+    (b.add_sent(described_type::of<Outputs>()), ...);
     if constexpr (requires { T::outputs_in_flight; }) d.outputs_in_flight = T::outputs_in_flight;
     if constexpr (requires { T::max_timers_per_batch; })
       d.max_timers_per_batch = T::max_timers_per_batch;
-    add_calls(d, responses_of<T>());
-    if constexpr (has_clients<T>) add_notices(d, notices_of<T>());
-    return d;
+    add_calls(b, responses_of<T>());
+    if constexpr (has_clients<T>) add_notices(b, notices_of<T>());
+    return b;
   }
-  static actor_description with_caf_messages(actor_description d) {
-    d.kinds = {handler<T, Ms>::kind()...};
-    if (!d.outputs.empty()) d.decode_output = decode_output;
-    if constexpr (has_clients<T>) add_notice_decoder(d, notices_of<T>());
-    return d;
+  static const actor_description& with_caf_messages(description_builder b) {
+    (b.add_kind(handler<T, Ms>::kind()), ...);
+    if constexpr (sizeof...(Outputs) != 0) b.fields().decode_output = decode_output;
+    if constexpr (has_clients<T>) add_notice_decoder(b.fields(), notices_of<T>());
+    return b.fields();
   }
 
   template <class... Ts>
-  static std::set<type_hash> ids_of(types<Ts...> /*all*/) {
-    return {id_of<Ts>()...};
+  static void add_retired([[maybe_unused]] description_builder& b, types<Ts...> /*all*/) {
+    (b.add_retired(id_of<Ts>()), ...);
   }
   template <class M>
-  static void add_handled(actor_description& d) {
+  static void add_handled(description_builder& b) {
     using result = std::conditional_t<types<Ms...>::template has<M>,
                                       typename handler<T, M>::stored_value, std::monostate>;
-    add_type(d, log_name_of<M>(), codec::description_of<M>().schema,
-             codec::description_of<result>().schema);
-    d.describe_again[id_of<M>()] = codec::describe_anew<M>;
-    d.is_readable[id_of<M>()] = [](std::string_view body) {
-      return codec::decode_stored<M>(body).has_value();
-    };
-  }
-  template <class M>
-  static void add_sent(actor_description& d) {
-    add_type(d, log_name_of<M>(), codec::description_of<M>().schema);
-    d.describe_again[id_of<M>()] = codec::describe_anew<M>;
+    b.add_handled(described_type::of<M>(), codec::description_of<result>(),
+                  [](std::string_view body) { return codec::decode_stored<M>(body).has_value(); });
   }
 
   template <class... Requests, class... Results>
-  static void add_calls([[maybe_unused]] actor_description& d,
+  static void add_calls([[maybe_unused]] description_builder& b,
                         types<response<Requests, Results>...> /*all*/) {
-    (add_sent<Requests>(d), ...);
-    ((d.calls[id_of<Requests>()] = response_maker<Requests, Results>::describe()), ...);
-    ((d.lose_result[id_of<response<Requests, Results>>()] =
-          response_maker<Requests, Results>::lose_result),
-     ...);
+    (b.add_sent(described_type::of<Requests>()), ...);
+    (b.add_call(response_maker<Requests, Results>::describe()), ...);
   }
 
   template <class... Notices>
-  static void add_notices(actor_description& d, types<Notices...> /*all*/) {
-    (add_sent<Notices>(d), ...);
-    d.notices = {id_of<Notices>()...};
-    d.client_timeout = client_timeout_of<T>();
+  static void add_notices(description_builder& b, types<Notices...> /*all*/) {
+    (b.add_sent(described_type::of<Notices>()), ...);
+    (b.add_notice(id_of<Notices>()), ...);
+    b.fields().client_timeout = client_timeout_of<T>();
   }
   template <class... Notices>
   static void add_notice_decoder(actor_description& d, types<Notices...> /*all*/) {

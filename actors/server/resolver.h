@@ -14,6 +14,4 @@ namespace troupe {
 using resolver =
     std::function<peer_actor(const server_actor& owner, node_id, const std::string& address)>;
 
-using host_addresses = std::map<node_id, std::string>;
-
 }  // namespace troupe

@@ -57,6 +57,7 @@ set(troupe_library_units
     actors/edge/watchdog.cc"
   "actors/entities/entities.cc"
   "actors/entities/entity_write.cc
+    actors/entities/handle_description.cc
     actors/entities/key_router.cc
     actors/entities/value_size.cc"
   "actors/entities/keys.cc"
@@ -173,6 +174,7 @@ set(troupe_library_units
   "actors/replicated/actor_feed.cc
     actors/replicated/actor_format.cc
     actors/replicated/actor_snapshot.cc
+    actors/replicated/description_builder.cc
     actors/replicated/envelope_plan.cc
     actors/replicated/message_check.cc
     actors/replicated/type_agreement.cc
@@ -548,6 +550,7 @@ set(troupe_headers
   "actors/entities/keys.h"
   "actors/entities/shard.h"
   "actors/entities/shard_messages.h"
+  "actors/entity.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
   "actors/groups/admin_threads.h"
@@ -558,6 +561,7 @@ set(troupe_headers
   "actors/groups/group_admin.h"
   "actors/groups/group_kind.h"
   "actors/groups/host_caller.h"
+  "actors/groups/host_handle.h"
   "actors/groups/host_links.h"
   "actors/groups/host_survey.h"
   "actors/groups/host_vitals.h"
@@ -639,6 +643,7 @@ set(troupe_headers
   "actors/messages/placement.h"
   "actors/messages/read_mode.h"
   "actors/messages/route.h"
+  "actors/messages/server_interface.h"
   "actors/messages/snapshot_messages.h"
   "actors/messages/snapshot_progress.h"
   "actors/messages/subscription_messages.h"
@@ -701,6 +706,7 @@ set(troupe_headers
   "actors/replicated/actor_machine.h"
   "actors/replicated/actor_snapshot.h"
   "actors/replicated/command_filter.h"
+  "actors/replicated/description_builder.h"
   "actors/replicated/effects/agenda.h"
   "actors/replicated/effects/call_courier.h"
   "actors/replicated/effects/call_table.h"

@@ -2,7 +2,7 @@
 #include <iostream>
 #include <sstream>
 
-#include <troupe/actors/entities.h>
+#include <troupe/actors/entity.h>
 
 struct add {
   int32_t cents = 0;

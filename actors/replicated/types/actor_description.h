@@ -37,7 +37,7 @@ struct actor_description {
   std::map<type_hash, bool (*)(std::string_view body)> is_readable = {};
   // Describes a type, or with the id `own_message` the state, by another new value. The schema
   // differs from that in `types` if an initial value is computed.
-  std::map<type_hash, std::string (*)()> describe_again = {};
+  std::map<type_hash, const codec::description& (*)()> describe_again = {};
   std::set<type_hash> outputs = {}, notices = {};
   size_t outputs_in_flight = 1;
   bool outputs_have_life = false;

@@ -60,8 +60,9 @@ absl::Status check_program(const actor_description& program, const agreed_types&
   for (const auto& [id, describe] : program.describe_again) {
     const auto own = type_in(program.types, id), known = type_in(agreed.types, id);
     if (known.schema.empty() || known.schema == own.schema) continue;
-    TROUPE_TRY(unless_empty(conversion::other_initial_value(known.schema, own.schema, describe()),
-                            own, " is new, and has no constant initial value"));
+    TROUPE_TRY(
+        unless_empty(conversion::other_initial_value(known.schema, own.schema, describe().schema),
+                     own, " is new, and has no constant initial value"));
   }
   return absl::OkStatus();
 }
@@ -101,7 +102,7 @@ absl::Status check_requirements(const actor_description& program,
   if (own.state.empty() || needs.running.state.empty()) return absl::OkStatus();
   TROUPE_TRY(conversion::between(needs.running.state, own.state, own.state_name).status());
   // A program that has always computed a value is not refused for that.
-  if (own.state != program.describe_again.at(own_message)()) return absl::OkStatus();
+  if (own.state != program.describe_again.at(own_message)().schema) return absl::OkStatus();
   return unless_empty(conversion::other_initial_value("", needs.running.state, own.state),
                       type_in(own, own_message), " has another initial value than before");
 }

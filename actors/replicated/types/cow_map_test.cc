@@ -42,6 +42,12 @@ TEST(cow_map_test, it_behaves_as_a_map_and_no_copy_sees_later_changes) {
   for (const auto& [copy, as_it_was] : copies) EXPECT_EQ(content_of(copy), as_it_was);
 }
 
+TEST(cow_map_test, a_key_may_be_a_bool) {
+  cow_map<bool, int> map{{true, 1}, {false, 2}};
+  EXPECT_EQ(map.erase(true), 1u);
+  EXPECT_EQ(map.begin()->second, 2);
+}
+
 TEST(cow_map_test, a_map_whose_entries_are_all_erased_is_empty_and_usable) {
   tested_map map;
   for (int key = 0; key < 10'000; ++key) map[key] = "x";

@@ -20,10 +20,19 @@ std::string name_of_type(const std::type_info& type) {
 
 namespace codec {
 
-description describer::result() const {
-  description made{schema_.bytes(), {}};
-  for (const auto& field : schema_.root().parts) made.initial_fields.push_back(field.initial);
-  return made;
+// Threads may still use a description while the process exits, so none is destroyed.
+const description& describer::describe(void (*add_root)(describer& d)) {
+  describer d;
+  add_root(d);
+  auto* made = new description{d.schema_.bytes(), {}};
+  for (const auto& field : d.schema_.root().parts) made->initial_fields.push_back(field.initial);
+  return *made;
+}
+
+uint32_t describer::add_once(const std::type_info& type, void (*add_value)(describer& d)) {
+  const auto [known, is_new] = new_values_.emplace(type, schema_.types.size());
+  if (is_new) add_value(*this);
+  return known->second;
 }
 
 // A field's name is what follows the object in its expression ("cents" in "d.cents"), so that the
@@ -44,17 +53,17 @@ void describer::name_next_fields(std::string_view expressions) {
       names.back() += c;
     }
   }
-  open_.names.assign(names.rbegin(), names.rend());
-  if (expressions.empty()) open_.names.clear();
+  open_.back().names.assign(names.rbegin(), names.rend());
+  if (expressions.empty()) open_.back().names.clear();
 }
 
-uint32_t describer::add_type(kind what, uint64_t size, std::string detail) {
-  schema_.types.push_back({what, size, std::move(detail)});
+uint32_t describer::add_type(kind what, uint64_t size, std::string_view detail) {
+  schema_.types.push_back({what, size, std::string(detail)});
   return static_cast<uint32_t>(schema_.types.size() - 1);
 }
 
-uint32_t describer::add_part(uint32_t to, uint32_t type, std::string name) {
-  schema_.types[to].parts.push_back({type, 0, std::move(name)});
+uint32_t describer::add_part(uint32_t to, uint32_t type, const std::type_info* named_by) {
+  schema_.types[to].parts.push_back({type, 0, named_by != nullptr ? name_of_type(*named_by) : ""});
   return to;
 }
 
@@ -63,26 +72,29 @@ uint32_t describer::name_values(uint32_t of, enumerators names) {
   return of;
 }
 
-describer::open_struct describer::begin_struct(const void* address, size_t size) {
-  return std::exchange(open_, {add_type(kind::structure), address, size});
+void describer::begin_struct(const void* address, size_t size) {
+  open_.push_back({add_type(kind::structure), address, size});
 }
 
-void describer::add_to_struct(uint32_t type, std::string_view name, std::string initial,
-                              const void* at) {
-  schema::part field{type, 0, std::string(name), std::move(initial)};
-  if (!open_.names.empty()) {
-    field.name = std::move(open_.names.back());
-    open_.names.pop_back();
+void describer::add_to_struct(uint32_t type, std::string_view name, const void* at,
+                              void (*append_initial)(std::string& out, const void* at)) {
+  auto& open = open_.back();
+  schema::part field{type, 0, std::string(name)};
+  append_initial(field.initial, at);
+  if (!open.names.empty()) {
+    field.name = std::move(open.names.back());
+    open.names.pop_back();
   }
-  schema_.types[open_.index].parts.push_back(std::move(field));
-  const auto offset = std::bit_cast<uintptr_t>(at) - std::bit_cast<uintptr_t>(open_.begin);
-  open_.offsets.push_back(offset < open_.size ? offset : SIZE_MAX);
+  schema_.types[open.index].parts.push_back(std::move(field));
+  const auto offset = std::bit_cast<uintptr_t>(at) - std::bit_cast<uintptr_t>(open.begin);
+  open.offsets.push_back(offset < open.size ? offset : SIZE_MAX);
 }
 
 // The schema records each field's rank in memory, because its offset depends on the machine and the
 // standard library.
-uint32_t describer::end_struct(open_struct outer) {
-  const auto done = std::exchange(open_, std::move(outer));
+uint32_t describer::end_struct() {
+  const auto done = std::move(open_.back());
+  open_.pop_back();
   auto& fields = schema_.types[done.index].parts;
   for (size_t i = 0; i < fields.size(); ++i) {
     const auto is_before = [own = done.offsets[i]](size_t other) { return other < own; };

@@ -40,11 +40,10 @@ struct description {
 
 class describer : public object_style<describer, false> {
  public:
+  // The result lives until the process ends.
   template <class T>
-  static description of() {
-    describer d;
-    d.add_new<T>();
-    return d.result();
+  static const description& of() {
+    return describe([](describer& d) { d.add_new<T>(); });
   }
 
   template <class... Ts>
@@ -58,7 +57,17 @@ class describer : public object_style<describer, false> {
 
  private:
   using kind = schema::kind;
-  // The struct whose `inspect` runs.
+  // A state may be too large for the stack, and std::unique_ptr is slow to compile for each type.
+  template <class T>
+  struct new_value {
+    new_value() = default;
+    new_value(const new_value&) = delete;
+    new_value& operator=(const new_value&) = delete;
+    ~new_value() { delete value; }
+
+    const T* value = new T();
+  };
+  // A struct whose `inspect` runs.
   struct open_struct {
     uint32_t index = 0;
     const void* begin = nullptr;
@@ -67,21 +76,29 @@ class describer : public object_style<describer, false> {
     std::vector<std::string> names = {};  // of the next fields, the last one first
   };
 
-  description result() const;
-  uint32_t add_type(kind what, uint64_t size = 0, std::string detail = {});
-  uint32_t add_part(uint32_t to, uint32_t type, std::string name = {});
+  // Programs compile the templates below for each type, so these take plain values and do the rest.
+  static const description& describe(void (*add_root)(describer& d));
+  uint32_t add_once(const std::type_info& type, void (*add_value)(describer& d));
+  uint32_t add_type(kind what, uint64_t size = 0, std::string_view detail = {});
+  uint32_t add_part(uint32_t to, uint32_t type, const std::type_info* named_by = nullptr);
   uint32_t name_values(uint32_t of, enumerators names);
-  open_struct begin_struct(const void* address, size_t size);
-  void add_to_struct(uint32_t type, std::string_view name, std::string initial, const void* at);
-  uint32_t end_struct(open_struct outer);
+  void begin_struct(const void* address, size_t size);
+  void add_to_struct(uint32_t type, std::string_view name, const void* at,
+                     void (*append_initial)(std::string& out, const void* at));
+  uint32_t end_struct();
   static std::string unit_of(const char* what, intmax_t numerator, intmax_t denominator);
+
+  template <class T>
+  static void append_at(std::string& out, const void* at) {
+    append(out, *static_cast<const T*>(at));
+  }
 
   template <class T>
   void add_field(const T& x, std::string_view name = {}) {
     if constexpr (is_a<T, field_of>)
       add_field(x.value, x.name);
     else if constexpr (!compat::is_annotation<T>)
-      add_to_struct(add(x), name, encode(x), std::addressof(x));
+      add_to_struct(add(x), name, std::addressof(x), append_at<T>);
   }
 
   // Describes a new value of `T`, once for each type, and returns its index. A recursive type
@@ -89,15 +106,14 @@ class describer : public object_style<describer, false> {
   // ends here.
   template <class T>
   uint32_t add_new() {
-    const auto [known, is_new] = new_values_.emplace(typeid(T), schema_.types.size());
-    if (is_new) add(*std::make_unique<std::remove_cv_t<T>>());
-    return known->second;
+    return add_once(typeid(T),
+                    [](describer& d) { d.add(*new_value<std::remove_cv_t<T>>().value); });
   }
 
   // Adds the type of `x`, and returns its index. A type takes its index before its parts do, which
   // add_new relies on.
   template <class T>
-  uint32_t add(const T& x) {
+  [[gnu::cold, gnu::noinline]] uint32_t add(const T& x) {
     if constexpr (std::is_enum_v<T>)
       return name_values(add(std::underlying_type_t<T>()), enumerators_of<T>());
     else if constexpr (std::same_as<T, bool>)
@@ -118,7 +134,7 @@ class describer : public object_style<describer, false> {
 
   template <class T>
   uint32_t add_protobuf(const T& x) {
-    const auto index = add_type(kind::text, 0, std::string(x.GetTypeName()));
+    const auto index = add_type(kind::text, 0, x.GetTypeName());
     if constexpr (reflected_protobuf<T>)
       schema_.types[index].message = protobuf_schema::of(*x.GetDescriptor());
     return index;
@@ -132,9 +148,9 @@ class describer : public object_style<describer, false> {
     if constexpr (!std::same_as<T, standard>) {
       return add(standard());
     } else if constexpr (inspectable<T, describer>) {
-      auto outer = begin_struct(std::addressof(x), sizeof x);
+      begin_struct(std::addressof(x), sizeof x);
       static_cast<void>(inspect(*this, const_cast<T&>(x)));  // NOLINT: as CAF's inspectors do
-      return end_struct(std::move(outer));
+      return end_struct();
     } else if constexpr (is_a<T, std::chrono::duration> || is_a<T, std::chrono::time_point>) {
       const auto* what = is_a<T, std::chrono::duration> ? "duration" : "time point";
       return wrap<typename T::rep>(kind::structure, 0,
@@ -149,16 +165,16 @@ class describer : public object_style<describer, false> {
     } else if constexpr (container<T>) {
       return wrap<element_of<T>>(kind::container, 0, detail_of<T>());
     } else {
-      auto outer = begin_struct(nullptr, 0);
+      begin_struct(nullptr, 0);
       if constexpr (tuple_like<T>)
         std::apply([&](const auto&... parts) { (add_field(parts), ...); }, x);
-      return end_struct(std::move(outer));
+      return end_struct();
     }
   }
 
   template <class Part>
-  uint32_t wrap(kind what, uint64_t size, std::string detail = {}) {
-    const auto index = add_type(what, size, std::move(detail));
+  uint32_t wrap(kind what, uint64_t size, std::string_view detail = {}) {
+    const auto index = add_type(what, size, detail);
     return add_part(index, add_new<Part>());
   }
 
@@ -167,40 +183,40 @@ class describer : public object_style<describer, false> {
     const auto index = add_type(kind::variant);
     const auto name = []<class T>(std::type_identity<T>) {
       constexpr bool is_tag = std::is_empty_v<T> && !std::same_as<T, std::monostate>;
-      return inspectable<T, describer> || is_tag || std::is_enum_v<T> ? name_of_type(typeid(T))
-                                                                      : "";
+      return inspectable<T, describer> || is_tag || std::is_enum_v<T> ? &typeid(T) : nullptr;
     };
     (add_part(index, add_new<Ts>(), name(std::type_identity<Ts>())), ...);
     return index;
   }
 
   template <class T>
-  static std::string detail_of() {
+  static const char* detail_of() {
     if constexpr (!associative<T>) return "";
     constexpr bool repeats_keys = requires(T & all, element_of<T> one) {
       { all.insert(std::move(one)) } -> std::same_as<typename T::iterator>;
     };
     constexpr bool is_map = requires { typename T::mapped_type; };
-    return std::string(repeats_keys ? "multi" : "") + (is_map ? "map" : "set");
+    if (repeats_keys) return is_map ? "multimap" : "multiset";
+    return is_map ? "map" : "set";
   }
 
   schema schema_;
-  open_struct open_;
+  std::vector<open_struct> open_;  // the innermost is the last
   std::map<std::type_index, uint32_t> new_values_;
 };
 
 template <class T>
-const description& description_of() {
-  static const auto made = describer::of<T>();
+[[gnu::noinline]] const description& description_of() {
+  static const auto& made = describer::of<T>();
   return made;
 }
 
-// The schema by another new value than that of description_of. It is made once too, so that a
+// The description by another new value than that of description_of. It is made once too, so that a
 // program which has passed its check at the start is not refused later.
 template <class T>
-std::string describe_anew() {
-  static const auto schema = describer::of<T>().schema;
-  return schema;
+const description& describe_anew() {
+  static const auto& made = describer::of<T>();
+  return made;
 }
 
 // Decodes bytes that an earlier version of `T` may have written. Fields that were appended since

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <typeinfo>
 
+#include <absl/strings/str_cat.h>
 #include <caf/error.hpp>
 
 #include "../../../proto/machine_entries.h"
@@ -25,13 +26,13 @@ constexpr bool is_own(type_hash id) { return id == 0 || id == 2 || id == 3; }
 type_hash id_of_name(std::string_view name);
 
 template <class M>
-std::string log_name_of() {
+[[gnu::cold, gnu::noinline]] std::string log_name_of() {
   if constexpr (requires { M::log_name; })
     return std::string(M::log_name);
   else if constexpr (requires { M::make_log_name(); })
     return M::make_log_name();
   else if constexpr (requires { typename M::response_to; })
-    return "troupe::response<" + log_name_of<typename M::response_to>() + ">";
+    return absl::StrCat("troupe::response<", log_name_of<typename M::response_to>(), ">");
   else if constexpr (codec::protobuf<M>)
     return std::string(M().GetTypeName());
   else

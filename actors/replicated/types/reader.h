@@ -5,7 +5,7 @@
 #include <bit>
 #include <chrono>
 #include <cstdint>
-#include <new>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -44,21 +44,14 @@ class reader : public object_style<reader, true> {
   template <class... Ts>
   caf::error operator()(Ts&&... fields) {
     (get_field(fields), ...);
-    return ok() ? caf::error() : caf::error(caf::sec::invalid_argument);
+    return result();
   }
 
   // Decodes into `x`, and returns whether the bytes were exactly one value of its type.
   template <class T>
   bool get_all(T& x) {
-    try {
-      get(x);
-    } catch (const std::bad_alloc&) {
-      throw;  // the bytes are not at fault, and other nodes may read them
-    } catch (...) {
-      fail("inspect throws an exception");
-    }
-    if (!rest_.empty()) fail("there are more bytes than fields");
-    return ok();
+    return get_all(std::addressof(x),
+                   [](reader& self, void* into) { self.get(*static_cast<T*>(into)); });
   }
   // Why get_all failed (null if it did not), and in which field of the outermost struct.
   const char* failure() const { return failure_; }
@@ -67,36 +60,23 @@ class reader : public object_style<reader, true> {
  private:
   bool ok() const { return failure_ == nullptr; }
   bool reads_whole_state() const { return max_depth_ > 2 * max_message_depth; }
-  uint64_t fail(const char* why) {
-    if (ok()) failure_ = why;
-    rest_ = {};
-    return 0;
-  }
-  uint64_t get_number(uint64_t max = UINT64_MAX) {
-    const auto n = take_number(rest_);
-    if (!n) return fail("the bytes end in a value");
-    return *n <= max ? *n : fail("a number is too large for its type");
-  }
-  // Each element takes a byte at least, so wrong bytes cannot ask for much memory.
-  size_t get_size() {
-    const auto size = get_number();
-    return size <= rest_.size() ? size : fail("the bytes end in a string or container");
-  }
-  std::string_view get_bytes() {
-    const auto size = get_size();
-    const auto bytes = rest_.substr(0, size);
-    rest_.remove_prefix(size);
-    return bytes;
-  }
+
+  // What does not depend on a type is in codec.cc, or each program would compile it for each field.
+  bool get_all(void* into, void (*get_one)(reader& self, void* into));
+  caf::error result() const;
+  uint64_t fail(const char* why);
+  uint64_t get_number(uint64_t max = UINT64_MAX);
+  size_t get_size();
+  std::string_view get_bytes();
+  void get_text(std::string& x);
+  // Returns whether the next field of the outermost struct has bytes.
+  bool begin_field(bool has_initial);
 
   template <class T>
   void get_field(T& x) {
-    if (depth_ != 1 || compat::is_annotation<T>) return get(x);
-    if (!ok()) return;
-    if (rest_.empty() && !is_a<T, field_of> && field_ < initial_fields_.size())
-      rest_ = initial_fields_[field_];
-    if (!rest_.empty()) get(x);
-    if (ok()) ++field_;
+    const bool is_outermost = depth_ == 1 && !compat::is_annotation<T>;
+    if (!is_outermost || begin_field(/*has_initial=*/!is_a<T, field_of>)) get(x);
+    if (is_outermost && ok()) ++field_;
   }
 
   template <class T>
@@ -111,7 +91,7 @@ class reader : public object_style<reader, true> {
     } else if constexpr (number<T>) {
       x = get_as<T>();
     } else if constexpr (std::same_as<T, std::string>) {
-      x = get_bytes();
+      get_text(x);
     } else if constexpr (protobuf<T>) {
       const auto bytes = get_bytes();
       if (!x.ParsePartialFromArray(bytes.data(), static_cast<int>(bytes.size())) ||
@@ -135,8 +115,9 @@ class reader : public object_style<reader, true> {
       return static_cast<T>(n);
   }
 
+  // Not inlined, or a struct would be compiled again within each that has it.
   template <class T>
-  void get_compound(T& x) {
+  [[gnu::noinline]] void get_compound(T& x) {
     if constexpr (inspectable<T, reader>) {
       if (!compat::succeeds([&] { return inspect(*this, x); })) fail("inspect refuses the value");
     } else if constexpr (is_a<T, std::chrono::duration>) {

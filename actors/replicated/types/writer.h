@@ -21,10 +21,7 @@ namespace troupe::codec {
 
 uint64_t hash_of(std::string_view bytes);
 
-inline void append_number(std::string& out, uint64_t n) {
-  for (; n >= 0x80; n >>= 7) out.push_back(static_cast<char>(n | 0x80));
-  out.push_back(static_cast<char>(n));
-}
+void append_number(std::string& out, uint64_t n);
 
 // A whole state as it was at one moment. Its cow_maps are not encoded yet.
 struct image {
@@ -58,10 +55,18 @@ class writer : public object_style<writer, false> {
   }
 
  private:
+  // These are in codec.cc, as in the reader.
+  void note_field();
+  void put_text(std::string_view text);
+  // Removes the bytes from `start` on, and returns their hash.
+  uint64_t take_hash(size_t start);
+  void put_sum(uint64_t sum);
+  void add_large_map(size_t size, std::function<bool(const image::element_sink&)>&& encode_more,
+                     bool (*is_readable)(std::string_view element, int depth));
+
   template <class T>
   void put_field(const T& x) {
-    if (image_ != nullptr && depth_ == 1 && !compat::is_annotation<T>)
-      image_->field_offsets.push_back(out_.size());
+    if (image_ != nullptr && !compat::is_annotation<T>) note_field();
     put(x);
   }
 
@@ -76,8 +81,7 @@ class writer : public object_style<writer, false> {
     } else if constexpr (number<T>) {
       append_number(out_, bits(x));
     } else if constexpr (std::same_as<T, std::string>) {
-      append_number(out_, x.size());
-      out_.append(x);
+      put_text(x);
     } else if constexpr (protobuf<T>) {
       put_protobuf(x);
     } else {
@@ -111,8 +115,9 @@ class writer : public object_style<writer, false> {
       return std::bit_cast<bits_of<T>>(x);
   }
 
+  // Not inlined, as in the reader.
   template <class T>
-  void put_compound(const T& x) {
+  [[gnu::noinline]] void put_compound(const T& x) {
     if constexpr (sliced<T, reader>) cannot_store<T>();
     if constexpr (inspectable<T, writer>) {
       static_cast<void>(inspect(*this, const_cast<T&>(x)));  // NOLINT: as CAF's inspectors do
@@ -146,18 +151,14 @@ class writer : public object_style<writer, false> {
     uint64_t sum = 0;
     for (const auto& element : all) {
       put<std::ranges::range_value_t<T>>(element);
-      if (!sums) continue;
-      sum += hash_of(std::string_view(out_).substr(start));
-      out_.resize(start);
+      if (sums) sum += take_hash(start);
     }
-    for (int shift = 0; sums && shift < 64; shift += 8)
-      out_.push_back(static_cast<char>(sum >> shift));
+    if (sums) put_sum(sum);
     image_ = outer;
   }
 
   template <class T>
   void put_later(const T& map) {
-    if (digests_) append_number(out_, map.size());
     auto encode_more = [from = typename T::reader(map), depth = depth_,
                         digests = digests_](const image::element_sink& sink) mutable {
       std::string bytes;
@@ -170,12 +171,11 @@ class writer : public object_style<writer, false> {
         sink(bytes);
       });
     };
-    const auto is_readable = [depth = depth_](std::string_view bytes) {
+    const auto is_readable = [](std::string_view bytes, int depth) {
       element_of<T> element{};
       return reader(bytes, max_state_depth - depth).get_all(element);
     };
-    image_->large_maps.push_back({out_.size(), map.size(), std::move(encode_more), is_readable});
-    out_.append(digests_ ? sizeof(uint64_t) : 1, '\0');
+    add_large_map(map.size(), std::move(encode_more), is_readable);
   }
 
   std::string& out_;

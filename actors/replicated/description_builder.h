@@ -1,0 +1,64 @@
+// Fills in an actor_description. Each program compiles typed_state.h, so that header only names a
+// type's functions. The code that fills the containers is compiled once, here.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "types/actor_description.h"
+
+namespace troupe {
+
+struct described_type {
+  template <class T>
+  static constexpr described_type of() {
+    return {log_name_of<T>, codec::description_of<T>, codec::describe_anew<T>};
+  }
+
+  std::string (*name)() = nullptr;
+  const codec::description& (*describe)() = nullptr;
+  const codec::description& (*describe_anew)() = nullptr;
+};
+
+class description_builder {
+ public:
+  // Threads may still use a description while the process exits, so none is destroyed.
+  explicit description_builder(const std::string& state_name);
+
+  // For the fields that need no function here.
+  actor_description& fields() { return *made_; }
+
+  void set_state(const described_type& state);
+  // These three keep the result of a type that is already there.
+  //
+  // A type that the struct sends: an output, a notice or a call.
+  void add_sent(const described_type& type);
+  // A type that has a handler.
+  void add_handled(const described_type& type, const codec::description& result,
+                   bool (*is_readable)(std::string_view body));
+  // A request of a handle that has no struct behind it.
+  void add_request(const described_type& type, const codec::description& result, request_kind kind);
+
+  void add_client_message(const std::string& name);
+  void add_kind(const request_kind& kind);
+  void add_output(type_hash id);
+  void add_notice(type_hash id);
+  void add_retired(type_hash id);
+
+  struct call_functions {
+    type_hash request = 0, response = 0;
+    const codec::description* result = nullptr;
+    decltype(actor_description::call::make_response) make_response = nullptr;
+    decltype(actor_description::call::make_failure) make_failure = nullptr;
+    std::optional<std::string> (*lose_result)(std::string_view body) = nullptr;
+  };
+  void add_call(const call_functions& call);
+
+ private:
+  type_hash add_type(const described_type& type, const std::string& result);
+
+  actor_description* made_;
+};
+
+}  // namespace troupe

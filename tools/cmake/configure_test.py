@@ -59,6 +59,15 @@ class ConfigureTest(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, 'at CAF_ROOT'):
             project.cmake('-B', 'build', f'-DCAF_ROOT={project.folder}')
 
+    def test_a_caf_without_down_handlers_is_refused_with_the_versions_that_work(self):
+        own = ('add_library(caf INTERFACE)\n'
+               'add_library(CAF::core ALIAS caf)\nadd_library(CAF::io ALIAS caf)\n'
+               'target_include_directories(caf INTERFACE $<BUILD_INTERFACE:${CMAKE_SOURCE_DIR}>)\n')
+        project = Project(self, own + _SUBDIRECTORY)
+        project.append('caf/scheduled_actor.hpp', 'class scheduled_actor {};\n')
+        with self.assertRaisesRegex(AssertionError, r'a\s+release\s+of\s+1.x\s+from\s+1.0.2'):
+            project.cmake('-B', 'build')
+
     def test_all_missing_libraries_are_named_at_once(self):
         hidden = [f'-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON' for name in ('absl', 'glog')]
         with self.assertRaisesRegex(AssertionError, r'libabsl-dev\)\s+glog'):

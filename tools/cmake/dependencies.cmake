@@ -66,6 +66,21 @@ if(NOT TARGET CAF::core)
 endif()
 troupe_require(CAF::io "CAF 0.17 or 1.x, with its io module, at CAF_ROOT if that is set (Debian: libcaf-dev)")
 
+# CAF's main branch has the version number of the last release, so only its headers tell.
+if(TARGET CAF::core)
+  get_target_property(troupe_caf_folders CAF::core INTERFACE_INCLUDE_DIRECTORIES)
+  list(TRANSFORM troupe_caf_folders REPLACE "^\\$<BUILD_INTERFACE:(.*)>$" "\\1")
+  foreach(folder IN LISTS troupe_caf_folders)
+    if(EXISTS "${folder}/caf/scheduled_actor.hpp")
+      file(STRINGS "${folder}/caf/scheduled_actor.hpp" troupe_caf_lines REGEX set_down_handler)
+      if(NOT troupe_caf_lines)
+        string(APPEND troupe_missing "\n  CAF 0.17, or a release of 1.x from 1.0.2 on: "
+               "the CAF in ${folder} lacks set_down_handler, as its main branch does")
+      endif()
+    endif()
+  endforeach()
+endif()
+
 # A prefix that is merely on the PATH must not supply one of the next three libraries without the others.
 troupe_find_package(absl::status absl CONFIG NO_SYSTEM_ENVIRONMENT_PATH)
 troupe_require(absl::status "Abseil (Debian: libabsl-dev)")

@@ -23,7 +23,7 @@ install(FILES "${PROJECT_BINARY_DIR}/ids.h" "${PROJECT_BINARY_DIR}/version_check
   DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/troupe/proto")
 
 set(package "${CMAKE_INSTALL_LIBDIR}/cmake/troupe")
-configure_file(troupe-config.cmake.in troupe-config.cmake @ONLY)
+configure_package_config_file(troupe-config.cmake.in troupe-config.cmake INSTALL_DESTINATION "${package}")
 write_basic_package_version_file(troupe-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(EXPORT troupe-targets NAMESPACE troupe:: DESTINATION "${package}")
 install(FILES

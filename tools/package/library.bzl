@@ -20,7 +20,8 @@ def _impl(ctx):
 
     args = ctx.actions.args()
     args.add(tree.path)
-    args.add("--cmake", ctx.file._cmake)
+    args.add("--template", ctx.file._template)
+    args.add("--script", ctx.file._script)
     args.add_all("--archives", archives)
     args.add_all("--headers", [file.short_path.replace(_SCHEMAS, "") + "=" + file.path for file in headers])
 
@@ -32,8 +33,9 @@ def _impl(ctx):
     ctx.actions.run(
         executable = ctx.executable._make_library,
         arguments = [args],
-        inputs = archives + headers + [ctx.file._cmake],
+        inputs = archives + headers + [ctx.file._template, ctx.file._script],
         outputs = [tree],
+        use_default_shell_env = True,
         mnemonic = "Library",
         progress_message = "Gathering %s" % tree.short_path,
     )
@@ -43,7 +45,8 @@ installed_library = rule(
     implementation = _impl,
     attrs = {
         "deps": attr.label_list(providers = [CcInfo]),
-        "_cmake": attr.label(default = "//tools/package:troupe-config.cmake.in", allow_single_file = True),
+        "_template": attr.label(default = "//tools/package:troupe-config.cmake.in", allow_single_file = True),
+        "_script": attr.label(default = "//tools/package:write_package_files.cmake", allow_single_file = True),
         "_make_library": attr.label(default = "//tools/package:make_library", executable = True, cfg = "host"),
     },
     fragments = ["cpp"],

@@ -139,6 +139,18 @@ class LibraryTest(unittest.TestCase):
         for name in 'no_inspect', 'inherits_inspect', 'hides_a_field', 'int*', 'long double':
             self.assertIn(f'cannot_store() [with T = {name}]', run.stderr)
 
+    def test_an_optional_search_that_cannot_be_met_finds_nothing_and_goes_on(self):
+        for before, wanted, is_found in (
+                ('', '0.1...<99', True), ('', 'COMPONENTS troupe kit', True),
+                ('', '0.1...0.4', False), ('', '99', False), ('', 'COMPONENTS nonsense', False),
+                ('set(CAF_VERSION 99.0.0)', '', False)):
+            (self.folder / 'CMakeLists.txt').write_text(
+                f'cmake_minimum_required(VERSION 3.25)\nproject(host CXX)\n{before}\n'
+                f'find_package(troupe {wanted} QUIET)\n'
+                'if(troupe_FOUND OR TARGET troupe::troupe)\nmessage(STATUS "has Troupe")\nendif()')
+            said = self.run_here('cmake', '.', f'-DCMAKE_PREFIX_PATH={self.installed}')
+            self.assertEqual('has Troupe' in said, is_found, before + wanted)
+
     def test_cmake_refuses_another_caf_whichever_is_found_first(self):
         other = self.folder / 'other'
         other.mkdir()

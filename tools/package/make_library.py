@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import shutil
+import struct
 import subprocess
 
 # It finds the files from where it is itself, so the tree may be anywhere. The second include path
@@ -20,15 +21,6 @@ Libs: -L${{pcfiledir}}/.. -ltroupe {libs}
 """
 # pkg-config forces it on a program, which may find the headers of a clone before the installed.
 _VERSION_CHECK = 'include/troupe/proto/version_check.h'
-_CMAKE_VERSION = """\
-set(PACKAGE_VERSION {version})
-if(PACKAGE_VERSION VERSION_GREATER_EQUAL PACKAGE_FIND_VERSION)
-  set(PACKAGE_VERSION_COMPATIBLE TRUE)
-endif()
-if(PACKAGE_VERSION VERSION_EQUAL PACKAGE_FIND_VERSION)
-  set(PACKAGE_VERSION_EXACT TRUE)
-endif()
-"""
 _ROCKSDB = '-lrocksdb'
 _CAF_FLAGS = ('-lcaf_', '-L', '-Wl,-rpath')
 
@@ -80,15 +72,18 @@ def describe(said: argparse.Namespace, lib: str, version: str, caf_config: str |
             name=name, version=version, cflags=' '.join(cflags), libs=' '.join(libs)))
     facts = {'version': version, 'caf': f'{major}.{minor}', 'defines': ';'.join(said.define),
              'libraries': ' '.join(flag for flag in core if not flag.startswith(_CAF_FLAGS))}
-    write(f'{lib}/cmake/troupe/troupe-config.cmake',
-          re.sub(r'@(\w+)@', lambda found: facts[found[1]], read(said.cmake)))
-    write(f'{lib}/cmake/troupe/troupe-config-version.cmake', _CMAKE_VERSION.format(version=version))
+    facts |= {'template': os.path.abspath(said.template), 'tree': os.path.abspath(said.tree),
+              'libdir': os.path.relpath(lib, said.tree),
+              'CMAKE_SIZEOF_VOID_P': str(struct.calcsize('P'))}
+    subprocess.run(['cmake', *(f'-D{name}={value}' for name, value in facts.items()),
+                    '-P', said.script], check=True)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument('tree')
-    parser.add_argument('--cmake', help='the template of troupe-config.cmake')
+    parser.add_argument('--template', help='the template of troupe-config.cmake')
+    parser.add_argument('--script', help='write_package_files.cmake')
     parser.add_argument('--archives', nargs='+')
     parser.add_argument('--headers', nargs='+', metavar='PATH=SOURCE')
     parser.add_argument('--link', action='append')

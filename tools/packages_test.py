@@ -10,7 +10,7 @@ import unittest
 _NODE = pathlib.Path('tools/node_dependencies').read_text(encoding='utf-8')
 _LIST = pathlib.Path('third_party/packages.txt').read_text(encoding='utf-8')
 _ALL = {line.partition('=')[0] for line in _LIST.splitlines() if line[:1] not in ('', '#')}
-_FOR_LINT = {'clang-22', 'clang-tidy-22'}
+_FOR_LINT = {'clang-22', 'clang-tidy-22', 'libclang-22-dev', 'llvm-22-dev'}
 _FOR_TESTS = _ALL - _FOR_LINT - {'llvm-19', 'g++-aarch64-linux-gnu', 'qemu-user'}
 
 

@@ -1,12 +1,12 @@
 """Checks a new C++ file with clang-tidy.
 
-new_file.py STAMP UNUSED FILE NEW CLANG_TIDY_CONFIG HEADERS PRECOMPILED COMPILER_OPTION...
+new_file.py STAMP UNUSED FILE NEW CLANG_TIDY_CONFIG PLUGIN HEADERS PRECOMPILED COMPILER_OPTION...
 
 Bazel runs it for files that are not in older_files.bzl (new_files.bzl). NEW, joined by commas, are
 the files that are held to the rules: FILE, or those that as_one has joined in it, and the new
-headers. STAMP is written when nothing was found; UNUSED then lists those of HEADERS, joined by
-commas, that FILE does not include: Bazel need not look again when they change. PRECOMPILED,
-joined by commas, are results of system_headers.bzl.
+headers. STAMP is written when nothing was found; UNUSED then lists those of HEADERS and
+PRECOMPILED, each joined by commas, that FILE does not use: Bazel need not look again when they
+change. PRECOMPILED are results of tidy_headers.bzl, and PLUGIN is made of own_code_only.cc.
 """
 
 import os
@@ -18,6 +18,7 @@ from collections.abc import Sequence
 _DIAGNOSTIC = re.compile(r'^(?=\S+:\d+:\d+: (?:warning|error): )', re.MULTILINE)
 _PLACE = re.compile(r'(\S+?):(\d+)(?=:\d+: )')
 _PART = re.compile(r'#line 1 "(.*)"')
+_ROOT_IN_PRECOMPILED = '/proc/self/cwd/'
 # `member = {};` keeps compilers from warning where a designated initializer leaves it out.
 _DEFAULT_OF_MEMBER = re.compile(r'\[readability-redundant-member-init\]\n[^\n]*;')
 # Only a local variable that hides another is refused, as by g++'s -Wshadow=local.
@@ -26,7 +27,8 @@ _HIDES_NO_LOCAL = re.compile(r'declaration shadows a (?!local variable).*\[clang
 
 def _run(*command: str) -> tuple[int, str, str]:
     done = subprocess.run(('nice', *command), check=False, text=True, capture_output=True)
-    return done.returncode, done.stdout.replace(f'{os.getcwd()}/', ''), done.stderr
+    said = done.stdout.replace(f'{os.getcwd()}/', '').replace(_ROOT_IN_PRECOMPILED, '')
+    return done.returncode, said, done.stderr
 
 
 def _places(path: str) -> list[str]:
@@ -41,7 +43,8 @@ def _places(path: str) -> list[str]:
 
 
 def _prerequisites(make_rule: str) -> set[str]:
-    return {os.path.normpath(word) for word in make_rule.split()[1:]} - {'\\', '/dev/null'}
+    words = make_rule.replace(_ROOT_IN_PRECOMPILED, '').split()[1:]
+    return {os.path.normpath(word) for word in words} - {'\\', '/dev/null'}
 
 
 def precompiled_for(read: set[str], precompiled: Sequence[str]) -> str | None:
@@ -56,20 +59,22 @@ def precompiled_for(read: set[str], precompiled: Sequence[str]) -> str | None:
     return best
 
 
-def clang_tidy(path: str, new: list[str], config: str, options: list[str],
+def clang_tidy(path: str, new: list[str], config: str, plugin: str, options: list[str],
                precompiled: Sequence[str] = ()) -> tuple[str, set[str]]:
     """What clang-tidy finds in the files `new` when it reads `path`, or nothing; and the files that
-    it has read."""
+    it has read, a precompiled header among them."""
     code, make_rule, log = _run('clang++-22', '-M', *options, path)
     if code != 0:
         return f'{path} cannot be preprocessed:\n{log}', set()
     read = _prerequisites(make_rule)
-    if best := precompiled_for(read, precompiled):
+    if best := precompiled_for(read - {path}, precompiled):
         options = [*options, '-include-pch', best]
+        read.add(best)
     # By name alone, because a relative #include gives a header another path.
     headers = '|'.join(re.escape(os.path.basename(each)) for each in new)
     code, said, log = _run('clang-tidy-22', '--quiet', f'--config-file={config}',
-                           f'--header-filter=(^|/)({headers})$', path, '--', '-Wshadow', *options)
+                           f'--load={plugin}', f'--header-filter=(^|/)({headers})$', path, '--',
+                           '-Wshadow', *options)
     places = _places(path)
     found = _DIAGNOSTIC.split(_PLACE.sub(
         lambda place: places[int(place[2]) - 1] if place[1] == path else place[0], said))[1:]
@@ -93,13 +98,15 @@ def _file_of(finding: str) -> str:
 
 
 def main() -> int:
-    stamp, unused, path, joined, config, headers, precompiled, *options = sys.argv[1:]
-    found, used = clang_tidy(path, joined.split(','), config, options, precompiled.split(','))
+    stamp, unused, path, joined, config, plugin, headers, precompiled, *options = sys.argv[1:]
+    found, used = clang_tidy(path, joined.split(','), config, plugin, options,
+                             precompiled.split(','))
     if found:
         print(found)
         return 1
     with open(stamp, 'w', encoding='utf-8'), open(unused, 'w', encoding='utf-8') as file:
-        file.writelines(f'{each}\n' for each in headers.split(',') if each and each not in used)
+        inputs = f'{headers},{precompiled}'.split(',')
+        file.writelines(f'{each}\n' for each in inputs if each and each not in used)
     return 0
 
 

@@ -9,7 +9,7 @@ from unittest import mock
 
 from tools.lint import new_file
 
-CONFIG = os.path.abspath('tools/lint/clang_tidy.yaml')
+TOOLS = [os.path.abspath(f'tools/lint/{name}') for name in ('clang_tidy.yaml', 'own_code_only.so')]
 PRECOMPILED = [f'tools/lint/{name}_headers.pch' for name in ('base', 'test')]
 MOVED_TWICE = '''
 namespace std {
@@ -33,7 +33,7 @@ class NewFileTest(unittest.TestCase):
         with open(path, 'w', encoding='utf-8') as file:
             file.write(text)
         new = [path, f'{self.folder}/a.h']
-        return new_file.clang_tidy(path, new, CONFIG, ['-xc++', '-std=c++20'], PRECOMPILED)[0]
+        return new_file.clang_tidy(path, new, *TOOLS, ['-xc++', '-std=c++20'], PRECOMPILED)[0]
 
     def test_cpp_is_held_to_clang_tidy(self):
         self.assertIn('bugprone-use-after-move', self.found('a.cc', MOVED_TWICE))
@@ -51,7 +51,7 @@ class NewFileTest(unittest.TestCase):
         os.mkdir(f'{self.folder}/b')
         self.found('b/b.cc', '#include "a.h"\n')
         with contextlib.chdir(self.folder):
-            found, _ = new_file.clang_tidy('b/b.cc', ['a.h'], CONFIG, ['-std=c++20', '-iquote.'])
+            found, _ = new_file.clang_tidy('b/b.cc', ['a.h'], *TOOLS, ['-std=c++20', '-iquote.'])
         self.assertIn('bugprone-use-after-move', found)
 
     def test_files_that_are_compiled_as_one_are_told_apart(self):
@@ -59,7 +59,7 @@ class NewFileTest(unittest.TestCase):
         with open(path, 'w', encoding='utf-8') as file:
             file.write('#line 1 "older.cc"\nstruct a { a(int); };\n'
                        '#line 1 "new.cc"\n\nstruct b { b(int); };\n')
-        found, _ = new_file.clang_tidy(path, ['new.cc'], CONFIG, ['-xc++', '-std=c++20'])
+        found, _ = new_file.clang_tidy(path, ['new.cc'], *TOOLS, ['-xc++', '-std=c++20'])
         self.assertIn('new.cc:2:', found)
         self.assertNotIn('older.cc', found)
 
@@ -76,6 +76,11 @@ class NewFileTest(unittest.TestCase):
         self.assertIn('shadows a local', self.found('a.cc', 'int f(int x) { { int x = 1; } }\n'))
         member = 'struct s { int x = 0; int f(int x) { return x; } };\n'
         self.assertEqual(self.found('a.cc', member), '')
+
+    def test_a_template_is_checked_that_only_a_system_header_instantiates(self):
+        self.assertIn('bugprone-integer-division', self.found('a.cc', (
+            '#include <functional>\n'
+            'std::function<double(int)> half = [](auto n) { return 1.0 * (n / 2); };\n')))
 
     def test_clang_tidy_must_see_every_header(self):
         self.assertIn('file not found', self.found('a.cc', '#include "gone.h"\n'))
@@ -101,7 +106,7 @@ class NewFileTest(unittest.TestCase):
     def test_files_that_it_has_read_are_known(self):
         self.found('a.h', 'int a();\n')
         self.found('b.h', '#include "a.h"\n')
-        _, read = new_file.clang_tidy(f'{self.folder}/b.h', ['b.h'], CONFIG, ['-xc++'])
+        _, read = new_file.clang_tidy(f'{self.folder}/b.h', ['b.h'], *TOOLS, ['-xc++'])
         self.assertEqual(read, {f'{self.folder}/a.h', f'{self.folder}/b.h'})
 
 

@@ -8,6 +8,7 @@ load("//tools:as_one.bzl", "PartsInfo")
 load(":cpp_options.bzl", "cpp_headers_and_options")
 load(":lone_headers.bzl", "LONE_HEADERS")
 load(":older_files.bzl", "OLDER_FILES")
+load(":tidy_headers.bzl", "PRECOMPILED_HEADERS")
 
 _OLDER = {path: True for path in OLDER_FILES}
 
@@ -21,7 +22,7 @@ def _units(targets):
         for file in target.files.to_list():
             parts = target[PartsInfo].files if PartsInfo in target else [file]
             has_new_source = any([part.extension == "cc" and _path_if_new(part) for part in parts])
-            if has_new_source or file.short_path in LONE_HEADERS:
+            if has_new_source or file.short_path in LONE_HEADERS + PRECOMPILED_HEADERS:
                 units.append((file, parts))
     return units
 
@@ -30,8 +31,8 @@ def _new_files_impl(_target, ctx):
         return []
     files = ctx.rule.attr.srcs + getattr(ctx.rule.attr, "hdrs", [])
     own = [file for target in files for file in target.files.to_list()]
-    headers, options = cpp_headers_and_options(ctx, own)
-    precompiled = [file for file in ctx.files._system_headers if file.extension == "pch"]
+    headers, options = cpp_headers_and_options(ctx.rule.attr, own, ctx.fragments.cpp)
+    precompiled = [file for file in ctx.files._precompiled if file.extension == "pch"]
     stamps = []
     for file, parts in _units(files):
         stamp = ctx.actions.declare_file("%s.new_files/%s" % (ctx.label.name, file.short_path))
@@ -39,14 +40,14 @@ def _new_files_impl(_target, ctx):
         arguments = ctx.actions.args()
         arguments.add_all([stamp, unused, file])
         arguments.add_joined(parts + headers.to_list(), join_with = ",", map_each = _path_if_new)
-        arguments.add(ctx.file._clang_tidy)
+        arguments.add_all([ctx.file._clang_tidy, ctx.file._plugin])
         arguments.add_joined(headers, join_with = ",", omit_if_empty = False)
         arguments.add_joined(precompiled, join_with = ",")
         arguments.add_all(options)
         ctx.actions.run(
             executable = ctx.executable._new_file,
             arguments = [arguments],
-            inputs = depset([file, ctx.file._clang_tidy] + ctx.files._system_headers, transitive = [headers]),
+            inputs = depset([file, ctx.file._clang_tidy, ctx.file._plugin] + ctx.files._precompiled, transitive = [headers]),
             outputs = [stamp, unused],
             unused_inputs_list = unused,
             mnemonic = "Lint",
@@ -68,7 +69,8 @@ new_files = aspect(
             executable = True,
             cfg = "exec",
         ),
-        "_system_headers": attr.label(default = "//tools/lint:system_headers"),
+        "_plugin": attr.label(default = "//tools/lint:own_code_only.so", allow_single_file = True),
+        "_precompiled": attr.label(default = "//tools/lint:precompiled"),
     },
     fragments = ["cpp"],
 )

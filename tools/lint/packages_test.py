@@ -71,7 +71,8 @@ def used_by(path, text):
         for name in re.findall(r'^#include [<"](.+?)[>"]', text, re.M):
             is_own = name.split('/')[0] in _OWN or Path(ROOT, path).parent.joinpath(name).exists()
             for_caf_1 = name.startswith('caf/') and 'TROUPE_CAF_1' in text
-            if not is_own and not for_caf_1:
+            for_lint = name.startswith('clang/')  # its package is `manual`
+            if not is_own and not for_caf_1 and not for_lint:
                 yield name
     elif path.endswith(('.bazel', '.bzl')):
         yield from (f'lib{name}' for name in re.findall(r'"-l([\w.+-]+)"', text))

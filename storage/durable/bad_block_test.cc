@@ -76,6 +76,7 @@ TEST_F(bad_block_test, any_bad_sector_of_the_log_or_the_vote_is_repaired_with_th
 }
 
 TEST_F(bad_block_test, a_bad_sector_in_the_zeros_behind_the_log_takes_no_entry) {
+  files_.set_folio_size(2048);  // it has the last batch and its mark, but not the header
   lose_the_note();
   ASSERT_TRUE(files_.spoil_sector(path_of(3), end + memory_env::sector_size));
   open();

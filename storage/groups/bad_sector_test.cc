@@ -19,7 +19,7 @@ class host_bad_sector_test : public group_scene {
   static constexpr const char* segment = "host/groups/a/log/00000000000000000001.segment";
 
   host_bad_sector_test() {
-    disk_->set_folio_size(8192);
+    disk_->set_folio_size(4096);  // whole blocks of the journal, but one copy of its header
     start();
     log("a");
     EXPECT_TRUE(is_ok(host_->checkpoint()));
@@ -48,7 +48,9 @@ TEST_F(host_bad_sector_test, no_sector_of_the_journal_takes_an_acknowledged_writ
       SCOPED_TRACE(absl::StrCat("at ", at, kind == sector_fault::flaky ? ", flaky" : ""));
       switch_to(before);
       ASSERT_TRUE(disk_->spoil_sector("host/journal", at, kind));
-      ASSERT_TRUE(is_ok(try_start()));
+      // A start that is refused must not hide a later sector at which writes are lost.
+      EXPECT_TRUE(is_ok(try_start()));
+      if (!host_) continue;
       expect_group("a", vote_in(3), entries);
       append("a");
       commit();

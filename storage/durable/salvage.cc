@@ -69,9 +69,7 @@ absl::Status salvage::look_into(const std::string& name, const aside_origin& ori
                                 std::vector<batch_run>& found) const {
   const auto path = dir_ + "/" + name;
   // An error that passes must not hide a file: it may not be read again until the next start.
-  auto content = file_content::read_all(files_, path);
-  for (int attempt = 1; attempt < max_read_attempts && absl::IsUnknown(content.status()); ++attempt)
-    content = file_content::read_all(files_, path);
+  const auto content = retry_read([&] { return file_content::read_all(files_, path); });
   TROUPE_TRY(content.status());
   const segment_header segment{.incarnation = owner_.incarnation, .sequence = origin.sequence};
   const bool has_header = origin.sequence != 0 && origin.offset == 0;

@@ -29,13 +29,11 @@ absl::StatusOr<bool> clear_if_bad(file& which, uint64_t offset, uint64_t keep) {
 
 absl::StatusOr<std::optional<std::string>> read_unless_bad(file& from, uint64_t offset,
                                                            uint64_t length) {
-  auto bytes = from.read_uncached(offset, length);
-  for (int attempt = 2; attempt <= max_read_attempts && absl::IsUnknown(bytes.status());
-       ++attempt) {
-    // The last attempt follows this check, since an outage may end at any time.
-    if (attempt == max_read_attempts && !is_disk_alive(from)) return bytes.status();
-    bytes = from.read_uncached(offset, length);
-  }
+  const auto read = [&] { return from.read_uncached(offset, length); };
+  auto bytes = retry_read(read, max_read_attempts - 1);
+  // The last attempt follows this check, since an outage may end at any time.
+  if (!absl::IsUnknown(bytes.status()) || !is_disk_alive(from)) return bytes;
+  bytes = read();
   if (absl::IsUnknown(bytes.status())) return std::nullopt;
   return bytes;
 }

@@ -14,10 +14,9 @@ absl::StatusOr<std::string> read_file(env& files, const std::string& path) {
 
 absl::StatusOr<std::string> read_with_retries(file& from, uint64_t offset, uint64_t length) {
   auto bytes = from.read(offset, length);
-  for (int attempt = 0; absl::IsUnknown(bytes.status()); ++attempt) {
-    if (attempt == max_read_attempts) return absl::DataLossError(bytes.status().message());
-    bytes = from.read_uncached(offset, length);
-  }
+  if (absl::IsUnknown(bytes.status()))
+    bytes = retry_read([&] { return from.read_uncached(offset, length); });
+  if (absl::IsUnknown(bytes.status())) return absl::DataLossError(bytes.status().message());
   return bytes;
 }
 

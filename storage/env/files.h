@@ -13,6 +13,13 @@ namespace troupe::storage {
 // An input/output error (kUnknown) may pass, so a block is bad only after this many.
 inline constexpr int max_read_attempts = 3;
 
+// Calls `read` again while it returns an input/output error, and returns its last result.
+auto retry_read(const auto& read, int attempts = max_read_attempts) {
+  auto result = read();
+  while (--attempts > 0 && absl::IsUnknown(result.status())) result = read();
+  return result;
+}
+
 absl::StatusOr<std::string> read_file(env& files, const std::string& path);
 // For a caller that needs all of the range: a bad block within it is kDataLoss. Repeats a failed
 // read past the system's cache.

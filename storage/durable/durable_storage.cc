@@ -101,7 +101,7 @@ absl::StatusOr<std::unique_ptr<durable_storage>> durable_storage::set_up(
 absl::Status durable_storage::open_log(const durable_options& options) {
   const auto log_dir = log_dir_of(dir_);
   TROUPE_TRY_LET(lost_, read_promise(files_, dir_, owner_));
-  TROUPE_TRY_LET(const auto note, read_log_note(files_, dir_, owner_));
+  TROUPE_TRY_LET(const auto note, vote_ ? vote_->last_note() : read_log_note(files_, dir_, owner_));
   first_ = note.first;
   // A flaky block can pass one read and fail the next, so a cut may have to be repeated.
   constexpr int max_cuts = 4;

@@ -88,15 +88,19 @@ absl::StatusOr<std::unique_ptr<segment>> segment::recover(
   found->tail_ = scanned.tail;
   found->end_ = scanned.end;
   found->zeroed_ = std::max(content.end(), scanned.end);
-  // What was read may only be in the kernel's cache, even as pages whose sync has failed.
-  for (const auto& [offset, bytes] : content.pieces_from(scanned.proven))
-    if (newest && offset < scanned.end)
-      TROUPE_TRY(found->file_->write(offset, bytes.substr(0, scanned.end - offset)));
+  if (newest) TROUPE_TRY(found->rewrite_from(scanned.proven, content));
   for (const mark& m : scanned.corrupt_marks)
     TROUPE_TRY(found->mend(m.offset, encode_mark(header, m)));
   if (newest) TROUPE_TRY(found->settle_end(content, scanned));
   memory = std::move(content).take_prefix();
   return found;
+}
+
+// What was read may only be in the kernel's cache, even as pages whose sync has failed.
+absl::Status segment::rewrite_from(uint64_t begin, const file_content& content) {
+  for (const auto& [offset, bytes] : content.pieces_from(begin))
+    if (offset < end_) TROUPE_TRY(file_->write(offset, bytes.substr(0, end_ - offset)));
+  return absl::OkStatus();
 }
 
 // Leaves only zeros after the last batch or mark, and makes all before them durable.

@@ -110,6 +110,7 @@ class segment {
   absl::Status check_from(size_t place);
   absl::Status mend(uint64_t offset, const std::string& with);
   uint64_t end_of(size_t place) const;
+  absl::Status rewrite_from(uint64_t begin, const file_content& content);
   absl::Status settle_end(const file_content& content, const scan_result& scanned);
   absl::Status write_at_end(std::string_view bytes);
   absl::Status allocate_again(uint64_t until);

@@ -116,14 +116,14 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
       TROUPE_EVENT(warn) << "repairing from its copy: " << s.status().message();
       found->repaired_ = std::string(s.status().message());
     }
-  const bool second = !slots[0].ok() || (slots[1].ok() && slots[1]->sequence > slots[0]->sequence);
-  found->saved_ = slot_vote(*slots[second]);
-  found->joined_ = (slots[second]->flags & joined_flag) != 0;
-  found->sequence_ = slots[second]->sequence;
-  found->durable_slot_ = second;
+  const int newest =
+      !slots[0].ok() || (slots[1].ok() && slots[1]->sequence > slots[0]->sequence) ? 1 : 0;
+  found->saved_ = slot_vote(*slots[newest]);
+  found->joined_ = (slots[newest]->flags & joined_flag) != 0;
+  found->sequence_ = slots[newest]->sequence;
   // What was found may only be in the kernel's cache, even as pages whose sync has failed. Make it
   // durable before overwriting the other slot, which may hold the only durable vote.
-  TROUPE_TRY(found->write_slot(found->durable_slot_));
+  TROUPE_TRY(found->write_slot(newest));
   // Unreadable notes are cleared: they could be readable later, and outdated by then.
   std::string note(content.from(end_offset).substr(0, sizeof(end_bytes)));
   if (!content.is_readable(end_offset, sizeof(end_bytes)))
@@ -131,7 +131,7 @@ absl::StatusOr<std::unique_ptr<vote_file>> vote_file::open(env& files, const std
   found->file_->uncache(end_offset, note.size());
   TROUPE_TRY(found->write(end_offset, note));
   TROUPE_TRY(found->file_->sync());
-  TROUPE_TRY(found->write_slot(1 - found->durable_slot_));
+  TROUPE_TRY(found->write_slot(1 - newest));
   TROUPE_TRY(found->file_->sync());
   const auto number = [&](note_kind kind, uint64_t offset) {
     return decode_note(kind, owner.incarnation, content.from(offset).substr(0, note_size));
@@ -178,10 +178,9 @@ absl::Status vote_file::save(const vote& v, bool joined) {
   saved_ = v;
   joined_ = joined;
   ++sequence_;
-  durable_slot_ = 1 - durable_slot_;
-  TROUPE_TRY(write_slot(durable_slot_));
+  TROUPE_TRY(write_slot(0));
   TROUPE_TRY(file_->sync());
-  TROUPE_TRY(write_slot(1 - durable_slot_));
+  TROUPE_TRY(write_slot(1));
   return file_->sync();
 }
 

@@ -1,9 +1,9 @@
 // The saved vote of a node: one file with two slots, each in its own disk block.
 //
-// A save writes and syncs one slot, and then the other. So a torn write never hits the only copy,
-// and a saved vote has two: a corrupt or unreadable slot never held a later one than the other,
-// from which the next opening repairs it. When both are corrupt the vote is lost. That is an error
-// and never "no vote": a node that forgets its vote can vote twice.
+// A save writes and syncs slot 0, and then slot 1. A torn write therefore leaves one intact slot,
+// and a completed save is in both. Opening repairs a corrupt or unreadable slot from the other.
+// When both are corrupt the vote is lost. That is an error and never "no vote": a node that forgets
+// its vote can vote twice.
 //
 // After the slots, the file notes how far the log was durable. The last mark in the log says the
 // same, but it is in the sector of the last batch, and one bad sector takes both.
@@ -57,6 +57,7 @@ class vote_file {
   // Durable when it returns. A crash before that leaves either the previous vote or this one.
   absl::Status save(const vote& v, bool joined);
 
+  const log_note& last_note() const { return note_; }
   // Not synced: after a crash, an older note may be there.
   absl::Status note(const log_note& log);
   // Clears the note before the log gets shorter. Durable when it returns.
@@ -80,7 +81,6 @@ class vote_file {
   bool joined_ = false;
   std::string repaired_;
   uint64_t sequence_ = 0;  // of saved_; each save increments it
-  int durable_slot_ = 0;   // the slot that certainly holds saved_
   log_note note_;
   log_index committed_;
   duration lease_{0};

@@ -111,11 +111,9 @@ TEST_F(vote_file_test, a_torn_slot_leaves_the_vote_before) {
       return call == "sync" ? absl::UnknownError("no sync") : absl::OkStatus();
     });
     ASSERT_FALSE(votes_->save(vote_in(in), false).ok());
-    const std::string written = content_of(files_, "d/vote");
-    ASSERT_NE(old, written);
-    const uint64_t slot = old.substr(0, 4096) != written.substr(0, 4096) ? slots[0] : slots[1];
+    ASSERT_NE(old, content_of(files_, "d/vote"));
     files_.crash(in);
-    flip(slot + 40);
+    flip(slots[0] + 40);
     ASSERT_TRUE(open().ok());
     EXPECT_EQ(votes_->saved(), before) << "seed " << in;
     ASSERT_TRUE(votes_->save(vote_in(in), false).ok());

@@ -661,8 +661,8 @@ _STORAGE = [
         why = "After a power cut the node votes again in the same term.",
         file = _VOTE_FILE,
         edits = [(
-            "TROUPE_TRY(write_slot(durable_slot_));",
-            "TROUPE_TRY(write_slot(durable_slot_)); if (BUG) return write_slot(1 - durable_slot_);",
+            "TROUPE_TRY(write_slot(0));",
+            "TROUPE_TRY(write_slot(0)); if (BUG) return write_slot(1);",
         )],
         checks = {"storage": "vote_file_test.a_power_cut_leaves_the_vote_before_or_the_one_being_saved"},
     ),
@@ -680,7 +680,7 @@ _STORAGE = [
         name = "save_one_copy_of_the_vote",
         why = "One flipped bit brings back the vote before.",
         file = _VOTE_FILE,
-        edits = [_skip("TROUPE_TRY(write_slot(1 - durable_slot_));")],
+        edits = [_skip("TROUPE_TRY(write_slot(1));")],
         checks = {"storage": "vote_file_test.a_vote_that_was_just_saved_is_in_both_slots"},
     ),
     dict(

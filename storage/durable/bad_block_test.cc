@@ -13,7 +13,6 @@ namespace {
 
 class bad_block_test : public log_repair_scene {
  protected:
-  using sector_fault = memory_env::sector_fault;
   // Of the newest segment, which has two batches.
   static constexpr uint64_t end = start + (2 * step);
 

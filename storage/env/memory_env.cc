@@ -1,12 +1,15 @@
 #include "storage/env/memory_env.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "proto/check.h"
+#include "storage/env/cached_content.h"
 #include "storage/env/name_tree.h"
+#include "storage/env/survival.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
@@ -14,80 +17,11 @@ namespace {
 
 absl::Status power_error() { return absl::AbortedError("the power is off"); }
 
-// splitmix64 is random enough to decide what survives.
-class random_bits {
- public:
-  explicit random_bits(uint64_t seed) : state_(seed) {}
-  uint64_t below(uint64_t n) {
-    uint64_t z = (state_ += 0x9e3779b97f4a7c15);
-    z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9;
-    z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
-    return (z ^ (z >> 31)) % n;
-  }
-
- private:
-  uint64_t state_;
-};
-
-// Decides what survives a crash of all that is unsynced: anything from nothing to everything.
-class survival {
- public:
-  explicit survival(uint64_t seed) : random_(seed), quarters_(random_.below(5)) {}
-  bool keeps() { return random_.below(4) < quarters_; }
-  // The same for changes that survive only in order: after the first false, `ended` keeps it false.
-  bool keeps_after(bool* ended) {
-    *ended = *ended || quarters_ == 0 || (quarters_ < 4 && random_.below(4u << quarters_) == 0);
-    return !*ended;
-  }
-
- private:
-  random_bits random_;
-  uint64_t quarters_;
-};
-
-// A write, or a truncation to `offset`.
-struct change {
-  bool cuts;
-  uint64_t offset;
-  std::string bytes;
-};
-
-void put(std::string& content, uint64_t offset, std::string_view bytes) {
-  if (content.size() < offset + bytes.size()) content.resize(offset + bytes.size());
-  content.replace(offset, bytes.size(), bytes);
-}
-
-void apply_all(const change& c, std::string& content) {
-  if (c.cuts)
-    content.resize(c.offset);
-  else
-    put(content, c.offset, c.bytes);
-}
-
-void for_each_sector(const change& c, const auto& visit) {
-  constexpr uint64_t sector = memory_env::sector_size;
-  for (uint64_t at = c.offset, end = c.offset + c.bytes.size(); at < end;) {
-    const uint64_t next = std::min(end, (at / sector + 1) * sector);
-    visit(at, std::string_view(c.bytes).substr(at - c.offset, next - at));
-    at = next;
-  }
-}
-
-void apply_survivors(const change& c, std::string& content, const std::function<bool()>& keeps) {
-  if (c.cuts && keeps()) content.resize(c.offset);
-  for_each_sector(c, [&](uint64_t at, std::string_view bytes) {
-    if (keeps()) put(content, at, bytes);
-  });
-}
-
 }  // namespace
 
 struct memory_env::inode {
-  std::string live;
-  std::string durable;
-  std::vector<change> unsynced;
-  std::map<uint64_t, sector_fault> bad_sectors;  // by offset
-  std::set<uint64_t> unwritten;  // the offsets of sectors whose writes stay in the cache
+  cached_content content;
+  bad_sectors bad;
   uint64_t allocated = 0;
   bool is_dir = false;
   bool locked = false;
@@ -95,47 +29,8 @@ struct memory_env::inode {
   uint64_t holders = 0;
   bool claimed = false;
 
-  // Some sectors reach the disk, and the others never will. Changes of the size stay pending.
-  void fail_sync(uint64_t seed, bool lost_stays_unwritten) {
-    survival fate(seed);
-    for (const auto& c : std::exchange(unsynced, {})) {
-      if (c.cuts) unsynced.push_back(c);
-      for_each_sector(c, [&](uint64_t at, std::string_view bytes) {
-        if (fate.keeps())
-          unsynced.push_back({false, at, std::string(bytes)});
-        else if (lost_stays_unwritten && at < live.size())
-          unwritten.insert(at - at % sector_size);
-      });
-    }
-    unsynced.push_back({true, live.size(), {}});
-  }
-  void add_write(change c) {
-    if (unwritten.empty()) return unsynced.push_back(std::move(c));
-    for_each_sector(c, [&](uint64_t at, std::string_view bytes) {
-      if (!unwritten.contains(at - at % sector_size))
-        unsynced.push_back({false, at, std::string(bytes)});
-    });
-    unsynced.push_back({true, live.size(), {}});
-  }
-  // The unwritten sectors from `begin` to `end` show what the disk has.
-  void drop_unwritten(uint64_t begin, uint64_t end) {
-    if (unwritten.empty()) return;
-    auto on_disk = durable;
-    for (const auto& c : unsynced) apply_all(c, on_disk);
-    on_disk.resize(live.size());
-    std::erase_if(unwritten, [&](uint64_t at) {
-      const bool is_dropped = begin < at + sector_size && at < end;
-      if (is_dropped) put(live, at, std::string_view(on_disk).substr(at, sector_size));
-      return is_dropped;
-    });
-  }
-  // The bytes from `begin` to `end` were written.
-  void renew_sectors(uint64_t begin, uint64_t end) {
-    std::erase_if(bad_sectors, [&](const auto& bad) {
-      return begin <= bad.first && std::min<uint64_t>(bad.first + sector_size, live.size()) <= end;
-    });
-  }
-  uint64_t cost() const { return std::max<uint64_t>(live.size(), allocated); }
+  uint64_t size() const { return content.bytes().size(); }
+  uint64_t cost() const { return std::max(size(), allocated); }
 };
 
 class memory_file final : public file {
@@ -149,13 +44,13 @@ class memory_file final : public file {
 
   absl::Status write(uint64_t offset, std::string_view bytes) override {
     TROUPE_TRY(enter("write"));
-    TROUPE_TRY(read_before_write(offset, offset + bytes.size()));
+    TROUPE_TRY(io_error("write", node_->bad.read_before_write(offset, offset + bytes.size(),
+                                                              env_.folio_size_, env_.bad_reads_)));
     const uint64_t fits = room_for(offset + bytes.size());
     const bool full = fits < offset + bytes.size();
     if (full) bytes = bytes.substr(0, fits > offset ? fits - offset : 0);
-    put(node_->live, bytes.empty() ? 0 : offset, bytes);
-    node_->renew_sectors(offset, offset + bytes.size());
-    node_->add_write({false, offset, std::string(bytes)});
+    node_->content.write(offset, bytes);
+    node_->bad.overwrite(offset, offset + bytes.size(), node_->size());
     if (full) return full_error();
     return env_.power();
   }
@@ -170,24 +65,23 @@ class memory_file final : public file {
 
   absl::StatusOr<uint64_t> size() override {
     TROUPE_TRY(look("size"));
-    return node_->live.size();
+    return node_->size();
   }
 
   uint64_t block_size() const override { return memory_env::sector_size; }
 
   void uncache(uint64_t offset, uint64_t length) override {
-    if (alive().ok()) node_->drop_unwritten(offset, offset + length);
+    if (alive().ok()) node_->content.uncache(offset, offset + length);
   }
 
   absl::Status truncate(uint64_t size) override {
     TROUPE_TRY(enter("truncate"));
-    if (size < node_->live.size()) TROUPE_TRY(read_rest_of_sector(size));
+    if (size < node_->size())
+      TROUPE_TRY(io_error("write", node_->bad.change_at(size, env_.bad_reads_)));
     if (room_for(size) < size) return full_error();
-    node_->live.resize(size);
-    node_->bad_sectors.erase(node_->bad_sectors.lower_bound(size), node_->bad_sectors.end());
-    node_->unwritten.erase(node_->unwritten.lower_bound(size), node_->unwritten.end());
+    node_->content.truncate(size);
+    node_->bad.erase_from(size);
     node_->allocated = std::min(node_->allocated, size);
-    node_->unsynced.push_back({true, size, {}});
     return env_.power();
   }
 
@@ -200,12 +94,11 @@ class memory_file final : public file {
 
   absl::Status sync() override {
     if (auto s = enter("sync"); !s.ok()) {
-      if (alive().ok()) node_->fail_sync(env_.calls_, env_.lost_stays_unwritten_);
+      if (alive().ok()) node_->content.fail_sync(env_.calls_, env_.lost_stays_unwritten_);
       return s;
     }
     TROUPE_TRY(env_.power());
-    for (const auto& c : node_->unsynced) apply_all(c, node_->durable);
-    node_->unsynced.clear();
+    node_->content.sync();
     return absl::OkStatus();
   }
 
@@ -242,40 +135,18 @@ class memory_file final : public file {
 
   absl::StatusOr<std::string> read_in_units(uint64_t offset, uint64_t length, uint64_t unit) {
     TROUPE_TRY(look("read"));
-    auto bytes = offset < node_->live.size() ? node_->live.substr(offset, length) : std::string();
+    auto bytes =
+        offset < node_->size() ? node_->content.bytes().substr(offset, length) : std::string();
     if (bytes.empty()) return bytes;
-    const uint64_t end = (offset + bytes.size() + unit - 1) / unit * unit;
-    const auto& all = node_->bad_sectors;
-    for (auto bad = all.lower_bound(offset - offset % unit); bad != all.lower_bound(end); ++bad)
-      if (env_.fails(bad->second))
-        return absl::UnknownError(
-            absl::StrCat("read at ", bad->first, " of ", path(), ": Input/output error"));
+    TROUPE_TRY(
+        io_error("read", node_->bad.read(offset, offset + bytes.size(), unit, env_.bad_reads_)));
     return bytes;
   }
 
-  // A change that begins or ends within a sector needs the sector's other bytes. Then all of the
-  // sector is written.
-  absl::Status read_rest_of_sector(uint64_t edge) {
-    const auto bad = node_->bad_sectors.find(edge - edge % memory_env::sector_size);
-    if (bad == node_->bad_sectors.end() || bad->first == edge) return absl::OkStatus();
-    if (env_.fails(bad->second))
-      return absl::UnknownError(
-          absl::StrCat("write at ", edge, " of ", path(), ": Input/output error"));
-    node_->bad_sectors.erase(bad);
-    return absl::OkStatus();
-  }
-
-  // With large folios, XFS reads all that an unaligned write covers.
-  absl::Status read_before_write(uint64_t begin, uint64_t end) {
-    constexpr uint64_t sector = memory_env::sector_size;
-    TROUPE_TRY(read_rest_of_sector(begin));
-    TROUPE_TRY(read_rest_of_sector(end));
-    if (env_.folio_size_ == sector || (begin % sector == 0 && end % sector == 0))
-      return absl::OkStatus();
-    for (uint64_t at = begin - begin % sector; at < end && !node_->bad_sectors.empty();
-         at += sector)
-      TROUPE_TRY(read_rest_of_sector(at + 1));
-    return absl::OkStatus();
+  absl::Status io_error(const char* call, std::optional<uint64_t> failed_at) const {
+    if (!failed_at) return absl::OkStatus();
+    return absl::UnknownError(
+        absl::StrCat(call, " at ", *failed_at, " of ", path(), ": Input/output error"));
   }
 
   // The size that this file can have on the disk, at most `wanted`.
@@ -313,10 +184,7 @@ class memory_lock final : public dir_lock {
 memory_env::memory_env() = default;
 
 memory_env::memory_env(const memory_env& from)
-    : env(),
-      bad_reads_(from.bad_reads_),
-      flaky_reads_(from.flaky_reads_),
-      folio_size_(from.folio_size_) {
+    : env(), bad_reads_(from.bad_reads_), folio_size_(from.folio_size_) {
   // A file may have a live name, a durable name and unsynced ones: all must share one copy.
   std::map<const inode*, std::shared_ptr<inode>> copies;
   const auto copy_of = [&](const std::shared_ptr<inode>& node) {
@@ -346,10 +214,7 @@ void memory_env::crash(uint64_t seed) {
   for (auto& [path, node] : durable_) {
     bool ended = false;
     const auto keeps = [&] { return files_in_order_ ? fate.keeps_after(&ended) : fate.keeps(); };
-    for (const auto& c : node->unsynced) apply_survivors(c, node->durable, keeps);
-    node->unsynced.clear();
-    node->unwritten.clear();
-    node->live = node->durable;
+    node->content.crash(keeps);
     node->allocated = 0;
     node->locked = node->claimed = false;
   }
@@ -365,28 +230,20 @@ void memory_env::power_off_at(uint64_t call) { power_off_call_ = calls_ + call; 
 
 bool memory_env::spoil_sector(const std::string& path, uint64_t offset, sector_fault kind) {
   const auto found = live_.find(path);
-  if (found == live_.end() || offset >= found->second->live.size()) return false;
-  found->second->bad_sectors[offset - offset % sector_size] = kind;
+  if (found == live_.end() || offset >= found->second->size()) return false;
+  found->second->bad.add(offset, kind);
   return true;
-}
-
-// A phase outlasts the attempts of one reader, or repeated reads would hide the fault.
-bool memory_env::fails(sector_fault kind) {
-  constexpr uint64_t phase = 7;
-  const bool failed = kind == sector_fault::lasting || random_bits(flaky_reads_++ / phase).below(3);
-  bad_reads_ += failed ? 1 : 0;
-  return failed;
 }
 
 // A crash may bring back a file whose removal is not durable.
 void memory_env::mend_sectors(const std::function<bool(const std::string&)>& is_chosen) {
   for (const auto* all : {&live_, &durable_})
     for (const auto& [path, node] : *all)
-      if (is_chosen(path)) node->bad_sectors.clear();
+      if (is_chosen(path)) node->bad.erase_from(0);
 }
 
 bool memory_env::has_bad_sectors() const {
-  const auto is_bad = [](const auto& name) { return !name.second->bad_sectors.empty(); };
+  const auto is_bad = [](const auto& name) { return !name.second->bad.empty(); };
   return std::ranges::any_of(live_, is_bad) || std::ranges::any_of(durable_, is_bad);
 }
 
@@ -557,7 +414,7 @@ absl::Status memory_env::sync_together(const std::string& dir,
                                        absl::FunctionRef<absl::Status()> write) {
   TROUPE_TRY(write());
   for (const auto& [path, node] : live_) {
-    if (!path.starts_with(dir + "/") || node->unsynced.empty()) continue;
+    if (!path.starts_with(dir + "/") || node->content.is_synced()) continue;
     TROUPE_TRY_LET(const auto changed, open(path, open_mode::existing));
     TROUPE_TRY(changed->sync());
   }

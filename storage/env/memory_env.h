@@ -15,13 +15,14 @@
 #include <limits>
 #include <map>
 
+#include "storage/env/bad_sectors.h"
 #include "storage/env/env.h"
 
 namespace troupe::storage {
 
 class memory_env final : public env {
  public:
-  static constexpr uint64_t sector_size = 512;
+  static constexpr uint64_t sector_size = memory_sector_size;
 
   memory_env();
   // Copies the disk at this moment, both what is written and what is durable. The copy has no open
@@ -61,9 +62,6 @@ class memory_env final : public env {
   // The sector with this byte cannot be read (kUnknown, as EIO is) until all of it is written again
   // or cut off; a change of a part of it fails. It stays so in a crash and in a copy. False when
   // the file has no such byte.
-  //
-  // A flaky sector is unreadable for some reads in a row, then readable for some, and so on.
-  enum class sector_fault { lasting, flaky };
   bool spoil_sector(const std::string& path, uint64_t offset,
                     sector_fault kind = sector_fault::lasting);
   // From now on file::read() fails in all of a folio that has a bad sector, as in Linux. Only
@@ -74,7 +72,7 @@ class memory_env final : public env {
   void mend_sectors(const std::function<bool(const std::string& path)>& is_chosen);
   bool has_bad_sectors() const;
   // The number of calls that have failed because they had to read a bad sector.
-  uint64_t bad_reads() const { return bad_reads_; }
+  uint64_t bad_reads() const { return bad_reads_.failures(); }
   // Limits the size of the disk. A write beyond it writes what fits and fails with
   // kResourceExhausted.
   void set_capacity(uint64_t bytes) { capacity_ = bytes; }
@@ -119,8 +117,6 @@ class memory_env final : public env {
   absl::Status enter(std::string_view call, const std::string& path);
   // The same for a call that only reads, which is not counted.
   absl::Status look(std::string_view call, const std::string& path) const;
-  // Counts an access to a bad sector, and returns whether it fails.
-  bool fails(sector_fault kind);
   // kAborted while it is off.
   absl::Status power() const;
   absl::StatusOr<std::vector<std::string>> entries(const std::string& dir, bool dirs) const;
@@ -138,8 +134,7 @@ class memory_env final : public env {
   fault read_fault_;
   uint64_t capacity_ = std::numeric_limits<uint64_t>::max();
   uint64_t calls_ = 0;
-  uint64_t bad_reads_ = 0;
-  uint64_t flaky_reads_ = 0;  // of flaky sectors, failed or not
+  bad_sector_reads bad_reads_;
   uint64_t folio_size_ = sector_size;
   uint64_t power_off_call_ = 0;  // 0: none is planned
   bool power_off_ = false;

@@ -214,7 +214,7 @@ TEST_F(memory_env_test, a_flaky_sector_fails_and_works_in_turn) {
   make_durable("d/f");
   const auto f = *files_.open("d/f", open_mode::existing);
   ASSERT_TRUE(f->write(0, "x").ok());
-  ASSERT_TRUE(files_.spoil_sector("d/f", 0, memory_env::sector_fault::flaky));
+  ASSERT_TRUE(files_.spoil_sector("d/f", 0, sector_fault::flaky));
   std::string results;
   for (int i = 0; i < 200; ++i) results += f->read(0, 1).value_or("-");
   EXPECT_NE(results.find("x-----"), std::string::npos) << results;

@@ -11,8 +11,6 @@
 namespace troupe::storage {
 namespace {
 
-using sector_fault = memory_env::sector_fault;
-
 class host_bad_sector_test : public group_scene {
  protected:
   static constexpr uint64_t entries = 6;

@@ -179,7 +179,7 @@ bool cluster::spoil_snapshot_block(node_id id, const group& g) {
 }
 
 void cluster::spoil_log_block(node_id id, const group& g, const extent& sector,
-                              const std::vector<extent>& all, sector_fault kind) {
+                              const std::vector<extent>& all, storage::sector_fault kind) {
   if (!at(id).files().spoil_sector(sector.path, sector.offset, kind)) return;
   TROUPE_EVENT(debug) << "SIM " << sector.path << " of n" << id << " has a bad block at "
                       << sector.offset;

@@ -148,9 +148,9 @@ class cluster {
   // The power fails. Returns the places of the replica that a write can miss or hit (rot.h).
   std::vector<extent> extents_after_power_cut(node_id id, const group& g);
   // A sector of the log or the vote cannot be read any more. `all` are those places.
-  void spoil_log_block(
-      node_id id, const group& g, const extent& sector, const std::vector<extent>& all,
-      storage::memory_env::sector_fault kind = storage::memory_env::sector_fault::lasting);
+  void spoil_log_block(node_id id, const group& g, const extent& sector,
+                       const std::vector<extent>& all,
+                       storage::sector_fault kind = storage::sector_fault::lasting);
   // `all` are those places.
   void misdirect(node_id id, const group& g, const misdirected_write& write,
                  const std::vector<extent>& all);

@@ -173,8 +173,8 @@ std::optional<extent> any_sector_of(const extent& place, dice& chance) {
   return extent{place.what, place.path, chosen * size, size};
 }
 
-sector_fault any_sector_fault(dice& chance) {
-  return chance.chance(0.3) ? sector_fault::flaky : sector_fault::lasting;
+storage::sector_fault any_sector_fault(dice& chance) {
+  return chance.chance(0.3) ? storage::sector_fault::flaky : storage::sector_fault::lasting;
 }
 
 bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,

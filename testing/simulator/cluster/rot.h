@@ -49,8 +49,7 @@ std::vector<extent> extents_in(storage::env& files, const std::string& dir, dice
 
 // A sector in `place` or just behind it, unless that would leave the room of the place.
 std::optional<extent> any_sector_of(const extent& place, dice& chance);
-using sector_fault = storage::memory_env::sector_fault;
-sector_fault any_sector_fault(dice& chance);
+storage::sector_fault any_sector_fault(dice& chance);
 // Any sector of the newest snapshot cannot be read any more. False when there is no snapshot.
 bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snapshots_dir,
                              dice& chance);

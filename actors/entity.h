@@ -69,13 +69,11 @@ absl::StatusOr<std::tuple<group_host, entity_handle<Es>...>> spawn(caf::actor_sy
   const auto host = start_host(system, options, shard_description<Es...>(), shard<Es...>::count);
   if (!host.ok()) return host.status();
   absl::Status all;
-  const auto connect = [&](const actor_description& what) {
-    const auto router = connect_router(what, shard<Es...>::count, *host);
-    all.Update(router.status());
-    return router.ok() ? *router : caf::actor();
+  const auto take = [&]<class Handle>(absl::StatusOr<Handle> handle) {
+    all.Update(handle.status());
+    return handle.ok() ? *std::move(handle) : Handle();
   };
-  std::tuple<group_host, entity_handle<Es>...> made{
-      *host, caf::actor_cast<entity_handle<Es>>(connect(handle_description<Es>::get()))...};
+  std::tuple<group_host, entity_handle<Es>...> made{*host, take(connect_as<Es>(*host))...};
   if (!all.ok()) return all;
   return made;
 }

@@ -1,9 +1,9 @@
 #!/bin/bash
 # Runs the tests in ways that take too long for CI (tools/docs/evidence.md).
 #
-# usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz] [cmake] [conda] [arm64] [debian]
+# usage: testing/long_checks.sh [asan] [tsan] [debug] [seeds] [fuzz] [gcc] [cmake] [conda] [arm64] [debian]
 #
-# The default is the first six. The others download whole systems; conda needs a CAF 1.x at $CAF_ROOT,
+# The default is the first seven. The others download whole systems; conda needs a CAF 1.x at $CAF_ROOT,
 # and debian needs sudo.
 #
 # FIRST_SEED (default: random) and SEEDS (2000) choose the seeds; FUZZ_SECONDS (300) is for each decoder.
@@ -41,6 +41,9 @@ check_fuzz() {
     --test_env=TROUPE_SEED="${FIRST_SEED:-$RANDOM}" --test_env=FUZZ_SECONDS="${FUZZ_SECONDS:-300}"
 }
 
+# The library as other workspaces build it: with g++, and without precompiled headers.
+check_gcc() { tools/bazel build --config=gcc //tools/package:core //storage:on_rocksdb; }
+
 check_cmake() {
   tools/bazel test //tools/cmake:build_test --test_arg=-kfetched \
     --test_env=CMAKE_OPTIONS=-DCMAKE_BUILD_TYPE=Release "$@"
@@ -52,7 +55,7 @@ check_conda() {
   options+=" -DCMAKE_CXX_COMPILER=x86_64-conda-linux-gnu-g++ -DCMAKE_EXE_LINKER_FLAGS=-Wl,-rpath-link,$prefix/lib"
   micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
     cmake glog gxx_linux-64 libabseil libprotobuf nlohmann_json openssl rocksdb xxhash zstd &&
-    check_cmake --test_env=PATH="$prefix/bin:/usr/bin" --test_env=CMAKE_OPTIONS="$options"
+    check_cmake --test_env=CAF_ROOT --test_env=PATH="$prefix/bin:/usr/bin" --test_env=CMAKE_OPTIONS="$options"
 }
 
 check_arm64() {
@@ -64,7 +67,7 @@ check_debian() { sudo testing/bare_debian.sh 12 && sudo testing/bare_debian.sh 1
 scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
-(($# > 0)) || set -- asan tsan debug seeds fuzz cmake
+(($# > 0)) || set -- asan tsan debug seeds fuzz gcc cmake
 for name in "$@"; do
   declare -F "check_$name" >/dev/null || { echo "$0: no check is called '$name'" >&2 && exit 2; }
 done

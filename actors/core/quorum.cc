@@ -12,7 +12,7 @@
 namespace troupe::core {
 namespace {
 
-absl::Status refuse(std::string why) {
+absl::Status invalid_tree(std::string why) {
   return absl::InvalidArgumentError(absl::StrCat("quorum: ", why));
 }
 
@@ -26,29 +26,32 @@ void collect_voters(const quorum& tree, std::vector<node_id>& found) {
 }
 
 absl::Status check_threshold(uint64_t threshold, uint64_t total) {
-  if (threshold == 0) return refuse("a threshold is 0");
+  if (threshold == 0) return invalid_tree("a threshold is 0");
   if (threshold > total)
-    return refuse(absl::StrCat("the threshold ", threshold, " exceeds the total weight ", total));
+    return invalid_tree(
+        absl::StrCat("the threshold ", threshold, " exceeds the total weight ", total));
   return absl::OkStatus();
 }
 
 absl::Status check_child(const quorum::child& child) {
   if (child.weight == 0 || child.weight > quorum::max_weight)
-    return refuse(absl::StrCat("a weight is ", child.weight, ", not 1 to ", quorum::max_weight));
-  if (!child.name.empty() && !is_quorum_name(child.name)) return refuse("a name is not legal");
+    return invalid_tree(
+        absl::StrCat("a weight is ", child.weight, ", not 1 to ", quorum::max_weight));
+  if (!child.name.empty() && !is_quorum_name(child.name))
+    return invalid_tree("a name is not legal");
   const auto* voter = std::get_if<node_id>(&child.kind);
-  if (voter && !*voter) return refuse("0 is not a node id");
+  if (voter && !*voter) return invalid_tree("0 is not a node id");
   return absl::OkStatus();
 }
 
 // Checks one group and those below it; adds the number of their children to `children`.
 absl::Status check_group(const quorum& group, size_t depth, size_t& children) {
   if (depth > quorum::max_depth)
-    return refuse(absl::StrCat("more than ", quorum::max_depth, " groups inside each other"));
-  if (group.children().empty()) return refuse("a group is empty");
+    return invalid_tree(absl::StrCat("more than ", quorum::max_depth, " groups inside each other"));
+  if (group.children().empty()) return invalid_tree("a group is empty");
   children += group.children().size();
   if (children > quorum::max_children)
-    return refuse(absl::StrCat("more than ", quorum::max_children, " voters and groups"));
+    return invalid_tree(absl::StrCat("more than ", quorum::max_children, " voters and groups"));
   uint64_t total = 0;
   for (const auto& child : group.children()) {
     if (auto status = check_child(child); !status.ok()) return status;
@@ -135,19 +138,20 @@ absl::Status quorum::check_form() const {
   collect_voters(*this, found);
   std::ranges::sort(found);
   if (auto twice = std::ranges::adjacent_find(found); twice != found.end())
-    return refuse(absl::StrCat("voter ", twice->value, " is listed twice"));
+    return invalid_tree(absl::StrCat("voter ", twice->value, " is listed twice"));
   return absl::OkStatus();
 }
 
 absl::Status quorum::check(vote_mode mode) const {
   if (auto status = check_form(); !status.ok()) return status;
   if (const auto apart = find_disjoint(*this, quorum_kind::read, quorum_kind::write))
-    return refuse(absl::StrCat(set_text(apart->first), " elects and ", set_text(apart->second),
-                               " commits, and they share no voter"));
+    return invalid_tree(absl::StrCat(set_text(apart->first), " elects and ",
+                                     set_text(apart->second), " commits, and they share no voter"));
   if (mode == vote_mode::advanced) return absl::OkStatus();
   if (const auto apart = find_disjoint(*this, quorum_kind::read, quorum_kind::read))
-    return refuse(absl::StrCat(set_text(apart->first), " elects and ", set_text(apart->second),
-                               " elects as well in the same term, and they share no voter"));
+    return invalid_tree(absl::StrCat(set_text(apart->first), " elects and ",
+                                     set_text(apart->second),
+                                     " elects as well in the same term, and they share no voter"));
   return absl::OkStatus();
 }
 

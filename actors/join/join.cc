@@ -32,7 +32,7 @@ admin_request to_change(node_id id, kind what, const std::string& address) {
           patience};
 }
 
-std::string text_of(const admin_reply& reply) {
+std::string reason_of(const admin_reply& reply) {
   if (reply.code == raft_errc::not_leader && reply.why.empty()) return "no leader is known";
   return reply.why.empty() ? std::string(to_string(reply.code)) : reply.why;
 }
@@ -155,7 +155,7 @@ class join {
   // -- trying again --
 
   void on_answer(const admin_reply& reply, step next, step otherwise) {
-    if (reply.code != raft_errc::none) return again(otherwise, text_of(reply));
+    if (reply.code != raft_errc::none) return again(otherwise, reason_of(reply));
     (this->*next)();
   }
 

@@ -39,7 +39,7 @@ struct survey {
   json placement;  // null unless the hosts manage themselves
 };
 
-json json_of(const group_health& g) {
+json group_json(const group_health& g) {
   json voters = json::array();
   for (const auto id : g.voters) voters.push_back(id.value);
   return {{"name", g.name},
@@ -172,7 +172,7 @@ class host_source final : public page_source {
     for (const auto& g : s->groups) {
       ++counts[name_of(g.state)];
       if (g.name.find(name_part) != std::string::npos && matches++ < max_groups)
-        groups.push_back(json_of(g));
+        groups.push_back(group_json(g));
     }
     return {{"id", id_.value},
             {"version", version},

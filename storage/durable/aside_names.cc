@@ -12,7 +12,7 @@
 namespace troupe::storage {
 namespace {
 
-constexpr const char* suffix = ".lost";
+constexpr const char* aside_suffix = ".lost";
 constexpr const char* sent = "sent";
 // No segment is larger, so this program did not make a name with a larger offset.
 constexpr uint64_t most_offset = 1 << 30;
@@ -26,13 +26,14 @@ std::string aside_name(const aside_origin& origin, const std::vector<std::string
       taken, [&](const auto& other) { return parse_aside_name(other) == origin; });
   // Usually the first number is free.
   for (auto n = same + 1;; ++n) {
-    auto free = n == 1 ? absl::StrCat(name, suffix) : absl::StrCat(name, ".", n, suffix);
+    auto free =
+        n == 1 ? absl::StrCat(name, aside_suffix) : absl::StrCat(name, ".", n, aside_suffix);
     if (std::ranges::count(taken, free) == 0) return free;
   }
 }
 
 std::optional<aside_origin> parse_aside_name(const std::string& name) {
-  if (!absl::EndsWith(name, suffix)) return std::nullopt;
+  if (!absl::EndsWith(name, aside_suffix)) return std::nullopt;
   if (absl::StartsWith(name, sent)) return aside_origin{};
   const size_t length = segment_name(1).size();
   const auto sequence = parse_segment_name(name.substr(0, length));

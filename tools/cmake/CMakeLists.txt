@@ -77,7 +77,7 @@ endforeach()
 
 # -- targets ---------------------------------------------------------------------------------------
 
-# The files of a unit are compiled as one, as in the Bazel build.
+# The files of a unit are compiled as one (parts.bzl).
 function(troupe_add_units target)
   foreach(unit IN LISTS ARGN)
     string(REGEX MATCHALL "[^ \n]+" files "${unit}")

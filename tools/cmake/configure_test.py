@@ -20,7 +20,7 @@ class ConfigureTest(unittest.TestCase):
 
     def test_program_library_and_ctl_find_their_headers_beside_files_of_the_same_names(self):
         commands = compile_commands(Project(self, _SUBDIRECTORY))
-        units = ('bank.cc', 'unity_actors_start_node_cc_cxx.cxx',
+        units = ('bank.cc', 'unity_actors_log_log_join_cc_cxx.cxx',
                  'unity_tools_flags_address_cc_cxx.cxx')
         for unit in map(commands.get, units):
             done = subprocess.run(unit['command'] + ' -E', cwd=unit['directory'],
@@ -36,7 +36,7 @@ class ConfigureTest(unittest.TestCase):
         own = ('add_library(glog INTERFACE)\nadd_library(glog::glog ALIAS glog)\n'
                'target_compile_definitions(glog INTERFACE OWN_GLOG)\n')
         commands = compile_commands(Project(self, own + _SUBDIRECTORY))
-        self.assertIn('-DOWN_GLOG', commands['unity_proto_trace_cc_cxx.cxx']['command'])
+        self.assertIn('-DOWN_GLOG', commands['unity_proto_batch_cc_cxx.cxx']['command'])
 
     def test_a_library_that_the_project_adds_after_troupe_is_refused(self):
         own = '\nadd_library(status INTERFACE)\nadd_library(absl::status ALIAS status)\n'

@@ -10,34 +10,37 @@ set(troupe_library_units
     actors/client/link_pool.cc
     actors/client/server_directory.cc"
   "actors/compat/errors.cc
+    actors/compat/io.cc
+    actors/compat/middleman.cc
+    actors/compat/openssl.cc
+    actors/compat/options.cc
+    actors/compat/shared_behavior.cc
+    actors/compat/shared_messages.cc
     actors/compat/system.cc
     actors/compat/type_ids.cc"
-  "actors/compat/io.cc
-    actors/compat/middleman.cc"
-  "actors/compat/openssl.cc"
-  "actors/compat/options.cc"
-  "actors/compat/shared_behavior.cc
-    actors/compat/shared_messages.cc"
   "actors/context/clock_watch.cc
+    actors/context/replica_policy.cc
+    actors/context/turn_queue.cc
     actors/context/wall_clock.cc"
-  "actors/context/replica_policy.cc
-    actors/context/turn_queue.cc"
-  "actors/core/acceptor.cc"
-  "actors/core/candidacy.cc"
-  "actors/core/chunk_cursor.cc
+  "actors/core/acceptor.cc
+    actors/core/candidacy.cc
+    actors/core/chunk_cursor.cc
     actors/core/compaction.cc
     actors/core/digests.cc
     actors/core/disjoint.cc
     actors/core/election_rules.cc
     actors/core/election_timer.cc
+    actors/core/founding.cc
     actors/core/founding_choice.cc
     actors/core/invariants.cc
+    actors/core/leadership.cc
     actors/core/lease_rules.cc
     actors/core/log_view.cc
     actors/core/member_change.cc
     actors/core/membership.cc
     actors/core/progress.cc
     actors/core/quorum.cc
+    actors/core/quorum_text.cc
     actors/core/registrar.cc
     actors/core/roll_call.cc
     actors/core/roster.cc
@@ -47,41 +50,38 @@ set(troupe_library_units
     actors/core/vote_order.cc
     actors/core/vote_times.cc
     actors/core/window.cc"
-  "actors/core/founding.cc"
-  "actors/core/leadership.cc"
-  "actors/core/quorum_text.cc"
   "actors/edge/edge.cc
     actors/edge/herald.cc
     actors/edge/intake.cc
     actors/edge/supervised_worker.cc
     actors/edge/watchdog.cc"
-  "actors/entities/entities.cc"
-  "actors/entities/entity_write.cc
+  "actors/entities/entities.cc
+    actors/entities/entity_write.cc
     actors/entities/handle_description.cc
     actors/entities/key_router.cc
+    actors/entities/keys.cc
     actors/entities/value_size.cc"
-  "actors/entities/keys.cc"
   "actors/groups/admin_threads.cc
+    actors/groups/backup_list.cc
+    actors/groups/catalog_sync.cc
+    actors/groups/coordinator.cc
     actors/groups/group_admin.cc
+    actors/groups/group_host.cc
     actors/groups/host_links.cc
     actors/groups/host_survey.cc
-    actors/groups/known_hosts.cc
-    actors/groups/routing.cc"
-  "actors/groups/backup_list.cc"
-  "actors/groups/catalog_sync.cc
-    actors/groups/registry.cc
-    actors/groups/replica_restarts.cc"
-  "actors/groups/coordinator.cc
     actors/groups/journal_writer.cc
-    actors/groups/pulses.cc"
-  "actors/groups/group_host.cc"
-  "actors/groups/placement/announcement_json.cc"
-  "actors/groups/placement/cluster_reader.cc
+    actors/groups/known_hosts.cc
+    actors/groups/pulses.cc
+    actors/groups/registry.cc
+    actors/groups/replica_restarts.cc
+    actors/groups/replica_set.cc
+    actors/groups/routing.cc"
+  "actors/groups/placement/announcement_json.cc
+    actors/groups/placement/cluster_reader.cc
     actors/groups/placement/directory_machine.cc
     actors/groups/placement/manager.cc
-    actors/groups/placement/move_runner.cc"
-  "actors/groups/placement/planner.cc"
-  "actors/groups/replica_set.cc"
+    actors/groups/placement/move_runner.cc
+    actors/groups/placement/planner.cc"
   "actors/handle/raft.cc
     actors/handle/raft_admin.cc
     actors/handle/raft_observe.cc
@@ -91,96 +91,97 @@ set(troupe_library_units
     actors/http/request.cc
     actors/http/server.cc
     actors/http/worker.cc"
-  "actors/join/join.cc"
-  "actors/join/member_list.cc"
-  "actors/join/new_cluster.cc"
+  "actors/join/join.cc
+    actors/join/member_list.cc
+    actors/join/new_cluster.cc"
   "actors/leader/address_check.cc
     actors/leader/evaluation_queue.cc
+    actors/leader/followers.cc
     actors/leader/format_guard.cc
+    actors/leader/handover.cc
+    actors/leader/leader.cc
     actors/leader/leadership_transfer.cc
     actors/leader/machine_orders.cc
+    actors/leader/members.cc
     actors/leader/membership_change.cc
-    actors/leader/sleep_control.cc"
-  "actors/leader/followers.cc"
-  "actors/leader/handover.cc"
-  "actors/leader/leader.cc"
-  "actors/leader/members.cc
     actors/leader/reads.cc
     actors/leader/relief.cc
+    actors/leader/replicator.cc
     actors/leader/reports.cc
+    actors/leader/sleep_control.cc
     actors/leader/snapshot_streamer.cc
     actors/leader/time.cc"
-  "actors/leader/replicator.cc"
   "actors/log/log_join.cc
+    actors/log/log_store.cc
     actors/log/membership_log.cc"
-  "actors/log/log_store.cc"
-  "actors/messages/compression.cc
+  "actors/messages/answering.cc
+    actors/messages/compression.cc
     actors/messages/disk_use.cc
     actors/messages/errors.cc
     actors/messages/lifetime.cc
+    actors/messages/membership_codec.cc
     actors/messages/message_name.cc
     actors/messages/operations.cc
-    actors/messages/placement.cc"
-  "actors/messages/membership_codec.cc
-    actors/messages/answering.cc
+    actors/messages/placement.cc
     actors/messages/wire.cc
     actors/messages/wire_admin.cc
     actors/messages/wire_snapshot.cc"
   "actors/monitoring/cluster_view.cc
+    actors/monitoring/group_health.cc
     actors/monitoring/health.cc
+    actors/monitoring/host_pages.cc
     actors/monitoring/node_pages.cc
     actors/monitoring/page_content.cc
     actors/monitoring/process_metrics.cc
     actors/monitoring/stall_detector.cc"
-  "actors/monitoring/group_health.cc
-    actors/monitoring/host_pages.cc"
-  "actors/network/channel.cc
+  "actors/network/admission.cc
+    actors/network/basp.cc
     actors/network/certificate_watcher.cc
+    actors/network/channel.cc
     actors/network/dialer.cc
     actors/network/encryption.cc
+    actors/network/frame_reader.cc
     actors/network/greeter.cc
+    actors/network/hello.cc
     actors/network/line.cc
     actors/network/listener.cc
     actors/network/middleman_certificates.cc
     actors/network/middleman_connection.cc
     actors/network/peer_link.cc
-    actors/network/refusals.cc
-    actors/network/versions.cc"
-  "actors/network/frame_reader.cc
-    actors/network/admission.cc
-    actors/network/basp.cc
-    actors/network/hello.cc
     actors/network/proxy.cc
-    actors/network/sockets.cc"
-  "actors/network/remote.cc"
+    actors/network/refusals.cc
+    actors/network/remote.cc
+    actors/network/sockets.cc
+    actors/network/versions.cc"
   "actors/network/tls/caf_module.cc
     actors/network/tls/certificates.cc
     actors/network/tls/faults.cc
+    actors/network/tls/hello_guard.cc
     actors/network/tls/pem_files.cc
     actors/network/tls/pinned_files.cc
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
-  "actors/network/tls/hello_guard.cc"
   "actors/options/caf_options.cc
     actors/options/complete.cc
-    actors/options/option_table.cc"
-  "actors/options/option.cc
+    actors/options/option.cc
+    actors/options/option_table.cc
     actors/options/value_text.cc"
-  "actors/otlp/otlp.cc"
-  "actors/otlp/protocol.cc"
+  "actors/otlp/otlp.cc
+    actors/otlp/protocol.cc"
   "actors/prometheus/exposition.cc
+    actors/prometheus/host_metrics.cc
     actors/prometheus/raft_metrics.cc"
-  "actors/prometheus/host_metrics.cc"
   "actors/replicated/actor_feed.cc
     actors/replicated/actor_format.cc
+    actors/replicated/actor_machine.cc
     actors/replicated/actor_snapshot.cc
+    actors/replicated/command_filter.cc
     actors/replicated/description_builder.cc
     actors/replicated/envelope_plan.cc
     actors/replicated/message_check.cc
+    actors/replicated/replicated.cc
     actors/replicated/type_agreement.cc
     actors/replicated/typed_front.cc"
-  "actors/replicated/actor_machine.cc"
-  "actors/replicated/command_filter.cc"
   "actors/replicated/effects/agenda.cc
     actors/replicated/effects/call_courier.cc
     actors/replicated/effects/call_table.cc
@@ -189,21 +190,20 @@ set(troupe_library_units
     actors/replicated/effects/client_table.cc
     actors/replicated/effects/courier.cc
     actors/replicated/effects/couriers.cc
+    actors/replicated/effects/delivery_loop.cc
     actors/replicated/effects/output_courier.cc
     actors/replicated/effects/timer_table.cc"
-  "actors/replicated/effects/delivery_loop.cc"
-  "actors/replicated/replicated.cc"
   "actors/replicated/sessions/deduplicator.cc
+    actors/replicated/sessions/exactly_once.cc
     actors/replicated/sessions/front.cc
     actors/replicated/sessions/reply_queue.cc
     actors/replicated/sessions/request_queue.cc
+    actors/replicated/sessions/retry_rules.cc
     actors/replicated/sessions/session_table.cc
     actors/replicated/sessions/snapshot_section.cc"
-  "actors/replicated/sessions/exactly_once.cc"
-  "actors/replicated/sessions/retry_rules.cc"
-  "actors/replicated/types/conversion.cc
-    actors/replicated/types/agreed_types.cc
+  "actors/replicated/types/agreed_types.cc
     actors/replicated/types/codec.cc
+    actors/replicated/types/conversion.cc
     actors/replicated/types/describe.cc
     actors/replicated/types/entries.cc
     actors/replicated/types/enumerators.cc
@@ -211,44 +211,43 @@ set(troupe_library_units
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
     actors/replicated/types/schema.cc"
-  "actors/runtime/prefetch.cc
+  "actors/runtime/message_clock.cc
+    actors/runtime/prefetch.cc
     actors/runtime/thread_pool.cc
-    actors/runtime/wakeups.cc"
-  "actors/runtime/tuned_scheduler.cc
-    actors/runtime/message_clock.cc
+    actors/runtime/tuned_scheduler.cc
+    actors/runtime/wakeups.cc
     actors/runtime/workers.cc"
   "actors/server/candidate.cc
     actors/server/digest_checker.cc
     actors/server/directory_guard.cc
+    actors/server/elections.cc
+    actors/server/follower_sleep.cc
+    actors/server/following.cc
     actors/server/founder.cc
-    actors/server/whereabouts.cc"
-  "actors/server/elections.cc"
-  "actors/server/follower_sleep.cc
     actors/server/log_compactor.cc
     actors/server/log_relay.cc
     actors/server/log_repairer.cc
     actors/server/request_router.cc
-    actors/server/snapshot_fetcher.cc
-    actors/server/state_repairer.cc"
-  "actors/server/following.cc
     actors/server/requests.cc
-    actors/server/snapshots.cc"
-  "actors/server/server.cc"
+    actors/server/server.cc
+    actors/server/snapshot_fetcher.cc
+    actors/server/snapshots.cc
+    actors/server/state_repairer.cc
+    actors/server/whereabouts.cc"
   "actors/service/run.cc
     actors/service/service_manager.cc
     actors/service/stop_signals.cc"
   "actors/start/host.cc
-    actors/start/common_steps.h"
-  "actors/start/host_join.cc"
-  "actors/start/member.cc
-    actors/start/common_steps.h"
-  "actors/start/node.cc"
-  "actors/start/node_config.cc"
-  "actors/start/program_check.cc"
-  "actors/start/restore.cc"
+    actors/start/host_join.cc
+    actors/start/member.cc
+    actors/start/node.cc
+    actors/start/node_config.cc
+    actors/start/program_check.cc
+    actors/start/restore.cc"
   "actors/state/apply_queue.cc
     actors/state/digest_maker.cc
     actors/state/loading.cc
+    actors/state/machine.cc
     actors/state/query_queue.cc
     actors/state/seed_replay.cc
     actors/state/snapshot_build.cc
@@ -257,44 +256,46 @@ set(troupe_library_units
     actors/state/snapshot_sink.cc
     actors/state/state_machine.cc
     actors/state/subscribers.cc"
-  "actors/state/machine.cc"
   "actors/status/status_json.cc"
   "actors/transport/callee.cc
     actors/transport/caller.cc
     actors/transport/envelope.cc
-    actors/transport/inbox.cc"
-  "actors/transport/transport_network.cc"
-  "proto/batch.cc"
-  "proto/check.cc"
-  "proto/frames.cc"
-  "proto/ids.cc"
+    actors/transport/inbox.cc
+    actors/transport/transport_network.cc"
+  "proto/batch.cc
+    proto/check.cc
+    proto/frames.cc
+    proto/glog_warning.cc
+    proto/ids.cc
+    proto/recent_batches.cc
+    proto/trace.cc
+    proto/trace_context.cc
+    proto/utf8.cc"
   "proto/logging/async_stderr.cc
     proto/logging/log_queue.cc"
-  "proto/recent_batches.cc"
-  "proto/trace.cc
-    proto/glog_warning.cc"
-  "proto/trace_context.cc"
-  "proto/utf8.cc"
   "storage/append_check.cc
     storage/engine_check.cc
     storage/identity.cc
     storage/leader_runs.cc
+    storage/log_storage.cc
+    storage/memory_storage.cc
     storage/number_note.cc
+    storage/on_disk.cc
     storage/refusal.cc"
   "storage/durable/aside_names.cc
     storage/durable/durable_storage.cc
+    storage/durable/log_recovery.cc
     storage/durable/log_repair.cc
     storage/durable/promise_file.cc
     storage/durable/salvage.cc
-    storage/durable/vote_file.cc"
-  "storage/durable/log_recovery.cc
     storage/durable/segment.cc
     storage/durable/segment_format.cc
     storage/durable/segment_scan.cc
     storage/durable/segment_walk.cc
     storage/durable/segmented_log.cc
     storage/durable/spare_segments.cc
-    storage/durable/sparse_index.cc"
+    storage/durable/sparse_index.cc
+    storage/durable/vote_file.cc"
   "storage/env/bad_blocks.cc
     storage/env/errors.cc
     storage/env/file_content.cc
@@ -303,6 +304,9 @@ set(troupe_library_units
     storage/env/posix_env.cc
     storage/env/retired_files.cc"
   "storage/groups/block_ring.cc
+    storage/groups/group_storage.cc
+    storage/groups/groups_in_memory.cc
+    storage/groups/host_directory.cc
     storage/groups/journal.cc
     storage/groups/journal_commit.cc
     storage/groups/journal_format.cc
@@ -310,13 +314,8 @@ set(troupe_library_units
     storage/groups/overlay.cc
     storage/groups/pending_files.cc
     storage/groups/ring_file.cc
-    storage/groups/ring_scan.cc"
-  "storage/groups/group_storage.cc
-    storage/groups/groups_in_memory.cc
-    storage/groups/host_directory.cc
+    storage/groups/ring_scan.cc
     storage/groups/twin_file.cc"
-  "storage/log_storage.cc"
-  "storage/memory_storage.cc"
   "storage/offline/install.cc
     storage/offline/read_only_env.cc
     storage/offline/refound.cc
@@ -324,7 +323,6 @@ set(troupe_library_units
     storage/offline/seed_writer.cc
     storage/offline/trial.cc
     storage/offline/verify.cc"
-  "storage/on_disk.cc"
   "storage/snapshots/links.cc
     storage/snapshots/seed.cc
     storage/snapshots/snapshot_file.cc
@@ -342,7 +340,9 @@ set(troupe_rocksdb_units
 )
 set(troupe_kit_units
   "actors/compat/virtual_system.cc"
-  "storage/env/memory_env.cc"
+  "storage/env/bad_sectors.cc
+    storage/env/cached_content.cc
+    storage/env/memory_env.cc"
   "testing/groups/managed_hosts.cc
     testing/groups/manual_operator.cc
     testing/groups/other_groups.cc
@@ -860,6 +860,8 @@ set(troupe_headers
   "storage/durable/vote_file.h"
   "storage/engine_check.h"
   "storage/env/bad_blocks.h"
+  "storage/env/bad_sectors.h"
+  "storage/env/cached_content.h"
   "storage/env/env.h"
   "storage/env/errors.h"
   "storage/env/file_content.h"
@@ -869,6 +871,7 @@ set(troupe_headers
   "storage/env/name_tree.h"
   "storage/env/posix_env.h"
   "storage/env/retired_files.h"
+  "storage/env/survival.h"
   "storage/groups/block_ring.h"
   "storage/groups/group_claims.h"
   "storage/groups/group_storage.h"

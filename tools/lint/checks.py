@@ -1,6 +1,5 @@
 """The checks: each takes a file's path from the root and its text, and yields (line, problem)."""
 
-import itertools
 import os
 import re
 from collections.abc import Iterable, Iterator
@@ -184,26 +183,36 @@ def lone_headers(texts: dict[str, str], older: set[str]) -> set[str]:
 _JOINED = re.compile(r'\bas_one\([^[]*\[(.*?)\]', re.DOTALL)
 
 
+def _joined_files(texts: dict[str, str]) -> Iterator[list[str]]:
+    """The groups of files that Bazel or CMake compiles as one."""
+    for path, text in texts.items():
+        folder, _, name = path.rpartition('/')
+        if name == 'BUILD.bazel':
+            for group in _JOINED.findall(text):
+                yield [f'{folder}/{file}' for file in re.findall(r'"([^"]+)"', group)]
+        elif name == 'files.cmake':
+            yield from (unit.split() for unit in re.findall(r'"([^"]+\.cc)"', text))
+
+
 def joined_names(texts: dict[str, str]) -> Iterator[tuple[str, int, str]]:
     """A function that a file keeps to itself is no other's in the files that are compiled with it.
 
     They would be overloads, and a call could change its meaning silently. Tests are left alone:
     they show it. Takes {path: text}, yields (path, line, problem).
     """
-    for build, text in texts.items():
-        folder, _, name = build.rpartition('/')
-        if name != 'BUILD.bazel':
-            continue
-        for group in _JOINED.finditer(text):
-            files = [f'{folder}/{file}' for file in re.findall(r'"([^"]+)"', group[1])
-                     if not file.endswith('_test.cc')]
-            for file, other in itertools.permutations(files, 2):
-                code = cpp_text.code_only(texts[other])
-                for function in sorted(cpp_text.own_functions(texts[file])):
-                    call = re.search(rf'(?<![\w.>:~]){function}\(', code)
-                    if call:
-                        yield (other, cpp_text.line_of(code, call.start()),
-                               f'{function}() may be that of {file}, which is compiled with it')
+    neighbours: dict[str, set[str]] = {}
+    for group in _joined_files(texts):
+        files = {file for file in group if file in texts and not file.endswith('_test.cc')}
+        for file in files:
+            neighbours.setdefault(file, set()).update(files - {file})
+    own = {file: cpp_text.own_functions(texts[file]) for file in neighbours}
+    for file, others in sorted(neighbours.items()):
+        code = cpp_text.code_only(texts[file])
+        owners = {function: other for other in sorted(others) for function in own[other]}
+        for call in re.finditer(r'(?<![\w.>:~])(\w+)\(', code):
+            if other := owners.pop(call[1], None):
+                yield (file, cpp_text.line_of(code, call.start()),
+                       f'{call[1]}() may be that of {other}, which is compiled with it')
 
 
 _NAMESPACE_OR_TYPE = re.compile(

@@ -135,6 +135,12 @@ class ChecksTest(unittest.TestCase):
         self.assertEqual(
             problems('int n = twice(1);', 'd/b_test.cc', 'as_one(["a.cc", "b_test.cc"])'), [])
 
+    def test_names_are_also_kept_apart_in_the_units_of_cmake(self):
+        own = 'namespace {\n\nint twice(int n);\n\n}  // namespace\n'
+        for units, count in ('"d/a.cc\n    d/b.cc"', 1), ('"d/a.cc"\n  "d/b.cc"', 0):
+            texts = {'c/files.cmake': units, 'd/a.cc': own, 'd/b.cc': 'int n = twice(1);'}
+            self.assertEqual(len(list(checks.joined_names(texts))), count, units)
+
     def test_types_defined_twice(self):
         def problems(*scopes):
             def header(names):

@@ -1,5 +1,8 @@
 """The options with which tools other than the toolchain parse C++."""
 
+def is_in_library(path):
+    return path.partition("/")[0] in ("actors", "proto", "storage")
+
 def search_paths(context):
     """Returns the options with which a compiler finds the headers of a compilation context."""
     paths = ["-iquote" + path for path in context.quote_includes.to_list() or ["."]]

@@ -1,11 +1,12 @@
 """new_files: an aspect that runs clang-tidy (new_file.py) on each new C++ source of a target.
 
 `--config=lint` applies it to all that it tests (.bazelrc). What is compiled at once is checked in one
-action, together with the new headers that it includes.
+action, together with the new headers that it includes. The library's older sources are read too, but
+only for errors: other workspaces compile them without precompiled headers, which hide a missing #include.
 """
 
 load("//tools:as_one.bzl", "PartsInfo")
-load(":cpp_options.bzl", "cpp_headers_and_options")
+load(":cpp_options.bzl", "cpp_headers_and_options", "is_in_library")
 load(":lone_headers.bzl", "LONE_HEADERS")
 load(":older_files.bzl", "OLDER_FILES")
 load(":tidy_headers.bzl", "PRECOMPILED_HEADERS")
@@ -15,14 +16,14 @@ _OLDER = {path: True for path in OLDER_FILES}
 def _path_if_new(file):
     return file.short_path if file.is_source and file.short_path not in _OLDER else None
 
-def _units(targets):
+def _units(targets, in_library):
     """Returns what to check in `targets`: pairs of a file, and the source files that it is made of."""
     units = []
     for target in targets:
         for file in target.files.to_list():
             parts = target[PartsInfo].files if PartsInfo in target else [file]
-            has_new_source = any([part.extension == "cc" and _path_if_new(part) for part in parts])
-            if has_new_source or file.short_path in LONE_HEADERS + PRECOMPILED_HEADERS:
+            sources = [part for part in parts if part.is_source and part.extension == "cc"]
+            if any([in_library or _path_if_new(source) for source in sources]) or file.short_path in LONE_HEADERS + PRECOMPILED_HEADERS:
                 units.append((file, parts))
     return units
 
@@ -34,12 +35,13 @@ def _new_files_impl(_target, ctx):
     headers, options = cpp_headers_and_options(ctx.rule.attr, own, ctx.fragments.cpp)
     precompiled = [file for file in ctx.files._precompiled if file.extension == "pch"]
     stamps = []
-    for file, parts in _units(files):
+    in_library = is_in_library(ctx.label.package) and not ctx.rule.attr.testonly
+    for file, parts in _units(files, in_library):
         stamp = ctx.actions.declare_file("%s.new_files/%s" % (ctx.label.name, file.short_path))
         unused = ctx.actions.declare_file(stamp.basename + ".unused", sibling = stamp)
         arguments = ctx.actions.args()
         arguments.add_all([stamp, unused, file])
-        arguments.add_joined(parts + headers.to_list(), join_with = ",", map_each = _path_if_new)
+        arguments.add_joined(parts + headers.to_list(), join_with = ",", map_each = _path_if_new, omit_if_empty = False)
         arguments.add_all([ctx.file._clang_tidy, ctx.file._plugin])
         arguments.add_joined(headers, join_with = ",", omit_if_empty = False)
         arguments.add_joined(precompiled, join_with = ",")

@@ -5,13 +5,42 @@ clang-tidy cannot read those of //third_party/precompiled, which are of another 
 
 load(":cpp_options.bzl", "cpp_headers_and_options")
 
-# Those of this tree in BUILD.bazel. clang-tidy sees no macro of a precompiled header, so it also
-# checks each of these alone.
-PRECOMPILED_HEADERS = [
-    "actors/messages/messages.h",
-    "actors/node.h",
-    "tools/kv/engine/call.h",
+_BASE = [
+    "absl/status/statusor.h",
+    "chrono",
+    "functional",
+    "map",
+    "memory",
+    "span",
+    "vector",
 ]
+
+_ACTORS = _BASE + [
+    "caf/actor_system.hpp",
+    "caf/actor_system_config.hpp",
+    "caf/response_promise.hpp",
+    "caf/result.hpp",
+    "caf/scheduled_actor.hpp",
+    "caf/send.hpp",
+    "caf/system_messages.hpp",
+    "caf/typed_actor.hpp",
+]
+
+# Sets of headers that many files include, and their libraries. For each file, new_file.py takes the
+# largest that fits.
+PRECOMPILED = {
+    "actor_headers": (_ACTORS, []),
+    "actor_test_headers": (_ACTORS + ["gtest/gtest.h"], []),
+    "base_headers": (_BASE, []),
+    "command_headers": (["tools/kv/engine/call.h"], ["//tools/kv:call"]),
+    "message_headers": (["actors/messages/messages.h"], ["//actors/messages"]),
+    "node_headers": (["actors/node.h"], ["//actors:node"]),
+    "node_test_headers": (["actors/node.h", "gtest/gtest.h"], ["//actors:node"]),
+    "test_headers": (_BASE + ["gtest/gtest.h"], []),
+}
+
+# clang-tidy sees no macro of a precompiled header, so it also checks each of ours alone.
+PRECOMPILED_HEADERS = [header for headers, _ in PRECOMPILED.values() for header in headers]
 
 def _impl(ctx):
     headers, options = cpp_headers_and_options(ctx.attr, [], ctx.fragments.cpp)

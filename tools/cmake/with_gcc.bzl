@@ -1,0 +1,35 @@
+"""with_gcc: has g++ parse the library's units, since users build them with either compiler.
+
+It generates no code, which would take several times as long. `--config=gcc` does.
+"""
+
+load("//tools/lint:cpp_options.bzl", "is_in_library")
+load(":parts.bzl", "CmakePartsInfo")
+
+# The parameter spares g++ the collection of garbage, which takes a tenth of the time.
+_PARSE = """printf '#include "%s"\\n' $2 |
+    nice g++ -fsyntax-only --param=ggc-min-heapsize=1000000 -Werror -Wshadow=compatible-local "${@:3}" - &&
+    touch "$1"
+"""
+
+def _impl(ctx):
+    all_units = [unit for part in ctx.attr.parts[CmakePartsInfo].units.values() for unit in part]
+    stamps = []
+    for unit in all_units:
+        path = unit.files[0].path
+        if not is_in_library(path):
+            continue
+        stamp = ctx.actions.declare_file("%s.parsed/%s" % (ctx.label.name, path))
+        ctx.actions.run_shell(
+            command = _PARSE,
+            arguments = [stamp.path, " ".join([file.path for file in unit.files])] + list(unit.options),
+            inputs = depset(unit.files, transitive = [unit.headers]),
+            outputs = [stamp],
+            mnemonic = "WithGcc",
+            progress_message = "Parsing the unit of %s with g++" % path,
+            use_default_shell_env = True,
+        )
+        stamps.append(stamp)
+    return [DefaultInfo(files = depset(stamps))]
+
+with_gcc = rule(implementation = _impl, attrs = {"parts": attr.label(providers = [CmakePartsInfo])})

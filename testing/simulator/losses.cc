@@ -54,25 +54,27 @@ bool all_in_touch(const cluster& c, const world& w, node_id id) {
   });
 }
 
-// Whether another member's disk has the batch that ends here.
-bool has_copy(const world& w, const core::membership& m, node_id id, const log_id& end) {
+// Whether the disk of another member than `id` and `without` has the batch that ends here.
+bool has_copy(const world& w, const core::membership& m, node_id id, const log_id& end,
+              node_id without = {}) {
   const auto lost = lost_members(w, m);
   return std::ranges::any_of(w.disks, [&](const auto& other) {
-    return other.first != id && m.contains(other.first) && !lost.contains(other.first) &&
-           other.second.can_give(end);
+    return other.first != id && other.first != without && m.contains(other.first) &&
+           !lost.contains(other.first) && other.second.can_give(end);
   });
 }
 
-// Whether another member has the state up to here, or the whole log up to it. Who has only the
-// first entry heard from no leader, so its machine has applied nothing.
-bool has_state(const world& w, const core::membership& m, node_id id, log_index upto) {
+// Whether another member than `id` and `without` has the state up to here, or the whole log up to
+// it. Who has only the first entry heard from no leader, so its machine has applied nothing.
+bool has_state(const world& w, const core::membership& m, node_id id, log_index upto,
+               node_id without = {}) {
   const auto lost = lost_members(w, m);
   const batch* end = find_in(w.disks.at(id).log, upto);
   if (end == nullptr) return false;
   return std::ranges::any_of(w.disks, [&](const auto& other) {
     const auto& [who, disk] = other;
     const batch* same = find_in(disk.log, upto);
-    return who != id && m.contains(who) && !lost.contains(who) && disk.intact() &&
+    return who != id && who != without && m.contains(who) && !lost.contains(who) && disk.intact() &&
            disk.durable >= std::max(upto, log_index(2)) && same != nullptr &&
            same->checksum() == end->checksum();
   });
@@ -138,16 +140,16 @@ bool can_spoil_state(const world& w, node_id id) {
   return bool(disk.purged) && has_state(w, members_in(disk.log), id, disk.purged);
 }
 
-bool can_recover(const cluster& c, const world& w) {
+bool can_recover(const cluster& c, const world& w, node_id without) {
   const auto memberships = in_force(c, w);
   return std::ranges::all_of(memberships, [&](const core::membership& m) {
     const auto lost = lost_members(w, m);
     return is_quorum(m, [&](node_id id) {
       const auto& disk = w.disks.at(id);
-      const auto copied = [&](const log_id& end) { return has_copy(w, m, id, end); };
-      return !lost.contains(id) && !disk.log.empty() && c.finds(m, id) &&
+      const auto copied = [&](const log_id& end) { return has_copy(w, m, id, end, without); };
+      return id != without && !lost.contains(id) && !disk.log.empty() && c.finds(m, id) &&
              (disk.intact() || std::ranges::all_of(disk.spoilt, copied)) &&
-             (!disk.state_spoilt || has_state(w, m, id, disk.purged));
+             (!disk.state_spoilt || has_state(w, m, id, disk.purged, without));
     });
   });
 }

@@ -230,8 +230,7 @@ class simulation {
       return !guests_ || guests_->served();
     });
     // A change that was under way may have left no quorum without that disk.
-    given_up_ = !works && hangs && look().members.configs() != configs &&
-                !can_lose(cluster_, judge_.seen(), hangs);
+    given_up_ = !works && hangs && look().members.configs() != configs && !can_serve_without(hangs);
     if (hangs) cluster_.stall_disk(hangs, false);
     if (given_up_) return;
     if (!works) return give_up("no leader serves although all is well");
@@ -271,10 +270,15 @@ class simulation {
       judge_.complain("no rest although all is well: " + others_->obstacle());
   }
 
-  // A cluster serves without the disk of a node that it could lose.
+  // A cluster serves without the disk of a node that it could lose, unless a voter needs that disk
+  // for a repair: even a learner may have the only intact copy.
+  bool can_serve_without(node_id id) const {
+    return can_lose(cluster_, judge_.seen(), id) && can_recover(cluster_, judge_.seen(), id);
+  }
+
   node_id hang_a_disk() {
     for (const auto id : cluster_.up()) {
-      if (!can_lose(cluster_, judge_.seen(), id)) continue;
+      if (!can_serve_without(id)) continue;
       cluster_.stall_disk(id, true);
       return id;
     }

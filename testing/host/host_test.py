@@ -24,7 +24,7 @@ class HostTest(unittest.TestCase):
         self.addresses = [f'127.0.0.1:{raft + i}' for i in range(3)]
         cluster = ','.join(f'{i + 1}={address}' for i, address in enumerate(self.addresses))
         self.hosts = [programs.Member(self, HOST, i + 1, raft + i, f'--troupe.cluster={cluster}',
-                                      f'--port={self.own + 3 * i}', *settings).start()
+                                      f'--port={self.own + 3 * i}', *settings, polls=i == 1).start()
                       for i, settings in enumerate(SETTINGS)]
         formation.await_registration(self.hosts)
         for total, host in enumerate(self.hosts, 1):

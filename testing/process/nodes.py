@@ -6,6 +6,7 @@ import glob
 import json
 import os
 import random
+import resource
 import shutil
 import signal
 import socket
@@ -46,15 +47,24 @@ def pause():
     time.sleep(_POLL_SECONDS)
 
 
+def _cpu_seconds_of_children():
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 def await_until(what, condition, seconds=20):
     """Returns the value of `condition` as soon as it is true; fails after `seconds`."""
     deadline = time.monotonic() + seconds
     while True:
+        before = _cpu_seconds_of_children()
         value = condition()
         if value:
             return value
         if time.monotonic() > deadline:
             raise AssertionError(f'not within {seconds} s: {what}')
+        # Sleep four times the CPU time of the condition's programs, such as ctl, so that polling
+        # takes about a fifth of a core.
+        time.sleep(min(4 * (_cpu_seconds_of_children() - before), 0.5))
         pause()
 
 

@@ -1,5 +1,6 @@
 """Programs that answer lines on their standard input, such as the examples."""
 
+import os
 import pathlib
 import subprocess
 import threading
@@ -8,6 +9,10 @@ import unittest
 from typing import IO, Self
 
 from testing.process import nodes
+
+# The idle workers of CAF 0.17 poll every 50 microseconds, which would be half of a test's CPU time.
+# CAF 1.x has another name for the option.
+_NO_POLLING = [] if 'CAF_ROOT' in os.environ else ['--work-stealing.moderate-poll-attempts=0']
 
 
 class Program:
@@ -70,11 +75,12 @@ class Program:
 
 
 class Member(Program):
-    """A program with the options of troupe::add_options."""
+    """A program with the options of troupe::add_options. If it `polls`, its idle workers keep CAF's
+    default."""
 
     def __init__(self, test: unittest.TestCase, program: str, number: int, raft_port: int,
-                 *flags: str) -> None:
+                 *flags: str, polls: bool = False) -> None:
         super().__init__(test, program, f'--troupe.id={number}', '--troupe.election-timeout=400ms',
-                         '--troupe.request-timeout=120s', *flags)
+                         '--troupe.request-timeout=120s', *([] if polls else _NO_POLLING), *flags)
         self.command.append(f'--troupe.data-dir={self.directory}/data')
         self.number, self.raft_port = number, raft_port

@@ -10,6 +10,7 @@
 
 #include "actors/core/member_change.h"
 #include "testing/core/member_samples.h"
+#include "testing/seeds.h"
 
 namespace troupe::core {
 namespace {
@@ -317,8 +318,9 @@ class restless_cluster {
 };
 
 TEST(member_change_walk_test, every_walk_ends_at_its_goal_by_coherent_steps) {
+  const uint64_t seeds = seeds_to_run(3000);
   size_t goals = 0, redirected = 0;
-  for (uint64_t seed = 1; seed <= 3000; ++seed) {
+  for (uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
     restless_cluster cluster(seed);
     for (int round = 0; round < 8; ++round) {
@@ -332,8 +334,8 @@ TEST(member_change_walk_test, every_walk_ends_at_its_goal_by_coherent_steps) {
     }
     if (HasFatalFailure()) return;
   }
-  EXPECT_GT(goals, 5000u);
-  EXPECT_GT(redirected, 300u);
+  EXPECT_GT(goals, seeds * 5 / 3);
+  EXPECT_GT(redirected, seeds / 10);
 }
 
 }  // namespace

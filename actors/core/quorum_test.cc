@@ -13,6 +13,7 @@
 #include "testing/core/allocation_count.h"
 #include "testing/core/quorum_twin.h"
 #include "testing/core/samples.h"
+#include "testing/seeds.h"
 
 namespace troupe::core {
 namespace {
@@ -79,8 +80,9 @@ TEST(quorum_test, a_majority_is_more_than_half) {
 
 // quorum_proof_test has all small trees; these are larger and weighted at every level.
 TEST(quorum_test, trees_of_two_levels_pass_the_check_exactly_when_their_quorums_meet) {
-  int passed = 0, refused = 0;
-  for (uint64_t seed = 1; seed <= 3000; ++seed) {
+  const uint64_t seeds = seeds_to_run(3000);
+  uint64_t passed = 0, refused = 0;
+  for (uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
     tree_maker make(seed);
     const int nodes = 2 + static_cast<int>(make.below(7));
@@ -92,8 +94,8 @@ TEST(quorum_test, trees_of_two_levels_pass_the_check_exactly_when_their_quorums_
       ASSERT_EQ(ok, meet(twin, mode)) << tree;
     }
   }
-  EXPECT_GT(passed, 1000);
-  EXPECT_GT(refused, 1000);
+  EXPECT_GT(passed, seeds / 3);
+  EXPECT_GT(refused, seeds / 3);
 }
 
 TEST(quorum_test, satisfied_agrees_with_brute_force) {

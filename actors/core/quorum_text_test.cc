@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "testing/core/samples.h"
+#include "testing/seeds.h"
 
 namespace troupe::core {
 namespace {
@@ -199,8 +200,9 @@ TEST(quorum_text_test, depth_and_size_are_bounded) {
 
 // The parser never crashes. Accepted text gives a well-formed tree, whose canonical text is stable.
 TEST(quorum_text_test, garbled_text_is_refused_or_well_formed) {
-  int accepted = 0, refused = 0;
-  for (uint64_t seed = 1; seed <= 20000; ++seed) {
+  const uint64_t seeds = seeds_to_run(20'000);
+  uint64_t accepted = 0, refused = 0;
+  for (uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
     deep_tree_maker make(seed);
     const auto text = make.garbled(print(make.tree(6)));
@@ -210,8 +212,8 @@ TEST(quorum_text_test, garbled_text_is_refused_or_well_formed) {
     ASSERT_TRUE(q->check_form().ok()) << text;
     ASSERT_EQ(parsed(print(*q)), *q) << text;
   }
-  EXPECT_GT(accepted, 1000);
-  EXPECT_GT(refused, 1000);
+  EXPECT_GT(accepted, seeds / 20);
+  EXPECT_GT(refused, seeds / 20);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 
 #include "actors/core/timing.h"
 #include "testing/core/samples.h"
+#include "testing/seeds.h"
 
 namespace troupe::core {
 namespace {
@@ -258,7 +259,7 @@ TEST(window_test, what_a_request_may_take_follows_from_the_measured_rate) {
 
 // On any path the window stays within its ceiling (checked in send()) and never stops for ever.
 TEST(window_test, it_stays_within_its_ceiling_and_never_stalls_on_random_paths) {
-  for (uint64_t seed = 1; seed <= 200; ++seed) {
+  for (uint64_t seed = 1; seed <= seeds_to_run(200); ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
     std::mt19937_64 random(seed);
     const auto some_rate = [&] {

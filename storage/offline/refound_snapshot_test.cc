@@ -9,6 +9,7 @@
 #include "storage/snapshots/seed.h"
 #include "storage/snapshots/snapshot_store.h"
 #include "storage/test_batches.h"
+#include "testing/seeds.h"
 
 namespace troupe::storage {
 namespace {
@@ -130,7 +131,7 @@ TEST_F(refound_snapshot_test, a_damaged_backup_leaves_nothing_behind) {
 TEST_F(refound_snapshot_test, a_power_cut_leaves_the_whole_directory_or_one_that_no_node_opens) {
   bool was_cut = true;
   for (uint64_t cut = 1; was_cut && !HasFailure(); ++cut) {
-    for (uint64_t seed = 0; seed < 4; ++seed) {
+    for (uint64_t seed = cut; seed < cut + seeds_to_run(4); ++seed) {
       SCOPED_TRACE("power cut at " + std::to_string(cut) + ", seed " + std::to_string(seed));
       memory_env disk;
       set_up(disk);

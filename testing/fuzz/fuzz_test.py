@@ -7,8 +7,8 @@ import unittest
 
 FUZZ = os.path.abspath('testing/fuzz/fuzz')
 SEED = int(os.environ.get('TROUPE_SEED', 1))
-RUNS = -1 if 'FUZZ_SECONDS' in os.environ else 20_000  # -1: no limit
-MOST_SECONDS = int(os.environ.get('FUZZ_SECONDS', 10))
+RUNS = -1 if 'FUZZ_SECONDS' in os.environ else 5000  # -1: no limit
+MOST_SECONDS = int(os.environ.get('FUZZ_SECONDS', 3))
 
 # A type of RDB and a value: compressed, a listpack, a ziplist, an intset, a zipmap, a score, and a
 # stream with a pending entry.

@@ -28,7 +28,7 @@ TEST(redis_simulation_test, redis_clients_get_true_answers_under_faults) {
 TEST(redis_simulation_test, the_same_seed_gives_the_same_trace) {
   simulation_options o;
   o.guests = redis_clients;
-  for (uint64_t seed = 1; seed <= 5; ++seed)
+  for (uint64_t seed = 1; seed <= seeds_to_run(20); ++seed)
     EXPECT_EQ(simulate(seed, o).trace, simulate(seed, o).trace) << "seed " << seed;
 }
 

@@ -71,6 +71,7 @@ class story {
     for (const auto end = stage_.now() + limit; stage_.now() < end;) {
       for (const auto id : stage_.nodes().ids()) answers.push_back(stage_.begin_write(id));
       if (stage_.run_until(any_done, 100ms)) return true;
+      std::erase_if(answers, [](const auto& a) { return a->has_value(); });
     }
     return false;
   }

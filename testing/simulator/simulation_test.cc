@@ -30,16 +30,16 @@ summary expect_no_failure(uint64_t nodes, uint64_t seeds, const simulation_optio
 }
 
 TEST(simulation_test, three_nodes_keep_every_invariant_under_faults) {
-  expect_no_failure(3, seeds_to_run(200));
+  expect_no_failure(3, seeds_to_run(500));
 }
 
 TEST(simulation_test, five_nodes_keep_every_invariant_under_faults) {
-  expect_no_failure(5, seeds_to_run(100));
+  expect_no_failure(5, seeds_to_run(250));
 }
 
 // All faults at once: operators change the membership, disks are lost, and clocks run wrong.
 TEST(simulation_test, one_to_eight_nodes_come_and_go_and_keep_every_invariant) {
-  const uint64_t seeds = seeds_to_run(700);
+  const uint64_t seeds = seeds_to_run(1000);
   const auto s = expect_no_failure(0, seeds);
   EXPECT_GT(s.sum.changes, s.seeds);
   EXPECT_LE(s.sum.given_up, seeds / 100);
@@ -65,7 +65,7 @@ TEST(simulation_test, hosts_of_several_groups_keep_every_invariant_and_come_to_r
 }
 
 TEST(simulation_test, hosts_that_manage_themselves_shrink_no_group_and_come_to_rest) {
-  const uint64_t seeds = seeds_to_run(120);
+  const uint64_t seeds = seeds_to_run(250);
   const auto s = expect_no_failure(0, seeds, {.managed = true});
   EXPECT_LE(s.sum.given_up, 1 + seeds / 100);
   EXPECT_GT(s.sum.placements, 5 * s.seeds);
@@ -74,13 +74,13 @@ TEST(simulation_test, hosts_that_manage_themselves_shrink_no_group_and_come_to_r
 
 // After a crash a machine has the state of some earlier moment.
 TEST(simulation_test, machines_that_keep_their_state_over_restarts_keep_every_invariant) {
-  expect_no_failure(0, seeds_to_run(200), {.machines_on_disk = true});
+  expect_no_failure(0, seeds_to_run(500), {.machines_on_disk = true});
 }
 
 TEST(simulation_test, the_same_seed_gives_the_same_trace) {
   trace::verbosity = -1;
   uint64_t last = 0;
-  for (uint64_t seed = 1; seed <= 20; ++seed) {
+  for (uint64_t seed = 1; seed <= seeds_to_run(60); ++seed) {
     const simulation_options o{.hosts = seed % 3 == 0, .managed = seed % 6 == 0};
     const auto once = simulate(seed, o), again = simulate(seed, o);
     EXPECT_EQ(once.trace, again.trace) << "seed " << seed;

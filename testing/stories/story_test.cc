@@ -1,6 +1,7 @@
 // Plays every story and compares it with its text.
 #include <gtest/gtest.h>
 
+#include "testing/seeds.h"
 #include "testing/stories/commands.h"
 #include "testing/stories/library.h"
 #include "testing/stories/player.h"
@@ -29,7 +30,8 @@ TEST_P(story_test, is_what_the_nodes_do) {
 // Else any change of the actors could change it.
 TEST_P(story_test, does_not_depend_on_the_order_in_which_actors_run) {
   const auto first = played(1);
-  for (uint64_t seed = 2; seed <= 10; ++seed) ASSERT_EQ(difference(first, played(seed)), "");
+  for (uint64_t seed = 2; seed <= seeds_to_run(30); ++seed)
+    ASSERT_EQ(difference(first, played(seed)), "");
 }
 
 INSTANTIATE_TEST_SUITE_P(all, story_test, testing::ValuesIn(stories_in("testing/stories")),

@@ -8,6 +8,7 @@
 
 #include "rocksdb/file_system.h"
 #include "storage/rocksdb/table_footers.h"
+#include "testing/seeds.h"
 #include "tools/kv/store/rocksdb/rocksdb_snapshot.h"
 #include "tools/kv/testing/any_machine.h"
 #include "tools/kv/testing/random_commands.h"
@@ -37,7 +38,7 @@ uint64_t next_of(const std::string& page) {
 // TROUPE_SEED=n runs seed n alone.
 TEST(rocksdb_machine_test, it_answers_with_the_same_bytes_as_the_machine_in_memory) {
   const char* given = std::getenv("TROUPE_SEED");
-  const uint64_t first = given ? std::stoull(given) : 1, last = given ? first : 25;
+  const uint64_t first = given ? std::stoull(given) : 1, last = given ? first : seeds_to_run(50);
   for (uint64_t seed = first; seed <= last; ++seed) {
     SCOPED_TRACE("TROUPE_SEED=" + std::to_string(seed));
     random_commands random(seed, 20 + seed % 5 * 100, 40'000);

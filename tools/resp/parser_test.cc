@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "testing/seeds.h"
+
 namespace troupe::resp {
 namespace {
 
@@ -201,7 +203,7 @@ std::string make_junk(std::mt19937_64& random) {
 TEST(parser, junk_gives_the_same_however_it_is_split) {
   const uint64_t seed = 20240607;
   std::mt19937_64 random(seed);
-  for (int round = 0; round < 100'000; ++round) {
+  for (uint64_t round = 0; round < seeds_to_run(100'000); ++round) {
     const std::string junk = make_junk(random);
     const std::string whole = read(junk, [] { return SIZE_MAX; });
     ASSERT_EQ(read(junk, [] { return 1; }), whole) << "seed " << seed << " round " << round;

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "testing/seeds.h"
 #include "tools/kv/testing/any_machine.h"
 
 namespace troupe::kv {
@@ -157,7 +158,7 @@ struct lossy_client {
 
 // Scenario 41.
 TEST_P(exactly_once, repeated_and_delayed_writes_give_the_state_of_those_that_were_not) {
-  for (uint64_t seed = 1; seed <= 100; ++seed) {
+  for (uint64_t seed = 1; seed <= seeds_to_run(100); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937_64 random(seed);
     any_machine m(GetParam());

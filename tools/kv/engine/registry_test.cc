@@ -16,6 +16,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "testing/seeds.h"
 #include "tools/kv/engine/executor.h"
 #include "tools/kv/engine/opcodes.h"
 #include "tools/kv/testing/any_machine.h"
@@ -255,11 +256,11 @@ void fill(any_machine& m, int many, size_t long_bytes) {
 class drawn_commands : public testing::Test {
  protected:
   const uint64_t seed = from_environment("TROUPE_SEED", 1),
-                 rounds = from_environment("ROUNDS", 4000);
+                 rounds = from_environment("ROUNDS", seeds_to_run(12'000));
   const testing::ScopedTrace replay{
       __FILE__, __LINE__,
       "replay: tools/bazel test //tools/kv:registry_test --test_env=TROUPE_SEED=" +
-          std::to_string(seed)};
+          std::to_string(seed) + " --test_env=ROUNDS=" + std::to_string(rounds)};
   command_source source{seed};
 };
 

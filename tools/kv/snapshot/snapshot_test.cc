@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "testing/seeds.h"
 #include "tools/kv/testing/any_machine.h"
 
 namespace troupe::kv {
@@ -61,7 +62,7 @@ class snapshot_test : public testing::TestWithParam<machine_kind> {
 };
 
 TEST_P(snapshot_test, it_is_what_the_machine_was_when_it_was_begun) {
-  const uint64_t seeds = GetParam() == machine_kind::memory ? 40 : 5;
+  const uint64_t seeds = seeds_to_run(GetParam() == machine_kind::memory ? 40 : 5);
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937_64 random(seed);

@@ -36,6 +36,26 @@ class host_bad_sector_test : public group_scene {
     }
     FAIL() << try_start();
   }
+
+  // A crash leaves an entry without its note. After the next start, a bad sector must not hide it.
+  void expect_a_start_to_note_entries(uint64_t free_bytes) {
+    ASSERT_TRUE(is_ok(log("a").append({{batch_after(log("a").tail(), leader_of(1), 1, 20)}})));
+    const auto last = log("a").tail().last;
+    ASSERT_TRUE(is_ok(host_->checkpoint()));
+    cut_power(1);
+    disk_->set_capacity(disk_->used() + free_bytes);
+    start();
+    ASSERT_EQ(log("a").tail().last, last);
+    ASSERT_EQ(host_->used().full, free_bytes == 0);
+    cut_power(2);
+    disk_->set_capacity(MiB(100).value);
+    start();
+    ASSERT_TRUE(is_ok(host_->checkpoint()));
+    cut_power(3);
+    ASSERT_TRUE(disk_->spoil_sector(segment, content(segment).size() - 60));
+    start();
+    EXPECT_EQ(log("a").lost().value().last, last);
+  }
 };
 
 TEST_F(host_bad_sector_test, no_sector_of_the_journal_takes_an_acknowledged_write) {
@@ -98,19 +118,11 @@ TEST_F(host_bad_sector_test, a_group_knows_how_far_its_log_went_whichever_sector
 }
 
 TEST_F(host_bad_sector_test, entries_that_a_start_finds_beyond_the_note_are_noted_at_once) {
-  ASSERT_TRUE(is_ok(log("a").append({{batch_after(log("a").tail(), leader_of(1), 1, 20)}})));
-  const auto last = log("a").tail().last;
-  ASSERT_TRUE(is_ok(host_->checkpoint()));
-  cut_power(1);
-  start();
-  ASSERT_EQ(log("a").tail().last, last);
-  cut_power(2);
-  start();
-  ASSERT_TRUE(is_ok(host_->checkpoint()));
-  cut_power(3);
-  ASSERT_TRUE(disk_->spoil_sector(segment, content(segment).size() - 60));
-  start();
-  EXPECT_EQ(log("a").lost().value().last, last);
+  expect_a_start_to_note_entries(/*free_bytes=*/MiB(100).value);
+}
+
+TEST_F(host_bad_sector_test, entries_beyond_the_note_are_noted_on_a_full_disk_too) {
+  expect_a_start_to_note_entries(/*free_bytes=*/0);
 }
 
 TEST_F(host_bad_sector_test, unreadable_copies_are_an_error_that_may_pass) {

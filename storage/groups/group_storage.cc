@@ -152,10 +152,11 @@ class journaled_host final : public host_storage {
     o.cut_damage = true;
     o.is_note_durable = true;  // it is in the same commit as the entries
     TROUPE_TRY_LET(auto log, durable_storage::open(journaled_, o));
-    // The log may have entries whose note a crash took. They can be acknowledged from now on. On a
-    // full disk the journal may take no note, and the group must open all the same.
+    // The log may have entries whose note a crash took. They can be acknowledged from now on. If
+    // neither the disk nor the journal has room for the note, the group must open all the same.
     const uint64_t before = journal_->position();
-    if (!journal_->measure().full) TROUPE_TRY(log->sync());
+    const auto space = journal_->measure();
+    if (!space.full || space.reserve >= journal_->page()) TROUPE_TRY(log->sync());
     if (journal_->position() != before) TROUPE_TRY(journal_->commit());
     return std::shared_ptr<log_storage>(log.release(), [this](log_storage* closed) {
       delete closed;

@@ -35,7 +35,8 @@ bool host_runs(env& files, const std::string& host) {
 absl::Status journal_not_empty(const std::string& dir, const std::string& host) {
   return absl::FailedPreconditionError(
       absl::StrCat("data directory ", dir, " belongs to the host in ", host,
-                   ", whose journal is not empty: start the host and stop it cleanly first"));
+                   ", whose journal is not empty: start the host and stop it cleanly first, "
+                   "with free space on its disk"));
 }
 
 }  // namespace

@@ -68,6 +68,8 @@ class recovery {
     const std::string where = absl::StrCat(from.path(), " at offset 0: ");
     if (absl::IsUnimplemented(header.status()))
       return absl::UnimplementedError(absl::StrCat(where, std::string(header.status().message())));
+    if (!header.ok() && !content.is_readable(0, 1))
+      return absl::DataLossError(where + "the segment header cannot be read");
     if (!header.ok())
       return absl::DataLossError(absl::StrCat(where, std::string(header.status().message())));
     if (header->sequence != sequence)

@@ -35,8 +35,8 @@ absl::StatusOr<file_content> file_content::read(file& from, uint64_t offset, uin
   content.bytes_.resize(std::min(length, size - std::min(size, offset)));
   TROUPE_TRY(content.read_past_cache(from));
   for (const auto& range : content.unreadable_)
-    TROUPE_EVENT(warn) << from.path() << " at offset " << range.begin << ": "
-                       << range.end - range.begin << " bytes cannot be read";
+    TROUPE_EVENT(error) << from.path() << " at offset " << range.begin << ": "
+                        << range.end - range.begin << " bytes cannot be read";
   return content;
 }
 

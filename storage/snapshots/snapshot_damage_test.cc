@@ -23,6 +23,24 @@ TEST_F(snapshot_damage_test, one_with_a_damaged_header_is_set_aside_until_there_
   EXPECT_EQ(files(), 1u);
 }
 
+TEST_F(snapshot_damage_test, one_that_was_only_unreadable_is_used_again_at_the_next_start) {
+  const auto whole = random_bytes(4000, 1);
+  ASSERT_TRUE(write_snapshot(*store_, meta_at(7), whole).ok());
+  for (const uint64_t offset : {0, 2000}) {
+    ASSERT_TRUE(files_.spoil_sector(store_->newest()->path, offset));
+    open();
+    if (store_->newest()) {
+      ASSERT_TRUE(store_->set_aside(std::string(state().status().message())).ok());
+    }
+    EXPECT_FALSE(store_->newest());
+    EXPECT_EQ(store_->damaged().value().meta, meta_at(7));
+    files_.mend_sectors([](const std::string&) { return true; });
+    open();
+    ASSERT_FALSE(store_->damaged()) << "offset " << offset;
+    EXPECT_EQ(state().value(), whole);
+  }
+}
+
 TEST_F(snapshot_damage_test, of_one_that_is_gone_or_has_another_name_is_known_what_it_was) {
   ASSERT_TRUE(write_snapshot(*store_, meta_at(7), "x").ok());
   const auto path = store_->newest()->path;

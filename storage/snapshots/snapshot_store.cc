@@ -214,6 +214,8 @@ absl::StatusOr<std::unique_ptr<snapshot_reader>> snapshot_store::read() {
 }
 
 absl::Status snapshot_store::rename_aside(const std::string& path) {
+  // A bad block may be readable at the next start, and this may be the only copy of the state.
+  if (says_unreadable(damaged_->why)) return absl::OkStatus();
   const auto other = absl::StrCat(absl::StripSuffix(path, complete), aside);
   TROUPE_EVENT(warn) << damaged_->why << "; it is quarantined as " << other;
   TROUPE_TRY(files_.rename(path, other));

@@ -81,7 +81,7 @@ class snapshot_store {
   absl::StatusOr<std::unique_ptr<snapshot_reader>> read();
 
   // Quarantines the newest snapshot because it is corrupt. From then on there is none, even after
-  // an error. Durable when it returns.
+  // an error. Durable when it returns; but one that was only unreadable is tried again by open().
   absl::Status set_aside(const std::string& why);
   // The corrupt or missing snapshot, until another one is kept.
   const std::optional<damaged_snapshot>& damaged() const { return damaged_; }

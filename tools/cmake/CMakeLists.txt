@@ -90,6 +90,8 @@ function(troupe_add_units target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP POSITION_INDEPENDENT_CODE ON)
   # -iquote comes before the project's own include paths, and -w before its -Werror.
   target_compile_options(${target} PRIVATE "-iquote${root}" "-iquote${generated}" -w -fno-semantic-interposition)
+  # The level of the Bazel build. Release's -O3 takes g++ much longer.
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O2>)
   target_precompile_headers(${target} PRIVATE
     <absl/status/statusor.h> <absl/strings/str_cat.h> <caf/typed_event_based_actor.hpp> <future> <ranges>)
 endfunction()

@@ -54,30 +54,31 @@ bool all_in_touch(const cluster& c, const world& w, node_id id) {
   });
 }
 
-// Whether the disk of another member than `id` and `without` has the batch that ends here.
-bool has_copy(const world& w, const core::membership& m, node_id id, const log_id& end,
-              node_id without = {}) {
-  const auto lost = lost_members(w, m);
+// Whether `has` holds for the disk of a member other than `id` that is not among `gone`.
+bool any_other_disk(const world& w, const core::membership& m, const std::set<node_id>& gone,
+                    node_id id, const auto& has) {
   return std::ranges::any_of(w.disks, [&](const auto& other) {
-    return other.first != id && other.first != without && m.contains(other.first) &&
-           !lost.contains(other.first) && other.second.can_give(end);
+    const auto& [who, disk] = other;
+    return who != id && m.contains(who) && !gone.contains(who) && has(disk);
   });
 }
 
-// Whether another member than `id` and `without` has the state up to here, or the whole log up to
-// it. Who has only the first entry heard from no leader, so its machine has applied nothing.
-bool has_state(const world& w, const core::membership& m, node_id id, log_index upto,
-               node_id without = {}) {
-  const auto lost = lost_members(w, m);
+// Whether another member has the batch that ends here.
+bool has_copy(const world& w, const core::membership& m, const std::set<node_id>& gone, node_id id,
+              const log_id& end) {
+  return any_other_disk(w, m, gone, id, [&](const auto& disk) { return disk.can_give(end); });
+}
+
+// Whether another member has the state up to here, or the whole log up to it. Who has only the
+// first entry heard from no leader, so its machine has applied nothing.
+bool has_state(const world& w, const core::membership& m, const std::set<node_id>& gone, node_id id,
+               log_index upto) {
   const batch* end = find_in(w.disks.at(id).log, upto);
-  if (end == nullptr) return false;
-  return std::ranges::any_of(w.disks, [&](const auto& other) {
-    const auto& [who, disk] = other;
-    const batch* same = find_in(disk.log, upto);
-    return who != id && who != without && m.contains(who) && !lost.contains(who) && disk.intact() &&
-           disk.durable >= std::max(upto, log_index(2)) && same != nullptr &&
-           same->checksum() == end->checksum();
-  });
+  return end != nullptr && any_other_disk(w, m, gone, id, [&](const auto& disk) {
+           const batch* same = find_in(disk.log, upto);
+           return disk.intact() && disk.durable >= std::max(upto, log_index(2)) &&
+                  same != nullptr && same->checksum() == end->checksum();
+         });
 }
 
 }  // namespace
@@ -132,24 +133,28 @@ bool can_spoil(const world& w, node_id id, const batch& b) {
   const auto& disk = w.disks.at(id);
   log_id at;
   const auto known = members_in(disk.log, &at);
-  return b.last_index() > at.index && disk.can_give(b.last()) && has_copy(w, known, id, b.last());
+  return b.last_index() > at.index && disk.can_give(b.last()) &&
+         has_copy(w, known, lost_members(w, known), id, b.last());
 }
 
 bool can_spoil_state(const world& w, node_id id) {
   const auto& disk = w.disks.at(id);
-  return bool(disk.purged) && has_state(w, members_in(disk.log), id, disk.purged);
+  if (!disk.purged) return false;
+  const auto known = members_in(disk.log);
+  return has_state(w, known, lost_members(w, known), id, disk.purged);
 }
 
 bool can_recover(const cluster& c, const world& w, node_id without) {
   const auto memberships = in_force(c, w);
   return std::ranges::all_of(memberships, [&](const core::membership& m) {
-    const auto lost = lost_members(w, m);
+    auto gone = lost_members(w, m);
+    gone.insert(without);
     return is_quorum(m, [&](node_id id) {
       const auto& disk = w.disks.at(id);
-      const auto copied = [&](const log_id& end) { return has_copy(w, m, id, end, without); };
-      return id != without && !lost.contains(id) && !disk.log.empty() && c.finds(m, id) &&
+      const auto copied = [&](const log_id& end) { return has_copy(w, m, gone, id, end); };
+      return !gone.contains(id) && !disk.log.empty() && c.finds(m, id) &&
              (disk.intact() || std::ranges::all_of(disk.spoilt, copied)) &&
-             (!disk.state_spoilt || has_state(w, m, id, disk.purged, without));
+             (!disk.state_spoilt || has_state(w, m, gone, id, disk.purged));
     });
   });
 }

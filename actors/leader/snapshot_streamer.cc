@@ -141,8 +141,7 @@ void snapshot_streamer::on_failure(uint64_t ticket, const std::string& why) {
 // The bytes may have been corrupted on the way, or on this node's disk.
 void snapshot_streamer::begin_anew(const std::string& why) {
   if (const auto whole = from_->verify(); absl::IsDataLoss(whole))
-    caf::anon_send(options_.node->sink,
-                   quarantine{from_->name().last, std::string(whole.message())});
+    caf::anon_send(options_.node->sink, quarantine{from_->name().last, whole});
   cursor_.reset();
   from_.reset();
   back_off(why);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include <absl/status/status.h>
 #include <caf/actor_control_block.hpp>
 
 #include "../../proto/file_place.h"
@@ -54,10 +55,10 @@ struct open_snapshot {};
 struct opened_snapshot {
   std::shared_ptr<storage::snapshot_reader> from;
 };
-// This snapshot is corrupt. If it is the newest, the sink quarantines it.
+// This snapshot is corrupt or unreadable. If it is the newest, the sink stops using it.
 struct quarantine {
   log_id snapshot;
-  std::string why;
+  absl::Status loss;  // as its reader returned it
 };
 // From now on the sink tells `server` which snapshots it kept, and `machine` which were corrupt.
 struct watch_snapshots {

@@ -76,7 +76,7 @@ void state_machine::on_load_snapshot() {
       .then([this](const opened_snapshot& o) { load(o); },
             [this](const caf::error& e) {
               if (code_of(e, raft_errc::storage_failed) == raft_errc::not_allowed)
-                return on_corrupt({}, "there is no snapshot that can be read");
+                return on_corrupt({}, absl::DataLossError("there is no snapshot that can be read"));
               options_.node->board->fail(raft_errc::storage_failed,
                                          "the newest snapshot cannot be read");
               self_->quit(e);
@@ -110,7 +110,7 @@ void state_machine::on_loaded(const loaded_machine& r, const storage::snapshot_r
       return refuse_program(why);
     if (r.touched) return fail(why);
     if (!guarded([this] { rules_.remind(); })) return;
-    if (absl::IsDataLoss(r.how)) return on_corrupt(from.meta().last.last, why);
+    if (absl::IsDataLoss(r.how)) return on_corrupt(from.meta().last.last, r.how);
     TROUPE_EVENT(error) << "the newest snapshot cannot be used: " << why;
     options_.node->board->fail(raft_errc::storage_failed, why);
     self_->quit(make_error(raft_errc::storage_failed));
@@ -138,13 +138,13 @@ void state_machine::begin_behind(const storage::snapshot_meta& snapshot, byte_co
 }
 
 // The log may go back so far that the machine needs no snapshot.
-void state_machine::on_corrupt(const log_id& snapshot, const std::string& why) {
-  const auto ask_log = [this, why] {
+void state_machine::on_corrupt(const log_id& snapshot, const absl::Status& loss) {
+  const auto ask_log = [this, why = std::string(loss.message())] {
     self_->request(options_.node->store, caf::infinite, read_log{applied_.next(), byte_count(0)})
         .then([this](const log_slice&) { resume(), go_on(); },
               [this, why](const caf::error&) { halt(shown_.because, why), go_on(); });
   };
-  self_->request(options_.node->sink, caf::infinite, quarantine{snapshot, why})
+  self_->request(options_.node->sink, caf::infinite, quarantine{snapshot, loss})
       .then([ask_log](const done&) { ask_log(); }, [ask_log](const caf::error&) { ask_log(); });
 }
 

@@ -41,7 +41,7 @@ TEST_F(loading_test, one_that_is_lost_while_it_is_restored_is_made_again) {
   make();
   stop();
   hosted_->meanwhile = [&] {
-    caf::anon_send(sink_, quarantine{tail_.last, "it is damaged"});
+    caf::anon_send(sink_, quarantine{tail_.last, absl::DataLossError("it is damaged")});
     caf::anon_send(machine_, snapshot_quarantined{tail_.last});
   };
   start(never, /*load_first=*/true);

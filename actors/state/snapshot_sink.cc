@@ -203,7 +203,7 @@ caf::result<backup_reply> snapshot_sink::on_backup(const backup_request& m) {
   auto bytes = copied_->raw(m.offset, core::chunk_cursor::longest);
   if (!bytes.ok()) {
     if (const auto whole = copied_->verify(); absl::IsDataLoss(whole))
-      on_quarantine({copied_->name().last, std::string(whole.message())});
+      on_quarantine({copied_->name().last, whole});
     copied_.reset();
     return make_error(raft_errc::storage_failed);
   }
@@ -218,7 +218,7 @@ done snapshot_sink::on_quarantine(const quarantine& m) {
   const auto& kept = store_->newest();
   if (!kept || kept->meta.last.last != m.snapshot) return {};
   verified_.reset();
-  if (auto s = store_->set_aside(m.why); !s.ok())
+  if (auto s = store_->stop_using_newest(m.loss); !s.ok())
     TROUPE_EVENT(warn) << "cannot quarantine a corrupt snapshot: " << s.message();
   show({});
   tell(self_, watchers_.machine, snapshot_quarantined{m.snapshot});
@@ -264,7 +264,7 @@ absl::Status snapshot_sink::verify_some() {
 
 void snapshot_sink::on_unreadable(const absl::Status& how) {
   if (absl::IsDataLoss(how))
-    on_quarantine({store_->newest()->meta.last.last, std::string(how.message())});
+    on_quarantine({store_->newest()->meta.last.last, how});
   else if (std::exchange(unreadable_, std::string(how.message())) != how.message())
     TROUPE_EVENT(warn) << "the newest snapshot cannot be read: " << how.message();
 }

@@ -307,7 +307,7 @@ TEST_F(snapshot_sink_test, an_older_one_that_is_called_damaged_is_gone_already) 
   ASSERT_TRUE(make(5, "five"));
   const auto old = meta_at(5).last.last;
   ASSERT_TRUE(make(9, "nine"));
-  EXPECT_EQ(ask<done>(quarantine{old, "damaged"}).index(), 0u);
+  EXPECT_EQ(ask<done>(quarantine{old, absl::DataLossError("damaged")}).index(), 0u);
   EXPECT_EQ(newest(), log_index(9));
 }
 

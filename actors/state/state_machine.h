@@ -117,7 +117,7 @@ class state_machine {
   void on_diverged(const diverged& m);
   void halt(machine_state::cause because, std::string why);
   void begin_behind(const storage::snapshot_meta& snapshot, byte_count size);
-  void on_corrupt(const log_id& snapshot, const std::string& why);
+  void on_corrupt(const log_id& snapshot, const absl::Status& loss);
   void resume();
   void show(machine_state now);
   void go_on();

@@ -130,6 +130,33 @@ TEST_F(bad_block_test, a_flaky_sector_and_a_power_cut_never_make_the_node_forget
   }
 }
 
+// A sole voter has nobody else to ask.
+TEST_F(bad_block_test, entries_of_a_block_that_is_readable_again_return_without_another_node) {
+  storage_.reset();
+  for (const auto& path : {path_of(1), path_of(2), path_of(3)}) {
+    for (uint64_t at = 0; at < end; at += memory_env::sector_size) {
+      for (uint64_t call = 0; call <= 30; ++call) {
+        SCOPED_TRACE(path + " at " + std::to_string(at) + ", call " + std::to_string(call));
+        memory_env disk(files_);
+        ASSERT_TRUE(disk.spoil_sector(path, at));
+        if (call != 0) disk.power_off_at(call);
+        open_on(disk).IgnoreError();
+        disk.crash(call);
+        disk.mend_sectors([](const std::string&) { return true; });
+        const auto log = open_on(disk).value();
+        ASSERT_EQ(restore_from(*log, *log), absl::OkStatus());
+        ASSERT_EQ(log->tail(), whole_);
+      }
+    }
+  }
+}
+
+TEST_F(bad_block_test, an_unreadable_header_is_not_reported_as_corrupt) {
+  ASSERT_TRUE(files_.spoil_sector(path_of(2), 0));
+  EXPECT_EQ(try_open(/*cut_damage=*/false),
+            absl::DataLossError(path_of(2) + " at offset 0: the segment header cannot be read"));
+}
+
 TEST_F(bad_block_test, a_running_node_writes_a_bad_header_and_a_bad_copy_of_its_vote_again) {
   ASSERT_TRUE(files_.spoil_sector(path_of(2), 0));
   ASSERT_TRUE(files_.spoil_sector("data/vote", 4096));

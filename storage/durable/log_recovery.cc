@@ -64,12 +64,10 @@ class recovery {
  private:
   absl::StatusOr<segment_header> header_of(file& from, uint64_t sequence) const {
     TROUPE_TRY_LET(const auto content, file_content::read(from, 0, segment_header::block_size));
-    auto header = decode_header(content.from(0));
+    auto header = decode_header(content);
     const std::string where = absl::StrCat(from.path(), " at offset 0: ");
     if (absl::IsUnimplemented(header.status()))
       return absl::UnimplementedError(absl::StrCat(where, std::string(header.status().message())));
-    if (!header.ok() && !content.is_readable(0, 1))
-      return absl::DataLossError(where + "the segment header cannot be read");
     if (!header.ok())
       return absl::DataLossError(absl::StrCat(where, std::string(header.status().message())));
     if (header->sequence != sequence)
@@ -86,7 +84,7 @@ class recovery {
       return false;
     TROUPE_TRY_LET(const auto content, file_content::read_all(from));
     // An intact header is from another log.
-    return !decode_header(content.from(0)).ok() && holds_nothing(content);
+    return !decode_header(content).ok() && holds_nothing(content);
   }
 
   env& files_;

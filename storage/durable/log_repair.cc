@@ -68,7 +68,7 @@ class examination {
   absl::StatusOr<std::optional<segment_header>> header_of(uint64_t sequence) {
     TROUPE_TRY_LET(auto from, files_.open(path_of(sequence), open_mode::existing));
     TROUPE_TRY_LET(const auto content, file_content::read(*from, 0, segment_header::block_size));
-    const auto header = decode_header(content.from(0));
+    const auto header = decode_header(content);
     if (absl::IsUnimplemented(header.status())) return header.status();
     if (!header.ok() || header->sequence != sequence) return std::nullopt;
     if (header->node != owner_.node || header->incarnation != owner_.incarnation)
@@ -174,6 +174,21 @@ absl::Status write_file(env& files, const std::string& path, std::string_view by
   return to->sync();
 }
 
+// Writes the file that name_copy() then names. Zeros at the end take no space.
+absl::Status write_copy(env& files, const std::string& dir, std::string_view content) {
+  const auto unfinished = absl::StrCat(dir, "/", unfinished_copy);
+  TROUPE_TRY(remove_if_there(files, unfinished));
+  const auto written = content.substr(0, content.find_last_not_of('\0') + 1);
+  auto copied = write_file(files, unfinished, written, content.size());
+  if (!copied.ok()) TROUPE_TRY(remove_if_there(files, unfinished));
+  return copied;
+}
+
+absl::Status name_copy(env& files, const std::string& dir, const std::string& path) {
+  TROUPE_TRY(files.rename(absl::StrCat(dir, "/", unfinished_copy), path));
+  return files.sync_dir(dir);
+}
+
 absl::StatusOr<std::string> free_path(env& files, const std::string& dir,
                                       const aside_origin& origin) {
   TROUPE_TRY_LET(const auto names, files.list(dir));
@@ -201,37 +216,60 @@ absl::StatusOr<bool> has_copy(env& files, const std::string& dir, const aside_or
   return false;
 }
 
-// Copies the segment from `offset` on. Zeros at the end take no space, but the copy includes them:
-// a batch may end in zeros. Only intact batches are taken from the copy, so it may have zeros for
-// the unreadable bytes.
-absl::Status keep_copy(env& files, const std::string& dir, const log_damage& at) {
-  const uint64_t sequence = at.sequence, offset = at.offset;
-  std::string content(at.content.end() - std::min(at.content.end(), offset), '\0');
-  for (const auto& piece : at.content.pieces_from(offset))
-    piece.bytes.copy(&content[piece.offset - offset], piece.bytes.size());
-  const std::string_view written(content.data(), content.find_last_not_of('\0') + 1);
-  TROUPE_TRY_LET(const bool there, has_copy(files, dir, {sequence, offset}, content));
-  if (there) return absl::OkStatus();
-  const auto unfinished = absl::StrCat(dir, "/", unfinished_copy);
-  TROUPE_TRY(remove_if_there(files, unfinished));
-  auto copied = write_file(files, unfinished, written, content.size());
-  if (!copied.ok()) TROUPE_TRY(remove_if_there(files, unfinished));
-  TROUPE_TRY(copied);
-  TROUPE_TRY_LET(const auto path, free_path(files, dir, {sequence, offset}));
-  TROUPE_TRY(files.rename(unfinished, path));
-  return files.sync_dir(dir);
+// The bytes from `begin` to `end`, with zeros for the unreadable ones.
+std::string with_zeros(const file_content& content, uint64_t begin, uint64_t end) {
+  std::string bytes(end - std::min(begin, end), '\0');
+  for (const auto& piece : content.pieces_from(begin))
+    if (piece.offset < end) piece.bytes.copy(&bytes[piece.offset - begin], end - piece.offset);
+  return bytes;
 }
 
-// Also writes `header`, unless it is empty.
-absl::Status cut_file(env& files, const std::string& path, uint64_t offset,
-                      std::string_view header) {
-  TROUPE_EVENT(warn) << "cuts " << path << " at offset " << offset;
-  TROUPE_TRY_LET(auto from, files.open(path, open_mode::existing));
-  TROUPE_TRY(from->truncate(offset));
+// Copies the segment from the corruption on. Only intact batches are taken from the copy.
+absl::Status keep_copy(env& files, const std::string& dir, const log_damage& at) {
+  const aside_origin origin{at.sequence, at.offset};
+  const auto rest = with_zeros(at.content, at.offset, at.content.end());
+  TROUPE_TRY_LET(const bool there, has_copy(files, dir, origin, rest));
+  if (there) return absl::OkStatus();
+  TROUPE_TRY(write_copy(files, dir, rest));
+  TROUPE_TRY_LET(const auto path, free_path(files, dir, origin));
+  return name_copy(files, dir, path);
+}
+
+// The newest goes first, so that after a crash the log is still corrupt at the same place.
+absl::Status quarantine_later(env& files, const std::string& dir, const log_damage& at) {
+  for (auto s = at.later.rbegin(); s != at.later.rend(); ++s)
+    TROUPE_TRY(quarantine(files, dir, *s));
+  return absl::OkStatus();
+}
+
+// `new_header` is empty unless the segment's own is corrupt.
+absl::Status cut_in_place(env& files, const std::string& dir, const log_damage& at,
+                          std::string_view new_header) {
+  TROUPE_TRY(keep_copy(files, dir, at));
+  TROUPE_TRY(quarantine_later(files, dir, at));
+  TROUPE_TRY_LET(auto from, files.open(segment_path(dir, at.sequence), open_mode::existing));
+  TROUPE_TRY(from->truncate(std::max(at.offset, segment_header::block_size)));
   TROUPE_TRY(from->sync());
-  if (header.empty()) return absl::OkStatus();
-  TROUPE_TRY(from->write(0, header));
+  if (new_header.empty()) return absl::OkStatus();
+  TROUPE_TRY(from->write(0, new_header));
   return from->sync();
+}
+
+// A block that is unreadable now may be readable later, and no other node may have its entries. No
+// copy can hold it, so the file itself is quarantined, and a copy of its beginning takes its name.
+// A hard link lets the log have that segment at every moment.
+absl::Status cut_a_copy(env& files, const std::string& dir, const log_damage& at,
+                        const std::string& new_header) {
+  const auto path = segment_path(dir, at.sequence);
+  TROUPE_TRY(write_copy(files, dir, new_header + with_zeros(at.content, 0, at.offset)));
+  TROUPE_TRY_LET(const auto second_name, free_path(files, dir, {at.sequence}));
+  const auto linked = files.link(path, second_name);
+  const bool has_no_links = absl::IsUnimplemented(linked) || absl::IsPermissionDenied(linked);
+  if (has_no_links) return cut_in_place(files, dir, at, new_header);
+  TROUPE_TRY(linked);
+  TROUPE_TRY(files.sync_dir(dir));
+  TROUPE_TRY(quarantine_later(files, dir, at));
+  return name_copy(files, dir, path);
 }
 
 }  // namespace
@@ -244,16 +282,15 @@ absl::StatusOr<std::optional<log_damage>> find_damage(env& files, const std::str
 
 absl::Status cut_damage(env& files, const std::string& log_dir, const identity& owner,
                         const log_damage& at) {
-  const std::string path = segment_path(log_dir, at.sequence);
-  const bool cuts = at.offset != 0 || at.first;
-  if (cuts) TROUPE_TRY(keep_copy(files, log_dir, at));
-  // The newest goes first, so that after a crash the log is still corrupt at the same place.
-  for (auto s = at.later.rbegin(); s != at.later.rend(); ++s)
-    TROUPE_TRY(quarantine(files, log_dir, *s));
-  if (!cuts) return quarantine(files, log_dir, at.sequence);
-  if (at.offset != 0) return cut_file(files, path, at.offset, {});
-  const segment_header header{owner.node, owner.incarnation, at.sequence};
-  return cut_file(files, path, segment_header::block_size, encode_header(header));
+  if (at.offset == 0 && !at.first) {
+    TROUPE_TRY(quarantine_later(files, log_dir, at));
+    return quarantine(files, log_dir, at.sequence);
+  }
+  TROUPE_EVENT(warn) << "cuts " << segment_path(log_dir, at.sequence) << " at offset " << at.offset;
+  const auto new_header =
+      at.offset == 0 ? encode_header({owner.node, owner.incarnation, at.sequence}) : "";
+  if (at.content.unreadable().empty()) return cut_in_place(files, log_dir, at, new_header);
+  return cut_a_copy(files, log_dir, at, new_header);
 }
 
 }  // namespace troupe::storage

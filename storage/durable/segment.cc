@@ -296,7 +296,7 @@ absl::Status segment::mend(uint64_t offset, const std::string& with) {
 absl::Status segment::check_header() {
   file_->uncache(0, segment_header::block_size);
   TROUPE_TRY_LET(const auto content, file_content::read(*file_, 0, segment_header::block_size));
-  const auto found = decode_header(content.from(0));
+  const auto found = decode_header(content);
   return found.ok() && *found == header_ && content.unreadable().empty()
              ? absl::OkStatus()
              : mend(0, encode_header(header_));

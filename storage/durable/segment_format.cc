@@ -6,6 +6,7 @@
 #include <absl/strings/str_cat.h>
 #include <xxhash.h>
 
+#include "storage/env/errors.h"
 #include "storage/raw_bytes.h"
 #include "storage/try.h"
 
@@ -68,6 +69,12 @@ absl::StatusOr<segment_header> decode_header(std::string_view bytes) {
   const bool starts_log = (h.flags & flag_starts_log) != 0;
   return segment_header{h.node,     h.incarnation, h.sequence,
                         h.previous, starts_log,    h.is_reused != 0};
+}
+
+absl::StatusOr<segment_header> decode_header(const file_content& content) {
+  if (!content.is_readable(0, sizeof(header_bytes)))
+    return unreadable_error("the segment header cannot be read");
+  return decode_header(content.from(0));
 }
 
 std::string encode_mark(const segment_header& segment, const mark& m) {

@@ -40,6 +40,8 @@ std::string encode_header(const segment_header& header);
 // `bytes` is the beginning of the file. kDataLoss when the header is corrupt; kUnimplemented when
 // it is intact but of an unknown version.
 absl::StatusOr<segment_header> decode_header(std::string_view bytes);
+// The same for what was read of the file; an unreadable header is kDataLoss too.
+absl::StatusOr<segment_header> decode_header(const file_content& content);
 
 // A mark stands after a batch and says: all bytes of this segment before me were durable when I was
 // written. Recovery uses marks to tell a torn tail (no mark after it) from corruption (a mark after

@@ -5,7 +5,14 @@
 
 #include <cerrno>
 
+#include "absl/strings/cord.h"
+
 namespace troupe::storage {
+namespace {
+
+constexpr const char* unreadable_payload = "troupe.storage.unreadable";
+
+}  // namespace
 
 absl::Status status_of_errno(int error_number, const std::string& what) {
   auto status = absl::ErrnoToStatus(error_number, what);
@@ -17,6 +24,16 @@ absl::Status status_of_errno(int error_number, const std::string& what) {
   if (error_number == EBUSY || error_number == ENOTCONN)
     return absl::UnavailableError(status.message());
   return status;
+}
+
+absl::Status unreadable_error(const std::string& message) {
+  auto error = absl::DataLossError(message);
+  error.SetPayload(unreadable_payload, absl::Cord());
+  return error;
+}
+
+bool is_unreadable(const absl::Status& error) {
+  return error.GetPayload(unreadable_payload).has_value();
 }
 
 bool is_shortage(int error_number) {

@@ -12,6 +12,11 @@ namespace troupe::storage {
 // away for now is kUnavailable.
 absl::Status status_of_errno(int error_number, const std::string& what);
 
+// kDataLoss for bytes that the disk does not give now. Unlike corrupt bytes, a later read may find
+// them intact, so they must not be removed or overwritten while they may be the only copy.
+absl::Status unreadable_error(const std::string& message);
+bool is_unreadable(const absl::Status& error);
+
 // Whether an errno says that descriptors or kernel memory ran out. The call did nothing, so
 // posix_env repeats it, for `shortage_timeout` at most.
 bool is_shortage(int error_number);

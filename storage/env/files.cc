@@ -4,14 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "proto/trace.h"
+#include "storage/env/errors.h"
 #include "storage/try.h"
 
 namespace troupe::storage {
-namespace {
-
-constexpr const char* unreadable_phrase = " bytes cannot be read: ";
-
-}  // namespace
 
 absl::StatusOr<std::string> read_file(env& files, const std::string& path) {
   TROUPE_TRY_LET(auto from, files.open(path, open_mode::existing));
@@ -25,13 +21,9 @@ absl::StatusOr<std::string> read_with_retries(file& from, uint64_t offset, uint6
     bytes = retry_read([&] { return from.read_uncached(offset, length); });
   if (!absl::IsUnknown(bytes.status())) return bytes;
   const auto why = absl::StrCat(from.path(), " at offset ", offset, ": some of ", length,
-                                unreadable_phrase, bytes.status().message());
+                                " bytes cannot be read: ", bytes.status().message());
   TROUPE_EVENT(error) << why;
-  return absl::DataLossError(why);
-}
-
-bool says_unreadable(std::string_view message) {
-  return message.find(unreadable_phrase) != std::string_view::npos;
+  return unreadable_error(why);
 }
 
 absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::string& name) {

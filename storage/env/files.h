@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -22,11 +21,9 @@ auto retry_read(const auto& read, int attempts = max_read_attempts) {
 }
 
 absl::StatusOr<std::string> read_file(env& files, const std::string& path);
-// For a caller that needs all of the range: a bad block within it is kDataLoss. Repeats a failed
-// read past the system's cache.
+// For a caller that needs all of the range: a bad block within it is an unreadable_error(). Repeats
+// a failed read past the system's cache.
 absl::StatusOr<std::string> read_with_retries(file& from, uint64_t offset, uint64_t length);
-// Whether this is the message of such an error, and not one about corrupt bytes.
-bool says_unreadable(std::string_view message);
 absl::StatusOr<bool> has_file(env& files, const std::string& dir, const std::string& name);
 // A symbolic link counts as a file.
 absl::StatusOr<bool> has_dir(env& files, const std::string& dir, const std::string& name);

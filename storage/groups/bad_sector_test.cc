@@ -5,6 +5,7 @@
 #include <absl/strings/str_cat.h>
 #include <gtest/gtest.h>
 
+#include "storage/durable/restore_from.h"
 #include "storage/groups/group_scene.h"
 #include "storage/groups/journal_format.h"
 
@@ -114,6 +115,25 @@ TEST_F(host_bad_sector_test, a_group_knows_how_far_its_log_went_whichever_sector
       EXPECT_EQ(lost ? lost->last : log("a").tail().last, last);
       EXPECT_TRUE(is_ok(host_->checkpoint()));
     }
+  }
+}
+
+TEST_F(host_bad_sector_test, a_group_gets_its_entries_back_when_their_block_is_readable_again) {
+  const auto whole = log("a").tail();
+  ASSERT_TRUE(is_ok(host_->checkpoint()));
+  cut_power(1);
+  const memory_env before(*disk_);
+  const uint64_t size = content(segment).size();
+  for (uint64_t at = 0; at < size; at += 512) {
+    SCOPED_TRACE(absl::StrCat("at ", at));
+    switch_to(before);
+    ASSERT_TRUE(disk_->spoil_sector(segment, at));
+    start_and_open();
+    cut_power(2);
+    disk_->mend_sectors([](const std::string&) { return true; });
+    start();
+    EXPECT_TRUE(is_ok(restore_from(log("a"), log("a"))));
+    EXPECT_EQ(log("a").tail(), whole);
   }
 }
 

@@ -112,6 +112,13 @@ absl::Status journaled_env::exchange(const std::string& a, const std::string&) {
   return absl::UnimplementedError(absl::StrCat("exchange ", a, ": not possible with a journal"));
 }
 
+absl::Status journaled_env::link(const std::string& from, const std::string& to) {
+  TROUPE_TRY_LET(const auto linked, attach(from));
+  TROUPE_TRY(journal_.settle(linked->state()));
+  TROUPE_TRY(real_.link(from, to));
+  return sync_parent(to);
+}
+
 // After a failure nobody knows which file the records of this name would be replayed onto.
 absl::Status journaled_env::sync_parent(const std::string& path) {
   auto dir = directory_of(path);

@@ -4,6 +4,7 @@
 //   all operations survives a crash, code that syncs to order its writes stays correct.
 // - A change of a name commits first, and is durable when it returns.
 // - A file holds no descriptor, and cannot be used after it was removed or renamed.
+// - A write reaches the other names of a file only at the next checkpoint.
 // - Directories cannot be renamed, and their locks exist only in this object.
 //
 // Thread safe; one thread at a time for each directory.
@@ -30,6 +31,7 @@ class journaled_env final : public env {
   absl::Status remove(const std::string& path) override;
   absl::Status rename(const std::string& from, const std::string& to) override;
   absl::Status exchange(const std::string& a, const std::string& b) override;
+  absl::Status link(const std::string& from, const std::string& to) override;
   absl::Status create_dirs(const std::string& path) override { return real_.create_dirs(path); }
   absl::StatusOr<std::vector<std::string>> list(const std::string& dir) override {
     return real_.list(dir);

@@ -44,7 +44,7 @@ absl::Status visit_intact(env& files, const std::string& dir,
     segment_header segment{.sequence = sequence};
     if (owner.ok() && *owner) segment.incarnation = (*owner)->incarnation;
     // A reused file may still have batches of the segment that it was before.
-    const auto previous = decode_header(content.from(0)).value_or(segment).previous.last.index;
+    const auto previous = decode_header(content).value_or(segment).previous.last.index;
     for (const auto& piece : content.pieces_from(segment_header::block_size))
       visit_readable(piece, segment, [&](uint64_t, const batch_ptr& b) {
         if (b->first_index() > previous) visit(b);

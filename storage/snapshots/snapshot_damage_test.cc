@@ -30,7 +30,7 @@ TEST_F(snapshot_damage_test, one_that_was_only_unreadable_is_used_again_at_the_n
     ASSERT_TRUE(files_.spoil_sector(store_->newest()->path, offset));
     open();
     if (store_->newest()) {
-      ASSERT_TRUE(store_->set_aside(std::string(state().status().message())).ok());
+      ASSERT_TRUE(store_->stop_using_newest(state().status()).ok());
     }
     EXPECT_FALSE(store_->newest());
     EXPECT_EQ(store_->damaged().value().meta, meta_at(7));

@@ -11,6 +11,7 @@
 #include <absl/strings/strip.h>
 
 #include "proto/trace.h"
+#include "storage/env/errors.h"
 #include "storage/env/files.h"
 #include "storage/try.h"
 
@@ -158,7 +159,7 @@ absl::Status snapshot_store::look_at(const std::string& path) {
   if (from.ok()) what.meta = (*from)->meta();
   if (!set_aside_before) what.why = std::string(from.status().message());
   if (!damaged_) damaged_ = std::move(what);
-  return set_aside_before ? absl::OkStatus() : rename_aside(path);
+  return set_aside_before ? absl::OkStatus() : quarantine_if_corrupt(path, from.status());
 }
 
 // Makes a new name durable before anything that it replaces is removed.
@@ -213,20 +214,28 @@ absl::StatusOr<std::unique_ptr<snapshot_reader>> snapshot_store::read() {
   return snapshot_reader::open(files_, newest_->path, std::move(readers));
 }
 
-absl::Status snapshot_store::rename_aside(const std::string& path) {
+absl::Status snapshot_store::quarantine_if_corrupt(const std::string& path,
+                                                   const absl::Status& loss) {
   // A bad block may be readable at the next start, and this may be the only copy of the state.
-  if (says_unreadable(damaged_->why)) return absl::OkStatus();
+  if (is_unreadable(loss)) {
+    TROUPE_EVENT(warn) << loss.message() << "; the snapshot is not used before the next start";
+    return absl::OkStatus();
+  }
   const auto other = absl::StrCat(absl::StripSuffix(path, complete), aside);
-  TROUPE_EVENT(warn) << damaged_->why << "; it is quarantined as " << other;
+  TROUPE_EVENT(warn) << loss.message() << "; it is quarantined as " << other;
   TROUPE_TRY(files_.rename(path, other));
   return files_.sync_dir(dir_);
 }
 
-absl::Status snapshot_store::set_aside(const std::string& why) {
+absl::Status snapshot_store::stop_using_newest(const absl::Status& loss) {
   if (!newest_) return absl::OkStatus();
   const auto was = *std::exchange(newest_, std::nullopt);
-  damaged_ = {why, was.meta};
-  return rename_aside(was.path);
+  damaged_ = {std::string(loss.message()), was.meta};
+  return quarantine_if_corrupt(was.path, loss);
+}
+
+absl::Status snapshot_store::set_aside(const std::string& why) {
+  return stop_using_newest(absl::DataLossError(why));
 }
 
 std::string snapshot_store::path_of(const log_id& last) const {

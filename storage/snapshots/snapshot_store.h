@@ -81,8 +81,11 @@ class snapshot_store {
   absl::StatusOr<std::unique_ptr<snapshot_reader>> read();
 
   // Quarantines the newest snapshot because it is corrupt. From then on there is none, even after
-  // an error. Durable when it returns; but one that was only unreadable is tried again by open().
+  // an error. Durable when it returns.
   absl::Status set_aside(const std::string& why);
+  // The same after a reader of it has returned `loss`, a kDataLoss. A snapshot that was only
+  // unreadable keeps its name, so that open() tries it again.
+  absl::Status stop_using_newest(const absl::Status& loss);
   // The corrupt or missing snapshot, until another one is kept.
   const std::optional<damaged_snapshot>& damaged() const { return damaged_; }
 
@@ -122,7 +125,7 @@ class snapshot_store {
   absl::Status write_beginning(const snapshot_meta& meta);
   void copy_header();
   absl::Status look_at(const std::string& path);
-  absl::Status rename_aside(const std::string& path);
+  absl::Status quarantine_if_corrupt(const std::string& path, const absl::Status& loss);
   absl::Status tidy_up();
   void retire_links(const std::vector<std::string>& names, absl::FunctionRef<bool(link_set)> unused,
                     const std::weak_ptr<const void>& readers = {});

@@ -705,6 +705,20 @@ _STORAGE = [
         },
     ),
     dict(
+        name = "cut_off_an_unreadable_block",
+        why = "A later read may give it, and no other node may have its entries.",
+        file = "storage/durable/log_repair.cc",
+        edits = [_swap("at.content.unreadable().empty()", "true")],
+        checks = {"storage": "bad_block_test.entries_of_a_block_that_is_readable_again_return_without_another_node"},
+    ),
+    dict(
+        name = "rename_an_unreadable_snapshot",
+        why = "One failed read takes the only copy of the state for good.",
+        file = "storage/snapshots/snapshot_store.cc",
+        edits = [_swap("is_unreadable(loss)", "false")],
+        checks = {"snapshots": "snapshot_damage_test.one_that_was_only_unreadable_is_used_again_at_the_next_start"},
+    ),
+    dict(
         name = "ignore_the_checksum_of_the_vote",
         why = "A flipped bit changes the vote.",
         file = _VOTE_FILE,

@@ -107,7 +107,7 @@ target_compile_features(troupe PUBLIC cxx_std_20)
 target_include_directories(troupe SYSTEM PUBLIC "$<BUILD_INTERFACE:${headers}>" "$<BUILD_INTERFACE:${headers}/troupe>")
 target_link_libraries(troupe PUBLIC
   CAF::io CAF::core OpenSSL::SSL Threads::Threads glog::glog protobuf::libprotobuf troupe::zstd xxHash::xxhash
-  absl::any_invocable absl::cleanup absl::flat_hash_map absl::flat_hash_set absl::function_ref
+  absl::any_invocable absl::cleanup absl::cord absl::flat_hash_map absl::flat_hash_set absl::function_ref
   absl::inlined_vector absl::status absl::statusor absl::str_format absl::strings absl::time)
 # It has only headers, and no public header includes them.
 target_link_libraries(troupe PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)

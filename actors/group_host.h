@@ -14,8 +14,8 @@
 #include <absl/status/statusor.h>
 
 #include "../storage/groups/group_storage.h"
-#include "groups/group_kind.h"
-#include "groups/host_handle.h"
+#include "hosts/group_kind.h"
+#include "hosts/host_handle.h"
 #include "member.h"
 
 namespace troupe {

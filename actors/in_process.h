@@ -9,8 +9,8 @@
 
 #include <caf/send.hpp>
 
+#include "protocol/server/resolver.h"
 #include "raft.h"
-#include "server/resolver.h"
 
 namespace troupe {
 

@@ -10,12 +10,12 @@
 
 #include "../storage/log_storage.h"
 #include "../storage/snapshots/snapshot_store.h"
-#include "context/replica_context.h"
-#include "context/wall_clock.h"
 #include "machine.h"
 #include "node_config.h"
+#include "protocol/context/replica_context.h"
+#include "protocol/context/wall_clock.h"
+#include "protocol/server/resolver.h"
 #include "raft.h"
-#include "server/resolver.h"
 
 namespace troupe {
 

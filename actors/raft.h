@@ -45,12 +45,12 @@
 #include <absl/functional/function_ref.h>
 #include <caf/actor_system.hpp>
 
-#include "board/problem_slot.h"
-#include "board/progress_watch.h"
-#include "board/until.h"
-#include "edge/callbacks.h"
-#include "messages/interfaces.h"
 #include "node_config.h"
+#include "protocol/board/problem_slot.h"
+#include "protocol/board/progress_watch.h"
+#include "protocol/board/until.h"
+#include "protocol/edge/callbacks.h"
+#include "protocol/messages/interfaces.h"
 #include "snapshot_stream.h"
 
 namespace troupe {

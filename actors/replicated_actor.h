@@ -29,11 +29,11 @@
 #include <caf/exec_main.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "compat/type_ids.h"
 #include "cow_map.h"
 #include "member_options.h"
-#include "messages/read_mode.h"
+#include "protocol/messages/read_mode.h"
 #include "replicated/typed_state.h"
+#include "runtime/compat/type_ids.h"
 
 namespace troupe {
 

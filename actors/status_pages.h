@@ -13,8 +13,8 @@
 
 #include <absl/status/statusor.h>
 
-#include "http/response.h"
 #include "network/dialer.h"
+#include "operations/http/response.h"
 #include "prometheus/exposition.h"
 #include "raft.h"
 #include "status_page_options.h"

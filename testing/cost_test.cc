@@ -4,9 +4,9 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/compat/virtual_system.h"
 #include "actors/in_process.h"
 #include "actors/node.h"
+#include "actors/runtime/compat/virtual_system.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "storage/memory_storage.h"

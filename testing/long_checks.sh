@@ -25,7 +25,7 @@ check_debug() { run_tests --compilation_mode=dbg --test_timeout=720,3600,10800,2
 # The tests of the library's threads, and of the node's.
 check_tsan() {
   run_tests --config=tsan -- //actors/... -//actors/core/... //proto/logging/... //storage/env/... \
-    //storage/groups:groups_test //testing/host/... //testing/process/... //actors/http/... //actors/monitoring/... //tools/node/...
+    //storage/groups:groups_test //testing/host/... //testing/process/... //tools/node/...
 }
 
 check_seeds() {

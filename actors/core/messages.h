@@ -1,5 +1,5 @@
 // The messages between the protocol objects of two nodes (thesis 3.4, 3.5), as plain values.
-// actors/messages/wire.h has their wire format.
+// actors/protocol/messages/wire.h has their wire format.
 #pragma once
 
 #include <cstdint>

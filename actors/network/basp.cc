@@ -4,10 +4,10 @@
 #include <random>
 
 #include "absl/container/flat_hash_map.h"
-#include "actors/compat/errors.h"
-#include "actors/messages/message_name.h"
-#include "actors/messages/messages.h"
 #include "actors/network/basp_bytes.h"
+#include "actors/protocol/messages/message_name.h"
+#include "actors/protocol/messages/messages.h"
+#include "actors/runtime/compat/errors.h"
 
 namespace troupe::basp {
 namespace {

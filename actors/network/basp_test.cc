@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
-#include "actors/compat/type_ids.h"
-#include "actors/messages/messages.h"
 #include "actors/network/versions.h"
+#include "actors/protocol/messages/messages.h"
+#include "actors/runtime/compat/type_ids.h"
 
 namespace troupe::basp {
 namespace {

@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
-#include "actors/messages/lifetime.h"
-#include "actors/messages/messages.h"
-#include "actors/messages/placement.h"
+#include "actors/protocol/messages/lifetime.h"
+#include "actors/protocol/messages/messages.h"
+#include "actors/protocol/messages/placement.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"

@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "actors/compat/io.h"
-#include "actors/compat/monitor_owner.h"
-#include "actors/compat/system.h"
-#include "actors/messages/errors.h"
-#include "actors/messages/lifetime.h"
 #include "actors/network/versions.h"
+#include "actors/protocol/messages/errors.h"
+#include "actors/protocol/messages/lifetime.h"
+#include "actors/runtime/compat/io.h"
+#include "actors/runtime/compat/monitor_owner.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/io/middleman.hpp"

@@ -25,9 +25,7 @@
 #include <string>
 #include <typeindex>
 
-#include "actors/compat/broker.h"
 #include "actors/core/timing.h"
-#include "actors/messages/interfaces.h"
 #include "actors/network/admission.h"
 #include "actors/network/basp.h"
 #include "actors/network/encryption.h"
@@ -35,6 +33,8 @@
 #include "actors/network/proxy.h"
 #include "actors/network/refusals.h"
 #include "actors/network_options.h"
+#include "actors/protocol/messages/interfaces.h"
+#include "actors/runtime/compat/broker.h"
 
 namespace troupe {
 

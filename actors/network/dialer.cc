@@ -11,8 +11,8 @@
 #include <cstring>
 
 #include "absl/strings/numbers.h"
-#include "actors/messages/placement.h"
 #include "actors/network/tls/caf_module.h"
+#include "actors/protocol/messages/placement.h"
 #include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {

@@ -8,7 +8,7 @@
 #include <absl/status/statusor.h>
 #include <caf/typed_actor.hpp>
 
-#include "../messages/messages.h"
+#include "../protocol/messages/messages.h"
 
 namespace troupe {
 

@@ -5,10 +5,10 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "actors/compat/middleman.h"
-#include "actors/messages/lifetime.h"
 #include "actors/network/middleman_connection.h"
 #include "actors/network/versions.h"
+#include "actors/protocol/messages/lifetime.h"
+#include "actors/runtime/compat/middleman.h"
 #include "caf/actor_system.hpp"
 #include "caf/event_based_actor.hpp"
 #include "caf/io/middleman.hpp"

@@ -18,9 +18,9 @@
 
 #include "actors/core/backoff.h"
 #include "actors/core/timing.h"
-#include "actors/messages/alarm.h"
-#include "actors/messages/interfaces.h"
 #include "actors/network/channel.h"
+#include "actors/protocol/messages/alarm.h"
+#include "actors/protocol/messages/interfaces.h"
 
 namespace troupe {
 

@@ -1,9 +1,9 @@
 #include "actors/network/listener.h"
 
 #include "absl/strings/str_cat.h"
-#include "actors/messages/lifetime.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/greeter.h"
+#include "actors/protocol/messages/lifetime.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/send.hpp"

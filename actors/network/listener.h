@@ -8,11 +8,11 @@
 #include <map>
 
 #include "absl/status/statusor.h"
-#include "actors/compat/broker.h"
 #include "actors/network/channel.h"
 #include "actors/network/dialer.h"
 #include "actors/network/refusals.h"
 #include "actors/network_options.h"
+#include "actors/runtime/compat/broker.h"
 
 namespace troupe {
 

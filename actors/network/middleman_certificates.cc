@@ -6,12 +6,12 @@
 #include <mutex>
 #include <utility>
 
-#include "actors/compat/middleman.h"
-#include "actors/compat/system.h"
-#include "actors/messages/lifetime.h"
-#include "actors/messages/messages.h"
-#include "actors/messages/placement.h"
 #include "actors/network/tls/pinned_files.h"
+#include "actors/protocol/messages/lifetime.h"
+#include "actors/protocol/messages/messages.h"
+#include "actors/protocol/messages/placement.h"
+#include "actors/runtime/compat/middleman.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "actors/compat/openssl.h"
-#include "actors/handle/raft_fixture.h"
 #include "actors/network/tls/test_certificates.h"
+#include "actors/protocol/handle/raft_fixture.h"
 #include "actors/replicated.h"
+#include "actors/runtime/compat/openssl.h"
 
 // ThreadSanitizer takes the copies inside CAF's libraries for races, and third_party/caf_tsan.cc
 // suppresses a report only after it is built. Here that takes so long that connections time out.

@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/compat/io.h"
 #include "actors/network/listener.h"
 #include "actors/remote.h"
+#include "actors/runtime/compat/io.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/event_based_actor.hpp"

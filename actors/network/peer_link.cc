@@ -5,12 +5,12 @@
 #include <random>
 #include <set>
 
-#include "actors/compat/middleman.h"
-#include "actors/compat/monitor_owner.h"
-#include "actors/compat/system.h"
-#include "actors/messages/patience.h"
-#include "actors/messages/tell.h"
 #include "actors/network/middleman_connection.h"
+#include "actors/protocol/messages/patience.h"
+#include "actors/protocol/messages/tell.h"
+#include "actors/runtime/compat/middleman.h"
+#include "actors/runtime/compat/monitor_owner.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/trace.h"
 

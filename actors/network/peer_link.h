@@ -18,10 +18,10 @@
 #include <string>
 
 #include "actors/core/timing.h"
-#include "actors/messages/alarm.h"
-#include "actors/messages/as_actor.h"
 #include "actors/network/dialer.h"
 #include "actors/network/line.h"
+#include "actors/protocol/messages/alarm.h"
+#include "actors/protocol/messages/as_actor.h"
 
 namespace troupe {
 

@@ -8,7 +8,7 @@
 #include <future>
 
 #include "actors/network/network_fixture.h"
-#include "actors/server/peer_table.h"
+#include "actors/protocol/server/peer_table.h"
 
 namespace troupe {
 namespace {

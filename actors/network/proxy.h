@@ -1,9 +1,9 @@
 // The CAF proxy of an actor at the other end of a channel.
 #pragma once
 
-#include "actors/compat/proxy.h"
-#include "actors/messages/interfaces.h"
 #include "actors/network/basp.h"
+#include "actors/protocol/messages/interfaces.h"
+#include "actors/runtime/compat/proxy.h"
 #include "caf/actor_addr.hpp"
 
 namespace troupe {

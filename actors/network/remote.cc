@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <thread>
 
-#include "actors/compat/io.h"
-#include "actors/compat/middleman.h"
-#include "actors/compat/openssl.h"
-#include "actors/compat/system.h"
 #include "actors/network/listener.h"
 #include "actors/network/middleman_certificates.h"
 #include "actors/network/peer_link.h"
-#include "actors/options/value_text.h"
+#include "actors/runtime/compat/io.h"
+#include "actors/runtime/compat/middleman.h"
+#include "actors/runtime/compat/openssl.h"
+#include "actors/runtime/compat/system.h"
 #include "actors/runtime/tuned_scheduler.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
@@ -18,6 +17,7 @@
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
 #include "proto/trace.h"
+#include "storage/env/home_directory.h"
 
 namespace troupe {
 
@@ -36,7 +36,7 @@ void load_openssl_if_chosen(caf::actor_system& system) {
   auto files = compat::openssl_settings_of(config);
   const auto choose = [&](const std::string& option, std::string& file) {
     if (auto given = get_or(std::as_const(config), option, ""); !given.empty())
-      file = options::expand_home(given).value_or(given);
+      file = storage::expand_home(given).value_or(given);
     return !file.empty();
   };
   if (choose("troupe.tls-cert", files.certificate) && choose("troupe.tls-key", files.key) &&

@@ -2,8 +2,8 @@
 
 #include <map>
 
-#include "actors/messages/interfaces.h"
-#include "actors/messages/message_name.h"
+#include "actors/protocol/messages/interfaces.h"
+#include "actors/protocol/messages/message_name.h"
 
 namespace troupe {
 namespace {

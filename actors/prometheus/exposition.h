@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "../board/histogram.h"
+#include "../protocol/board/histogram.h"
 
 namespace troupe {
 

@@ -1,6 +1,6 @@
 #include "actors/replicated/actor_feed.h"
 
-#include "actors/messages/compression.h"
+#include "actors/protocol/messages/compression.h"
 #include "actors/replicated/types/own_entries.h"
 
 namespace troupe {

@@ -1,5 +1,5 @@
 // Members and clients whose programs differ.
-#include "actors/replicated/actor_format.h"
+#include "actors/replicated/agreement/actor_format.h"
 
 #include "actors/replicated/cluster_fixture.h"
 #include "actors/replicated/typed_front.h"

@@ -5,9 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/core/membership.h"
-#include "actors/messages/errors.h"
-#include "actors/replicated/actor_format.h"
+#include "actors/protocol/messages/errors.h"
 #include "actors/replicated/actor_snapshot.h"
+#include "actors/replicated/agreement/actor_format.h"
 #include "actors/replicated/typed_state.h"
 #include "caf/sec.hpp"
 #include "storage/try.h"

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
+#include "actors/protocol/state/bytes_source.h"
 #include "actors/replicated_actor.h"
-#include "actors/state/bytes_source.h"
 
 // The program that has written the bytes of release 0.3.0 below.
 namespace stored {

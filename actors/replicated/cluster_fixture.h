@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/handle/raft_fixture.h"
+#include "actors/protocol/handle/raft_fixture.h"
 #include "actors/replicated.h"
 
 namespace troupe {

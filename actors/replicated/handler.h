@@ -8,8 +8,8 @@
 
 #include <caf/expected.hpp>
 
-#include "../compat/shared_messages.h"
-#include "../compat/signatures.h"
+#include "../runtime/compat/shared_messages.h"
+#include "../runtime/compat/signatures.h"
 #include "effects/effects.h"
 #include "types/actor_description.h"
 

@@ -7,7 +7,7 @@
 
 #include <google/protobuf/message_lite.h>
 
-#include "../compat/inspect.h"
+#include "../runtime/compat/inspect.h"
 
 // CAF finds it by the namespace of the messages' base class.
 namespace google::protobuf {

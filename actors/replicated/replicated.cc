@@ -7,15 +7,15 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/client/ask_in_turn.h"
-#include "actors/client/server_directory.h"
-#include "actors/edge/exit_failure.h"
-#include "actors/edge/exits.h"
+#include "actors/hosts/client/ask_in_turn.h"
+#include "actors/hosts/client/server_directory.h"
+#include "actors/hosts/start/program_check.h"
+#include "actors/operations/service/run.h"
+#include "actors/protocol/edge/exit_failure.h"
+#include "actors/protocol/edge/exits.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
-#include "actors/service/run.h"
-#include "actors/start/program_check.h"
 #include "storage/try.h"
 
 namespace troupe::untyped {

@@ -9,7 +9,7 @@
 
 #include <caf/typed_actor.hpp>
 
-#include "../compat/inspect_std.h"
+#include "../runtime/compat/inspect_std.h"
 #include "description_builder.h"
 #include "handler.h"
 #include "response_maker.h"

@@ -1,8 +1,8 @@
-#include "actors/compat/version.h"
+#include "actors/runtime/compat/version.h"
 
 #if !TROUPE_CAF_1
 
-#include "actors/compat/thread.h"
+#include "actors/runtime/compat/thread.h"
 #include "actors/runtime/message_clock.h"
 
 namespace troupe::runtime {

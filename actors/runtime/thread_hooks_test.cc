@@ -8,10 +8,10 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/compat/version.h"
 #include "actors/network/certificate_watcher.h"
 #include "actors/network/tls/test_certificates.h"
 #include "actors/remote.h"
+#include "actors/runtime/compat/version.h"
 #include "caf/actor_system.hpp"
 #include "caf/thread_hook.hpp"
 #include "storage/memory_storage.h"

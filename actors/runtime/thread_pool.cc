@@ -5,7 +5,7 @@
 #include <system_error>
 #include <thread>
 
-#include "actors/compat/thread.h"
+#include "actors/runtime/compat/thread.h"
 #include "actors/runtime/prefetch.h"
 #include "caf/actor_system.hpp"
 #include "caf/event_based_actor.hpp"

@@ -15,7 +15,7 @@
 #include <mutex>
 #include <utility>
 
-#include "actors/compat/mail.h"
+#include "actors/runtime/compat/mail.h"
 #include "actors/runtime/wakeups.h"
 #include "caf/resumable.hpp"
 

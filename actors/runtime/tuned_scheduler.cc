@@ -1,6 +1,6 @@
 #include "actors/runtime/tuned_scheduler.h"
 
-#include "actors/compat/system.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/actor_system_config.hpp"
 
 #if TROUPE_CAF_1
@@ -16,7 +16,7 @@ void troupe::runtime::run_quick_actors_in_loop(caf::actor_system_config& config)
 #include <utility>
 #include <vector>
 
-#include "actors/compat/actor.h"
+#include "actors/runtime/compat/actor.h"
 #include "actors/runtime/message_clock.h"
 #include "actors/runtime/prefetch.h"
 #include "actors/runtime/wakeups.h"

@@ -1,4 +1,4 @@
-#include "actors/compat/version.h"
+#include "actors/runtime/compat/version.h"
 
 #if !TROUPE_CAF_1
 

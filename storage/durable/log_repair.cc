@@ -85,7 +85,7 @@ class examination {
     auto wrong = begins_wrong(sequence, header, first);
     // A corrupt header may have made the older segments void. It did not if this is segment 1 or
     // continues the one before it. With a snapshot that does not matter: the log is joined to the
-    // snapshot, whatever the older segments hold (actors/log/log_join.h).
+    // snapshot, whatever the older segments hold (actors/protocol/log/log_join.h).
     const bool known =
         header || elsewhere_.covered || (first ? sequence == 1 : continues(content, place));
     if (!known) return wrong;

@@ -5,9 +5,9 @@
 #include <set>
 #include <string>
 
-#include "actors/entities/key_router.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
+#include "actors/replicated/entities/key_router.h"
 #include "testing/bank/deployment.h"
 #include "testing/bank/payment_programs.h"
 #include "testing/simulator/cluster/scenario.h"

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "actors/board/status.h"
+#include "actors/protocol/board/status.h"
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"

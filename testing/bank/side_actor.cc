@@ -1,8 +1,8 @@
 #include "testing/bank/side_actor.h"
 
 #include "actors/exactly_once.h"
-#include "actors/join/new_cluster.h"
 #include "actors/node.h"
+#include "actors/operations/join/new_cluster.h"
 #include "actors/replicated/actor_machine.h"
 #include "storage/try.h"
 

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/messages.h"
 #include "actors/network/frame_reader.h"
 #include "actors/network/hello.h"
 #include "actors/network/tls/hello_guard.h"
+#include "actors/protocol/messages/messages.h"
 #include "testing/fuzz/fuzz.h"
 
 namespace troupe::fuzz {

@@ -2,7 +2,7 @@
 #include <map>
 #include <vector>
 
-#include "actors/groups/routing.h"
+#include "actors/hosts/routing.h"
 #include "testing/groups/scene.h"
 
 namespace troupe::sim {

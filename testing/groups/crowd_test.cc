@@ -2,7 +2,7 @@
 #include <map>
 #include <set>
 
-#include "actors/groups/wake_queue.h"
+#include "actors/hosts/wake_queue.h"
 #include "testing/groups/scene.h"
 
 namespace troupe::sim {

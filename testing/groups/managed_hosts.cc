@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/groups/host_vitals.h"
-#include "actors/groups/last_announcement.h"
-#include "actors/groups/placement/directory_machine.h"
+#include "actors/hosts/host_vitals.h"
+#include "actors/hosts/last_announcement.h"
+#include "actors/hosts/placement/directory_machine.h"
 #include "caf/send.hpp"
 #include "proto/trace.h"
 #include "testing/simulator/cluster/host_site.h"

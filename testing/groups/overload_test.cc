@@ -4,7 +4,7 @@
 #include <set>
 #include <vector>
 
-#include "actors/leader/leader.h"
+#include "actors/protocol/leader/leader.h"
 #include "testing/groups/scene.h"
 #include "testing/simulator/cluster/inside.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/messages/membership_proto.h"
+#include "actors/protocol/messages/membership_proto.h"
 #include "proto/trace.h"
 
 namespace troupe::sim {

@@ -7,11 +7,11 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "actors/client/link_pool.h"
-#include "actors/groups/routing.h"
-#include "actors/join/member_list.h"
+#include "actors/hosts/client/link_pool.h"
+#include "actors/hosts/routing.h"
+#include "actors/operations/join/member_list.h"
+#include "actors/operations/service/run.h"
 #include "actors/replicated.h"
-#include "actors/service/run.h"
 
 namespace depot {
 

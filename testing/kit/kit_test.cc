@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/state/bytes_source.h"
+#include "actors/protocol/state/bytes_source.h"
 #include "testing/seeds.h"
 
 namespace troupe {

@@ -30,7 +30,7 @@ _ELECTIONS = [
     dict(
         name = "grant_without_saving_the_vote",
         why = "A vote must be on the disk before it is given (thesis 3.8).",
-        file = "actors/server/elections.cc",
+        file = "actors/protocol/server/elections.cc",
         edits = [_before("save_vote_then(m.wanted,", "promise.deliver(reply); return;")],
         checks = {"simulation": "--first=1"},
         in_ci = True,
@@ -142,7 +142,7 @@ _REPLICATION = [
     dict(
         name = "acknowledge_before_the_flush",
         why = "What is acknowledged must be on the disk (thesis 3.8, 10.2.1).",
-        file = "actors/log/log_store.cc",
+        file = "actors/protocol/log/log_store.cc",
         edits = [(
             "std::move(reply)});",
             "std::move(reply)}); if (BUG) { unsynced_.waiting.back().answer(self_->context(), storage_->tail().last); unsynced_.waiting.pop_back(); }",
@@ -167,7 +167,7 @@ _REPLICATION = [
     dict(
         name = "count_the_disk_of_a_wiped_node",
         why = "A node that lost its disk has forgotten what it acknowledged.",
-        file = "actors/leader/replicator.cc",
+        file = "actors/protocol/leader/replicator.cc",
         edits = [
             _before("return reply.verdict == core::verdict::replaced ||", "return false;"),
             _before("request.sleep = activity_", "request.incarnation = 0;"),
@@ -289,7 +289,7 @@ _MEMBERSHIP = [
     dict(
         name = "count_an_acknowledgement_of_an_old_session",
         why = "A node that was removed and added again may have lost those entries.",
-        file = "actors/leader/followers.cc",
+        file = "actors/protocol/leader/followers.cc",
         edits = [_swap("it->second.session == session", "true")],
         checks = {"scenes": "members_rescue_test.an_acknowledgement_from_before_a_removal_does_not_count_after_it"},
         in_ci = True,
@@ -412,7 +412,7 @@ _READS = [
     dict(
         name = "trust_the_lease_during_a_transfer",
         why = "The successor may be elected within the lease.",
-        file = "actors/leader/handover.cc",
+        file = "actors/protocol/leader/handover.cc",
         edits = [_skip("lease_.on_successor_asked();")],
         checks = {"scenes": "handover_test.a_lease_is_void_from_the_moment_that_a_transfer_asks_for_a_successor"},
         in_ci = True,
@@ -420,7 +420,7 @@ _READS = [
     dict(
         name = "lease_from_the_answer",
         why = "The lease counts from when the request was sent (thesis 6.4.1).",
-        file = "actors/leader/replicator.cc",
+        file = "actors/protocol/leader/replicator.cc",
         edits = [("durable, sent,", "durable, BUG ? std::max(sent, now()) : sent,")],
         checks = {"scenes": "reads_test.a_lease_counts_from_when_the_request_was_sent"},
         in_ci = True,
@@ -447,7 +447,7 @@ _READS = [
     dict(
         name = "campaign_on_after_a_snapshot_request",
         why = "The node is elected with its own vote while the leader relies on its answer.",
-        file = "actors/server/snapshots.cc",
+        file = "actors/protocol/server/snapshots.cc",
         edits = [_skip("candidate_.on_leader_alive(false);")],
         checks = {"scenes": "reads_test.a_candidate_that_answers_for_a_snapshot_that_it_has_gives_up_its_candidacy"},
     ),
@@ -485,14 +485,14 @@ _READS = [
     dict(
         name = "trust_the_lease_after_a_suspension",
         why = "The steady clock stood still while another leader was elected.",
-        file = "actors/leader/reads.cc",
+        file = "actors/protocol/leader/reads.cc",
         edits = [_swap("time_.resumed()", "instant()")],
         checks = {"scenes": "time_test.a_lease_does_not_outlast_a_suspension_or_a_clock_that_jumps_forward"},
     ),
     dict(
         name = "serve_every_read_by_the_lease",
         why = "A linearizable read must not depend on clocks.",
-        file = "actors/leader/reads.cc",
+        file = "actors/protocol/leader/reads.cc",
         edits = [_swap("m.mode == read_mode::lease", "true")],
         checks = {"scenes": "reads_test.a_read_under_the_lease_waits_for_no_follower"},
     ),
@@ -652,7 +652,7 @@ _STORAGE = [
     dict(
         name = "use_the_storage_after_it_failed",
         why = "A truncation that stopped halfway breaks an invariant, which aborts the process.",
-        file = "actors/log/log_store.cc",
+        file = "actors/protocol/log/log_store.cc",
         edits = [_skip("if (has_failed_) return;")],
         checks = {"scenes": "restart_test.a_node_whose_disk_fails_halfway_through_a_truncation_exits_without_an_abort"},
     ),
@@ -887,7 +887,7 @@ _RELEASES = [
     dict(
         name = "decide_no_types",
         why = "A member with a faulty release keeps the others from taking a write.",
-        file = "actors/replicated/type_agreement.cc",
+        file = "actors/replicated/agreement/type_agreement.cc",
         edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!has_all_current()) return false;", "if (agreed_ || !others_.empty()) return false;")],
         checks = {"releases": "releases_test.*"},
     ),
@@ -904,7 +904,7 @@ _RELEASES = [
     dict(
         name = "log_a_message_without_its_missing_fields",
         why = "Each member fills in its own initial value.",
-        file = "actors/replicated/envelope_plan.cc",
+        file = "actors/replicated/agreement/envelope_plan.cc",
         edits = [_swap("codec::conversion::purpose::logged", "codec::conversion::purpose::stored")],
         checks = {"releases": "releases_test.*"},
     ),
@@ -994,21 +994,21 @@ _GROUPS = [
     dict(
         name = "wait_for_an_unreachable_voter",
         why = "The voter is left out of the next roll calls, which delays the election.",
-        file = "actors/server/candidate.cc",
+        file = "actors/protocol/server/candidate.cc",
         edits = [_swap("e != caf::sec::request_timeout", "false")],
         checks = {"groups": "crowd_test.a_voter_that_was_unreachable_is_asked_again_in_the_next_roll_call"},
     ),
     dict(
         name = "ignore_the_pulses_of_busy_followers",
         why = "An overloaded host refuses writes, and its leaders step down.",
-        file = "actors/leader/handover.cc",
+        file = "actors/protocol/leader/handover.cc",
         edits = [_swap("policy.is_up(id)", "false")],
         checks = {"groups": "overload_test.late_answers_fail_no_write_while_pulses_arrive_but_end_the_lease"},
     ),
     dict(
         name = "revive_a_deleted_replica",
         why = "A late order starts a voter that has forgotten its promises.",
-        file = "actors/groups/replica_set.cc",
+        file = "actors/hosts/replica_set.cc",
         edits = [_swap(
             "wanted.generation() > has.generation()",
             "wanted.generation() >= has.generation()",
@@ -1018,7 +1018,7 @@ _GROUPS = [
     dict(
         name = "keep_the_files_of_a_deleted_replica",
         why = "They fill the disk, and a new group of that name finds them.",
-        file = "actors/groups/replica_set.cc",
+        file = "actors/hosts/replica_set.cc",
         edits = [_skip("TROUPE_TRY(again_if_held(options_.storage->erase(name)));")],
         checks = {"groups": "identity_test.a_replica_that_is_deleted_stays_deleted_whatever_arrives_late"},
     ),

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/compat/io.h"
-#include "actors/compat/virtual_network.h"
+#include "actors/runtime/compat/io.h"
+#include "actors/runtime/compat/virtual_network.h"
 #include "caf/io/doorman.hpp"
 #include "caf/io/scribe.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/compat/actor.h"
+#include "actors/runtime/compat/actor.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/send.hpp"
 #include "caf/stateful_actor.hpp"

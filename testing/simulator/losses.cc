@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/messages/membership_codec.h"
+#include "actors/protocol/messages/membership_codec.h"
 
 namespace troupe::sim {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/messages/membership_codec.h"
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/membership_codec.h"
+#include "actors/protocol/messages/messages.h"
 #include "caf/error.hpp"
 #include "testing/simulator/cluster/ledger.h"
 

@@ -5,11 +5,11 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "actors/compat/system.h"
 #include "actors/in_process.h"
 #include "actors/node.h"
+#include "actors/protocol/state/bytes_source.h"
 #include "actors/remote.h"
-#include "actors/state/bytes_source.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
 #include "storage/memory_storage.h"
 #include "storage/on_disk.h"

@@ -11,9 +11,9 @@
 #include <memory>
 #include <vector>
 
-#include "actors/compat/system.h"
 #include "actors/node.h"
 #include "actors/remote.h"
+#include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"
 #include "caf/event_based_actor.hpp"

@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.21)
 
 get_filename_component(root "${CMAKE_CURRENT_SOURCE_DIR}/../.." ABSOLUTE)
-file(STRINGS "${root}/actors/messages/version.h" version REGEX "version = ")
+file(STRINGS "${root}/actors/protocol/messages/version.h" version REGEX "version = ")
 string(REGEX MATCH "[0-9.]+" version "${version}")
 project(troupe VERSION ${version} LANGUAGES CXX)
 
@@ -69,10 +69,10 @@ add_custom_command(
 
 # The files of the status pages, as string literals.
 set(generated "${PROJECT_BINARY_DIR}/generated")
-foreach(file host_page.html node_page.html page.css)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${root}/actors/monitoring/${file}")
-  file(READ "${root}/actors/monitoring/${file}" text)
-  file(CONFIGURE OUTPUT "${generated}/actors/monitoring/${file}.inc" CONTENT "R\"text(@text@)text\"" @ONLY)
+foreach(file hosts/monitoring/host_page.html operations/monitoring/node_page.html operations/monitoring/page.css)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${root}/actors/${file}")
+  file(READ "${root}/actors/${file}" text)
+  file(CONFIGURE OUTPUT "${generated}/actors/${file}.inc" CONTENT "R\"text(@text@)text\"" @ONLY)
 endforeach()
 
 # -- targets ---------------------------------------------------------------------------------------
@@ -97,7 +97,7 @@ function(troupe_add_units target)
 endfunction()
 
 if(NOT TROUPE_WITH_OTLP)
-  list(FILTER troupe_library_units EXCLUDE REGEX "^actors/otlp/")
+  list(FILTER troupe_library_units EXCLUDE REGEX "^actors/operations/otlp/")
 endif()
 add_library(troupe STATIC ${schema_sources})
 add_library(troupe::troupe ALIAS troupe)

@@ -20,7 +20,7 @@ class ConfigureTest(unittest.TestCase):
 
     def test_program_library_and_ctl_find_their_headers_beside_files_of_the_same_names(self):
         commands = compile_commands(Project(self, _SUBDIRECTORY))
-        units = ('bank.cc', 'unity_actors_log_log_join_cc_cxx.cxx',
+        units = ('bank.cc', 'unity_actors_protocol_log_log_join_cc_cxx.cxx',
                  'unity_tools_flags_address_cc_cxx.cxx')
         for unit in map(commands.get, units):
             done = subprocess.run(unit['command'] + ' -E', cwd=unit['directory'],

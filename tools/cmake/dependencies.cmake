@@ -102,7 +102,7 @@ troupe_use_first(troupe::zstd zstd::libzstd_shared zstd::libzstd_static libzstd_
 troupe_find_plain(troupe::zstd zstd zstd.h)
 troupe_require(troupe::zstd "zstd (Debian: libzstd-dev)")
 
-# It must be built as Debian's is (actors/otlp/otlp.cc).
+# It must be built as Debian's is (actors/operations/otlp/otlp.cc).
 if(troupe_with_otlp)
   troupe_find_plain(troupe::httplib cpp-httplib httplib.h)
   troupe_require(troupe::httplib "cpp-httplib (Debian: libcpp-httplib-dev)")

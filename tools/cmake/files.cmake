@@ -1,27 +1,27 @@
 # Generated from the Bazel build: tools/bazel run //tools/cmake:update
 set(troupe_library_units
-  "actors/board/disk_watch.cc
-    actors/board/health.cc
-    actors/board/metrics.cc
-    actors/board/observed.cc
-    actors/board/status.cc
-    actors/board/tracer.cc"
-  "actors/client/address_book.cc
-    actors/client/link_pool.cc
-    actors/client/server_directory.cc"
-  "actors/compat/errors.cc
-    actors/compat/io.cc
-    actors/compat/middleman.cc
-    actors/compat/openssl.cc
-    actors/compat/options.cc
-    actors/compat/shared_behavior.cc
-    actors/compat/shared_messages.cc
-    actors/compat/system.cc
-    actors/compat/type_ids.cc"
-  "actors/context/clock_watch.cc
-    actors/context/replica_policy.cc
-    actors/context/turn_queue.cc
-    actors/context/wall_clock.cc"
+  "actors/protocol/board/disk_watch.cc
+    actors/protocol/board/health.cc
+    actors/protocol/board/metrics.cc
+    actors/protocol/board/observed.cc
+    actors/protocol/board/status.cc
+    actors/protocol/board/tracer.cc"
+  "actors/hosts/client/address_book.cc
+    actors/hosts/client/link_pool.cc
+    actors/hosts/client/server_directory.cc"
+  "actors/runtime/compat/errors.cc
+    actors/runtime/compat/io.cc
+    actors/runtime/compat/middleman.cc
+    actors/runtime/compat/openssl.cc
+    actors/runtime/compat/options.cc
+    actors/runtime/compat/shared_behavior.cc
+    actors/runtime/compat/shared_messages.cc
+    actors/runtime/compat/system.cc
+    actors/runtime/compat/type_ids.cc"
+  "actors/protocol/context/clock_watch.cc
+    actors/protocol/context/replica_policy.cc
+    actors/protocol/context/turn_queue.cc
+    actors/protocol/context/wall_clock.cc"
   "actors/core/acceptor.cc
     actors/core/candidacy.cc
     actors/core/chunk_cursor.cc
@@ -50,90 +50,90 @@ set(troupe_library_units
     actors/core/vote_order.cc
     actors/core/vote_times.cc
     actors/core/window.cc"
-  "actors/edge/edge.cc
-    actors/edge/herald.cc
-    actors/edge/intake.cc
-    actors/edge/supervised_worker.cc
-    actors/edge/watchdog.cc"
-  "actors/entities/entities.cc
-    actors/entities/entity_write.cc
-    actors/entities/handle_description.cc
-    actors/entities/key_router.cc
-    actors/entities/keys.cc
-    actors/entities/value_size.cc"
-  "actors/groups/admin_threads.cc
-    actors/groups/backup_list.cc
-    actors/groups/catalog_sync.cc
-    actors/groups/coordinator.cc
-    actors/groups/group_admin.cc
-    actors/groups/group_host.cc
-    actors/groups/host_links.cc
-    actors/groups/host_survey.cc
-    actors/groups/journal_writer.cc
-    actors/groups/known_hosts.cc
-    actors/groups/pulses.cc
-    actors/groups/registry.cc
-    actors/groups/replica_restarts.cc
-    actors/groups/replica_set.cc
-    actors/groups/routing.cc"
-  "actors/groups/placement/announcement_json.cc
-    actors/groups/placement/cluster_reader.cc
-    actors/groups/placement/directory_machine.cc
-    actors/groups/placement/manager.cc
-    actors/groups/placement/move_runner.cc
-    actors/groups/placement/planner.cc"
-  "actors/handle/raft.cc
-    actors/handle/raft_admin.cc
-    actors/handle/raft_observe.cc
-    actors/handle/raft_snapshots.cc
-    actors/handle/snapshot_stream.cc"
-  "actors/http/event_loop.cc
-    actors/http/request.cc
-    actors/http/server.cc
-    actors/http/worker.cc"
-  "actors/join/join.cc
-    actors/join/member_list.cc
-    actors/join/new_cluster.cc"
-  "actors/leader/address_check.cc
-    actors/leader/evaluation_queue.cc
-    actors/leader/followers.cc
-    actors/leader/format_guard.cc
-    actors/leader/handover.cc
-    actors/leader/leader.cc
-    actors/leader/leadership_transfer.cc
-    actors/leader/machine_orders.cc
-    actors/leader/members.cc
-    actors/leader/membership_change.cc
-    actors/leader/reads.cc
-    actors/leader/relief.cc
-    actors/leader/replicator.cc
-    actors/leader/reports.cc
-    actors/leader/sleep_control.cc
-    actors/leader/snapshot_streamer.cc
-    actors/leader/time.cc"
-  "actors/log/log_join.cc
-    actors/log/log_store.cc
-    actors/log/membership_log.cc"
-  "actors/messages/answering.cc
-    actors/messages/compression.cc
-    actors/messages/disk_use.cc
-    actors/messages/errors.cc
-    actors/messages/lifetime.cc
-    actors/messages/membership_codec.cc
-    actors/messages/message_name.cc
-    actors/messages/operations.cc
-    actors/messages/placement.cc
-    actors/messages/wire.cc
-    actors/messages/wire_admin.cc
-    actors/messages/wire_snapshot.cc"
-  "actors/monitoring/cluster_view.cc
-    actors/monitoring/group_health.cc
-    actors/monitoring/health.cc
-    actors/monitoring/host_pages.cc
-    actors/monitoring/node_pages.cc
-    actors/monitoring/page_content.cc
-    actors/monitoring/process_metrics.cc
-    actors/monitoring/stall_detector.cc"
+  "actors/protocol/edge/edge.cc
+    actors/protocol/edge/herald.cc
+    actors/protocol/edge/intake.cc
+    actors/protocol/edge/supervised_worker.cc
+    actors/protocol/edge/watchdog.cc"
+  "actors/replicated/entities/entities.cc
+    actors/replicated/entities/entity_write.cc
+    actors/replicated/entities/handle_description.cc
+    actors/replicated/entities/key_router.cc
+    actors/replicated/entities/keys.cc
+    actors/replicated/entities/value_size.cc"
+  "actors/hosts/admin_threads.cc
+    actors/hosts/backup_list.cc
+    actors/hosts/catalog_sync.cc
+    actors/hosts/coordinator.cc
+    actors/hosts/group_admin.cc
+    actors/hosts/group_host.cc
+    actors/hosts/host_links.cc
+    actors/hosts/host_survey.cc
+    actors/hosts/journal_writer.cc
+    actors/hosts/known_hosts.cc
+    actors/hosts/pulses.cc
+    actors/hosts/registry.cc
+    actors/hosts/replica_restarts.cc
+    actors/hosts/replica_set.cc
+    actors/hosts/routing.cc"
+  "actors/hosts/placement/announcement_json.cc
+    actors/hosts/placement/cluster_reader.cc
+    actors/hosts/placement/directory_machine.cc
+    actors/hosts/placement/manager.cc
+    actors/hosts/placement/move_runner.cc
+    actors/hosts/placement/planner.cc"
+  "actors/protocol/handle/raft.cc
+    actors/protocol/handle/raft_admin.cc
+    actors/protocol/handle/raft_observe.cc
+    actors/protocol/handle/raft_snapshots.cc
+    actors/protocol/handle/snapshot_stream.cc"
+  "actors/operations/http/event_loop.cc
+    actors/operations/http/request.cc
+    actors/operations/http/server.cc
+    actors/operations/http/worker.cc"
+  "actors/operations/join/join.cc
+    actors/operations/join/member_list.cc
+    actors/operations/join/new_cluster.cc"
+  "actors/protocol/leader/address_check.cc
+    actors/protocol/leader/evaluation_queue.cc
+    actors/protocol/leader/followers.cc
+    actors/protocol/leader/format_guard.cc
+    actors/protocol/leader/handover.cc
+    actors/protocol/leader/leader.cc
+    actors/protocol/leader/leadership_transfer.cc
+    actors/protocol/leader/machine_orders.cc
+    actors/protocol/leader/members.cc
+    actors/protocol/leader/membership_change.cc
+    actors/protocol/leader/reads.cc
+    actors/protocol/leader/relief.cc
+    actors/protocol/leader/replicator.cc
+    actors/protocol/leader/reports.cc
+    actors/protocol/leader/sleep_control.cc
+    actors/protocol/leader/snapshot_streamer.cc
+    actors/protocol/leader/time.cc"
+  "actors/protocol/log/log_join.cc
+    actors/protocol/log/log_store.cc
+    actors/protocol/log/membership_log.cc"
+  "actors/protocol/messages/answering.cc
+    actors/protocol/messages/compression.cc
+    actors/protocol/messages/disk_use.cc
+    actors/protocol/messages/errors.cc
+    actors/protocol/messages/lifetime.cc
+    actors/protocol/messages/membership_codec.cc
+    actors/protocol/messages/message_name.cc
+    actors/protocol/messages/operations.cc
+    actors/protocol/messages/placement.cc
+    actors/protocol/messages/wire.cc
+    actors/protocol/messages/wire_admin.cc
+    actors/protocol/messages/wire_snapshot.cc"
+  "actors/operations/monitoring/cluster_view.cc
+    actors/hosts/monitoring/group_health.cc
+    actors/operations/monitoring/health.cc
+    actors/hosts/monitoring/host_pages.cc
+    actors/operations/monitoring/node_pages.cc
+    actors/operations/monitoring/page_content.cc
+    actors/operations/monitoring/process_metrics.cc
+    actors/operations/monitoring/stall_detector.cc"
   "actors/network/admission.cc
     actors/network/basp.cc
     actors/network/certificate_watcher.cc
@@ -161,26 +161,26 @@ set(troupe_library_units
     actors/network/tls/pinned_files.cc
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
-  "actors/options/caf_options.cc
-    actors/options/complete.cc
-    actors/options/option.cc
-    actors/options/option_table.cc
-    actors/options/value_text.cc"
-  "actors/otlp/otlp.cc
-    actors/otlp/protocol.cc"
-  "actors/prometheus/exposition.cc
-    actors/prometheus/host_metrics.cc
-    actors/prometheus/raft_metrics.cc"
+  "actors/operations/options/caf_options.cc
+    actors/operations/options/complete.cc
+    actors/operations/options/option.cc
+    actors/operations/options/option_table.cc
+    actors/operations/options/value_text.cc"
+  "actors/operations/otlp/otlp.cc
+    actors/operations/otlp/protocol.cc"
+  "actors/operations/monitoring/exposition.cc
+    actors/hosts/monitoring/host_metrics.cc
+    actors/operations/monitoring/raft_metrics.cc"
   "actors/replicated/actor_feed.cc
-    actors/replicated/actor_format.cc
+    actors/replicated/agreement/actor_format.cc
     actors/replicated/actor_machine.cc
     actors/replicated/actor_snapshot.cc
-    actors/replicated/command_filter.cc
+    actors/replicated/agreement/command_filter.cc
     actors/replicated/description_builder.cc
-    actors/replicated/envelope_plan.cc
-    actors/replicated/message_check.cc
+    actors/replicated/agreement/envelope_plan.cc
+    actors/replicated/agreement/message_check.cc
     actors/replicated/replicated.cc
-    actors/replicated/type_agreement.cc
+    actors/replicated/agreement/type_agreement.cc
     actors/replicated/typed_front.cc"
   "actors/replicated/effects/agenda.cc
     actors/replicated/effects/call_courier.cc
@@ -217,51 +217,51 @@ set(troupe_library_units
     actors/runtime/tuned_scheduler.cc
     actors/runtime/wakeups.cc
     actors/runtime/workers.cc"
-  "actors/server/candidate.cc
-    actors/server/digest_checker.cc
-    actors/server/directory_guard.cc
-    actors/server/elections.cc
-    actors/server/follower_sleep.cc
-    actors/server/following.cc
-    actors/server/founder.cc
-    actors/server/log_compactor.cc
-    actors/server/log_relay.cc
-    actors/server/log_repairer.cc
-    actors/server/request_router.cc
-    actors/server/requests.cc
-    actors/server/server.cc
-    actors/server/snapshot_fetcher.cc
-    actors/server/snapshots.cc
-    actors/server/state_repairer.cc
-    actors/server/whereabouts.cc"
-  "actors/service/run.cc
-    actors/service/service_manager.cc
-    actors/service/stop_signals.cc"
-  "actors/start/host.cc
-    actors/start/host_join.cc
-    actors/start/member.cc
-    actors/start/node.cc
-    actors/start/node_config.cc
-    actors/start/program_check.cc
-    actors/start/restore.cc"
-  "actors/state/apply_queue.cc
-    actors/state/digest_maker.cc
-    actors/state/loading.cc
-    actors/state/machine.cc
-    actors/state/query_queue.cc
-    actors/state/seed_replay.cc
-    actors/state/snapshot_build.cc
-    actors/state/snapshot_loader.cc
-    actors/state/snapshot_maker.cc
-    actors/state/snapshot_sink.cc
-    actors/state/state_machine.cc
-    actors/state/subscribers.cc"
-  "actors/status/status_json.cc"
-  "actors/transport/callee.cc
-    actors/transport/caller.cc
-    actors/transport/envelope.cc
-    actors/transport/inbox.cc
-    actors/transport/transport_network.cc"
+  "actors/protocol/server/candidate.cc
+    actors/protocol/server/digest_checker.cc
+    actors/protocol/server/directory_guard.cc
+    actors/protocol/server/elections.cc
+    actors/protocol/server/follower_sleep.cc
+    actors/protocol/server/following.cc
+    actors/protocol/server/founder.cc
+    actors/protocol/server/log_compactor.cc
+    actors/protocol/server/log_relay.cc
+    actors/protocol/server/log_repairer.cc
+    actors/protocol/server/request_router.cc
+    actors/protocol/server/requests.cc
+    actors/protocol/server/server.cc
+    actors/protocol/server/snapshot_fetcher.cc
+    actors/protocol/server/snapshots.cc
+    actors/protocol/server/state_repairer.cc
+    actors/protocol/server/whereabouts.cc"
+  "actors/operations/service/run.cc
+    actors/operations/service/service_manager.cc
+    actors/operations/service/stop_signals.cc"
+  "actors/hosts/start/host.cc
+    actors/hosts/start/host_join.cc
+    actors/operations/start/member.cc
+    actors/protocol/start/node.cc
+    actors/protocol/start/node_config.cc
+    actors/hosts/start/program_check.cc
+    actors/operations/start/restore.cc"
+  "actors/protocol/state/apply_queue.cc
+    actors/protocol/state/digest_maker.cc
+    actors/protocol/state/loading.cc
+    actors/protocol/state/machine.cc
+    actors/protocol/state/query_queue.cc
+    actors/protocol/state/seed_replay.cc
+    actors/protocol/state/snapshot_build.cc
+    actors/protocol/state/snapshot_loader.cc
+    actors/protocol/state/snapshot_maker.cc
+    actors/protocol/state/snapshot_sink.cc
+    actors/protocol/state/state_machine.cc
+    actors/protocol/state/subscribers.cc"
+  "actors/operations/status/status_json.cc"
+  "actors/network/transport/callee.cc
+    actors/network/transport/caller.cc
+    actors/network/transport/envelope.cc
+    actors/network/transport/inbox.cc
+    actors/network/transport/transport_network.cc"
   "proto/batch.cc
     proto/check.cc
     proto/frames.cc
@@ -339,7 +339,7 @@ set(troupe_rocksdb_units
     storage/rocksdb/rocksdb_open.cc"
 )
 set(troupe_kit_units
-  "actors/compat/virtual_system.cc"
+  "actors/runtime/compat/virtual_system.cc"
   "storage/env/bad_sectors.cc
     storage/env/cached_content.cc
     storage/env/memory_env.cc"
@@ -440,56 +440,56 @@ set(troupe_ctl_units
     tools/resp/reply_form.cc"
 )
 set(troupe_headers
-  "actors/board/disk_watch.h"
-  "actors/board/health.h"
-  "actors/board/histogram.h"
-  "actors/board/measurements.h"
-  "actors/board/metrics.h"
-  "actors/board/observed.h"
-  "actors/board/problem_slot.h"
-  "actors/board/progress_watch.h"
-  "actors/board/status.h"
-  "actors/board/tracer.h"
-  "actors/board/until.h"
-  "actors/client/address_book.h"
-  "actors/client/ask_in_turn.h"
-  "actors/client/link_pool.h"
-  "actors/client/server_directory.h"
-  "actors/client/shared_objects.h"
+  "actors/protocol/board/disk_watch.h"
+  "actors/protocol/board/health.h"
+  "actors/protocol/board/histogram.h"
+  "actors/protocol/board/measurements.h"
+  "actors/protocol/board/metrics.h"
+  "actors/protocol/board/observed.h"
+  "actors/protocol/board/problem_slot.h"
+  "actors/protocol/board/progress_watch.h"
+  "actors/protocol/board/status.h"
+  "actors/protocol/board/tracer.h"
+  "actors/protocol/board/until.h"
+  "actors/hosts/client/address_book.h"
+  "actors/hosts/client/ask_in_turn.h"
+  "actors/hosts/client/link_pool.h"
+  "actors/hosts/client/server_directory.h"
+  "actors/hosts/client/shared_objects.h"
   "actors/command_format.h"
-  "actors/compat/actor.h"
-  "actors/compat/broker.h"
-  "actors/compat/errors.h"
-  "actors/compat/inspect.h"
-  "actors/compat/inspect_std.h"
-  "actors/compat/io.h"
-  "actors/compat/mail.h"
-  "actors/compat/middleman.h"
-  "actors/compat/monitor_owner.h"
-  "actors/compat/openssl.h"
-  "actors/compat/operations_for.h"
-  "actors/compat/options.h"
-  "actors/compat/proxy.h"
-  "actors/compat/shared_behavior.h"
-  "actors/compat/shared_messages.h"
-  "actors/compat/signatures.h"
-  "actors/compat/system.h"
-  "actors/compat/thread.h"
-  "actors/compat/type_ids.h"
-  "actors/compat/version.h"
-  "actors/compat/virtual_system.h"
-  "actors/context/clock_watch.h"
-  "actors/context/heartbeat_pace.h"
-  "actors/context/host_context.h"
-  "actors/context/node_context.h"
-  "actors/context/node_policy.h"
-  "actors/context/progress_log.h"
-  "actors/context/replica_context.h"
-  "actors/context/replica_policy.h"
-  "actors/context/settings.h"
-  "actors/context/shared_facts.h"
-  "actors/context/turn_queue.h"
-  "actors/context/wall_clock.h"
+  "actors/runtime/compat/actor.h"
+  "actors/runtime/compat/broker.h"
+  "actors/runtime/compat/errors.h"
+  "actors/runtime/compat/inspect.h"
+  "actors/runtime/compat/inspect_std.h"
+  "actors/runtime/compat/io.h"
+  "actors/runtime/compat/mail.h"
+  "actors/runtime/compat/middleman.h"
+  "actors/runtime/compat/monitor_owner.h"
+  "actors/runtime/compat/openssl.h"
+  "actors/runtime/compat/operations_for.h"
+  "actors/runtime/compat/options.h"
+  "actors/runtime/compat/proxy.h"
+  "actors/runtime/compat/shared_behavior.h"
+  "actors/runtime/compat/shared_messages.h"
+  "actors/runtime/compat/signatures.h"
+  "actors/runtime/compat/system.h"
+  "actors/runtime/compat/thread.h"
+  "actors/runtime/compat/type_ids.h"
+  "actors/runtime/compat/version.h"
+  "actors/runtime/compat/virtual_system.h"
+  "actors/protocol/context/clock_watch.h"
+  "actors/protocol/context/heartbeat_pace.h"
+  "actors/protocol/context/host_context.h"
+  "actors/protocol/context/node_context.h"
+  "actors/protocol/context/node_policy.h"
+  "actors/protocol/context/progress_log.h"
+  "actors/protocol/context/replica_context.h"
+  "actors/protocol/context/replica_policy.h"
+  "actors/protocol/context/settings.h"
+  "actors/protocol/context/shared_facts.h"
+  "actors/protocol/context/turn_queue.h"
+  "actors/protocol/context/wall_clock.h"
   "actors/core/acceptor.h"
   "actors/core/backoff.h"
   "actors/core/candidacy.h"
@@ -529,138 +529,138 @@ set(troupe_headers
   "actors/core/vote_times.h"
   "actors/core/window.h"
   "actors/cow_map.h"
-  "actors/edge/ask.h"
-  "actors/edge/callbacks.h"
-  "actors/edge/edge.h"
-  "actors/edge/exit_failure.h"
-  "actors/edge/exits.h"
-  "actors/edge/extensions.h"
-  "actors/edge/herald.h"
-  "actors/edge/intake.h"
-  "actors/edge/node_parts.h"
-  "actors/edge/slots.h"
-  "actors/edge/supervised_worker.h"
-  "actors/edge/watchdog.h"
-  "actors/edge/weak_handle.h"
+  "actors/protocol/edge/ask.h"
+  "actors/protocol/edge/callbacks.h"
+  "actors/protocol/edge/edge.h"
+  "actors/protocol/edge/exit_failure.h"
+  "actors/protocol/edge/exits.h"
+  "actors/protocol/edge/extensions.h"
+  "actors/protocol/edge/herald.h"
+  "actors/protocol/edge/intake.h"
+  "actors/protocol/edge/node_parts.h"
+  "actors/protocol/edge/slots.h"
+  "actors/protocol/edge/supervised_worker.h"
+  "actors/protocol/edge/watchdog.h"
+  "actors/protocol/edge/weak_handle.h"
   "actors/entities.h"
-  "actors/entities/entity_effects.h"
-  "actors/entities/entity_write.h"
-  "actors/entities/handle_description.h"
-  "actors/entities/key_router.h"
-  "actors/entities/keys.h"
-  "actors/entities/shard.h"
-  "actors/entities/shard_messages.h"
+  "actors/replicated/entities/entity_effects.h"
+  "actors/replicated/entities/entity_write.h"
+  "actors/replicated/entities/handle_description.h"
+  "actors/replicated/entities/key_router.h"
+  "actors/replicated/entities/keys.h"
+  "actors/replicated/entities/shard.h"
+  "actors/replicated/entities/shard_messages.h"
   "actors/entity.h"
   "actors/exactly_once.h"
   "actors/group_host.h"
-  "actors/groups/admin_threads.h"
-  "actors/groups/backup_list.h"
-  "actors/groups/catalog_sync.h"
-  "actors/groups/cluster_identity.h"
-  "actors/groups/coordinator.h"
-  "actors/groups/group_admin.h"
-  "actors/groups/group_kind.h"
-  "actors/groups/host_caller.h"
-  "actors/groups/host_handle.h"
-  "actors/groups/host_links.h"
-  "actors/groups/host_survey.h"
-  "actors/groups/host_vitals.h"
-  "actors/groups/journal_writer.h"
-  "actors/groups/known_hosts.h"
-  "actors/groups/last_announcement.h"
-  "actors/groups/leader_balance.h"
-  "actors/groups/name_reservations.h"
-  "actors/groups/placement/announcement_json.h"
-  "actors/groups/placement/cluster_reader.h"
-  "actors/groups/placement/directory_machine.h"
-  "actors/groups/placement/manager.h"
-  "actors/groups/placement/move_runner.h"
-  "actors/groups/placement/planner.h"
-  "actors/groups/pulses.h"
-  "actors/groups/registry.h"
-  "actors/groups/replica_restarts.h"
-  "actors/groups/replica_set.h"
-  "actors/groups/routing.h"
-  "actors/groups/wake_queue.h"
-  "actors/http/event_loop.h"
-  "actors/http/request.h"
-  "actors/http/response.h"
-  "actors/http/server.h"
-  "actors/http/worker.h"
+  "actors/hosts/admin_threads.h"
+  "actors/hosts/backup_list.h"
+  "actors/hosts/catalog_sync.h"
+  "actors/hosts/cluster_identity.h"
+  "actors/hosts/coordinator.h"
+  "actors/hosts/group_admin.h"
+  "actors/hosts/group_kind.h"
+  "actors/hosts/host_caller.h"
+  "actors/hosts/host_handle.h"
+  "actors/hosts/host_links.h"
+  "actors/hosts/host_survey.h"
+  "actors/hosts/host_vitals.h"
+  "actors/hosts/journal_writer.h"
+  "actors/hosts/known_hosts.h"
+  "actors/hosts/last_announcement.h"
+  "actors/hosts/leader_balance.h"
+  "actors/hosts/name_reservations.h"
+  "actors/hosts/placement/announcement_json.h"
+  "actors/hosts/placement/cluster_reader.h"
+  "actors/hosts/placement/directory_machine.h"
+  "actors/hosts/placement/manager.h"
+  "actors/hosts/placement/move_runner.h"
+  "actors/hosts/placement/planner.h"
+  "actors/hosts/pulses.h"
+  "actors/hosts/registry.h"
+  "actors/hosts/replica_restarts.h"
+  "actors/hosts/replica_set.h"
+  "actors/hosts/routing.h"
+  "actors/hosts/wake_queue.h"
+  "actors/operations/http/event_loop.h"
+  "actors/operations/http/request.h"
+  "actors/operations/http/response.h"
+  "actors/operations/http/server.h"
+  "actors/operations/http/worker.h"
   "actors/in_process.h"
-  "actors/join/join.h"
-  "actors/join/member_list.h"
-  "actors/join/new_cluster.h"
-  "actors/leader/address_check.h"
-  "actors/leader/admin_answer.h"
-  "actors/leader/commit_notice.h"
-  "actors/leader/evaluation_queue.h"
-  "actors/leader/followers.h"
-  "actors/leader/format_guard.h"
-  "actors/leader/leader.h"
-  "actors/leader/leader_turn.h"
-  "actors/leader/leadership_transfer.h"
-  "actors/leader/machine_orders.h"
-  "actors/leader/machine_watch.h"
-  "actors/leader/membership_change.h"
-  "actors/leader/proposals.h"
-  "actors/leader/read_queue.h"
-  "actors/leader/relief.h"
-  "actors/leader/replicator.h"
-  "actors/leader/sleep_control.h"
-  "actors/leader/snapshot_streamer.h"
-  "actors/leader/work_bound.h"
-  "actors/leader/write_spans.h"
-  "actors/leader/write_times.h"
-  "actors/log/log_join.h"
-  "actors/log/log_store.h"
-  "actors/log/membership_log.h"
+  "actors/operations/join/join.h"
+  "actors/operations/join/member_list.h"
+  "actors/operations/join/new_cluster.h"
+  "actors/protocol/leader/address_check.h"
+  "actors/protocol/leader/admin_answer.h"
+  "actors/protocol/leader/commit_notice.h"
+  "actors/protocol/leader/evaluation_queue.h"
+  "actors/protocol/leader/followers.h"
+  "actors/protocol/leader/format_guard.h"
+  "actors/protocol/leader/leader.h"
+  "actors/protocol/leader/leader_turn.h"
+  "actors/protocol/leader/leadership_transfer.h"
+  "actors/protocol/leader/machine_orders.h"
+  "actors/protocol/leader/machine_watch.h"
+  "actors/protocol/leader/membership_change.h"
+  "actors/protocol/leader/proposals.h"
+  "actors/protocol/leader/read_queue.h"
+  "actors/protocol/leader/relief.h"
+  "actors/protocol/leader/replicator.h"
+  "actors/protocol/leader/sleep_control.h"
+  "actors/protocol/leader/snapshot_streamer.h"
+  "actors/protocol/leader/work_bound.h"
+  "actors/protocol/leader/write_spans.h"
+  "actors/protocol/leader/write_times.h"
+  "actors/protocol/log/log_join.h"
+  "actors/protocol/log/log_store.h"
+  "actors/protocol/log/membership_log.h"
   "actors/machine.h"
   "actors/machine_features.h"
   "actors/member.h"
   "actors/member_options.h"
-  "actors/messages/addressing.h"
-  "actors/messages/alarm.h"
-  "actors/messages/answering.h"
-  "actors/messages/as_actor.h"
-  "actors/messages/compression.h"
-  "actors/messages/deadlines.h"
-  "actors/messages/disk_use.h"
-  "actors/messages/end_after.h"
-  "actors/messages/errors.h"
-  "actors/messages/exchanges.h"
-  "actors/messages/host_messages.h"
-  "actors/messages/interfaces.h"
-  "actors/messages/lifetime.h"
-  "actors/messages/machine_status.h"
-  "actors/messages/membership_codec.h"
-  "actors/messages/membership_proto.h"
-  "actors/messages/message_name.h"
-  "actors/messages/messages.h"
-  "actors/messages/news_messages.h"
-  "actors/messages/operations.h"
-  "actors/messages/patience.h"
-  "actors/messages/placement.h"
-  "actors/messages/read_mode.h"
-  "actors/messages/route.h"
-  "actors/messages/server_interface.h"
-  "actors/messages/snapshot_messages.h"
-  "actors/messages/snapshot_progress.h"
-  "actors/messages/subscription_messages.h"
-  "actors/messages/tell.h"
-  "actors/messages/type_ids.h"
-  "actors/messages/usage.h"
-  "actors/messages/version.h"
-  "actors/messages/wire.h"
-  "actors/messages/wire_vocabulary.h"
-  "actors/monitoring/cluster_view.h"
-  "actors/monitoring/group_health.h"
-  "actors/monitoring/health.h"
-  "actors/monitoring/last_lines.h"
-  "actors/monitoring/leader_changes.h"
-  "actors/monitoring/page_content.h"
-  "actors/monitoring/process_metrics.h"
-  "actors/monitoring/stall_detector.h"
+  "actors/protocol/messages/addressing.h"
+  "actors/protocol/messages/alarm.h"
+  "actors/protocol/messages/answering.h"
+  "actors/protocol/messages/as_actor.h"
+  "actors/protocol/messages/compression.h"
+  "actors/protocol/messages/deadlines.h"
+  "actors/protocol/messages/disk_use.h"
+  "actors/protocol/messages/end_after.h"
+  "actors/protocol/messages/errors.h"
+  "actors/protocol/messages/exchanges.h"
+  "actors/protocol/messages/host_messages.h"
+  "actors/protocol/messages/interfaces.h"
+  "actors/protocol/messages/lifetime.h"
+  "actors/protocol/messages/machine_status.h"
+  "actors/protocol/messages/membership_codec.h"
+  "actors/protocol/messages/membership_proto.h"
+  "actors/protocol/messages/message_name.h"
+  "actors/protocol/messages/messages.h"
+  "actors/protocol/messages/news_messages.h"
+  "actors/protocol/messages/operations.h"
+  "actors/protocol/messages/patience.h"
+  "actors/protocol/messages/placement.h"
+  "actors/protocol/messages/read_mode.h"
+  "actors/protocol/messages/route.h"
+  "actors/protocol/messages/server_interface.h"
+  "actors/protocol/messages/snapshot_messages.h"
+  "actors/protocol/messages/snapshot_progress.h"
+  "actors/protocol/messages/subscription_messages.h"
+  "actors/protocol/messages/tell.h"
+  "actors/protocol/messages/type_ids.h"
+  "actors/protocol/messages/usage.h"
+  "actors/protocol/messages/version.h"
+  "actors/protocol/messages/wire.h"
+  "actors/protocol/messages/wire_vocabulary.h"
+  "actors/operations/monitoring/cluster_view.h"
+  "actors/hosts/monitoring/group_health.h"
+  "actors/operations/monitoring/health.h"
+  "actors/operations/monitoring/last_lines.h"
+  "actors/operations/monitoring/leader_changes.h"
+  "actors/operations/monitoring/page_content.h"
+  "actors/operations/monitoring/process_metrics.h"
+  "actors/operations/monitoring/stall_detector.h"
   "actors/network/admission.h"
   "actors/network/basp.h"
   "actors/network/basp_bytes.h"
@@ -690,11 +690,11 @@ set(troupe_headers
   "actors/network_options.h"
   "actors/node.h"
   "actors/node_config.h"
-  "actors/options/option.h"
-  "actors/options/option_table.h"
-  "actors/options/value_text.h"
+  "actors/operations/options/option.h"
+  "actors/operations/options/option_table.h"
+  "actors/operations/options/value_text.h"
   "actors/otlp/otlp.h"
-  "actors/otlp/protocol.h"
+  "actors/operations/otlp/protocol.h"
   "actors/prometheus/exposition.h"
   "actors/prometheus/host_metrics.h"
   "actors/prometheus/raft_metrics.h"
@@ -702,10 +702,10 @@ set(troupe_headers
   "actors/remote.h"
   "actors/replicated.h"
   "actors/replicated/actor_feed.h"
-  "actors/replicated/actor_format.h"
+  "actors/replicated/agreement/actor_format.h"
   "actors/replicated/actor_machine.h"
   "actors/replicated/actor_snapshot.h"
-  "actors/replicated/command_filter.h"
+  "actors/replicated/agreement/command_filter.h"
   "actors/replicated/description_builder.h"
   "actors/replicated/effects/agenda.h"
   "actors/replicated/effects/call_courier.h"
@@ -720,10 +720,10 @@ set(troupe_headers
   "actors/replicated/effects/life_table.h"
   "actors/replicated/effects/output_courier.h"
   "actors/replicated/effects/timer_table.h"
-  "actors/replicated/envelope_plan.h"
+  "actors/replicated/agreement/envelope_plan.h"
   "actors/replicated/handler.h"
   "actors/replicated/library_state.h"
-  "actors/replicated/message_check.h"
+  "actors/replicated/agreement/message_check.h"
   "actors/replicated/protobuf.h"
   "actors/replicated/response_maker.h"
   "actors/replicated/sessions/deduplicator.h"
@@ -739,7 +739,7 @@ set(troupe_headers
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
   "actors/replicated/sessions/snapshot_section.h"
-  "actors/replicated/type_agreement.h"
+  "actors/replicated/agreement/type_agreement.h"
   "actors/replicated/typed_front.h"
   "actors/replicated/typed_state.h"
   "actors/replicated/types/actor_description.h"
@@ -768,63 +768,63 @@ set(troupe_headers
   "actors/runtime/tuned_scheduler.h"
   "actors/runtime/wakeups.h"
   "actors/runtime/workers.h"
-  "actors/server/advice.h"
-  "actors/server/candidate.h"
-  "actors/server/contact.h"
-  "actors/server/digest_checker.h"
-  "actors/server/directory_guard.h"
-  "actors/server/follower_sleep.h"
-  "actors/server/forward_span.h"
-  "actors/server/founder.h"
-  "actors/server/growing_timeout.h"
-  "actors/server/jitter.h"
-  "actors/server/log_compactor.h"
-  "actors/server/log_relay.h"
-  "actors/server/log_repairer.h"
-  "actors/server/machine_feed.h"
-  "actors/server/own_leader.h"
-  "actors/server/peer_table.h"
-  "actors/server/request_router.h"
-  "actors/server/resolver.h"
-  "actors/server/server.h"
-  "actors/server/server_part.h"
-  "actors/server/snapshot_fetcher.h"
-  "actors/server/state_repairer.h"
-  "actors/server/whereabouts.h"
+  "actors/protocol/server/advice.h"
+  "actors/protocol/server/candidate.h"
+  "actors/protocol/server/contact.h"
+  "actors/protocol/server/digest_checker.h"
+  "actors/protocol/server/directory_guard.h"
+  "actors/protocol/server/follower_sleep.h"
+  "actors/protocol/server/forward_span.h"
+  "actors/protocol/server/founder.h"
+  "actors/protocol/server/growing_timeout.h"
+  "actors/protocol/server/jitter.h"
+  "actors/protocol/server/log_compactor.h"
+  "actors/protocol/server/log_relay.h"
+  "actors/protocol/server/log_repairer.h"
+  "actors/protocol/server/machine_feed.h"
+  "actors/protocol/server/own_leader.h"
+  "actors/protocol/server/peer_table.h"
+  "actors/protocol/server/request_router.h"
+  "actors/protocol/server/resolver.h"
+  "actors/protocol/server/server.h"
+  "actors/protocol/server/server_part.h"
+  "actors/protocol/server/snapshot_fetcher.h"
+  "actors/protocol/server/state_repairer.h"
+  "actors/protocol/server/whereabouts.h"
   "actors/service.h"
-  "actors/service/periodic.h"
-  "actors/service/run.h"
-  "actors/service/service_manager.h"
-  "actors/service/stop_signals.h"
+  "actors/operations/service/periodic.h"
+  "actors/operations/service/run.h"
+  "actors/operations/service/service_manager.h"
+  "actors/operations/service/stop_signals.h"
   "actors/session_storage.h"
   "actors/snapshot_stream.h"
   "actors/spans.h"
-  "actors/start/common_steps.h"
-  "actors/start/host_join.h"
-  "actors/start/program_check.h"
-  "actors/state/apply_queue.h"
-  "actors/state/bytes_source.h"
-  "actors/state/commit_notifier.h"
-  "actors/state/digest_maker.h"
-  "actors/state/machine_rules.h"
-  "actors/state/query_queue.h"
-  "actors/state/seed_replay.h"
-  "actors/state/snapshot_build.h"
-  "actors/state/snapshot_loader.h"
-  "actors/state/snapshot_maker.h"
-  "actors/state/snapshot_sink.h"
-  "actors/state/state_machine.h"
-  "actors/state/subscribers.h"
-  "actors/status/json_text.h"
-  "actors/status/resident_memory.h"
-  "actors/status/status_json.h"
+  "actors/operations/start/common_steps.h"
+  "actors/hosts/start/host_join.h"
+  "actors/hosts/start/program_check.h"
+  "actors/protocol/state/apply_queue.h"
+  "actors/protocol/state/bytes_source.h"
+  "actors/protocol/state/commit_notifier.h"
+  "actors/protocol/state/digest_maker.h"
+  "actors/protocol/state/machine_rules.h"
+  "actors/protocol/state/query_queue.h"
+  "actors/protocol/state/seed_replay.h"
+  "actors/protocol/state/snapshot_build.h"
+  "actors/protocol/state/snapshot_loader.h"
+  "actors/protocol/state/snapshot_maker.h"
+  "actors/protocol/state/snapshot_sink.h"
+  "actors/protocol/state/state_machine.h"
+  "actors/protocol/state/subscribers.h"
+  "actors/operations/status/json_text.h"
+  "actors/operations/status/resident_memory.h"
+  "actors/operations/status/status_json.h"
   "actors/status_page_options.h"
   "actors/status_pages.h"
   "actors/system_config.h"
   "actors/transport.h"
-  "actors/transport/connections.h"
-  "actors/transport/envelope.h"
-  "actors/transport/inbox.h"
+  "actors/network/transport/connections.h"
+  "actors/network/transport/envelope.h"
+  "actors/network/transport/inbox.h"
   "actors/transport_network.h"
   "actors/wrapper_hooks.h"
   "proto/batch.h"
@@ -965,36 +965,36 @@ set(troupe_headers
   "tools/package/built_with.h"
 )
 set(troupe_moved_headers
-  "actors/accepted_batches.h=actors/server/machine_feed.h"
-  "actors/alarm.h=actors/messages/alarm.h"
-  "actors/ask.h=actors/edge/ask.h"
-  "actors/board/wall_clock.h=actors/context/wall_clock.h"
+  "actors/accepted_batches.h=actors/protocol/server/machine_feed.h"
+  "actors/alarm.h=actors/protocol/messages/alarm.h"
+  "actors/ask.h=actors/protocol/edge/ask.h"
+  "actors/protocol/board/wall_clock.h=actors/protocol/context/wall_clock.h"
   "actors/dialer.h=actors/network/dialer.h"
-  "actors/edge.h=actors/edge/edge.h"
-  "actors/end_after.h=actors/messages/end_after.h"
-  "actors/errors.h=actors/messages/errors.h"
-  "actors/extensions.h=actors/edge/extensions.h"
-  "actors/followers.h=actors/leader/followers.h"
-  "actors/herald.h=actors/edge/herald.h"
-  "actors/intake.h=actors/edge/intake.h"
-  "actors/interfaces.h=actors/messages/interfaces.h"
-  "actors/leader.h=actors/leader/leader.h"
-  "actors/messages.h=actors/messages/messages.h"
-  "actors/metrics.h=actors/board/metrics.h"
-  "actors/observed.h=actors/board/observed.h"
-  "actors/patience.h=actors/messages/patience.h"
+  "actors/edge.h=actors/protocol/edge/edge.h"
+  "actors/end_after.h=actors/protocol/messages/end_after.h"
+  "actors/errors.h=actors/protocol/messages/errors.h"
+  "actors/extensions.h=actors/protocol/edge/extensions.h"
+  "actors/followers.h=actors/protocol/leader/followers.h"
+  "actors/herald.h=actors/protocol/edge/herald.h"
+  "actors/intake.h=actors/protocol/edge/intake.h"
+  "actors/interfaces.h=actors/protocol/messages/interfaces.h"
+  "actors/leader.h=actors/protocol/leader/leader.h"
+  "actors/messages.h=actors/protocol/messages/messages.h"
+  "actors/metrics.h=actors/protocol/board/metrics.h"
+  "actors/observed.h=actors/protocol/board/observed.h"
+  "actors/patience.h=actors/protocol/messages/patience.h"
   "actors/peer_link.h=actors/network/peer_link.h"
-  "actors/peer_table.h=actors/server/peer_table.h"
-  "actors/progress_watch.h=actors/board/progress_watch.h"
-  "actors/replicator.h=actors/leader/replicator.h"
+  "actors/peer_table.h=actors/protocol/server/peer_table.h"
+  "actors/progress_watch.h=actors/protocol/board/progress_watch.h"
+  "actors/replicator.h=actors/protocol/leader/replicator.h"
   "actors/roster.h=actors/core/roster.h"
-  "actors/route.h=actors/messages/route.h"
-  "actors/server.h=actors/server/server.h"
-  "actors/slots.h=actors/edge/slots.h"
-  "actors/snapshot_messages.h=actors/messages/snapshot_messages.h"
-  "actors/snapshot_progress.h=actors/messages/snapshot_progress.h"
-  "actors/until.h=actors/board/until.h"
-  "actors/wire.h=actors/messages/wire.h"
+  "actors/route.h=actors/protocol/messages/route.h"
+  "actors/server.h=actors/protocol/server/server.h"
+  "actors/slots.h=actors/protocol/edge/slots.h"
+  "actors/snapshot_messages.h=actors/protocol/messages/snapshot_messages.h"
+  "actors/snapshot_progress.h=actors/protocol/messages/snapshot_progress.h"
+  "actors/until.h=actors/protocol/board/until.h"
+  "actors/wire.h=actors/protocol/messages/wire.h"
   "storage/env.h=storage/env/env.h"
   "storage/posix_env.h=storage/env/posix_env.h"
   "storage/retired_files.h=storage/env/retired_files.h"

@@ -96,7 +96,7 @@ class DocsTest(unittest.TestCase):
         self.assertEqual(flags - documented, set())
 
     def test_the_upgrade_page_has_the_current_version(self):
-        version, = re.findall(r'version = "(.*)"', self.tree['actors/messages/version.h'])
+        version, = re.findall(r'version = "(.*)"', self.tree['actors/protocol/messages/version.h'])
         self.assertIn(f'\n### To {version}\n', self.tree['tools/docs/upgrade.md'])
 
     def test_excerpts_are_in_their_sources(self):
@@ -127,8 +127,8 @@ class DocsTest(unittest.TestCase):
     def test_the_reference_lists_exactly_the_exported_metrics(self):
         name = r'(?:troupe|process)_\w+'
         http = {path: text for path, text in self.tree.items()
-                if path.startswith(('tools/node/redis_', 'actors/monitoring/',
-                                    'actors/prometheus/'))}
+                if path.startswith(('tools/node/redis_', 'actors/operations/monitoring/',
+                                    'actors/hosts/monitoring/'))}
         exported = {string for string in product_strings(http) if re.fullmatch(name, string)}
         pages = self.tree['tools/docs/monitoring.md'] + self.tree['tools/docs/groups.md']
         listed = set(re.findall(f'`({name})[`{{]', pages))

@@ -16,7 +16,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "actors/messages/version.h"
+#include "actors/protocol/messages/version.h"
 #include "tools/flags/path.h"
 #include "tools/flags/settings_file.h"
 #include "tools/flags/values.h"

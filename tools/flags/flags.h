@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/options/option.h"
+#include "actors/operations/options/option.h"
 
 namespace troupe::tools {
 

@@ -1,7 +1,7 @@
 #include "tools/flags/network_flag.h"
 
-#include "actors/compat/openssl.h"
-#include "actors/compat/system.h"
+#include "actors/runtime/compat/openssl.h"
+#include "actors/runtime/compat/system.h"
 #include "actors/system_config.h"
 
 namespace troupe::tools {

@@ -1,11 +1,11 @@
 #include "tools/flags/path.h"
 
-#include "actors/options/value_text.h"
+#include "storage/env/home_directory.h"
 
 namespace troupe::tools {
 
 bool AbslParseFlag(absl::string_view text, path* to, std::string* why) {
-  const auto expanded = options::expand_home(text);
+  const auto expanded = storage::expand_home(text);
   if (expanded)
     to->text = *expanded;
   else

@@ -1,4 +1,4 @@
-// A flag that names a file or a directory, which may begin with `~/` (options::expand_home).
+// A flag that names a file or a directory, which may begin with `~/` (storage::expand_home).
 #pragma once
 
 #include <string>

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/strings/string_view.h"
-#include "actors/options/value_text.h"
+#include "actors/operations/options/value_text.h"
 #include "proto/ids.h"
 
 namespace troupe::tools {

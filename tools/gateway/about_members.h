@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/connection/action.h"
 #include "tools/gateway/sentinel.h"

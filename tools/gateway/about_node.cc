@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/status/status_json.h"
+#include "actors/operations/status/status_json.h"
 #include "caf/send.hpp"
 #include "tools/kv/format/entry.h"
 #include "tools/resp/reply_form.h"

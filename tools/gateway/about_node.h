@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/about_members.h"
 #include "tools/gateway/connection/connection.h"

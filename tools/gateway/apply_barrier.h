@@ -8,7 +8,7 @@
 #include <functional>
 #include <utility>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "caf/io/broker.hpp"
 
 namespace troupe::tools {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/compat/io.h"
+#include "actors/runtime/compat/io.h"
 #include "caf/actor_system.hpp"
 #include "caf/io/middleman.hpp"
 #include "caf/send.hpp"

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "actors/status/resident_memory.h"
+#include "actors/operations/status/resident_memory.h"
 #include "tools/gateway/commands/translate.h"
 
 namespace troupe::tools {

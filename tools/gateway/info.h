@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 #include "tools/gateway/connection/connection.h"
 #include "tools/gateway/sentinel.h"
 #include "tools/gateway/traffic.h"

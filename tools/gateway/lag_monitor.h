@@ -7,7 +7,7 @@
 #include <functional>
 #include <utility>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/lag_meter.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/messages/patience.h"
+#include "actors/protocol/messages/patience.h"
 #include "caf/sec.hpp"
 #include "tools/kv/format/entry.h"
 #include "tools/resp/writer.h"

@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "actors/replicated/sessions/retry_queue.h"
 #include "caf/io/broker.hpp"
 #include "tools/gateway/client.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 #include "tools/gateway/advertisement.h"
 #include "tools/gateway/commands/translate.h"
 #include "tools/gateway/sentinel_events.h"

@@ -5,12 +5,12 @@ from collections.abc import Iterator
 
 from tools.lint import cpp_text
 
-COMMON = 'actors/compat/common_names.txt'
-TYPE_IDS = 'actors/messages/type_ids.h'
-ENTITY_TYPE_IDS = 'actors/entities/keys.h'
+COMMON = 'actors/runtime/compat/common_names.txt'
+TYPE_IDS = 'actors/protocol/messages/type_ids.h'
+ENTITY_TYPE_IDS = 'actors/replicated/entities/keys.h'
 
 # Those in testing/ are programs for CAF 0.17 that must keep working as they are.
-_EXEMPT = ('actors/compat/', 'actors/runtime/', 'tools/package/built_with.h',
+_EXEMPT = ('actors/runtime/', 'tools/package/built_with.h',
            'testing/host/', 'testing/released/')
 _NAME = re.compile(r'\bcaf(?:::\w+)+|\b(?:TROUPE_)?CAF_[A-Z0-9_]+')
 _HEADER = re.compile(r'^#include ["<](caf/[^">]+)', re.MULTILINE)
@@ -33,7 +33,7 @@ def _sources(texts: dict[str, str]) -> Iterator[tuple[str, str]]:
 
 
 def only_common_names(texts: dict[str, str]) -> Found:
-    """What only one version has belongs into actors/compat."""
+    """What only one version has belongs into actors/runtime/compat."""
     common = set(texts[COMMON].splitlines())
     for path, text in _sources(texts):
         code = cpp_text.code_only(text)
@@ -41,10 +41,11 @@ def only_common_names(texts: dict[str, str]) -> Found:
         unknown += [(m.start(), m[1]) for m in _HEADER.finditer(text) if m[1] not in common]
         for at, name in unknown:
             yield path, cpp_text.line_of(text, at), (
-                f'{name}: use actors/compat, or add it to {COMMON} if --config=caf1 builds')
+                f'{name}: use actors/runtime/compat, or add it to {COMMON} '
+                'if --config=caf1 builds')
         for m in (*_MEMBER.finditer(code), *_SETTING.finditer(text)):
             yield path, cpp_text.line_of(text, m.start()), (
-                f'{m[0]} is for one version of CAF: use actors/compat')
+                f'{m[0]} is for one version of CAF: use actors/runtime/compat')
 
 
 def messages_have_type_ids(texts: dict[str, str]) -> Found:

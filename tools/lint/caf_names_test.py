@@ -20,7 +20,7 @@ class CafNamesTest(unittest.TestCase):
                      'config.set("scheduler.max-threads", 1);', 'send(a, ok_atom::value);',
                      'get_or(config(), "middleman.workers", 1);'):
             self.assertEqual(lines(caf_names.only_common_names, '\n' + text), [2], text)
-            self.assertEqual(lines(caf_names.only_common_names, text, 'actors/compat/a.h'), [])
+            self.assertEqual(lines(caf_names.only_common_names, text, 'actors/runtime/a.h'), [])
 
     def test_common_names_and_comments_are_accepted(self):
         text = ('#include "caf/actor.hpp"\ncaf::actor a;  // no caf::atom\n'

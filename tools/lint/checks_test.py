@@ -76,7 +76,7 @@ class ChecksTest(unittest.TestCase):
                     'usleep(1);', '#include <caf/fwd.hpp>', '#include "caf/fwd.hpp"',
                     '#include <fstream>', '#include <sys/stat.h>'):
             self.refuses(check, path, bad)
-            self.accepts(check, 'actors/server/server.cc', bad)
+            self.accepts(check, 'actors/protocol/server/server.cc', bad)
         self.accepts(check, path, 'void tick(time_point now);  // never now()\n#include <map>\n')
 
     def test_then_has_error_handler(self):

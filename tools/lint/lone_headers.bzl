@@ -4,9 +4,9 @@ lint_test says when this list must change.
 """
 
 LONE_HEADERS = [
-    "actors/leader/write_spans.h",
-    "actors/server/advice.h",
-    "actors/state/commit_notifier.h",
+    "actors/protocol/leader/write_spans.h",
+    "actors/protocol/server/advice.h",
+    "actors/protocol/state/commit_notifier.h",
     "storage/offline/sample_refounding.h",
     "testing/core/member_samples.h",
     "tools/lint/lone_sample.h",

@@ -33,7 +33,7 @@ PRECOMPILED = {
     "actor_test_headers": (_ACTORS + ["gtest/gtest.h"], []),
     "base_headers": (_BASE, []),
     "command_headers": (["tools/kv/engine/call.h"], ["//tools/kv:call"]),
-    "message_headers": (["actors/messages/messages.h"], ["//actors/messages"]),
+    "message_headers": (["actors/protocol/messages/messages.h"], ["//actors/protocol/messages"]),
     "node_headers": (["actors/node.h"], ["//actors:node"]),
     "node_test_headers": (["actors/node.h", "gtest/gtest.h"], ["//actors:node"]),
     "test_headers": (_BASE + ["gtest/gtest.h"], []),

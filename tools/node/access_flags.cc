@@ -5,7 +5,7 @@
 
 #include "absl/flags/flag.h"
 #include "absl/strings/str_cat.h"
-#include "actors/join/member_list.h"
+#include "actors/operations/join/member_list.h"
 #include "storage/try.h"
 #include "tools/flags/path.h"
 #include "tools/flags/tls_flags.h"

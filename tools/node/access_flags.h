@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "actors/network/encryption.h"
-#include "actors/options/option_table.h"
+#include "actors/operations/options/option_table.h"
 #include "tools/flags/network_flag.h"
 #include "tools/gateway/users_file.h"
 

@@ -8,8 +8,8 @@
 #include <glog/logging.h>
 
 #include "absl/strings/str_cat.h"
-#include "actors/service/periodic.h"
-#include "actors/service/run.h"
+#include "actors/operations/service/periodic.h"
+#include "actors/operations/service/run.h"
 #include "proto/logging/async_stderr.h"
 #include "proto/trace.h"
 #include "storage/env/errors.h"

@@ -3,7 +3,7 @@
 #include <iostream>
 
 #include "absl/strings/str_cat.h"
-#include "actors/options/option_table.h"
+#include "actors/operations/options/option_table.h"
 #include "tools/node/options.h"
 
 namespace troupe::tools {

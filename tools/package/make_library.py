@@ -103,7 +103,7 @@ def main() -> None:
         elif path.endswith('/build_config.hpp'):
             caf_config = source
     add_version_check(f'{lib}/libtroupe.a', said.tree)
-    own = read(f'{said.tree}/include/troupe/actors/messages/version.h')
+    own = read(f'{said.tree}/include/troupe/actors/protocol/messages/version.h')
     describe(said, lib, re.findall(r'version = "(.*)"', own)[0], caf_config)
 
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/messages/errors.h"
+#include "actors/protocol/messages/errors.h"
 
 namespace troupe {
 

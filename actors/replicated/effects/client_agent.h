@@ -15,7 +15,7 @@
 #include <set>
 #include <vector>
 
-#include "actors/messages/alarm.h"
+#include "actors/protocol/messages/alarm.h"
 #include "actors/replicated/effects/client_table.h"
 #include "actors/replicated/effects/delivery_loop.h"
 #include "actors/replicated/sessions/server_rotation.h"

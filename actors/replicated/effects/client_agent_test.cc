@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/compat/virtual_system.h"
 #include "actors/node.h"
 #include "actors/replicated/types/own_entries.h"
+#include "actors/runtime/compat/virtual_system.h"
 
 namespace troupe {
 namespace {

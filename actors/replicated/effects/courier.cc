@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
-#include "actors/messages/lifetime.h"
+#include "actors/protocol/messages/lifetime.h"
 #include "actors/replicated/sessions/front.h"
 #include "actors/replicated/types/own_entries.h"
 #include "proto/trace.h"

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/compat/actor.h"
-#include "actors/messages/alarm.h"
+#include "actors/protocol/messages/alarm.h"
 #include "actors/raft.h"
 #include "actors/replicated/effects/delivery_loop.h"
 #include "actors/replicated/effects/life_table.h"
 #include "actors/replicated/types/actor_description.h"
+#include "actors/runtime/compat/actor.h"
 #include "caf/event_based_actor.hpp"
 
 namespace troupe {

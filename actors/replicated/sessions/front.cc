@@ -4,8 +4,8 @@
 #include <random>
 #include <utility>
 
-#include "actors/compat/monitor_owner.h"
-#include "actors/messages/lifetime.h"
+#include "actors/protocol/messages/lifetime.h"
+#include "actors/runtime/compat/monitor_owner.h"
 #include "caf/actor_system.hpp"
 #include "caf/send.hpp"
 

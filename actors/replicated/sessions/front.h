@@ -14,9 +14,9 @@
 #include <optional>
 #include <vector>
 
-#include "actors/messages/alarm.h"
-#include "actors/messages/answering.h"
-#include "actors/messages/deadlines.h"
+#include "actors/protocol/messages/alarm.h"
+#include "actors/protocol/messages/answering.h"
+#include "actors/protocol/messages/deadlines.h"
 #include "actors/raft.h"
 #include "actors/replicated/sessions/request_queue.h"
 #include "actors/replicated/sessions/round_wrapper.h"

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/compat/mail.h"
+#include "actors/runtime/compat/mail.h"
 
 namespace troupe {
 namespace {

@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <deque>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 #include "caf/message.hpp"
 #include "caf/response_promise.hpp"
 

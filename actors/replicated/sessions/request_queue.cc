@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/messages/patience.h"
+#include "actors/protocol/messages/patience.h"
 
 namespace troupe {
 namespace {

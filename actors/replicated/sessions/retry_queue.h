@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "actors/core/backoff.h"
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 #include "actors/replicated/sessions/retry_rules.h"
 #include "actors/replicated/sessions/round.h"
 #include "actors/replicated/sessions/session_table.h"

@@ -7,7 +7,7 @@
 
 #include <optional>
 
-#include "actors/messages/errors.h"
+#include "actors/protocol/messages/errors.h"
 #include "proto/frames.h"
 #include "proto/ids.h"
 

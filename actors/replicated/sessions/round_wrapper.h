@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 #include "actors/replicated/sessions/request_queue.h"
 
 namespace troupe {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 
 namespace troupe {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "../../compat/inspect.h"
+#include "../../runtime/compat/inspect.h"
 
 namespace troupe {
 

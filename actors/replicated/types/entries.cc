@@ -2,8 +2,8 @@
 
 #include <tuple>
 
-#include "actors/compat/errors.h"
-#include "actors/messages/errors.h"
+#include "actors/protocol/messages/errors.h"
+#include "actors/runtime/compat/errors.h"
 
 namespace troupe {
 namespace {

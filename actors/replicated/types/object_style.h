@@ -11,7 +11,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "../../compat/inspect.h"
+#include "../../runtime/compat/inspect.h"
 
 namespace troupe::codec {
 

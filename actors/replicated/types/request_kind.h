@@ -9,8 +9,8 @@
 #include "../../../proto/frames.h"
 #include "../../../proto/ids.h"
 #include "../../../proto/trace_context.h"
-#include "../../compat/mail.h"
-#include "../../messages/errors.h"
+#include "../../protocol/messages/errors.h"
+#include "../../runtime/compat/mail.h"
 
 namespace troupe {
 

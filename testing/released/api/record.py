@@ -10,9 +10,10 @@ from tools.lint import source_tree
 
 # The manual has programs use these headers and names, but no supported signature leads to them.
 DOCUMENTED = (
-    'TROUPE_FIELDS', 'TROUPE_MESSAGE_TYPES', 'actors/board/until.h', 'actors/cow_map.h',
-    'actors/member_options.h', 'actors/messages/errors.h', 'actors/replicated/client.h',
-    'actors/replicated/effects.h', 'actors/session_storage.h', 'actors/system_config.h',
+    'TROUPE_FIELDS', 'TROUPE_MESSAGE_TYPES', 'actors/protocol/board/until.h', 'actors/cow_map.h',
+    'actors/member_options.h', 'actors/protocol/messages/errors.h',
+    'actors/replicated/types/client.h', 'actors/replicated/effects/effects.h',
+    'actors/session_storage.h', 'actors/system_config.h',
     'proto/ids.h', 'troupe::configure', 'troupe::entity_effects', 'troupe::entity_keys',
     'troupe::entity_limits', 'troupe::entry_of', 'troupe::fields', 'troupe::group_identity',
     'troupe::list_entities', 'troupe::propose', 'troupe::read', 'troupe::response',

@@ -1,6 +1,6 @@
 #include "testing/simulator/cluster/admin.h"
 
-#include "actors/compat/actor.h"
+#include "actors/runtime/compat/actor.h"
 #include "proto/trace.h"
 
 namespace troupe::sim {

@@ -4,7 +4,7 @@
 #include <functional>
 #include <map>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "caf/event_based_actor.hpp"
 #include "caf/stateful_actor.hpp"
 #include "testing/simulator/cluster/orders.h"

@@ -1,6 +1,6 @@
 #include "testing/simulator/cluster/client.h"
 
-#include "actors/compat/actor.h"
+#include "actors/runtime/compat/actor.h"
 
 namespace troupe::sim {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "actors/leader/leader.h"
-#include "actors/server/server.h"
+#include "actors/protocol/leader/leader.h"
+#include "actors/protocol/server/server.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"

@@ -1,7 +1,7 @@
 #include "testing/simulator/cluster/earlier_cluster.h"
 
-#include "actors/groups/routing.h"
-#include "actors/messages/membership_codec.h"
+#include "actors/hosts/routing.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "caf/send.hpp"
 #include "storage/offline/refound.h"
 #include "storage/try.h"

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "actors/messages/wire.h"
+#include "actors/protocol/messages/wire.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
 #include "testing/simulator/cluster/judge.h"

@@ -8,7 +8,7 @@
 
 #include <functional>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "testing/simulator/cluster/network.h"
 #include "testing/simulator/cluster/type_ids.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/groups/routing.h"
+#include "actors/hosts/routing.h"
 #include "testing/simulator/cluster/judge.h"
 #include "testing/simulator/cluster/oracle.h"
 

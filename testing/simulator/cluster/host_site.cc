@@ -1,7 +1,7 @@
 #include "testing/simulator/cluster/host_site.h"
 
-#include "actors/groups/last_announcement.h"
-#include "actors/messages/membership_proto.h"
+#include "actors/hosts/last_announcement.h"
+#include "actors/protocol/messages/membership_proto.h"
 #include "caf/send.hpp"
 #include "proto/check.h"
 #include "proto/trace.h"

@@ -1,6 +1,6 @@
 #include "testing/simulator/cluster/impostor.h"
 
-#include "actors/messages/membership_codec.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "caf/send.hpp"
 #include "storage/offline/refound.h"
 #include "storage/try.h"

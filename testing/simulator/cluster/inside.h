@@ -1,7 +1,7 @@
 // Access to the state inside an actor, for the simulation only: everything runs in one thread.
 #pragma once
 
-#include "actors/messages/as_actor.h"
+#include "actors/protocol/messages/as_actor.h"
 #include "caf/abstract_actor.hpp"
 #include "caf/actor_cast.hpp"
 #include "caf/typed_event_based_actor.hpp"

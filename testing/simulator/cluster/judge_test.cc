@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/messages/membership_codec.h"
+#include "actors/protocol/messages/membership_codec.h"
 
 namespace troupe::sim {
 namespace {

@@ -6,7 +6,7 @@
 #include <xxhash.h>
 
 #include "actors/command_format.h"
-#include "actors/state/bytes_source.h"
+#include "actors/protocol/state/bytes_source.h"
 
 namespace troupe::sim {
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/interfaces.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "testing/simulator/cluster/dice.h"
 
 namespace troupe::sim {

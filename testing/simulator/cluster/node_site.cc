@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/server/server.h"
+#include "actors/protocol/server/server.h"
 #include "caf/send.hpp"
 #include "storage/try.h"
 #include "testing/simulator/cluster/cluster.h"

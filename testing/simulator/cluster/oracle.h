@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 #include "testing/simulator/cluster/ledger.h"
 
 namespace troupe::sim {

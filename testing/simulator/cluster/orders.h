@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 #include "testing/simulator/cluster/dice.h"
 #include "testing/simulator/cluster/network.h"
 

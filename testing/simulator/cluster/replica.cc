@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/leader/leader.h"
-#include "actors/server/server.h"
+#include "actors/protocol/leader/leader.h"
+#include "actors/protocol/server/server.h"
 #include "testing/simulator/cluster/inside.h"
 
 namespace troupe::sim {

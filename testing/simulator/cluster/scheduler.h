@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/compat/virtual_system.h"
+#include "actors/runtime/compat/virtual_system.h"
 #include "caf/actor_registry.hpp"
 #include "caf/actor_system.hpp"
 #include "caf/actor_system_config.hpp"

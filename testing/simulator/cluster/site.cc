@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/server/server.h"
+#include "actors/protocol/server/server.h"
 #include "proto/trace.h"
 #include "testing/simulator/cluster/cluster.h"
 

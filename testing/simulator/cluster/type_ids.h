@@ -1,7 +1,7 @@
 // The types that the simulation's own actors send, for CAF 1.x.
 #pragma once
 
-#include "actors/compat/type_ids.h"
+#include "actors/runtime/compat/type_ids.h"
 
 namespace troupe::sim {
 

@@ -10,7 +10,7 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/groups/admin_threads.h"
+#include "actors/hosts/admin_threads.h"
 #include "caf/event_based_actor.hpp"
 
 namespace troupe::sim {

@@ -3,8 +3,8 @@
 #include <future>
 
 #include "absl/strings/str_cat.h"
-#include "actors/status/json_text.h"
-#include "actors/status/status_json.h"
+#include "actors/operations/status/json_text.h"
+#include "actors/operations/status/status_json.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/report/report.h"
 

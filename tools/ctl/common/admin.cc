@@ -1,7 +1,7 @@
 #include "tools/ctl/common/admin.h"
 
 #include "absl/strings/str_cat.h"
-#include "actors/board/metrics.h"
+#include "actors/protocol/board/metrics.h"
 
 namespace troupe::tools {
 namespace {

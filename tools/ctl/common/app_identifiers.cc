@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/compat/middleman.h"
-#include "actors/compat/system.h"
 #include "actors/network/dialer.h"
+#include "actors/runtime/compat/middleman.h"
+#include "actors/runtime/compat/system.h"
 
 namespace troupe::tools {
 namespace {

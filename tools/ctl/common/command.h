@@ -10,8 +10,8 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-#include "actors/join/member_list.h"
-#include "actors/status/json_text.h"
+#include "actors/operations/join/member_list.h"
+#include "actors/operations/status/json_text.h"
 #include "storage/try.h"
 #include "tools/ctl/common/remote_node.h"
 

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "actors/core/membership.h"
-#include "actors/join/member_list.h"
+#include "actors/operations/join/member_list.h"
 
 namespace troupe::tools {
 

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "actors/messages/addressing.h"
-#include "actors/messages/interfaces.h"
 #include "actors/network/dialer.h"
 #include "actors/network/encryption.h"
 #include "actors/network_options.h"
+#include "actors/protocol/messages/addressing.h"
+#include "actors/protocol/messages/interfaces.h"
 #include "caf/scoped_actor.hpp"
 
 namespace troupe::tools {

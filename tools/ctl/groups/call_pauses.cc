@@ -3,7 +3,7 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/groups/routing.h"
+#include "actors/hosts/routing.h"
 #include "actors/replicated/types/own_entries.h"
 #include "tools/ctl/common/admin.h"
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "actors/groups/group_admin.h"
+#include "actors/hosts/group_admin.h"
 #include "tools/ctl/common/command.h"
 
 namespace troupe::tools {

@@ -1,10 +1,10 @@
-// Makes a backup of all groups (actors/groups/backup_list.h).
+// Makes a backup of all groups (actors/hosts/backup_list.h).
 #pragma once
 
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "actors/groups/backup_list.h"
+#include "actors/hosts/backup_list.h"
 #include "tools/ctl/common/command.h"
 
 namespace troupe::tools {

@@ -6,7 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/groups/routing.h"
+#include "actors/hosts/routing.h"
 #include "tools/ctl/cluster/machine_commands.h"
 #include "tools/ctl/groups/host_commands.h"
 

@@ -10,7 +10,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "actors/groups/last_announcement.h"
+#include "actors/hosts/last_announcement.h"
 #include "storage/try.h"
 #include "tools/ctl/cluster/status_commands.h"
 #include "tools/ctl/common/admin.h"

@@ -7,9 +7,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "actors/groups/last_announcement.h"
-#include "actors/groups/placement/announcement_json.h"
-#include "actors/groups/routing.h"
+#include "actors/hosts/last_announcement.h"
+#include "actors/hosts/placement/announcement_json.h"
+#include "actors/hosts/routing.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/groups/group_commands.h"
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "actors/groups/host_survey.h"
-#include "actors/groups/known_hosts.h"
-#include "actors/groups/last_announcement.h"
+#include "actors/hosts/host_survey.h"
+#include "actors/hosts/known_hosts.h"
+#include "actors/hosts/last_announcement.h"
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/groups/host_directory.h"

@@ -3,9 +3,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "actors/log/log_join.h"
-#include "actors/messages/membership_codec.h"
-#include "actors/status/json_text.h"
+#include "actors/operations/status/json_text.h"
+#include "actors/protocol/log/log_join.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "proto/text_of.h"
 #include "storage/offline/verify.h"
 #include "storage/snapshots/snapshot_store.h"

@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/join/new_cluster.h"
-#include "actors/messages/membership_codec.h"
+#include "actors/operations/join/new_cluster.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "actors/replicated/sessions/round.h"
 #include "proto/text_of.h"
 

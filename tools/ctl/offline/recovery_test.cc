@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/messages/membership_codec.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "storage/memory_storage.h"
 #include "storage/test_batches.h"
 

@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "absl/strings/str_cat.h"
-#include "actors/join/member_list.h"
-#include "actors/join/new_cluster.h"
+#include "actors/operations/join/member_list.h"
+#include "actors/operations/join/new_cluster.h"
 #include "storage/on_disk.h"
 #include "storage/snapshots/snapshot_file.h"
 #include "storage/try.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/board/measurements.h"
+#include "actors/protocol/board/measurements.h"
 
 namespace troupe::tools {
 namespace {

@@ -5,9 +5,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "actors/board/metrics.h"
-#include "actors/status/json_text.h"
-#include "actors/status/status_json.h"
+#include "actors/operations/status/json_text.h"
+#include "actors/operations/status/status_json.h"
+#include "actors/protocol/board/metrics.h"
 #include "proto/text_of.h"
 #include "tools/ctl/report/report.h"
 

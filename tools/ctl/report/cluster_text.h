@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 
 namespace troupe::tools {
 

@@ -4,8 +4,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "actors/board/health.h"
-#include "actors/status/json_text.h"
+#include "actors/operations/status/json_text.h"
+#include "actors/protocol/board/health.h"
 
 namespace troupe::tools {
 namespace {

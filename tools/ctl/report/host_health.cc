@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "actors/board/health.h"
+#include "actors/protocol/board/health.h"
 
 namespace troupe::tools {
 namespace {

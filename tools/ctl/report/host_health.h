@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/groups/host_survey.h"
+#include "actors/hosts/host_survey.h"
 #include "tools/ctl/report/health.h"
 
 namespace troupe::tools {

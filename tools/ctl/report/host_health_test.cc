@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/messages/membership_proto.h"
+#include "actors/protocol/messages/membership_proto.h"
 
 namespace troupe::tools {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/core/digests.h"
-#include "actors/status/json_text.h"
-#include "actors/status/status_json.h"
+#include "actors/operations/status/json_text.h"
+#include "actors/operations/status/status_json.h"
 
 namespace troupe::tools {
 namespace {

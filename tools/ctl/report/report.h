@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/messages/messages.h"
+#include "actors/protocol/messages/messages.h"
 
 namespace troupe::tools {
 

@@ -7,7 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "actors/status/json_text.h"
+#include "actors/operations/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

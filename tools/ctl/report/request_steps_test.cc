@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/status/json_text.h"
+#include "actors/operations/status/json_text.h"
 
 namespace troupe::tools {
 namespace {

@@ -39,7 +39,7 @@ enum class request_kind : uint8_t {
   unwatch,
 };
 
-// How fresh a read is; actors/messages/messages.h has what each one means.
+// How fresh a read is; actors/protocol/messages/messages.h has what each one means.
 enum class read_mode : uint8_t { linearizable, lease, follower, stale };
 
 enum class admin_request : uint8_t {

@@ -10,7 +10,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/machine.h"
-#include "actors/state/bytes_source.h"
+#include "actors/protocol/state/bytes_source.h"
 #include "tools/kv/engine/context.h"
 #include "tools/kv/engine/state.h"
 #include "tools/kv/format/entry.h"

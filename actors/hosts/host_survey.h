@@ -1,0 +1,82 @@
+// What the hosts that answer say of one group and of each other, and what follows from that.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "actors/core/membership.h"
+#include "actors/hosts/host_links.h"
+#include "storage/groups/group_storage.h"
+#include "troupe/proto/host.pb.h"
+
+namespace troupe {
+
+using replica_info = proto::HostReply::Replica;
+
+absl::StatusOr<std::vector<proto::Group>> read_catalog(storage::group_storage& storage);
+// As in proto::Group.
+uint64_t origin_of(const proto::Group& group);
+// Without `first`, which makes the replica a founder.
+proto::Group without_founders(proto::Group group);
+// Whether the host of this record had a replica, which has left it.
+bool was_moved_away(const proto::Group& record);
+
+admin_request to_admin_request(const proto::HostRequest& request, duration timeout);
+// Tells the own registry that the catalog of that host has changed; 0: of any.
+admin_request catalog_news(node_id host);
+
+core::membership members_in(const replica_info& r);
+// Whether the leader finds that member with another data directory than it had.
+bool is_replaced(const replica_info& leader, node_id id);
+// Whether they belong to two groups of the same name. An older version does not tell.
+bool is_unrelated(const replica_info& r, const replica_info& leader);
+
+struct host_survey {
+  // Null unless that host has answered, and has a record of the group.
+  const replica_info* at(node_id host) const;
+  bool has_answered(node_id host) const { return replies.contains(host); }
+
+  // Fills in `foreign`. `hosts` has what the hosts say of each other; it may be this survey.
+  void find_foreign(const host_survey& hosts);
+  // Whether each of two hosts remembers another data directory of the other. A host that has lost
+  // its disk remembers nothing, so they belong to two clusters that had the same addresses.
+  bool are_estranged(node_id a, node_id b) const;
+
+  // The next five leave out the records of `foreign`.
+  // The hosts whose record is of a generation before this one.
+  std::vector<node_id> earlier_than(uint64_t generation) const;
+  // Of the records with the newest generation: that of its end, else a founder's, else a replica's.
+  std::optional<proto::Group> newest() const;
+  // A replica of the newest generation that has members; null if there is none.
+  const replica_info* bootstrapped() const;
+  // The first members, if a founder has answered but no replica has bootstrapped; else empty.
+  core::membership waiting_founders() const;
+  // The host that leads the newest generation in the greatest term; 0 if there is none.
+  node_id leader() const;
+  // How many unrelated groups have enough replicas of the newest generation to elect a leader.
+  size_t count_quorums() const;
+
+  // The hosts of `cluster`, as those that answered have it.
+  std::set<node_id> cluster() const;
+  bool is_majority_of_cluster(const std::set<node_id>& hosts) const;
+  // Whether those of them that answered remember each other.
+  bool have_met() const;
+  // The hosts whose answer stands in for those of the silent ones among `known`. They have the data
+  // directory that the others remember, and have learnt the names of the silent hosts' groups.
+  std::set<node_id> witnesses(const host_addresses& known) const;
+
+  std::map<node_id, proto::HostReply> replies;
+  // The hosts whose record is of another group than the one of this name that has a quorum. Its
+  // generation, term or end says nothing about that group.
+  std::set<node_id> foreign = {};
+
+ private:
+  const replica_info* counted_at(node_id host) const;
+  // Whether the replicas of the same group as `r` are enough to elect a leader.
+  bool has_quorum(const replica_info& r) const;
+};
+
+}  // namespace troupe

@@ -1,0 +1,26 @@
+// What probes and the service manager want to know of a host. Reading it asks no actor.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/group_host.h"
+#include "actors/hosts/replica_set.h"
+
+namespace troupe {
+
+struct host_vitals {
+  static host_vitals of(const group_host& host);
+  // Sorted by name.
+  static std::vector<replica_set::replica> replicas_of(const group_host& host);
+  // Nothing unless the hosts manage themselves.
+  static std::optional<proto::Announcement> announcement_of(const group_host& host);
+
+  bool is_stopping = false, has_exited = false;
+  std::string failure;  // why it has exited; empty: it was stopped
+  instant next_pulse;   // when its coordinator is due again
+  bool disk_hangs = false;
+};
+
+}  // namespace troupe

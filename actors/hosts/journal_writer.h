@@ -1,0 +1,58 @@
+// The journal_writer actor: makes the logs of all groups of a host durable, with one sync for all
+// requests in its mailbox. Its checkpointer moves the journal into the groups' own files meanwhile.
+//
+// Both exit when nobody holds them any more, so after the last log store, or when the disk fails.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "actors/protocol/messages/as_actor.h"
+#include "actors/protocol/messages/interfaces.h"
+#include "actors/runtime/wakeups.h"
+#include "caf/typed_event_based_actor.hpp"
+#include "storage/groups/group_storage.h"
+
+namespace troupe {
+
+class checkpointer {
+ public:
+  static constexpr const char* actor_name = "checkpointer";
+  using handle = caf::typed_actor<replies_to<wake>::with<done>>;
+  using options = std::shared_ptr<storage::group_storage>;
+
+  checkpointer(handle::pointer /*self*/, options storage) : storage_(std::move(storage)) {}
+  handle::behavior_type behavior();
+
+ private:
+  const options storage_;
+};
+
+class journal_writer {
+ public:
+  static constexpr const char* actor_name = "journal_writer";
+  using handle = journal_actor;
+  struct options {
+    std::shared_ptr<storage::group_storage> storage;
+    checkpointer::handle checkpoints;
+  };
+
+  journal_writer(handle::pointer self, options o) : self_(self), options_(std::move(o)) {}
+  handle::behavior_type behavior();
+
+ private:
+  caf::result<done> on_probe();
+  void add(commit_journal m);
+  void sync();
+  void checkpoint();
+
+  handle::pointer self_;
+  const options options_;
+  std::vector<commit_journal> waiting_;
+  runtime::wakeups deferred_;
+  bool probe_ = false;
+  bool written_ = false;  // since the last probe
+  bool checkpointing_ = false;
+};
+
+}  // namespace troupe

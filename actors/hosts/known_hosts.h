@@ -1,0 +1,74 @@
+// What a host remembers of itself and of the others: its last addresses, and which data directory
+// each other host had when they first met. One thread at a time; it waits for the disk.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "actors/hosts/host_links.h"
+#include "storage/groups/group_storage.h"
+#include "troupe/proto/host.pb.h"
+
+namespace troupe {
+
+// 0 if `host` has not met `other`.
+inline uint64_t incarnation_met(const auto& host, node_id other) {
+  for (const auto& met : host.met())
+    if (met.id() == other.value) return met.incarnation();
+  return 0;
+}
+
+// Of a cluster whose hosts are not known yet.
+proto::HostDirectory directory_with_id(uint64_t id);
+
+absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage);
+
+class known_hosts {
+ public:
+  struct options {
+    std::shared_ptr<storage::group_storage> storage;
+    std::string address;
+    host_addresses cluster;
+    bool is_cluster_given = true;  // or it has only this host, by default
+    uint64_t incarnation = 0;      // for a new record
+    bool is_managed = false;
+  };
+
+  // Records this start. A full disk is no error. `catalog` stands in for the record in a directory
+  // of a version that kept none.
+  static absl::StatusOr<known_hosts> load(options o, proto::HostRecord stored,
+                                          const std::vector<proto::Group>& catalog);
+
+  // Whether the host's address and all of its `cluster` changed at once: the whole cluster has
+  // moved, or this is a copy of it. That holds until the address changes again.
+  bool is_relocated() const { return record_.relocated(); }
+  // That of the start before this one; empty if it is not known.
+  const std::string& last_address() const { return last_address_; }
+  std::set<node_id> met() const;
+  // An operator has said that they are gone for good.
+  std::set<node_id> forgotten() const;
+  // False when one of the two remembers another data directory of the other.
+  bool trusts(const proto::HostReply& other, node_id self) const;
+  void describe(proto::HostReply& reply) const;
+  const proto::HostDirectory& directory() const { return record_.directory(); }
+
+  // The first directory of a host counts.
+  absl::Status meet(node_id id, uint64_t incarnation);
+  // Replaces what is known of a host; 0 forgets it.
+  absl::Status remember(node_id id, uint64_t incarnation);
+  absl::Status keep(const proto::HostDirectory& directory);
+  absl::Status keep_directory_id(uint64_t id);
+
+ private:
+  absl::Status save(proto::HostRecord record);
+
+  std::shared_ptr<storage::group_storage> storage_;
+  proto::HostRecord record_;
+  std::string last_address_;
+  bool has_durable_incarnation_ = false;
+};
+
+}  // namespace troupe

@@ -1,0 +1,59 @@
+// How well the replicas of a host are, and whether the host is ready.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/node_config.h"
+#include "actors/protocol/board/metrics.h"
+
+namespace troupe::monitoring {
+
+// The worst comes first. A replica that is `joining` has no vote yet, or none any more.
+enum class group_state : uint8_t { failed, unavailable, degraded, joining, healthy };
+const char* name_of(group_state state);
+
+struct group_health {
+  std::string name = {}, kind = {};
+  group_state state = group_state::healthy;
+  std::string problem = {};
+  node_id leader = {};
+  std::set<node_id> voters = {};
+  bool is_asleep = false;
+  log_index applied = {};
+  bool has_unapplied = false;
+  // In entries: at the leader that of the slowest follower, and elsewhere the replica's own.
+  uint64_t lag = 0;
+};
+
+struct host_facts {
+  node_config config;
+  instant now;
+  std::set<node_id> answering = {};  // hosts
+};
+
+// `is_founder`: the replica is to bootstrap its group, and does not wait to be added to it.
+group_health assess_replica(const metrics& m, bool is_founder, const host_facts& host);
+bool is_worse(const group_health& a, const group_health& b);
+
+// A host becomes ready when none of its replicas is failed or unavailable. Among thousands of
+// groups one is often between two leaders, so from then on `unavailable` counts only when it lasts.
+class host_readiness {
+ public:
+  // Returns why the host is not ready, or an empty text. Also finds the groups whose machines
+  // stall.
+  std::string update(std::vector<group_health>& groups, instant now);
+
+ private:
+  struct suspect {
+    instant since;
+    log_index applied;
+  };
+
+  bool was_ready_ = false;
+  std::map<std::string, suspect> suspects_;  // by group
+};
+
+}  // namespace troupe::monitoring

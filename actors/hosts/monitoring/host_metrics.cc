@@ -1,0 +1,118 @@
+#include "actors/prometheus/host_metrics.h"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/hosts/host_vitals.h"
+#include "actors/prometheus/raft_metrics.h"
+
+namespace troupe {
+namespace {
+
+using group_metrics = std::map<std::string, metrics>;
+
+struct replicas {
+  group_metrics all;
+  uint64_t stalled_deliveries = 0;
+};
+
+// One that could not start counts as failed.
+replicas metrics_of(const group_host& host) {
+  replicas found;
+  for (const auto& name : host.group_names()) {
+    const auto replica = host.find(name);
+    found.all[name] = replica.ok() ? replica->metrics() : metrics{.life = node_life::failed};
+    if (replica.ok()) found.stalled_deliveries += replica->board()->measured().stalled_deliveries;
+  }
+  return found;
+}
+
+bool is_down(const metrics& m) {
+  return m.life > node_life::running || !m.machine.halted.empty() || !m.state_lost.empty();
+}
+
+void add_counts(const group_metrics& all, exposition& to) {
+  const auto count = [&](std::string_view name, std::string_view help, auto holds) {
+    to.gauge(name, help, std::ranges::count_if(all, holds, &group_metrics::value_type::second));
+  };
+  count("troupe_groups", "Groups with a replica on this host.",
+        [](const metrics&) { return true; });
+  count("troupe_groups_led", "Groups that this host leads.",
+        [](const metrics& m) { return m.role == node_role::leader; });
+  count("troupe_groups_asleep", "Replicas that send and expect no heartbeats.",
+        [](const metrics& m) { return m.asleep && !is_down(m); });
+  count("troupe_groups_without_leader", "Running replicas that know of no leader.",
+        [](const metrics& m) { return !m.leader && !is_down(m); });
+  count("troupe_groups_failed", "Replicas that have stopped, or whose machine has halted.",
+        is_down);
+  count("troupe_groups_degraded", "Running replicas that report a problem or disputed states.",
+        [](const metrics& m) {
+          return !is_down(m) && (!m.machine.problem.empty() || m.machine.disputed);
+        });
+}
+
+void add_host(const group_host& host, exposition& to) {
+  to.gauge("troupe_host_up", "1 while that host answers this one's pulses.");
+  for (const auto& [id, address] : host.hosts())
+    to.add(host.reaches(id) ? 1 : 0, {{"host", std::to_string(id.value)}});
+  const auto disk = host.disk();
+  to.counter("troupe_journal_syncs_total", "Syncs of the journal, which all groups share.",
+             disk.commits);
+  to.gauge("troupe_journal_pending_bytes",
+           "What is in the journal and not yet in the groups' files.", disk.pending.value);
+  to.gauge("troupe_disk_full", "1 while the groups take no commands, since the disk is full.",
+           disk.full ? 1 : 0);
+  to.gauge("troupe_disk_free_bytes", "Free space on that disk, if its file system reports it.");
+  if (disk.free != no_bound) to.add(disk.free.value);
+}
+
+void add_moves(const proto::Announcement& last, exposition& to) {
+  uint64_t stuck = 0;
+  for (const auto& obstacle : last.stuck()) stuck += obstacle.count();
+  to.gauge("troupe_moves_running", "Replicas that the planner is moving.", last.running_size());
+  to.gauge("troupe_moves_waiting", "Moves that are planned and have not begun.", last.waiting());
+  to.gauge("troupe_moves_stuck", "Moves that are needed and cannot be made.", stuck);
+  to.gauge("troupe_moves_paused", "1 while the moves are paused.",
+           last.directory().paused() ? 1 : 0);
+}
+
+void add_each(const group_metrics& all, exposition& to) {
+  const auto each = [&](auto value) {
+    for (const auto& [name, m] : all) to.add(value(m), {{"group", name}});
+  };
+  to.gauge("troupe_group_up", "1 while the replica runs and its machine applies entries.");
+  each([](const metrics& m) { return is_down(m) ? 0 : 1; });
+  to.gauge("troupe_group_leader_id", "The host that leads, as far as this one knows; 0 for none.");
+  each([](const metrics& m) { return m.leader.node.value; });
+  to.gauge("troupe_group_term", "The term of the replica's vote.");
+  each([](const metrics& m) { return m.vote.leader.in.value; });
+  to.gauge("troupe_group_committed_index", "The last entry that a leader said to be committed.");
+  each([](const metrics& m) { return m.cluster_committed.value; });
+  to.gauge("troupe_group_applied_index", "The last entry that is in the replica's state.");
+  each([](const metrics& m) { return m.applied.value; });
+  to.counter("troupe_group_commands_applied_total", "Commands that its state machine applied.");
+  each([](const metrics& m) { return m.totals.commands; });
+}
+
+}  // namespace
+
+void add_host_metrics(const group_host& host, group_series series, exposition& to) {
+  const auto [all, stalled_deliveries] = metrics_of(host);
+  add_counts(all, to);
+  to.gauge(
+      "troupe_stalled_deliveries",
+      "Targets of calls and receivers of outputs that this host's leaders do not get through to.",
+      stalled_deliveries);
+  add_host(host, to);
+  if (const auto last = host_vitals::announcement_of(host)) add_moves(*last, to);
+  if (series == group_series::each) add_each(all, to);
+}
+
+std::string prometheus_text(const group_host& host, group_series series) {
+  exposition to;
+  add_node_info(host.id(), to);
+  add_host_metrics(host, series, to);
+  return to.take();
+}
+
+}  // namespace troupe

@@ -1,0 +1,114 @@
+#include "actors/hosts/placement/directory_machine.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/hosts/last_announcement.h"
+#include "actors/protocol/state/bytes_source.h"
+
+namespace troupe::planning {
+namespace {
+
+using host_entry = proto::HostDirectory::Host;
+
+bool is_valid(const host_entry& host) {
+  return !host.address().empty() && host.address().size() <= max_address_bytes &&
+         host.zone().size() <= max_zone_bytes;
+}
+
+void erase_if(auto& repeated, const auto& holds) {
+  repeated.erase(std::remove_if(repeated.begin(), repeated.end(), holds), repeated.end());
+}
+
+void put(const host_entry& host, proto::HostDirectory& into) {
+  if (host.id() == 0 || !is_valid(host)) return;
+  auto& hosts = *into.mutable_hosts();
+  const auto known = std::ranges::find(hosts, host.id(), &host_entry::id);
+  if (known == hosts.end() && hosts.size() >= max_hosts) return;
+  auto& entry = known != hosts.end() ? *known : *hosts.Add();
+  entry.set_id(host.id());
+  entry.set_address(host.address());
+  entry.set_zone(host.zone());
+  if (host.join_token() != 0) entry.set_join_token(host.join_token());
+  into.set_last_id(std::max(into.last_id(), host.id()));
+}
+
+void update(const proto::DirectoryCommand::Update& changes, proto::HostDirectory& into) {
+  if (into.id() == 0) into.set_id(changes.id());
+  into.set_last_id(std::max(into.last_id(), changes.last_id()));
+  for (const auto id : changes.gone())
+    erase_if(*into.mutable_hosts(), [id](const host_entry& host) { return host.id() == id; });
+  for (const auto& host : changes.hosts()) put(host, into);
+}
+
+// An id is never given twice, and not before the first hosts are known.
+void join(host_entry host, proto::HostDirectory& into) {
+  if (into.id() == 0 || host.join_token() == 0 ||
+      std::ranges::count(into.hosts(), host.join_token(), &host_entry::join_token) != 0)
+    return;
+  host.set_id(into.last_id() + 1);
+  put(host, into);
+}
+
+class directory_machine final : public machine {
+ public:
+  void apply(log_index /*first*/, frames_view commands, frames& results) override {
+    for (const auto bytes : commands) {
+      if (proto::DirectoryCommand command; command.ParseFromString(std::string(bytes)))
+        planning::apply(command, directory_);
+      query({}, results);
+    }
+  }
+  void query(std::string_view /*question*/, frames& results) override {
+    results.add(directory_.SerializeAsString());
+  }
+  std::unique_ptr<snapshot_source> begin_snapshot() override {
+    return std::make_unique<bytes_source>(directory_.SerializeAsString());
+  }
+  absl::Status restore(snapshot_source& from) override {
+    TROUPE_TRY_LET(const auto bytes, read_to_end(from));
+    proto::HostDirectory loaded;
+    if (!loaded.ParseFromString(bytes)) return absl::DataLossError("it is no list of hosts");
+    directory_ = std::move(loaded);
+    return absl::OkStatus();
+  }
+  std::unique_ptr<digest_source> begin_digest() override {
+    return digest_of(directory_.SerializeAsString());
+  }
+
+ private:
+  proto::HostDirectory directory_;
+};
+
+}  // namespace
+
+void apply(const proto::DirectoryCommand& command, proto::HostDirectory& to) {
+  const auto before = to.SerializeAsString();
+  if (command.has_update()) update(command.update(), to);
+  if (command.has_join()) join(command.join(), to);
+  if (command.has_pause()) to.set_paused(command.pause());
+  if (const node_id id(command.drain());
+      find_host(to, id) != nullptr && !is_drained(to, id) && to.drained_size() < 16 * max_hosts)
+    to.add_drained(id.value);
+  erase_if(*to.mutable_drained(), [&](uint64_t id) { return id == command.undrain(); });
+  if (to.SerializeAsString() != before) to.set_version(to.version() + 1);
+}
+
+const host_entry* find_host(const proto::HostDirectory& directory, node_id id) {
+  const auto found = std::ranges::find(directory.hosts(), id.value, &host_entry::id);
+  return found != directory.hosts().end() ? &*found : nullptr;
+}
+
+bool is_drained(const proto::HostDirectory& directory, node_id id) {
+  return std::ranges::count(directory.drained(), id.value) != 0;
+}
+
+group_kind directory_kind() {
+  return {.name = system_kind,
+          .make_machine = [](const std::string&) { return std::make_shared<directory_machine>(); },
+          .replicas = 3};
+}
+
+}  // namespace troupe::planning

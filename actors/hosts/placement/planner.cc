@@ -1,0 +1,250 @@
+#include "actors/hosts/placement/planner.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+namespace troupe::planning {
+namespace {
+
+using host_states = std::map<node_id, host_state>;
+
+// A host without a zone shares none with any other.
+int count_in_zone(const host_states& hosts, const host_ids& ids, const std::string& zone) {
+  if (zone.empty()) return 0;
+  return static_cast<int>(
+      std::ranges::count_if(ids, [&](node_id id) { return hosts.at(id).zone == zone; }));
+}
+
+// The first of `ids` for which `holds` is true, or 0.
+node_id first_of(const host_ids& ids, const auto& holds) {
+  const auto found = std::ranges::find_if(ids, holds);
+  return found != ids.end() ? *found : node_id();
+}
+
+// Each move that is planned counts as done for the next ones.
+//
+// Why the moves end: a repair removes a fault. Spreading lowers the sum of the squared numbers of a
+// group's voters in each zone. Balancing does not raise that, and lowers the sum of the squared
+// loads.
+class planner {
+ public:
+  explicit planner(const cluster_state& cluster) : cluster_(cluster) {
+    for (const auto& [id, host] : cluster.hosts) load_[id] = 0;
+    for (const auto& g : cluster.groups)
+      for (const auto id : g.voters) ++load_[id];
+  }
+
+  plan run() && {
+    std::vector<const group_state*> idle, sound;
+    for (const auto& g : cluster_.groups)
+      cluster_.running.contains(g.name) ? follow(g, cluster_.running.at(g.name))
+                                        : idle.push_back(&g);
+    for (const auto* g : idle)
+      if (!repair(*g) && !spread(*g) && !use_learner(*g)) sound.push_back(g);
+    balance(sound);
+    for (const auto& [name, running] : cluster_.running)
+      if (!followed_.contains(name)) plan_.hopeless.insert(name);
+    std::ranges::sort(plan_.moves, {}, [](const auto& m) { return std::tie(m.why, m.group); });
+    return std::move(plan_);
+  }
+
+ private:
+  const host_state& host(node_id id) const { return cluster_.hosts.at(id); }
+
+  bool can_hold(node_id id, const group_state& g) const {
+    const auto& h = host(id);
+    return h.life == liveness::up && !h.is_drained && !h.is_full && h.kinds.contains(g.kind) &&
+           !g.failing.contains(id);
+  }
+  // Two members cannot have one address, as after a host has returned with a new id.
+  bool can_take(node_id to, const group_state& g, node_id from) const {
+    const auto clashes = [&](node_id id) {
+      return id != from && host(id).address == host(to).address;
+    };
+    return !g.voters.contains(to) && !g.leftovers.contains(to) && can_hold(to, g) &&
+           !host(to).is_resting && std::ranges::none_of(g.voters, clashes);
+  }
+  // How many more voters the zone of `from` has than that of `to`; 1 within a zone. A move keeps
+  // the spread from 1 on, and improves it from 2 on.
+  int zone_surplus(const group_state& g, node_id from, node_id to) const {
+    const auto &before = host(from).zone, &after = host(to).zone;
+    if (before == after) return 1;
+    return std::max(count_in_zone(cluster_.hosts, g.voters, before), 1) -
+           count_in_zone(cluster_.hosts, g.voters, after);
+  }
+
+  // In the emptiest zone: a learner, which has some of the log, or else the emptiest host.
+  node_id best_target(const group_state& g, node_id from) const {
+    auto others = g.voters;
+    others.erase(from);
+    std::optional<std::tuple<int, bool, int64_t, node_id>> best;
+    for (const auto& [id, h] : cluster_.hosts) {
+      if (!can_take(id, g, from)) continue;
+      const std::tuple rank(count_in_zone(cluster_.hosts, others, h.zone), !g.learners.contains(id),
+                            load_.at(id), id);
+      best = std::min(best.value_or(rank), rank);
+    }
+    return best ? std::get<node_id>(*best) : node_id();
+  }
+
+  bool add(const group_state& g, node_id from, node_id to, move_reason why) {
+    plan_.moves.push_back({g.name, from, to, why, g.voters});
+    count_as_done(g, plan_.moves.back());
+    return true;
+  }
+  void count_as_done(const group_state& g, const replica_move& m) {
+    if (g.voters.contains(m.from)) --load_[m.from];
+    if (m.to && !g.voters.contains(m.to)) ++load_[m.to];
+  }
+  bool give_up(const group_state& g, const std::string& why) {
+    plan_.stuck[why].push_back(g.name);
+    return true;
+  }
+
+  void follow(const group_state& g, const replica_move& m) {
+    count_as_done(g, m);
+    const auto bystanders = [&](host_ids ids) { return ids.erase(m.from), ids.erase(m.to), ids; };
+    if (g.has_leader && bystanders(g.voters) == bystanders(m.voters) &&
+        (!m.to || (cluster_.hosts.contains(m.to) && can_hold(m.to, g))))
+      followed_.insert(g.name);
+  }
+
+  // These three return false if the group needs nothing of the kind.
+
+  bool repair(const group_state& g) {
+    if (!g.has_leader) return give_up(g, "the group has no leader");
+    if (g.is_changing) return give_up(g, "a membership change is unfinished");
+    if (g.has_rival) return give_up(g, "a host has a replica of another group of this name");
+    if (const auto id = first_of(g.learners, [&](node_id l) { return !can_hold(l, g); }))
+      return add(g, id, {}, move_reason::cleanup);
+    const auto is_gone = [&](node_id id) {
+      return host(id).life == liveness::dead || g.lost.contains(id);
+    };
+    if (const auto id = first_of(g.voters, is_gone))
+      return move_or_give_up(g, id, move_reason::replace, "the lost replica");
+    if (const auto id = first_of(g.voters, [&](node_id v) { return host(v).is_drained; }))
+      return move_or_give_up(g, id, move_reason::drain, "the replica");
+    if (g.voters.size() < g.wanted_voters)
+      return move_or_give_up(g, {}, move_reason::grow, "a further replica");
+    // The other moves can wait until all voters run.
+    if (delete_leftover(g)) return true;
+    const auto silent = first_of(g.voters, [&](node_id id) {
+      return host(id).life != liveness::up || g.failing.contains(id);
+    });
+    return silent && give_up(g, "waiting up to replace-after for the replica of host " +
+                                    std::to_string(silent.value));
+  }
+  // It comes after the repairs, since a broken disk may refuse it for ever.
+  bool delete_leftover(const group_state& g) {
+    return !g.leftovers.empty() && add(g, *g.leftovers.begin(), {}, move_reason::cleanup);
+  }
+  bool move_or_give_up(const group_state& g, node_id from, move_reason why, const char* what) {
+    if (const auto to = best_target(g, from)) return add(g, from, to, why);
+    if (delete_leftover(g)) return true;
+    const auto where = from ? " of host " + std::to_string(from.value) : "";
+    return give_up(g, std::string("no host can take ") + what + where);
+  }
+
+  bool spread(const group_state& g) {
+    const auto crowding = [&](node_id id) {
+      return std::pair(count_in_zone(cluster_.hosts, g.voters, host(id).zone), load_.at(id));
+    };
+    if (g.voters.empty()) return true;
+    const auto from = std::ranges::max(g.voters, {}, crowding);
+    if (crowding(from).first < 2 || has_one_zone_) return false;
+    const auto to = best_target(g, from);
+    return to && zone_surplus(g, from, to) >= 2 && add(g, from, to, move_reason::spread);
+  }
+
+  // A learner is left of an interrupted move, which is finished if it still helps.
+  bool use_learner(const group_state& g) {
+    if (g.learners.empty()) return false;
+    const auto to = *g.learners.begin();
+    if (host(to).is_resting) return true;
+    const auto from = first_of(g.voters, [&](node_id id) { return evens_out(g, id, to); });
+    return from ? add(g, from, to, move_reason::balance) : add(g, to, {}, move_reason::cleanup);
+  }
+
+  bool evens_out(const group_state& g, node_id from, node_id to) const {
+    return load_.at(from) >= load_.at(to) + 2 && can_take(to, g, from) &&
+           zone_surplus(g, from, to) >= 1;
+  }
+
+  // From the fullest host to the emptiest that can take one of its groups, so that no replica moves
+  // twice.
+  void balance(const std::vector<const group_state*>& groups) {
+    // A host that is down may soon return with its replicas, or need others to take them.
+    for (const auto& [id, h] : cluster_.hosts)
+      if (h.life == liveness::down && load_.at(id) > 0) return;
+    for (const auto* g : groups)
+      for (const auto id : g->voters) movable_[id].push_back(g);
+    std::vector<node_id> by_load;
+    for (const auto& [id, h] : cluster_.hosts)
+      if (h.life == liveness::up && !h.is_drained) by_load.push_back(id);
+    while (by_load.size() > 1) {
+      std::ranges::sort(by_load, {}, [this](node_id id) { return std::pair(load_.at(id), id); });
+      const auto gives_to = [&](node_id to) { return move_one(by_load.back(), to); };
+      if (std::ranges::none_of(by_load, gives_to)) by_load.pop_back();
+    }
+  }
+  bool move_one(node_id from, node_id to) {
+    if (load_.at(from) < load_.at(to) + 2 || exhausted_.contains({from, to})) return false;
+    for (const auto* g : movable_[from])
+      if (evens_out(*g, from, to) && moved_.insert(g).second)
+        return add(*g, from, to, move_reason::balance);
+    exhausted_.emplace(from, to);
+    return false;
+  }
+
+  const cluster_state& cluster_;
+  const bool has_one_zone_ = std::ranges::all_of(cluster_.hosts, [this](const auto& h) {
+    return h.second.zone == cluster_.hosts.begin()->second.zone;
+  });
+  std::map<node_id, int64_t> load_;  // how many groups each host is a voter of
+  std::set<std::string> followed_;
+  std::map<node_id, std::vector<const group_state*>> movable_;
+  std::set<const group_state*> moved_;
+  std::set<std::pair<node_id, node_id>> exhausted_;
+  plan plan_;
+};
+
+// SplitMix64: each group gets its own order of the hosts.
+uint64_t mix(uint64_t x) {
+  x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9;
+  x = (x ^ x >> 27) * 0x94d049bb133111eb;
+  return x ^ x >> 31;
+}
+
+}  // namespace
+
+const char* name_of(move_reason why) {
+  constexpr std::array names{"cleanup", "replace", "drain", "grow", "spread", "balance"};
+  return names.at(static_cast<size_t>(why));
+}
+
+const char* name_of(liveness life) {
+  constexpr std::array names{"up", "down", "dead"};
+  return names.at(static_cast<size_t>(life));
+}
+
+plan plan_moves(const cluster_state& cluster) { return planner(cluster).run(); }
+
+host_ids choose_founders(const host_states& hosts, size_t count, uint64_t seed) {
+  host_ids chosen;
+  const auto rank = [&](const auto& entry) {
+    const auto& [id, h] = entry;
+    return std::tuple(chosen.contains(id), h.is_drained, h.life,
+                      count_in_zone(hosts, chosen, h.zone), mix(seed + mix(id.value)));
+  };
+  while (chosen.size() < std::min(count, hosts.size())) {
+    const auto& [id, h] = *std::ranges::min_element(hosts, {}, rank);
+    if (h.is_drained && !chosen.empty()) break;
+    chosen.insert(id);
+  }
+  return chosen;
+}
+
+}  // namespace troupe::planning

@@ -1,0 +1,174 @@
+#include "actors/hosts/pulses.h"
+
+#include <algorithm>
+
+#include <xxhash.h>
+
+#include "actors/hosts/host_survey.h"
+#include "caf/send.hpp"
+#include "proto/trace.h"
+#include "troupe/proto/host.pb.h"
+
+namespace troupe {
+namespace {
+
+constexpr size_t max_callers = 256;
+// How long a silent caller stays known. One that has left the list of managed hosts is not missed.
+constexpr std::chrono::seconds caller_timeout(60), managed_caller_timeout(2);
+
+uint64_t hash_of_leadership(group_id group, leader_id leader) {
+  return XXH3_64bits_withSeed(&leader.in.value, sizeof leader.in.value, group.value);
+}
+
+}  // namespace
+
+void pulses::add_leadership(group_id group, leader_id leader) {
+  own_.insert(hash_of_leadership(group, leader));
+  ++epoch_;
+}
+
+void pulses::remove_leadership(group_id group, leader_id leader) {
+  own_.erase(hash_of_leadership(group, leader));
+  ++epoch_;
+}
+
+bool pulses::is_listed(group_id group, leader_id leader) const {
+  const auto host = others_.find(leader.node);
+  return host != others_.end() && host->second.leads.contains(hash_of_leadership(group, leader));
+}
+
+std::map<node_id, size_t> pulses::leadership_counts() const {
+  std::map<node_id, size_t> counts;
+  for (const auto& [id, host] : others_)
+    if (table_.is_up(id) && host.takes_leaderships) counts[id] = host.leads.size();
+  return counts;
+}
+
+duration pulses::longest_heartbeat_interval() const {
+  duration longest{0};
+  for (const auto& [id, host] : others_)
+    if (table_.is_up(id)) longest = std::max(longest, host.heartbeat_interval.value_or(duration()));
+  return longest;
+}
+
+bool pulses::has_older_host() const {
+  return std::ranges::any_of(others_, [this](const auto& other) {
+    return table_.is_up(other.first) && !other.second.heartbeat_interval;
+  });
+}
+
+// Then a host with this id at `address` is a copy, or has another name for the same address.
+bool pulses::answers_elsewhere(node_id id, const std::string& address) const {
+  const auto host = others_.find(id);
+  return host != others_.end() && host->second.address != address && table_.is_up(id);
+}
+
+admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
+                           duration heartbeat_interval) {
+  proto::Pulse in;
+  if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
+  const node_id from(in.from());
+  const auto timeout =
+      identity_.directory_id() != 0 ? table_.timeout() + managed_caller_timeout : caller_timeout;
+  if (identity_.adopt(in.directory_id()) && !answers_elsewhere(from, in.address()) &&
+      (callers_.contains(from) || callers_.size() < max_callers))
+    callers_[from] = {options_.links->to(from, in.address()), now() + timeout};
+  proto::PulseReply out;
+  out.set_from(options_.id.value);
+  out.set_run(options_.run);
+  out.set_epoch(epoch_);
+  out.set_directory_id(identity_.directory_id());
+  out.set_takes_leaderships(takes_leaderships);
+  out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
+  out.set_catalog_version(*options_.catalog_version);
+  if (in.run() != options_.run || in.epoch() != epoch_)
+    out.mutable_leaderships()->Add(own_.begin(), own_.end());
+  return {raft_errc::none, {}, {}, "", out.SerializeAsString()};
+}
+
+// What arrived while this process was held up is not read yet, so only the time until `due` counts.
+void pulses::send(instant due, duration grace) {
+  const auto timeout = table_.timeout() + grace;
+  std::erase_if(callers_, [&](const auto& c) { return due >= c.second.until; });
+  for (const auto& link : options_.links->all()) send_to(*link, timeout);
+  for (const auto& [id, host] : others_) {
+    if (!table_.is_up(id) || due < table_.last(id) + timeout) continue;
+    TROUPE_EVENT(warn) << "host " << id << " does not answer";
+    table_.note_lost(id);
+    on_.lost(id);
+  }
+}
+
+void pulses::send_to(const host_links::link& to, duration timeout) {
+  const auto& host = others_[to.id];
+  proto::Pulse out;
+  out.set_from(options_.id.value);
+  out.set_address(options_.address);
+  out.set_run(host.run);
+  out.set_epoch(host.epoch);
+  out.set_directory_id(identity_.directory_id());
+  const admin_request request{{}, host_command{out.SerializeAsString(), true}, timeout};
+  self_->request(to.connection, timeout, request)
+      .then(
+          [this, id = to.id, address = to.address, run = host.run, epoch = host.epoch,
+           asked = now()](const admin_reply& r) {
+            proto::PulseReply in;
+            if (r.code == raft_errc::none && in.ParseFromString(r.bytes) && in.from() == id.value)
+              on_reply(address, in, in.run() != run || in.epoch() != epoch, asked);
+          },
+          [](const caf::error&) { /* it is asked again */ });
+}
+
+// A distant host is not late. Nor is one whose path has become longer, since the usual time creeps
+// up.
+void pulses::note_round_trip(other_host& host, duration took) {
+  host.round_trip = std::min(took, host.round_trip.value_or(took) + table_.period() / 100);
+  late_ |= took > *host.round_trip + table_.period();
+}
+
+bool pulses::check_cluster(const proto::PulseReply& reply) {
+  const node_id from(reply.from());
+  const bool is_own = identity_.adopt(reply.directory_id());
+  if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
+    TROUPE_EVENT(warn) << "host " << from
+                       << " belongs to another cluster, and counts as down; to add it, start it "
+                          "with an empty directory and `join`";
+  return is_own;
+}
+
+void pulses::on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
+                      instant asked) {
+  const node_id from(reply.from());
+  auto& host = others_[from];
+  if (!check_cluster(reply)) return;
+  if (answers_elsewhere(from, address) && reply.run() != host.run) return;
+  const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
+  if (asked < host.asked || (!has_list && !is_known)) return;
+  const bool came = !table_.is_up(from) || reply.run() != host.run;
+  if (!is_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
+  note_round_trip(host, now() - asked);
+  host.takes_leaderships = reply.takes_leaderships();
+  host.heartbeat_interval.reset();
+  if (reply.has_heartbeat_interval_ms())
+    host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
+  host.run = reply.run(), host.epoch = reply.epoch(), host.asked = asked;
+  table_.note(from, now());
+  if (came) {
+    host.address = address;
+    options_.links->on_answer(from, address);
+  }
+  if (came || host.catalog_version != reply.catalog_version()) report_catalog(from);
+  host.catalog_version = reply.catalog_version();
+  if (came) {
+    TROUPE_EVENT(info) << "host " << from << " answers";
+    on_.came(from);
+  }
+  on_.answered(from, asked, !is_known);
+}
+
+void pulses::report_catalog(node_id id) {
+  if (const auto own = options_.links->to(options_.id, options_.address))
+    caf::anon_send(own->actor, catalog_news(id));
+}
+
+}  // namespace troupe

@@ -1,0 +1,218 @@
+#include "actors/hosts/registry.h"
+
+#include "actors/protocol/board/health.h"
+#include "actors/protocol/messages/membership_proto.h"
+#include "actors/protocol/messages/wire_vocabulary.h"
+#include "caf/send.hpp"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+void describe(const replica_set::replica& r, instant now, proto::HostReply::Replica& out) {
+  *out.mutable_group() = r.record;
+  if (!r.node.ok()) return out.set_failure(std::string(r.node.status().message()));
+  const auto m = r.node->metrics();
+  if (r.node->board()->ended())
+    out.set_failure(m.failure_text.empty() ? "it was stopped" : m.failure_text);
+  out.set_role(std::string(to_string(m.role)));
+  out.set_leader(m.leader.node.value);
+  out.set_term(m.vote.leader.in.value);
+  out.set_committed(m.committed.value);
+  out.set_applied(m.applied.value);
+  out.set_asleep(m.asleep);
+  *out.mutable_members() = to_proto(m.members);
+  wire::put(m.members_at, out.mutable_members_at());
+  out.set_members_committed(m.members_committed());
+  out.set_cluster(m.cluster);
+  out.set_founding(m.founding.value);
+  out.set_problem(m.machine.problem);
+  out.set_obstacle(write_obstacle(m, now, r.node->config().timing));
+  for (const auto& [id, follower] : m.replication) {
+    auto& peer = *out.add_followers();
+    peer.set_id(id.value);
+    peer.set_state(std::string(follower.state));
+  }
+}
+
+// An order that a full or failing disk stops is not repeated: its operator should hear why at once.
+raft_errc code_of_status(const absl::Status& status) {
+  if (status.ok()) return raft_errc::none;
+  if (absl::IsAborted(status)) return raft_errc::busy;
+  return absl::IsInvalidArgument(status) ? raft_errc::invalid : raft_errc::not_allowed;
+}
+
+}  // namespace
+
+registry::registry(handle::pointer self, options o)
+    : self_(self),
+      options_(std::move(o)),
+      sync_(self, {options_.id, *options_.host, *options_.links, *options_.replicas,
+                   options_.others, [this] { on_changed(); }}),
+      restarts_(self, *options_.replicas) {
+  self->set_down_handler([this](const caf::down_msg& m) {
+    if (m.source == options_.journal.address())
+      on_journal_failed(m.reason);
+    else
+      restarts_.on_down(m.source);
+  });
+  self->monitor(options_.journal);
+  on_changed();
+}
+
+registry::~registry() {
+  options_.replicas->close();
+  caf::anon_send_exit(options_.host->coordinator, caf::exit_reason::user_shutdown);
+}
+
+// The log stores do not hear of it: the journal answers for them.
+void registry::on_journal_failed(const caf::error& why) {
+  for (const auto& r : options_.replicas->all())
+    if (r.node.ok())
+      std::const_pointer_cast<observed>(r.node->board())
+          ->fail(raft_errc::storage_failed, "the journal: " + to_text(why));
+  self_->quit(why);
+}
+
+void registry::on_changed() {
+  restarts_.watch();
+  options_.links->set_forgotten(options_.others.forgotten());
+}
+
+// -- questions ------------------------------------------------------------------------------------
+
+void registry::describe_host(proto::HostReply& reply) const {
+  reply.set_id(options_.id.value);
+  for (const auto& [id, address] : options_.links->addresses())
+    to_proto(id, core::member{address}, reply.add_hosts());
+  for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
+  reply.set_directory_id(options_.links->identity()->directory_id());
+  reply.set_disk_full(options_.host->disk_full);
+  options_.others.describe(reply);
+}
+
+void registry::describe_for_planner(proto::HostReply& reply) const {
+  reply.set_zone(options_.zone);
+  for (const auto& kind : options_.replicas->kinds()) {
+    auto& out = *reply.add_kinds();
+    out.set_name(kind.name);
+    out.set_replicas(kind.replicas);
+  }
+  for (const auto& host : reply.hosts())
+    if (options_.host->pulses.is_up(node_id(host.id()))) reply.add_reached(host.id());
+}
+
+void registry::list(const std::string& name, proto::HostReply& reply) const {
+  describe_host(reply);
+  const auto now = self_->clock().now();
+  if (name.empty() || name == system_group) describe_for_planner(reply);
+  if (name == system_group && options_.announcement)
+    if (auto last = options_.announcement->get(now))
+      *reply.mutable_announcement() = *std::move(last);
+  if (name.empty())
+    for (const auto& r : options_.replicas->all()) describe(r, now, *reply.add_replicas());
+  else if (const auto r = options_.replicas->find(name))
+    describe(*r, now, *reply.add_replicas());
+}
+
+void registry::list_catalog(proto::HostReply& reply) const {
+  describe_host(reply);
+  const auto members_of = [](const metrics& m) { return to_proto(m.members); };
+  for (auto& r : options_.replicas->catalog()) {
+    auto& out = *reply.add_replicas();
+    *out.mutable_group() = std::move(r.record);
+    if (r.node.ok()) *out.mutable_members() = r.node->board()->read(members_of);
+  }
+}
+
+// -- orders ---------------------------------------------------------------------------------------
+
+// A creator that is refused looks for the group again, and finds it once its rival has made it.
+absl::Status registry::reserve(const proto::Group& group) {
+  TROUPE_TRY(storage::check_group_name(group.name()));
+  const auto known = options_.replicas->find(group.name());
+  const bool is_taken = known && known->record.generation() >= group.generation() &&
+                        origin_of(known->record) != origin_of(group);
+  if (!is_taken && reservations_.reserve(group, self_->clock().now())) return absl::OkStatus();
+  return absl::AbortedError("a group of this name is being created on other hosts");
+}
+
+absl::Status registry::take(const proto::Announcement& announcement) {
+  if (!options_.announcement || !options_.announcement->set(announcement, self_->clock().now()))
+    return absl::OkStatus();
+  return options_.others.keep(announcement.directory());
+}
+
+// After an early answer the replica starts even if its creator is gone. Only a new record gets one:
+// a creator that tries again must hear why the replica does not run.
+absl::Status registry::start(proto::HostRequest request) {
+  const auto& group = request.start();
+  if (request.answer_early() && group.has_first() && !options_.replicas->has_live(group)) {
+    TROUPE_TRY(options_.replicas->record(group));
+    request.set_answer_early(false);
+    caf::anon_send(handle(self_), to_admin_request(request, duration()));
+    return absl::OkStatus();
+  }
+  std::set<node_id> absent;
+  for (const auto id : request.absent()) absent.emplace(id);
+  return options_.replicas->start(group, absent);
+}
+
+// The caller repeats `stop` until the files are deleted. If it does not, the next start does that.
+absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostReply& reply) {
+  auto& replicas = *options_.replicas;
+  switch (request.command_case()) {
+    case proto::HostRequest::kStart:
+      return start(request);
+    case proto::HostRequest::kStop:
+      TROUPE_TRY(replicas.stop(request.stop()));
+      return replicas.erase(request.stop().name());
+    case proto::HostRequest::kReserve:
+      return reserve(request.reserve());
+    case proto::HostRequest::kNote:
+      return replicas.note(request.note());
+    case proto::HostRequest::kRemember:
+      replicas.count_change();  // a host that is trusted now asks again
+      return options_.others.remember(node_id(request.remember().id()),
+                                      request.remember().incarnation());
+    case proto::HostRequest::kAnnounce:
+      return take(request.announce());
+    case proto::HostRequest::kList:
+      list(request.list(), reply);
+      return absl::OkStatus();
+    case proto::HostRequest::kCatalog:
+      list_catalog(reply);
+      return absl::OkStatus();
+    case proto::HostRequest::kNews:
+      sync_.on_news(node_id(request.news()));
+      return absl::OkStatus();
+    case proto::HostRequest::COMMAND_NOT_SET:
+      break;
+  }
+  return absl::InvalidArgumentError("this version has no such command");
+}
+
+admin_reply registry::answer(const admin_request& m) {
+  // The id is stored before any replica: without it, a restarted host would join whichever cluster
+  // dials it. After a failure, the next request tries again.
+  options_.others.keep_directory_id(options_.links->identity()->directory_id()).IgnoreError();
+  proto::HostRequest request;
+  if (!request.ParseFromString(std::get<host_command>(m.command).bytes)) request.Clear();
+  proto::HostReply reply;
+  const auto before = options_.replicas->version();
+  const auto status = carry_out(request, reply);
+  // A start that finds another group's files takes its record back.
+  reply.set_changed(options_.replicas->version() != before && !absl::IsAlreadyExists(status));
+  on_changed();
+  return {code_of_status(status), {}, {}, std::string(status.message()), reply.SerializeAsString()};
+}
+
+registry::handle::behavior_type registry::behavior() {
+  return {[this](const admin_request& m) { return answer(m); },
+          [this](const tick& t) {
+            sync_.on_tick(t);
+            if (!options_.host->stopping) restarts_.on_tick(t);
+          }};
+}
+
+}  // namespace troupe

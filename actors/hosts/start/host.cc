@@ -1,0 +1,66 @@
+// The usual start of a host of groups, durable and over TCP, and its life as a service.
+#include "actors/group_host.h"
+#include "actors/hosts/host_vitals.h"
+#include "actors/hosts/start/host_join.h"
+#include "actors/hosts/start/program_check.h"
+#include "actors/operations/service/run.h"
+#include "actors/operations/start/common_steps.h"
+#include "storage/try.h"
+
+namespace troupe {
+
+absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
+                                            const member_options& options,
+                                            std::vector<group_kind> kinds) {
+  if (!options.check_against.empty()) exit_with(check_host_program(system, options, kinds));
+  TROUPE_TRY(prepare_start(system, options));
+  if (!options.join.empty() && !options.cluster.empty())
+    return absl::InvalidArgumentError("join: does not go with cluster");
+  if (!options.quorum.empty() || !options.voter)
+    return absl::InvalidArgumentError(options.voter ? "quorum: is not for a host of groups"
+                                                    : "voter: is not for a host of groups");
+  TROUPE_TRY_LET(auto place, place_of(options));
+  group_host_options o{options.node};
+  o.id = node_id(options.id);
+  o.address = place.address;
+  o.cluster = std::move(place.cluster);
+  o.kinds = std::move(kinds);
+  o.budgets = options.budgets;
+  o.balance_leaders = options.balance_leaders;
+  o.disk_threads = options.disk_threads;
+  o.skip_entries_by_group = options.skip_entries_by_group;
+  o.request_timeout = options.request_timeout;
+  o.management = options.management;
+  TROUPE_TRY_LET(const auto certificates, security_of(system, options, o.address));
+  const auto how = for_own_connections(certificates, options.network);
+  if (options.join.empty()) {
+    TROUPE_TRY_LET(o.storage,
+                   storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
+  } else {
+    TROUPE_TRY_LET(auto joined, join_hosts(system, options, o.address));
+    o.id = joined.id;
+    o.storage = std::move(joined.storage);
+    o.cluster.clear();
+    o.management.is_on = true;
+  }
+  o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
+  TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
+  auto ready = place.http ? serve_pages(host, options.pages, *place.http, certificates.tls)
+                          : absl::OkStatus();
+  if (ready.ok()) ready = publish(host, place.listen, how, options.network).status();
+  if (ready.ok()) return host;
+  host.shutdown(std::chrono::seconds(10));
+  return ready;
+}
+
+void run_until_stopped(const group_host& host, const service_hooks& hooks) {
+  const auto answers = [&](duration timeout) {
+    return host_vitals::of(host).next_pulse > std::chrono::steady_clock::now() - timeout;
+  };
+  service::run({caf::actor_cast<caf::actor>(host.server()), answers,
+                [&] { return host_vitals::of(host).failure; },
+                [&] { return group_host(host).shutdown(service::shutdown_timeout); }},
+               hooks);
+}
+
+}  // namespace troupe

@@ -1,0 +1,253 @@
+#include "actors/hosts/start/program_check.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <map>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "actors/command_format.h"
+#include "actors/hosts/backup_list.h"
+#include "actors/hosts/client/ask_in_turn.h"
+#include "actors/hosts/client/link_pool.h"
+#include "actors/hosts/host_survey.h"
+#include "actors/hosts/last_announcement.h"
+#include "actors/hosts/routing.h"
+#include "actors/operations/join/member_list.h"
+#include "actors/protocol/state/seed_replay.h"
+#include "storage/env/posix_env.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+using kinds_by_group = std::map<std::string, std::string>;
+
+absl::Status unfit_unless_empty(const std::string& why) {
+  return why.empty() ? absl::OkStatus() : absl::FailedPreconditionError(why);
+}
+
+absl::Status check_version(machine& program, machine_version version) {
+  const node_config config;
+  const auto why = machine_rules(program, config).obstacle(version);
+  return unfit_unless_empty(why.empty() ? "" : "the data " + why);
+}
+
+// -- a backup -------------------------------------------------------------------------------------
+
+absl::Status load_backup(storage::snapshot_reader& backup, machine& into) {
+  const node_config config;
+  machine_rules rules(into, config);
+  const auto go_on = [] { return absl::OkStatus(); };
+  if (has_state(backup.meta())) TROUPE_TRY(check_version(into, backup.meta().version));
+  TROUPE_TRY(load_state(backup, into, rules, go_on));
+  return backup.meta().seed_state ? replay_seed(backup, into, rules, go_on) : absl::OkStatus();
+}
+
+absl::Status check_backup(const std::string& file, machine& program) {
+  const auto files = storage::make_posix_env();
+  const auto backup = storage::snapshot_reader::open(*files, file);
+  if (const auto whole = backup.ok() ? (*backup)->verify() : backup.status(); !whole.ok())
+    return absl::DataLossError(whole.message());
+  try {
+    const auto loaded = load_backup(**backup, program);
+    return loaded.ok() ? loaded : absl::FailedPreconditionError(loaded.message());
+  } catch (const std::exception& e) {
+    return absl::FailedPreconditionError(e.what());
+  }
+}
+
+absl::StatusOr<kinds_by_group> groups_in_backup(const std::string& dir) {
+  TROUPE_TRY_LET(const auto list, read_backup_list(dir));
+  if (!list.missing.empty()) return absl::DataLossError(dir + " lacks some groups");
+  kinds_by_group found;
+  for (const auto& group : list.groups) found[group.name] = group.kind;
+  return found;
+}
+
+// -- a running cluster ----------------------------------------------------------------------------
+
+class running_cluster {
+ public:
+  static absl::StatusOr<std::unique_ptr<running_cluster>> at(caf::actor_system& system,
+                                                             const member_options& o) {
+    const auto addresses = split_list(o.check_against);
+    if (!check_addresses("check-against", addresses, o.network).ok())
+      return absl::InvalidArgumentError(absl::StrCat("'", absl::CHexEscape(o.check_against),
+                                                     "' is neither a file nor HOST:PORT,..."));
+    if (const auto s = check_prepared(system, o.network, o.tls); !s.ok())
+      return absl::InvalidArgumentError(s.message());
+    auto links = link_pool::of(system, o.tls, o.tls_name, o.network);
+    if (!links.ok()) return absl::InvalidArgumentError(links.status().message());
+    auto made = std::make_unique<running_cluster>(system, *std::move(links), o.request_timeout);
+    for (const auto& address : addresses) made->given_.push_back(made->open(address));
+    return made;
+  }
+
+  running_cluster(caf::actor_system& system, std::shared_ptr<link_pool> links, duration timeout)
+      : system_(system), links_(std::move(links)), timeout_(timeout) {}
+
+  // Asks every host that the first one to answer knows.
+  absl::StatusOr<kinds_by_group> list_groups() {
+    TROUPE_TRY_LET(const auto first, list_at(given_, "no host"));
+    kinds_by_group found;
+    for (const auto& host : first.hosts()) {
+      const auto link = open(host.address());
+      TROUPE_TRY_LET(const auto reply, list_at({link}, absl::StrCat("host ", host.id(), " never")));
+      for (const auto& r : reply.replicas()) {
+        if (r.group().name() == system_group) continue;  // it is the library's
+        found[r.group().name()] = r.group().kind();
+        replicas_[r.group().name()].push_back(addressed_to(id_of_group(r.group().name()), link));
+      }
+    }
+    return found;
+  }
+
+  absl::Status check(machine& program) { return check(program, given_); }
+  absl::Status check(machine& program, const std::string& group) {
+    return check(program, replicas_.at(group));
+  }
+
+ private:
+  peer_actor open(const std::string& address) {
+    return open_.emplace_back(links_->open(address))->actor();
+  }
+
+  template <class Reply, class Request, class Good>
+  std::optional<Reply> ask(const std::vector<peer_actor>& servers, const Request& m, Good good) {
+    return ask_in_turn<Reply>(
+        system_, [&] { return servers; }, m, std::chrono::seconds(5), timeout_, good);
+  }
+
+  absl::StatusOr<proto::HostReply> list_at(const std::vector<peer_actor>& hosts,
+                                           const std::string& who) {
+    proto::HostRequest request;
+    request.set_list("");
+    proto::HostReply reply;
+    const auto is_list = [&](const admin_reply& r) {
+      return r.code == raft_errc::none && reply.ParseFromString(r.bytes);
+    };
+    if (ask<admin_reply>(hosts, to_admin_request(request, timeout_), is_list)) return reply;
+    return absl::UnavailableError(who + " answered with its groups");
+  }
+
+  absl::Status check(machine& program, const std::vector<peer_actor>& members) {
+    const auto is_usable = [](const status& s) {
+      return s.leader && s.state_lost.empty() && s.machine.halted.empty() &&
+             s.applied >= s.committed;
+    };
+    const auto view = ask<status>(members, status_request{}, is_usable);
+    if (!view) return absl::UnavailableError("no member with a leader answered in time");
+    TROUPE_TRY(check_version(program, view->machine.version));
+    const auto format = program.format();
+    if (!format || format->requirements_query().empty()) return absl::OkStatus();
+    if (view->machine.description.empty())
+      return absl::UnimplementedError("the cluster does not describe its types");
+    read question;
+    question.queries.add(format->requirements_query());
+    const auto answer =
+        ask<outcome>(members, question, [](const outcome& o) { return !o.results.empty(); });
+    if (!answer) return absl::UnavailableError("no leader answered in time");
+    const auto fit = format->assess_requirements(*answer->results.begin());
+    if (!fit) return unfit_unless_empty(format->why_unfit_to_replace(view->machine.description));
+    TROUPE_TRY(unfit_unless_empty(fit->obstacle));
+    return fit->snapshot_needed ? check_snapshots(members, view->members, fit->snapshot_needed)
+                                : absl::OkStatus();
+  }
+
+  absl::Status check_snapshots(const std::vector<peer_actor>& via, const core::membership& members,
+                               log_index needed) {
+    for (const auto& [id, member] : members.nodes()) {
+      const auto own =
+          ask<status>(via, status_request{id}, [id = id](const status& s) { return s.id == id; });
+      if (!own)
+        return absl::UnavailableError(absl::StrCat("node ", id.value, " did not answer in time"));
+      if (own->snapshot < needed)
+        return absl::FailedPreconditionError(
+            absl::StrCat("node ", id.value, " would replay entries of a retired type, up to ",
+                         needed.value, "; run `ctl snapshot ", id.value, "`"));
+    }
+    return absl::OkStatus();
+  }
+
+  caf::actor_system& system_;
+  const std::shared_ptr<link_pool> links_;
+  std::vector<std::shared_ptr<link_pool::link>> open_;
+  const duration timeout_;
+  std::vector<peer_actor> given_;
+  std::map<std::string, std::vector<peer_actor>> replicas_;  // by group
+};
+
+bool is_backup(const std::string& source) {
+  std::error_code ignored;
+  return std::filesystem::exists(source, ignored);
+}
+
+absl::StatusOr<std::shared_ptr<machine>> machine_for(const std::string& group,
+                                                     const std::string& kind,
+                                                     const std::vector<group_kind>& kinds) {
+  const auto known = std::ranges::find(kinds, kind, &group_kind::name);
+  if (known == kinds.end())
+    return absl::FailedPreconditionError(
+        absl::StrCat("this program has no kind '", absl::CHexEscape(kind), "'"));
+  try {
+    if (auto made = known->make_machine(group)) return made;
+    return absl::FailedPreconditionError("its kind makes no machine");
+  } catch (const std::exception& e) {
+    return absl::FailedPreconditionError(e.what());
+  }
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> check_actor_program(caf::actor_system& system,
+                                                const member_options& options, machine& empty) {
+  if (is_backup(options.check_against)) {
+    TROUPE_TRY(check_backup(options.check_against, empty));
+    return "the backup";
+  }
+  TROUPE_TRY_LET(const auto cluster, running_cluster::at(system, options));
+  TROUPE_TRY(cluster->check(empty));
+  return "the cluster";
+}
+
+// A machine without a format may keep its state on a disk, which a backup would overwrite. So only
+// its kind is looked for.
+absl::StatusOr<std::string> check_host_program(caf::actor_system& system,
+                                               const member_options& options,
+                                               const std::vector<group_kind>& kinds) {
+  const auto& source = options.check_against;
+  std::unique_ptr<running_cluster> cluster;
+  if (!is_backup(source)) {
+    TROUPE_TRY_LET(cluster, running_cluster::at(system, options));
+  }
+  TROUPE_TRY_LET(const auto groups, cluster ? cluster->list_groups() : groups_in_backup(source));
+  const auto check_group = [&](const std::string& name, const std::string& kind) -> absl::Status {
+    TROUPE_TRY_LET(const auto program, machine_for(name, kind, kinds));
+    if (cluster) return cluster->check(*program, name);
+    return program->format() ? check_backup(backup_file_of(source, name), *program)
+                             : absl::OkStatus();
+  };
+  for (const auto& [name, kind] : groups)
+    if (const auto fit = check_group(name, kind); !fit.ok())
+      return absl::Status(fit.code(),
+                          absl::StrCat("group ", absl::CHexEscape(name), ": ", fit.message()));
+  return absl::StrCat(groups.size(), groups.size() == 1 ? " group" : " groups");
+}
+
+// The program's actors may run already, so no destructor is called.
+void exit_with(const absl::StatusOr<std::string>& checked) {
+  const bool is_unfit = absl::IsFailedPrecondition(checked.status());
+  const auto line =
+      checked.ok()
+          ? absl::StrCat("this program can run on the data of ", *checked, "\n")
+          : absl::StrCat(is_unfit ? "refused: " : "cannot check: ", checked.status().message(),
+                         "\n");
+  static_cast<void>(std::fputs(line.c_str(), stdout));
+  static_cast<void>(std::fflush(nullptr));
+  std::_Exit(checked.ok() ? 0 : is_unfit ? 1 : 2);
+}
+
+}  // namespace troupe

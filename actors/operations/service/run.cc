@@ -1,0 +1,127 @@
+#include "actors/operations/service/run.h"
+
+#include <malloc.h>
+#include <sys/resource.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <future>
+#include <iostream>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "absl/cleanup/cleanup.h"
+#include "actors/network/certificate_watcher.h"
+#include "actors/operations/service/periodic.h"
+#include "actors/operations/status/resident_memory.h"
+#include "actors/raft.h"
+
+namespace troupe {
+namespace service {
+namespace {
+
+// Other threads still run, so no static object is destroyed. One of them may hold the lock of
+// stdin.
+[[noreturn]] void exit_now(int code) {
+  std::cout.flush();
+  static_cast<void>(std::fflush(stdout));
+  std::quick_exit(code);
+}
+
+void start_or_exit(const auto& start) {
+  if (const auto started = start_threads(start); !started.ok()) exit_with_error(started);
+}
+
+// Each arena of glibc's malloc keeps the most that its threads have ever used, so a process grows
+// for hours when buffers come and go, as with moves. Trimming takes time and locks, so it waits
+// until the process has grown by an eighth.
+void return_free_memory(uint64_t& after_last_trim) {
+  if (resident_bytes() <= after_last_trim + after_last_trim / 8) return;
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
+  after_last_trim = resident_bytes();
+}
+
+void serve(const subject& what, const service_hooks& hooks, stop_signals& signals) {
+  tell_service_manager("READY=1");
+  await_stop(signals, what.answers, hooks.on_reload);
+  if (hooks.on_stop && what.failure().empty()) hooks.on_stop();
+  const bool has_closed = what.shut_down();
+  if (const auto why = what.failure(); !why.empty()) exit_with_error(absl::AbortedError(why));
+  if (!has_closed) exit_with_error(absl::DeadlineExceededError("the files are not closed in time"));
+}
+
+}  // namespace
+
+void raise_descriptor_limit() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+// A node that hangs does not even tell that the time is up.
+bool node_answers(raft node, std::chrono::nanoseconds timeout) {
+  auto status = node.status(timeout);
+  return status.wait_for(timeout) == std::future_status::ready && status.get().ok();
+}
+
+void await_stop(stop_signals& signals, watchdog::check answers,
+                const std::function<void()>& on_reload) {
+  std::optional<watchdog> alive;
+  start_or_exit([&] { alive.emplace(std::move(answers)); });
+  signals.await([&] {
+    reload_certificates();
+    if (on_reload) on_reload();
+  });
+  tell_service_manager("STOPPING=1");
+}
+
+void run(const subject& what, const service_hooks& hooks) {
+  stop_signals signals;
+  raise_descriptor_limit();
+  what.root->attach_functor(signals.trigger());
+  uint64_t after_last_trim = 0;
+  std::optional<periodic> trims;
+  start_or_exit([&] {
+    trims.emplace(std::chrono::seconds(5), [&] { return_free_memory(after_last_trim); });
+  });
+  if (!hooks.work) return serve(what, hooks, signals);
+  std::promise<void> work_ended;
+  const auto serve_beside_work = [&, ended = work_ended.get_future()] {
+    serve(what, hooks, signals);
+    // The work may be blocked for good, as in a read of its input.
+    while (ended.wait_for(std::chrono::milliseconds(250)) != std::future_status::ready)
+      if (stop_signals::is_stopping()) exit_now(0);
+  };
+  std::jthread server;
+  start_or_exit([&] { server = std::jthread(std::cref(serve_beside_work)); });
+  const absl::Cleanup stop = [&] {
+    work_ended.set_value();
+    signals.trigger()();
+  };
+  hooks.work();
+}
+
+}  // namespace service
+
+void run_until_stopped(const raft& node, const service_hooks& hooks) {
+  const auto failure = [&] {
+    const auto m = node.metrics();
+    if (m.failure == raft_errc::none) return std::string();
+    return m.failure_text.empty() ? std::string(to_string(m.failure)) : m.failure_text;
+  };
+  service::run(
+      {caf::actor_cast<caf::actor>(node.server()), std::bind_front(service::node_answers, node),
+       failure, [&] { return raft(node).shutdown(service::shutdown_timeout); }},
+      hooks);
+}
+
+void exit_with_error(const absl::Status& why) {
+  std::cerr << why.ToString() + "\n";
+  service::exit_now(1);
+}
+
+}  // namespace troupe

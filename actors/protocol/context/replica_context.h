@@ -1,0 +1,24 @@
+// The data that makes a node a replica on a host. All fields are empty for a plain node.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+
+#include "../../core/messages.h"
+
+namespace troupe {
+
+struct host_context;
+
+struct replica_context {
+  std::shared_ptr<host_context> host = nullptr;
+  std::string name = {};
+  group_id group = {};
+  uint64_t identity = 0;  // differs between groups that had the same name
+  // The founders that the bootstrap need not wait for: they are down, and known never to have had
+  // the group.
+  std::set<node_id> absent = {};
+};
+
+}  // namespace troupe

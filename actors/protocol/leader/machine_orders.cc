@@ -1,0 +1,95 @@
+#include "actors/protocol/leader/machine_orders.h"
+
+#include <algorithm>
+
+#include "actors/protocol/messages/patience.h"
+#include "proto/trace.h"
+
+namespace troupe {
+
+machine_orders::machine_orders(const node_context& node, const core::leadership& protocol,
+                               writer write, instant now)
+    : node_(node),
+      protocol_(protocol),
+      write_(std::move(write)),
+      offers_(node.id, node.versions, node.config.timing.lease()),
+      is_new_(protocol.last().last.index == log_index(1)),
+      is_known_(is_new_),
+      elected_at_(now) {}
+
+void machine_orders::on_news(const machine_news& m) {
+  version_ = std::max(version_, m.version);
+  checked_at_ = std::max(checked_at_, m.checked);
+}
+
+void machine_orders::on_applied(machine_version version) {
+  version_ = std::max(version_, version);
+  is_known_ = true;
+}
+
+void machine_orders::switch_if_agreed(instant now) {
+  const auto& supported = node_.versions.supported;
+  if (!is_known_ || version_ >= supported.newest) return;
+  const auto& members = protocol_.members();
+  auto to = offers_.automatic(members, is_new_ || is_too_old(), now);
+  // Nothing can be written until this switch, so it does not wait for members that are down.
+  if (!to && is_too_old() && now >= elected_at_ + node_.config.timing.lease() &&
+      offers_.is_unopposed(supported.oldest, members, now))
+    to = supported.oldest;
+  if (to > version_) write_switch(to);
+}
+
+void machine_orders::check_if_due(instant now) {
+  const auto interval = node_.config.check_interval;
+  if (interval > duration() && now >= checked_at_ + bounded(interval) &&
+      protocol_.members().nodes().size() > 1)
+    write_check(now);
+}
+
+void machine_orders::on_switch_order(machine_version to, instant now, const admin_answer& answer) {
+  const auto refuse = [&](raft_errc code, std::string why) {
+    answer({code, node_.id, {}, std::move(why)});
+  };
+  if (waiting_.size() >= max_waiting) return refuse(raft_errc::busy, "");
+  if (!is_known_) return refuse(raft_errc::busy, "the leader has not applied its log yet");
+  if (to < version_)
+    return refuse(raft_errc::not_allowed, absl::StrCat("the cluster runs version ", version_.value,
+                                                       ", and cannot go back"));
+  if (to > version_) {
+    auto why = offers_.obstacle(to, protocol_.members(), now);
+    if (!why.empty()) return refuse(raft_errc::not_ready, std::move(why));
+    write_switch(to);
+  }
+  await_commit(answer);
+}
+
+void machine_orders::on_check_order(instant now, const admin_answer& answer) {
+  if (waiting_.size() >= max_waiting) return answer({raft_errc::busy, node_.id, {}, ""});
+  write_check(now);
+  await_commit(answer);
+}
+
+void machine_orders::write_switch(machine_version to) {
+  TROUPE_EVENT(info) << "node " << node_.id << " switches the cluster from machine version "
+                     << version_ << " to " << to;
+  is_new_ = false;
+  write_(batch_kind::version, entry_of_switch({std::exchange(version_, to), to}));
+}
+
+void machine_orders::write_check(instant now) {
+  checked_at_ = now;
+  write_(batch_kind::blank, digest_entry);
+}
+
+void machine_orders::await_commit(const admin_answer& answer) {
+  waiting_.emplace_back(protocol_.last().last, answer);
+  on_commit();
+}
+
+void machine_orders::on_commit() {
+  for (; !waiting_.empty() && waiting_.front().first.index <= protocol_.committed();
+       waiting_.pop_front())
+    waiting_.front().second({raft_errc::none, node_.id, waiting_.front().first, ""});
+}
+
+}  // namespace troupe

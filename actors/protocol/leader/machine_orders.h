@@ -1,0 +1,67 @@
+// The entries that a leader writes for the state machines: switches of their version, and requests
+// for their digests. It writes them by itself, or on an operator's order.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <string_view>
+#include <utility>
+
+#include "actors/core/leadership.h"
+#include "actors/core/versions.h"
+#include "actors/protocol/context/node_context.h"
+#include "actors/protocol/leader/admin_answer.h"
+
+namespace troupe {
+
+class machine_orders {
+ public:
+  // Appends an entry to the log at once.
+  using writer = std::function<void(batch_kind, std::string_view entry)>;
+
+  // Make it at the election, before `protocol` has an entry of its own.
+  machine_orders(const node_context& node, const core::leadership& protocol, writer write,
+                 instant now);
+
+  // At the end of the log. It may be an earlier one until the first call of on_applied.
+  machine_version version() const { return version_; }
+  // No machine of this program could apply a command now.
+  bool is_too_old() const { return version_ < node_.versions.supported.oldest; }
+  // The log has neither a command nor a switch yet.
+  bool is_new() const { return is_new_; }
+
+  void on_commands() { is_new_ = false; }
+  void on_news(const machine_news& m);
+  // The machine has applied the entries of all earlier leaders.
+  void on_applied(machine_version version);
+  void on_offer(node_id from, const core::version_offer& offer, instant now) {
+    offers_.hear(from, offer, now);
+  }
+  void switch_if_agreed(instant now);
+  void check_if_due(instant now);
+
+  // The answer comes when the entry is committed.
+  void on_switch_order(machine_version to, instant now, const admin_answer& answer);
+  void on_check_order(instant now, const admin_answer& answer);
+  void on_commit();
+
+ private:
+  static constexpr size_t max_waiting = 64;
+
+  void write_switch(machine_version to);
+  void write_check(instant now);
+  void await_commit(const admin_answer& answer);
+
+  const node_context& node_;
+  const core::leadership& protocol_;
+  writer write_;
+  core::version_offers offers_;
+  machine_version version_;
+  bool is_new_;
+  bool is_known_;
+  instant elected_at_;
+  instant checked_at_ = instant::min();
+  std::deque<std::pair<log_id, admin_answer>> waiting_;
+};
+
+}  // namespace troupe

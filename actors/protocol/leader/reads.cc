@@ -1,0 +1,70 @@
+// Reads (thesis 6.4). The leader confirms that it still leads, by its lease or by a round that
+// concurrent reads share. Then it sends the query to the state machine with the index that it must
+// reflect.
+#include "actors/protocol/leader/leader.h"
+#include "actors/protocol/messages/patience.h"
+#include "proto/trace.h"
+
+namespace troupe {
+
+caf::result<outcome> leader::on_read(const read& m) {
+  TROUPE_SPAN(debug, "leader.read", "request=" << m.id << " queries=" << m.queries.size());
+  note_work();
+  query q{{}, {}, m.id, m.queries, now() + bounded(m.patience), m.most};
+  if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return outcome{m.id, why};
+  time_.on_reading(read_clock(now()));
+  // It would see what should have ended by now.
+  if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
+    return outcome{m.id, why};
+  if (tracing()) q.span = tracing()->begin("raft.read", m.trace);
+  // The asker waits until its own node has the index. The read index is enough for that, and later
+  // entries may be held back from that node.
+  q.asks_for_index = m.queries.empty();
+  work_.add(q.cost());
+  q.to = route::of_current(self_, outcome{m.id, raft_errc::not_leader});
+  if (!evaluations_.empty()) {
+    evaluations_.hold(std::move(q));
+  } else if (m.mode == read_mode::lease && lease_.allows_read(now(), time_.resumed())) {
+    if (time_.is_due(now())) tell_time();
+    q.index = std::max(protocol_.leased_read_index(), time_.told_at());
+    reads_.add_confirmed(std::move(q));
+    release_reads();
+  } else {
+    await_round(std::move(q));
+  }
+  return caf::delegated<outcome>{};
+}
+
+void leader::await_round(query q) {
+  if (reads_.add(std::move(q)) && !std::exchange(seal_wanted_, true))
+    self_->send(self_, seal_now{});
+}
+
+// Commands that were proposed before a read must be in the log for the read to see them.
+void leader::start_round() {
+  if ((!gathering_.empty() && !time_.is_right()) || !take_turn()) return;
+  if (time_.is_due(now()))
+    tell_time();
+  else if (!gathering_.empty())
+    seal(batch_kind::commands);
+  followers_.tell(reads_.begin_round());
+  confirm_reads();
+}
+
+void leader::confirm_reads() {
+  const bool is_due = reads_.confirm_reads();
+  release_reads();
+  release_unused_turn();
+  if (is_due) start_round();
+}
+
+void leader::release_reads() {
+  while (auto q = reads_.take()) {
+    work_.remove(q->cost());
+    // The asker's node waits for this commit, whose notice may be far off on a busy host.
+    if (q->asks_for_index && node().policy->is_busy()) tell_commit();
+    self_->send(options_.machine, *std::move(q));
+  }
+}
+
+}  // namespace troupe

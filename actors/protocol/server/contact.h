@@ -1,0 +1,29 @@
+// One address at which a member is looked for (peer_table.h).
+#pragma once
+
+#include <cstdint>
+
+#include "actors/protocol/messages/interfaces.h"
+
+namespace troupe {
+
+// That of the sender's data directory. An older version tells only what its membership says.
+inline uint64_t incarnation_in(const status& s) {
+  return s.run != 0 ? s.incarnation : s.members.incarnation_of(s.id);
+}
+
+struct contact {
+  node_id id;
+  peer_actor peer;
+  uint64_t incarnation = 0;   // of the member's data directory; 0: not registered yet
+  bool is_elsewhere = false;  // the address is not the known one
+
+  // Whether this status is the member's. A node of another cluster may have its id and an address
+  // that it once had. So at another address than the known one, only the data directory proves it.
+  bool is_sender_of(const status& s) const {
+    const auto told = incarnation_in(s);
+    return s.id == id && (incarnation != 0 && told != 0 ? told == incarnation : !is_elsewhere);
+  }
+};
+
+}  // namespace troupe

@@ -1,0 +1,147 @@
+#include "actors/protocol/server/directory_guard.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/protocol/messages/membership_codec.h"
+#include "actors/protocol/server/contact.h"
+#include "caf/send.hpp"
+#include "proto/trace.h"
+
+namespace troupe {
+
+// A program may give each of its starts the same seed.
+directory_guard::directory_guard(const server_part& base, uint64_t seed)
+    : server_part(base), run_((seed + node_.clock(now()).value) << 1 | 1) {}
+
+// -- a copy whose original runs -------------------------------------------------------------------
+
+// The copy of a sole member knows no other node, so it harms none.
+void directory_guard::begin(const peer_table::finder& find) {
+  const auto& nodes = members().nodes();
+  const auto own = nodes.find(node_.id);
+  if (nodes.size() < 2 || own == nodes.end() || voter_.incarnation() == 0) return;
+  if (node_.address.empty() || own->second.address == node_.address) return;
+  // The membership may lag behind a move of the original.
+  const auto last = node_.policy->book ? node_.policy->book->last_own : "";
+  old_address_ = last.empty() || last == node_.address ? own->second.address : last;
+  original_ = find(node_.id, old_address_);
+  if (!original_) return;
+  holds_back_ = true;
+  held_until_ = now() + 2 * timing().election_timeout_max;
+  ask_for_original();
+}
+
+bool directory_guard::on_tick(const tick& t, bool leads) {
+  if (!again_.on_tick(self_, t)) return false;
+  const bool led = leads || voter_.leader(now());
+  if (led)
+    caf::anon_send_exit(std::exchange(original_, {}), caf::exit_reason::normal);
+  else
+    ask_for_original();
+  return (led || now() >= held_until_) && std::exchange(holds_back_, false);
+}
+
+// The old address may be another name of this very node. A process there with a shorter log is the
+// directory that this node left behind, which stops by itself. After a move nobody answers there.
+void directory_guard::ask_for_original() {
+  ask_peer(original_, status_request{}, [this](const status& s) {
+    if (s.id == node_.id && incarnation_in(s) == voter_.incarnation() && s.run != run_ &&
+        s.last >= voter_.log().last_index())
+      refuse_copy(absl::StrCat("node ", s.id.value, " runs at ", old_address_));
+  });
+  again_.set(self_,
+             now() + (holds_back_ ? timing().heartbeat_interval : timing().election_timeout_max));
+}
+
+// -- what other nodes know ------------------------------------------------------------------------
+
+// While this node leads, the voter's view of the log is out of date.
+bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory& known,
+                                   bool leads) {
+  const auto id = node_.id.value;
+  if (!leads && known.outdates(voter_.incarnation(), voter_.acknowledged())) {
+    refuse_copy(absl::StrCat("node ", id, " has written entry ", known.acknowledged.index.value,
+                             ", which is not here"));
+  } else if (missed_growth(known)) {
+    refuse_copy(absl::StrCat("it is from before the cluster of node ", id, " had other members"));
+  } else if (replaces_founder(cluster, known)) {
+    const auto plain = absl::StrCat(
+        "To return to that one: `ctl remove ", id,
+        "` there, empty this directory, and start with --join. To keep the new cluster instead: "
+        "`ctl recover` this directory, and remove the node from the old cluster. If that was done "
+        "already: stop the old nodes that missed it, and delete the file REFUSED");
+    refuse(absl::StrCat("it was empty and bootstrapped a new cluster, but node ", id,
+                        " at this address is the founder of a cluster that still exists. ",
+                        node_.policy->advice(node_policy::problem::replaced, plain)));
+  }
+  return refused_;
+}
+
+// A leader also knows what the member has acknowledged since its start. A node at the member's own
+// address may have lost that in a crash, and gets it again.
+bool directory_guard::on_status(const status& other) {
+  const auto known = other.members.directory_of(node_.id);
+  if (known.incarnation == 0 || known.incarnation != voter_.incarnation()) return false;
+  const auto seen = std::ranges::find(other.replication, node_.id, &status::peer::id);
+  const auto held =
+      seen == other.replication.end() ? log_index() : std::min(seen->matched, other.committed);
+  const auto& address = other.members.nodes().at(node_.id).address;
+  if (address != node_.address && voter_.acknowledged().index < held)
+    refuse_copy(absl::StrCat("node ", node_.id.value, " at ", address, " has written entry ",
+                             held.value, ", which is not here"));
+  return on_addressed(voter_.cluster(), known, /*leads=*/false);
+}
+
+// A sole member may have written other entries since, so the end of its log proves nothing. But
+// entries are registered only behind a membership of several nodes.
+bool directory_guard::missed_growth(const core::known_directory& known) const {
+  const auto& nodes = members().nodes();
+  return known.incarnation == voter_.incarnation() && nodes.size() == 1 &&
+         nodes.contains(node_.id) && !voter_.joined() && !voter_.lacks_entries() &&
+         roster_.at().index < known.acknowledged.index;
+}
+
+// Only a cluster of one that began by itself gives way, and only to a cluster that was founded
+// earlier under the same id and address. An older version tells no time, but then both have the
+// same first membership.
+bool directory_guard::replaces_founder(uint64_t cluster, const core::known_directory& known) const {
+  const auto& nodes = members().nodes();
+  if (known.incarnation == 0 || known.incarnation == voter_.incarnation()) return false;
+  if (nodes.size() != 1 || !nodes.contains(node_.id) || voter_.joined()) return false;
+  if (known.founded == core::member::moved) return false;
+  const auto& own = nodes.at(node_.id);
+  const auto alone = core::membership::of_majority({{node_.id, own.address}});
+  const bool younger = !voter_.started() || own.founded > known.founded;
+  // Another generation of a group is no rival.
+  const bool is_rival = cluster == voter_.cluster() || (known.founded && !node_.policy->is_hosted);
+  return younger && is_rival &&
+         first_batch(alone, node_.policy->identity)->checksum() == voter_.cluster();
+}
+
+// -- the end --------------------------------------------------------------------------------------
+
+void directory_guard::refuse_copy(const std::string& proof) {
+  const auto plain = absl::StrCat(
+      "`ctl recover DATA_DIR HOST:PORT` makes a separate cluster of a copy. To replace the member "
+      "instead: `ctl remove ",
+      node_.id.value, "`, empty this directory, and start with --join");
+  refuse(absl::StrCat("it is a copy, or was rolled back: ", proof, ". ",
+                      node_.policy->advice(node_policy::problem::copy, plain)));
+}
+
+// The server handles nothing else any more.
+void directory_guard::refuse(const std::string& why) {
+  if (std::exchange(refused_, true)) return;
+  const auto text = "this data directory is refused for good: " + why;
+  TROUPE_EVENT(error) << "node " << node_.id << " exits: " << text;
+  const auto end = [this, text](const caf::error&) {
+    node_.board->fail(raft_errc::storage_failed, text);
+    self_->quit(make_error(raft_errc::storage_failed));
+  };
+  self_->request(node_.store, caf::infinite, refuse_directory{why})
+      .await([end](const done&) { end({}); }, end);
+}
+
+}  // namespace troupe

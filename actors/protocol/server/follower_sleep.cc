@@ -1,0 +1,111 @@
+#include "actors/protocol/server/follower_sleep.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/roll_call.h"
+
+namespace troupe {
+
+follower_sleep::follower_sleep(server_actor::pointer self, const node_context& node,
+                               core::acceptor& voter, const core::roster& memberships,
+                               std::function<void()> changed)
+    : self_(self),
+      node_(node),
+      voter_(voter),
+      memberships_(memberships),
+      changed_(std::move(changed)) {
+  count_as_awake(true);
+}
+
+follower_sleep::~follower_sleep() {
+  count_as_awake(false);
+  if (voter_.asleep()) voter_.wake(instant::min()), report({});
+}
+
+void follower_sleep::fall_asleep(leader_id under) {
+  if (is_asleep()) return;
+  heard_.reset();
+  voter_.fall_asleep(/*has_leader=*/static_cast<bool>(under));
+  count_as_awake(false);
+  changed_();
+  report(under);
+}
+
+void follower_sleep::on_leader_heard(leader_id leader, instant at) {
+  if (!heard_ && !node_.policy->is_up(leader.node)) return wake();
+  if (std::exchange(heard_, at)) return;
+  voter_.fall_asleep(/*has_leader=*/true);
+  count_as_awake(true);
+  changed_();
+  report(leader);
+}
+
+void follower_sleep::on_client_request() {
+  if (!is_asleep()) return;
+  const auto leader = voter_.leader(now());
+  if (node_.policy->is_up(leader))
+    on_leader_heard(voter_.saved().leader, node_.policy->last_alive(leader));
+  else if (!node_.policy->limits_elections())
+    wake();
+}
+
+std::optional<instant> follower_sleep::deadline() const {
+  if (!heard_) return std::nullopt;
+  return *heard_ + std::max(node_.config.timing.lease(), node_.policy->stall_timeout());
+}
+
+void follower_sleep::wake_from_sleep() {
+  const auto latest = deadline().value_or(instant::max()) - node_.config.timing.lease();
+  voter_.wake(std::min(node_.policy->last_alive(voter_.leader(now())), latest));
+  heard_.reset();
+  count_as_awake(true);
+  changed_();
+  report({});
+}
+
+void follower_sleep::allow_campaign() {
+  may_campaign_until_ = now() + node_.config.timing.rpc_timeout();
+  wake();
+}
+
+void follower_sleep::await_turn() {
+  if (node_.policy->is_hosted && memberships_.members().voters().size() > 1) fall_asleep({});
+}
+
+bool follower_sleep::skips_election(bool was_removed) {
+  if (!node_.policy->is_hosted || voter_.lease_live(now())) return false;
+  if (was_removed) {
+    // Without a report it gets no turn, and sleeps until a leader or a client comes.
+    voter_.fall_asleep(/*has_leader=*/false);
+    count_as_awake(false);
+  } else if (!node_.policy->may_reach_quorum(memberships_.members()) ||
+             (node_.policy->limits_elections() && now() >= may_campaign_until_)) {
+    fall_asleep({});
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void follower_sleep::wake_leader(const peer_table& peers) {
+  const auto id = voter_.leader(now());
+  const auto leader = node_.policy->is_hosted ? peers.find(id) : peer_actor{};
+  if (!leader) return;
+  for (const auto& call :
+       core::roll(memberships_.members(), node_.id, voter_.log().last(), voter_.cluster()))
+    if (call.to == id)
+      self_->request(leader, node_.config.timing.rpc_timeout(), call)
+          .then([](const core::vote_reply&) {},
+                [](const caf::error&) { /* then its lease may end */ });
+}
+
+void follower_sleep::count_as_awake(bool is_awake) {
+  if (std::exchange(is_counted_, is_awake) != is_awake) node_.policy->count_awake(is_awake);
+}
+
+void follower_sleep::report(leader_id under) {
+  node_.policy->report(follower_state{{.server = self_->address()}, under, voter_.asleep()});
+}
+
+}  // namespace troupe

@@ -1,0 +1,110 @@
+#include "actors/protocol/server/log_compactor.h"
+
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/protocol/messages/patience.h"
+
+namespace troupe {
+namespace {
+
+std::string why_no_snapshot(raft_errc code) {
+  if (code == raft_errc::busy) return "its machine defers it, or a leader sends it one";
+  if (code == raft_errc::not_ready) return "it has applied nothing that is not in its snapshot";
+  return std::string(to_string(code));
+}
+
+}  // namespace
+
+log_compactor::log_compactor(server_actor::pointer self, const node_context& node,
+                             core::acceptor& voter, const own_leader& leader, state_repairer& state,
+                             state_machine_actor machine)
+    : self_(self),
+      node_(node),
+      voter_(voter),
+      leader_(leader),
+      state_(state),
+      machine_(std::move(machine)) {}
+
+void log_compactor::on_snapshot_kept(const snapshot_kept& m) {
+  const auto alone = core::purge_point(node_.compaction(), m.last, m.before, m.since, {});
+  if (!leader_) return purge(alone);
+  self_->request(leader_.actor(), caf::infinite, m)
+      .then([this](const purge_log& allowed) { purge(allowed.upto); },
+            [this, alone](const caf::error&) { purge(alone); });
+}
+
+void log_compactor::free_space() {
+  purge(snapshot_end_);
+  self_->send(machine_, make_room{});
+}
+
+// While this node leads, the voter's view of the log is out of date in any case.
+void log_compactor::purge(log_index upto, const route& to) {
+  self_->request(node_.store, caf::infinite, purge_log{upto})
+      .then(
+          [this, to](const log_state& s) {
+            node_.board->post([&](metrics& m) { m.purged = s.purged.index; });
+            state_.on_purged(s.purged.index);
+            self_->send(machine_, purge_news{s.purged.index});
+            if (leader_)
+              self_->send(leader_.actor(), purge_news{s.purged.index});
+            else
+              voter_.on_purged(s.purged);
+            to.deliver(self_, admin_reply{{}, node_.id, {{}, s.purged.index}});
+          },
+          [this, to](const caf::error& e) {
+            to.deliver(self_, admin_reply{code_of(e, raft_errc::outcome_unknown), node_.id});
+          });
+}
+
+route log_compactor::route_to_operator() {
+  return route::of_current(self_, admin_reply{raft_errc::outcome_unknown, {}, {}, "no answer"});
+}
+
+caf::result<admin_reply> log_compactor::on_purge_order(log_index upto) {
+  if (const log_index end = snapshot_end_; upto > end) {
+    const auto why =
+        absl::StrCat(end ? absl::StrCat("its snapshot ends at ", end.value) : "it has no snapshot",
+                     "; `ctl snapshot ", node_.id.value, "` makes ", end ? "a newer one" : "one");
+    return admin_reply{raft_errc::not_allowed, {}, {}, why};
+  }
+  purge(upto, route_to_operator());
+  return caf::delegated<admin_reply>{};
+}
+
+caf::result<admin_reply> log_compactor::on_snapshot_order(duration timeout) {
+  if (!node_.sink) return admin_reply{raft_errc::not_allowed, {}, {}, "this node has no snapshots"};
+  const auto make = [this, to = route_to_operator(), deadline = now() + bounded(timeout)] {
+    snapshot_for(to, deadline);
+  };
+  if (leader_ || !voter_.leader(now())) {
+    make();
+  } else {
+    // A follower first applies what the leader has acknowledged. If it cannot, it gives what it
+    // has.
+    const read catch_up{.mode = read_mode::follower, .patience = bounded(timeout) / 2};
+    self_->request(server_actor{self_}, catch_up.patience, catch_up)
+        .then([make](const outcome&) { make(); }, [make](const caf::error&) { make(); });
+  }
+  return caf::delegated<admin_reply>{};
+}
+
+void log_compactor::snapshot_for(const route& to, instant deadline) {
+  self_->request(machine_, bounded(deadline - now()), make_snapshot{})
+      .then(
+          [this, to](const made_snapshot& s) {
+            to.deliver(self_, admin_reply{{}, node_.id, {{}, s.last}});
+          },
+          [this, to](const caf::error& e) {
+            const auto code = code_of(e, raft_errc::outcome_unknown);
+            const auto why = e == caf::sec::request_timeout
+                                 ? "it is still being made; `status` shows it"
+                             : state_.state_missing() ? state_.why_missing()
+                                                      : why_no_snapshot(code);
+            to.deliver(self_, admin_reply{code, {}, {}, why});
+          });
+}
+
+}  // namespace troupe

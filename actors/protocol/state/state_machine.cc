@@ -1,0 +1,447 @@
+#include "actors/protocol/state/state_machine.h"
+
+#include <xxhash.h>
+
+#include "actors/command_format.h"
+#include "actors/protocol/messages/membership_codec.h"
+#include "actors/protocol/messages/tell.h"
+#include "caf/typed_event_based_actor.hpp"
+#include "proto/trace.h"
+
+namespace troupe {
+namespace {
+
+constexpr byte_count gap_slice = MiB(4);
+// Commands that are applied in one call when no client waits for their results.
+constexpr uint32_t unclaimed_slice = 256;
+// How long queries are answered before other messages have their turn.
+constexpr auto query_slice = std::chrono::milliseconds(5);
+constexpr size_t max_visits = 1024;
+
+// The hash of the log up to `index`, an entry of `b`. The chain of checksums covers everything
+// before `b`.
+uint64_t hash_up_to(const batch& b, log_index index) {
+  auto it = b.entries().begin();
+  for (auto i = b.first_index(); i <= index; i = i.next()) ++it;
+  const char* begin = b.entries().bytes().data();
+  const char* end = it == b.entries().end() ? begin + b.entries().bytes().size() : (*it).data() - 4;
+  return XXH3_64bits_withSeed(begin, static_cast<size_t>(end - begin), b.previous_checksum());
+}
+
+}  // namespace
+
+state_machine::state_machine(handle::pointer self, options o)
+    : self_(self),
+      options_(std::move(o)),
+      held_(options_.hosted->applied()),
+      stored_(options_.hosted->applied_inside()),
+      rules_(*options_.hosted, options_.node->config),
+      digests_(self, *options_.node->board, [this](const digest_report& r) { on_digest(r); }),
+      snapshots_(self, options_.node, *options_.hosted, [this] {
+        return usable() && applied_ >= held_ && rules_.supported() && !digests_.busy();
+      }) {
+  const auto& [newest, damaged, lost, diverged, last, committed] = options_.beginning;
+  // A machine that begins empty, with the whole log, has nothing of the wrong state.
+  if (!diverged.empty() && (stored_ || !lost.empty())) {
+    halt(machine_state::cause::diverged, diverged);
+  } else if (lost.empty()) {
+    if (newest) on_load_snapshot();
+    if (!diverged.empty()) snapshots_.want_another();  // which removes the mark
+  } else if (damaged && damaged->last.last.index <= held_) {
+    // The machine itself still has what the corrupt snapshot had.
+    begin_behind(*damaged, byte_count(0));
+    snapshots_.want_another();
+  } else {
+    halt(machine_state::cause::lost, lost);
+  }
+}
+
+// -- applying -------------------------------------------------------------------------------------
+
+void state_machine::on_apply(apply& m) {
+  TROUPE_SPAN(trace, "state_machine.apply", "upto=" << m.upto << " applied=" << applied_);
+  // Batches with claims are new: this node has just written them as leader.
+  if (!m.claims.empty() && m.batches.front()->first_index() <= stored_)
+    return fail("it has applied entry " + std::to_string(stored_.value) + ", which the log lacks");
+  committed_ = std::max(committed_, m.upto);
+  for (size_t i = 0; i < m.batches.size(); ++i)
+    waiting_.add(m.batches[i], m.claims.empty() ? std::vector<claim>{} : std::move(m.claims[i]),
+                 applied_, options_.node->queue_share(apply_queue::usual_bound));
+  advance();
+  if (!m.report) return;
+  listener_ = self_->current_sender();
+  report();
+}
+
+// The listener is told of everything that it sent. That takes more than one report when a gap must
+// be read first.
+void state_machine::report() {
+  if (!listener_) return;
+  applied news{applied_, {}, {}, rules_.version()};
+  if (usable()) news.due = options_.hosted->due(), news.time = options_.hosted->time_of_state();
+  tell(self_, listener_, news);
+  if (applied_ >= committed_) listener_ = nullptr;
+}
+
+void state_machine::advance() {
+  while (usable()) {
+    auto next = waiting_.take_next(applied_, committed_);
+    if (!next) break;
+    apply_one(*std::move(next));
+  }
+  publish();
+  serve_visits();
+  if (!usable()) return;
+  commits_.on_applied(snapshots_.position().last.last);
+  want_answers();
+  subscribers_.serve(applied_);
+  snapshots_.make_if_due();
+  if (applied_ < committed_) read_gap();
+}
+
+void state_machine::tell_news(const machine_news& news) {
+  if (std::exchange(news_, news) != news) tell(self_, watcher_, news);
+}
+
+void state_machine::on_server_news(const server_news& m) {
+  *follows_ = m.follows;
+  snapshots_.on_server_news(m);
+}
+
+void state_machine::publish() {
+  const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
+  options_.node->facts->machine.last_applied.store(snapshots_.position().last.last);
+  tell_news({rules_.version(), news_.checked, news_.unreadable});
+  options_.node->board->post([&](metrics& m) {
+    m.applied = applied_;
+    m.last_applied = snapshots_.position().last.last;
+    m.machine.version = rules_.version();
+    m.totals.batches = done_.batches, m.totals.commands = done_.commands;
+    m.usage.writes = done_.writes, m.usage.reads = done_.reads;
+    m.usage.keys = counted ? std::optional(counted->keys) : std::nullopt;
+  });
+}
+
+void state_machine::apply_one(apply_queue::item next) {
+  const batch& b = *next.what;
+  TROUPE_EVENT(debug) << "applies " << b.first_index() << ".." << b.last_index()
+                      << " request=" << b.request();
+  if (const auto why = rules_.obstacle(b, b.last_index() <= stored_); !why.empty())
+    return halt(machine_state::cause::unsupported,
+                "entry " + std::to_string(b.first_index().value) + " " + why);
+  std::vector<span_ptr> spans;
+  if (const auto* t = options_.node->board->tracing())
+    t->begin_each("raft.apply", {&next.what, 1}, spans);
+  if (b.last_index() > stored_ && !tell_membership()) return;
+  const bool done =
+      b.last_index() > held_ ? apply_new(b, next.claims) : guarded([&] { rules_.follow(b, true); });
+  if (!done) return;
+  finish(spans);
+  for (auto& c : next.claims) finish(c.span);
+  applied_ = b.last_index();
+  options_.node->facts->machine.applied.store(applied_, std::memory_order_relaxed);
+  options_.node->board->measured().applied.store(applied_, std::memory_order_relaxed);
+  snapshots_.note(b);
+  if (applied_ >= stored_ && !tell_membership()) return;
+  if (const auto& skipped = options_.node->config.skip_entries;
+      skipped.lower_bound(b.first_index()) != skipped.upper_bound(b.last_index()))
+    snapshots_.want_another();
+  ++done_.batches;
+  if (asks_for_digest(b)) begin_digest();
+}
+
+// A state on the machine's own disk is not told the memberships that it is past.
+bool state_machine::tell_membership() {
+  const auto& now = snapshots_.position();
+  if (now.membership.empty() ||
+      std::exchange(membership_told_, now.membership_at) == now.membership_at)
+    return true;
+  const auto members = decode_membership(now.membership);
+  return !members || guarded([&] { options_.hosted->set_membership(now.membership_at, *members); });
+}
+
+// A digest that is in progress is finished, or a large state would never get one. Of many entries
+// that ask for one only the last counts, and none that is replayed after a start.
+void state_machine::begin_digest() {
+  const auto now = self_->clock().now();
+  options_.node->board->measured().checked = now;
+  tell_news({news_.version, now, news_.unreadable});
+  if (digests_.busy() || waiting_.asks_for_digest()) return;
+  const bool can = applied_ >= stored_ && applied_ > options_.beginning.last && !snapshots_.busy();
+  digests_.begin(applied_, can ? options_.hosted.get() : nullptr);
+}
+
+bool state_machine::apply_new(const batch& b, std::vector<claim>& claims) {
+  // A machine that stopped in the middle of a batch was told the time before.
+  if (b.time() && b.first_index() > held_) {
+    clock_.note(b.time(), self_->clock().now());
+    if (!guarded([&] { options_.hosted->set_time(b.time()); })) return false;
+  }
+  if (!guarded([&] { rules_.follow(b, b.last_index() <= stored_); })) return false;
+  if (b.kind() == batch_kind::commands) return apply_and_count(b, claims);
+  if (!guarded([&] { options_.hosted->skip(b.last_index()); })) return false;
+  if (b.kind() == batch_kind::version)
+    TROUPE_EVENT(info) << "machine version " << rules_.version() << " from entry "
+                       << b.last_index();
+  for (claim& c : claims)
+    c.to.deliver(self_, outcome{c.id, raft_errc::none, {}, b.last_index(), {}, b.leader()});
+  return true;
+}
+
+// Every node runs the reads inside a command, but only one has their client.
+bool state_machine::apply_and_count(const batch& b, std::vector<claim>& claims) {
+  const auto so_far = [this] {
+    return options_.hosted->operation_counts().value_or(machine::operations{done_.commands});
+  };
+  const auto before = so_far();
+  if (!apply_commands(b, claims)) return false;
+  const auto after = so_far();
+  done_.writes += after.writes - before.writes;
+  if (!claims.empty()) done_.reads += after.reads - before.reads;
+  return true;
+}
+
+// Each claim is a run of commands. Its client gets a message with the results of that run.
+bool state_machine::apply_commands(const batch& b, std::vector<claim>& claims) {
+  auto index = b.first_index();
+  auto rest = b.entries().bytes();
+  // A machine may have stopped in the middle of a batch. No client waits for what it applied
+  // before.
+  if (index <= held_) {
+    claims.clear();
+    const auto done = static_cast<uint32_t>(held_.next().value - index.value);
+    rest.remove_prefix(b.entries().first(done).bytes().size());
+    index += done;
+  }
+  for (claim& c : claims) {
+    outcome answer{c.id, raft_errc::none, {}, index + (c.count - 1), {}, b.leader(), c.older};
+    if (!apply_run(index, {rest.substr(0, c.bytes), c.count}, answer.results)) return false;
+    c.to.deliver(self_, std::move(answer));
+    rest.remove_prefix(c.bytes);
+    index += c.count;
+  }
+  const auto count = static_cast<uint32_t>(b.last_index().next().value - index.value);
+  return apply_unclaimed(index, {rest, count});
+}
+
+// No client waits for these results, so only a few are kept at a time.
+bool state_machine::apply_unclaimed(log_index first, frames_view commands) {
+  frames results;
+  while (!commands.empty()) {
+    const auto some = take_front(commands, unclaimed_slice);
+    if (!apply_run(first, some, results)) return false;
+    results.clear();
+    first += some.size();
+  }
+  return true;
+}
+
+bool state_machine::apply_run(log_index first, frames_view commands, frames& results) {
+  if (commands.empty()) return true;  // a barrier, or nothing is left
+  done_.commands += commands.size();
+  return guarded([&] { rules_.apply(first, commands, results); }, commands.size(), results);
+}
+
+void state_machine::read_gap() {
+  if (reading_ || waiting_.has(applied_.next())) return;
+  reading_ = true;
+  self_
+      ->request(options_.node->store, caf::infinite,
+                read_log{applied_.next(), options_.node->queue_share(gap_slice)})
+      .then(
+          // Entries beyond `known` may have been overwritten since they were read.
+          [this, known = committed_](const log_slice& slice) {
+            TROUPE_SPAN(trace, "state_machine.apply", "upto=" << known << " applied=" << applied_);
+            reading_ = false;
+            // A follower may know only that a part of a batch is committed: it waits for the rest.
+            if (slice.batches[0]->last_index() > known && committed_ == known) return;
+            for (const auto& b : slice.batches)
+              if (b->last_index() <= known) waiting_.add(b, {}, applied_);
+            advance();
+            report();
+          },
+          [this](const caf::error&) {
+            // The log store has ended, or does not have the entry yet; the next apply asks again.
+            reading_ = false;
+          });
+}
+
+// -- the user's code ------------------------------------------------------------------------------
+
+// False when the machine broke its contract; the node then ends.
+template <class Call>
+bool state_machine::guarded(Call call, uint32_t wanted, const frames& results) {
+  try {
+    call();
+  } catch (const unfit_program& e) {
+    refuse_program(e.what());
+    return false;
+  } catch (const std::exception& e) {
+    return fail(e.what()), false;
+  } catch (...) {
+    return fail("an exception that is no std::exception"), false;
+  }
+  if (results.size() == wanted) return true;
+  fail("gave " + std::to_string(results.size()) + " results where " + std::to_string(wanted) +
+       " were due");
+  return false;
+}
+
+void state_machine::fail(const std::string& why) {
+  TROUPE_EVENT(error) << "state machine failed; exiting: " << why;
+  failed_ = true;
+  options_.node->board->fail(raft_errc::machine_failed, why);
+  self_->quit(make_error(raft_errc::machine_failed));
+}
+
+// The node stays until the leader has had time to ask for its description, so that the cluster's
+// health can say why it is gone.
+void state_machine::refuse_program(const std::string& why) {
+  using std::chrono::seconds;
+  failed_ = true;
+  options_.node->board->post([](metrics& m) { m.is_program_refused = true; });
+  halt(machine_state::cause::unsupported, why);
+  const auto stay = 2 * options_.node->config.timing.election_timeout_max;
+  exit_.set(self_, self_->clock().now() + std::clamp<duration>(stay, seconds(1), seconds(5)));
+}
+
+caf::result<done> state_machine::on_visit(const visit& m) {
+  if (visits_.size() >= max_visits) return make_error(raft_errc::busy);
+  visits_.emplace_back(m, route::of_current(self_, make_error(raft_errc::busy)));
+  serve_visits();
+  return caf::delegated<done>{};
+}
+
+// After a restart, a visit does not see less than before it. One that is dropped gets `busy`.
+void state_machine::serve_visits() {
+  const bool replays = state_ != state::missing && applied_ < options_.beginning.committed;
+  if (visits_.empty() || replays) return;
+  for (const auto& [m, to] : std::exchange(visits_, {})) {
+    if (!usable() || applied_ < version_known_from()) continue;
+    m.what(*options_.hosted);
+    to.deliver(self_, done{});
+  }
+}
+
+// -- queries --------------------------------------------------------------------------------------
+
+void state_machine::on_query(query& m) {
+  if (state_ == state::missing || !queries_.has_space_for(m)) return refuse(m, raft_errc::busy);
+  // After a restart, a stale read does not see less than before it.
+  m.index = std::max({m.index, version_known_from(), options_.beginning.committed});
+  queries_.add(std::move(m));
+  watch_expiry();
+  want_answers();
+}
+
+void state_machine::watch_expiry() {
+  if (queries_.next_expiry() != instant::max()) expiry_.set(self_, queries_.next_expiry());
+}
+
+void state_machine::on_tick(const tick& t) {
+  if (exit_.on_tick(self_, t)) return fail(shown_.why);
+  subscribers_.on_tick(t);
+  commits_.on_tick(t);
+  if (!expiry_.on_tick(self_, t)) return;
+  for (const query& q : queries_.take_expired(self_->clock().now()))
+    refuse(q, q.index <= applied_ ? raft_errc::busy : raft_errc::not_leader);
+  watch_expiry();
+}
+
+// The message comes after those in the mailbox.
+void state_machine::want_answers() {
+  if (queries_.ready(applied_) && !std::exchange(answering_, true))
+    self_->send(self_, answer_more{});
+}
+
+void state_machine::on_answer_more() {
+  answering_ = false;
+  auto now = self_->clock().now();
+  for (const auto end = now + query_slice; now < end; now = self_->clock().now()) {
+    if (state_ == state::loading || failed_ || !queries_.ready(applied_)) break;
+    const auto q = queries_.take();
+    if (now >= q.until || !usable() || queries_.repeats_slow_one(q, now)) {
+      refuse(q, raft_errc::busy);
+      continue;
+    }
+    answer(q);
+    queries_.on_answered(q, now, self_->clock().now());
+  }
+  publish();
+  if (state_ != state::loading && !failed_) want_answers();
+}
+
+void state_machine::answer(const query& q) {
+  outcome answer{q.id, raft_errc::none, {}, q.asks_for_index ? q.index : applied_, {}};
+  frames& results = answer.results;
+  const auto* t = options_.node->board->tracing();
+  auto span = t != nullptr && q.span ? t->begin("raft.query", q.span->context()) : nullptr;
+  options_.hosted->set_clock(clock_.at(self_->clock().now()));
+  for (const auto question : q.queries) {
+    const auto count = results.size();
+    const auto bytes = results.bytes().size();
+    if (!guarded([&] { options_.hosted->query(question, results); }, count + 1, results)) {
+      answer = {q.id, raft_errc::machine_failed, {}, {}, {}};
+      break;
+    }
+    if (results.bytes().size() > q.most.value) {
+      results.keep(count, bytes);
+      break;
+    }
+  }
+  done_.reads += results.size();
+  if (span && answer.code == raft_errc::none) finish(span), q.span->succeed();
+  q.to.deliver(self_, std::move(answer));
+}
+
+void state_machine::refuse(const query& q, raft_errc why) {
+  q.to.deliver(self_, outcome{q.id, why, {}, {}, {}});
+}
+
+caf::result<entry_slice> state_machine::on_read_entries(const read_entries& m) {
+  if (state_ == state::missing) return entry_slice{raft_errc::busy, {}, m.from};
+  subscribers_.add(m);
+  if (usable()) subscribers_.serve(applied_);
+  return caf::delegated<entry_slice>{};
+}
+
+caf::result<log_hash> state_machine::on_hash_log(const hash_log& m) {
+  if (m.index > applied_ || !m.index) return log_hash{};
+  const auto to = route::of_current(self_, log_hash{});
+  self_->request(options_.node->store, caf::infinite, read_log{m.index, byte_count(0)})
+      .then(
+          [this, to, index = m.index](const log_slice& s) {
+            to.deliver(self_, log_hash{hash_up_to(*s.batches[0], index)});
+          },
+          [this, to](const caf::error&) { to.deliver(self_, log_hash{}); });
+  return caf::delegated<log_hash>{};
+}
+
+state_machine_actor::behavior_type state_machine::behavior() {
+  return {
+      [this](apply& m) { on_apply(m); },
+      [this](query& m) { on_query(m); },
+      [this](const visit& m) { return on_visit(m); },
+      [this](const read_entries& m) { return on_read_entries(m); },
+      [this](const hash_log& m) { return on_hash_log(m); },
+      [this](const make_snapshot&) -> caf::result<made_snapshot> {
+        if (!usable()) return make_error(raft_errc::busy);
+        digests_.give_up();
+        return snapshots_.on_make_snapshot();
+      },
+      [this](const load_snapshot&) { on_load_snapshot(); },
+      [this](const snapshot_quarantined& m) { snapshots_.on_quarantined(m.snapshot); },
+      [this](const watch_machine&) { return on_watch_machine(); },
+      [this](const server_news& m) { on_server_news(m); },
+      [this](const purge_news& m) { snapshots_.on_purge_news(m); },
+      [this](const configure&) { snapshots_.make_if_due(); },
+      [this](const make_room&) { digests_.give_up(), snapshots_.make_if_due(); },
+      [this](const digest_more&) { digests_.on_more(); },
+      [this](const diverged& m) { on_diverged(m); },
+      [this](const snapshot_more&) { snapshots_.on_more(); },
+      [this](const answer_more&) { on_answer_more(); },
+      [this](const tick& t) { on_tick(t); },
+  };
+}
+
+}  // namespace troupe

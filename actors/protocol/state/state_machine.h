@@ -1,0 +1,159 @@
+// The state_machine actor: hosts the user's machine, applies committed commands, answers queries,
+// and sends each client its results.
+//
+// The actor takes whole batches in the order of the log. When it gets batches beyond a gap, for
+// example after a restart, it reads the gap from the log store, one bounded slice at a time.
+//
+// Queries are answered in slices of time. Between them the actor handles its mailbox, so that many
+// queries do not delay committed commands.
+//
+// A snapshot that is ahead of the machine, at the start or because another node sent it, replaces
+// the machine's state (loading.cc); commands and queries wait meanwhile. When that snapshot is
+// corrupt and the log does not go back to its beginning, the state is missing. The server is told,
+// and fetches a snapshot from another node.
+//
+// A machine that lacks the log's version, or has diverged, halts: for the rest of the node its
+// state is missing, but no snapshot is fetched without an order.
+//
+// A machine that keeps its state over restarts says which entries that state includes. The actor
+// reads these entries, because the next snapshot must describe them, but does not apply them again.
+//
+// An exception of the machine ends the node. The command is in the log, so every node will apply
+// it, and nobody knows what the machine left half done. After `unfit_program` the node first halts
+// for a moment.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "actors/core/log_clock.h"
+#include "actors/machine.h"
+#include "actors/protocol/context/node_context.h"
+#include "actors/protocol/log/log_join.h"
+#include "actors/protocol/messages/alarm.h"
+#include "actors/protocol/messages/as_actor.h"
+#include "actors/protocol/state/apply_queue.h"
+#include "actors/protocol/state/commit_notifier.h"
+#include "actors/protocol/state/digest_maker.h"
+#include "actors/protocol/state/machine_rules.h"
+#include "actors/protocol/state/query_queue.h"
+#include "actors/protocol/state/snapshot_loader.h"
+#include "actors/protocol/state/snapshot_maker.h"
+#include "actors/protocol/state/subscribers.h"
+
+namespace troupe {
+
+// Spawn it detached when the machine blocks.
+class state_machine {
+ public:
+  static constexpr const char* actor_name = "state_machine";
+  using handle = state_machine_actor;
+  struct options {
+    context_ptr node;
+    std::shared_ptr<machine> hosted;
+    log_beginning beginning;
+  };
+
+  state_machine(handle::pointer self, options o);
+  ~state_machine() { *stop_loading_ = true; }
+  handle::behavior_type behavior();
+
+ private:
+  // Whether the machine has its state. While a snapshot is loaded, only the loader uses the
+  // machine.
+  enum class state { usable, loading, missing };
+  // Since the start.
+  struct counts {
+    uint64_t batches = 0, commands = 0;
+    uint64_t writes = 0, reads = 0;  // as in `usage`
+  };
+
+  // -- applying --
+  void on_apply(apply& m);
+  void advance();
+  void report();
+  void publish();
+  void tell_news(const machine_news& news);
+  void on_server_news(const server_news& m);
+  void apply_one(apply_queue::item next);
+  bool apply_new(const batch& b, std::vector<claim>& claims);
+  bool apply_and_count(const batch& b, std::vector<claim>& claims);
+  bool apply_commands(const batch& b, std::vector<claim>& claims);
+  bool apply_run(log_index first, frames_view commands, frames& results);
+  bool apply_unclaimed(log_index first, frames_view commands);
+  bool tell_membership();
+  void begin_digest();
+  void read_gap();
+  // A state on the machine's own disk may have a later version than the log has shown so far.
+  log_index version_known_from() const { return rules_.is_newest() ? log_index() : stored_; }
+
+  // -- the user's code --
+  template <class Call>
+  bool guarded(Call call, uint32_t wanted = 0, const frames& results = {});
+  void fail(const std::string& why);
+  void refuse_program(const std::string& why);
+  caf::result<done> on_visit(const visit& m);
+  void serve_visits();
+
+  // -- queries --
+  void on_query(query& m);
+  void watch_expiry();
+  void want_answers();
+  void on_answer_more();
+  void answer(const query& q);
+  void refuse(const query& q, raft_errc why);
+  void on_tick(const tick& t);
+  caf::result<entry_slice> on_read_entries(const read_entries& m);
+  caf::result<log_hash> on_hash_log(const hash_log& m);
+
+  // -- loading a snapshot, and halting --
+  bool usable() const { return state_ == state::usable && !failed_; }
+  void on_load_snapshot();
+  void load(const opened_snapshot& o);
+  void on_loaded(const loaded_machine& r, const storage::snapshot_reader& from);
+  void on_digest(const digest_report& r);
+  void on_diverged(const diverged& m);
+  void halt(machine_state::cause because, std::string why);
+  void begin_behind(const storage::snapshot_meta& snapshot, byte_count size);
+  void on_corrupt(const log_id& snapshot, const absl::Status& loss);
+  void resume();
+  void show(machine_state now);
+  void go_on();
+  machine_state on_watch_machine();
+
+  handle::pointer self_;
+  options options_;
+  log_index applied_;
+  log_index committed_;
+  const log_index held_;    // in the machine's state at the start
+  const log_index stored_;  // at the start, by the machine or one inside it
+  std::optional<log_id> membership_told_;
+  apply_queue waiting_;
+  counts done_;
+  machine_rules rules_;
+  core::log_clock clock_;
+  bool reading_ = false;                         // the log, for a gap
+  bool failed_ = false;                          // the machine threw: it is not called any more
+  caf::strong_actor_ptr listener_;               // a leader that waits for `applied`
+  alarm exit_;                                   // of a node whose program is refused
+  std::vector<std::pair<visit, route>> visits_;  // that wait for the replay after a start
+  query_queue queries_;
+  alarm expiry_;            // of queries
+  bool answering_ = false;  // answer_more is under way
+  digest_maker digests_;
+  snapshot_maker snapshots_;
+  subscribers subscribers_{self_, *options_.node, *options_.hosted, [this] { return usable(); }};
+  commit_notifier commits_{self_, *options_.node};
+
+  state state_ = state::usable;
+  bool load_again_ = false;
+  machine_state shown_;            // a missing state counts as missing until a snapshot is loaded
+  caf::strong_actor_ptr watcher_;  // gets machine_state and machine_news
+  machine_news news_{{}, self_->clock().now()};
+  std::shared_ptr<std::atomic<bool>> stop_loading_ = std::make_shared<std::atomic<bool>>();
+  std::shared_ptr<std::atomic<bool>> follows_ = std::make_shared<std::atomic<bool>>();
+};
+
+}  // namespace troupe

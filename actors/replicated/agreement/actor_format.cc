@@ -1,0 +1,76 @@
+#include "actors/replicated/agreement/actor_format.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/agreement/command_filter.h"
+
+namespace troupe {
+namespace {
+
+using own_kind = own_request::kind;
+
+class actor_format final : public command_format {
+ public:
+  actor_format(const actor_description& program, format_options options)
+      : program_(program), options_(options), description_(program.types.bytes()) {}
+
+  const std::string& description() const override { return description_; }
+  bool is_other_program(std::string_view description) const override {
+    if (description == description_) return false;
+    const auto other = program_types::parse(description);
+    return !other || program_.types.is_other_than(*other);
+  }
+  std::string why_unreadable(std::string_view description) const override {
+    const auto other = program_types::parse(description);
+    const auto status = other ? program_.types.can_read(*other)
+                              : absl::FailedPreconditionError("it is of no replicated actor");
+    return text_of(status);
+  }
+  filter filter_for(const readers& members) const override {
+    return [made = std::make_shared<command_filter>(program_, options_, members)](
+               frames_view commands) { return (*made)(commands); };
+  }
+
+  std::string decision_query() const override { return bytes_of({{own_kind::last_decision}}); }
+  member_review review_members(const readers& members) const override {
+    const auto is_own = [this](const auto& member) { return member.second == description_; };
+    if (std::ranges::all_of(members.descriptions, is_own)) return {};
+    return type_agreement(program_, members).review();
+  }
+
+  // Release 0.3.0 takes this query for one about outputs. With the highest id, it returns none.
+  std::string requirements_query() const override {
+    return bytes_of({{own_kind::requirements, UINT64_MAX}});
+  }
+  std::optional<program_fitness> assess_requirements(std::string_view answer) const override {
+    const auto needs = value_in_result<program_requirements>(answer);
+    if (!needs || needs->running.state_name.empty()) return std::nullopt;
+    const bool drops_types = needs->agreed && needs->agreed->retires_unknown_type(program_.types);
+    return program_fitness{text_of(check_requirements(program_, *needs)),
+                           log_index(drops_types ? needs->retired_at : 0)};
+  }
+  std::string why_unfit_to_replace(std::string_view description) const override {
+    const auto other = program_types::parse(description);
+    return other ? text_of(check_program(program_, {*other})) : why_unreadable(description);
+  }
+
+ private:
+  static std::string text_of(const absl::Status& fit) {
+    return fit.ok() ? ""
+                    : absl::StrCat("this program cannot read the cluster's data: ", fit.message());
+  }
+
+  const actor_description& program_;
+  format_options options_;
+  std::string description_;
+};
+
+}  // namespace
+
+std::shared_ptr<const command_format> make_format(const actor_description& program,
+                                                  format_options options) {
+  return std::make_shared<actor_format>(program, options);
+}
+
+}  // namespace troupe

@@ -1,0 +1,229 @@
+#include "actors/replicated/agreement/command_filter.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/effects/client_table.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+using own_kind = own_request::kind;
+
+std::string refused_entry(const absl::Status& why) {
+  return bytes_of({{own_kind::refused}, {why.message().data(), why.message().size()}});
+}
+
+}  // namespace
+
+command_filter::command_filter(const actor_description& own, format_options options,
+                               const command_format::readers& members)
+    : own_(own),
+      agreement_(own, members),
+      decide_(members.decide),
+      version_(members.version),
+      founding_(members.founding) {
+  if (!members.may_upgrade || agreement_.unaware_of(own_entry_id::since_0_4)) return;
+  spreads_ids_ = options.is_group && !own.outputs.empty();
+  approves_types_ = spreads_ids_ || options.streams;
+}
+
+// An envelope stands before its messages, so after a decision all commands are replaced anew.
+std::optional<frames> command_filter::operator()(frames_view commands) {
+  constexpr size_t max_plan_bytes = 256 << 10;
+  if (plan_bytes_ > max_plan_bytes) forget_plans();
+  if (!commands.empty() && !std::exchange(has_caught_up_, true))
+    has_decided_ = agreement_.catch_up();
+  for (;;) {
+    if (std::exchange(has_decided_, false)) {
+      decide_(agreement_.agreed()->command());
+      forget_plans();
+    }
+    auto replaced = replace_all(commands);
+    if (!has_decided_) return replaced;
+  }
+}
+
+std::optional<frames> command_filter::replace_all(frames_view commands) {
+  std::optional<frames> replaced;
+  uint32_t done = 0;
+  described_ = 0;
+  for (const auto command : commands) {
+    const bool is_described = described_ > 0;
+    if (is_described) --described_;
+    const auto entry = parse_entry(command);
+    const auto own = entry ? own_entry_in(*entry) : std::nullopt;
+    replacement made = std::nullopt;
+    if (own)
+      made = replace_own(*own);
+    else if (entry)
+      made = is_described ? replace_described(*entry) : replace_undescribed(*entry);
+    if (has_decided_) break;
+    if (!made.ok()) made = refused_entry(made.status());
+    if (*made && !replaced) replaced.emplace(commands.first(done));
+    if (replaced) replaced->add(*made ? **made : command);
+    ++done;
+  }
+  return replaced;
+}
+
+// -- entries for the library ----------------------------------------------------------------------
+
+command_filter::replacement command_filter::replace_own(const own_entry& entry) {
+  const auto what = entry.request.what;
+  if (entry.is_approved() || what == own_kind::decision)
+    return absl::InvalidArgumentError("only a leader approves");
+  if (entry.request.has_envelope()) return replace_envelope(entry);
+  if (what == own_kind::client_report) return replace_report(entry);
+  if (what != own_kind::name_life && what != own_kind::fail_calls && what != own_kind::pause_calls)
+    return std::nullopt;
+  if (const auto older = agreement_.unaware_of(own_entry_id::since_0_5))
+    return absl::FailedPreconditionError(
+        absl::StrCat("node ", older.value, " runs a release of Troupe before 0.5.0"));
+  return bytes_of({entry.request, entry.payload, own_entry_id::since_0_5});
+}
+
+command_filter::replacement command_filter::replace_envelope(const own_entry& entry) {
+  const auto what = entry.request.what;
+  auto envelope = codec::decode<types_envelope>(entry.payload);
+  described_ = envelope ? entry.request.described() : 0;
+  if (!envelope) return std::nullopt;
+  plan_ = &plan_for(envelope->types);
+  const bool approves = what != own_kind::types || approves_types_;
+  if (!approves && plan_->logged_types() == envelope->types) return std::nullopt;
+  if (what != own_kind::types) {
+    if (const auto older = agreement_.unaware_of(own_entry_id::since_0_4))
+      return absl::FailedPreconditionError(
+          absl::StrCat("node ", older.value, " runs a release of Troupe without calls"));
+    if (what == own_kind::calls && agreement_.begin_bounding_callers()) has_decided_ = true;
+    for (auto& [id, message] : envelope->messages)
+      if (!has_decided_) TROUPE_TRY(replace_carried(what, message));
+  }
+  envelope->types = plan_->logged_types();
+  envelope->spreads_ids = spreads_ids_;
+  // Release 0.4.0 would take the time of calls for a count, and only a bounded table needs it.
+  auto request = entry.request;
+  const auto* agreed = agreement_.agreed();
+  if (what != own_kind::types && (agreed == nullptr || !agreed->bounds_callers)) request.id = 0;
+  return bytes_of(
+      {request, codec::encode(*envelope), approves ? own_entry_id::since_0_4 : own_entry_id::any});
+}
+
+// A report about another life names notices and clients that mean nothing in this one. The answer
+// to an empty report tells the client of the new life.
+command_filter::replacement command_filter::replace_report(const own_entry& entry) const {
+  const auto about = entry.request.id;
+  if (about == 0 || founding_ == 0 || about == founding_) return std::nullopt;
+  const auto report = codec::decode<client_report>(entry.payload).value_or(client_report());
+  return bytes_of({{own_kind::client_report}, codec::encode(client_report{report.session})});
+}
+
+// The call of a response was handled, so a result that a member cannot read counts as lost. Groups
+// of one program call each other, and may have calls of a retired type under way.
+absl::Status command_filter::replace_carried(own_kind what, std::string& message) {
+  const auto entry = parse_entry(message);
+  if (!entry) return absl::InvalidArgumentError("the bytes are no message");
+  const bool is_response = what == own_kind::responses;
+  auto made = replace_described(*entry, is_response || own_.calls.contains(entry->id));
+  if (!made.ok() && is_response && plan_->as_sent().is_as_own(entry->id) &&
+      own_.lose_result.contains(entry->id)) {
+    auto lost = own_.lose_result.at(entry->id)(entry->body);
+    if (!lost) return made.status();
+    message = *std::move(lost);
+    made = replace_described(parse_entry(message).value_or(message_entry{}), is_response);
+  }
+  if (made.ok() && *made) message = std::move(**made);
+  return made.status();
+}
+
+// -- messages -------------------------------------------------------------------------------------
+
+// A cluster's clients use few sets of types.
+envelope_plan& command_filter::plan_for(const std::string& types) {
+  const auto [plan, is_new] = plans_.try_emplace(types, types, own_, agreement_);
+  if (is_new) plan_bytes_ += cost_of(types);
+  return plan->second;
+}
+
+void command_filter::forget_plans() {
+  plans_.clear();
+  plan_bytes_ = 0;
+  plan_ = own_plan_ = nullptr;
+}
+
+// Every member refuses a message of a later machine version, whatever its fields are.
+bool command_filter::needs_agreement(const message_entry& entry) const {
+  return agreement_.agreed() != nullptr && entry.since <= version_ &&
+         own_.types.find_handled(entry.id) != nullptr;
+}
+
+// Each member that counts can read the agreed types, so none is asked about a message that fits
+// them.
+command_filter::replacement command_filter::replace_described(const message_entry& entry,
+                                                              bool may_be_retired) {
+  const auto id = entry.id;
+  auto* type = plan_->find(id);
+  if (type == nullptr) return replace_undescribed(entry);
+  if (type->is_as_own && type->keeps_bytes()) return std::nullopt;
+  const auto has_all_fields = [&](const message_type& wider) {
+    return codec::conversion::check_covers(type->schema, wider.schema, wider.name);
+  };
+  // One attempt is enough, since a plan ends when the members or the agreed types change.
+  if (std::exchange(type->wants_all_fields, false) && widen(id, has_all_fields).ok())
+    return std::nullopt;
+  if (const auto body = type->convert(entry.body)) return with_agreed_body(entry, *body);
+
+  TROUPE_TRY(plan_->as_sent().at_all(entry));
+  const bool is_exempt =
+      !needs_agreement(entry) || (may_be_retired && agreement_.agreed()->retired.contains(id));
+  if (type->is_agreed || !is_exempt)
+    TROUPE_TRY(widen_to_fit(entry, type->schema, /*is_described=*/true));
+  return std::nullopt;
+}
+
+command_filter::replacement command_filter::with_agreed_body(const message_entry& entry,
+                                                             const std::string& body) const {
+  if (body == entry.body && plan_->as_sent().is_as_own(entry.id)) return std::nullopt;
+  TROUPE_TRY(plan_->as_logged().at_leader({entry.id, body, entry.since}));
+  std::string converted;
+  begin_entry(entry.id, entry.since, converted);
+  return converted.append(body);
+}
+
+// Bytes without a description are taken to have the leader's types. No envelope could tell of a
+// conversion, so the agreed type must read them as they are, with initial values for the rest.
+command_filter::replacement command_filter::replace_undescribed(const message_entry& entry) {
+  TROUPE_TRY(undescribed_.at_all(entry));
+  if (!needs_agreement(entry)) return std::nullopt;
+  if (own_plan_ == nullptr)
+    own_plan_ = &plan_for(all_types_of(own_.types, translator::part::message));
+  const auto& type = *own_plan_->find(entry.id);
+  if (type.keeps_bytes()) return std::nullopt;
+  if (const auto body = type.convert(entry.body); !body || !body->starts_with(entry.body))
+    TROUPE_TRY(widen_to_fit(entry, type.schema, /*is_described=*/false));
+  return std::nullopt;
+}
+
+absl::Status command_filter::widen_to_fit(const message_entry& entry,
+                                          const std::string& sent_schema, bool is_described) {
+  return widen(entry.id, [&](const message_type& wider) -> absl::Status {
+    const auto refuse = [](const auto&... what) {
+      return absl::FailedPreconditionError(absl::StrCat("the cluster cannot read ", what...));
+    };
+    const auto how = conversion_for_log(sent_schema, wider);
+    const auto body = how.ok() ? (*how)(entry.body) : how.status();
+    if (!body.ok()) return refuse(body.status().message());
+    if (!is_described && !body->starts_with(entry.body))
+      return refuse(wider.name, " without a description");
+    return wider.result.empty() ? refuse(wider.name) : absl::OkStatus();
+  });
+}
+
+absl::Status command_filter::widen(type_hash id, const type_agreement::test& suffices) {
+  TROUPE_TRY(agreement_.widen(id, suffices));
+  has_decided_ = true;
+  return absl::OkStatus();
+}
+
+}  // namespace troupe

@@ -1,0 +1,176 @@
+#include "actors/replicated/agreement/type_agreement.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "storage/try.h"
+
+namespace troupe {
+namespace {
+
+// Fails if the programs have versions of a type of which neither covers the other.
+absl::Status check_reconcilable(const program_types& own, const program_types& other) {
+  if (other.is_before_0_5) return absl::OkStatus();
+  for (const auto& [id, type] : other.messages)
+    if (own.find(id) != nullptr && !own.check_covers(id, type).ok())
+      TROUPE_TRY(other.check_covers(id, *own.find(id)));
+  if (own.check_covers_state(other.state).ok()) return absl::OkStatus();
+  return other.check_covers_state(own.state);
+}
+
+}  // namespace
+
+type_agreement::type_agreement(const actor_description& own, const command_format::readers& members)
+    : own_(&own),
+      has_all_(members.has_all),
+      may_upgrade_(members.may_upgrade),
+      version_(members.version),
+      agreed_(agreed_types::in(members.decision)) {
+  const auto own_description = members.descriptions.empty() ? "" : own.types.bytes();
+  for (const auto& [id, description] : members.descriptions) {
+    if (description == own_description) continue;
+    auto types = program_types::parse(description);
+    if (!types) {
+      undescribed_ = id;
+      continue;
+    }
+    const auto fit =
+        agreed_ ? check_covers(*types, *agreed_) : check_reconcilable(own.types, *types);
+    if (fit.ok())
+      others_.push_back({id, *std::move(types)});
+    else
+      refused_[id] = absl::StrCat("its program cannot read ", fit.message());
+  }
+}
+
+node_id type_agreement::unaware_of(own_entry_id id) const {
+  if (undescribed_ || id == own_entry_id::since_0_4) return undescribed_;
+  const auto older =
+      std::ranges::find_if(others_, [](const member& m) { return m.types.is_before_0_5; });
+  return older != others_.end() ? older->id : node_id();
+}
+
+command_format::member_review type_agreement::review() const {
+  for (const auto& m : others_)
+    if (const auto field = other_initial_value(m.types); !field.empty())
+      return {refused_,
+              absl::StrCat("node ", m.id.value, " may come to another state: ", field,
+                           " has another initial value there"),
+              !agreed_};
+  return {refused_, "", !agreed_};
+}
+
+// The log has every field of the agreed messages. A program fills in the others, and those of a new
+// state, by itself.
+std::string type_agreement::other_initial_value(const program_types& other) const {
+  std::map<type_hash, std::string> logged{{own_message, ""}};
+  if (agreed_)
+    for (const auto& [id, type] : agreed_->types.messages) logged[id] = type.schema;
+  for (const auto& [id, schema] : logged) {
+    const auto here = type_in(own_->types, id), there = type_in(other, id);
+    if (here.schema.empty() || there.schema.empty()) continue;
+    const auto field = codec::conversion::other_initial_value(schema, here.schema, there.schema);
+    if (!field.empty()) return here.name + ": " + field;
+  }
+  return "";
+}
+
+// The leader's comes first.
+std::vector<const program_types*> type_agreement::programs() const {
+  std::vector<const program_types*> all{&own_->types};
+  for (const auto& m : others_) all.push_back(&m.types);
+  return all;
+}
+
+// One member's version of the type, which all others cover. Each member covers the agreed one, so
+// the result does too.
+absl::StatusOr<message_type> type_agreement::common_type(type_hash id) const {
+  const auto all = programs();
+  const auto& name = own_->types.messages.at(id).name;
+  const bool is_agreed = agreed_ && agreed_->types.find(id) != nullptr;
+  if (!is_agreed &&
+      std::ranges::any_of(all, [id](const auto* p) { return p->retired.contains(id); }))
+    return absl::FailedPreconditionError(name + " is retired");
+  for (const auto* candidate : all) {
+    const auto* type = candidate->find(id);
+    const auto covers = [&](const auto* p) { return p->check_covers(id, *type).ok(); };
+    if (type != nullptr && !candidate->is_before_0_5 && std::ranges::all_of(all, covers))
+      return *type;
+  }
+  return absl::FailedPreconditionError("the members have no version of " + name + " in common");
+}
+
+void type_agreement::note_first_schema(type_hash id, const std::string& before,
+                                       const std::string& next) {
+  if (!before.empty() && before != next) agreed_->first_schemas.emplace(id, before);
+}
+
+void type_agreement::adopt(type_hash id, message_type type) {
+  auto& known = agreed_->types.messages[id];
+  note_first_schema(id, known.schema, type.schema);
+  known = std::move(type);
+  agreed_->retired.erase(id);
+}
+
+void type_agreement::widen_all() {
+  agreed_->version = version_.value;
+  agreed_->types.state_name = own_->types.state_name;
+  for (const auto& [id, own] : own_->types.messages)
+    if (auto common = common_type(id); common.ok()) adopt(id, *std::move(common));
+  const auto all = programs();
+  const auto is_common = [&](const program_types* candidate) {
+    return std::ranges::all_of(
+        all, [&](const auto* p) { return p->check_covers_state(candidate->state).ok(); });
+  };
+  const auto common = std::ranges::find_if(all, is_common);
+  if (common == all.end()) return;
+  note_first_schema(own_message, agreed_->types.state, (*common)->state);
+  agreed_->types.state = (*common)->state;
+}
+
+bool type_agreement::retire() {
+  const auto all = programs();
+  bool has_changed = false;
+  for (const auto id : own_->types.retired) {
+    if (!std::ranges::all_of(all, [id](const auto* p) { return p->retired.contains(id); }))
+      continue;
+    const auto type = agreed_->types.messages.extract(id);
+    if (!type) continue;
+    agreed_->retired[id] = type.mapped().name;
+    agreed_->first_schemas.erase(id);
+    has_changed = true;
+  }
+  return has_changed;
+}
+
+// After a switch of the machine version, no member can return to an earlier program anyway.
+bool type_agreement::catch_up() {
+  if (!has_all_current()) return false;
+  const bool is_due = !agreed_ || agreed_->version < version_.value;
+  if (!agreed_) agreed_.emplace();
+  if (is_due) widen_all();
+  return retire() || is_due;
+}
+
+// The handler of a new message may use new timers, outputs and the like. No message asks for these,
+// so they are decided with it.
+absl::Status type_agreement::widen(type_hash id, const test& suffices) {
+  TROUPE_TRY_LET(auto wider, common_type(id));
+  TROUPE_TRY(suffices(wider));
+  adopt(id, std::move(wider));
+  if (!has_all_current()) return absl::OkStatus();
+  for (const auto& [other, type] : own_->types.messages) {
+    const bool is_request = std::ranges::find(own_->messages, type.name) != own_->messages.end();
+    if (is_request || agreed_->types.find(other) != nullptr) continue;
+    if (auto common = common_type(other); common.ok()) adopt(other, *std::move(common));
+  }
+  return absl::OkStatus();
+}
+
+bool type_agreement::begin_bounding_callers() {
+  return agreed_ && may_upgrade_ && has_all_current() &&
+         !std::exchange(agreed_->bounds_callers, true);
+}
+
+}  // namespace troupe

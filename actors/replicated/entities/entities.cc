@@ -1,0 +1,73 @@
+#include "actors/entities.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/entities/key_router.h"
+#include "storage/try.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+using untyped::connect_mode;
+
+template <class Connect>
+absl::StatusOr<caf::actor> connect_to_all(size_t shards, Connect connect_to) {
+  std::vector<caf::actor> fronts;
+  while (fronts.size() < shards) {
+    TROUPE_TRY_LET(auto front, connect_to(group_of_shard(fronts.size())));
+    fronts.push_back(std::move(front));
+  }
+  return route_by_key(std::move(fronts));
+}
+
+}  // namespace
+
+group_kind kind_of(const actor_description& shard) {
+  auto kind = untyped::kind_of(shard.types.state_name, shard, nullptr);
+  kind.replicas = 3;
+  return kind;
+}
+
+// Each number of shards has the first one, and its kind names the number. So a host with another
+// number is refused before it creates any.
+absl::Status create_shards(const group_host& host, const actor_description& what, size_t shards) {
+  TROUPE_TRY(untyped::check_names(what));
+  const auto& kind = what.types.state_name;
+  if (const auto stored = host.kind_of(group_of_shard(0)); stored && *stored != kind)
+    return absl::AlreadyExistsError(absl::StrCat(group_of_shard(0), " is of the kind '", *stored,
+                                                 "', and shard_count cannot change to ", shards));
+  const auto timeout = std::max(host.request_timeout(), default_request_timeout);
+  for (size_t i = 0; i < shards; ++i) TROUPE_TRY(host.create(group_of_shard(i), kind, {}, timeout));
+  return absl::OkStatus();
+}
+
+absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_options* options,
+                                      const actor_description& what, size_t shards) {
+  TROUPE_TRY_LET(auto managed, options != nullptr ? *options : options_of(system.config()));
+  managed.management.is_on = true;
+  TROUPE_TRY_LET(auto host, start_group_host(system, managed, {kind_of(what)}));
+  TROUPE_TRY(create_shards(host, what, shards));
+  return host;
+}
+
+absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
+                                          const group_host& host) {
+  return connect_to_all(shards, [&](const std::string& group) {
+    return untyped::connect(host, what, group, host.request_timeout(), connect_mode::at_once);
+  });
+}
+
+absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
+                                          caf::actor_system& system,
+                                          const std::vector<std::string>& addresses,
+                                          client_options options) {
+  if (!options.group.empty())
+    return absl::InvalidArgumentError("group: must be empty, since each key has its own shard");
+  return connect_to_all(shards, [&](std::string group) {
+    options.group = std::move(group);
+    return untyped::connect(system, what, addresses, options, connect_mode::at_once);
+  });
+}
+
+}  // namespace troupe::entity_detail

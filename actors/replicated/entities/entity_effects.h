@@ -1,0 +1,78 @@
+// What a handler of an entity may ask for besides its result. None of it happens if the handler
+// throws or returns an error.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "../handler.h"
+#include "entity_write.h"
+
+namespace troupe {
+
+template <class E>
+class entity_effects;
+
+namespace entity_detail {
+
+template <class E, class M>
+using handler_of = overloads::chosen<E, M, entity_effects<E>>;
+
+}  // namespace entity_detail
+
+// `E` is the entity's struct. A timer or call that is past a limit fails the whole write.
+template <class E>
+class entity_effects {
+ public:
+  explicit entity_effects(entity_detail::entity_write& of) : write_(of) {}
+
+  const std::string& key() const { return write_.self().key; }
+  // The key of the entity that has sent this call or response; empty for a client and a timer.
+  const std::string& sender() const { return write_.sender(); }
+  // As in effects<T>.
+  uint64_t version() const { return write_.version(); }
+  log_time now() const { return write_.now(); }
+
+  // This entity handles `message` when `delay` has passed in log time. Returns the timer's id.
+  template <class M>
+  uint64_t after(duration delay, M message) {
+    static_assert(decltype(timers_of<E>())::template has<M>, "list this type in `timers`");
+    using timer = entity_detail::timer_of<E, M>;
+    auto entry = entry_of(timer{key(), write_.next_id(), std::move(message)});
+    const bool is_valid = is_readable<timer>(entry);
+    return write_.add_timer(delay, std::move(entry), is_valid);
+  }
+  // Returns false unless this entity has such a timer.
+  bool cancel(uint64_t timer) { return write_.cancel_timer(timer); }
+
+  // The entity `to` of the type `Target` handles the request exactly once, after the earlier ones
+  // from this entity. If `responses` lists a `response<M, Result>`, this entity then handles that,
+  // with the id that is returned here.
+  template <class Target = E, class M>
+  uint64_t call(const std::string& to, M request) {
+    static_assert(Target::messages::template has<M>, "list this type in the target's `messages`");
+    check_response<Target, M>(responses_of<E>());
+    using call = entity_detail::request_to<Target, M>;
+    auto entry = entry_of(call{to, write_.self(), std::move(request)});
+    const bool is_valid = is_readable<call>(entry);
+    return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid,
+                           entity_detail::parsed_schema_of<call>());
+  }
+
+  // When the handler returns, the entity's state and all its timers are gone. Its calls go on.
+  void erase() { write_.erase(); }
+
+ private:
+  template <class Target, class M, class... Responses>
+  static constexpr void check_response(types<Responses...> /*all*/) {
+    if constexpr ((std::same_as<M, typename Responses::response_to> || ...)) {
+      using result = typename entity_detail::handler_of<Target, M>::stored_value;
+      static_assert(types<Responses...>::template has<response<M, result>>,
+                    "the response must have the result of the target's handler");
+    }
+  }
+
+  entity_detail::entity_write& write_;
+};
+
+}  // namespace troupe

@@ -1,0 +1,101 @@
+#include "actors/replicated/entities/key_router.h"
+
+#include <algorithm>
+#include <iterator>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/replicated/entities/keys.h"
+#include "actors/runtime/compat/proxy.h"
+#include "caf/actor_cast.hpp"
+#include "caf/actor_config.hpp"
+#include "caf/actor_system.hpp"
+#include "caf/event_based_actor.hpp"
+
+namespace troupe::entity_detail {
+namespace {
+
+// The first keys of all shards are among the first keys of each.
+struct page_merger {
+  void add(entity_keys page) {
+    auto& keys = merged.keys;
+    std::ranges::move(page.keys, std::back_inserter(keys));
+    std::ranges::sort(keys);
+    merged.has_more |= page.has_more || keys.size() > limit;
+    keys.resize(std::min(keys.size(), limit));
+    if (--missing == 0 && promise.pending()) promise.deliver(std::move(merged));
+  }
+  void fail(const caf::error& why) {
+    if (promise.pending()) promise.deliver(why);
+  }
+
+  caf::response_promise promise;
+  size_t limit = 0, missing = 0;
+  entity_keys merged = {};
+};
+
+// Answers one listing. A front answers each request within its timeout.
+caf::behavior lister(caf::event_based_actor* self, const std::vector<caf::actor>& fronts) {
+  return {[self, fronts](const list_entities& m) {
+    const auto merger = std::make_shared<page_merger>(
+        page_merger{self->make_response_promise(), m.limit, fronts.size()});
+    for (const auto& front : fronts)
+      self->request(front, caf::infinite, m)
+          .then([merger](entity_keys& page) { merger->add(std::move(page)); },
+                [merger](const caf::error& why) { merger->fail(why); });
+    return caf::delegated<entity_keys>();
+  }};
+}
+
+class key_router final : public compat::proxy {
+ public:
+  key_router(caf::actor_config& config, std::vector<caf::actor> fronts)
+      : proxy(config), fronts_(std::move(fronts)) {}
+
+ private:
+  void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
+               compat::context* where) override {
+    if (m.match_elements<caf::exit_msg>()) {
+      for (const auto& front : fronts_)
+        compat::enqueue(caf::actor_cast<caf::strong_actor_ptr>(front), sender, id, m, where);
+    } else if (auto why = check(m)) {
+      if (sender) compat::enqueue(sender, nullptr, id.response_id(), std::move(why), where);
+    } else {
+      const auto to = caf::actor_cast<caf::strong_actor_ptr>(receiver_of(m));
+      compat::enqueue(to, std::move(sender), id, std::move(m), where);
+    }
+  }
+
+  static bool has_key(const caf::message& m) {
+    return m.size() == 2 && m.match_element<std::string>(0);
+  }
+  static caf::error check(const caf::message& m) {
+    if (has_key(m)) return check_key(m.get_as<std::string>(0));
+    if (m.match_elements<list_entities>()) return check_listing(m.get_as<list_entities>(0));
+    return {};
+  }
+  // Any front refuses an unknown message.
+  caf::actor receiver_of(const caf::message& m) {
+    if (m.match_elements<list_entities>()) return home_system().spawn(lister, fronts_);
+    return fronts_[has_key(m) ? shard_of(m.get_as<std::string>(0), fronts_.size()) : 0];
+  }
+
+  const std::vector<caf::actor> fronts_;
+};
+
+}  // namespace
+
+caf::actor route_by_key(std::vector<caf::actor> fronts) {
+  const auto first = fronts.front();
+  auto router = caf::actor_cast<caf::actor>(
+      compat::make_proxy<key_router>(first.home_system(), std::move(fronts)));
+  first->attach_functor([address = router.address()](const caf::error& reason) {
+    if (const auto running = caf::actor_cast<caf::actor>(address))
+      static_cast<key_router*>(caf::actor_cast<caf::abstract_actor*>(running))
+          ->kill_proxy(nullptr, reason);
+  });
+  return router;
+}
+
+}  // namespace troupe::entity_detail

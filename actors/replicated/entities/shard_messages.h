@@ -1,0 +1,62 @@
+// The messages of a shard, which wrap those of its entities. They exist only as bytes, so they need
+// no type ids. Their names and fields are in logs, and never change.
+#pragma once
+
+#include <compare>
+#include <string>
+
+#include <absl/strings/str_cat.h>
+
+#include "../types/entries.h"
+#include "keys.h"
+
+namespace troupe::entity_detail {
+
+struct entity_id {
+  type_hash type = 0;
+  std::string key;
+
+  auto operator<=>(const entity_id&) const = default;
+  friend auto inspect(auto& f, entity_id& e) { return TROUPE_FIELDS(f, e.type, e.key); }
+};
+
+// From a client, or as the call of another entity.
+template <class E, class M>
+struct request_to {
+  static std::string make_log_name() {
+    return absl::StrCat(log_name_of<E>(), "/", log_name_of<M>());
+  }
+  static constexpr uint64_t since_version = troupe::since_version<M>().value;
+
+  std::string key;
+  entity_id caller;  // its key is empty for a client
+  M message{};
+
+  friend auto inspect(auto& f, request_to& r) {
+    return TROUPE_FIELDS(f, r.key, r.caller, r.message);
+  }
+};
+
+template <class E, class M>
+struct timer_of {
+  static std::string make_log_name() {
+    return absl::StrCat(log_name_of<E>(), "/timer/", log_name_of<M>());
+  }
+
+  std::string key;
+  uint64_t id = 0;
+  M message{};
+
+  friend auto inspect(auto& f, timer_of& t) { return TROUPE_FIELDS(f, t.key, t.id, t.message); }
+};
+
+template <class E>
+struct listing_of {
+  static std::string make_log_name() { return log_name_of<E>() + "/troupe::list_entities"; }
+
+  list_entities what;
+
+  friend auto inspect(auto& f, listing_of& l) { return TROUPE_FIELDS(f, l.what); }
+};
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,53 @@
+#include "actors/runtime/compat/options.h"
+
+#include <array>
+#include <charconv>
+
+#include "actors/runtime/compat/version.h"
+#include "caf/actor_system_config.hpp"
+#include "caf/config_option_set.hpp"
+#include "caf/make_config_option.hpp"
+
+namespace troupe::compat {
+namespace {
+
+std::string text_of_setting(const caf::config_value& value) {
+  const auto& data = value.get_data();
+#if TROUPE_CAF_1
+  using std::get_if;
+#else
+  using caf::get_if;
+#endif
+  if (const auto* text = get_if<std::string>(&data)) return *text;
+  if (const auto* time = get_if<caf::timespan>(&data)) return std::to_string(time->count()) + "ns";
+  if (const auto* number = get_if<double>(&data)) {
+    std::array<char, 32> digits{};
+    return {digits.data(), std::to_chars(digits.begin(), digits.end(), *number).ptr};
+  }
+  return to_string(value);
+}
+
+}  // namespace
+
+void add_text_option(caf::config_option_set& options, const std::string& group,
+                     const std::string& name, const std::string& help) {
+#if TROUPE_CAF_1
+  static const caf::config_option::meta_state any_value{
+      [](void*, caf::config_value&) { return caf::error(); }, nullptr, "string"};
+#else
+  static const caf::config_option::meta_state any_value{
+      [](const caf::config_value&) { return caf::error(); }, nullptr, nullptr,
+      caf::detail::parse_impl_delegate<std::string>, "string"};
+#endif
+  options.add(caf::config_option(group, name, help, &any_value));
+}
+
+std::map<std::string, std::string> settings_as_text(const caf::actor_system_config& config,
+                                                    const std::string& group) {
+  std::map<std::string, std::string> all;
+  if (const auto given = caf::get_if<caf::settings>(&config.content, group))
+    for (const auto& [name, value] : *given) all[name] = text_of_setting(value);
+  return all;
+}
+
+}  // namespace troupe::compat

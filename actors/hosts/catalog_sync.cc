@@ -68,7 +68,7 @@ void catalog_sync::ask(node_id id) {
   const auto link = options_.links.to(id, unknown_address(id));
   if (!link) return;  // its first pulse has not been handled to its end, and brings news
   const auto pause =
-      std::max<duration>(sync_interval, options_.host.replicas.load() * interval_per_replica);
+      std::max<duration>(sync_interval, options_.host.load.replicas.load() * interval_per_replica);
   hosts_[id] = {.asking = true, .heard = hosts_[id].heard, .next = now() + pause};
   const auto finish = [this, id](const absl::Status& outcome) {
     auto& host = hosts_[id];

@@ -11,9 +11,9 @@
 #include <map>
 #include <memory>
 
+#include "actors/hosts/host_context.h"
 #include "actors/hosts/known_hosts.h"
 #include "actors/hosts/replica_set.h"
-#include "actors/protocol/context/host_context.h"
 #include "actors/protocol/messages/alarm.h"
 #include "caf/typed_event_based_actor.hpp"
 

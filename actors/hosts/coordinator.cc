@@ -97,8 +97,8 @@ void coordinator::wake_leaders_if(const std::function<bool(const replica_ref&)>&
 
 void coordinator::update_pace() {
   const auto longest =
-      std::max(host_.busy_heartbeat_interval(), pulses_.longest_heartbeat_interval());
-  host_.pace.update(longest, pulses_.has_older_host(), now());
+      std::max(host_.load.heartbeat_interval(), pulses_.longest_heartbeat_interval());
+  host_.load.pace.update(longest, pulses_.has_older_host(), now());
 }
 
 void coordinator::wake_next() {
@@ -149,19 +149,19 @@ void coordinator::on_tick(const tick& t) {
   const auto due = pulse_.deadline();
   if (!pulse_.on_tick(self_, t)) return;
   pulse_.set(self_, now() + host_.pulses.period());
-  host_.disk_full = options_.storage->used().full;
+  host_.load.disk_full = options_.storage->used().full;
   host_.disk_hangs = disk_hangs_;
   host_.next_pulse = *pulse_.deadline();
   update_pace();
   // When thousands of groups wake at once, a pulse waits behind a message of each.
   pulses_.send(due.value_or(now()),
-               std::max(host_.pace.peak() - host_.pace.shortest(), duration()) / 2);
+               std::max(host_.load.pace.peak() - host_.load.pace.shortest(), duration()) / 2);
   for (const auto& pool : {host_.disk_threads, host_.program_threads})
     if (pool) pool->relieve();
   if (now() >= next_sweep_) sweep();
   const bool late = pulses_.take_late();
   queue_.on_pulse(now(), late);
-  host_.turns.on_pulse(now(), late, host_.pace.shortest());
+  host_.admission.on_pulse(now(), late, host_.load.pace.shortest());
   wake_next();
 }
 
@@ -213,9 +213,9 @@ void coordinator::balance() {
 coordinator_actor::behavior_type coordinator::behavior() {
   return {
       [this](const admin_request& m) {
-        const bool takes = !disk_hangs_ && !host_.stopping && !host_.disk_full;
+        const bool takes = !disk_hangs_ && !host_.stopping && !host_.load.disk_full;
         return pulses_.answer(std::get<host_command>(m.command).bytes, takes,
-                              host_.busy_heartbeat_interval());
+                              host_.load.heartbeat_interval());
       },
       [this](const leader_state& m) { on_leader(m); },
       [this](const follower_state& m) { on_follower(m); },

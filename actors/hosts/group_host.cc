@@ -13,6 +13,7 @@
 #include "actors/hosts/placement/directory_machine.h"
 #include "actors/hosts/placement/manager.h"
 #include "actors/hosts/registry.h"
+#include "actors/hosts/replica_policy.h"
 #include "actors/hosts/routing.h"
 #include "actors/network/listener.h"
 #include "actors/protocol/edge/exit_failure.h"
@@ -91,6 +92,7 @@ node_options common_options(const group_host_options& o, std::shared_ptr<host_co
   common.clock = o.clock;
   common.storage_blocks = host->disk_threads != nullptr;
   common.replica.host = std::move(host);
+  common.replica.make_policy = make_replica_policy;
   return common;
 }
 

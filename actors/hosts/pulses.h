@@ -14,8 +14,8 @@
 #include <utility>
 
 #include "absl/container/flat_hash_set.h"
+#include "actors/hosts/host_context.h"
 #include "actors/hosts/host_links.h"
-#include "actors/protocol/context/host_context.h"
 #include "caf/typed_event_based_actor.hpp"
 
 namespace troupe {

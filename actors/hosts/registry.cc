@@ -87,7 +87,7 @@ void registry::describe_host(proto::HostReply& reply) const {
     to_proto(id, core::member{address}, reply.add_hosts());
   for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
   reply.set_directory_id(options_.links->identity()->directory_id());
-  reply.set_disk_full(options_.host->disk_full);
+  reply.set_disk_full(options_.host->load.disk_full);
   options_.others.describe(reply);
 }
 

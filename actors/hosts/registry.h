@@ -5,10 +5,10 @@
 #include <memory>
 
 #include "actors/hosts/catalog_sync.h"
+#include "actors/hosts/host_context.h"
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/name_reservations.h"
 #include "actors/hosts/replica_restarts.h"
-#include "actors/protocol/context/host_context.h"
 #include "actors/protocol/messages/as_actor.h"
 
 namespace troupe {

@@ -8,9 +8,9 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/hosts/host_context.h"
 #include "actors/hosts/host_survey.h"
 #include "actors/hosts/routing.h"
-#include "actors/protocol/context/host_context.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/runtime/compat/thread.h"
 #include "proto/trace_subject.h"
@@ -307,7 +307,7 @@ absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool
 void replica_set::set_node(const std::string& name, absl::StatusOr<raft> node) {
   const auto group = id_of_group(name);
   router::of(options_.router).set_server(group, node.ok() ? node->server() : server_actor());
-  auto& count = options_.node.replica.host->replicas;
+  auto& count = options_.node.replica.host->load.replicas;
   if (node.ok()) ++count;
   std::unique_lock lock(mutex_);
   std::swap(replicas_[group].node, node);

@@ -413,7 +413,7 @@ _READS = [
         name = "trust_the_lease_during_a_transfer",
         why = "The successor may be elected within the lease.",
         file = "actors/protocol/leader/handover.cc",
-        edits = [_skip("lease_.on_successor_asked();")],
+        edits = [_skip("leader_.void_lease();")],
         checks = {"scenes": "handover_test.a_lease_is_void_from_the_moment_that_a_transfer_asks_for_a_successor"},
         in_ci = True,
     ),
@@ -486,7 +486,7 @@ _READS = [
         name = "trust_the_lease_after_a_suspension",
         why = "The steady clock stood still while another leader was elected.",
         file = "actors/protocol/leader/reads.cc",
-        edits = [_swap("time_.resumed()", "instant()")],
+        edits = [_swap("clock_.resumed()", "instant()")],
         checks = {"scenes": "time_test.a_lease_does_not_outlast_a_suspension_or_a_clock_that_jumps_forward"},
     ),
     dict(
@@ -1001,8 +1001,8 @@ _GROUPS = [
     dict(
         name = "ignore_the_pulses_of_busy_followers",
         why = "An overloaded host refuses writes, and its leaders step down.",
-        file = "actors/protocol/leader/handover.cc",
-        edits = [_swap("policy.is_up(id)", "false")],
+        file = "actors/protocol/leader/duties.cc",
+        edits = [_skip("if (pulses_) pulses_->count_as_signs_of_life(at);")],
         checks = {"groups": "overload_test.late_answers_fail_no_write_while_pulses_arrive_but_end_the_lease"},
     ),
     dict(

@@ -1,27 +1,5 @@
 # Generated from the Bazel build: tools/bazel run //tools/cmake:update
 set(troupe_library_units
-  "actors/protocol/board/disk_watch.cc
-    actors/protocol/board/health.cc
-    actors/protocol/board/metrics.cc
-    actors/protocol/board/observed.cc
-    actors/protocol/board/status.cc
-    actors/protocol/board/tracer.cc"
-  "actors/hosts/client/address_book.cc
-    actors/hosts/client/link_pool.cc
-    actors/hosts/client/server_directory.cc"
-  "actors/runtime/compat/errors.cc
-    actors/runtime/compat/io.cc
-    actors/runtime/compat/middleman.cc
-    actors/runtime/compat/openssl.cc
-    actors/runtime/compat/options.cc
-    actors/runtime/compat/shared_behavior.cc
-    actors/runtime/compat/shared_messages.cc
-    actors/runtime/compat/system.cc
-    actors/runtime/compat/type_ids.cc"
-  "actors/protocol/context/clock_watch.cc
-    actors/protocol/context/replica_policy.cc
-    actors/protocol/context/turn_queue.cc
-    actors/protocol/context/wall_clock.cc"
   "actors/core/acceptor.cc
     actors/core/candidacy.cc
     actors/core/chunk_cursor.cc
@@ -50,17 +28,6 @@ set(troupe_library_units
     actors/core/vote_order.cc
     actors/core/vote_times.cc
     actors/core/window.cc"
-  "actors/protocol/edge/edge.cc
-    actors/protocol/edge/herald.cc
-    actors/protocol/edge/intake.cc
-    actors/protocol/edge/supervised_worker.cc
-    actors/protocol/edge/watchdog.cc"
-  "actors/replicated/entities/entities.cc
-    actors/replicated/entities/entity_write.cc
-    actors/replicated/entities/handle_description.cc
-    actors/replicated/entities/key_router.cc
-    actors/replicated/entities/keys.cc
-    actors/replicated/entities/value_size.cc"
   "actors/hosts/admin_threads.cc
     actors/hosts/backup_list.cc
     actors/hosts/catalog_sync.cc
@@ -73,67 +40,25 @@ set(troupe_library_units
     actors/hosts/known_hosts.cc
     actors/hosts/pulses.cc
     actors/hosts/registry.cc
+    actors/hosts/replica_policy.cc
     actors/hosts/replica_restarts.cc
     actors/hosts/replica_set.cc
     actors/hosts/routing.cc"
+  "actors/hosts/client/address_book.cc
+    actors/hosts/client/link_pool.cc
+    actors/hosts/client/server_directory.cc"
+  "actors/hosts/monitoring/group_health.cc
+    actors/hosts/monitoring/host_metrics.cc
+    actors/hosts/monitoring/host_pages.cc"
   "actors/hosts/placement/announcement_json.cc
     actors/hosts/placement/cluster_reader.cc
     actors/hosts/placement/directory_machine.cc
     actors/hosts/placement/manager.cc
     actors/hosts/placement/move_runner.cc
     actors/hosts/placement/planner.cc"
-  "actors/protocol/handle/raft.cc
-    actors/protocol/handle/raft_admin.cc
-    actors/protocol/handle/raft_observe.cc
-    actors/protocol/handle/raft_snapshots.cc
-    actors/protocol/handle/snapshot_stream.cc"
-  "actors/operations/http/event_loop.cc
-    actors/operations/http/request.cc
-    actors/operations/http/server.cc
-    actors/operations/http/worker.cc"
-  "actors/operations/join/join.cc
-    actors/operations/join/member_list.cc
-    actors/operations/join/new_cluster.cc"
-  "actors/protocol/leader/address_check.cc
-    actors/protocol/leader/evaluation_queue.cc
-    actors/protocol/leader/followers.cc
-    actors/protocol/leader/format_guard.cc
-    actors/protocol/leader/handover.cc
-    actors/protocol/leader/leader.cc
-    actors/protocol/leader/leadership_transfer.cc
-    actors/protocol/leader/machine_orders.cc
-    actors/protocol/leader/members.cc
-    actors/protocol/leader/membership_change.cc
-    actors/protocol/leader/reads.cc
-    actors/protocol/leader/relief.cc
-    actors/protocol/leader/replicator.cc
-    actors/protocol/leader/reports.cc
-    actors/protocol/leader/sleep_control.cc
-    actors/protocol/leader/snapshot_streamer.cc
-    actors/protocol/leader/time.cc"
-  "actors/protocol/log/log_join.cc
-    actors/protocol/log/log_store.cc
-    actors/protocol/log/membership_log.cc"
-  "actors/protocol/messages/answering.cc
-    actors/protocol/messages/compression.cc
-    actors/protocol/messages/disk_use.cc
-    actors/protocol/messages/errors.cc
-    actors/protocol/messages/lifetime.cc
-    actors/protocol/messages/membership_codec.cc
-    actors/protocol/messages/message_name.cc
-    actors/protocol/messages/operations.cc
-    actors/protocol/messages/placement.cc
-    actors/protocol/messages/wire.cc
-    actors/protocol/messages/wire_admin.cc
-    actors/protocol/messages/wire_snapshot.cc"
-  "actors/operations/monitoring/cluster_view.cc
-    actors/hosts/monitoring/group_health.cc
-    actors/operations/monitoring/health.cc
-    actors/hosts/monitoring/host_pages.cc
-    actors/operations/monitoring/node_pages.cc
-    actors/operations/monitoring/page_content.cc
-    actors/operations/monitoring/process_metrics.cc
-    actors/operations/monitoring/stall_detector.cc"
+  "actors/hosts/start/host.cc
+    actors/hosts/start/host_join.cc
+    actors/hosts/start/program_check.cc"
   "actors/network/admission.cc
     actors/network/basp.cc
     actors/network/certificate_watcher.cc
@@ -161,6 +86,26 @@ set(troupe_library_units
     actors/network/tls/pinned_files.cc
     actors/network/tls/tls_session.cc
     actors/network/tls/tls_settings.cc"
+  "actors/network/transport/callee.cc
+    actors/network/transport/caller.cc
+    actors/network/transport/envelope.cc
+    actors/network/transport/inbox.cc
+    actors/network/transport/transport_network.cc"
+  "actors/operations/http/event_loop.cc
+    actors/operations/http/request.cc
+    actors/operations/http/server.cc
+    actors/operations/http/worker.cc"
+  "actors/operations/join/join.cc
+    actors/operations/join/member_list.cc
+    actors/operations/join/new_cluster.cc"
+  "actors/operations/monitoring/cluster_view.cc
+    actors/operations/monitoring/exposition.cc
+    actors/operations/monitoring/health.cc
+    actors/operations/monitoring/node_pages.cc
+    actors/operations/monitoring/page_content.cc
+    actors/operations/monitoring/process_metrics.cc
+    actors/operations/monitoring/raft_metrics.cc
+    actors/operations/monitoring/stall_detector.cc"
   "actors/operations/options/caf_options.cc
     actors/operations/options/complete.cc
     actors/operations/options/option.cc
@@ -168,20 +113,105 @@ set(troupe_library_units
     actors/operations/options/value_text.cc"
   "actors/operations/otlp/otlp.cc
     actors/operations/otlp/protocol.cc"
-  "actors/operations/monitoring/exposition.cc
-    actors/hosts/monitoring/host_metrics.cc
-    actors/operations/monitoring/raft_metrics.cc"
+  "actors/operations/service/run.cc
+    actors/operations/service/service_manager.cc
+    actors/operations/service/stop_signals.cc"
+  "actors/operations/start/member.cc
+    actors/operations/start/restore.cc"
+  "actors/operations/status/status_json.cc"
+  "actors/protocol/board/disk_watch.cc
+    actors/protocol/board/health.cc
+    actors/protocol/board/metrics.cc
+    actors/protocol/board/observed.cc
+    actors/protocol/board/status.cc
+    actors/protocol/board/tracer.cc"
+  "actors/protocol/context/admission_queue.cc
+    actors/protocol/context/clock_watch.cc
+    actors/protocol/context/wall_clock.cc"
+  "actors/protocol/edge/edge.cc
+    actors/protocol/edge/herald.cc
+    actors/protocol/edge/intake.cc
+    actors/protocol/edge/supervised_worker.cc
+    actors/protocol/edge/watchdog.cc"
+  "actors/protocol/handle/raft.cc
+    actors/protocol/handle/raft_admin.cc
+    actors/protocol/handle/raft_observe.cc
+    actors/protocol/handle/raft_snapshots.cc
+    actors/protocol/handle/snapshot_stream.cc"
+  "actors/protocol/leader/address_check.cc
+    actors/protocol/leader/duties.cc
+    actors/protocol/leader/evaluation_queue.cc
+    actors/protocol/leader/followers.cc
+    actors/protocol/leader/format_guard.cc
+    actors/protocol/leader/handover.cc
+    actors/protocol/leader/leader.cc
+    actors/protocol/leader/leader_clock.cc
+    actors/protocol/leader/leadership_transfer.cc
+    actors/protocol/leader/machine_orders.cc
+    actors/protocol/leader/member_keeper.cc
+    actors/protocol/leader/membership_change.cc
+    actors/protocol/leader/reads.cc
+    actors/protocol/leader/relief.cc
+    actors/protocol/leader/replicator.cc
+    actors/protocol/leader/sleep_control.cc
+    actors/protocol/leader/snapshot_streamer.cc"
+  "actors/protocol/log/log_join.cc
+    actors/protocol/log/log_store.cc
+    actors/protocol/log/membership_log.cc"
+  "actors/protocol/messages/answering.cc
+    actors/protocol/messages/compression.cc
+    actors/protocol/messages/disk_use.cc
+    actors/protocol/messages/errors.cc
+    actors/protocol/messages/lifetime.cc
+    actors/protocol/messages/membership_codec.cc
+    actors/protocol/messages/message_name.cc
+    actors/protocol/messages/operations.cc
+    actors/protocol/messages/placement.cc
+    actors/protocol/messages/wire.cc
+    actors/protocol/messages/wire_admin.cc
+    actors/protocol/messages/wire_snapshot.cc"
+  "actors/protocol/server/candidate.cc
+    actors/protocol/server/digest_checker.cc
+    actors/protocol/server/directory_guard.cc
+    actors/protocol/server/elections.cc
+    actors/protocol/server/follower_sleep.cc
+    actors/protocol/server/following.cc
+    actors/protocol/server/founder.cc
+    actors/protocol/server/log_compactor.cc
+    actors/protocol/server/log_relay.cc
+    actors/protocol/server/log_repairer.cc
+    actors/protocol/server/request_router.cc
+    actors/protocol/server/requests.cc
+    actors/protocol/server/server.cc
+    actors/protocol/server/snapshot_fetcher.cc
+    actors/protocol/server/snapshots.cc
+    actors/protocol/server/state_repairer.cc
+    actors/protocol/server/whereabouts.cc"
+  "actors/protocol/start/node.cc
+    actors/protocol/start/node_config.cc"
+  "actors/protocol/state/apply_queue.cc
+    actors/protocol/state/digest_maker.cc
+    actors/protocol/state/loading.cc
+    actors/protocol/state/machine.cc
+    actors/protocol/state/query_queue.cc
+    actors/protocol/state/seed_replay.cc
+    actors/protocol/state/snapshot_build.cc
+    actors/protocol/state/snapshot_loader.cc
+    actors/protocol/state/snapshot_maker.cc
+    actors/protocol/state/snapshot_sink.cc
+    actors/protocol/state/state_machine.cc
+    actors/protocol/state/subscribers.cc"
   "actors/replicated/actor_feed.cc
-    actors/replicated/agreement/actor_format.cc
     actors/replicated/actor_machine.cc
     actors/replicated/actor_snapshot.cc
-    actors/replicated/agreement/command_filter.cc
     actors/replicated/description_builder.cc
+    actors/replicated/replicated.cc
+    actors/replicated/typed_front.cc"
+  "actors/replicated/agreement/actor_format.cc
+    actors/replicated/agreement/command_filter.cc
     actors/replicated/agreement/envelope_plan.cc
     actors/replicated/agreement/message_check.cc
-    actors/replicated/replicated.cc
-    actors/replicated/agreement/type_agreement.cc
-    actors/replicated/typed_front.cc"
+    actors/replicated/agreement/type_agreement.cc"
   "actors/replicated/effects/agenda.cc
     actors/replicated/effects/call_courier.cc
     actors/replicated/effects/call_table.cc
@@ -193,6 +223,12 @@ set(troupe_library_units
     actors/replicated/effects/delivery_loop.cc
     actors/replicated/effects/output_courier.cc
     actors/replicated/effects/timer_table.cc"
+  "actors/replicated/entities/entities.cc
+    actors/replicated/entities/entity_write.cc
+    actors/replicated/entities/handle_description.cc
+    actors/replicated/entities/key_router.cc
+    actors/replicated/entities/keys.cc
+    actors/replicated/entities/value_size.cc"
   "actors/replicated/sessions/deduplicator.cc
     actors/replicated/sessions/exactly_once.cc
     actors/replicated/sessions/front.cc
@@ -211,57 +247,21 @@ set(troupe_library_units
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
     actors/replicated/types/schema.cc"
+  "actors/runtime/compat/errors.cc
+    actors/runtime/compat/io.cc
+    actors/runtime/compat/middleman.cc
+    actors/runtime/compat/openssl.cc
+    actors/runtime/compat/options.cc
+    actors/runtime/compat/shared_behavior.cc
+    actors/runtime/compat/shared_messages.cc
+    actors/runtime/compat/system.cc
+    actors/runtime/compat/type_ids.cc"
   "actors/runtime/message_clock.cc
     actors/runtime/prefetch.cc
     actors/runtime/thread_pool.cc
     actors/runtime/tuned_scheduler.cc
     actors/runtime/wakeups.cc
     actors/runtime/workers.cc"
-  "actors/protocol/server/candidate.cc
-    actors/protocol/server/digest_checker.cc
-    actors/protocol/server/directory_guard.cc
-    actors/protocol/server/elections.cc
-    actors/protocol/server/follower_sleep.cc
-    actors/protocol/server/following.cc
-    actors/protocol/server/founder.cc
-    actors/protocol/server/log_compactor.cc
-    actors/protocol/server/log_relay.cc
-    actors/protocol/server/log_repairer.cc
-    actors/protocol/server/request_router.cc
-    actors/protocol/server/requests.cc
-    actors/protocol/server/server.cc
-    actors/protocol/server/snapshot_fetcher.cc
-    actors/protocol/server/snapshots.cc
-    actors/protocol/server/state_repairer.cc
-    actors/protocol/server/whereabouts.cc"
-  "actors/operations/service/run.cc
-    actors/operations/service/service_manager.cc
-    actors/operations/service/stop_signals.cc"
-  "actors/hosts/start/host.cc
-    actors/hosts/start/host_join.cc
-    actors/operations/start/member.cc
-    actors/protocol/start/node.cc
-    actors/protocol/start/node_config.cc
-    actors/hosts/start/program_check.cc
-    actors/operations/start/restore.cc"
-  "actors/protocol/state/apply_queue.cc
-    actors/protocol/state/digest_maker.cc
-    actors/protocol/state/loading.cc
-    actors/protocol/state/machine.cc
-    actors/protocol/state/query_queue.cc
-    actors/protocol/state/seed_replay.cc
-    actors/protocol/state/snapshot_build.cc
-    actors/protocol/state/snapshot_loader.cc
-    actors/protocol/state/snapshot_maker.cc
-    actors/protocol/state/snapshot_sink.cc
-    actors/protocol/state/state_machine.cc
-    actors/protocol/state/subscribers.cc"
-  "actors/operations/status/status_json.cc"
-  "actors/network/transport/callee.cc
-    actors/network/transport/caller.cc
-    actors/network/transport/envelope.cc
-    actors/network/transport/inbox.cc
-    actors/network/transport/transport_network.cc"
   "proto/batch.cc
     proto/check.cc
     proto/frames.cc
@@ -301,6 +301,7 @@ set(troupe_library_units
     storage/env/file_content.cc
     storage/env/file_system.cc
     storage/env/files.cc
+    storage/env/home_directory.cc
     storage/env/posix_env.cc
     storage/env/retired_files.cc"
   "storage/groups/block_ring.cc
@@ -440,56 +441,7 @@ set(troupe_ctl_units
     tools/resp/reply_form.cc"
 )
 set(troupe_headers
-  "actors/protocol/board/disk_watch.h"
-  "actors/protocol/board/health.h"
-  "actors/protocol/board/histogram.h"
-  "actors/protocol/board/measurements.h"
-  "actors/protocol/board/metrics.h"
-  "actors/protocol/board/observed.h"
-  "actors/protocol/board/problem_slot.h"
-  "actors/protocol/board/progress_watch.h"
-  "actors/protocol/board/status.h"
-  "actors/protocol/board/tracer.h"
-  "actors/protocol/board/until.h"
-  "actors/hosts/client/address_book.h"
-  "actors/hosts/client/ask_in_turn.h"
-  "actors/hosts/client/link_pool.h"
-  "actors/hosts/client/server_directory.h"
-  "actors/hosts/client/shared_objects.h"
   "actors/command_format.h"
-  "actors/runtime/compat/actor.h"
-  "actors/runtime/compat/broker.h"
-  "actors/runtime/compat/errors.h"
-  "actors/runtime/compat/inspect.h"
-  "actors/runtime/compat/inspect_std.h"
-  "actors/runtime/compat/io.h"
-  "actors/runtime/compat/mail.h"
-  "actors/runtime/compat/middleman.h"
-  "actors/runtime/compat/monitor_owner.h"
-  "actors/runtime/compat/openssl.h"
-  "actors/runtime/compat/operations_for.h"
-  "actors/runtime/compat/options.h"
-  "actors/runtime/compat/proxy.h"
-  "actors/runtime/compat/shared_behavior.h"
-  "actors/runtime/compat/shared_messages.h"
-  "actors/runtime/compat/signatures.h"
-  "actors/runtime/compat/system.h"
-  "actors/runtime/compat/thread.h"
-  "actors/runtime/compat/type_ids.h"
-  "actors/runtime/compat/version.h"
-  "actors/runtime/compat/virtual_system.h"
-  "actors/protocol/context/clock_watch.h"
-  "actors/protocol/context/heartbeat_pace.h"
-  "actors/protocol/context/host_context.h"
-  "actors/protocol/context/node_context.h"
-  "actors/protocol/context/node_policy.h"
-  "actors/protocol/context/progress_log.h"
-  "actors/protocol/context/replica_context.h"
-  "actors/protocol/context/replica_policy.h"
-  "actors/protocol/context/settings.h"
-  "actors/protocol/context/shared_facts.h"
-  "actors/protocol/context/turn_queue.h"
-  "actors/protocol/context/wall_clock.h"
   "actors/core/acceptor.h"
   "actors/core/backoff.h"
   "actors/core/candidacy.h"
@@ -529,6 +481,142 @@ set(troupe_headers
   "actors/core/vote_times.h"
   "actors/core/window.h"
   "actors/cow_map.h"
+  "actors/entities.h"
+  "actors/entity.h"
+  "actors/exactly_once.h"
+  "actors/group_host.h"
+  "actors/hosts/admin_threads.h"
+  "actors/hosts/backup_list.h"
+  "actors/hosts/catalog_sync.h"
+  "actors/hosts/client/address_book.h"
+  "actors/hosts/client/ask_in_turn.h"
+  "actors/hosts/client/link_pool.h"
+  "actors/hosts/client/server_directory.h"
+  "actors/hosts/client/shared_objects.h"
+  "actors/hosts/cluster_identity.h"
+  "actors/hosts/coordinator.h"
+  "actors/hosts/group_admin.h"
+  "actors/hosts/group_kind.h"
+  "actors/hosts/host_caller.h"
+  "actors/hosts/host_context.h"
+  "actors/hosts/host_handle.h"
+  "actors/hosts/host_links.h"
+  "actors/hosts/host_survey.h"
+  "actors/hosts/host_vitals.h"
+  "actors/hosts/journal_writer.h"
+  "actors/hosts/known_hosts.h"
+  "actors/hosts/last_announcement.h"
+  "actors/hosts/leader_balance.h"
+  "actors/hosts/monitoring/group_health.h"
+  "actors/hosts/name_reservations.h"
+  "actors/hosts/placement/announcement_json.h"
+  "actors/hosts/placement/cluster_reader.h"
+  "actors/hosts/placement/directory_machine.h"
+  "actors/hosts/placement/manager.h"
+  "actors/hosts/placement/move_runner.h"
+  "actors/hosts/placement/planner.h"
+  "actors/hosts/pulses.h"
+  "actors/hosts/registry.h"
+  "actors/hosts/replica_policy.h"
+  "actors/hosts/replica_restarts.h"
+  "actors/hosts/replica_set.h"
+  "actors/hosts/routing.h"
+  "actors/hosts/start/host_join.h"
+  "actors/hosts/start/program_check.h"
+  "actors/hosts/wake_queue.h"
+  "actors/in_process.h"
+  "actors/machine.h"
+  "actors/machine_features.h"
+  "actors/member.h"
+  "actors/member_options.h"
+  "actors/network/admission.h"
+  "actors/network/basp.h"
+  "actors/network/basp_bytes.h"
+  "actors/network/certificate_watcher.h"
+  "actors/network/channel.h"
+  "actors/network/dialer.h"
+  "actors/network/encryption.h"
+  "actors/network/frame_reader.h"
+  "actors/network/greeter.h"
+  "actors/network/hello.h"
+  "actors/network/line.h"
+  "actors/network/listener.h"
+  "actors/network/middleman_certificates.h"
+  "actors/network/middleman_connection.h"
+  "actors/network/peer_link.h"
+  "actors/network/proxy.h"
+  "actors/network/refusals.h"
+  "actors/network/sockets.h"
+  "actors/network/tls/caf_module.h"
+  "actors/network/tls/certificates.h"
+  "actors/network/tls/faults.h"
+  "actors/network/tls/hello_guard.h"
+  "actors/network/tls/pem_files.h"
+  "actors/network/tls/pinned_files.h"
+  "actors/network/tls/tls.h"
+  "actors/network/transport/connections.h"
+  "actors/network/transport/envelope.h"
+  "actors/network/transport/inbox.h"
+  "actors/network/versions.h"
+  "actors/network_options.h"
+  "actors/node.h"
+  "actors/node_config.h"
+  "actors/operations/http/event_loop.h"
+  "actors/operations/http/request.h"
+  "actors/operations/http/response.h"
+  "actors/operations/http/server.h"
+  "actors/operations/http/worker.h"
+  "actors/operations/join/join.h"
+  "actors/operations/join/member_list.h"
+  "actors/operations/join/new_cluster.h"
+  "actors/operations/monitoring/cluster_view.h"
+  "actors/operations/monitoring/health.h"
+  "actors/operations/monitoring/last_lines.h"
+  "actors/operations/monitoring/leader_changes.h"
+  "actors/operations/monitoring/page_content.h"
+  "actors/operations/monitoring/process_metrics.h"
+  "actors/operations/monitoring/stall_detector.h"
+  "actors/operations/options/option.h"
+  "actors/operations/options/option_table.h"
+  "actors/operations/options/value_text.h"
+  "actors/operations/otlp/protocol.h"
+  "actors/operations/service/periodic.h"
+  "actors/operations/service/run.h"
+  "actors/operations/service/service_manager.h"
+  "actors/operations/service/stop_signals.h"
+  "actors/operations/start/common_steps.h"
+  "actors/operations/status/json_text.h"
+  "actors/operations/status/resident_memory.h"
+  "actors/operations/status/status_json.h"
+  "actors/otlp/otlp.h"
+  "actors/prometheus/exposition.h"
+  "actors/prometheus/host_metrics.h"
+  "actors/prometheus/raft_metrics.h"
+  "actors/protocol/board/disk_watch.h"
+  "actors/protocol/board/health.h"
+  "actors/protocol/board/histogram.h"
+  "actors/protocol/board/measurements.h"
+  "actors/protocol/board/metrics.h"
+  "actors/protocol/board/observed.h"
+  "actors/protocol/board/problem_slot.h"
+  "actors/protocol/board/progress_watch.h"
+  "actors/protocol/board/status.h"
+  "actors/protocol/board/tracer.h"
+  "actors/protocol/board/until.h"
+  "actors/protocol/context/admission_queue.h"
+  "actors/protocol/context/clock_watch.h"
+  "actors/protocol/context/heartbeat_pace.h"
+  "actors/protocol/context/host_load.h"
+  "actors/protocol/context/node_context.h"
+  "actors/protocol/context/node_policy.h"
+  "actors/protocol/context/node_share.h"
+  "actors/protocol/context/progress_log.h"
+  "actors/protocol/context/pulse_table.h"
+  "actors/protocol/context/replica_context.h"
+  "actors/protocol/context/settings.h"
+  "actors/protocol/context/shared_facts.h"
+  "actors/protocol/context/sleep_coordinator.h"
+  "actors/protocol/context/wall_clock.h"
   "actors/protocol/edge/ask.h"
   "actors/protocol/edge/callbacks.h"
   "actors/protocol/edge/edge.h"
@@ -542,66 +630,23 @@ set(troupe_headers
   "actors/protocol/edge/supervised_worker.h"
   "actors/protocol/edge/watchdog.h"
   "actors/protocol/edge/weak_handle.h"
-  "actors/entities.h"
-  "actors/replicated/entities/entity_effects.h"
-  "actors/replicated/entities/entity_write.h"
-  "actors/replicated/entities/handle_description.h"
-  "actors/replicated/entities/key_router.h"
-  "actors/replicated/entities/keys.h"
-  "actors/replicated/entities/shard.h"
-  "actors/replicated/entities/shard_messages.h"
-  "actors/entity.h"
-  "actors/exactly_once.h"
-  "actors/group_host.h"
-  "actors/hosts/admin_threads.h"
-  "actors/hosts/backup_list.h"
-  "actors/hosts/catalog_sync.h"
-  "actors/hosts/cluster_identity.h"
-  "actors/hosts/coordinator.h"
-  "actors/hosts/group_admin.h"
-  "actors/hosts/group_kind.h"
-  "actors/hosts/host_caller.h"
-  "actors/hosts/host_handle.h"
-  "actors/hosts/host_links.h"
-  "actors/hosts/host_survey.h"
-  "actors/hosts/host_vitals.h"
-  "actors/hosts/journal_writer.h"
-  "actors/hosts/known_hosts.h"
-  "actors/hosts/last_announcement.h"
-  "actors/hosts/leader_balance.h"
-  "actors/hosts/name_reservations.h"
-  "actors/hosts/placement/announcement_json.h"
-  "actors/hosts/placement/cluster_reader.h"
-  "actors/hosts/placement/directory_machine.h"
-  "actors/hosts/placement/manager.h"
-  "actors/hosts/placement/move_runner.h"
-  "actors/hosts/placement/planner.h"
-  "actors/hosts/pulses.h"
-  "actors/hosts/registry.h"
-  "actors/hosts/replica_restarts.h"
-  "actors/hosts/replica_set.h"
-  "actors/hosts/routing.h"
-  "actors/hosts/wake_queue.h"
-  "actors/operations/http/event_loop.h"
-  "actors/operations/http/request.h"
-  "actors/operations/http/response.h"
-  "actors/operations/http/server.h"
-  "actors/operations/http/worker.h"
-  "actors/in_process.h"
-  "actors/operations/join/join.h"
-  "actors/operations/join/member_list.h"
-  "actors/operations/join/new_cluster.h"
   "actors/protocol/leader/address_check.h"
   "actors/protocol/leader/admin_answer.h"
   "actors/protocol/leader/commit_notice.h"
   "actors/protocol/leader/evaluation_queue.h"
   "actors/protocol/leader/followers.h"
   "actors/protocol/leader/format_guard.h"
+  "actors/protocol/leader/handover.h"
   "actors/protocol/leader/leader.h"
-  "actors/protocol/leader/leader_turn.h"
+  "actors/protocol/leader/leader_admission.h"
+  "actors/protocol/leader/leader_clock.h"
+  "actors/protocol/leader/leader_options.h"
+  "actors/protocol/leader/leader_part.h"
+  "actors/protocol/leader/leader_pulses.h"
   "actors/protocol/leader/leadership_transfer.h"
   "actors/protocol/leader/machine_orders.h"
   "actors/protocol/leader/machine_watch.h"
+  "actors/protocol/leader/member_keeper.h"
   "actors/protocol/leader/membership_change.h"
   "actors/protocol/leader/proposals.h"
   "actors/protocol/leader/read_queue.h"
@@ -615,10 +660,6 @@ set(troupe_headers
   "actors/protocol/log/log_join.h"
   "actors/protocol/log/log_store.h"
   "actors/protocol/log/membership_log.h"
-  "actors/machine.h"
-  "actors/machine_features.h"
-  "actors/member.h"
-  "actors/member_options.h"
   "actors/protocol/messages/addressing.h"
   "actors/protocol/messages/alarm.h"
   "actors/protocol/messages/answering.h"
@@ -653,121 +694,6 @@ set(troupe_headers
   "actors/protocol/messages/version.h"
   "actors/protocol/messages/wire.h"
   "actors/protocol/messages/wire_vocabulary.h"
-  "actors/operations/monitoring/cluster_view.h"
-  "actors/hosts/monitoring/group_health.h"
-  "actors/operations/monitoring/health.h"
-  "actors/operations/monitoring/last_lines.h"
-  "actors/operations/monitoring/leader_changes.h"
-  "actors/operations/monitoring/page_content.h"
-  "actors/operations/monitoring/process_metrics.h"
-  "actors/operations/monitoring/stall_detector.h"
-  "actors/network/admission.h"
-  "actors/network/basp.h"
-  "actors/network/basp_bytes.h"
-  "actors/network/certificate_watcher.h"
-  "actors/network/channel.h"
-  "actors/network/dialer.h"
-  "actors/network/encryption.h"
-  "actors/network/frame_reader.h"
-  "actors/network/greeter.h"
-  "actors/network/hello.h"
-  "actors/network/line.h"
-  "actors/network/listener.h"
-  "actors/network/middleman_certificates.h"
-  "actors/network/middleman_connection.h"
-  "actors/network/peer_link.h"
-  "actors/network/proxy.h"
-  "actors/network/refusals.h"
-  "actors/network/sockets.h"
-  "actors/network/tls/caf_module.h"
-  "actors/network/tls/certificates.h"
-  "actors/network/tls/faults.h"
-  "actors/network/tls/hello_guard.h"
-  "actors/network/tls/pem_files.h"
-  "actors/network/tls/pinned_files.h"
-  "actors/network/tls/tls.h"
-  "actors/network/versions.h"
-  "actors/network_options.h"
-  "actors/node.h"
-  "actors/node_config.h"
-  "actors/operations/options/option.h"
-  "actors/operations/options/option_table.h"
-  "actors/operations/options/value_text.h"
-  "actors/otlp/otlp.h"
-  "actors/operations/otlp/protocol.h"
-  "actors/prometheus/exposition.h"
-  "actors/prometheus/host_metrics.h"
-  "actors/prometheus/raft_metrics.h"
-  "actors/raft.h"
-  "actors/remote.h"
-  "actors/replicated.h"
-  "actors/replicated/actor_feed.h"
-  "actors/replicated/agreement/actor_format.h"
-  "actors/replicated/actor_machine.h"
-  "actors/replicated/actor_snapshot.h"
-  "actors/replicated/agreement/command_filter.h"
-  "actors/replicated/description_builder.h"
-  "actors/replicated/effects/agenda.h"
-  "actors/replicated/effects/call_courier.h"
-  "actors/replicated/effects/call_table.h"
-  "actors/replicated/effects/caller_table.h"
-  "actors/replicated/effects/client_agent.h"
-  "actors/replicated/effects/client_table.h"
-  "actors/replicated/effects/courier.h"
-  "actors/replicated/effects/couriers.h"
-  "actors/replicated/effects/delivery_loop.h"
-  "actors/replicated/effects/effects.h"
-  "actors/replicated/effects/life_table.h"
-  "actors/replicated/effects/output_courier.h"
-  "actors/replicated/effects/timer_table.h"
-  "actors/replicated/agreement/envelope_plan.h"
-  "actors/replicated/handler.h"
-  "actors/replicated/library_state.h"
-  "actors/replicated/agreement/message_check.h"
-  "actors/replicated/protobuf.h"
-  "actors/replicated/response_maker.h"
-  "actors/replicated/sessions/deduplicator.h"
-  "actors/replicated/sessions/front.h"
-  "actors/replicated/sessions/repeat_log.h"
-  "actors/replicated/sessions/reply_queue.h"
-  "actors/replicated/sessions/request_queue.h"
-  "actors/replicated/sessions/retry_queue.h"
-  "actors/replicated/sessions/retry_rules.h"
-  "actors/replicated/sessions/round.h"
-  "actors/replicated/sessions/round_pacer.h"
-  "actors/replicated/sessions/round_wrapper.h"
-  "actors/replicated/sessions/server_rotation.h"
-  "actors/replicated/sessions/session_table.h"
-  "actors/replicated/sessions/snapshot_section.h"
-  "actors/replicated/agreement/type_agreement.h"
-  "actors/replicated/typed_front.h"
-  "actors/replicated/typed_state.h"
-  "actors/replicated/types/actor_description.h"
-  "actors/replicated/types/agreed_types.h"
-  "actors/replicated/types/client.h"
-  "actors/replicated/types/codec.h"
-  "actors/replicated/types/conversion.h"
-  "actors/replicated/types/describe.h"
-  "actors/replicated/types/entries.h"
-  "actors/replicated/types/enumerators.h"
-  "actors/replicated/types/object_style.h"
-  "actors/replicated/types/own_entries.h"
-  "actors/replicated/types/program_types.h"
-  "actors/replicated/types/protobuf_schema.h"
-  "actors/replicated/types/reader.h"
-  "actors/replicated/types/request_kind.h"
-  "actors/replicated/types/schema.h"
-  "actors/replicated/types/storable.h"
-  "actors/replicated/types/struct_options.h"
-  "actors/replicated/types/writer.h"
-  "actors/replicated_actor.h"
-  "actors/restore.h"
-  "actors/runtime/message_clock.h"
-  "actors/runtime/prefetch.h"
-  "actors/runtime/thread_pool.h"
-  "actors/runtime/tuned_scheduler.h"
-  "actors/runtime/wakeups.h"
-  "actors/runtime/workers.h"
   "actors/protocol/server/advice.h"
   "actors/protocol/server/candidate.h"
   "actors/protocol/server/contact.h"
@@ -791,17 +717,6 @@ set(troupe_headers
   "actors/protocol/server/snapshot_fetcher.h"
   "actors/protocol/server/state_repairer.h"
   "actors/protocol/server/whereabouts.h"
-  "actors/service.h"
-  "actors/operations/service/periodic.h"
-  "actors/operations/service/run.h"
-  "actors/operations/service/service_manager.h"
-  "actors/operations/service/stop_signals.h"
-  "actors/session_storage.h"
-  "actors/snapshot_stream.h"
-  "actors/spans.h"
-  "actors/operations/start/common_steps.h"
-  "actors/hosts/start/host_join.h"
-  "actors/hosts/start/program_check.h"
   "actors/protocol/state/apply_queue.h"
   "actors/protocol/state/bytes_source.h"
   "actors/protocol/state/commit_notifier.h"
@@ -815,16 +730,112 @@ set(troupe_headers
   "actors/protocol/state/snapshot_sink.h"
   "actors/protocol/state/state_machine.h"
   "actors/protocol/state/subscribers.h"
-  "actors/operations/status/json_text.h"
-  "actors/operations/status/resident_memory.h"
-  "actors/operations/status/status_json.h"
+  "actors/raft.h"
+  "actors/remote.h"
+  "actors/replicated.h"
+  "actors/replicated/actor_feed.h"
+  "actors/replicated/actor_machine.h"
+  "actors/replicated/actor_snapshot.h"
+  "actors/replicated/agreement/actor_format.h"
+  "actors/replicated/agreement/command_filter.h"
+  "actors/replicated/agreement/envelope_plan.h"
+  "actors/replicated/agreement/message_check.h"
+  "actors/replicated/agreement/type_agreement.h"
+  "actors/replicated/description_builder.h"
+  "actors/replicated/effects/agenda.h"
+  "actors/replicated/effects/call_courier.h"
+  "actors/replicated/effects/call_table.h"
+  "actors/replicated/effects/caller_table.h"
+  "actors/replicated/effects/client_agent.h"
+  "actors/replicated/effects/client_table.h"
+  "actors/replicated/effects/courier.h"
+  "actors/replicated/effects/couriers.h"
+  "actors/replicated/effects/delivery_loop.h"
+  "actors/replicated/effects/effects.h"
+  "actors/replicated/effects/life_table.h"
+  "actors/replicated/effects/output_courier.h"
+  "actors/replicated/effects/timer_table.h"
+  "actors/replicated/entities/entity_effects.h"
+  "actors/replicated/entities/entity_write.h"
+  "actors/replicated/entities/handle_description.h"
+  "actors/replicated/entities/key_router.h"
+  "actors/replicated/entities/keys.h"
+  "actors/replicated/entities/shard.h"
+  "actors/replicated/entities/shard_messages.h"
+  "actors/replicated/handler.h"
+  "actors/replicated/library_state.h"
+  "actors/replicated/protobuf.h"
+  "actors/replicated/response_maker.h"
+  "actors/replicated/sessions/deduplicator.h"
+  "actors/replicated/sessions/front.h"
+  "actors/replicated/sessions/repeat_log.h"
+  "actors/replicated/sessions/reply_queue.h"
+  "actors/replicated/sessions/request_queue.h"
+  "actors/replicated/sessions/retry_queue.h"
+  "actors/replicated/sessions/retry_rules.h"
+  "actors/replicated/sessions/round.h"
+  "actors/replicated/sessions/round_pacer.h"
+  "actors/replicated/sessions/round_wrapper.h"
+  "actors/replicated/sessions/server_rotation.h"
+  "actors/replicated/sessions/session_table.h"
+  "actors/replicated/sessions/snapshot_section.h"
+  "actors/replicated/typed_front.h"
+  "actors/replicated/typed_state.h"
+  "actors/replicated/types/actor_description.h"
+  "actors/replicated/types/agreed_types.h"
+  "actors/replicated/types/client.h"
+  "actors/replicated/types/codec.h"
+  "actors/replicated/types/conversion.h"
+  "actors/replicated/types/describe.h"
+  "actors/replicated/types/entries.h"
+  "actors/replicated/types/enumerators.h"
+  "actors/replicated/types/object_style.h"
+  "actors/replicated/types/own_entries.h"
+  "actors/replicated/types/program_types.h"
+  "actors/replicated/types/protobuf_schema.h"
+  "actors/replicated/types/reader.h"
+  "actors/replicated/types/request_kind.h"
+  "actors/replicated/types/schema.h"
+  "actors/replicated/types/storable.h"
+  "actors/replicated/types/struct_options.h"
+  "actors/replicated/types/writer.h"
+  "actors/replicated_actor.h"
+  "actors/restore.h"
+  "actors/runtime/compat/actor.h"
+  "actors/runtime/compat/broker.h"
+  "actors/runtime/compat/errors.h"
+  "actors/runtime/compat/inspect.h"
+  "actors/runtime/compat/inspect_std.h"
+  "actors/runtime/compat/io.h"
+  "actors/runtime/compat/mail.h"
+  "actors/runtime/compat/middleman.h"
+  "actors/runtime/compat/monitor_owner.h"
+  "actors/runtime/compat/openssl.h"
+  "actors/runtime/compat/operations_for.h"
+  "actors/runtime/compat/options.h"
+  "actors/runtime/compat/proxy.h"
+  "actors/runtime/compat/shared_behavior.h"
+  "actors/runtime/compat/shared_messages.h"
+  "actors/runtime/compat/signatures.h"
+  "actors/runtime/compat/system.h"
+  "actors/runtime/compat/thread.h"
+  "actors/runtime/compat/type_ids.h"
+  "actors/runtime/compat/version.h"
+  "actors/runtime/compat/virtual_system.h"
+  "actors/runtime/message_clock.h"
+  "actors/runtime/prefetch.h"
+  "actors/runtime/thread_pool.h"
+  "actors/runtime/tuned_scheduler.h"
+  "actors/runtime/wakeups.h"
+  "actors/runtime/workers.h"
+  "actors/service.h"
+  "actors/session_storage.h"
+  "actors/snapshot_stream.h"
+  "actors/spans.h"
   "actors/status_page_options.h"
   "actors/status_pages.h"
   "actors/system_config.h"
   "actors/transport.h"
-  "actors/network/transport/connections.h"
-  "actors/network/transport/envelope.h"
-  "actors/network/transport/inbox.h"
   "actors/transport_network.h"
   "actors/wrapper_hooks.h"
   "proto/batch.h"
@@ -867,6 +878,7 @@ set(troupe_headers
   "storage/env/file_content.h"
   "storage/env/file_system.h"
   "storage/env/files.h"
+  "storage/env/home_directory.h"
   "storage/env/memory_env.h"
   "storage/env/name_tree.h"
   "storage/env/posix_env.h"
@@ -968,18 +980,64 @@ set(troupe_moved_headers
   "actors/accepted_batches.h=actors/protocol/server/machine_feed.h"
   "actors/alarm.h=actors/protocol/messages/alarm.h"
   "actors/ask.h=actors/protocol/edge/ask.h"
-  "actors/protocol/board/wall_clock.h=actors/protocol/context/wall_clock.h"
+  "actors/board/histogram.h=actors/protocol/board/histogram.h"
+  "actors/board/measurements.h=actors/protocol/board/measurements.h"
+  "actors/board/metrics.h=actors/protocol/board/metrics.h"
+  "actors/board/observed.h=actors/protocol/board/observed.h"
+  "actors/board/problem_slot.h=actors/protocol/board/problem_slot.h"
+  "actors/board/progress_watch.h=actors/protocol/board/progress_watch.h"
+  "actors/board/tracer.h=actors/protocol/board/tracer.h"
+  "actors/board/until.h=actors/protocol/board/until.h"
+  "actors/board/wall_clock.h=actors/protocol/context/wall_clock.h"
+  "actors/compat/inspect.h=actors/runtime/compat/inspect.h"
+  "actors/compat/inspect_std.h=actors/runtime/compat/inspect_std.h"
+  "actors/compat/mail.h=actors/runtime/compat/mail.h"
+  "actors/compat/shared_behavior.h=actors/runtime/compat/shared_behavior.h"
+  "actors/compat/shared_messages.h=actors/runtime/compat/shared_messages.h"
+  "actors/compat/signatures.h=actors/runtime/compat/signatures.h"
+  "actors/compat/type_ids.h=actors/runtime/compat/type_ids.h"
+  "actors/compat/version.h=actors/runtime/compat/version.h"
+  "actors/context/replica_context.h=actors/protocol/context/replica_context.h"
+  "actors/context/wall_clock.h=actors/protocol/context/wall_clock.h"
   "actors/dialer.h=actors/network/dialer.h"
   "actors/edge.h=actors/protocol/edge/edge.h"
+  "actors/edge/callbacks.h=actors/protocol/edge/callbacks.h"
   "actors/end_after.h=actors/protocol/messages/end_after.h"
+  "actors/entities/entity_effects.h=actors/replicated/entities/entity_effects.h"
+  "actors/entities/entity_write.h=actors/replicated/entities/entity_write.h"
+  "actors/entities/handle_description.h=actors/replicated/entities/handle_description.h"
+  "actors/entities/keys.h=actors/replicated/entities/keys.h"
+  "actors/entities/shard.h=actors/replicated/entities/shard.h"
+  "actors/entities/shard_messages.h=actors/replicated/entities/shard_messages.h"
   "actors/errors.h=actors/protocol/messages/errors.h"
   "actors/extensions.h=actors/protocol/edge/extensions.h"
   "actors/followers.h=actors/protocol/leader/followers.h"
+  "actors/groups/group_kind.h=actors/hosts/group_kind.h"
+  "actors/groups/host_handle.h=actors/hosts/host_handle.h"
   "actors/herald.h=actors/protocol/edge/herald.h"
+  "actors/http/response.h=actors/operations/http/response.h"
   "actors/intake.h=actors/protocol/edge/intake.h"
   "actors/interfaces.h=actors/protocol/messages/interfaces.h"
   "actors/leader.h=actors/protocol/leader/leader.h"
   "actors/messages.h=actors/protocol/messages/messages.h"
+  "actors/messages/disk_use.h=actors/protocol/messages/disk_use.h"
+  "actors/messages/errors.h=actors/protocol/messages/errors.h"
+  "actors/messages/exchanges.h=actors/protocol/messages/exchanges.h"
+  "actors/messages/host_messages.h=actors/protocol/messages/host_messages.h"
+  "actors/messages/interfaces.h=actors/protocol/messages/interfaces.h"
+  "actors/messages/machine_status.h=actors/protocol/messages/machine_status.h"
+  "actors/messages/messages.h=actors/protocol/messages/messages.h"
+  "actors/messages/news_messages.h=actors/protocol/messages/news_messages.h"
+  "actors/messages/operations.h=actors/protocol/messages/operations.h"
+  "actors/messages/read_mode.h=actors/protocol/messages/read_mode.h"
+  "actors/messages/route.h=actors/protocol/messages/route.h"
+  "actors/messages/server_interface.h=actors/protocol/messages/server_interface.h"
+  "actors/messages/snapshot_messages.h=actors/protocol/messages/snapshot_messages.h"
+  "actors/messages/snapshot_progress.h=actors/protocol/messages/snapshot_progress.h"
+  "actors/messages/subscription_messages.h=actors/protocol/messages/subscription_messages.h"
+  "actors/messages/type_ids.h=actors/protocol/messages/type_ids.h"
+  "actors/messages/usage.h=actors/protocol/messages/usage.h"
+  "actors/messages/wire.h=actors/protocol/messages/wire.h"
   "actors/metrics.h=actors/protocol/board/metrics.h"
   "actors/observed.h=actors/protocol/board/observed.h"
   "actors/patience.h=actors/protocol/messages/patience.h"
@@ -990,6 +1048,8 @@ set(troupe_moved_headers
   "actors/roster.h=actors/core/roster.h"
   "actors/route.h=actors/protocol/messages/route.h"
   "actors/server.h=actors/protocol/server/server.h"
+  "actors/server/peer_table.h=actors/protocol/server/peer_table.h"
+  "actors/server/resolver.h=actors/protocol/server/resolver.h"
   "actors/slots.h=actors/protocol/edge/slots.h"
   "actors/snapshot_messages.h=actors/protocol/messages/snapshot_messages.h"
   "actors/snapshot_progress.h=actors/protocol/messages/snapshot_progress.h"

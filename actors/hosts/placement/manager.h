@@ -8,9 +8,9 @@
 
 #include "absl/status/status.h"
 #include "actors/hosts/admin_threads.h"
+#include "actors/hosts/host_context.h"
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/replica_set.h"
-#include "actors/protocol/context/host_context.h"
 #include "actors/protocol/edge/exits.h"
 
 namespace troupe::planning {

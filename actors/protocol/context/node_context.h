@@ -37,33 +37,38 @@ struct node_context {
   placement for_disk() const { return {storage_blocks, policy->disk_threads}; }
   placement for_program(bool blocks) const { return {blocks, policy->program_threads}; }
   // On a busy host the pulses stand in for most heartbeats, but they renew no lease.
-  bool saves_heartbeats() const { return policy->is_busy() && !now->uses_lease(); }
+  bool saves_heartbeats() const { return policy->share.defers_work() && !now->uses_lease(); }
   duration heartbeat_interval() const {
     const auto usual = config.timing.heartbeat_interval;
-    return saves_heartbeats() ? std::max(usual, policy->busy_heartbeat_interval()) : usual;
+    return saves_heartbeats() ? std::max(usual, policy->share.min_heartbeat_interval()) : usual;
   }
   // The period of other work that no client waits for, on a host.
   duration background_interval() const {
     return std::max(2 * config.timing.heartbeat_interval, heartbeat_interval() * 2 / 3);
   }
+  // How often an idle leader looks at its quorum. The sooner groups sleep, the more of them can
+  // wake in a second.
+  duration idle_interval() const {
+    return policy->sleep ? background_interval() : config.timing.lease();
+  }
   // While writes follow each other, a follower may get what is committed to its machine so much
   // later.
   duration apply_step() const {
-    return policy->is_busy() ? background_interval() : 2 * config.timing.commit_notice();
+    return policy->share.defers_work() ? background_interval() : 2 * config.timing.commit_notice();
   }
   // Timers at the same moments share wake-ups and packets.
   instant shared_moment(instant about) const {
-    if (!policy->is_hosted) return about;
+    if (!policy->shares_links) return about;
     const auto latest = about + config.timing.heartbeat_interval / 2;
     return latest - latest.time_since_epoch() % config.timing.heartbeat_interval;
   }
   // The bound of a queue of entries, within the node's share of the memory.
   byte_count queue_share(byte_count alone) const {
-    return std::min(alone, byte_count(policy->memory_share().value / 4));
+    return std::min(alone, byte_count(policy->share.memory().value / 4));
   }
   core::compaction compaction() const {
     auto rules = now->compaction();
-    const auto share = policy->log_share();
+    const auto share = policy->share.log_space();
     if (!share || !core::is_automatic(rules)) return rules;
     auto& after = rules.snapshot_after_bytes;
     after = after ? std::min(after, *share) : *share;

@@ -1,14 +1,20 @@
 // All that depends on whether a node has its process to itself. The defaults are those of a node
-// that does. A host of groups gives each of its replicas a replica_policy instead, so that the
-// actors need not know the host.
+// that does. A host of groups fills it in for each of its replicas (hosts/replica_policy.h), so
+// that the actors need not know the host.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
+#include "actors/protocol/context/admission_queue.h"
+#include "actors/protocol/context/node_share.h"
+#include "actors/protocol/context/pulse_table.h"
+#include "actors/protocol/context/sleep_coordinator.h"
 #include "actors/protocol/messages/as_actor.h"
 #include "actors/protocol/messages/interfaces.h"
 
@@ -25,57 +31,30 @@ struct node_policy {
   // What an operator needs advice for.
   enum class problem : uint8_t { replaced, no_state, removed, copy, another_cluster };
 
-  virtual ~node_policy() = default;
+  // Tells an operator how to solve a problem. `usual` is the advice for a node without a host.
+  std::string advice(problem what, std::string usual) const {
+    return own_advice ? own_advice(what) : std::move(usual);
+  }
 
   // -- who the node is --
-  // The node is a replica on a host of groups. So an earlier group may have had its name and
-  // members, it shares wake-ups and links with other replicas, and it may sleep.
-  bool is_hosted = false;
   group_id group;
   uint64_t identity = 0;              // goes into the cluster's id
   std::set<node_id> absent_founders;  // the bootstrap does not wait for them
   std::optional<address_book> book;
-  // Tells an operator how to solve a problem. `usual` is the advice for a node without a host.
-  virtual std::string advice(problem /*what*/, std::string usual) const { return usual; }
+  bool may_have_predecessor = false;  // an earlier group may have had its name and members
+  bool shares_links = false;          // with the replicas of other groups
+  bool is_removal_routine = false;    // it is a step of each move, which then deletes the replica
+  std::function<std::string(problem)> own_advice;
 
   // -- threads, memory and disk --
   std::shared_ptr<runtime::thread_pool> disk_threads, program_threads, deadline_thread;
   journal_actor journal;  // makes the log durable; null: the log store syncs by itself
-  virtual byte_count memory_share() const { return no_bound; }
-  virtual std::optional<byte_count> log_share() const { return std::nullopt; }
-  virtual duration scrub_pause(duration alone) const { return alone; }
-  // Whether another part of the process has found the disk full. The log store itself notices a
-  // full disk only when it writes.
-  virtual bool is_disk_full() const { return false; }
+  node_share share;
 
-  // -- how often it sends --
-  // Disk and network are busy with other work, so messages that no client waits for may be late.
-  virtual bool is_busy() const { return false; }
-  // The interval of heartbeats while it is busy, else 0.
-  virtual duration busy_heartbeat_interval() const { return {}; }
-  // How long another member may be silent while its host is up; 0 unless some host is busy.
-  virtual duration stall_timeout() const { return {}; }
-  // As in turn_queue.h.
-  virtual bool ask_for_turn(const caf::actor_addr& /*leader*/, byte_count /*bytes*/,
-                            instant /*now*/) const {
-    return true;
-  }
-  virtual void end_turn(caf::actor_id /*leader*/, instant /*now*/) const {}
-  // How far the saved commit index may be behind while writes follow each other.
-  virtual duration commit_note_interval() const { return std::chrono::milliseconds(10); }
-
-  // -- sleep (core/sleep.h) --
-  // The host watches the other processes, and wakes the node when it must act.
-  virtual instant last_alive(node_id /*id*/) const { return instant::min(); }
-  virtual bool is_up(node_id /*id*/) const { return false; }
-  virtual bool may_reach_quorum(const core::membership& /*members*/) const { return true; }
-  // So many groups are awake that a node campaigns only when the host tells it to.
-  virtual bool limits_elections() const { return false; }
-  // These functions tell the host of each change of state. The policy fills in the group and the
-  // board of `state.of`; the caller fills in the server.
-  virtual void report(leader_state /*state*/) const {}
-  virtual void report(follower_state /*state*/) const {}
-  virtual void count_awake(bool /*is_awake*/) const {}
+  // -- the parts of a host, which are null on a plain node --
+  std::shared_ptr<admission_queue> admission;
+  std::shared_ptr<const pulse_table> pulses;
+  std::shared_ptr<const sleep_coordinator> sleep;  // needs `pulses`
 };
 
 using policy_ptr = std::shared_ptr<const node_policy>;

@@ -9,7 +9,9 @@
 
 namespace troupe {
 
+class observed;
 struct host_context;
+struct node_policy;
 
 struct replica_context {
   std::shared_ptr<host_context> host = nullptr;
@@ -19,6 +21,9 @@ struct replica_context {
   // The founders that the bootstrap need not wait for: they are down, and known never to have had
   // the group.
   std::set<node_id> absent = {};
+  // Turns the fields above into what the node's actors know of their host.
+  std::shared_ptr<const node_policy> (*make_policy)(
+      const replica_context&, node_id, std::shared_ptr<const observed> board) = nullptr;
 };
 
 }  // namespace troupe

@@ -97,9 +97,8 @@ void edge::on_wake() {
   send_reads();
 }
 
-// With so many messages under way, the next load grows. Where other groups keep disk and network
-// busy meanwhile, several would only make the batches smaller.
-size_t edge::most_under_way() const { return options_.policy->is_busy() ? 1 : 4; }
+// With so many messages under way, the next load grows.
+size_t edge::most_under_way() const { return options_.policy->share.edge_messages(); }
 
 // The server would only pass a write on to this node's leader. But it samples traces, and a write
 // must not overtake what is on its way through the server.

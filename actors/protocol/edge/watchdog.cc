@@ -68,7 +68,7 @@ watchdog::watchdog(handle::pointer self, options o)
 // that are more frequent than the deadlines need would cost much.
 duration watchdog::pause_for(duration deadline) const {
   return std::max(std::clamp(deadline / 64, interval, 10 * interval),
-                  std::min(deadline / 8, 2 * policy_->busy_heartbeat_interval()));
+                  std::min(deadline / 8, 2 * policy_->share.min_heartbeat_interval()));
 }
 
 // `watched` is reset first: a later push either wakes this actor or is seen by it.

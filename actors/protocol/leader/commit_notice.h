@@ -27,7 +27,7 @@ class commit_notice {
   void on_commit(Self* self, instant now) {
     const auto delay = node_.config.timing.commit_notice();
     pending_ = true;
-    if (!node_.policy->is_busy())
+    if (!node_.policy->share.defers_work())
       alarm_.set(self, now + delay * (batches_follow_within(delay) ? 4 : 1));
   }
 

@@ -17,8 +17,9 @@ class followers {
 
   // `session` is that of the leadership; each follower's also names the membership in which the
   // leader found it. Spawned actors are linked to `self`.
-  followers(self_ptr self, context_ptr node, core::session session, uint64_t cluster)
-      : self_(self), node_(std::move(node)), session_(session), cluster_(cluster) {}
+  followers(self_ptr self, context_ptr node, core::session session, uint64_t cluster,
+            leader_news news)
+      : self_(self), node_(std::move(node)), session_(session), cluster_(cluster), news_(news) {}
 
   // What a session begins with: the leader's log as far as it is committed, and the batches after
   // that. These are sent even to a follower that has them, because its acknowledgement may have
@@ -52,8 +53,9 @@ class followers {
   void replicate(const batch_ptr& b, log_index committed, bool may_delay_send);
   void on_commit(const core::leadership& protocol);
   // Tells the replicators, if this differs from what they know.
-  void announce(const leader_news& news) {
-    if (std::exchange(news_, news) != news) tell(news);
+  template <class Fact>
+  void announce(Fact leader_news::*which, const Fact& value) {
+    if (std::exchange(news_.*which, value) != value) tell(news_);
   }
 
   size_t size() const { return all_.size(); }

@@ -3,7 +3,9 @@
 #include <functional>
 
 #include "actors/protocol/leader/write_spans.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "caf/send.hpp"
+#include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -14,12 +16,9 @@ leader::leader(handle::pointer self, options o)
       protocol_(options_.elected, options_.members, options_.membership_at, options_.tail,
                 {timing(), limits().rounds, options_.election}, self->clock().now()),
       log_(options_.log),
-      time_(protocol_,
-            {options_.clock, options_.time_offset, static_cast<bool>(log_.purged()),
-             node().format != nullptr},
-            read_clock(now())),
       lease_(protocol_, timing(), limits().clock_drift, now()),
-      followers_(self, options_.node, {options_.elected, {}, options_.stream}, options_.cluster),
+      followers_(self, options_.node, {options_.elected, {}, options_.stream}, options_.cluster,
+                 {.time_offset = options_.time_offset, .founding = options_.founding.committed}),
       work_(limits().under_way),
       times_(node().board->measured()),
       evaluations_(work_, {std::bind_front(&leader::gather, this),
@@ -28,29 +27,67 @@ leader::leader(handle::pointer self, options o)
                [this] {
                  if (!evaluations_.running()) end_evaluation();
                }),
-      machines_(node(), protocol_, std::bind_front(&leader::write_entry, this), now()),
-      sleep_(
-          node(), options_.server.address(), protocol_, followers_, [this] { watch(); }, now()),
-      relief_(timing().rpc_timeout(), timing(), node().config.longest_command),
-      state_(options_.state) {
-  TROUPE_EVENT(info) << "node " << own_id() << " becomes the leader in term "
+      clock_(part(), reads_,
+             {.must_tell = [this] { tell_time(); },
+              .may_be_due =
+                  [this] {
+                    tell_time_if_due();
+                    release_unused_permit();
+                  },
+              .may_be_right = [this] { on_seal(); }}),
+      members_(part(), log_,
+               {.seal_commands =
+                    [this] {
+                      if (gathering_.has_entries()) seal(batch_kind::commands);
+                    },
+                .append = std::bind_front(&leader::write_membership, this),
+                .tell_time = [this] { tell_time(); },
+                .step_down = [this] { handover_.step_down(); },
+                .transfer = std::bind_front(&leader::transfer, this),
+                .objection_to = [this](node_id id) { return formats_.objection_to(id); }}),
+      relief_(part(), evaluations_, members_, [this] { tell_time(); }),
+      handover_(part(), members_, relief_,
+                {.finish_log =
+                     [this] {
+                       if (!gathering_.empty()) seal(batch_kind::commands);
+                       evaluations_.refuse(raft_errc::busy);
+                     },
+                 .void_lease =
+                     [this] {
+                       lease_.on_successor_asked();
+                       publish();
+                     },
+                 .end = std::bind_front(&leader::end, this)}),
+      machines_(node(), protocol_, std::bind_front(&leader::write_entry, this), now()) {
+  const auto& host = *node().policy;
+  if (host.admission) admission_.emplace(self, host);
+  if (host.pulses) pulses_.emplace(node(), protocol_, followers_);
+  if (host.sleep)
+    sleep_.emplace(
+        node(), options_.server.address(), protocol_, followers_, [this] { watch(); }, now());
+  begin();
+}
+
+leader_part leader::part() {
+  return {self_, options_, protocol_, followers_, space_, pulses_, [this] { watch(); }};
+}
+
+void leader::begin() {
+  TROUPE_EVENT(info) << "node " << node().id << " becomes the leader in term "
                      << options_.elected.leader.in << ", log ends at " << options_.tail.last;
-  for (const auto& [id, incarnation] : options_.voted)
-    directories_.on_incarnation(options_.members, id, incarnation);
-  directories_.on_incarnation(options_.members, own_id(), options_.incarnation);
-  directories_.on_start(options_.members, own_id(), options_.started);
   machines_.on_news(options_.news);
   self_->send(node().store, watch_news{});
-  announce();
   follow(std::exchange(options_.peers, {}));  // a handle that is kept would keep its link open
-  write_first_entry();
-  if (!time_.runs()) await_members();
+  // Entries of earlier leaders are not committed by counting, but by this one (thesis 3.6.2).
+  if (!members_.write_first_entry()) write_entry(batch_kind::blank, {});
+  TROUPE_CHECK(!uncommitted_.empty(), "a leadership begins with an entry of its own");
+  if (const auto until = clock_.await_members()) formats_.await_founders(*until);
   switch_if_agreed();
   watch();
 }
 
 leader::~leader() {
-  caf::anon_send(options_.server, led{protocol_.committed(), time_.known_offset()});
+  caf::anon_send(options_.server, led{protocol_.committed(), clock_.known_offset()});
   for (auto& b : uncommitted_)
     for (auto& c : b.claims) c.to.deliver_at_end(outcome{c.id, raft_errc::outcome_unknown});
   for (auto& c : gathering_.drop()) c.to.deliver_at_end(outcome{c.id, why_refused_});
@@ -59,55 +96,26 @@ leader::~leader() {
 }
 
 void leader::end(raft_errc why) {
-  TROUPE_EVENT(info) << "node " << own_id() << " steps down as the leader of term "
+  TROUPE_EVENT(info) << "node " << node().id << " steps down as the leader of term "
                      << options_.elected.leader.in << ": " << to_string(why);
   if (why == raft_errc::quorum_lost) why_refused_ = why;
   self_->quit(make_error(why));
 }
 
-// -- writes ---------------------------------------------------------------------------------------
-
-// Entries of an older leader are not committed by counting; this entry commits everything before it
-// (thesis 3.6.2). It names the data directories of the nodes that voted, if the cluster does not
-// know them. So before anything else is committed, none of these nodes can come back empty and vote
-// again. It also has the addresses of members that were found elsewhere, and the founding id.
-void leader::write_first_entry() {
-  if (directories_.knows_incarnations()) return tend_members();
-  if (options_.moved) return write_membership(options_.members);
-  if (lacks_founding() && choose_founding()) return append_membership(options_.members);
-  write_entry(batch_kind::blank, {});
-}
-
-// Commands that are gathered come after it. So those of a new cluster have its newest rules.
-void leader::write_entry(batch_kind kind, std::string_view entry) {
-  auto gathered = std::exchange(gathering_, {});
-  gathering_.add_entry(entry);
-  seal(kind);
-  gathering_ = std::move(gathered);
-}
-
-raft_errc leader::refuse_now(size_t bytes) {
-  if (const auto at = now(); !protocol_.active(at)) {
-    note_pulses();
-    if (!protocol_.active(at)) return raft_errc::quorum_lost;
-  }
-  if (bytes > max_command_bytes) return raft_errc::too_large;
-  if (!work_.allows(bytes, node().policy->memory_share())) return raft_errc::busy;
-  return raft_errc::none;
-}
+// -- gather ---------------------------------------------------------------------------------------
 
 caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_SPAN(debug, "leader.propose", "request=" << m.id << " commands=" << m.commands.size());
   note_work();
   const size_t bytes = m.commands.bytes().size();
-  if (state_.missing) return outcome{m.id, raft_errc::not_leader};
-  if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, why_no_space()};
-  if (transfer_.is_closed()) return outcome{m.id, raft_errc::busy};
+  if (!relief_.has_state()) return outcome{m.id, raft_errc::not_leader};
+  if (!space_.admit(bytes, m.frees_space)) return outcome{m.id, relief_.why_no_space()};
+  if (transfer().is_closed()) return outcome{m.id, raft_errc::busy};
   if (const auto why = refuse_now(bytes); why != raft_errc::none) return outcome{m.id, why};
   if (machines_.is_too_old()) return outcome{m.id, raft_errc::busy};
   if (m.only_under && m.only_under != options_.elected.leader)
-    return outcome{m.id, raft_errc::not_leader, own_id(), {}, {}};
-  if (gathering_.size() + bytes > batch::max_size && !time_.is_right())
+    return outcome{m.id, raft_errc::not_leader, node().id, {}, {}};
+  if (gathering_.size() + bytes > batch::max_size && !clock_.is_right())
     return outcome{m.id, raft_errc::busy};
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
   work_.add(work_bound::cost(bytes));
@@ -118,11 +126,21 @@ caf::result<outcome> leader::on_propose(const propose& m) {
     return caf::delegated<outcome>{};
   }
   gather(m, std::move(to));
-  if (gathering_.size() >= limits().batch.value && time_.is_right() && take_turn())
+  if (gathering_.size() >= limits().batch.value && clock_.is_right() && is_admitted())
     seal(batch_kind::commands);
   else
     want_seal();
   return caf::delegated<outcome>{};
+}
+
+raft_errc leader::refuse_now(size_t bytes) {
+  if (const auto at = now(); !protocol_.active(at)) {
+    if (pulses_) pulses_->count_as_signs_of_life(at);
+    if (!protocol_.active(at)) return raft_errc::quorum_lost;
+  }
+  if (bytes > max_command_bytes) return raft_errc::too_large;
+  if (!work_.allows(bytes, node().policy->share.memory())) return raft_errc::busy;
+  return raft_errc::none;
 }
 
 void leader::gather(const propose& m, route to) {
@@ -152,8 +170,8 @@ void leader::gather_unfiltered(const propose& m, route to) {
 
 void leader::evaluate_held() {
   if (!evaluations_.may_begin() || !formats_.is_ready()) return;
-  if (!gathering_.empty() || !time_.is_right()) return;
-  const machine::moment at{time_.read(read_clock(now())), time_.offset()};
+  if (!gathering_.empty() || !clock_.is_right()) return;
+  const auto at = clock_.moment_of_evaluation();
   const auto commands =
       std::make_shared<frames>(evaluations_.begin({at.time, now()}, limits().batch));
   const auto result = std::make_shared<std::optional<frames>>();
@@ -183,6 +201,8 @@ void leader::end_evaluation() {
   evaluate_held();
 }
 
+// -- replicate ------------------------------------------------------------------------------------
+
 // All proposals that are in the mailbox now become one batch: the message to itself comes after
 // them.
 void leader::want_seal() {
@@ -197,27 +217,14 @@ void leader::on_seal() {
   if (!gathering_.empty() && may_seal()) seal(batch_kind::commands);
   if (reads_.is_round_due()) start_round();
   evaluate_held();
-  release_unused_turn();
-}
-
-void leader::on_turn_granted() {
-  turn_.on_granted();
-  tell_time_if_due();
-  on_seal();
-}
-
-// A batch keeps its turn until it is committed, since only a running turn gets a `wake_up` for the
-// followers that it has left out.
-void leader::release_unused_turn() {
-  const bool is_in_round = reads_.has_unconfirmed() && !reads_.is_round_due();
-  if (turn_.is_held() && uncommitted_.empty() && !is_in_round) turn_.release(now());
+  release_unused_permit();
 }
 
 void leader::seal(batch_kind kind) {
   note_work();
   const auto at = now();
   const auto& evaluation = evaluations_.running();
-  const auto time = evaluation ? time_.seal_at(evaluation->time) : time_.seal(read_clock(at));
+  const auto time = evaluation ? clock_.seal(evaluation->time) : clock_.seal(at);
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
   if (kind == batch_kind::commands) machines_.on_commands();
   if (!time)
@@ -229,6 +236,8 @@ void leader::seal(batch_kind kind) {
               "batch=" << b->first_index() << ".." << b->last() << " request=" << b->request()
                        << " bytes=" << b->size());
   TROUPE_EVENT(debug) << "to the log store and " << followers_.size() << " followers";
+  TROUPE_CHECK(uncommitted_.empty() || uncommitted_.back().what->last() == protocol_.last().last,
+               "the uncommitted batches are the end of the log");
   protocol_.on_appended(b->tail(), at);
   log_.append(b->leader(), b->last_index());
   times_.on_appended(*b, at);
@@ -237,31 +246,13 @@ void leader::seal(batch_kind kind) {
   write(b);
 }
 
-void leader::on_applied(const applied& m) {
-  work_.on_applied(m.upto);
-  times_.reach(write_stage::applied, m.upto, now());
-  // A machine that lacks entries of earlier leaders does not know yet what is due.
-  if (m.upto < options_.tail.last.index) return;
-  machines_.on_applied(m.version);
-  formats_.on_applied(options_.machine);
-  switch_if_agreed();
-  if (time_.awaits_state()) {
-    time_.on_state(m.time, now());
-    compare_clocks();
-  }
-  time_.on_due(m.due);
-  watch_due();
-  if (lease_.on_applied(m.upto)) publish();
-  evaluations_.on_applied(m.upto);
-  evaluate_held();
-}
-
 // Sends the batch to this node's disk and to the followers at the same time (thesis 10.2.1). The
 // replicators come first: the other order makes a lone write in one process a fifth slower.
 void leader::write(const batch_ptr& b) {
-  const bool may_delay_send = turn_.is_held() && b->kind() == batch_kind::commands &&
+  const bool may_delay_send = admission_ && admission_->has_permit() &&
+                              b->kind() == batch_kind::commands &&
                               notice_.batches_follow_within(node().heartbeat_interval()) &&
-                              !change_ && !transfer_;
+                              !members_.is_changing() && !transfer();
   followers_.replicate(b, protocol_.committed(), may_delay_send);
   self_->request(node().store, caf::infinite, append{options_.elected, {}, {b}})
       .then(
@@ -277,9 +268,97 @@ void leader::write(const batch_ptr& b) {
           });
 }
 
+void leader::follow(const std::map<node_id, peer_actor>& peers) {
+  followers::backlog b{log_, {}, {protocol_.round(), protocol_.committed()}};
+  if (!uncommitted_.empty()) b.log.truncate_after(uncommitted_.front().what->first_index() - 1);
+  for (const auto& p : uncommitted_) b.rest.push_back(p.what);
+  followers_.follow(members_.directories().known(protocol_.members()), protocol_.members_at(), b,
+                    peers);
+}
+
+// -- the leader's own entries ---------------------------------------------------------------------
+
+raft_errc leader::why_no_entry() const {
+  if (transfer().is_closed()) return raft_errc::busy;
+  return space_.may_tell_time() ? raft_errc::none : raft_errc::read_only;
+}
+
+// Commands that are gathered come after it. So those of a new cluster have its newest rules.
+void leader::write_entry(batch_kind kind, std::string_view entry) {
+  auto gathered = std::exchange(gathering_, {});
+  gathering_.add_entry(entry);
+  seal(kind);
+  gathering_ = std::move(gathered);
+}
+
+log_id leader::write_membership(const core::membership& next) {
+  TROUPE_CHECK(!gathering_.has_entries(), "a membership is the only entry of its batch");
+  gathering_.add_entry(encode_membership(next));
+  seal(batch_kind::membership);
+  const auto at = protocol_.last().last;
+  protocol_.on_membership(next, at);
+  followers_.part(next);
+  formats_.on_membership();
+  self_->request(options_.server, caf::infinite, adopt{options_.elected, at, next})
+      .then(
+          [this, at](const peer_handles& all) {
+            // This answer belongs to an older membership. The answer for the last one has all
+            // peers.
+            if (protocol_.members_at() != at) return;
+            std::map<node_id, peer_actor> peers;
+            for (const auto& [id, peer] : all.peers)
+              peers.emplace(id, caf::actor_cast<peer_actor>(peer));
+            follow(peers);
+            publish();
+          },
+          [](const caf::error&) { /* this leadership is over */ });
+  return at;
+}
+
+// Lets the machine know the time, with whatever was proposed by now. A leader that can write
+// nothing now does so later.
+void leader::tell_time() {
+  if (why_no_entry() != raft_errc::none) return clock_.watch_due();
+  if (gathering_.empty())
+    write_entry(batch_kind::blank, {});
+  else
+    seal(batch_kind::commands);
+  clock_.on_told();
+  space_.on_time_told();
+}
+
+void leader::tell_time_if_due() {
+  if (!clock_.is_due())
+    clock_.watch_due();
+  else if (is_admitted())
+    tell_time();
+}
+
+// -- commit ---------------------------------------------------------------------------------------
+
+void leader::on_acked(const acked& m) {
+  if (!followers_.current(m.from, m.session)) return;
+  const auto at = now();
+  on_report(m, at);
+  commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at, m.lease), at);
+  // The board shows the lease. An idle leader hears from each follower once in a heartbeat; a busy
+  // one need not post more often. In a busy process, watch() does it.
+  const auto heartbeat = node().heartbeat_interval();
+  if (m.sent >= published_ + (node().saves_heartbeats() ? heartbeat : heartbeat / 2)) publish();
+  // These wait for answers, whether they commit anything or not.
+  if (reads_.has_unconfirmed()) confirm_reads();
+  if (members_.awaits_followers()) members_.tend();
+  if (transfer()) handover_.step();
+  if (sleep_) sleep_->on_acked(m, at);
+}
+
 void leader::commit(std::optional<log_index> committed, instant now) {
   if (!committed) return;
-  publish_commit(*committed);
+  TROUPE_CHECK(*committed >= protocol_.first_own(), "only its own entries commit by counting");
+  // Whoever sees that this node serves must find the offset.
+  if (!clock_.known_offset()) clock_.compare_clocks();
+  node().facts->leader.commit(*committed);
+  node().board->post_committed(*committed);
   followers_.on_commit(protocol_);
   times_.reach(write_stage::committed, *committed, now);
   apply m{*committed, {}, {}, /*report=*/true};
@@ -295,11 +374,11 @@ void leader::commit(std::optional<log_index> committed, instant now) {
     uncommitted_.pop_front();
   }
   self_->send(options_.machine, std::move(m));
-  turn_.release(now);
-  if (!uncommitted_.empty()) take_turn();
+  if (admission_) admission_->release(now);
+  if (!uncommitted_.empty()) is_admitted();  // asks for the permit of the next batch
   want_seal();
   release_reads();
-  tend_members();
+  members_.tend();
   machines_.on_commit();
   if (uncommitted_.empty() && gathering_.empty()) notice_.on_commit(self_, now);
 }
@@ -315,69 +394,26 @@ void leader::tell_proposers(const claimed_batch& b) {
   }
 }
 
-// -- followers ------------------------------------------------------------------------------------
-
-void leader::on_acked(const acked& m) {
-  if (!followers_.current(m.from, m.session)) return;
-  const auto at = now();
-  on_report(m, at);
-  commit(protocol_.on_acked(m.from, m.durable, m.sent, m.round, at, m.lease), at);
-  resume_waiting(m, at);
+void leader::on_applied(const applied& m) {
+  work_.on_applied(m.upto);
+  times_.reach(write_stage::applied, m.upto, now());
+  // A machine that lacks entries of earlier leaders does not know yet what is due.
+  if (m.upto < options_.tail.last.index) return;
+  machines_.on_applied(m.version);
+  formats_.on_applied(options_.machine);
+  switch_if_agreed();
+  clock_.on_applied(m);
+  if (lease_.on_applied(m.upto)) publish();
+  evaluations_.on_applied(m.upto);
+  evaluate_held();
 }
 
-// Continues what waits for the answers of followers, whether they commit anything or not.
-void leader::resume_waiting(const acked& m, instant at) {
-  // The board shows the lease. An idle leader hears from each follower once in a heartbeat; a busy
-  // one need not post more often. In a busy process, watch() does it.
-  const auto heartbeat = node().heartbeat_interval();
-  if (m.sent >= published_ + (node().saves_heartbeats() ? heartbeat : heartbeat / 2)) publish();
-  if (reads_.has_unconfirmed()) confirm_reads();
-  if (change_ || directories_.has_news() || lacks_founding()) tend_members();
-  if (transfer_) step_transfer();
-  sleep_.on_acked(m, at);
-}
-
-void leader::on_forgot(const forgot& m) {
-  if (!followers_.current(m.from, m.session)) return;
-  protocol_.forget(m.from, m.replaced);
-  if (m.replaced) directories_.set_replaced(m.from, true);
-}
-
-// The log keeps what the followers lack that have answered recently.
-purge_log leader::on_snapshot_kept(const snapshot_kept& m) const {
-  std::vector<log_index> needed;
-  const auto recently = now() - 10 * timing().election_timeout_max - node().policy->stall_timeout();
-  for (const auto& [id, replicator] : followers_.actors())
-    if (protocol_.last_heard(id) >= recently) needed.push_back(protocol_.durable(id).index);
-  return {core::purge_point(node().compaction(), m.last, m.before, m.since, needed)};
-}
-
-void leader::publish_commit(log_index committed) {
-  // Whoever sees that this node serves must find the offset.
-  if (!time_.known_offset()) compare_clocks();
-  node().facts->leader.commit(committed);
-  node().board->post_committed(committed);
-}
-
-// Updates the board (observed.h). The server clears this part when the leadership is over.
-void leader::publish() {
-  published_ = now();
-  const auto acked = protocol_.quorum_heard(published_);
-  const auto peers = followers_.actors();
-  std::optional<leader_lease> lease;
-  if (const auto shown = lease_.shown(published_, time_.resumed(), transfer_.is_closed()))
-    lease = {options_.elected.leader, protocol_.first_own().value, shown->from, shown->until};
-  node().board->post([&](metrics& m) {
-    if (m.vote != options_.elected) return;
-    m.lease = lease;
-    if (m.asleep) m.woke_at = published_;
-    m.asleep = sleep_.is_asleep();
-    m.short_of_space = node().board->measured().short_of_space = space_.is_short();
-    m.quorum_acked = acked;
-    m.stall_timeout = node().policy->stall_timeout();
-    std::erase_if(m.replication, [&](const auto& p) { return !peers.contains(p.first); });
-    for (const auto& [id, actor] : peers) m.replication[id].heard = protocol_.last_heard(id);
-  });
+// A batch keeps its permit until it is committed, since only the holder of a permit gets a
+// `wake_up` for the followers that it has left out.
+void leader::release_unused_permit() {
+  if (!admission_ || !admission_->has_permit() || !uncommitted_.empty()) return;
+  const bool is_in_round = reads_.has_unconfirmed() && !reads_.is_round_due();
+  if (!is_in_round) admission_->release(now());
 }
 
 leader_actor::behavior_type leader::behavior() {
@@ -385,18 +421,22 @@ leader_actor::behavior_type leader::behavior() {
       [this](const propose& m) { return on_propose(m); },
       [this](const acked& m) { on_acked(m); },
       [this](const applied& m) { on_applied(m); },
-      [this](const turn_granted&) { on_turn_granted(); },
+      [this](const permit_granted&) {
+        admission_->on_granted();
+        tell_time_if_due();
+        on_seal();
+      },
       [this](const read& m) { return on_read(m); },
       [this](const admin_request& m) { return on_admin(m); },
       [this](const forgot& m) { on_forgot(m); },
-      [this](const outvoted& m) { on_outvoted(m); },
+      [this](const outvoted& m) { handover_.on_outvoted(m); },
       [this](const seal_now&) { on_seal(); },
-      [this](const handing_over& m) { transfer_.on_elected(m.to); },
+      [this](const handing_over& m) { handover_.on_elected(m.to); },
       [this](const snapshot_kept& m) { return on_snapshot_kept(m); },
       [this](const machine_state& m) { on_machine_state(m); },
       [this](const machine_news& m) { machines_.on_news(m); },
       [this](const disk_news& m) { on_disk_news(m); },
-      [this](const purge_news& m) { purged_ = std::max(purged_, m.purged); },
+      [this](const purge_news& m) { relief_.on_purged(m.purged); },
       [this](const wake_up& m) { on_wake_up(m); },
       [this](const tick& t) { on_tick(t); },
   };

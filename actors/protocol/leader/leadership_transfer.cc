@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -38,6 +39,7 @@ void leadership_transfer::begin(node_id to, instant now) {
 }
 
 void leadership_transfer::begin(state s) {
+  TROUPE_CHECK(!transfer_, "one transfer at a time: a second would drop the answer to the first");
   TROUPE_EVENT(info) << "node " << node_.id << " transfers the leadership to node " << s.to;
   transfer_ = std::move(s);
 }

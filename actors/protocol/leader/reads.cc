@@ -12,9 +12,9 @@ caf::result<outcome> leader::on_read(const read& m) {
   note_work();
   query q{{}, {}, m.id, m.queries, now() + bounded(m.patience), m.most};
   if (const auto why = refuse_now(q.cost()); why != raft_errc::none) return outcome{m.id, why};
-  time_.on_reading(read_clock(now()));
+  clock_.read();
   // It would see what should have ended by now.
-  if (const auto why = why_no_time(); why != raft_errc::none && time_.is_due(now()))
+  if (const auto why = why_no_entry(); why != raft_errc::none && clock_.is_due())
     return outcome{m.id, why};
   if (tracing()) q.span = tracing()->begin("raft.read", m.trace);
   // The asker waits until its own node has the index. The read index is enough for that, and later
@@ -24,9 +24,9 @@ caf::result<outcome> leader::on_read(const read& m) {
   q.to = route::of_current(self_, outcome{m.id, raft_errc::not_leader});
   if (!evaluations_.empty()) {
     evaluations_.hold(std::move(q));
-  } else if (m.mode == read_mode::lease && lease_.allows_read(now(), time_.resumed())) {
-    if (time_.is_due(now())) tell_time();
-    q.index = std::max(protocol_.leased_read_index(), time_.told_at());
+  } else if (m.mode == read_mode::lease && lease_.allows_read(now(), clock_.resumed())) {
+    if (clock_.is_due()) tell_time();
+    q.index = std::max(protocol_.leased_read_index(), clock_.told_at());
     reads_.add_confirmed(std::move(q));
     release_reads();
   } else {
@@ -42,8 +42,8 @@ void leader::await_round(query q) {
 
 // Commands that were proposed before a read must be in the log for the read to see them.
 void leader::start_round() {
-  if ((!gathering_.empty() && !time_.is_right()) || !take_turn()) return;
-  if (time_.is_due(now()))
+  if ((!gathering_.empty() && !clock_.is_right()) || !is_admitted()) return;
+  if (clock_.is_due())
     tell_time();
   else if (!gathering_.empty())
     seal(batch_kind::commands);
@@ -54,7 +54,7 @@ void leader::start_round() {
 void leader::confirm_reads() {
   const bool is_due = reads_.confirm_reads();
   release_reads();
-  release_unused_turn();
+  release_unused_permit();
   if (is_due) start_round();
 }
 
@@ -62,7 +62,7 @@ void leader::release_reads() {
   while (auto q = reads_.take()) {
     work_.remove(q->cost());
     // The asker's node waits for this commit, whose notice may be far off on a busy host.
-    if (q->asks_for_index && node().policy->is_busy()) tell_commit();
+    if (q->asks_for_index && node().policy->share.defers_work()) tell_commit();
     self_->send(options_.machine, *std::move(q));
   }
 }

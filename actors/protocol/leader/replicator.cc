@@ -59,7 +59,7 @@ void replicator::on_confirm(const confirm& m) {
 }
 
 // The request that woke the leader follows this message, and saves a heartbeat. On a busy host
-// it may wait for its turn first.
+// it may wait for a permit first.
 void replicator::on_activity(core::activity to) {
   const bool slept = std::exchange(activity_, to) == core::activity::asleep;
   const auto& node = *options_.node;

@@ -10,6 +10,7 @@ sleep_control::sleep_control(const node_context& node, caf::actor_addr server,
                              core::leadership& protocol, followers& replicators,
                              std::function<void()> changed, instant now)
     : node_(node),
+      coordinator_(*node.policy->sleep),
       server_(std::move(server)),
       protocol_(protocol),
       replicators_(replicators),
@@ -19,18 +20,21 @@ sleep_control::sleep_control(const node_context& node, caf::actor_addr server,
 }
 
 sleep_control::~sleep_control() {
-  if (is_asleep()) node_.policy->count_awake(true);
+  if (is_asleep()) coordinator_.count_awake(true);
   report(/*ended=*/true);
 }
 
 void sleep_control::wake(instant now) {
   const bool slept = is_asleep();
-  if (slept) node_.policy->count_awake(true);
-  if (slept)
+  if (slept) {
+    coordinator_.count_awake(true);
     for (const auto id : sleep_.sleepers()) protocol_.on_woken(id, now);
+  }
   sleep_.wake(now);
   replicators_.tell(set_activity{core::activity::awake});
-  if (slept) changed_(), report();
+  if (!slept) return;
+  changed_();
+  report();
 }
 
 void sleep_control::doze(instant now) {
@@ -50,13 +54,13 @@ void sleep_control::sleep_if_agreed(instant now) {
   if (!sleep_.try_to_sleep(protocol_, now)) return;
   TROUPE_EVENT(debug) << "node " << node_.id << " sleeps";
   replicators_.tell(set_activity{core::activity::asleep});
-  node_.policy->count_awake(false);
+  coordinator_.count_awake(false);
   changed_();
   report();
 }
 
 void sleep_control::report(bool ended) const {
-  node_.policy->report(
+  coordinator_.report(
       leader_state{{.server = server_}, protocol_.elected().leader, is_asleep(), ended});
 }
 

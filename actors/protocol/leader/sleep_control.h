@@ -1,5 +1,7 @@
 // Puts an idle leader and its replicators to sleep, and wakes them (core/sleep.h). Asleep, they
 // send nothing and have no timers but those of the machine.
+//
+// Part of the leader actor; a plain node has none.
 #pragma once
 
 #include <functional>
@@ -23,8 +25,8 @@ class sleep_control {
   // Call wake() too, unless it is awake.
   void on_work() { sleep_.on_work(); }
   void wake(instant now);
-  // Call it at intervals. Whether the node may sleep, and has had no work since the last call.
-  bool was_quiet() { return node_.policy->is_hosted && !sleep_.take_work(); }
+  // Call it at intervals. Whether there was no work since the last call.
+  bool was_quiet() { return !sleep_.take_work(); }
   // Asks the followers to sleep, and falls asleep when they have agreed.
   void doze(instant now);
   void on_acked(const acked& m, instant now);
@@ -34,6 +36,7 @@ class sleep_control {
   void report(bool ended = false) const;
 
   const node_context& node_;
+  const sleep_coordinator& coordinator_;
   caf::actor_addr server_;
   core::leadership& protocol_;
   followers& replicators_;

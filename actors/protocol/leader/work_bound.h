@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/protocol/messages/messages.h"
+#include "proto/check.h"
 
 namespace troupe {
 
@@ -20,7 +21,10 @@ class work_bound {
     return under_way_ + bytes <= (under_way_ ? std::min(most_, share) : most_);
   }
   void add(size_t bytes) { under_way_ += bytes; }
-  void remove(size_t bytes) { under_way_ = under_way_ - bytes; }
+  void remove(size_t bytes) {
+    TROUPE_CHECK(bytes <= under_way_.value, "the cost of a request is removed once");
+    under_way_ = under_way_ - bytes;
+  }
   void resize(size_t from, size_t to) { remove(from), add(to); }
 
   // Writes of `bytes` bytes, up to the entry `last`, went to the machine.

@@ -293,7 +293,7 @@ absl::Status log_store::look_for_space() {
   const auto now = self_->clock().now();
   if (full) space_.set(self_, now + space_pause);
   // Other programs' files need not be noticed at each sync, nor by each of many groups.
-  const auto pause = policy_->is_busy() ? 10 * space_pause : space_pause;
+  const auto pause = policy_->share.free_space_pause(space_pause);
   if (full != was_full || now >= looked_ + pause) {
     looked_ = now;
     facts_->log.room = board_->measured().room = full ? byte_count(0) : storage_->free_space();
@@ -406,8 +406,8 @@ caf::result<repaired> log_store::on_repair(const repair_log& m) {
 
 void log_store::scrub_later() {
   if (scrub_)
-    scrub_again_.set(self_, self_->clock().now() +
-                                policy_->scrub_pause(core::time_for(scrub_chunk.value, scrub_)));
+    scrub_again_.set(self_, self_->clock().now() + policy_->share.scrub_pause(
+                                                       core::time_for(scrub_chunk.value, scrub_)));
 }
 
 // -- time -----------------------------------------------------------------------------------------

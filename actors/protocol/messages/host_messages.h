@@ -28,7 +28,7 @@ struct leader_state {
   bool ended = false;
 };
 // From a server to its host. It is `asleep` whenever it relies on pulses. One that sleeps without a
-// leader waits for its turn to campaign.
+// leader waits for permission to campaign.
 struct follower_state {
   replica_ref of;
   leader_id leader;
@@ -39,8 +39,8 @@ struct follower_state {
 struct wake_up {
   bool write = false;  // the disk may hang, and a write shows whether another node's is better
 };
-// From a host to a leader that has asked for a turn (context/turn_queue.h).
-struct turn_granted {};
+// From a host to a leader that has asked for a permit (context/admission_queue.h).
+struct permit_granted {};
 // From a leader to its replicators.
 struct set_activity {
   core::activity to;

@@ -24,7 +24,7 @@ using leader_actor =
                      reacts_to<seal_now>, reacts_to<handing_over>, reacts_to<machine_state>,
                      replies_to<snapshot_kept>::with<purge_log>, reacts_to<wake_up>,
                      reacts_to<disk_news>, reacts_to<machine_news>, reacts_to<purge_news>,
-                     reacts_to<turn_granted>, reacts_to<tick>>;
+                     reacts_to<permit_granted>, reacts_to<tick>>;
 
 // One for each follower and replication session.
 using replicator_actor =

@@ -60,7 +60,7 @@ using message_types = compat::type_list<
     struct watch_news, struct disk_news, struct snapshot_news, struct machine_news,
     struct server_news, struct purge_news,
     // hosts of groups
-    struct turn_granted>;
+    struct permit_granted>;
 // clang-format on
 
 }  // namespace troupe

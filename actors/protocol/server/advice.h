@@ -9,14 +9,13 @@
 
 namespace troupe {
 
-// `source` says who has reported the removal; empty: the node has it in its own log. On a host that
-// is a step of each move, after which the replica is deleted.
+// `source` says who has reported the removal; empty: the node has it in its own log.
 inline void warn_of_removal(const node_context& node, std::string_view source) {
   const auto line =
       "node " + std::to_string(node.id.value) + " was removed from the cluster" +
       std::string(source) + "; " +
       node.policy->advice(node_policy::problem::removed, "stop it, or `ctl add-learner` it again");
-  if (node.policy->is_hosted && source.empty())
+  if (node.policy->is_removal_routine && source.empty())
     TROUPE_EVENT(info) << line;
   else
     TROUPE_EVENT(warn) << line;

@@ -67,7 +67,7 @@ void candidate::call_roll() {
   // A host's groups share its links, so a replica does not ask a voter that still owes an answer.
   for (const auto& request :
        core::roll(members_.members(), node_.id, voter_.log().last(), voter_.cluster()))
-    if (!node_.policy->is_hosted || called_.emplace(request.to, now()).second) ask(request);
+    if (!node_.policy->shares_links || called_.emplace(request.to, now()).second) ask(request);
 }
 
 duration candidate::slowest_voter() const {

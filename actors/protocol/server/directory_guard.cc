@@ -115,7 +115,8 @@ bool directory_guard::replaces_founder(uint64_t cluster, const core::known_direc
   const auto alone = core::membership::of_majority({{node_.id, own.address}});
   const bool younger = !voter_.started() || own.founded > known.founded;
   // Another generation of a group is no rival.
-  const bool is_rival = cluster == voter_.cluster() || (known.founded && !node_.policy->is_hosted);
+  const bool is_rival =
+      cluster == voter_.cluster() || (known.founded && !node_.policy->may_have_predecessor);
   return younger && is_rival &&
          first_batch(alone, node_.policy->identity)->checksum() == voter_.cluster();
 }

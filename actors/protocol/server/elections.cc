@@ -30,7 +30,7 @@ caf::result<core::vote_reply> server::on_vote_request(const core::vote_request& 
     return make_error(raft_errc::storage_failed);
   // A replica that was removed may not know it, and must not keep the group awake.
   if (!known_leader() || roster_.members().contains(m.from)) {
-    if (!leader_) sleep_.wake_leader(peers_);
+    if (sleep_ && !leader_) sleep_->wake_leader(peers_);
     wake_group();
   }
   if (m.cluster == voter_.cluster() && !voter_.is_foreign(m.founding) &&
@@ -75,7 +75,7 @@ void server::judge_vote(const core::vote_request& m, vote_promise promise) {
 }
 
 caf::result<core::transfer_reply> server::on_transfer_request(const core::transfer_request& m) {
-  sleep_.wake();
+  wake();
   const bool is_able = !leader_ && !guard_.holds_back() && !space_.is_full();
   if (!is_able || !core::accepts_transfer(m, voter_, roster_, !state_repairer_.state_missing()))
     return core::transfer_reply{false};
@@ -100,7 +100,7 @@ void server::campaign(const vote& handed_by) {
 }
 
 void server::campaign_in_time() {
-  if (sleep_.skips_election(candidate_.removed())) return candidate_.cancel();
+  if (sleep_ && sleep_->skips_election(candidate_.removed())) return candidate_.cancel();
   switch (candidate_.look()) {
     case core::roll_call::action::stand:
       campaign();
@@ -116,7 +116,7 @@ void server::campaign_in_time() {
 // -- leaderships ----------------------------------------------------------------------------------
 
 void server::lead() {
-  sleep_.wake();
+  wake();
   leader::options o;
   o.node = options_.node;
   o.server = self_;
@@ -185,7 +185,7 @@ void server::on_led(const led& m) {
 // Sets the alarm for what this node does next, and shows what has changed.
 void server::arm() {
   if (founder_.at_work()) return publish();
-  if (const auto stalled = sleep_.deadline())
+  if (const auto stalled = sleep_ ? sleep_->deadline() : std::nullopt)
     election_.set(self_, *stalled);
   else if (voter_.asleep())
     election_.cancel();

@@ -12,6 +12,8 @@ follower_sleep::follower_sleep(server_actor::pointer self, const node_context& n
                                std::function<void()> changed)
     : self_(self),
       node_(node),
+      pulses_(*node.policy->pulses),
+      coordinator_(*node.policy->sleep),
       voter_(voter),
       memberships_(memberships),
       changed_(std::move(changed)) {
@@ -20,7 +22,9 @@ follower_sleep::follower_sleep(server_actor::pointer self, const node_context& n
 
 follower_sleep::~follower_sleep() {
   count_as_awake(false);
-  if (voter_.asleep()) voter_.wake(instant::min()), report({});
+  if (!voter_.asleep()) return;
+  voter_.wake(instant::min());
+  report({});
 }
 
 void follower_sleep::fall_asleep(leader_id under) {
@@ -33,7 +37,7 @@ void follower_sleep::fall_asleep(leader_id under) {
 }
 
 void follower_sleep::on_leader_heard(leader_id leader, instant at) {
-  if (!heard_ && !node_.policy->is_up(leader.node)) return wake();
+  if (!heard_ && !pulses_.is_up(leader.node)) return wake();
   if (std::exchange(heard_, at)) return;
   voter_.fall_asleep(/*has_leader=*/true);
   count_as_awake(true);
@@ -44,20 +48,24 @@ void follower_sleep::on_leader_heard(leader_id leader, instant at) {
 void follower_sleep::on_client_request() {
   if (!is_asleep()) return;
   const auto leader = voter_.leader(now());
-  if (node_.policy->is_up(leader))
-    on_leader_heard(voter_.saved().leader, node_.policy->last_alive(leader));
-  else if (!node_.policy->limits_elections())
+  if (pulses_.is_up(leader))
+    on_leader_heard(voter_.saved().leader, pulses_.last(leader));
+  else if (!coordinator_.limits_elections())
     wake();
 }
 
 std::optional<instant> follower_sleep::deadline() const {
   if (!heard_) return std::nullopt;
-  return *heard_ + std::max(node_.config.timing.lease(), node_.policy->stall_timeout());
+  return *heard_ + std::max(node_.config.timing.lease(), node_.policy->share.stall_timeout());
+}
+
+void follower_sleep::wake_if_leader_stalls() {
+  if (const auto stalled = deadline(); stalled && now() >= *stalled) wake();
 }
 
 void follower_sleep::wake_from_sleep() {
   const auto latest = deadline().value_or(instant::max()) - node_.config.timing.lease();
-  voter_.wake(std::min(node_.policy->last_alive(voter_.leader(now())), latest));
+  voter_.wake(std::min(pulses_.last(voter_.leader(now())), latest));
   heard_.reset();
   count_as_awake(true);
   changed_();
@@ -69,18 +77,19 @@ void follower_sleep::allow_campaign() {
   wake();
 }
 
-void follower_sleep::await_turn() {
-  if (node_.policy->is_hosted && memberships_.members().voters().size() > 1) fall_asleep({});
+void follower_sleep::await_permission() {
+  if (memberships_.members().voters().size() > 1) fall_asleep({});
 }
 
 bool follower_sleep::skips_election(bool was_removed) {
-  if (!node_.policy->is_hosted || voter_.lease_live(now())) return false;
+  if (voter_.lease_live(now())) return false;
   if (was_removed) {
-    // Without a report it gets no turn, and sleeps until a leader or a client comes.
+    // Without a report it is never allowed to campaign, and sleeps until a leader or a client
+    // comes.
     voter_.fall_asleep(/*has_leader=*/false);
     count_as_awake(false);
-  } else if (!node_.policy->may_reach_quorum(memberships_.members()) ||
-             (node_.policy->limits_elections() && now() >= may_campaign_until_)) {
+  } else if (!pulses_.has_quorum(memberships_.members(), core::quorum_kind::read, node_.id) ||
+             (coordinator_.limits_elections() && now() >= may_campaign_until_)) {
     fall_asleep({});
   } else {
     return false;
@@ -90,7 +99,7 @@ bool follower_sleep::skips_election(bool was_removed) {
 
 void follower_sleep::wake_leader(const peer_table& peers) {
   const auto id = voter_.leader(now());
-  const auto leader = node_.policy->is_hosted ? peers.find(id) : peer_actor{};
+  const auto leader = peers.find(id);
   if (!leader) return;
   for (const auto& call :
        core::roll(memberships_.members(), node_.id, voter_.log().last(), voter_.cluster()))
@@ -101,11 +110,11 @@ void follower_sleep::wake_leader(const peer_table& peers) {
 }
 
 void follower_sleep::count_as_awake(bool is_awake) {
-  if (std::exchange(is_counted_, is_awake) != is_awake) node_.policy->count_awake(is_awake);
+  if (std::exchange(is_counted_, is_awake) != is_awake) coordinator_.count_awake(is_awake);
 }
 
 void follower_sleep::report(leader_id under) {
-  node_.policy->report(follower_state{{.server = self_->address()}, under, voter_.asleep()});
+  coordinator_.report(follower_state{{.server = self_->address()}, under, voter_.asleep()});
 }
 
 }  // namespace troupe

@@ -5,7 +5,7 @@
 // requests, and stops relying on pulses when none has come for a lease, or for the stall timeout of
 // busy hosts.
 //
-// Part of the server actor.
+// Part of the server actor; a plain node has none.
 #pragma once
 
 #include <functional>
@@ -35,12 +35,13 @@ class follower_sleep {
   bool is_asleep() const { return voter_.asleep() && !heard_; }
   // When the leader counts as stalled, if the node is awake and relies on pulses.
   std::optional<instant> deadline() const;
+  void wake_if_leader_stalls();
   // Stops relying on pulses.
   void wake() {
     if (voter_.asleep()) wake_from_sleep();
   }
   // Sleeps until the node is told that it may campaign.
-  void await_turn();
+  void await_permission();
   // The host or a candidate tells it so.
   void allow_campaign();
   // Call it when an election is due. True if the node sleeps instead: with a thousand groups,
@@ -57,13 +58,15 @@ class follower_sleep {
 
   server_actor::pointer self_;
   const node_context& node_;
+  const pulse_table& pulses_;
+  const sleep_coordinator& coordinator_;
   core::acceptor& voter_;
   const core::roster& memberships_;
   std::function<void()> changed_;
   bool is_counted_ = false;
   instant may_campaign_until_;
-  std::optional<instant>
-      heard_;  // from the leader; set while the node is awake and relies on pulses
+  // When the leader was heard last; set while the node is awake and relies on pulses.
+  std::optional<instant> heard_;
 };
 
 }  // namespace troupe

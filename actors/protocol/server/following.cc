@@ -77,7 +77,7 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     promise.deliver(core::append_reply{.session = m.session, .verdict = core::verdict::replaced});
     return;
   }
-  if (m.session.leader.leader != shown_leader_) sleep_.wake();
+  if (m.session.leader.leader != shown_leader_) wake();
   candidate_.note_writes(node().facts->log);
   const auto at = now();
   auto decision = voter_.on_append_request(m, at, space_.is_full(), space_.spare());
@@ -86,7 +86,7 @@ void server::judge_append(const core::append_request& m, append_promise promise)
     return accept_append(m, std::move(*accepted), std::move(promise), at);
   if (auto* refusal = std::get_if<core::append_refusal>(&decision))
     return refuse_append(m, std::move(*refusal), std::move(promise));
-  sleep_.wake();
+  wake();
   follow_then(std::get<core::save_vote_first>(decision).wanted,
               [this, m, promise] { judge_append(m, promise); });
 }
@@ -109,8 +109,8 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
   accepted.reply.disk_full |= space_.is_full();
   if (space_.is_full())
     for (const auto& b : accepted.batches) space_.take(b->size());
-  const bool sleeps = m.sleep && node().policy->is_hosted && core::agrees_to_sleep(m, voter_) &&
-                      !state_repairer_.state_missing();
+  const bool sleeps =
+      m.sleep && sleep_ && core::agrees_to_sleep(m, voter_) && !state_repairer_.state_missing();
   const bool campaigned = candidate_.campaigns();
   candidate_.on_leader_alive(accepted.truncate_after || !accepted.batches.empty());
   if (!accepted.batches.empty()) clock_.note(accepted.batches.back()->time(), at);
@@ -119,7 +119,10 @@ void server::accept_append(const core::append_request& m, core::accepted_append 
   if (auto* t = node().board->tracing())
     for (const auto& traced : m.traces) t->note(traced);
   const auto leader = voter_.saved().leader;
-  sleeps ? sleep_.fall_asleep(leader) : sleep_.on_leader_heard(leader, at);
+  if (sleeps)
+    sleep_->fall_asleep(leader);
+  else if (sleep_)
+    sleep_->on_leader_heard(leader, at);
   accepted.reply.asleep = sleeps;
   if (sleeps && is_on_disk(node(), m)) accepted.reply.durable = m.previous;
   // Each hand-over wakes the machine's thread. A request with new entries is followed by another
@@ -143,9 +146,9 @@ void server::refuse_append(const core::append_request& m, core::append_refusal r
   if (verdict == core::verdict::conflict || refusal.why == core::refusal_reason::no_room) {
     candidate_.on_leader_alive(false);
     watch_clock(m);
-    sleep_.on_leader_heard(voter_.saved().leader, now());
+    if (sleep_) sleep_->on_leader_heard(voter_.saved().leader, now());
   } else {
-    sleep_.wake();
+    wake();
   }
   if (refusal.why == core::refusal_reason::no_room) {
     hand_committed_over();

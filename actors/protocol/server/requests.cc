@@ -12,7 +12,7 @@ namespace troupe {
 
 template <class Request>
 caf::result<outcome> server::forward(Request& m) {
-  sleep_.on_client_request();
+  if (sleep_) sleep_->on_client_request();
   // A leader whose machine has no state cannot serve, and looks for another leader.
   if (leader_ && state_repairer_.state_missing()) return outcome{m.id, raft_errc::not_leader};
   return router_.to_leader(std::move(m));
@@ -22,7 +22,7 @@ template caf::result<outcome> server::forward(propose& m);
 caf::result<outcome> server::on_read(read& m) {
   if (m.mode == read_mode::stale) return router_.read_stale(m);
   if (m.mode != read_mode::follower || leader_) return forward(m);
-  sleep_.on_client_request();
+  if (sleep_) sleep_->on_client_request();
   return router_.read_at_follower(m);
 }
 
@@ -75,7 +75,7 @@ void server::publish() {
       m.members_before = before;
     }
     if (leader_) return;
-    m.asleep = sleep_.is_asleep();
+    m.asleep = sleep_ && sleep_->is_asleep();
     m.short_of_space = news_.use_reserve;
     node().board->measured().short_of_space = false;
     m.quorum_acked.reset();
@@ -92,7 +92,7 @@ caf::result<status> server::on_status_request(const status_request& m) {
   }
   publish();  // a leader's lease may have ended since
   auto s = status_of(*node().board, now(), node().config.timing);
-  if (node().policy->is_disk_full()) {
+  if (node().policy->share.is_disk_full()) {
     s.disk.full = true;
     if (leader_ && s.obstacle.empty()) s.obstacle = no_space_for_writes;
   }
@@ -118,13 +118,17 @@ caf::result<done> server::on_initialize(const initialize& m) {
 }
 
 void server::wake_group(const wake_up& m) {
-  if (leader_ && node().policy->is_hosted) self_->send(leader_.actor(), m);
-  sleep_.allow_campaign();
+  if (!sleep_) return;
+  if (leader_) self_->send(leader_.actor(), m);
+  sleep_->allow_campaign();
 }
 
 done server::on_configure(const configure& m) {
   node().now->change(m);
-  leader_ ? wake_group() : sleep_.on_client_request();
+  if (leader_)
+    wake_group();
+  else if (sleep_)
+    sleep_->on_client_request();
   if (m.compaction) self_->send(options_.machine, m);  // a snapshot may be due now
   arm();
   return {};
@@ -135,7 +139,7 @@ caf::result<admin_reply> server::on_admin(const admin_request& m) {
   if (std::holds_alternative<host_command>(m.command))
     return admin_reply{
         raft_errc::not_allowed, {}, {}, "this is a single node, and no host of groups"};
-  sleep_.on_client_request();
+  if (sleep_) sleep_->on_client_request();
   if (const auto* e = std::get_if<elect>(&m.command)) return on_elect(m, e->who);
   if (const auto* s = std::get_if<snapshot_now>(&m.command))
     return s->who == node().id ? compactor_.on_snapshot_order(m.patience)
@@ -155,7 +159,7 @@ caf::result<admin_reply> server::on_elect(const admin_request& m, node_id who) {
   if (!roster_.members().is_voter(who)) return refuse({}, "only a voter can be a candidate");
   if (who != node().id) return router_.to_node(m, who);
   if (leader_) return admin_reply{{}, node().id, {}, "it is already the leader"};
-  if (!known_leader()) sleep_.allow_campaign();
+  if (sleep_ && !known_leader()) sleep_->allow_campaign();
   // The leader's lease binds this node's own vote too: a lease read could be stale otherwise.
   if (voter_.lease_live(now()))
     return refuse(known_leader(),

@@ -17,7 +17,7 @@ core::acceptor nobody(const node_context& node) {
 // the founders of a group know its id.
 bool is_of_earlier_group(const server::options& o, uint64_t cluster) {
   const auto& policy = *o.node->policy;
-  return policy.is_hosted && !o.genesis.empty() &&
+  return policy.may_have_predecessor && !o.genesis.empty() &&
          first_batch(o.genesis, policy.identity)->checksum() != cluster;
 }
 
@@ -40,10 +40,10 @@ server::server(handle::pointer self, options o)
       checker_(part(), options_.machine),
       guard_(part(), options_.seed),
       whereabouts_(part(), [this](const status& s) { return !leader_ && !guard_.on_status(s); }),
-      sleep_(self, node(), voter_, roster_, [this] { arm(); }),
       router_(part(), leader_, options_.machine,
               [this](log_index index) { feed_.await(index), hand_committed_over(); }),
       compactor_(self, node(), voter_, leader_, state_repairer_, options_.machine) {
+  if (node().policy->sleep) sleep_.emplace(self, node(), voter_, roster_, [this] { arm(); });
   self_->set_down_handler([this](caf::down_msg& m) { on_down(m); });
   self_->link_to(node().store);
   self_->link_to(options_.machine);
@@ -138,7 +138,7 @@ void server::start(const log_state& s) {
   const bool resumes = node().config.leader_restore && campaigns_by_itself() &&
                        core::may_resume_leading(voter_, roster_);
   resumes ? lead() : settle();
-  if (campaigns_by_itself()) sleep_.await_turn();
+  if (sleep_ && campaigns_by_itself()) sleep_->await_permission();
 }
 
 // Other nodes have what this one lacks. When even the members are lost, the first ones may be
@@ -283,12 +283,12 @@ void server::on_tick(const tick& t) {
   checker_.on_tick(t);
   if (guard_.on_tick(t, static_cast<bool>(leader_))) {
     settle();
-    if (!known_leader() && campaigns_by_itself()) sleep_.await_turn();
+    if (sleep_ && !known_leader() && campaigns_by_itself()) sleep_->await_permission();
   }
   if (whereabouts_.on_tick(t, static_cast<bool>(leader_))) peers_.update(roster_.members());
   if (!election_.on_tick(self_, t)) return;
   hand_committed_over();  // the leader may be lost
-  if (const auto stalled = sleep_.deadline(); stalled && now() >= *stalled) sleep_.wake();
+  if (sleep_) sleep_->wake_if_leader_stalls();
   if (campaigns_by_itself() && !voter_.asleep()) campaign_in_time();
   arm();
 }

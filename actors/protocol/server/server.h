@@ -152,6 +152,9 @@ class server {
   caf::result<log_hash> on_hash_log(const hash_log& m);
   caf::result<fetch_reply> on_fetch_request(const fetch_request& m);
   caf::result<done> on_initialize(const initialize& m);
+  void wake() {
+    if (sleep_) sleep_->wake();
+  }
   void wake_group(const wake_up& m = {});
   done on_configure(const configure& m);
   caf::result<status> on_status_request(const status_request& m);
@@ -196,7 +199,7 @@ class server {
   digest_checker checker_;
   directory_guard guard_;
   whereabouts whereabouts_;
-  follower_sleep sleep_;
+  std::optional<follower_sleep> sleep_;  // only on a host
   request_router router_;
   log_compactor compactor_;
 };

@@ -7,7 +7,7 @@ namespace troupe {
 // -- from a leader --------------------------------------------------------------------------------
 
 caf::result<core::snapshot_reply> server::on_snapshot_request(const core::snapshot_request& m) {
-  sleep_.wake();
+  wake();
   auto promise = self_->make_response_promise<core::snapshot_reply>();
   judge_snapshot(m, promise);
   return promise;
@@ -97,7 +97,7 @@ void server::begin_behind(const storage::snapshot_meta& meta, std::function<void
 // -- from another member, because the machine has no state ----------------------------------------
 
 void server::on_machine_state(const machine_state& m) {
-  sleep_.wake();
+  wake();
   if (m.missing) know_others();
   state_repairer_.on_machine_state(m);
   if (leader_) self_->send(leader_.actor(), m);
@@ -126,7 +126,7 @@ caf::result<staged> server::on_stage(const stage& m) {
   if (voter_.cluster() != 0 && voter_.cluster() != m.cluster) return make_error(raft_errc::invalid);
   if (core::are_different_foundings(founding_in_log(), m.founding))
     return make_error(raft_errc::invalid);
-  sleep_.wake();
+  wake();
   auto promise = self_->make_response_promise<staged>();
   const auto& writer = m.snapshot.last.leader;
   if (m.bytes.empty() && voter_.saved().leader.in < writer.in) {

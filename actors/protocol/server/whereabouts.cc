@@ -94,7 +94,7 @@ bool whereabouts::is_elsewhere() const {
 
 // A replica that has not moved sleeps without a timer.
 void whereabouts::look_later() {
-  if (!node_.policy->is_hosted || !relocation_.empty() || is_elsewhere())
+  if (!node_.policy->sleep || !relocation_.empty() || is_elsewhere())
     again_.set(self_, now() + patience());
 }
 

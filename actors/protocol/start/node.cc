@@ -5,7 +5,6 @@
 #include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
 #include "actors/protocol/board/disk_watch.h"
-#include "actors/protocol/context/replica_policy.h"
 #include "actors/protocol/edge/edge.h"
 #include "actors/protocol/edge/herald.h"
 #include "actors/protocol/edge/node_parts.h"
@@ -103,7 +102,9 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   shared.board->post(
       [&](metrics& m) { m.machine.offer = shared.versions, m.committed = beginning.committed; });
   shared.board->measured().checked = system.clock().now();
-  const auto policy = shared.policy = policy_for(options.replica, options.id, shared.board);
+  if (const auto make = options.replica.make_policy)
+    shared.policy = make(options.replica, options.id, shared.board);
+  const auto policy = shared.policy;
   shared.store = spawn_at<log_store>(
       system, for_log_store(system, shared),
       {options.storage, beginning, shared.board, config.scrub, policy, shared.facts});

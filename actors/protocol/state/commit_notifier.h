@@ -26,7 +26,7 @@ class commit_notifier {
  private:
   void notify() {
     self_->send(node_.store, note_committed{applied_});
-    not_before_ = self_->clock().now() + node_.policy->commit_note_interval();
+    not_before_ = self_->clock().now() + node_.policy->share.commit_note_interval();
   }
 
   state_machine_actor::pointer self_;

@@ -246,7 +246,7 @@ void snapshot_sink::on_watch(const watch_snapshots& m) {
 void snapshot_sink::scrub_later() {
   if (!scrub_) return;
   const auto pause = core::time_for(storage::snapshot_writer::block_size, scrub_);
-  scrub_again_.set(self_, self_->clock().now() + policy_->scrub_pause(pause));
+  scrub_again_.set(self_, self_->clock().now() + policy_->share.scrub_pause(pause));
 }
 
 // Verifies the next block, or the first one again.

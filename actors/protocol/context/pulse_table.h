@@ -1,0 +1,53 @@
+// When the other hosts last answered a pulse, and which of them count as up. The host's coordinator
+// writes it, and its replicas read it.
+//
+// Thread safe.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <set>
+
+#include "actors/core/membership.h"
+#include "actors/core/timing.h"
+
+namespace troupe {
+
+class pulse_table {
+ public:
+  explicit pulse_table(const core::timing& timing) : timeout_(2 * timing.lease()) {}
+
+  duration timeout() const { return timeout_; }
+  duration period() const { return timeout_ / 6; }
+  void note(node_id host, instant at) {
+    const std::lock_guard lock(mutex_);
+    heard_[host] = at;
+    up_.insert(host);
+  }
+  void note_lost(node_id host) {
+    const std::lock_guard lock(mutex_);
+    up_.erase(host);
+  }
+  // When `host` last answered a pulse, or instant::min() if it never has.
+  instant last(node_id host) const {
+    const std::lock_guard lock(mutex_);
+    const auto it = heard_.find(host);
+    return it == heard_.end() ? instant::min() : it->second;
+  }
+  bool is_up(node_id host) const {
+    const std::lock_guard lock(mutex_);
+    return up_.contains(host);
+  }
+  // Whether `self` and the hosts that are up form a quorum of the given kind.
+  bool has_quorum(const core::membership& members, core::quorum_kind kind, node_id self) const {
+    return members.satisfied(kind, [&](node_id id) { return id == self || is_up(id); });
+  }
+
+ private:
+  const duration timeout_;
+  mutable std::mutex mutex_;
+  std::map<node_id, instant> heard_;
+  std::set<node_id> up_;
+};
+
+}  // namespace troupe

@@ -71,7 +71,9 @@ TEST(election_rules_test, a_node_without_state_takes_over_only_if_its_log_begins
 TEST(election_rules_test, a_follower_sleeps_only_when_it_knows_the_whole_log_as_committed) {
   auto voter = node_2(won(1, 1));
   append_request request;
-  request.previous = at(one, 5), request.committed = log_index(5), request.sleep = true;
+  request.previous = at(one, 5);
+  request.committed = log_index(5);
+  request.sleep = true;
   EXPECT_FALSE(agrees_to_sleep(request, voter));
   voter.on_committed(log_index(5));
   EXPECT_TRUE(agrees_to_sleep(request, voter));

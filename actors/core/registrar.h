@@ -25,7 +25,10 @@ class registrar {
 
   // Members that came back with another data directory, until the registered one answers again.
   void set_replaced(node_id id, bool replaced) {
-    replaced ? void(replaced_.insert(id)) : void(replaced_.erase(id));
+    if (replaced)
+      replaced_.insert(id);
+    else
+      replaced_.erase(id);
   }
   bool is_replaced(node_id id) const { return replaced_.contains(id); }
   void on_membership(const membership& next) {

@@ -30,7 +30,8 @@ class sleep_test : public testing::Test {
 TEST_F(sleep_test, a_leader_sleeps_when_all_followers_that_answer_have_agreed) {
   now_ += times.lease();
   sleep_.doze(now_);
-  answer(second, true, now_), answer(third, false, now_);
+  answer(second, true, now_);
+  answer(third, false, now_);
   EXPECT_FALSE(sleeps());
   answer(third, true, now_);
   EXPECT_TRUE(sleeps());
@@ -68,8 +69,10 @@ TEST_F(sleep_test, an_agreement_from_before_the_last_work_does_not_count) {
   sleep_.doze(earlier);
   answer(second, true, earlier);
   now_ += times.heartbeat_interval;
-  sleep_.wake(now_), sleep_.doze(now_);
-  answer(second, true, earlier), answer(third, true, now_);
+  sleep_.wake(now_);
+  sleep_.doze(now_);
+  answer(second, true, earlier);
+  answer(third, true, now_);
   EXPECT_FALSE(sleeps());
 }
 
@@ -94,7 +97,8 @@ TEST_F(sleep_test, a_follower_counts_its_timeout_from_the_last_pulse) {
 TEST_F(sleep_test, only_a_drowsy_leader_falls_asleep) {
   now_ += times.lease();
   sleep_.doze(now_);
-  answer(second, true, now_), answer(third, true, now_);
+  answer(second, true, now_);
+  answer(third, true, now_);
   ASSERT_TRUE(sleeps());
   EXPECT_FALSE(sleeps()) << "it sleeps already";
 }
@@ -104,7 +108,8 @@ TEST_F(sleep_test, after_a_sleep_a_silent_follower_is_awaited_again) {
   sleep_.doze(now_);
   answer(second, true, now_);
   ASSERT_TRUE(sleeps());
-  sleep_.wake(now_), sleep_.doze(now_);
+  sleep_.wake(now_);
+  sleep_.doze(now_);
   answer(second, true, now_);
   EXPECT_FALSE(sleeps());
 }

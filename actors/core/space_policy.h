@@ -37,7 +37,10 @@ class space_policy {
   // -- at a leader --
 
   void on_follower_disk(node_id id, bool full) {
-    full ? void(full_followers_.insert(id)) : void(full_followers_.erase(id));
+    if (full)
+      full_followers_.insert(id);
+    else
+      full_followers_.erase(id);
   }
   // Brings is_short() up to date. True when it has changed.
   bool recount(const membership& members) {

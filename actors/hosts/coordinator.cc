@@ -58,7 +58,10 @@ void coordinator::on_leader(const leader_state& m) {
     if (m.ended || !is_known) pulses_.remove_leadership(group, known->second.leader);
     leaders_.erase(known);
   }
-  if (!is_known) pulses_.add_leadership(group, m.leader), queue_.on_settled(group);
+  if (!is_known) {
+    pulses_.add_leadership(group, m.leader);
+    queue_.on_settled(group);
+  }
   if (!m.ended) leaders_.emplace(group, m);
   if (m.asleep && !m.ended) {
     queue_.on_settled(group);
@@ -136,7 +139,10 @@ void coordinator::check_sleepers(node_id id, instant asked, bool has_new_list) {
   if (unchecked_.erase(id) == 0 && !has_new_list) return;
   for (const auto& [group, s] : sleepers_) {
     if (s.leader.node != id || pulses_.is_listed(group, s.leader)) continue;
-    s.since < asked ? queue_.add(group) : void(unchecked_.insert(id));
+    if (s.since < asked)
+      queue_.add(group);
+    else
+      unchecked_.insert(id);
   }
   wake_next();
 }

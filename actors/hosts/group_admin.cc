@@ -39,7 +39,8 @@ absl::StatusOr<proto::Group> group_to_create(const std::optional<proto::Group>& 
                                              const host_addresses& on) {
   if (!before || before->state() == proto::Group::REMOVED) {
     proto::Group group;
-    group.set_name(name), group.set_kind(kind);
+    group.set_name(name);
+    group.set_kind(kind);
     group.set_generation(before ? before->generation() + 1 : 1);
     group.set_previous_origin(before ? origin_of(*before) : 0);
     *group.mutable_first() = to_proto(core::membership::of_majority(on));

@@ -69,7 +69,9 @@ class group_host_test : public testing::Test {
 
   group_host_options options_for(uint64_t id) {
     group_host_options o;
-    o.id = node_id(id), o.address = address_of(id), o.kinds = kinds_;
+    o.id = node_id(id);
+    o.address = address_of(id);
+    o.kinds = kinds_;
     o.request_timeout = request_timeout_;
     for (uint64_t other = 1; other <= size_; ++other) o.cluster[node_id(other)] = address_of(other);
     o.storage = storage::open_groups_on_disk({.dir = dir_of(id), .host = o.id, .journal = MiB(4)},
@@ -218,7 +220,9 @@ TEST_F(group_host_test, a_name_that_two_unrelated_groups_have_is_not_removed) {
   for (const uint64_t id : {1, 2}) {
     proto::HostRequest request;
     auto& group = *request.mutable_start();
-    group.set_name("a"), group.set_kind(log_name_of<tally>()), group.set_generation(1);
+    group.set_name("a");
+    group.set_kind(log_name_of<tally>());
+    group.set_generation(1);
     *group.mutable_first() =
         to_proto(core::membership::of_majority({{node_id(id), address_of(id)}}));
     ASSERT_EQ(call(node_id(id), {{}, host_command{request.SerializeAsString()}, patience}).code,
@@ -268,7 +272,9 @@ TEST_F(group_host_test, the_replica_of_a_founder_that_died_before_the_bootstrap_
   ASSERT_TRUE(host(3).shutdown(patience));
   proto::HostRequest request;
   auto& group = *request.mutable_start();
-  group.set_name("a"), group.set_kind(log_name_of<tally>()), group.set_generation(1);
+  group.set_name("a");
+  group.set_kind(log_name_of<tally>());
+  group.set_generation(1);
   *group.mutable_first() = to_proto(core::membership::of_majority(host(1).hosts()));
   for (const uint64_t id : {1, 2})
     ASSERT_EQ(call(node_id(id), to_admin_request(request, patience)).code, raft_errc::none);
@@ -358,7 +364,9 @@ TEST_F(group_host_test, a_replica_that_failed_starts_again_unless_it_was_stopped
   kinds_.push_back(
       {"steady", [](const std::string&) { return std::make_shared<fickle_machine>(false); }});
   start_cluster(1);
-  create("stopped", "counter"), create("refused", "steady"), create("a", "fickle");
+  create("stopped", "counter");
+  create("refused", "steady");
+  create("a", "fickle");
   auto refused = host(1).find("refused").value();
   await(refused, until::leader_known());
   EXPECT_FALSE(got(refused.write("unfit")).ok());
@@ -512,7 +520,10 @@ TEST_F(group_host_test, threads_and_open_files_do_not_grow_with_the_groups) {
   constexpr size_t groups = 100;
   const auto before = entries_of("/proc/self/task") + entries_of("/proc/self/fd");
   start_cluster(1);
-  for (size_t i = 0; i < groups; ++i) create(absl::StrCat(i)), add(1, absl::StrCat(i));
+  for (size_t i = 0; i < groups; ++i) {
+    create(absl::StrCat(i));
+    add(1, absl::StrCat(i));
+  }
   // A pool adds threads when a busy machine holds up all that it has.
   const size_t pools = size_t{2} * (4 + std::thread::hardware_concurrency());
   EXPECT_LT(entries_of("/proc/self/task") + entries_of("/proc/self/fd"), before + pools + 20);
@@ -538,7 +549,8 @@ TEST_F(group_host_test, more_machines_hang_than_there_are_threads_and_another_gr
 
 TEST_F(group_host_test, a_replica_that_fails_or_cannot_start_stops_no_other_and_is_counted) {
   start_cluster(1);
-  create("a"), create("b", "counter");
+  create("a");
+  create("b", "counter");
   auto failing = host(1).find("b").value();
   await(failing, until::leader_known());
   EXPECT_FALSE(got(failing.write("poison")).ok());
@@ -557,7 +569,8 @@ TEST_F(group_host_test, a_replica_that_fails_or_cannot_start_stops_no_other_and_
 
 TEST_F(group_host_test, a_client_without_a_host_connects_to_a_group_by_its_name) {
   start_cluster(1);
-  create("a"), create("b");
+  create("a");
+  create("b");
   const auto address = absl::StrCat("127.0.0.1:", publish(host(1), {"127.0.0.1", 0}).value());
   EXPECT_EQ(add(1, "b"), 1);
   EXPECT_EQ(add(connect<tally>(system_, {address}, {.group = "b"}).value()), 2);

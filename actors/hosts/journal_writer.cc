@@ -55,7 +55,10 @@ void journal_writer::checkpoint() {
 }
 
 journal_actor::behavior_type journal_writer::behavior() {
-  return {[this](commit_journal& m) { written_ = true, add(std::move(m)); },
+  return {[this](commit_journal& m) {
+            written_ = true;
+            add(std::move(m));
+          },
           [this](const probe_journal&) { return on_probe(); }, [this](const sync_now&) { sync(); }};
 }
 

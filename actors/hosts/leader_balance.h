@@ -35,7 +35,10 @@ class leader_balance {
       if (may && (!best || taker.leads < takers_.at(best).leads)) best = id;
     }
     if (!best) return {};
-    ++given_, --own_, ++takers_.at(best).leads, --takers_.at(best).takes;
+    ++given_;
+    --own_;
+    ++takers_.at(best).leads;
+    --takers_.at(best).takes;
     std::erase_if(takers_,
                   [&](const auto& t) { return t.second.takes == 0 || t.second.leads + 1 >= own_; });
     return best;

@@ -151,7 +151,9 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
   host.heartbeat_interval.reset();
   if (reply.has_heartbeat_interval_ms())
     host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
-  host.run = reply.run(), host.epoch = reply.epoch(), host.asked = asked;
+  host.run = reply.run();
+  host.epoch = reply.epoch();
+  host.asked = asked;
   table_.note(from, now());
   if (came) {
     host.address = address;

@@ -316,7 +316,10 @@ void replica_set::set_node(const std::string& name, absl::StatusOr<raft> node) {
   if (node.ok()) exiting_.push_back(*node);
   lock.unlock();
   changed_.insert(name);
-  if (node.ok()) --count, node->stop();
+  if (node.ok()) {
+    --count;
+    node->stop();
+  }
 }
 
 // -- stopping -------------------------------------------------------------------------------------

@@ -49,7 +49,10 @@ class group_proxy final : public compat::proxy {
   void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
                compat::context* where) override {
     bool is_request = false;
-    visit_request(m, exchanges(), [&](auto& request) { address(request), is_request = true; });
+    visit_request(m, exchanges(), [&](auto& request) {
+      address(request);
+      is_request = true;
+    });
     if (is_request) compat::enqueue(host_, std::move(sender), id, std::move(m), where);
   }
 

@@ -26,9 +26,14 @@ const std::string& types_of() {
 // `fill` writes the payload.
 void put_frame(buffer& out, const header& head, const auto& fill) {
   writer w(out);
-  w.number(static_cast<uint8_t>(head.type)), w.number(uint16_t{0}), w.number(head.flags);
+  w.number(static_cast<uint8_t>(head.type));
+  w.number(uint16_t{0});
+  w.number(head.flags);
   const auto size_at = out.size();
-  w.number(uint32_t{0}), w.number(head.data), w.number(head.from), w.number(head.to);
+  w.number(uint32_t{0});
+  w.number(head.data);
+  w.number(head.from);
+  w.number(head.to);
   const auto begin = out.size();
   fill(w);
   const auto size = out.size() - begin;
@@ -40,10 +45,14 @@ void put_node(writer& w, const node_name& node) {
   w.bytes({node.data(), node.size()});
 }
 
-void put_types(writer& w, std::string_view name) { w.number(uint16_t{0}), w.string(name); }
+void put_types(writer& w, std::string_view name) {
+  w.number(uint16_t{0});
+  w.string(name);
+}
 
 void put_error(writer& w, const compat::plain_error& error) {
-  w.number(error.code), w.atom(error.category);
+  w.number(error.code);
+  w.atom(error.category);
   put_types(w, error.text.empty() ? no_types : one_string);
   if (!error.text.empty()) w.string(error.text);
 }
@@ -53,7 +62,8 @@ bool put_if(writer& w, const caf::message& m) {
   if (!m.match_elements<Message>()) return false;
   const auto parts = wire::encode(m.get_as<Message>(0));
   put_types(w, types_of<Message>());
-  w.string(parts.header), w.number(static_cast<uint32_t>(parts.payloads.size()));
+  w.string(parts.header);
+  w.number(static_cast<uint32_t>(parts.payloads.size()));
   for (const auto* payload : parts.payloads) w.string(*payload);
   return true;
 }
@@ -63,7 +73,8 @@ bool put_content(writer& w, const caf::message& m, exchange_list<Exchange...> /*
   if (((put_if<typename Exchange::request>(w, m) || put_if<typename Exchange::reply>(w, m)) || ...))
     return true;
   if (!m.match_elements<caf::error>()) return put_if<committed>(w, m);
-  put_types(w, one_error), put_error(w, compat::to_plain(m.get_as<caf::error>(0)));
+  put_types(w, one_error);
+  put_error(w, compat::to_plain(m.get_as<caf::error>(0)));
   return true;
 }
 
@@ -142,14 +153,21 @@ void write_handshake(buffer& out, side writer, const handshake& h) {
       serves ? header{frame_type::server_handshake, version} : header{frame_type::client_handshake};
   put_frame(out, head, [&](basp::writer& w) {
     put_node(w, h.node);
-    if (serves) w.strings(h.applications), w.number(h.server), w.strings(h.interface);
+    if (serves) {
+      w.strings(h.applications);
+      w.number(h.server);
+      w.strings(h.interface);
+    }
     w.string(encode(h.greeting));
   });
 }
 
 void write_down(buffer& out, const node_name& from, const node_name& to, uint64_t ended) {
-  put_frame(out, {.type = frame_type::down_message, .from = ended},
-            [&](writer& w) { put_node(w, from), put_node(w, to), put_error(w, {}); });
+  put_frame(out, {.type = frame_type::down_message, .from = ended}, [&](writer& w) {
+    put_node(w, from);
+    put_node(w, to);
+    put_error(w, {});
+  });
 }
 
 bool write_message(buffer& out, const envelope& m) {

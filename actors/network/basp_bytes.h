@@ -32,7 +32,10 @@ class writer {
     out_.push_back(static_cast<char>(n));
   }
   void bytes(std::string_view text) { out_.insert(out_.end(), text.begin(), text.end()); }
-  void string(std::string_view text) { size(text.size()), bytes(text); }
+  void string(std::string_view text) {
+    size(text.size());
+    bytes(text);
+  }
   void strings(const auto& all) {
     size(all.size());
     for (const auto& text : all) string(text);
@@ -70,7 +73,8 @@ class reader {
       n |= size_t{digit & 0x7fU} << shift;
       if (digit < 0x80) return n;
     }
-    return ok_ = false, 0;
+    ok_ = false;
+    return 0;
   }
   std::string_view bytes(size_t count) {
     ok_ &= count <= rest_.size();

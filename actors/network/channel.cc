@@ -87,7 +87,10 @@ caf::behavior channel::make_behavior() {
         return opener_ = make_response_promise();
       },
       [this](caf::close_atom) { hang_up(); },
-      [this](const wake&) { gathers_ = false, send_output(); },
+      [this](const wake&) {
+        gathers_ = false;
+        send_output();
+      },
       [this](const outgoing& m) {
         forward(m.message);
         return caf::delegated<void>();
@@ -131,10 +134,17 @@ bool channel::on_handshake() {
   auto theirs =
       basp::read_handshake(reader_.payload(), accepted_ ? basp::side::client : basp::side::server);
   if (!theirs) return false;
-  if (const auto& why = theirs->greeting.refusal; !why.empty()) return end(why), true;
+  if (const auto& why = theirs->greeting.refusal; !why.empty()) {
+    end(why);
+    return true;
+  }
   auto objection = objection_to(theirs->greeting);
   if (objection.empty() && accepted_) objection = take_place(theirs->greeting);
-  if (!objection.empty()) return greet(objection), end(objection), true;
+  if (!objection.empty()) {
+    greet(objection);
+    end(objection);
+    return true;
+  }
   other_ = theirs->node;
   stage_ = stage::open;
   if (accepted_) {

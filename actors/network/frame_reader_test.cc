@@ -26,7 +26,10 @@ std::vector<std::string> read_all(frame_reader& reader, std::string_view bytes) 
   std::vector<std::string> payloads;
   for (;;) {
     const auto whole = reader.read(bytes);
-    if (!whole.ok()) return payloads.emplace_back("!"), payloads;
+    if (!whole.ok()) {
+      payloads.emplace_back("!");
+      return payloads;
+    }
     if (!*whole) return payloads;
     payloads.emplace_back(reader.payload().begin(), reader.payload().end());
   }

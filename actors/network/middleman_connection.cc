@@ -40,7 +40,10 @@ class middleman_connection final : public compat::event_actor {
     return {[this](caf::connect_atom) {
               opener_ = make_response_promise();
               if (!middleman()) return fail("the program has not loaded CAF's OpenSSL module");
-              to_.network.find_peer ? ask_program() : probe();
+              if (to_.network.find_peer)
+                ask_program();
+              else
+                probe();
             },
             [this](caf::ok_atom) { silent_intervals_ = 0; },
             [this](const tick& t) {
@@ -67,7 +70,10 @@ class middleman_connection final : public compat::event_actor {
   void ask_program() {
     handshake_.set(this, clock().now() + to_.silence_timeout);
     const auto peer = to_.network.find_peer(to_.address);
-    peer ? look_up(peer.node()) : fail("the program has no handle for it");
+    if (peer)
+      look_up(peer.node());
+    else
+      fail("the program has no handle for it");
   }
 
   void probe() {
@@ -104,7 +110,10 @@ class middleman_connection final : public compat::event_actor {
 
   void look_up(const caf::node_id& process) {
     const auto found = [this](const caf::strong_actor_ptr& greeter) {
-      greeter ? greet(greeter) : fail("that process has no node on CAF's middleman");
+      if (greeter)
+        greet(greeter);
+      else
+        fail("that process has no node on CAF's middleman");
     };
     if (process == node())
       return found(caf::actor_cast<caf::strong_actor_ptr>(compat::registered_greeter(system())));

@@ -136,7 +136,10 @@ TEST(actor_snapshot_test, a_cow_map_is_read_in_small_steps_as_it_was_at_the_star
     add_to(*m, "9999", 1);
   }
   auto value = digest->next();
-  for (; !value; value = digest->next()) ++steps, add_to(*m, "9998", 1);
+  for (; !value; value = digest->next()) {
+    ++steps;
+    add_to(*m, "9998", 1);
+  }
   EXPECT_GT(steps, 3);
   bytes_source whole(bytes);
   ASSERT_EQ(copy->restore(whole), absl::OkStatus());

@@ -54,7 +54,10 @@ struct desk {
     for (const auto& who : watchers) fx.send(who, printed{m.n});
     return std::ssize(watchers);
   }
-  void on(const troupe::client_down& m) { ++gone, watchers.erase(m.who); }
+  void on(const troupe::client_down& m) {
+    ++gone;
+    watchers.erase(m.who);
+  }
   int64_t on(const note_time& /*m*/, effects& fx) {
     return time = static_cast<int64_t>(fx.now().value);
   }
@@ -90,7 +93,10 @@ struct archive {
     for (const auto* name : {"b", "a", "b", "a"}) made += fx.call(name, deepest) != 0 ? 1 : 0;
     return made;
   }
-  std::string on(const fetch& m) { return ++handled, std::string(m.bytes, 'x'); }
+  std::string on(const fetch& m) {
+    ++handled;
+    return std::string(m.bytes, 'x');
+  }
   void on(const troupe::response<fetch, std::string>& r) {
     results += r.result ? 1 : 0;
     lost += r.is_result_lost ? 1 : 0;
@@ -153,7 +159,8 @@ class effects_test : public actor_cluster_test {
 TEST_F(effects_test, handlers_have_the_time_while_a_founder_stays_away) {
   first_.holds_elections = false;
   const auto handle = add_node<desk>(first_, receiver_);
-  add_node<desk>(first_, receiver_), add_node<desk>(first_, receiver_);
+  add_node<desk>(first_, receiver_);
+  add_node<desk>(first_, receiver_);
   ASSERT_TRUE(run_until([&] { return std::ranges::all_of(first_.nodes, &raft::is_initialized); }));
   first_.nodes[2].stop();
   got(first_.nodes[0].enable_elections(true));
@@ -162,9 +169,11 @@ TEST_F(effects_test, handlers_have_the_time_while_a_founder_stays_away) {
 
 TEST_F(effects_test, groups_have_their_own_output_ids_though_a_founder_stays_away) {
   for (auto* group : {&first_, &second_}) {
-    group->holds_elections = false, group->is_group = true;
+    group->holds_elections = false;
+    group->is_group = true;
     const auto handle = add_node<desk>(*group, receiver_);
-    add_node<desk>(*group, receiver_), add_node<desk>(*group, receiver_);
+    add_node<desk>(*group, receiver_);
+    add_node<desk>(*group, receiver_);
     ASSERT_TRUE(
         run_until([&] { return std::ranges::all_of(group->nodes, &raft::is_initialized); }));
     group->nodes[2].stop();
@@ -209,7 +218,8 @@ TEST_F(effects_test, calls_take_effect_once_and_in_order_across_failovers_of_bot
       time_.run_once();
     else
       time_.trigger_timeout();
-  first_.leader().stop(), second_.leader().stop();
+  first_.leader().stop();
+  second_.leader().stop();
   pass(10s);
   EXPECT_EQ(ask(caller, settled), "5000");
   EXPECT_EQ(ask(store, shipped), "5000");
@@ -276,7 +286,8 @@ TEST_F(effects_test, a_client_that_is_cut_off_is_told_before_the_timeout) {
   const auto desks = add_nodes<desk>(first_, receiver_);
   watcher(desks[0]);
   pass(1s);
-  first_.nodes[1].stop(), first_.nodes[2].stop();
+  first_.nodes[1].stop();
+  first_.nodes[2].stop();
   pass(7s);
   EXPECT_EQ(heard_, std::vector<int64_t>{-1});
 }

@@ -86,14 +86,16 @@ T random(rng& r) {
   else if constexpr (std::integral<T> || std::is_enum_v<T>)
     x = static_cast<T>((r() >> r() % 64) ^ (r() % 2 - 1));
   else if constexpr (is_record<T>)
-    T::for_each(x, [&](char, auto& field, const auto&) { r() % 3 == 0 ? void() : fill(field); });
+    T::for_each(x, [&](char, auto& field, const auto&) {
+      if (!(r() % 3 == 0)) fill(field);
+    });
   else if constexpr (is_a<T, std::chrono::duration>)
     x = T(random<typename T::rep>(r));
   else if constexpr (is_a<T, std::chrono::time_point>)
     x = T(random<typename T::duration>(r));
-  else if constexpr (is_a<T, std::optional>)
-    r() % 2 == 0 ? void() : fill(x.emplace());
-  else if constexpr (is_a<T, std::variant>)
+  else if constexpr (is_a<T, std::optional>) {
+    if (!(r() % 2 == 0)) fill(x.emplace());
+  } else if constexpr (is_a<T, std::variant>)
     x = random_alternative(r, x);
   else if constexpr (troupe::codec::tuple_like<T>)
     std::apply([&](auto&... parts) { (fill(parts), ...); }, x);

@@ -204,7 +204,8 @@ TEST_F(replicated_test, a_timer_fires_in_time_under_the_next_leader_unless_it_is
 
 TEST_F(replicated_test, without_a_quorum_requests_are_bounded_in_bytes_and_in_time) {
   start_stores(5s);
-  nodes_[1].stop(), nodes_[2].stop();
+  nodes_[1].stop();
+  nodes_[2].stop();
   const auto began = now();
   auto first = send(stores_[0], shop::buy{std::string(20 << 20, 'x'), 1});
   run();

@@ -121,7 +121,11 @@ void thread_pool::retry_later() {
 // False: the thread is not needed any more. Any thread that wakes looks at the queue, so it does
 // not matter whether it is the one that was notified.
 bool thread_pool::await_job(std::unique_lock<std::mutex>& lock) {
-  if (jobs_.empty()) lock.unlock(), deferred_.flush(), lock.lock();
+  if (jobs_.empty()) {
+    lock.unlock();
+    deferred_.flush();
+    lock.lock();
+  }
   while (jobs_.empty()) {
     if (actors_ == 0) return false;
     ++idle_;

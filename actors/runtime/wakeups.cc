@@ -10,7 +10,12 @@ thread_local wakeups* deferred = nullptr;
 
 }  // namespace
 
-void sleeper::request_wakeup() { deferred != nullptr ? deferred->add(*this) : wake(); }
+void sleeper::request_wakeup() {
+  if (deferred != nullptr)
+    deferred->add(*this);
+  else
+    wake();
+}
 
 wakeups::deferral::deferral(wakeups& to) : outer_(std::exchange(deferred, &to)) {}
 

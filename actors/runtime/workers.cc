@@ -23,7 +23,10 @@ caf::resumable* job_queue::take(bool head) {
   const std::lock_guard lock(mutex_);
   if (jobs_.empty()) return nullptr;
   auto* job = head ? jobs_.front() : jobs_.back();
-  head ? jobs_.pop_front() : jobs_.pop_back();
+  if (head)
+    jobs_.pop_front();
+  else
+    jobs_.pop_back();
   size_.store(jobs_.size(), std::memory_order_relaxed);
   return job;
 }
@@ -44,7 +47,10 @@ void worker_policy::internal_enqueue(caf::scheduler::worker<worker_policy>* self
                                      caf::resumable* job) {
   constexpr size_t many = 16;
   auto& own = self->data().queue;
-  own.size() < many ? own.prepend(job) : self->system().scheduler().enqueue(job);
+  if (own.size() < many)
+    own.prepend(job);
+  else
+    self->system().scheduler().enqueue(job);
 }
 
 }  // namespace troupe::runtime
@@ -56,7 +62,10 @@ void caf::scheduler::worker<troupe::runtime::worker_policy>::run() {
     troupe::runtime::drop_unused_logger();
     const auto result = job->resume(this, max_throughput_);
     if (result == resumable::shutdown_execution_unit) return;
-    result == resumable::resume_later ? data_.queue.append(job) : intrusive_ptr_release(job);
+    if (result == resumable::resume_later)
+      data_.queue.append(job);
+    else
+      intrusive_ptr_release(job);
   }
 }
 

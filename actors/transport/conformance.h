@@ -153,8 +153,10 @@ TEST_P(transport_conformance, an_absent_or_invalid_receiver_blocks_nobody) {
         one.medium().send(nowhere, transport::lane::bulk, std::string(10'000, 'x'));
   });
   // The future's destructor would wait for ever.
-  if (flood.wait_for(timeout) != std::future_status::ready)
-    ADD_FAILURE() << "send blocks", std::abort();
+  if (flood.wait_for(timeout) != std::future_status::ready) {
+    ADD_FAILURE() << "send blocks";
+    std::abort();
+  }
   EXPECT_TRUE(one.reaches(two, "still"));
 }
 

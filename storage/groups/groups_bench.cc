@@ -84,7 +84,10 @@ void measure(const std::string& dir, size_t count) {
   timed("create groups", count, open_all);
   for (const auto& g : groups) append_one(*g.log);
   std::printf("%zu bytes of memory for each group\n", (mallinfo2().uordblks - memory) / count);
-  timed("close", count, [&] { groups.clear(), host.reset(); });
+  timed("close", count, [&] {
+    groups.clear();
+    host.reset();
+  });
   timed("start the host", 1, start);
   timed("reopen groups", count, open_all);
   timed("checkpoint", count, [&] { must(host->checkpoint()); });

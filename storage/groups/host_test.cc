@@ -141,7 +141,8 @@ TEST_F(host_test, a_record_survives_one_rotten_copy_and_reports_two) {
     rot("host/catalog/a", at);
     EXPECT_EQ(host_->catalog().value(), (records{{"a", "record"}}));
   }
-  rot("host/catalog/a", 0), rot("host/catalog/a", 4096);
+  rot("host/catalog/a", 0);
+  rot("host/catalog/a", 4096);
   EXPECT_TRUE(is_error(host_->catalog().status(), absl::StatusCode::kDataLoss, "host/catalog/a"));
 }
 

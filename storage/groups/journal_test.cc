@@ -29,10 +29,14 @@ class journal_test : public group_scene {
   // Two groups, whose votes and entries are only in the journal.
   void promise_in_journal() {
     start();
-    log("a"), log("b");
+    log("a");
+    log("b");
     ASSERT_TRUE(is_ok(host_->checkpoint()));
     for (uint64_t term = 1; term <= 3; ++term) {
-      for (const char* name : {"a", "b"}) save_vote(name, term), append(name, 300);
+      for (const char* name : {"a", "b"}) {
+        save_vote(name, term);
+        append(name, 300);
+      }
       commit();
     }
   }
@@ -54,7 +58,10 @@ TEST_F(journal_test, votes_and_appends_of_64_groups_share_one_write_and_one_sync
   };
   disk_->set_fault(note);
   disk_->set_read_fault(note);
-  for (const auto& [name, files] : open_) save_vote(name, 5), append(name);
+  for (const auto& [name, files] : open_) {
+    save_vote(name, 5);
+    append(name);
+  }
   EXPECT_TRUE(calls.empty());
   commit();
   commit();
@@ -120,7 +127,8 @@ TEST_F(journal_test, a_checkpoint_leaves_no_later_write_without_the_earlier_ones
     SCOPED_TRACE(absl::StrCat("power cut at call ", call));
     switch_to(before);
     start();
-    append("b"), append("a");
+    append("b");
+    append("a");
     disk_->power_off_at(call);
     host_->checkpoint().IgnoreError();
     cut_power(call);
@@ -134,7 +142,10 @@ TEST_F(journal_test, a_checkpoint_that_syncs_many_files_together_loses_nothing_h
   start();
   std::vector<std::string> names;
   while (names.size() < journal::many_files / 2) names.push_back(absl::StrCat("g", names.size()));
-  for (const auto& name : names) save_vote(name, 2), append(name);
+  for (const auto& name : names) {
+    save_vote(name, 2);
+    append(name);
+  }
   commit();
   const memory_env before(*disk_);
   for (uint64_t call = 1, calls = 1; call <= calls + 97 && !HasFailure(); call += 97) {
@@ -202,10 +213,12 @@ TEST_F(journal_test, a_start_repairs_the_rotten_copy_so_the_other_may_rot_next) 
   promise_in_journal();
   kill();
   const auto copies = copies_of_block(1);
-  rot(journal_path, copies[0]), rot(journal_path, 0);
+  rot(journal_path, copies[0]);
+  rot(journal_path, 0);
   start();
   cut_power(1);
-  rot(journal_path, copies[1]), rot(journal_path, journal_header::second_copy);
+  rot(journal_path, copies[1]);
+  rot(journal_path, journal_header::second_copy);
   start();
   expect_promises();
 }
@@ -342,13 +355,19 @@ TEST_F(journal_test, idle_groups_and_repeated_kills_leak_no_space) {
   for (uint64_t round = 1; round <= 60; ++round) {
     log("idle");
     ASSERT_TRUE(is_ok(log("busy").reset({{leader_of(1), log_index(100 * round)}, round})));
-    for (int i = 0; i < 10; ++i) append("busy", 1000), commit();
+    for (int i = 0; i < 10; ++i) {
+      append("busy", 1000);
+      commit();
+    }
     append("brief");
     open_.erase("brief");
     disk_->power_off_at(round % 20 + 1);
     host_->put("brief", "gone").IgnoreError();
     host_->erase("brief").IgnoreError();
-    round % 2 == 0 ? kill() : cut_power(round);
+    if (round % 2 == 0)
+      kill();
+    else
+      cut_power(round);
     start();
     ASSERT_TRUE(is_ok(host_->put("brief", "gone")));
     ASSERT_TRUE(is_ok(host_->erase("brief")));
@@ -429,7 +448,8 @@ TEST_F(journal_test, a_corrupt_segment_is_cut_and_keeps_its_promise) {
   ASSERT_TRUE(log("a").lost());
   EXPECT_EQ(log("a").lost()->last.index, log_index(3));
   EXPECT_EQ(log("a").tail().last.index, log_index(1));
-  append("a", 300), append("a", 300);
+  append("a", 300);
+  append("a", 300);
   expect_promises();
 }
 

@@ -29,14 +29,16 @@ TEST_F(large_append_test, it_is_written_once) {
   commit();
   EXPECT_TRUE(is_in(segment_));
   EXPECT_FALSE(is_in("host/journal"));
-  cut_power(1), start();
+  cut_power(1);
+  start();
   expect_group("a", vote_in(1), 2);
 }
 
 TEST_F(large_append_test, it_overtakes_no_vote) {
   save_vote("a", 2);
   append("a", large);
-  cut_power(1), start();
+  cut_power(1);
+  start();
   expect_group("a", vote_in(2), 2);
 }
 
@@ -45,10 +47,12 @@ TEST_F(large_append_test, the_replay_of_a_truncation_does_not_cut_it_off) {
   ASSERT_TRUE(is_ok(log("a").truncate_after(log_index(1))));
   append("a", large);
   commit();
-  cut_power(1), start();
+  cut_power(1);
+  start();
   append("a", large);
   commit();
-  cut_power(2), start();
+  cut_power(2);
+  start();
   expect_group("a", vote_in(1), 3);
 }
 
@@ -67,9 +71,11 @@ TEST_F(large_append_test, what_a_start_finds_of_it_after_a_failed_sync_is_durabl
     return call == "sync" && path == segment_ ? absl::UnavailableError("I/O") : absl::OkStatus();
   });
   ASSERT_FALSE(try_append("a", large).ok());
-  kill(), start();
+  kill();
+  start();
   expect_group("a", vote_in(1), 2);
-  cut_power(1), start();
+  cut_power(1);
+  start();
   expect_group("a", vote_in(1), 2);
 }
 
@@ -78,7 +84,8 @@ TEST_F(large_append_test, the_journal_takes_it_if_the_disk_has_just_filled_up) {
   append("a", large);
   commit();
   EXPECT_TRUE(is_in("host/journal"));
-  cut_power(1), start();
+  cut_power(1);
+  start();
   expect_group("a", vote_in(1), 2);
 }
 

@@ -45,7 +45,10 @@ TEST(real_disk_test, writers_commits_and_checkpoints_run_beside_each_other) {
   std::vector<std::thread> threads;
   threads.reserve(oracles.size());
   for (size_t i = 0; i < oracles.size(); ++i)
-    threads.emplace_back([&, i] { work_on(host, i, oracles[i]), --working; });
+    threads.emplace_back([&, i] {
+      work_on(host, i, oracles[i]);
+      --working;
+    });
   for (; working != 0; std::this_thread::yield())
     EXPECT_TRUE(is_ok(host->wants_checkpoint() ? host->checkpoint() : host->probe()));
   for (auto& t : threads) t.join();

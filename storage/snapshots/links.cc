@@ -143,8 +143,10 @@ bool link_writer::add(uint64_t begin, std::string_view bytes, const file_place& 
   if (failed_ || bytes.empty()) return false;
   if (!ranges_.empty() && place.path == source_) {
     auto& last = ranges_.back();
-    if (begin == last.begin + last.length && place.offset == last.offset + last.length)
-      return last.length += bytes.size(), true;
+    if (begin == last.begin + last.length && place.offset == last.offset + last.length) {
+      last.length += bytes.size();
+      return true;
+    }
   }
   if (ranges_.size() == most_links) return false;
   if (const auto s = link(bytes, place); !s.ok()) {

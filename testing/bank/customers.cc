@@ -118,7 +118,10 @@ class customers final : public actor_guests {
             [this, account](const caf::error& e) {
               if (e != raft_errc::read_only) return complain("a caller got " + to_string(e));
               --pending_;
-              if (std::is_same_v<Message, deposit>) --deposits_, ++refused_[account];
+              if (std::is_same_v<Message, deposit>) {
+                --deposits_;
+                ++refused_[account];
+              }
             });
   }
 
@@ -132,7 +135,9 @@ class customers final : public actor_guests {
     attach_couriers(system(), node, program(), receiver_);
     if (!checks_leases()) return;
     node.while_leading(
-        [this, present = presence()](const leader_lease& l) { *present ? on_start(l) : void(); },
+        [this, present = presence()](const leader_lease& l) {
+          if (*present) on_start(l);
+        },
         [this, present = presence()](const leader_lease& l) {
           if (*present) working_.erase(l.id);
         });

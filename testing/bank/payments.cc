@@ -102,7 +102,10 @@ class payers final : public actor_guests {
                           static_cast<int64_t>(1 + chance.below(100)),
                           chance.chance(0.3) ? static_cast<int64_t>(1 + chance.below(500)) : 0,
                           chance.chance(0.1)};
-    if (!m.throws && m.to != "closed") expected_[from] -= m.cents, expected_[m.to] += m.cents;
+    if (!m.throws && m.to != "closed") {
+      expected_[from] -= m.cents;
+      expected_[m.to] += m.cents;
+    }
     const auto on_result = [this, m](int64_t /*balance*/) {
       if (m.throws) complain("a handler that threw has a result");
     };

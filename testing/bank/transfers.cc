@@ -48,7 +48,10 @@ class transfers final : public actor_guests {
   }
 
   void go_on() {
-    if (where().stopped && open_requests() == 0) return audit(accounts_[0]), audit(accounts_[1]);
+    if (where().stopped && open_requests() == 0) {
+      audit(accounts_[0]);
+      return audit(accounts_[1]);
+    }
     call_after(where().chance.between(duration(0), std::chrono::milliseconds(40)),
                [this] { go_on(); });
     if (!where().stopped && open_requests() < 16 &&
@@ -62,7 +65,10 @@ class transfers final : public actor_guests {
     auto &from = accounts_.at(chance.below(2)), &to = accounts_.at(chance.below(2));
     const auto cents = static_cast<int64_t>(1 + chance.below(100));
     const bool arrives = chance.chance(0.8);
-    if (arrives) from.expected -= cents, to.expected += cents;
+    if (arrives) {
+      from.expected -= cents;
+      to.expected += cents;
+    }
     insist<int64_t>(
         from.handle, [](int64_t /*balance*/) {},
         branches::transfer{"ann", to.branch, arrives ? "ann" : "nobody", cents});

@@ -65,7 +65,10 @@ search_result search(const setup& bounds, uint64_t max_states) {
   std::deque<origin> origins(1);
   search_result result;
   for (uint32_t from = 0, level_end = 1; !open.empty() && seen.size() < max_states; ++from) {
-    if (from == level_end) ++result.depth, level_end = static_cast<uint32_t>(origins.size());
+    if (from == level_end) {
+      ++result.depth;
+      level_end = static_cast<uint32_t>(origins.size());
+    }
     open.pop_into(at);
     const auto edges = graph.edges_of(at);
     for (const auto& e : edges) seen.prefetch(e.hash);

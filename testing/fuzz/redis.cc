@@ -13,7 +13,10 @@ namespace {
 // answers itself, such as SUBSCRIBE, has the client's words and no such command.
 frames replies_to(const redis::action& a) {
   frames replies;
-  if (a.what == redis::action::kind::admin) return replies.add("admin"), replies;
+  if (a.what == redis::action::kind::admin) {
+    replies.add("admin");
+    return replies;
+  }
   for (const std::string_view command : a.commands) {
     kv::entry parsed;
     must(kv::parse(command, parsed).empty(), "a session sends no command that is refused");

@@ -12,7 +12,10 @@ class crowd_test : public scene {
  protected:
   static constexpr size_t many = 200;  // more than wake_queue::max_waking
 
-  crowd_test() { options_.journal = MiB(1), options_.segment_size = KiB(2); }
+  crowd_test() {
+    options_.journal = MiB(1);
+    options_.segment_size = KiB(2);
+  }
 
   bool all_have_leaders() { return led_by({}) == 0; }
 
@@ -58,7 +61,10 @@ TEST_F(crowd_test, groups_that_start_or_wake_at_once_all_elect_while_pulses_stay
   auto last = all().now();
   duration longest{0};
   watch<admin_reply>([&](node_id from, node_id to, const admin_reply&) {
-    if (from == n1 && to == n2) longest = std::max(longest, all().now() - last), last = all().now();
+    if (from == n1 && to == n2) {
+      longest = std::max(longest, all().now() - last);
+      last = all().now();
+    }
   });
   EXPECT_TRUE(all_sleep_within(10s));
 

@@ -24,7 +24,9 @@ class identity_test : public scene {
 
   static core::vote_request vote_request(node_id from, node_id to, uint64_t cluster) {
     core::vote_request m;
-    m.from = from, m.to = to, m.cluster = cluster;
+    m.from = from;
+    m.to = to;
+    m.cluster = cluster;
     m.wanted.leader = {term(100), from};
     m.last = {{term(99), from}, log_index(100)};
     return m;
@@ -48,10 +50,16 @@ TEST_F(identity_test, a_replica_that_is_deleted_stays_deleted_whatever_arrives_l
     at(gone).order(start);
   };
   plans_[0].move(gone, n4);
-  ASSERT_TRUE(
-      within(10s, [&] { return plans_[0].pursue(), send_late_messages(), plans_[0].is_done(); }));
+  ASSERT_TRUE(within(10s, [&] {
+    plans_[0].pursue();
+    send_late_messages();
+    return plans_[0].is_done();
+  }));
   for (const bool restarts : {false, true}) {
-    if (restarts) at(gone).cut_power(), restart(gone);
+    if (restarts) {
+      at(gone).cut_power();
+      restart(gone);
+    }
     send_late_messages();
     run_for(1s);
     EXPECT_EQ(at(gone).find(g().id), nullptr);
@@ -75,7 +83,10 @@ TEST_F(identity_test, a_message_creates_no_replica_and_an_order_overwrites_no_vo
   const auto voter = others(leader()).second;
   const auto saved = replica_on(voter).metrics().vote;
   for (const bool restarts : {false, true}) {
-    if (restarts) at(voter).cut_power(), restart(voter);
+    if (restarts) {
+      at(voter).cut_power();
+      restart(voter);
+    }
     at(voter).order(plan.start_order(voter));
     ASSERT_TRUE(all_sleep_within(3s));
     run_for(1s);

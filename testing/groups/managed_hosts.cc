@@ -59,7 +59,10 @@ void managed_hosts::send_orders() {
   command.set_pause(is_paused_);
   if (directory.paused() != is_paused_) m.commands.add(command.SerializeAsString());
   for (const auto id : hosts_) {
-    drained_.contains(id) ? command.set_drain(id.value) : command.set_undrain(id.value);
+    if (drained_.contains(id))
+      command.set_drain(id.value);
+    else
+      command.set_undrain(id.value);
     if (planning::is_drained(directory, id) != drained_.contains(id))
       m.commands.add(command.SerializeAsString());
   }

@@ -130,10 +130,15 @@ std::string other_groups::why_restless() const {
 
 void other_groups::await_rest() {
   if (!at_rest_.empty()) return await_service();
-  if (auto why = why_restless(); !why.empty())
-    obstacle_ = std::move(why), restless_at_ = cluster_.now();
+  if (auto why = why_restless(); !why.empty()) {
+    obstacle_ = std::move(why);
+    restless_at_ = cluster_.now();
+  }
   if (cluster_.now() < restless_at_ + time_asleep || operator_->change_at_rest()) return;
-  for (auto* g : live_groups()) at_rest_[g] = g->truth.count(), start_client(*g);
+  for (auto* g : live_groups()) {
+    at_rest_[g] = g->truth.count();
+    start_client(*g);
+  }
   await_service();
 }
 

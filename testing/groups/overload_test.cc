@@ -88,7 +88,8 @@ TEST_F(overload_test, a_leader_whose_followers_stall_on_busy_hosts_steps_down) {
 
 TEST_F(overload_test, a_host_admits_a_bounded_amount_at_once_and_each_group_in_its_turn) {
   constexpr size_t groups = 90, entry = 200 << 10;
-  options_.journal = MiB(8), options_.segment_size = MiB(1);
+  options_.journal = MiB(8);
+  options_.segment_size = MiB(1);
   begin(groups);
   keep_busy_for(100ms);
   for (const auto id : all().ids()) at(id).stall_disk(true);
@@ -107,7 +108,8 @@ TEST_F(overload_test, a_host_admits_a_bounded_amount_at_once_and_each_group_in_i
 }
 
 TEST_F(overload_test, clients_do_not_wait_for_the_long_heartbeats_of_many_groups) {
-  options_.journal = MiB(1), options_.segment_size = KiB(2);
+  options_.journal = MiB(1);
+  options_.segment_size = KiB(2);
   options_.timing = core::timing::with_election_timeout(30ms);
   begin(300);
   keep_busy_for(200ms);
@@ -129,7 +131,8 @@ TEST_F(overload_test, clients_do_not_wait_for_the_long_heartbeats_of_many_groups
 }
 
 TEST_F(overload_test, a_confirmed_read_does_not_make_a_write_wait_for_a_long_heartbeat) {
-  options_.journal = MiB(1), options_.segment_size = KiB(2);
+  options_.journal = MiB(1);
+  options_.segment_size = KiB(2);
   options_.timing = core::timing::with_election_timeout(30ms);
   begin(300);
   keep_busy_for(200ms);
@@ -162,7 +165,8 @@ TEST_F(overload_test, pulses_do_not_make_a_stalled_replica_part_of_a_new_quorum)
 }
 
 TEST_F(overload_test, hundreds_of_busy_groups_elect_in_turns_when_a_host_dies) {
-  options_.journal = MiB(1), options_.segment_size = KiB(2);
+  options_.journal = MiB(1);
+  options_.segment_size = KiB(2);
   begin(300);
   const auto before = elections(), orphans = led_by(n3);
   ASSERT_GT(orphans, 0U);

@@ -12,7 +12,8 @@ placement_plan::placement_plan(cluster& all, const std::string& name, const std:
 
 void placement_plan::move(node_id from, node_id to) {
   TROUPE_EVENT(debug) << "SIM " << group_->name << " moves from n" << from << " to n" << to;
-  from_ = from, to_ = to;
+  from_ = from;
+  to_ = to;
   if (to) wanted_.insert(to);
 }
 
@@ -93,7 +94,8 @@ void placement_plan::change() {
   if (!wanted.changes.empty())
     return cluster_->host_at(leader).order(std::move(wanted), group_->id);
   if (leader == from_) return;
-  wanted_.erase(from_), founders_.erase(from_);
+  wanted_.erase(from_);
+  founders_.erase(from_);
   from_ = to_ = {};
   last_move_ = m.members_at.index;
 }

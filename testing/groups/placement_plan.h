@@ -20,7 +20,10 @@ class placement_plan {
 
   // Only while is_done(). `from` may be 0, to add a voter; or `to`, to remove a replica.
   void move(node_id from, node_id to);
-  void remove() { wanted_.clear(), founders_.clear(); }
+  void remove() {
+    wanted_.clear();
+    founders_.clear();
+  }
 
   // Whether the other replicas can remove this one if its disk is lost now.
   bool can_lose(node_id id) const;

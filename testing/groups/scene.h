@@ -76,11 +76,17 @@ class scene : public ::testing::Test {
           .pursue();
     ASSERT_TRUE(all_sleep_within(10s));
   }
-  void begin(size_t groups = 1) { start_hosts(), create_groups(groups); }
+  void begin(size_t groups = 1) {
+    start_hosts();
+    create_groups(groups);
+  }
 
   // -- faults --
 
-  void cut(node_id a, node_id b) { all().net().cut(a, b), all().net().cut(b, a); }
+  void cut(node_id a, node_id b) {
+    all().net().cut(a, b);
+    all().net().cut(b, a);
+  }
   void isolate(node_id id) {
     for (const auto other : all().ids()) cut(id, other);
   }
@@ -107,7 +113,10 @@ class scene : public ::testing::Test {
     return ::testing::AssertionFailure() << why;
   }
   bool carry_out(placement_plan& plan) {
-    return within(10s, [&] { return plan.pursue(), plan.is_done(); });
+    return within(10s, [&] {
+      plan.pursue();
+      return plan.is_done();
+    });
   }
 
   // -- messages --

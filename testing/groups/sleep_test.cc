@@ -123,7 +123,8 @@ TEST_F(sleep_test, a_leader_does_not_stay_asleep_if_its_quorum_was_lost_after_it
   run_for(10ms);
   all().net().watch(nullptr);
   ASSERT_FALSE(replica_on(old).metrics().asleep);
-  at(first).kill(), at(second).kill();
+  at(first).kill();
+  at(second).kill();
   run_for(2s);
   all().steps().resume(actor);
   run_for(3s);
@@ -210,10 +211,16 @@ TEST_F(sleep_test, stalled_appends_suppress_no_heartbeats) {
   auto last = all().now();
   duration longest{0};
   watch<core::append_request>([&](node_id, node_id to, const core::append_request&) {
-    if (to == followers.first) longest = std::max(longest, all().now() - last), last = all().now();
+    if (to == followers.first) {
+      longest = std::max(longest, all().now() - last);
+      last = all().now();
+    }
   });
   const auto written = begin_write(leads);
-  for (int i = 0; i < 50; ++i) begin_write(leads), run_for(100ms);
+  for (int i = 0; i < 50; ++i) {
+    begin_write(leads);
+    run_for(100ms);
+  }
   all().net().watch(nullptr);
   EXPECT_FALSE(written->came);
   EXPECT_LT(std::max(longest, all().now() - last), options_.timing.election_timeout_min);

@@ -69,7 +69,10 @@ std::string settings_of(caf::actor_system& system) {
 void run_client(caf::actor_system& system, const config& c) {
   const auto total =
       troupe::connect<counter>(system, c.connect, {.connect_timeout = std::chrono::seconds(60)});
-  if (!total.ok()) std::cerr << total.status() << std::endl, std::_Exit(1);
+  if (!total.ok()) {
+    std::cerr << total.status() << std::endl;
+    std::_Exit(1);
+  }
   std::cout << troupe::connect<newer_counter>(system, c.connect).status() << std::endl;
   for (add m; std::cin >> m.amount;) std::cout << ask(system, *total, m) << std::endl;
 }
@@ -80,7 +83,10 @@ void caf_main(caf::actor_system& system, const config& c) {
   if (!c.connect.empty()) return run_client(system, c);
   // Static, so the handle outlives the system.
   static const auto total = troupe::spawn_replicated<counter>(system);
-  if (!total.ok()) std::cerr << total.status() << std::endl, std::_Exit(1);
+  if (!total.ok()) {
+    std::cerr << total.status() << std::endl;
+    std::_Exit(1);
+  }
   const auto own = system.spawn(echo);
   const uint16_t secure_port = c.port + 2;
   if (!caf::io::publish(own, c.port, "127.0.0.1", true) ||

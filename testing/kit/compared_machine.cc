@@ -94,8 +94,10 @@ void compared_machine::apply_run(log_index first, frames_view commands, frames& 
   auto result = own.begin();
   for (const auto command : bare) {
     const auto how = "the command " + quoted_bytes(command);
-    first == last ? observe(first, std::string(*result), how)
-                  : history_->compare(first, {id_, std::string(*result), {}, {}}, how);
+    if (first == last)
+      observe(first, std::string(*result), how);
+    else
+      history_->compare(first, {id_, std::string(*result), {}, {}}, how);
     ++result;
     first = first.next();
   }

@@ -61,7 +61,10 @@ class trial_guests final : public guests {
     const bool first = started_.insert(id).second;
     const bool calm = where_ && where_->calm;
     const bool older = trial_.older && !calm && (first || rng_() % 6 == 0);
-    older ? void(older_.insert(id)) : void(older_.erase(id));
+    if (older)
+      older_.insert(id);
+    else
+      older_.erase(id);
     return std::make_shared<compared_machine>(older ? trial_.older() : trial_.machine(), id,
                                               trial_.queries, history_);
   }

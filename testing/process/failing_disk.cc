@@ -25,7 +25,10 @@ void wait_while_stalled() {
 }
 
 int sync_with(const char* name, int fd) {
-  if (file_exists("FAILING_DISK")) return errno = EIO, -1;
+  if (file_exists("FAILING_DISK")) {
+    errno = EIO;
+    return -1;
+  }
   wait_while_stalled();
   return reinterpret_cast<int (*)(int)>(::dlsym(RTLD_NEXT, name))(fd);
 }
@@ -35,6 +38,9 @@ int sync_with(const char* name, int fd) {
 extern "C" int fsync(int fd) { return sync_with("fsync", fd); }
 extern "C" int fdatasync(int fd) { return sync_with("fdatasync", fd); }
 extern "C" int fallocate(int fd, int mode, off_t offset, off_t len) {
-  if (file_exists("FULL_DISK")) return errno = ENOSPC, -1;
+  if (file_exists("FULL_DISK")) {
+    errno = ENOSPC;
+    return -1;
+  }
   return ::fallocate64(fd, mode, offset, len);
 }

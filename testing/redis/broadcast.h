@@ -16,7 +16,10 @@ class broadcast final : public habit {
   void begin(redis_client& who, std::function<void()> done) override {
     if (who.chance().chance(0.15))
       return who.listen(who.chance().chance(0.5) ? "SUBSCRIBE news" : "PSUBSCRIBE n*", 4, patience,
-                        [this, done](const answer& a) { check(a), done(); });
+                        [this, done](const answer& a) {
+                          check(a);
+                          done();
+                        });
     who.ask(R"x(EVAL "return redis.call('publish', 'news', redis.call('incr', 'issue'))" 0)x",
             patience, [this, done](const answer& a) {
               if (a.outcome() == answer::fate::done) note_success(a);

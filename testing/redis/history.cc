@@ -60,7 +60,10 @@ history::history(judge& observer, const std::vector<read_mode>& reads)
 void history::begin(redis_client& who, std::function<void()> done) {
   const auto what = who.chance().below(5);
   if (what < 2) return write(who, unwatched, done);
-  what == 2 ? watch(who, done) : read(who, done);
+  if (what == 2)
+    watch(who, done);
+  else
+    read(who, done);
 }
 
 void history::write(redis_client& who, size_t watched, const then& done) {

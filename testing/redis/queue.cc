@@ -10,7 +10,10 @@ using std::chrono::milliseconds;
 }  // namespace
 
 void queue::begin(redis_client& who, std::function<void()> done) {
-  who.chance().chance(0.5) ? push(who, done) : pop(who, done);
+  if (who.chance().chance(0.5))
+    push(who, done);
+  else
+    pop(who, done);
 }
 
 void queue::push(redis_client& who, const std::function<void()>& done) {

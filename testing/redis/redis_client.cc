@@ -47,7 +47,10 @@ void redis_client::ask(const std::string& lines, duration patience, listener don
   answer_ = {};
   unsent_.clear();
   for (const char c : lines + '\n') {
-    if (c == '\n') ++answer_.commands, unsent_ += '\r';
+    if (c == '\n') {
+      ++answer_.commands;
+      unsent_ += '\r';
+    }
     unsent_ += c;
   }
   patience_ = patience + gateways_.slow();
@@ -57,7 +60,10 @@ void redis_client::ask(const std::string& lines, duration patience, listener don
 
 void redis_client::listen(const std::string& lines, size_t replies, duration patience,
                           const listener& done) {
-  ask(lines, patience, [this, done](const answer& a) { hang_up(), done(a); });
+  ask(lines, patience, [this, done](const answer& a) {
+    hang_up();
+    done(a);
+  });
   answer_.commands = replies;
 }
 

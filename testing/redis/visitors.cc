@@ -126,7 +126,8 @@ class visitors final : public guests {
     who.wait(who.chance().between(milliseconds(1), milliseconds(40)), [this, &who] {
       ++busy_;
       next_habit(who.chance()).begin(who, [this, &who] {
-        --busy_, ++done_;
+        --busy_;
+        ++done_;
         go_on(who);
       });
     });

@@ -51,7 +51,10 @@ TEST_F(hung_machine_test, who_was_cut_off_follows_the_new_leader_at_once) {
   auto& s = play(3, 3);
   s.run_for(200ms);
   s.nodes().hang_machine(leader_, true);
-  for (const auto id : s.nodes().ids()) s.net().cut(leader_, id), s.net().cut(id, leader_);
+  for (const auto id : s.nodes().ids()) {
+    s.net().cut(leader_, id);
+    s.net().cut(id, leader_);
+  }
   const auto leads_instead = [&] { return s.leader() && s.leader() != leader_; };
   ASSERT_TRUE(s.run_until(leads_instead, 5s));
   const auto next = s.leader();

@@ -17,7 +17,10 @@ class new_address_test : public members_scene {
   void expect_others_found(node_id stays) {
     auto& s = *stage_;
     for (const auto id : s.nodes().ids())
-      if (id != stays) s.nodes().kill(id), s.nodes().move(id);
+      if (id != stays) {
+        s.nodes().kill(id);
+        s.nodes().move(id);
+      }
     s.net().heal();
     for (const auto id : s.nodes().down()) up_again(id);
     EXPECT_TRUE(s.write_somewhere(10s));

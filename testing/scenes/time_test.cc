@@ -279,7 +279,10 @@ TEST(time_test, the_offset_follows_the_majority_of_the_clocks_and_outlasts_leade
 TEST(time_test, the_offset_is_known_before_a_restarted_cluster_serves_and_then_stays) {
   stage s(all_clocks_off_by(hour));
   lag_after_a_write(s);
-  for (const auto id : s.nodes().ids()) s.nodes().kill(id), s.nodes().set_clock_error(id, 0);
+  for (const auto id : s.nodes().ids()) {
+    s.nodes().kill(id);
+    s.nodes().set_clock_error(id, 0);
+  }
   s.run_for(10ms);
   for (const auto id : s.nodes().ids()) s.nodes().start(id);
   const auto serves = [&] { return s.nodes().handle_of(node_id(1)).metrics().recovered(); };
@@ -287,7 +290,10 @@ TEST(time_test, the_offset_is_known_before_a_restarted_cluster_serves_and_then_s
   const auto offset = s.nodes().handle_of(node_id(1)).metrics().time_offset;
   ASSERT_TRUE(offset);
   EXPECT_LE(std::chrono::abs(*offset - 1h), 1s);
-  for (int minutes = 0; minutes < 40; ++minutes) s.run_for(1min), lag_after_a_write(s);
+  for (int minutes = 0; minutes < 40; ++minutes) {
+    s.run_for(1min);
+    lag_after_a_write(s);
+  }
   expect_offset(s, *offset);
 }
 

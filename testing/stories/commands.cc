@@ -103,7 +103,10 @@ std::vector<command> events() {
        [](player& p, const arguments& a) { p.nodes().stall_disk(a.node(), false); }},
       {"cut <node> from <nodes>",
        [](player& p, const arguments& a) {
-         for (const auto id : a.nodes[1]) p.net().cut(a.node(), id), p.net().cut(id, a.node());
+         for (const auto id : a.nodes[1]) {
+           p.net().cut(a.node(), id);
+           p.net().cut(id, a.node());
+         }
        }},
       {"nothing from <nodes> reaches <node>",
        [](player& p, const arguments& a) {

@@ -90,7 +90,12 @@ void player::look() {
 }
 
 bool player::run_until(const std::function<bool()>& done, duration limit) {
-  return stage_->run_until([&] { return look(), done(); }, limit);
+  return stage_->run_until(
+      [&] {
+        look();
+        return done();
+      },
+      limit);
 }
 
 void player::settle() {
@@ -166,7 +171,12 @@ void player::time_out_first(const std::vector<node_id>& who) {
 }
 
 void player::start(node_id id) {
-  run_until([&] { return nodes().start(id), nodes().is_up(id); }, patience);
+  run_until(
+      [&] {
+        nodes().start(id);
+        return nodes().is_up(id);
+      },
+      patience);
   tell_whether_to_campaign(id);
 }
 

@@ -9,7 +9,10 @@
 int main() {
   using namespace troupe::sim::story;
   const char* workspace = std::getenv("BUILD_WORKSPACE_DIRECTORY");
-  if (workspace == nullptr) return std::cerr << "start it with bazel run\n", 1;
+  if (workspace == nullptr) {
+    std::cerr << "start it with bazel run\n";
+    return 1;
+  }
   bool ok = true;
   for (const auto& file : stories_in(std::filesystem::path(workspace) / "testing/stories")) {
     const auto before = text_in(file);

@@ -37,9 +37,10 @@ std::vector<std::string> merged(const lines& a, const lines& b) {
   std::vector<std::string> all;
   size_t i = 0, j = 0;
   while (i < a.size() || j < b.size()) {
-    if (i < a.size() && j < b.size() && a[i] == b[j])
-      all.push_back(absl::StrCat("  ", a[i++])), ++j;
-    else if (j == b.size() || (i < a.size() && common[i + 1][j] >= common[i][j + 1]))
+    if (i < a.size() && j < b.size() && a[i] == b[j]) {
+      all.push_back(absl::StrCat("  ", a[i++]));
+      ++j;
+    } else if (j == b.size() || (i < a.size() && common[i + 1][j] >= common[i][j + 1]))
       all.push_back(absl::StrCat("- ", a[i++]));
     else
       all.push_back(absl::StrCat("+ ", b[j++]));

@@ -30,7 +30,10 @@ struct caller {
     for (outstanding = 0; outstanding < batch; ++outstanding)
       self->request(target, caf::infinite, message)
           .then([this](uint64_t) { on_response(); },
-                [this](const caf::error&) { ++result.failures, on_response(); });
+                [this](const caf::error&) {
+                  ++result.failures;
+                  on_response();
+                });
   }
 
   void on_response() {

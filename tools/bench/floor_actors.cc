@@ -31,7 +31,12 @@ constexpr entry writes = 100'000;
 caf::behavior stage(caf::event_based_actor* self, const caf::actor& previous, int behind) {
   const auto next =
       behind > 0 ? self->spawn<caf::linked>(stage, caf::actor(self), behind - 1) : caf::actor();
-  return {[=](entry n) { next ? self->send(next, n) : self->send(previous, ack{n}); },
+  return {[=](entry n) {
+            if (next)
+              self->send(next, n);
+            else
+              self->send(previous, ack{n});
+          },
           [=](ack n) { self->send(previous, n); }};
 }
 

@@ -37,7 +37,10 @@ constexpr size_t file_size = 16 << 20;
 
 template <class Result>
 Result must(Result result) {
-  if (result < 0) std::perror("floor_server"), std::_Exit(1);
+  if (result < 0) {
+    std::perror("floor_server");
+    std::_Exit(1);
+  }
   return result;
 }
 
@@ -73,7 +76,11 @@ class stage {
   }
 
   void add(std::string_view bytes) {
-    if (!own_thread_) return work_(bytes), static_cast<void>(done_ += bytes.size());
+    if (!own_thread_) {
+      work_(bytes);
+      done_ += bytes.size();
+      return;
+    }
     std::unique_lock lock(mutex_);
     waiting_ += bytes;
     lock.unlock();
@@ -112,7 +119,8 @@ class server {
         table_(threads, followers.empty() ? -1 : bell_, [this](std::string_view b) { apply(b); }) {
     sync(std::string(file_size, '\0'));  // so that later syncs change no metadata
     for (const int other : followers) acked_[watch(open_socket(other, /*listens=*/false))] = 0;
-    watch(door_), watch(bell_, EPOLLET);
+    watch(door_);
+    watch(bell_, EPOLLET);
   }
 
   [[noreturn]] void run() {
@@ -125,7 +133,10 @@ class server {
         uncommitted_ += batch;
         log_.add(batch);
       }
-      acked_.empty() ? follow() : lead();
+      if (acked_.empty())
+        follow();
+      else
+        lead();
     }
   }
 
@@ -150,7 +161,11 @@ class server {
     if (fd == bell_) return;
     if (fd == door_) return static_cast<void>(watch(must(::accept(door_, nullptr, nullptr))));
     const auto size = ::read(fd, buffer_.data(), buffer_.size());
-    if (size <= 0) return ::close(fd), static_cast<void>(input_.erase(fd));
+    if (size <= 0) {
+      ::close(fd);
+      input_.erase(fd);
+      return;
+    }
     auto& input = input_[fd].append(buffer_.data(), size);
     std::string_view rest = input;
     if (acked_.contains(fd))

@@ -83,7 +83,10 @@ class host_cluster final : public cluster {
     if (worlds_.empty() || options_.tcp) worlds_.push_back(std::make_unique<world>(options_));
     auto& system = worlds_.back()->system;
     group_host_options o;
-    o.id = id, o.address = addresses_[id], o.cluster = addresses_, o.kinds = {kind()};
+    o.id = id;
+    o.address = addresses_[id];
+    o.cluster = addresses_;
+    o.kinds = {kind()};
     o.compaction = options_.compaction;
     o.timing = options_.timing;
     TROUPE_TRY_LET(o.storage, storage_of(id));
@@ -102,8 +105,10 @@ class host_cluster final : public cluster {
     for (size_t i = 0; i < hosts_.size(); ++i)
       for (const auto& name : hosts_[i].group_names())
         if (const auto m = hosts_[i].find(name).value().metrics();
-            m.role == node_role::leader && m.asleep)
-          ++counts[i], led_by_[name] = i;
+            m.role == node_role::leader && m.asleep) {
+          ++counts[i];
+          led_by_[name] = i;
+        }
     const auto [fewest, most] = std::ranges::minmax(counts);
     return led_by_.size() == options_.group_count && most <= fewest + 1;
   }

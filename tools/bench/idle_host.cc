@@ -33,7 +33,10 @@ struct writer {
     left.pop_back();
     self->request(group, caf::infinite, increment{})
         .then([this, self, group](uint64_t) { next(self); },
-              [this, self](const caf::error&) { ++failures, next(self); });
+              [this, self](const caf::error&) {
+                ++failures;
+                next(self);
+              });
   }
 
   const troupe::group_host* host;

@@ -37,7 +37,10 @@ struct counter {
       fx.after(std::chrono::milliseconds(m.ring_at - fx.now().value), ring{});
     return ++count;
   }
-  void on(const ring& /*m*/) { ++count, ++rung; }
+  void on(const ring& /*m*/) {
+    ++count;
+    ++rung;
+  }
   friend auto inspect(auto& f, counter& c) { return TROUPE_FIELDS(f, c.count); }
 };
 

@@ -14,7 +14,6 @@ struct balance_of {
 struct bank {
   using messages = troupe::types<deposit, balance_of>;
   std::map<std::string, int64_t> cents;
-
   int64_t on(const deposit& d) { return cents[d.name] += d.cents; }
   int64_t on(const balance_of& b) const { return cents.count(b.name) ? cents.at(b.name) : 0; }
 };
@@ -29,7 +28,8 @@ void read_lines(const troupe::replicated<bank>& teller) {
   const auto fail = [&](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; };
   for (deposit d; std::cin >> d.name >> d.cents;) {
     const auto ask = [&](auto m) { self->request(teller, caf::infinite, m).receive(print, fail); };
-    d.cents != 0 ? ask(d) : ask(balance_of{d.name});
+    if (d.cents != 0) ask(d);
+    if (d.cents == 0) ask(balance_of{d.name});
   }
 }
 

@@ -40,7 +40,12 @@ void read_lines(const troupe::replicated<bank>& teller) {
   const auto fail = [&](const caf::error& e) { std::cout << troupe::to_text(e) << std::endl; };
   for (deposit d; std::cin >> d.name >> d.cents;) {
     const auto ask = [&](auto m) { self->request(teller, caf::infinite, m).receive(print, fail); };
-    d.cents > 0 ? ask(d) : d.cents == 0 ? ask(balance_of{d.name}) : ask(close_account{d.name});
+    if (d.cents > 0)
+      ask(d);
+    else if (d.cents == 0)
+      ask(balance_of{d.name});
+    else
+      ask(close_account{d.name});
   }
 }
 

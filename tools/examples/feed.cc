@@ -61,8 +61,10 @@ int main(int argc, char** argv) {
   const std::vector<std::string> args(argv, argv + argc);
   uint64_t id = 0, from = 0;
   if (args.size() < 5 || !absl::SimpleAtoi(args[1], &id) || id == 0 || id > args.size() - 4 ||
-      !absl::SimpleAtoi(args[3], &from))
-    return std::cerr << "usage: feed ID DATA_DIR FROM_INDEX tcp://HOST:PORT|ipc://PATH...\n", 2;
+      !absl::SimpleAtoi(args[3], &from)) {
+    std::cerr << "usage: feed ID DATA_DIR FROM_INDEX tcp://HOST:PORT|ipc://PATH...\n";
+    return 2;
+  }
   caf::actor_system_config config;
   prepare(config);
   caf::actor_system system(config);

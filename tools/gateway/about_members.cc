@@ -51,8 +51,12 @@ void about_members::survey(scope of, std::function<void(const std::vector<status
       if (id == own.id || of == scope::this_node) continue;
       ++*open;
       self_->request(server_, member_timeout, status_request{id})
-          .then([answers, count](const status& s) { answers->push_back(s), count(); },
-                [count](const caf::error&) { count(); });
+          .then(
+              [answers, count](const status& s) {
+                answers->push_back(s);
+                count();
+              },
+              [count](const caf::error&) { count(); });
     }
     count();
   };
@@ -99,7 +103,10 @@ void about_members::waiter::count(const status& leader) {
 
 std::string about_members::waiter::reply() const {
   std::string out;
-  if (is_aof) resp::append_array(out, 2), resp::append_integer(out, leader_has_it ? 1 : 0);
+  if (is_aof) {
+    resp::append_array(out, 2);
+    resp::append_integer(out, leader_has_it ? 1 : 0);
+  }
   resp::append_integer(out, static_cast<int64_t>(replicas));
   return out;
 }

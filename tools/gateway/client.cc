@@ -136,7 +136,10 @@ bool client::overstays(instant now, duration patience) {
   if (connection_.is_cut()) return true;
   if (finished_ && socket_.only_sends()) return true;  // nobody tells when the client hangs up
   if (std::exchange(progress_, socket_.progress()) != socket_.progress()) still_since_ = now;
-  if (!socket_.idle() && now - still_since_ >= patience) connection_.end_deadlock(), touch();
+  if (!socket_.idle() && now - still_since_ >= patience) {
+    connection_.end_deadlock();
+    touch();
+  }
   const bool holds_up = !socket_.idle() && options_.answers->crowded();
   return now - still_since_ >= patience && (holds_up || finished_ || socket_.shakes_hands());
 }

@@ -108,7 +108,10 @@ size_t client_socket::push_to_kernel(std::string_view wire) const {
 
 void client_socket::read(bool on) {
   if (changing_ || on == reading_ || only_sends_) return;
-  on ? owner_->trigger(handle_) : owner_->halt(handle_);
+  if (on)
+    owner_->trigger(handle_);
+  else
+    owner_->halt(handle_);
   reading_ = on;
   changing_ = true;
   owner_->system().middleman().backend().post(

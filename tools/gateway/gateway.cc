@@ -134,7 +134,12 @@ caf::behavior gateway::make_behavior() {
       },
       [this](news_atom) { on_news(); },
       [this](leader_atom) { leader_.poll(); },
-      [this](lag_atom) { has_listeners() ? lag_.poll() : lag_.stop(); },
+      [this](lag_atom) {
+        if (has_listeners())
+          lag_.poll();
+        else
+          lag_.stop();
+      },
       [this](look_atom) { look(); },
       [this](poll_atom) { about_.members().poll(); },
       [this](retry_atom) { requests_.look(clock().now()); },
@@ -292,7 +297,10 @@ void gateway::on_news() {
 // A node that is behind cannot tell which keys the write has changed.
 void gateway::on_tracked_write(const outcome& o, std::function<void()> reply) {
   auto finish = [this, reply = std::move(reply)](bool is_applied) {
-    is_applied ? on_news() : client_port_.invalidations.invalidate_all_soon();
+    if (is_applied)
+      on_news();
+    else
+      client_port_.invalidations.invalidate_all_soon();
     reply();
     has_tracked_write_ = true;
   };
@@ -369,7 +377,10 @@ std::string gateway::kill(client& sender, kv::words options) {
   for (const auto& socket : meant) {
     const auto c = clients_.at(socket.id());
     c->connection().cut();
-    if (c.get() != &sender) c->disconnect(), remove(socket);
+    if (c.get() != &sender) {
+      c->disconnect();
+      remove(socket);
+    }
   }
   if (!filter.is_old_form) return absl::StrCat(":", meant.size(), "\r\n");
   return std::string(meant.empty() ? "-ERR No such client\r\n" : resp::ok_reply);
@@ -409,8 +420,10 @@ void gateway::touch(client& c) {
 }
 
 void gateway::on_round() {
-  std::exchange(has_tracked_write_, false) ? client_port_.invalidations.send_early()
-                                           : client_port_.invalidations.send();
+  if (std::exchange(has_tracked_write_, false))
+    client_port_.invalidations.send_early();
+  else
+    client_port_.invalidations.send();
   const auto touched = std::exchange(touched_, {});
   for (const auto& c : touched) c->ask(requests_);
   requests_.send();

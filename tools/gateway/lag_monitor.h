@@ -33,7 +33,10 @@ class lag_monitor {
     if (!std::exchange(running_, true)) poll();
   }
   void poll();
-  void stop() { running_ = false, meter_ = {}; }
+  void stop() {
+    running_ = false;
+    meter_ = {};
+  }
   bool may_be_stale() const { return meter_.may_be_stale(); }
 
  private:

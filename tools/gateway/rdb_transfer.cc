@@ -10,7 +10,8 @@ namespace troupe::tools {
 void rdb_transfer::begin(std::shared_ptr<client> who, redis::ticket id) {
   if (!export_) return who->reply(id, "-ERR this node cannot export its state\r\n");
   if (who_) return who->reply(id, "-BUSY another export is in progress\r\n");
-  who_ = std::move(who), id_ = id;
+  who_ = std::move(who);
+  id_ = id;
   written_ = export_();
   if (!written_.valid()) end("-ERR the node exits\r\n");
 }

@@ -165,8 +165,10 @@ std::string sentinel_view::describe(const member& m, const std::string& name,
                                  {"slave-repl-offset", absl::StrCat(m.applied.value)}});
   std::string out;
   resp::append_group(out, resp::group::map, fields.size());
-  for (const auto& [key, value] : fields)
-    resp::append_bulk(out, key), resp::append_bulk(out, value);
+  for (const auto& [key, value] : fields) {
+    resp::append_bulk(out, key);
+    resp::append_bulk(out, value);
+  }
   return out;
 }
 

@@ -28,6 +28,8 @@ _INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*"([^"]+)"', re.MULTILINE)
 _SLEEP = re.compile(r'\b(?:sleep_for|sleep_until|usleep|nanosleep|SleepFor|sleep)\s*\(')
 # Split, so that this file does not find itself.
 _LEFTOVER = re.compile(r'\b(?:TO' r'DO|FIX' r'ME|XX' r'X)\b')
+_DECLARATION = re.compile(r'template\b|auto\b|(?!return\b)[\w:]+[*&]* +[\w\[:~]')
+_USES_VALUE = re.compile(r'return\b|[^?]*(?:(?<![=!<>])=(?!=)|<<)')
 _HOST_PATH = re.compile(r'(?<![\w.~/:-])/(?:work|home|root|tmp)(?=/|\b(?![/\w-]))')
 
 
@@ -103,6 +105,19 @@ def _arguments(code: str, start: int) -> int:
         seen = seen or not char.isspace()
         commas += char == ',' and depth == 1
     return commas + seen
+
+
+def operators_are_no_statements(path: str, text: str) -> Problems:
+    """For new files only."""
+    if not is_cpp(path):
+        return
+    for offset, outline in cpp_text.statements(text):
+        if _DECLARATION.match(outline):
+            continue
+        if ',' in outline:
+            yield cpp_text.line_of(text, offset), '`,` hides a step: write two statements'
+        elif '?' in outline and not _USES_VALUE.match(outline):
+            yield cpp_text.line_of(text, offset), '`?:` whose value is not used: write `if`'
 
 
 def tests_never_sleep(path: str, text: str) -> Problems:

@@ -36,6 +36,20 @@ class ChecksTest(unittest.TestCase):
         self.accepts(check, 'a.h', 'class s ' + body(25) + 'class t ' + body(25))
         self.accepts(check, 'a.h', 'struct options {\n' + 'int plain;\n' * 26 + '};\n')
 
+    def test_operators_are_no_statements(self):
+        check = checks.operators_are_no_statements
+        for bad in ('a ? f() : g();', 'f(), g();', 'a = 1, b = 2;', 'return f(), true;',
+                    'if (a == b) c == d ? f() : g();', 'if (a) {} else f(x{}), g();',
+                    'h([&] { f(), g(); });', 'switch (a) { case b::c: f(), g(); }',
+                    'a = b{1}, f();'):
+            self.refuses(check, 'a.cc', 'void f() {\n' + bad + '\n}', line=2)
+        for good in ('x = a ? b : c;', 'x += a ? b : c;', 'return a ? f() : g();', 'int a, b;',
+                     'std::map<a, std::pair<b, c>> m, n;', 'f<a, b>(c, d ? e : g);',
+                     'for (i = 0, j = 0;; ++i, ++j) f();', 'out << a ? b : c;', 'f("a, b?");',
+                     'const auto [a, b] = f();', 'return {a, b};', 'return std::pair<a, b>();'):
+            self.accepts(check, 'a.cc', 'void f() {\n' + good + '\n}')
+        self.accepts(check, 'a.h', 'class s : a, b { s() : c_{1}, d_(2) {} int c_, d_; };')
+
     def test_members_are_told_from_functions(self):
         text = """
             class s {

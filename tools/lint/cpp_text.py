@@ -29,6 +29,13 @@ _ATTRIBUTE = re.compile(r'\b(?:alignas|[A-Z][A-Z0-9_]+)\s*\([^()]*\)')
 _CLASS = re.compile(r'(?<!enum )\b(?:class|struct|union)\s+(\w+)(?:\s+final)?\s*(?::[^()]*)?$')
 _MEMBER = re.compile(r'(?<=[\s*&])[a-z]\w*_(?=\s*(?:,|:|\[|$))')
 
+# What follows a closing brace that is part of an expression, and not the end of a block.
+_EXPRESSION_GOES_ON = re.compile(r'\s*(?:[,;.?=<>|)\]]|:(?!:)|->|&&|[-+] )|\(')
+_CONTROL = re.compile(
+    r'\s*(?:(?:(?:if(?: constexpr)?|for|while) \( *\)|else\b|do\b|\[ *\]'
+    r'|(?:case\b.*?|default|public|protected|private)(?<!:):(?!:))\s*)*')
+_TEMPLATE_LIST = re.compile(r'(?<=\w)<(?:[^<>]| << )*>')
+
 
 def _blank(match: re.Match[str]) -> str:
     return re.sub(r'[^\n]', ' ', match.group())
@@ -72,6 +79,40 @@ def functions(text: str) -> Iterator[tuple[int, int]]:
         if depth == 0 and not _BODY_FOLLOWS.match(code, mark.end()):
             yield line_of(code, opened_at), line_of(code, mark.start())
             opened_at, start = None, mark.end()
+
+
+def statements(text: str) -> Iterator[tuple[int, str]]:
+    """Yields (offset, outline) of each statement or declaration that ends with a semicolon.
+
+    The outline begins after any `if (…)`, `else` or label. It has the statement's length, and
+    blanks for all that is inside brackets, and underscores for template arguments.
+    """
+    code = _without_directives(text)
+    scopes = [('{', 0, list[str]())]  # the bracket, where its statement begins, and its outline
+    for offset, char in enumerate(code):
+        bracket, start, outline = scopes[-1]
+        if char in '([{':
+            scopes.append((char, offset + 1, []))
+            outline.append(char)
+        elif char in ')]}' and len(scopes) > 1:
+            scopes.pop()
+            bracket, start, outline = scopes[-1]
+            outline += [' '] * (offset - start - len(outline)) + [char]
+            if char == '}' and not _EXPRESSION_GOES_ON.match(code, offset + 1):
+                scopes[-1] = (bracket, offset + 1, [])
+        elif char == ';' and bracket == '{':
+            yield _without_control(start, ''.join(outline))
+            scopes[-1] = (bracket, offset + 1, [])
+        else:
+            outline.append(' ' if char == '\n' else char)
+
+
+def _without_control(start: int, outline: str) -> tuple[int, str]:
+    while _TEMPLATE_LIST.search(outline):
+        outline = _TEMPLATE_LIST.sub(lambda found: '_' * len(found[0]), outline)
+    control = _CONTROL.match(outline)
+    skipped = control.end() if control else 0
+    return start + skipped, outline[skipped:]
 
 
 def own_functions(text: str) -> set[str]:

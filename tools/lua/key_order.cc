@@ -84,7 +84,10 @@ int push_sorted_keys(lua_State* lua, int table) {
     box.spend(16 + std::min(a.text.size(), b.text.size()));
     return std::tie(a.rank, a.number, a.text) < std::tie(b.rank, b.number, b.text);
   };
-  if (std::ranges::is_sorted(keys, is_before)) return lua_pop(lua, 1), count;
+  if (std::ranges::is_sorted(keys, is_before)) {
+    lua_pop(lua, 1);
+    return count;
+  }
   std::ranges::sort(keys, is_before);
   lua_createtable(lua, count, 0);
   for (int i = 1; i <= count; ++i) {

@@ -32,7 +32,10 @@ TEST(reply_form, any_bytes_are_taken) {
     EXPECT_EQ(resp3_of(odd), odd);
     EXPECT_EQ(resp2_of(odd), odd);
   }
-  for (const auto* odd : {"%", "^9", "&1\r\n%", "~x\r\n,"}) resp2_of(odd), resp3_of(odd);
+  for (const auto* odd : {"%", "^9", "&1\r\n%", "~x\r\n,"}) {
+    resp2_of(odd);
+    resp3_of(odd);
+  }
 }
 
 struct forms {

@@ -22,7 +22,9 @@ class cluster_reader_test : public testing::Test {
     reply.set_id(host);
     auto& r = *reply.add_replicas();
     r.mutable_group()->set_name("g");
-    r.set_leader(1), r.set_cluster(7), r.set_members_committed(true);
+    r.set_leader(1);
+    r.set_cluster(7);
+    r.set_members_committed(true);
     *r.mutable_members() = to_proto(core::membership::of_majority(known_));
     return r;
   }
@@ -72,8 +74,10 @@ TEST_F(cluster_reader_test, a_replica_of_an_unrelated_group_is_no_leftover) {
 TEST(directory_test, gives_each_id_once_and_remembers_a_drain_of_a_host_that_is_gone) {
   proto::HostDirectory directory;
   proto::DirectoryCommand join, first, drain, gone;
-  join.mutable_join()->set_address("b"), join.mutable_join()->set_join_token(9);
-  first.mutable_update()->set_id(1), first.mutable_update()->set_last_id(3);
+  join.mutable_join()->set_address("b");
+  join.mutable_join()->set_join_token(9);
+  first.mutable_update()->set_id(1);
+  first.mutable_update()->set_last_id(3);
   drain.set_drain(4);
   gone.mutable_update()->add_gone(4);
   for (const auto* command : {&join, &drain, &first, &join, &join, &drain, &drain})
@@ -81,7 +85,8 @@ TEST(directory_test, gives_each_id_once_and_remembers_a_drain_of_a_host_that_is_
   EXPECT_EQ(directory.version(), 3U);
   ASSERT_EQ(directory.hosts_size(), 1);
   EXPECT_EQ(directory.hosts(0).id(), 4U);
-  apply(gone, directory), apply(join, directory);
+  apply(gone, directory);
+  apply(join, directory);
   EXPECT_EQ(directory.hosts(0).id(), 5U);
   EXPECT_TRUE(is_drained(directory, node_id(4)));
 }

@@ -170,7 +170,10 @@ class manager {
     for (const auto& [why, groups] : next.stuck) add_obstacle(why, groups, news);
     for (const auto& group : next.hopeless) runner_.cancel(group);
     const auto planned = next.moves.size();
-    directory.paused() ? runner_.cancel_all() : runner_.set_waiting(next.moves);
+    if (directory.paused())
+      runner_.cancel_all();
+    else
+      runner_.set_waiting(next.moves);
     describe(runner_.get(), news);
     if (directory.paused()) news.set_waiting(planned);
     directory.set_generation(generation);

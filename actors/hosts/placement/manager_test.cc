@@ -36,7 +36,8 @@ class manager_test : public testing::Test {
 
   void start(uint64_t id) {
     group_host_options o;
-    o.id = node_id(id), o.address = absl::StrCat(prefix_, id);
+    o.id = node_id(id);
+    o.address = absl::StrCat(prefix_, id);
     for (uint64_t other = 1; other <= founder_count_; ++other)
       o.cluster[node_id(other)] = absl::StrCat(prefix_, other);
     const auto make = [this, id](const std::string& group) {
@@ -162,7 +163,8 @@ TEST_F(manager_test, a_cluster_opts_in_by_a_rolling_restart_and_spreads_over_zon
   is_managed_ = true;
   for (uint64_t id = 1; id <= 4; ++id) {
     EXPECT_FALSE(last().has_directory());
-    stop(id), start(id);
+    stop(id);
+    start(id);
   }
   EXPECT_TRUE(comes_to_rest_with({{1, 2}, {2, 2}, {3, 5}, {4, 5}}));
 }
@@ -204,9 +206,12 @@ TEST_F(manager_test, drained_hosts_stay_empty_over_a_restart_and_the_last_three_
   replace_after_ = 1min;
   start_cluster(5);
   ASSERT_TRUE(comes_to_rest_with({{4, 3}, {5, 3}}));
-  drain(1), drain(2);
+  drain(1);
+  drain(2);
   ASSERT_TRUE(comes_to_rest_with({{1, 0}, {2, 0}}));
-  drain(3), drain(4), drain(5);
+  drain(3);
+  drain(4);
+  drain(5);
   for (uint64_t id = 1; id <= 5; ++id) stop(id);
   for (uint64_t id = 1; id <= 5; ++id) start(id);
   EXPECT_TRUE(is_stuck_by("no host can take the replica of host 3"));
@@ -218,7 +223,8 @@ TEST_F(manager_test, a_replica_that_stays_failed_on_a_running_host_is_replaced) 
   start_cluster(3);
   ASSERT_TRUE(comes_to_rest_with({}));
   broken_host_ = 2;
-  stop(2), start(2);
+  stop(2);
+  start(2);
   EXPECT_TRUE(is_stuck_by("no host can take the lost replica of host 2"));
   start(4);
   EXPECT_TRUE(becomes_true([&] { return has_voter("g0", 4) && !has_voter("g0", 2); }));
@@ -276,9 +282,12 @@ TEST_F(manager_test, a_new_cluster_at_the_address_of_a_host_takes_no_write_of_th
   founder_count_ = 1;
   start(1);
   ASSERT_EQ(hosts_.at(1).create("g0", "counter", {}, patience), absl::OkStatus());
-  stop(1), start(1);  // before its planner has announced the new id
+  // before its planner has announced the new id
+  stop(1);
+  start(1);
   founder_count_ = 3;
-  start(2), start(3);
+  start(2);
+  start(3);
 
   ASSERT_TRUE(becomes_true([&] { return hosts_.at(1).find("g0")->is_leader(); }));
   ASSERT_TRUE(becomes_true([&] { return write_through_all(2, "g0") >= 2; }));

@@ -39,9 +39,12 @@ class planner {
 
   plan run() && {
     std::vector<const group_state*> idle, sound;
-    for (const auto& g : cluster_.groups)
-      cluster_.running.contains(g.name) ? follow(g, cluster_.running.at(g.name))
-                                        : idle.push_back(&g);
+    for (const auto& g : cluster_.groups) {
+      if (cluster_.running.contains(g.name))
+        follow(g, cluster_.running.at(g.name));
+      else
+        idle.push_back(&g);
+    }
     for (const auto* g : idle)
       if (!repair(*g) && !spread(*g) && !use_learner(*g)) sound.push_back(g);
     balance(sound);
@@ -106,7 +109,11 @@ class planner {
 
   void follow(const group_state& g, const replica_move& m) {
     count_as_done(g, m);
-    const auto bystanders = [&](host_ids ids) { return ids.erase(m.from), ids.erase(m.to), ids; };
+    const auto bystanders = [&](host_ids ids) {
+      ids.erase(m.from);
+      ids.erase(m.to);
+      return ids;
+    };
     if (g.has_leader && bystanders(g.voters) == bystanders(m.voters) &&
         (!m.to || (cluster_.hosts.contains(m.to) && can_hold(m.to, g))))
       followed_.insert(g.name);

@@ -43,7 +43,8 @@ class planner_test : public testing::Test {
       g.voters.insert(m.to);
     }
     for (auto* ids : {&g.voters, &g.failing, &g.lost, &g.leftovers}) ids->erase(m.from);
-    g.learners.erase(m.from), g.learners.erase(m.to);
+    g.learners.erase(m.from);
+    g.learners.erase(m.to);
   }
   // Each target takes so many moves in a round. Returns how many replicas were copied.
   size_t settle(size_t per_target = 1) {
@@ -53,7 +54,10 @@ class planner_test : public testing::Test {
       if (next.moves.empty()) return copied;
       std::map<node_id, size_t> taken;
       for (const auto& m : next.moves)
-        if (taken[m.to]++ < per_target) carry_out(m), copied += m.to ? 1 : 0;
+        if (taken[m.to]++ < per_target) {
+          carry_out(m);
+          copied += m.to ? 1 : 0;
+        }
     }
     ADD_FAILURE() << "the moves do not end";
     return copied;
@@ -95,7 +99,8 @@ class planner_test : public testing::Test {
 };
 
 TEST_F(planner_test, groups_grow_to_their_size_and_new_hosts_get_their_share) {
-  add_hosts(1), add_groups(20);
+  add_hosts(1);
+  add_groups(20);
   EXPECT_EQ(obstacles(), std::vector<std::string>{"no host can take a further replica"});
   add_hosts(2);
   EXPECT_EQ(settle(), 40U);
@@ -105,7 +110,9 @@ TEST_F(planner_test, groups_grow_to_their_size_and_new_hosts_get_their_share) {
 }
 
 TEST_F(planner_test, a_host_that_is_down_is_replaced_only_when_it_is_dead_and_holds_up_balancing) {
-  add_hosts(4), add_groups(12), settle();
+  add_hosts(4);
+  add_groups(12);
+  settle();
   host(1).life = liveness::down;
   add_hosts(1);
   EXPECT_EQ(settle(), 0U);
@@ -117,26 +124,32 @@ TEST_F(planner_test, a_host_that_is_down_is_replaced_only_when_it_is_dead_and_ho
 }
 
 TEST_F(planner_test, an_empty_host_that_is_down_does_not_hold_up_balancing) {
-  add_hosts(3), add_groups(12), add_hosts(2);
+  add_hosts(3);
+  add_groups(12);
+  add_hosts(2);
   host(4).life = liveness::down;
   EXPECT_EQ(settle(), 9U);
 }
 
 TEST_F(planner_test, the_first_host_with_a_zone_gets_only_its_share) {
   for (int i = 0; i < 4; ++i) add_host();
-  add_groups(20), settle();
+  add_groups(20);
+  settle();
   add_host("a");
   EXPECT_EQ(settle(), 12U);
 }
 
 TEST_F(planner_test, a_running_move_for_other_voters_is_cancelled) {
-  add_hosts(3), add_groups(1), add_hosts(1);
+  add_hosts(3);
+  add_groups(1);
+  add_hosts(1);
   cluster_.running["0"] = {"0", node_id(1), node_id(4), move_reason::balance, {node_id(1)}};
   EXPECT_TRUE(plan_moves(cluster_).hopeless.contains("0"));
 }
 
 TEST_F(planner_test, no_group_shrinks_when_hosts_die_without_a_spare) {
-  add_hosts(5), add_groups(10, 5);
+  add_hosts(5);
+  add_groups(10, 5);
   for (const uint64_t id : {5, 4}) {
     host(id).life = liveness::dead;
     EXPECT_TRUE(plan_moves(cluster_).moves.empty());
@@ -145,7 +158,9 @@ TEST_F(planner_test, no_group_shrinks_when_hosts_die_without_a_spare) {
 }
 
 TEST_F(planner_test, a_move_whose_target_dies_is_undone_and_planned_anew) {
-  add_hosts(3), add_groups(1), add_hosts(2);
+  add_hosts(3);
+  add_groups(1);
+  add_hosts(2);
   host(1).is_drained = true;
   const auto first = plan_moves(cluster_).moves.at(0);
   cluster_.running["0"] = first;
@@ -160,14 +175,18 @@ TEST_F(planner_test, a_move_whose_target_dies_is_undone_and_planned_anew) {
 }
 
 TEST_F(planner_test, an_interrupted_move_goes_on_with_its_learner) {
-  add_hosts(3), add_groups(4), add_hosts(2);
+  add_hosts(3);
+  add_groups(4);
+  add_hosts(2);
   group("2").learners = {node_id(5)};
   const auto moves = plan_moves(cluster_).moves;
   EXPECT_EQ(std::ranges::find(moves, "2", &replica_move::group)->to, node_id(5));
 }
 
 TEST_F(planner_test, a_leftover_holds_up_no_repair_and_a_rival_group_is_left_to_an_operator) {
-  add_hosts(3), add_groups(2), add_hosts(2);
+  add_hosts(3);
+  add_groups(2);
+  add_hosts(2);
   host(1).life = liveness::dead;
   group("0").leftovers = {node_id(4)};
   group("1").has_rival = true;
@@ -180,7 +199,8 @@ TEST_F(planner_test, a_leftover_holds_up_no_repair_and_a_rival_group_is_left_to_
 
 TEST_F(planner_test, groups_spread_again_when_a_lost_zone_returns) {
   for (const auto* zone : {"a", "a", "b", "b", "c"}) add_host(zone);
-  add_groups(20), settle();
+  add_groups(20);
+  settle();
   host(5).life = liveness::dead;
   EXPECT_EQ(settle(), 20U);
   EXPECT_EQ(fewest_zones(), 2U);
@@ -191,16 +211,22 @@ TEST_F(planner_test, groups_spread_again_when_a_lost_zone_returns) {
 }
 
 TEST_F(planner_test, a_target_has_the_kind_and_space_and_does_not_rest) {
-  add_hosts(3), add_groups(5), add_hosts(3);
-  host(4).kinds.clear(), host(5).is_full = true, host(6).is_resting = true;
+  add_hosts(3);
+  add_groups(5);
+  add_hosts(3);
+  host(4).kinds.clear();
+  host(5).is_full = true;
+  host(6).is_resting = true;
   host(1).is_drained = true;
   EXPECT_EQ(settle(), 0U);
   EXPECT_EQ(obstacles(), std::vector<std::string>{"no host can take the replica of host 1"});
 }
 
 TEST_F(planner_test, a_new_host_at_an_old_address_takes_only_the_place_of_the_old_one) {
-  add_hosts(3), add_groups(1);
-  host(3).life = liveness::down, host(1).is_drained = true;
+  add_hosts(3);
+  add_groups(1);
+  host(3).life = liveness::down;
+  host(1).is_drained = true;
   host(add_host().value).address = host(3).address;
   EXPECT_EQ(settle(), 0U);
   host(3).life = liveness::dead;
@@ -210,7 +236,8 @@ TEST_F(planner_test, a_new_host_at_an_old_address_takes_only_the_place_of_the_ol
 
 TEST_F(planner_test, founders_are_up_not_drained_and_in_different_zones) {
   add_hosts(9, 3);
-  host(1).is_drained = true, host(2).life = liveness::down;
+  host(1).is_drained = true;
+  host(2).life = liveness::down;
   add_groups(100);
   EXPECT_EQ(fewest_zones(), 3U);
   for (const auto& [id, load] : loads()) EXPECT_EQ(load == 0, id.value <= 2) << id.value;
@@ -222,7 +249,8 @@ TEST_F(planner_test, after_random_faults_and_interrupted_moves_all_is_repaired_a
     std::mt19937_64 rng(seed);
     cluster_ = {};
     const auto zones = 1 + rng() % 4;
-    add_hosts(3 + rng() % 6, zones), add_groups(1 + rng() % 30, 1 + rng() % 3);
+    add_hosts(3 + rng() % 6, zones);
+    add_groups(1 + rng() % 30, 1 + rng() % 3);
     for (int step = 0; step < 20; ++step) {
       auto& h = host(1 + rng() % cluster_.hosts.size());
       auto& g = cluster_.groups[rng() % cluster_.groups.size()];
@@ -236,7 +264,8 @@ TEST_F(planner_test, after_random_faults_and_interrupted_moves_all_is_repaired_a
           group(m.group).learners.insert(m.to);
     }
     for (auto& [id, h] : cluster_.hosts) h.life = h.life == liveness::down ? liveness::up : h.life;
-    add_hosts(std::max<size_t>(zones, 3), zones), settle();
+    add_hosts(std::max<size_t>(zones, 3), zones);
+    settle();
     for (const auto& g : cluster_.groups) {
       EXPECT_TRUE(g.voters.size() == 3 && g.learners.empty() && g.lost.empty());
       EXPECT_TRUE(std::ranges::all_of(g.voters, [&](node_id id) { return is_usable(id); }));
@@ -250,10 +279,14 @@ TEST_F(planner_test, after_random_faults_and_interrupted_moves_all_is_repaired_a
 TEST_F(planner_test, with_200_hosts_and_10000_groups_few_replicas_move_that_need_not) {
   for (const size_t zones : {1, 10}) {
     cluster_ = {};
-    add_hosts(180, zones), add_groups(10'000), settle(SIZE_MAX);
+    add_hosts(180, zones);
+    add_groups(10'000);
+    settle(SIZE_MAX);
     add_hosts(30, zones);
-    for (uint64_t id = 1; id <= 6; ++id)
-      host(id).life = liveness::dead, host(6 + id).is_drained = true;
+    for (uint64_t id = 1; id <= 6; ++id) {
+      host(id).life = liveness::dead;
+      host(6 + id).is_drained = true;
+    }
     const double share = std::floor(30'000.0 / 198);
     double needed = 0;
     for (const auto& [id, load] : loads())

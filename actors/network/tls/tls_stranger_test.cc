@@ -68,7 +68,10 @@ class stranger {
     if (ssl_ == nullptr) {
       ssl_ = ::SSL_new(context_);
       ::SSL_set_bio(ssl_, ::BIO_new(::BIO_s_mem()), ::BIO_new(::BIO_s_mem()));
-      server_ ? ::SSL_set_accept_state(ssl_) : ::SSL_set_connect_state(ssl_);
+      if (server_)
+        ::SSL_set_accept_state(ssl_);
+      else
+        ::SSL_set_connect_state(ssl_);
     }
     return ssl_;
   }

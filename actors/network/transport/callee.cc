@@ -58,7 +58,10 @@ class callee final : public compat::event_actor {
     if (e.head.kind() != proto::Envelope::REQUEST || e.head.call() <= last_call_) return;
     last_call_ = e.head.call();
     const auto handler = handlers_.find(e.head.names().empty() ? "" : e.head.names(0));
-    handler == handlers_.end() ? fail(last_call_, raft_errc::invalid) : (this->*handler->second)(e);
+    if (handler == handlers_.end())
+      fail(last_call_, raft_errc::invalid);
+    else
+      (this->*handler->second)(e);
   }
 
   // The request counts among the inbox's bytes until it is answered.
@@ -102,7 +105,10 @@ caf::behavior acceptor(caf::event_based_actor* self, const std::shared_ptr<trans
   self->monitor(o.server);
   const auto open = std::make_shared<size_t>(0);
   self->set_down_handler([self, open, server = o.server.address()](const caf::down_msg& m) {
-    m.source == server ? self->quit() : void(--*open);
+    if (m.source == server)
+      self->quit();
+    else
+      --*open;
   });
   // Neither the inbox nor a monitor keeps an actor alive. CAF drops this handle when it exits.
   self->attach_functor([alive = caf::actor(self)] {});

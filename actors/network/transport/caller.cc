@@ -24,7 +24,11 @@ class caller final : public compat::event_actor {
 
   const char* name() const override { return "caller"; }
   caf::behavior make_behavior() override { return behavior_for(exchanges()); }
-  void on_exit() override { calls_.clear(), opener_ = {}, end_.port = nullptr; }
+  void on_exit() override {
+    calls_.clear();
+    opener_ = {};
+    end_.port = nullptr;
+  }
 
  private:
   // More than a peer_link has in flight. The calls whose messages were lost stay until then.
@@ -83,7 +87,10 @@ class caller final : public compat::event_actor {
     head.set_urgent(options_.over == transport::lane::urgent);
     const bool connected = end_.other != transport_inbox::acceptor;
     end_.send(connected ? proto::Envelope::PING : proto::Envelope::CONNECT, head);
-    if (connected && !head.urgent()) head.set_urgent(true), end_.send(proto::Envelope::PING, head);
+    if (connected && !head.urgent()) {
+      head.set_urgent(true);
+      end_.send(proto::Envelope::PING, head);
+    }
     next_.set(this, clock().now() + (connected ? timeout / 8 : options_.timing.heartbeat_interval));
   }
 
@@ -116,8 +123,10 @@ class caller final : public compat::event_actor {
     if (e.head.kind() == proto::Envelope::FAILURE)
       return promise.deliver(make_error(wire::code_of(e.head.code())));
     auto reply = decode(std::move(e.body));
-    reply.empty() ? promise.deliver(make_error(raft_errc::outcome_unknown))
-                  : promise.deliver(std::move(reply));
+    if (reply.empty())
+      promise.deliver(make_error(raft_errc::outcome_unknown));
+    else
+      promise.deliver(std::move(reply));
   }
 
   const connect_options options_;

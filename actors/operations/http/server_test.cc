@@ -111,7 +111,8 @@ TEST(http_server_test, answers_whatever_other_clients_wait_for) {
   std::promise<void> release;
   auto o = options();
   o.pages["/slow"] = [released = release.get_future().share()](auto) {
-    return released.wait(), http_response{};
+    released.wait();
+    return http_response{};
   };
   o.pages["/large"] = [](auto) { return http_response{200, std::string(8 << 20, 'x')}; };
   o.pages["/probe"] = [](auto) { return http_response{}; };

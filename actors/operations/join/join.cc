@@ -77,7 +77,10 @@ class join {
                 [this](const status& mine) {
                   const bool member = mine.members.contains(options_.id) &&
                                       mine.members.admits(options_.id, options_.incarnation);
-                  member ? catch_up() : look_at_cluster();
+                  if (member)
+                    catch_up();
+                  else
+                    look_at_cluster();
                 });
   }
 
@@ -117,7 +120,10 @@ class join {
 
   void check_fit(const status& cluster, std::string_view answer) {
     const auto why = options_.objection ? options_.objection(cluster, answer) : "";
-    why.empty() ? ask_to_be_added() : again(&join::look, why);
+    if (why.empty())
+      ask_to_be_added();
+    else
+      again(&join::look, why);
   }
 
   void ask_to_be_added() {
@@ -135,7 +141,10 @@ class join {
                  &join::catch_up, "this node does not answer", [this](const outcome& o) {
                    if (o.code != raft_errc::none)
                      return again(&join::catch_up, "the leader's log is still coming in");
-                   options_.voter ? ask_to_vote() : finish();
+                   if (options_.voter)
+                     ask_to_vote();
+                   else
+                     finish();
                  });
   }
 

@@ -54,7 +54,10 @@ TEST_F(service_manager_test, hears_of_a_live_node_only) {
 }
 
 TEST_F(service_manager_test, hears_nothing_that_it_did_not_ask_for) {
-  const auto check = [](auto) { return ADD_FAILURE(), true; };
+  const auto check = [](auto) {
+    ADD_FAILURE();
+    return true;
+  };
   { const watchdog w(check); }
   ::setenv("WATCHDOG_USEC", "3000", 1);
   ::setenv("WATCHDOG_PID", "1", 1);

@@ -13,7 +13,10 @@ class raft_address_test : public virtual_raft_test {
     for (uint64_t id = 1; id <= 3; ++id) {
       auto o = options_of(node_id(id), network_);
       o.elections = id == 1;
-      if (id == 1) o.address = "elsewhere", o.genesis = members_of({1});
+      if (id == 1) {
+        o.address = "elsewhere";
+        o.genesis = members_of({1});
+      }
       o.resolve = [place, reach = o.resolve](const server_actor& owner, node_id to,
                                              const std::string& address) {
         const bool nobody_there = to == node_id(1) && address != place;

@@ -74,8 +74,10 @@ class raft_snapshots_test : public raft_test {
     c.changes.push_back({as, members_of({id}).nodes(), {}});
     // The leader may be registering a data directory, which is a change too.
     for (int attempt = 0; attempt < 100 && !leader.metrics().members.contains(node_id(id));
-         ++attempt)
-      got(leader.write_blank()), got(leader.order(c));
+         ++attempt) {
+      got(leader.write_blank());
+      got(leader.order(c));
+    }
   }
   static std::string ask_at(raft& node, log_index applied, const std::string& question) {
     const auto is_there = [applied](const metrics& m) { return m.applied >= applied; };
@@ -154,7 +156,8 @@ TEST_F(raft_snapshots_test, a_machine_sees_the_memberships_in_log_order_and_afte
   const auto* all = "majority(1) at 0;majority(1) learners {2} at 1;";
   EXPECT_EQ(ask_at(leader, written, "told"), all);
   EXPECT_EQ(ask_at(learner, written, "told"), all);
-  leader.stop(), learner.stop();
+  leader.stop();
+  learner.stop();
   ASSERT_TRUE(leader.shutdown(patience));
   auto again = start_on_disk(1);
   EXPECT_EQ(ask_at(again, written, "told"), "majority(1) at 1;majority(1) learners {2} at 1;");
@@ -166,7 +169,8 @@ TEST_F(raft_snapshots_test, a_snapshot_is_loaded_at_low_priority_only_where_anot
   ASSERT_EQ(got(leader.order(purge_now{leader.id(), snapshot})).code, raft_errc::none);
   add(leader, core::member_change::kind::add_nodes, 2);
   EXPECT_GE(std::stoi(ask_at(learner, snapshot, "nice")), 10);
-  leader.stop(), learner.stop();
+  leader.stop();
+  learner.stop();
   ASSERT_TRUE(leader.shutdown(patience));
   auto again = start_on_disk(1);
   EXPECT_EQ(std::stoi(ask_at(again, snapshot, "nice")), ::getpriority(PRIO_PROCESS, 0));

@@ -52,7 +52,10 @@ class evaluation_queue {
   frames begin(evaluation e, byte_count enough);
   void replace(frames_view replacements);
   void refuse_evaluated(raft_errc why) { refuse(why, evaluated_); }
-  void end() { running_.reset(), evaluated_ = 0; }
+  void end() {
+    running_.reset();
+    evaluated_ = 0;
+  }
 
   // Releases the first proposals that need no evaluation.
   void release_plain();

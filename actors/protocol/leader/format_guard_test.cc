@@ -71,7 +71,10 @@ class format_guard_test : public with_one_disk, public virtual_raft_test {
   raft start_program(uint64_t id, bool fits) {
     auto o = options_of(node_id(id), network_);
     o.machine = std::make_shared<program>(fits);
-    if (id == 1) o.storage = first_storage_, o.genesis = members_of({1});
+    if (id == 1) {
+      o.storage = first_storage_;
+      o.genesis = members_of({1});
+    }
     network_->add(nodes_.emplace_back(start_node(system_, std::move(o)).value()));
     return nodes_.back();
   }

@@ -16,7 +16,10 @@ using core::time_zero;
 // Node 1 leads three voters, and its first entry is committed at 1 and 2.
 class leader_parts_test : public testing::Test {
  protected:
-  leader_parts_test() { append(), commit(); }
+  leader_parts_test() {
+    append();
+    commit();
+  }
 
   log_id append() {
     const log_id last{protocol_.elected().leader, protocol_.last().last.index.next()};
@@ -27,7 +30,10 @@ class leader_parts_test : public testing::Test {
     protocol_.on_acked(node_id(from), protocol_.last().last, time_zero, protocol_.round(),
                        time_zero);
   }
-  void commit() { protocol_.on_flushed(protocol_.last().last, time_zero), ack(2); }
+  void commit() {
+    protocol_.on_flushed(protocol_.last().last, time_zero);
+    ack(2);
+  }
   std::optional<raft_errc> take_answer() { return std::exchange(answered_, std::nullopt); }
 
   context_ptr node_ = share({.id = node_id(1), .versions = {{0, 1}}});
@@ -64,11 +70,14 @@ TEST_F(membership_change_test, a_new_voter_catches_up_and_each_step_waits_for_th
   ASSERT_TRUE(step());
   EXPECT_TRUE(protocol_.members().joint());
   EXPECT_FALSE(step());
-  commit(), ack(4);
+  commit();
+  ack(4);
   ASSERT_TRUE(step());
   EXPECT_FALSE(step());
   EXPECT_EQ(take_answer(), std::nullopt);
-  commit(), ack(4), step();
+  commit();
+  ack(4);
+  step();
   EXPECT_EQ(take_answer(), raft_errc::none);
   EXPECT_EQ(protocol_.members().voters().size(), 4);
 }
@@ -95,7 +104,8 @@ TEST_F(leader_parts_test, a_transfer_closes_when_the_successor_keeps_up_and_asks
   leadership_transfer transfer(*node_, protocol_, directories_);
   ASSERT_TRUE(transfer.on_order(node_id(3), false, time_zero, std::chrono::hours(1), answer_));
   EXPECT_FALSE(transfer.try_close(time_zero));
-  ack(3), append();
+  ack(3);
+  append();
   EXPECT_TRUE(transfer.try_close(time_zero));
   EXPECT_EQ(transfer.deadline(), time_zero + core::usual.election_timeout_max);
   EXPECT_FALSE(transfer.try_ask());
@@ -134,7 +144,8 @@ TEST_F(leader_parts_test, a_switch_needs_all_members_and_is_answered_at_its_comm
   EXPECT_EQ(order(1), raft_errc::not_ready);
   orders.on_offer(node_id(3), node_->versions, time_zero);
   EXPECT_EQ(order(1), std::nullopt);
-  commit(), orders.on_commit();
+  commit();
+  orders.on_commit();
   EXPECT_EQ(take_answer(), raft_errc::none);
   EXPECT_EQ(order(0), raft_errc::not_allowed);
 }
@@ -144,11 +155,13 @@ TEST_F(leader_parts_test, a_read_waits_for_a_round_that_began_after_it_and_for_t
   EXPECT_TRUE(reads.add({}));
   reads.begin_round();
   EXPECT_FALSE(reads.add({})) << "one round at a time";
-  append(), ack(2);
+  append();
+  ack(2);
   EXPECT_TRUE(reads.confirm_reads());
   EXPECT_TRUE(reads.take());
   EXPECT_FALSE(reads.take());
-  reads.begin_round(), ack(2);
+  reads.begin_round();
+  ack(2);
   EXPECT_FALSE(reads.confirm_reads());
   EXPECT_FALSE(reads.take()) << "the entry is not committed";
   commit();
@@ -163,7 +176,8 @@ TEST_F(leader_parts_test, an_evaluation_waits_for_the_machine_and_keeps_the_orde
                           [&](const query&) { released += "?"; }});
   const auto one_command = [](std::string_view text) {
     frames f;
-    return f.add(text), f;
+    f.add(text);
+    return f;
   };
   work.add(work_bound::cost(100));
   queue.on_sealed(*core::batch_of(core::one, 1, 3));
@@ -175,7 +189,8 @@ TEST_F(leader_parts_test, an_evaluation_waits_for_the_machine_and_keeps_the_orde
   EXPECT_EQ(queue.begin({}, MiB(1)).size(), 1);
   queue.hold(propose{.commands = one_command("b")}, {});
   queue.replace(one_command("A"));
-  queue.end(), queue.release_plain();
+  queue.end();
+  queue.release_plain();
   EXPECT_EQ(released, "A?b");
 }
 

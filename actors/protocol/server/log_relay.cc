@@ -96,7 +96,10 @@ void log_relay::step() {
   if (a.ends.empty())
     return append(a.goal, {}, [this](const core::append_reply&) { attempt_.reset(); });
   const auto end = a.ends.back().last.index;
-  end <= a.receiver().purged ? ask_for_id(end) : fetch(0);
+  if (end <= a.receiver().purged)
+    ask_for_id(end);
+  else
+    fetch(0);
 }
 
 // An append needs the id of the entry before it, which every log may have purged. The receiver's
@@ -107,7 +110,10 @@ void log_relay::ask_for_id(log_index purged) {
   append(probe, {}, [this, probe](const core::append_reply& reply) {
     if (reply.verdict == core::verdict::matched) return on_reached(probe);
     const bool found = reply.verdict == core::verdict::conflict && reply.hint.index == probe.index;
-    found ? on_reached(reply.hint) : attempt_.reset();
+    if (found)
+      on_reached(reply.hint);
+    else
+      attempt_.reset();
   });
 }
 
@@ -124,7 +130,10 @@ void log_relay::fetch(size_t source) {
                 fetch_request{voter_.cluster(), {after, end}, {}, voter_.founding()})
       .then(
           [this, source, end](const fetch_reply& reply) {
-            is_chain_to(end, reply.batches) ? on_fetched(source, reply.batches) : fetch(source + 1);
+            if (is_chain_to(end, reply.batches))
+              on_fetched(source, reply.batches);
+            else
+              fetch(source + 1);
           },
           [this, source](const caf::error& e) {
             timeout_.on_error(e);
@@ -143,7 +152,10 @@ void log_relay::on_fetched(size_t source, const std::vector<batch_ptr>& batches)
     return step();
   }
   append(*a.reached, batches, [this, last](const core::append_reply& reply) {
-    reply.verdict == core::verdict::matched ? on_reached(last) : attempt_.reset();
+    if (reply.verdict == core::verdict::matched)
+      on_reached(last);
+    else
+      attempt_.reset();
   });
 }
 

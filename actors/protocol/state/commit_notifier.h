@@ -17,7 +17,10 @@ class commit_notifier {
 
   void on_applied(const log_id& applied) {
     if (std::exchange(applied_, applied) == applied || pause_.armed()) return;
-    self_->clock().now() < not_before_ ? pause_.set(self_, not_before_) : notify();
+    if (self_->clock().now() < not_before_)
+      pause_.set(self_, not_before_);
+    else
+      notify();
   }
   void on_tick(const tick& t) {
     if (pause_.on_tick(self_, t)) notify();

@@ -103,8 +103,12 @@ void subscribers::on_tick(const tick& t) {
   std::erase_if(waiting_, [this, now = self_->clock().now()](const auto& waiting) {
     const request& r = waiting.second;
     if (r.from <= applied_) return false;  // it only waits for its turn
-    if (now < r.until) return expiry_.set_by(self_, r.until), false;
-    return r.to.deliver(self_, entry_slice{raft_errc::none, {}, r.from}), true;
+    if (now < r.until) {
+      expiry_.set_by(self_, r.until);
+      return false;
+    }
+    r.to.deliver(self_, entry_slice{raft_errc::none, {}, r.from});
+    return true;
   });
 }
 

@@ -34,7 +34,8 @@ class storyteller final : public machine {
     return absl::OkStatus();
   }
   std::unique_ptr<digest_source> begin_digest() override {
-    return ++digests, digest_of(begin_snapshot());
+    ++digests;
+    return digest_of(begin_snapshot());
   }
   version_range supported_versions() const override { return range_; }
   void set_version(machine_version now) override {
@@ -90,7 +91,10 @@ class versions_test : public virtual_raft_test {
     auto fresh = std::make_shared<storyteller>(range);
     auto& kept = machines[id - 1];
     fresh->on_disk = on_disk;
-    if (on_disk && kept) fresh->story = kept->story, fresh->reached = kept->reached;
+    if (on_disk && kept) {
+      fresh->story = kept->story;
+      fresh->reached = kept->reached;
+    }
     kept = fresh;
     o.machine = sessions_since ? exactly_once(kept, sessions_since) : kept;
     o.storage = disks[id - 1].log;
@@ -222,7 +226,8 @@ TEST_F(versions_test, sessions_begin_with_their_version) {
   start_all({1}, {0, 0});
   const auto header = header_entry({.session = 1, .number = 1, .oldest = 1, .count = 1});
   frames run;
-  run.add(header), run.add("a");
+  run.add(header);
+  run.add("a");
   write("x");
   ASSERT_EQ(order(snapshot_now{node_id(1)}).code, raft_errc::none);
   sessions_since = {};

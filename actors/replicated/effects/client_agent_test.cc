@@ -23,7 +23,10 @@ TEST(client_agent_test, a_poll_of_the_life_before_releases_no_client) {
               return caf::delegated<outcome>();
             },
             [&](const outcome& answer) { polls.at(0).deliver(answer); },
-            [&, self](const tick&) { polls.clear(), self->quit(); }};
+            [&, self](const tick&) {
+              polls.clear();
+              self->quit();
+            }};
   });
   int errors = 0;
   const auto client = time.system().spawn([&](caf::event_based_actor* self) -> caf::behavior {
@@ -43,9 +46,13 @@ TEST(client_agent_test, a_poll_of_the_life_before_releases_no_client) {
       agent->on_written(log_index(1), life, {agent->number_of(sender)});
     }};
   });
-  const auto send = [&](const caf::actor& to, auto m) { caf::anon_send(to, m), time.run(); };
+  const auto send = [&](const caf::actor& to, auto m) {
+    caf::anon_send(to, m);
+    time.run();
+  };
 
-  send(front, 1), send(front, 2);
+  send(front, 1);
+  send(front, 2);
   outcome unchanged;
   unchanged.index = log_index(1);
   const client_news of_second_life{.types = codec::encode(used_types{{own_message, {"", 2}}})};

@@ -15,7 +15,10 @@ TEST(timer_table_test, saves_in_small_pieces_the_released_bytes_of_the_moment_it
   std::map<uint64_t, timer_table::timer> released;
   for (uint64_t id = 1; id < 20'000; ++id)
     table.add(id, released[id] = {id * id * id, std::string(id % 200, 'x')});
-  for (uint64_t id = 1; id < 20'000; id += 7) table.take(id), released.erase(id);
+  for (uint64_t id = 1; id < 20'000; id += 7) {
+    table.take(id);
+    released.erase(id);
+  }
 
   const auto content = table.save("before");
   std::string saved;

@@ -72,7 +72,9 @@ class entities_test : public testing::Test {
 
   group_host& start(uint64_t id, group_kind kind = entity_kind<counter, payer>()) {
     group_host_options o;
-    o.id = node_id(id), o.address = std::to_string(id), o.kinds = {std::move(kind)};
+    o.id = node_id(id);
+    o.address = std::to_string(id);
+    o.kinds = {std::move(kind)};
     for (uint64_t other = 1; other <= size_; ++other)
       o.cluster[node_id(other)] = std::to_string(other);
     o.request_timeout = timeout;
@@ -168,8 +170,10 @@ TEST_F(entities_test,
   const caf::scoped_actor self(system_);
   int64_t total = 1;
   do {
-    for (const auto& key : all)
-      self->send(counters_, key, add{1}), self->send(counters_, key, add{1});
+    for (const auto& key : all) {
+      self->send(counters_, key, add{1});
+      self->send(counters_, key, add{1});
+    }
     total += 2;
     for (const auto& key : all)
       self->request(counters_, caf::infinite, key, get{})

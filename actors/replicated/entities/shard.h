@@ -68,10 +68,12 @@ using result_of = caf::expected<typename handler_of<E, M>::value>;
 
 template <class E, class M>
 result_of<E, M> call_handler(auto& state, const M& m, entity_effects<E>* fx) {
-  if constexpr (std::is_void_v<typename handler_of<E, M>::returned>)
-    return handler_of<E, M>::call(state, m, fx), result_of<E, M>();
-  else
+  if constexpr (std::is_void_v<typename handler_of<E, M>::returned>) {
+    handler_of<E, M>::call(state, m, fx);
+    return result_of<E, M>();
+  } else {
     return handler_of<E, M>::call(state, m, fx);
+  }
 }
 
 // One state that could not be loaded again would fail each snapshot of its shard.
@@ -86,7 +88,10 @@ template <class E>
 caf::error store(cow_map<std::string, E>& table, const entity_write& w, E state, bool is_new) {
   static const auto initial = codec::encode(E{});
   if (w.refusal()) return w.refusal();
-  if (w.erases()) return table.erase(w.self().key), caf::error();
+  if (w.erases()) {
+    table.erase(w.self().key);
+    return caf::error();
+  }
   const auto bytes = codec::encode(state);
   if (is_new && bytes == initial && !w.sets_timer()) return {};
   if (auto why = check_state<E>(bytes)) return why;

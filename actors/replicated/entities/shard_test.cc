@@ -147,7 +147,9 @@ TEST_F(shard_test, a_handler_that_fails_leaves_no_state_timer_or_call) {
   ASSERT_EQ(tell("a", add{5}), "5");
   const plan all{.add = 1, .delay_ms = 1, .later = {{.add = 1}}, .to = {"b"}, .erases = true};
   auto throws = all, refuses = all, calls_nobody = all;
-  throws.throws_below = 100, refuses.refuses = true, calls_nobody.to.emplace_back();
+  throws.throws_below = 100;
+  refuses.refuses = true;
+  calls_nobody.to.emplace_back();
   EXPECT_NE(tell("a", throws).find("too low"), std::string::npos);
   EXPECT_EQ(tell("a", refuses), to_text(make_error(raft_errc::not_allowed)));
   EXPECT_EQ(tell("a", calls_nobody), "raft: the key of an entity has 1 to 1024 bytes, not 0");

@@ -39,21 +39,33 @@ class recorder_with_sessions final : public recorder, public session_storage {
   recorder_with_sessions() { persistent = true; }
 
   void apply(log_index first, frames_view commands, frames& results) override {
-    recorder::apply(first, commands, results), commit();
+    recorder::apply(first, commands, results);
+    commit();
   }
-  void skip(log_index last) override { recorder::skip(last), commit(); }
-  records load_records() override { return pending_.clear(), stored; }
+  void skip(log_index last) override {
+    recorder::skip(last);
+    commit();
+  }
+  records load_records() override {
+    pending_.clear();
+    return stored;
+  }
   void store_record(const std::string& key, std::string value) override { pending_[key] = value; }
   absl::Status restore_with(snapshot_source& from, const records& all) override {
-    return stored = all, restore(from);
+    stored = all;
+    return restore(from);
   }
 
   records stored;
 
  private:
   void commit() {
-    for (const auto& [key, value] : std::exchange(pending_, {}))
-      value.empty() ? void(stored.erase(key)) : void(stored[key] = value);
+    for (const auto& [key, value] : std::exchange(pending_, {})) {
+      if (value.empty())
+        stored.erase(key);
+      else
+        stored[key] = value;
+    }
   }
 
   records pending_;
@@ -82,7 +94,8 @@ class deduplicator_test : public testing::Test {
     const auto inner = std::make_shared<recorder>();
     auto outer = std::make_unique<deduplicator>(inner);
     ASSERT_TRUE(outer->restore(*source).ok());
-    inner_ = inner, outer_ = std::move(outer);
+    inner_ = inner;
+    outer_ = std::move(outer);
   }
 
   using texts = std::vector<std::string>;

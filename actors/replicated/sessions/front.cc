@@ -114,7 +114,10 @@ void front::advance(instant now) {
       pause_.set_by(this, *until);
   }
   const auto held = queue_.held_until(now);
-  held ? hold_.set(this, *held) : hold_.cancel();
+  if (held)
+    hold_.set(this, *held);
+  else
+    hold_.cancel();
 }
 
 // Sends `m` to the current server, and returns the id of the CAF request. `then` is called with

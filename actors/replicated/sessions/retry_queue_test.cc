@@ -18,7 +18,10 @@ using namespace std::chrono_literals;
 // The result of a command or query is the number of commands so far.
 struct command_list final : machine {
   void apply(log_index /*first*/, frames_view commands, frames& results) override {
-    for (const auto c : commands) all.emplace_back(c), query({}, results);
+    for (const auto c : commands) {
+      all.emplace_back(c);
+      query({}, results);
+    }
   }
   void query(std::string_view /*question*/, frames& results) override {
     results.add(std::to_string(all.size()));
@@ -38,14 +41,20 @@ class trial {
 
   void run(size_t calls) {
     for (size_t added = 0; outcomes.size() < calls; now_ += 1ms) {
-      if (added < calls && chance(0.5)) add(), ++added;
+      if (added < calls && chance(0.5)) {
+        add();
+        ++added;
+      }
       while (const auto done = queue_.take_finished(now_)) {
         EXPECT_EQ(done->number, outcomes.size() + 1);
         outcomes.push_back({{}, done->code, {}, {}, done->results});
       }
       while (auto* next = queue_.next(now_)) send(*next);
       if (!link_.empty() && chance(0.6)) carry_oldest();
-      if (!delayed_.empty() && chance(0.02)) apply(delayed_.back()), delayed_.pop_back();
+      if (!delayed_.empty() && chance(0.02)) {
+        apply(delayed_.back());
+        delayed_.pop_back();
+      }
     }
   }
 

@@ -21,7 +21,10 @@ class section_source final : public snapshot_source {
   absl::StatusOr<std::string> next() override {
     constexpr size_t piece_size = 64 << 10;
     if (!head_.empty()) return std::exchange(head_, {});
-    if (!bytes_.empty() && given_ == bytes_.size()) bytes_ = content_(), given_ = 0;
+    if (!bytes_.empty() && given_ == bytes_.size()) {
+      bytes_ = content_();
+      given_ = 0;
+    }
     if (bytes_.empty()) return rest_ ? rest_->next() : std::string();
     auto piece = bytes_.substr(given_, piece_size);
     given_ += piece.size();

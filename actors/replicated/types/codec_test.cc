@@ -55,7 +55,10 @@ struct account {
 };
 template <class Inspector>
 bool inspect(Inspector& f, account& a) {
-  const auto set_cents = [&a](int64_t cents) { return a.cents = cents, cents >= 0; };
+  const auto set_cents = [&a](int64_t cents) {
+    a.cents = cents;
+    return cents >= 0;
+  };
   return f.object(a)
       .pretty_name("account")
       .on_load([&a] { return a.loaded = true; })

@@ -71,7 +71,10 @@ class actor_base : public Base {
     wrapper(actor_base* owner, caf::behavior::impl_ptr wrapped)
         : self(owner), inner(std::move(wrapped)) {}
     ~wrapper() override {
-      if (self != nullptr) self->wrapper_ = nullptr, self->exit_if_done();
+      if (self != nullptr) {
+        self->wrapper_ = nullptr;
+        self->exit_if_done();
+      }
     }
     bool invoke(caf::detail::invoke_result_visitor& visitor, caf::message& m) override {
       self->on_take();
@@ -101,7 +104,11 @@ class answering : public actor_base<Base> {
     if (answer) {
       untaken call{mail.get(), mail->sender, std::move(answer)};
       std::unique_lock lock(mutex_);
-      if (exited_) return lock.unlock(), call.refuse(), false;
+      if (exited_) {
+        lock.unlock();
+        call.refuse();
+        return false;
+      }
       untaken_.push_back(std::move(call));
     }
     return Base::enqueue(std::move(mail), where);
@@ -116,8 +123,14 @@ class answering : public actor_base<Base> {
     if (it != untaken_.end()) untaken_.erase(it);
   }
 
-  void before_exit() override { this->on_exit(), refuse_all(); }
-  void on_cleanup(const caf::error& reason) override { refuse_all(), Base::on_cleanup(reason); }
+  void before_exit() override {
+    this->on_exit();
+    refuse_all();
+  }
+  void on_cleanup(const caf::error& reason) override {
+    refuse_all();
+    Base::on_cleanup(reason);
+  }
 
  private:
   // CAF 1.x destroys the messages of a closed mailbox without any hook, so they are listed here.

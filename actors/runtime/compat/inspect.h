@@ -26,9 +26,10 @@ namespace troupe::compat {
 // Calls a function that returns nothing, true for success, or a caf::error.
 template <class Call>
 bool succeeds(Call&& call) {
-  if constexpr (std::is_void_v<decltype(call())>)
-    return call(), true;
-  else if constexpr (std::is_same_v<decltype(call()), bool>)
+  if constexpr (std::is_void_v<decltype(call())>) {
+    call();
+    return true;
+  } else if constexpr (std::is_same_v<decltype(call()), bool>)
     return call();
   else
     return !call();

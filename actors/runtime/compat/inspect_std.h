@@ -34,18 +34,25 @@ template <class Inspector, class T>
 bool apply_choice(Inspector& f, std::optional<T>& x) {
   bool is_present = x.has_value();
   if (!compat::apply(f, is_present)) return false;
-  if constexpr (is_loading<Inspector>) is_present ? void(x.emplace()) : x.reset();
+  if constexpr (is_loading<Inspector>) {
+    if (is_present)
+      x.emplace();
+    else
+      x.reset();
+  }
   return !x || compat::apply(f, *x);
 }
 
 template <size_t Index = 0, class Variant>
 bool emplace_alternative(Variant& x, uint32_t index) {
-  if constexpr (Index == std::variant_size_v<Variant>)
+  if constexpr (Index == std::variant_size_v<Variant>) {
     return false;
-  else if (index == Index)
-    return x.template emplace<Index>(), true;
-  else
+  } else if (index == Index) {
+    x.template emplace<Index>();
+    return true;
+  } else {
     return emplace_alternative<Index + 1>(x, index);
+  }
 }
 
 template <class Inspector, class... Ts>

@@ -54,7 +54,10 @@ void register_once() {}
 #if TROUPE_CAF_1
 // It comes after register_types in a plugin, and if a static variable has called that.
 bool announce(caf::type_id_t id, const caf::detail::meta_object& meta) {
-  if (registered) return register_type(id, meta), true;
+  if (registered) {
+    register_type(id, meta);
+    return true;
+  }
   announcements().emplace_back(id, meta);
   return true;
 }
@@ -62,7 +65,10 @@ bool announce(caf::type_id_t id, const caf::detail::meta_object& meta) {
 
 void register_types() {
   static std::once_flag once;
-  std::call_once(once, [] { register_once(), registered = true; });
+  std::call_once(once, [] {
+    register_once();
+    registered = true;
+  });
 }
 
 bool types_are_registered() { return registered; }

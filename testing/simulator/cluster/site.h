@@ -40,7 +40,10 @@ class site {
   // the caller must then try again later.
   void start();
   // While a site is switched off, it has no process, and start() does nothing.
-  void switch_off() { cut_power(), is_off_ = true; }
+  void switch_off() {
+    cut_power();
+    is_off_ = true;
+  }
   void switch_on() { is_off_ = false; }
   // Ends the process. The files keep everything that was written, synced or not.
   void kill();

@@ -69,8 +69,12 @@ std::optional<admin_reply> virtual_threads::ask(const peer_actor& host, admin_re
   const auto go_on = resumer_of(running_);
   self()
       .request(host, timeout, std::move(request))
-      .then([reply, go_on](const admin_reply& got) { *reply = got, go_on(); },
-            [go_on](const caf::error&) { go_on(); });
+      .then(
+          [reply, go_on](const admin_reply& got) {
+            *reply = got;
+            go_on();
+          },
+          [go_on](const caf::error&) { go_on(); });
   block();
   return *reply;
 }

@@ -39,7 +39,10 @@ std::optional<survey> begin_survey(session& s) {
   const auto confirmed = confirmed_index(s);
   auto view = confirmed ? status_of_leader(s) : status_of(s);
   if (!view) return std::nullopt;
-  if (!confirmed) view->leader = {}, view->replication.clear();
+  if (!confirmed) {
+    view->leader = {};
+    view->replication.clear();
+  }
   return survey{*std::move(view), confirmed, {}};
 }
 

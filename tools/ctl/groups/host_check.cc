@@ -18,7 +18,10 @@ check_result::level check_group(session& s, const all_groups& found, const std::
   const auto leader = found.groups.at(name).leader();
   auto node = leader ? s.node.connect_to(found.known.at(leader), s.chosen.patience, leader)
                      : absl::NotFoundError("the group has no leader");
-  if (!node.ok()) return say_why(node.status()), check_result::level::incomplete;
+  if (!node.ok()) {
+    say_why(node.status());
+    return check_result::level::incomplete;
+  }
   node->select(id_of_group(name));
   session of_group{*std::move(node), s.chosen};
   const auto compared = compare_states(of_group);

@@ -46,7 +46,10 @@ absl::StatusOr<kv::rdb::extensions> read_with_progress(const char* what, std::st
   progress shown(what, progress::in_logs::lines);
   uint64_t next = step;
   const auto pass_on = [&](const kv::rdb::origin& at, command_words command) {
-    if (at.bytes_read >= next) shown.show(at.bytes_read, file.size()), next = at.bytes_read + step;
+    if (at.bytes_read >= next) {
+      shown.show(at.bytes_read, file.size());
+      next = at.bytes_read + step;
+    }
     return sink(at, command);
   };
   kv::rdb::extensions skipped;

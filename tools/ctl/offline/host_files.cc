@@ -116,7 +116,9 @@ absl::Status make_host(storage::env& files, const std::string& backup, const bac
   TROUPE_TRY_LET(const auto host, storage::open_groups(files, options));
   for (const auto& g : list.groups) {
     proto::Group record;
-    record.set_name(g.name), record.set_kind(g.kind), record.set_generation(g.generation);
+    record.set_name(g.name);
+    record.set_kind(g.kind);
+    record.set_generation(g.generation);
     TROUPE_TRY(host->put(g.name, record.SerializeAsString()));
   }
   return begin_new_cluster(*host);
@@ -141,13 +143,15 @@ absl::Status forget_others(storage::env& files, const std::string& dir,
                            std::vector<proto::Group> recovered) {
   TROUPE_TRY_LET(const auto host, open_host(files, dir));
   for (auto& record : recovered) {
-    record.clear_first(), record.clear_origin();
+    record.clear_first();
+    record.clear_origin();
     TROUPE_TRY(host->put(record.name(), record.SerializeAsString()));
   }
   TROUPE_TRY_LET(auto catalog, read_catalog(*host));
   for (auto& record : catalog) {
     if (record.name() != system_group) continue;
-    record.set_state(proto::Group::REMOVED), record.set_is_name_only(false);
+    record.set_state(proto::Group::REMOVED);
+    record.set_is_name_only(false);
     TROUPE_TRY(host->put(record.name(), record.SerializeAsString()));
   }
   return begin_new_cluster(*host);

@@ -15,7 +15,9 @@ class host_health_test : public testing::Test {
     for (const auto& [id, address] : known_) {
       auto& r = *all_.replies[id].add_replicas();
       r.mutable_group()->set_name("g");
-      r.set_leader(1), r.set_term(1), r.set_cluster(7);
+      r.set_leader(1);
+      r.set_term(1);
+      r.set_cluster(7);
       *r.mutable_members() = to_proto(core::membership::of_majority(known_));
     }
   }
@@ -52,7 +54,8 @@ TEST_F(host_health_test, a_forgotten_host_is_a_problem_while_it_is_a_member) {
 
 TEST_F(host_health_test, a_second_group_of_the_name_is_noticed_outside_the_members) {
   *replica(1).mutable_members() = to_proto(core::membership::of_majority({{node_id(1), "a:1"}}));
-  replica(1).set_term(2), replica(1).set_cluster(8);
+  replica(1).set_term(2);
+  replica(1).set_cluster(8);
   EXPECT_TRUE(verdict().ends_with("host 2 has a replica of another group of this name\n"));
 }
 

@@ -54,7 +54,10 @@ check_result assess_digests(const member_statuses& members, const std::set<node_
   std::set<uint64_t> schemes;
   for (const auto& [id, s] : members) {
     if (!s || s->machine.check.at != at) continue;
-    if (const auto d = s->machine.check.digest) digests[id] = *d, schemes.insert(d->scheme);
+    if (const auto d = s->machine.check.digest) {
+      digests[id] = *d;
+      schemes.insert(d->scheme);
+    }
   }
   auto verdict = core::compare(digests, voters);
   std::string lines;

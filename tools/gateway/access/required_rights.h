@@ -18,7 +18,10 @@ class required_rights {
   // As in kv::topic_of.
   void add_topic(std::string_view topic);
   void add(const required_rights& more);
-  void drop_keys() { keys_.clear(), keys_.shrink_to_fit(); }
+  void drop_keys() {
+    keys_.clear();
+    keys_.shrink_to_fit();
+  }
 
   bool held_by(const user& who) const;
   size_t bytes() const { return keys_.size(); }

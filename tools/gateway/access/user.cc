@@ -155,7 +155,10 @@ bool user::may_use_all_keys() const {
 std::string user::change_commands(std::string_view rule) {
   const bool allow = rule[0] == '+';
   const std::string name = lower(rule.substr(1));
-  if (name == "@all") return set_commands(allow), std::string();
+  if (name == "@all") {
+    set_commands(allow);
+    return std::string();
+  }
   const size_t none = std::size(kv::categories);
   size_t category = none;
   if (name.starts_with('@')) {
@@ -175,7 +178,10 @@ std::string user::change_commands(std::string_view rule) {
 }
 
 void user::set_commands(bool all) {
-  all ? allowed_.set() : allowed_.reset();
+  if (all)
+    allowed_.set();
+  else
+    allowed_.reset();
   command_rules_ = all ? "+@all" : "-@all";
 }
 

@@ -17,7 +17,10 @@ void append_info(const kv::command& d, std::string& out) {
   std::string flags;
   uint64_t count = 0;
   const auto add_flag = [&](bool has, std::string_view flag) {
-    if (has) flags.append("+").append(flag).append("\r\n"), ++count;
+    if (has) {
+      flags.append("+").append(flag).append("\r\n");
+      ++count;
+    }
   };
   add_flag(d.is_in(in("write")), "write");
   add_flag(d.is_in(in("read")), "readonly");
@@ -45,7 +48,8 @@ void append_keys(words command, std::string& out) {
   uint64_t count = 0;
   kv::each_key(*find_permission(command), command, [&](size_t at, key_use) {
     resp::append_bulk(keys, command[at]);
-    return ++count, true;
+    ++count;
+    return true;
   });
   if (count == 0) return resp::append_error(out, "ERR The command has no key arguments");
   resp::append_array(out, count);
@@ -75,7 +79,10 @@ void on_command(gateway_call& c) {
     resp::append_array(c.out.bytes, c.args.size() - 2);
     for (const auto name : c.args.subspan(2)) {
       const kv::command* found = kv::find_command(name);
-      found != nullptr ? append_info(*found, c.out.bytes) : append_nil(c.who, c.out.bytes);
+      if (found != nullptr)
+        append_info(*found, c.out.bytes);
+      else
+        append_nil(c.who, c.out.bytes);
     }
   }
 }

@@ -108,7 +108,11 @@ void append_record(const kv::slow_log::record& r, std::string& out) {
 void on_slowlog(gateway_call& c) {
   const auto& log = c.who.shared->machine.slow;
   if (!log) return set_error("ERR this node keeps no slow log", c.out);
-  if (same_word(c.args[1], "reset")) return log->reset(), void(c.out.bytes += resp::ok_reply);
+  if (same_word(c.args[1], "reset")) {
+    log->reset();
+    c.out.bytes += resp::ok_reply;
+    return;
+  }
   auto records = log->records();
   if (same_word(c.args[1], "len")) return append_integer(c.out.bytes, std::ssize(records));
   if (!same_word(c.args[1], "get") || c.args.size() > 3) return on_unknown_subcommand(c);

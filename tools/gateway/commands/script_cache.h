@@ -34,7 +34,11 @@ class script_cache {
     }
   }
 
-  void clear() { scripts_.clear(), index_.clear(), bytes_ = 0; }
+  void clear() {
+    scripts_.clear();
+    index_.clear();
+    bytes_ = 0;
+  }
 
  private:
   using scripts = std::list<std::pair<std::string, std::string>>;

@@ -12,11 +12,16 @@ constexpr size_t max_script_bytes = 1 << 20;
 
 // Returns its SHA-1; empty: the reply is an error.
 std::string load(gateway_call& c, std::string_view source) {
-  if (source.size() > max_script_bytes)
-    return set_error("ERR script is longer than 1048576 bytes", c.out), "";
+  if (source.size() > max_script_bytes) {
+    set_error("ERR script is longer than 1048576 bytes", c.out);
+    return "";
+  }
   auto sha = lua::sha1_hex(source);
   if (c.who.shared->scripts.find(sha) != nullptr) return sha;
-  if (const auto why = lua::check(source); !why.empty()) return set_error(why, c.out), "";
+  if (const auto why = lua::check(source); !why.empty()) {
+    set_error(why, c.out);
+    return "";
+  }
   c.who.shared->scripts.add(sha, source);
   return sha;
 }

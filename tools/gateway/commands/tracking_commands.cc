@@ -110,7 +110,10 @@ void on_client_tracking(gateway_call& c) {
     stop_tracking(c.who);
   else
     why = kv::syntax_error;
-  why.empty() ? void(c.out.bytes += resp::ok_reply) : set_error(why, c.out);
+  if (why.empty())
+    c.out.bytes += resp::ok_reply;
+  else
+    set_error(why, c.out);
 }
 
 // CLIENT CACHING YES|NO

@@ -59,7 +59,10 @@ void on_acl_cat(gateway_call& c) {
 
 void on_acl_getuser(gateway_call& c) {
   const user* found = c.who.rights.all().find(c.args[2]);
-  found != nullptr ? append_user(c.who, *found, c.out.bytes) : append_nil(c.who, c.out.bytes);
+  if (found != nullptr)
+    append_user(c.who, *found, c.out.bytes);
+  else
+    append_nil(c.who, c.out.bytes);
 }
 
 template <bool WithRules>

@@ -7,7 +7,9 @@ namespace troupe::redis {
 
 std::string client_filter::read(words options) {
   if (options.size() == 1) {
-    is_old_form = true, skips_sender = false, address = options[0];
+    is_old_form = true;
+    skips_sender = false;
+    address = options[0];
     return {};
   }
   for (; options.size() >= 2; options = options.subspan(2)) {

@@ -67,7 +67,10 @@ bool connection::has_unread() const {
 void connection::on_bytes(std::string_view bytes) {
   if (closing_ || input_over_) return;
   paused_ |= !has_room();
-  paused_ ? unread_.push_back(bytes) : parse(bytes);
+  if (paused_)
+    unread_.push_back(bytes);
+  else
+    parse(bytes);
 }
 
 // Stops when there are many answers: a few bytes may ask for a long one or name a long script, and
@@ -135,7 +138,10 @@ void connection::push(std::string_view bytes) {
   if (closing_) return;
   output_.ready() += bytes;
   output_.charge();
-  output_.overflows() ? cut() : wake_();
+  if (output_.overflows())
+    cut();
+  else
+    wake_();
 }
 
 void connection::cut() {
@@ -188,7 +194,10 @@ void connection::add(request& r) {
       return execute(r);
     default:
       if (transaction_.is_open()) return runs_.add_reply(transaction_.add(r));
-      r.kind == request_kind::local ? runs_.add_reply(r.bytes) : runs_.add(r);
+      if (r.kind == request_kind::local)
+        runs_.add_reply(r.bytes);
+      else
+        runs_.add(r);
   }
 }
 
@@ -205,7 +214,10 @@ void connection::end_command(words command, const request& r) {
 void connection::begin_watch(const request& r) {
   if (transaction_.is_open()) return runs_.add_error("ERR WATCH inside MULTI is not allowed");
   const auto refusal = watch_.add(r.bytes);
-  refusal.empty() ? runs_.add_watch(r) : runs_.add_error(refusal);
+  if (refusal.empty())
+    runs_.add_watch(r);
+  else
+    runs_.add_error(refusal);
 }
 
 std::string connection::unwatch() {

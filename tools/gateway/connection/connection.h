@@ -49,7 +49,10 @@ class connection {
   bool on_tick();
   const blocking_command* awaited() const { return runs_.awaited(); }
   void try_again() { runs_.try_again(); }
-  void offer(kv::stream_reply reply) { runs_.offer(std::move(reply)), wake_(); }
+  void offer(kv::stream_reply reply) {
+    runs_.offer(std::move(reply));
+    wake_();
+  }
   void end_wait(std::string_view reply = resp::nil_array_reply) { runs_.end_wait(reply); }
   size_t runs_outstanding() const { return runs_.outstanding(); }
   // While the client tracks keys, each reply that an invalidation must not overtake is marked.

@@ -45,7 +45,10 @@ class input_buffer {
   }
 
  private:
-  void count(size_t more) { bytes_ += more, shared_.unread += more; }
+  void count(size_t more) {
+    bytes_ += more;
+    shared_.unread += more;
+  }
 
   budget& shared_;
   std::list<std::string> pieces_;

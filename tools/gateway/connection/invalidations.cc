@@ -44,7 +44,12 @@ void invalidations::drop(connection& c) {
 // -- changes --------------------------------------------------------------------------------------
 
 void invalidations::deliver(const kv::message_feed::news& news) {
-  for (const auto& change : news.invalidations) change.key ? invalidate(change) : invalidate_all();
+  for (const auto& change : news.invalidations) {
+    if (change.key)
+      invalidate(change);
+    else
+      invalidate_all();
+  }
   if (news.gap) invalidate_all();
   send();
 }
@@ -116,7 +121,10 @@ void invalidations::send_due(connection& c, std::deque<held>& queue) {
     held_bytes_ -= queue.front().bytes();
     auto& [at, key] = queue.front().what;
     if (!mode.on || mode.written.contains(at)) continue;
-    key ? keys.push_back(*std::move(key)) : keys.clear();
+    if (key)
+      keys.push_back(*std::move(key));
+    else
+      keys.clear();
     if (keys.empty() || !mode.bcast || keys.size() == max_keys_at_once)
       push(c, std::exchange(keys, {}));
   }

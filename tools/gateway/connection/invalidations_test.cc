@@ -13,7 +13,10 @@ class tracking : public testing::Test, protected served_connection {
  protected:
   tracking() {
     services_.feed->take();
-    for (connection* c : {&reader_, &other_}) c->who().shared = shared_, all_.add(*c);
+    for (connection* c : {&reader_, &other_}) {
+      c->who().shared = shared_;
+      all_.add(*c);
+    }
     say(reader_, "HELLO 3\n");
   }
 
@@ -23,7 +26,10 @@ class tracking : public testing::Test, protected served_connection {
     return c.take_output();
   }
   std::string pushed() { return pushed(reader_); }
-  std::string after(const std::string& writes) { return say(writes), pushed(); }
+  std::string after(const std::string& writes) {
+    say(writes);
+    return pushed();
+  }
   // The node answers the lines, and the replies are on their way until finish().
   void begin(const std::string& lines) {
     reader_.on_bytes(lines);
@@ -51,7 +57,8 @@ TEST_F(tracking, tells_once_of_each_key_that_was_read) {
 }
 
 TEST_F(tracking, never_lets_an_invalidation_overtake_the_older_value) {
-  say("SET a 1\n"), say(reader_, "CLIENT TRACKING ON\n");
+  say("SET a 1\n");
+  say(reader_, "CLIENT TRACKING ON\n");
   begin("GET a\n");
   EXPECT_EQ(after("SET a 2\n"), "");
   finish();
@@ -59,10 +66,12 @@ TEST_F(tracking, never_lets_an_invalidation_overtake_the_older_value) {
 }
 
 TEST_F(tracking, repeats_an_early_invalidation_after_the_replies_that_it_overtook) {
-  say("SET a 1\n"), say(reader_, "CLIENT TRACKING ON\n");
+  say("SET a 1\n");
+  say(reader_, "CLIENT TRACKING ON\n");
   begin("GET a\n");
   after("SET a 2\n");
-  all_.send_early(), all_.send_early();
+  all_.send_early();
+  all_.send_early();
   EXPECT_EQ(pushed(), of('a'));
   finish();
   EXPECT_EQ(pushed(), "$1\r\n1\r\n" + of('a'));
@@ -95,7 +104,8 @@ TEST_F(tracking, leaves_out_one_command_with_optout) {
 }
 
 TEST_F(tracking, tells_of_expiry_flushes_swaps_and_snapshots) {
-  say("SET a 1 PX 5\n"), say(reader_, "CLIENT TRACKING ON\nGET a\n");
+  say("SET a 1 PX 5\n");
+  say(reader_, "CLIENT TRACKING ON\nGET a\n");
   now_ += 10;
   EXPECT_EQ(after("SET x 1\n"), of('a'));
   for (const auto* line : {"FLUSHDB\n", "FLUSHALL\n", "MULTI\nFLUSHDB\nEXEC\n", "SWAPDB 0 1\n"})

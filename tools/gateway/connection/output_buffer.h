@@ -42,7 +42,8 @@ class output_buffer {
   bool try_grant_free(size_t bytes) {
     if (granted_ + waiting_ + bytes > budget::free_bytes) return false;
     granted_ += bytes;
-    return charge(), true;
+    charge();
+    return true;
   }
   void release(size_t& granted) { granted_ -= std::exchange(granted, 0); }
   // Leaves the budget's queue, unless a grant was refused since the last call.
@@ -55,7 +56,10 @@ class output_buffer {
     unsent_ += ready_.size();
     return std::exchange(ready_, {});
   }
-  void on_sent() { unsent_ = 0, charge(); }
+  void on_sent() {
+    unsent_ = 0;
+    charge();
+  }
   void charge() { share_.hold(to_be_sent()); }
   // Whether a client that does not ask for its replies has too many: for one, or beside others.
   bool overflows() const {

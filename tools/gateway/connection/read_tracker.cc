@@ -21,7 +21,8 @@ void read_tracker::on_command(words command, const request& r, client& who) {
 void read_tracker::add_keys(words command) {
   command = command.subspan(find_permission(command)->is.inner);
   kv::each_key(*find_permission(command), command, [&](size_t at, key_use) {
-    return kv::append_arguments(command.subspan(at, 1), keys_), true;
+    kv::append_arguments(command.subspan(at, 1), keys_);
+    return true;
   });
 }
 

@@ -241,7 +241,8 @@ TEST_F(scripts, an_older_cluster_refuses_them) {
 TEST(script_cache, the_script_that_was_used_longest_ago_is_forgotten) {
   script_cache cache;
   const std::string source(script_cache::most_bytes / 3, ' ');
-  cache.add("a", source), cache.add("b", source);
+  cache.add("a", source);
+  cache.add("b", source);
   cache.find("a");
   cache.add("c", source);
   EXPECT_NE(cache.find("a"), nullptr);

@@ -47,7 +47,10 @@ void session_owners::begin(std::string_view user, uint64_t ticket, frames& comma
   write_.commands = std::move(commands);
   write_.at = stage::claiming;
   const auto is_known = [this](const std::string& id) { return owns_.contains(id); };
-  std::ranges::all_of(write_.ids, is_known) ? propose_commands() : propose_claims();
+  if (std::ranges::all_of(write_.ids, is_known))
+    propose_commands();
+  else
+    propose_claims();
   commands = take_proposal();
 }
 

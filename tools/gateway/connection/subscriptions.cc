@@ -67,8 +67,14 @@ void subscriptions::change(connection& c, const action& a) {
   const auto command = args.take();
   std::vector<std::string_view> names;
   while (!args.done()) names.push_back(args.take());
-  if (command == "monitor") return answer(c, a.id, resp::ok_reply), set_monitor(c, true);
-  if (command == "reset") return drop(c), answer(c, a.id, "+RESET\r\n");
+  if (command == "monitor") {
+    answer(c, a.id, resp::ok_reply);
+    return set_monitor(c, true);
+  }
+  if (command == "reset") {
+    drop(c);
+    return answer(c, a.id, "+RESET\r\n");
+  }
 
   pending p{a.id, declared_ + 1, !command.ends_with("unsubscribe")};
   p.reply =
@@ -148,7 +154,10 @@ void subscriptions::erase(const connection& c, const std::string& topic) {
 
 void subscriptions::drop(connection& c) {
   set_monitor(c, false);
-  for (const auto& topic : std::set(c.who().topics)) uncount(c, topic), erase(c, topic);
+  for (const auto& topic : std::set(c.who().topics)) {
+    uncount(c, topic);
+    erase(c, topic);
+  }
   if (const auto own = waiting_.extract(c.who().id))
     for (const auto& p : own.mapped().changes) {
       for (const auto& topic : p.topics) erase(c, topic);
@@ -159,7 +168,10 @@ void subscriptions::drop(connection& c) {
 
 void subscriptions::set_monitor(connection& c, bool on) {
   if (std::exchange(c.who().monitors, on) == on) return;
-  on ? void(monitors_[c.who().id] = &c) : void(monitors_.erase(c.who().id));
+  if (on)
+    monitors_[c.who().id] = &c;
+  else
+    monitors_.erase(c.who().id);
   if (monitors_.empty()) return void(shared_->monitor = nullptr);
   shared_->monitor = [this](const client& who, words command) {
     if (const auto line = monitor_line(who, command); !line.empty())
@@ -191,7 +203,10 @@ void subscriptions::declare() {
   }
   ++declared_;
   is_known_ = true;
-  if (!propose_) return applied_ = log_index(1), on_declared(":1\r\n");
+  if (!propose_) {
+    applied_ = log_index(1);
+    return on_declared(":1\r\n");
+  }
   propose_(std::move(entry), [this](std::string_view reply) { on_declared(reply); });
 }
 
@@ -240,7 +255,10 @@ void subscriptions::confirm(connection& c, const pending& p) {
   for (const auto& topic : p.topics) {
     subscription& s = topics_.at(topic).by_client.at(c.who().id);
     s.since = p.adds && p.at ? std::optional(p.at) : std::nullopt;
-    if (--s.changes == 0 && !s.since) uncount(c, topic), erase(c, topic);
+    if (--s.changes == 0 && !s.since) {
+      uncount(c, topic);
+      erase(c, topic);
+    }
   }
   answer(c, p.id, p.reply);
 }

@@ -24,7 +24,10 @@ class subscribers : public testing::Test, protected served_connection {
   void commit(bool fails = false) {
     for (; !proposed_.empty(); proposed_.pop_front()) {
       const auto [entry, done] = proposed_.front();
-      fails ? done({}) : done(*apply(replies(1, entry)).begin());
+      if (fails)
+        done({});
+      else
+        done(*apply(replies(1, entry)).begin());
     }
   }
   void deliver() { all_.deliver(services_.feed->take()); }
@@ -36,7 +39,11 @@ class subscribers : public testing::Test, protected served_connection {
     listener_.on_sent();
     return listener_.take_output();
   }
-  void subscribe(const std::string& lines) { send(lines), commit(), heard(); }
+  void subscribe(const std::string& lines) {
+    send(lines);
+    commit();
+    heard();
+  }
   static std::string message(char n) {
     return std::string("*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$1\r\n") + n + "\r\n";
   }
@@ -88,9 +95,11 @@ TEST_F(subscribers, leave_after_each_message_that_counted_them_although_their_no
 TEST_F(subscribers, get_nothing_of_the_time_between_two_subscriptions) {
   subscribe("SUBSCRIBE c\n");
   say("PUBLISH c 1\n");
-  send("UNSUBSCRIBE c\n"), commit();
+  send("UNSUBSCRIBE c\n");
+  commit();
   say("PUBLISH c 2\n");
-  send("SUBSCRIBE c\n"), commit();
+  send("SUBSCRIBE c\n");
+  commit();
   say("PUBLISH c 3\n");
   EXPECT_EQ(heard(), message('1') + unsubscribed_ + subscribed_ + message('3'));
 }
@@ -98,14 +107,16 @@ TEST_F(subscribers, get_nothing_of_the_time_between_two_subscriptions) {
 TEST_F(subscribers, leave_also_without_a_leader) {
   subscribe("SUBSCRIBE c\n");
   send("UNSUBSCRIBE c\n");
-  say("PUBLISH c 1\n"), deliver();
+  say("PUBLISH c 1\n");
+  deliver();
   commit(/*fails=*/true);
   EXPECT_EQ(heard(), message('1') + unsubscribed_);
 }
 
 TEST_F(subscribers, are_disconnected_if_their_last_messages_do_not_come) {
   subscribe("SUBSCRIBE c\n");
-  send("UNSUBSCRIBE c\n"), commit();
+  send("UNSUBSCRIBE c\n");
+  commit();
   for (int i = 0; i < 11; ++i) all_.on_tick();
   EXPECT_TRUE(listener_.is_cut());
 }
@@ -129,7 +140,8 @@ TEST_F(subscribers, of_all_channels_get_no_announcement_on_the_client_port) {
 
 TEST_F(subscribers, are_refused_if_no_entry_says_where_they_begin) {
   send("SUBSCRIBE c\n");
-  say("PUBLISH c 1\n"), deliver();
+  say("PUBLISH c 1\n");
+  deliver();
   commit(/*fails=*/true);
   EXPECT_TRUE(heard().starts_with("-NOLEADER"));
   EXPECT_EQ(say("PUBLISH c 2\n"), ":0\r\n");
@@ -140,9 +152,14 @@ TEST_F(subscribers, of_a_silent_node_are_forgotten_but_not_by_one_leap_of_the_ti
   subscribe("SUBSCRIBE c\n");
   now_ += 3'600'000;
   EXPECT_EQ(say("PUBLISH c 1\n"), ":1\r\n");
-  for (int i = 0; i < 2; ++i) now_ += kv::channels::lease_ms, say("SET k v\n");
+  for (int i = 0; i < 2; ++i) {
+    now_ += kv::channels::lease_ms;
+    say("SET k v\n");
+  }
   EXPECT_EQ(say("PUBLISH c 2\n"), ":0\r\n");
-  all_.on_tick(), all_.on_tick(), commit();
+  all_.on_tick();
+  all_.on_tick();
+  commit();
   EXPECT_EQ(say("PUBLISH c 3\n"), ":1\r\n");
   EXPECT_EQ(heard(), message('1') + message('2') + message('3'));
 }
@@ -165,7 +182,10 @@ TEST_F(subscribers, are_disconnected_if_they_read_nothing) {
   subscribe("SUBSCRIBE c\n");
   const auto publish =
       "*3\r\n$7\r\npublish\r\n$1\r\nc\r\n$1000000\r\n" + std::string(1'000'000, 'x') + "\r\n";
-  for (int i = 0; i < 40; ++i) say(publish), deliver();
+  for (int i = 0; i < 40; ++i) {
+    say(publish);
+    deliver();
+  }
   EXPECT_TRUE(listener_.is_cut());
   EXPECT_LT(listener_.bytes_held(), 35'000'000U);
 }
@@ -187,11 +207,13 @@ TEST_F(subscribers, need_the_right_to_their_channels_as_long_as_they_listen) {
 
 TEST_F(subscribers, are_no_longer_counted_after_reset_or_their_end) {
   subscribe("SUBSCRIBE c\n");
-  send("RESET\n"), commit();
+  send("RESET\n");
+  commit();
   EXPECT_EQ(heard(), "+RESET\r\n");
   EXPECT_EQ(say("PUBLISH c 1\n"), ":0\r\n");
   subscribe("SUBSCRIBE c\n");
-  all_.drop(listener_), commit();
+  all_.drop(listener_);
+  commit();
   EXPECT_EQ(say("PUBLISH c 1\n"), ":0\r\n");
 }
 

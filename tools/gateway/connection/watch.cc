@@ -11,7 +11,10 @@ std::string_view watch::add(std::string_view entry) {
   auto refusal = kv::parse(entry, parsed);
   if (keys_ + parsed.count > max_keys || guards_.size() + entry.size() > max_bytes)
     refusal = "ERR a client watches at most 32768 keys, of 4 MiB together";
-  if (!refusal.empty()) return on_failure(), refusal;
+  if (!refusal.empty()) {
+    on_failure();
+    return refusal;
+  }
   keys_ += parsed.count;
   asked_ = parsed.args.bytes();
   db_ = parsed.db;
@@ -26,7 +29,10 @@ std::string watch::ask_for_values() {
 }
 
 std::string watch::on_tokens(std::string_view reply) {
-  if (!reply.starts_with('$')) return on_failure(), std::string(reply);
+  if (!reply.starts_with('$')) {
+    on_failure();
+    return std::string(reply);
+  }
   auto tokens = reply.substr(reply.find('\n') + 1);
   for (kv::arguments rest(asked_); !rest.done();) {
     std::string token(tokens.substr(0, token_bytes_));

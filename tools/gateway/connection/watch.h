@@ -24,7 +24,10 @@ class watch {
   // The answer to either. Returns the reply to WATCH.
   std::string on_tokens(std::string_view reply);
   // There is none: the client may go on all the same, but its transaction must not happen.
-  void on_failure() { asked_.clear(), broken_ = true; }
+  void on_failure() {
+    asked_.clear();
+    broken_ = true;
+  }
 
   bool on() const { return !asked_.empty() || !guards_.empty() || broken_; }
   bool by_value() const { return by_value_; }

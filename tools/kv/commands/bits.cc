@@ -28,13 +28,15 @@ bool read_offset(call& c, std::string_view text, int64_t& offset, int64_t unit =
   if (parse_integer(text, offset) && !__builtin_mul_overflow(offset, unit, &offset) &&
       offset >= 0 && offset < offset_limit)
     return true;
-  return c.reply.error("ERR bit offset is not an integer or out of range"), false;
+  c.reply.error("ERR bit offset is not an integer or out of range");
+  return false;
 }
 
 // For a value that is about to have this bit.
 bool may_hold(call& c, int64_t offset) {
   if (static_cast<uint64_t>(offset) / 8 < max_value_bytes) return true;
-  return c.reply.error(value_too_long), false;
+  c.reply.error(value_too_long);
+  return false;
 }
 
 // `old` has the bytes that `part` replaces. A client that watches the key must not notice a write
@@ -76,11 +78,16 @@ struct range {
 std::optional<range> read_range(call& c, size_t at, size_t bytes) {
   const auto size = static_cast<int64_t>(bytes);
   range r{0, -1};
-  if (c.size() > at + 3) return c.reply.error(syntax_error), std::nullopt;
+  if (c.size() > at + 3) {
+    c.reply.error(syntax_error);
+    return std::nullopt;
+  }
   if (c.size() > at && !c.read(at, r.first)) return std::nullopt;
   const bool in_bits = c.size() == at + 3 && c.is(at + 2, "bit");
-  if (c.size() == at + 3 && !in_bits && !c.is(at + 2, "byte"))
-    return c.reply.error(syntax_error), std::nullopt;
+  if (c.size() == at + 3 && !in_bits && !c.is(at + 2, "byte")) {
+    c.reply.error(syntax_error);
+    return std::nullopt;
+  }
   if (c.size() > at + 1 && !c.read(at + 1, r.last)) return std::nullopt;
   const int64_t units = in_bits ? size * 8 : size;
   if (r.first < 0) r.first = std::max<int64_t>(0, r.first + units);
@@ -191,11 +198,17 @@ void bitop(call& c) {
     const auto value = c.open_string(c[i]);
     if (!value) return;
     c.charge(std::max(result.size(), value->size));
-    i == 3 ? void(result = value->bytes) : combine(result, value->bytes, with);
+    if (i == 3)
+      result = value->bytes;
+    else
+      combine(result, value->bytes, with);
   }
   if (with == gate::none)
     for (char& byte : result) byte = static_cast<char>(~byte);
-  result.empty() ? void(c.data().erase(c[2])) : c.data().put(c[2], result);
+  if (result.empty())
+    c.data().erase(c[2]);
+  else
+    c.data().put(c[2], result);
   c.reply.count(result.size());
 }
 
@@ -254,8 +267,10 @@ std::optional<std::vector<field>> read_fields(call& c) {
       f.what = field::set;
     else if (left >= 3 && c.is(i, "incrby"))
       f.what = field::add;
-    else if (left < 2 || !c.is(i, "get"))
-      return c.reply.error(syntax_error), std::nullopt;
+    else if (left < 2 || !c.is(i, "get")) {
+      c.reply.error(syntax_error);
+      return std::nullopt;
+    }
     // An offset such as `#2` counts numbers of that width.
     const bool in_widths = c[i + 2].starts_with('#');
     if (!read_type(c, c[i + 1], f) ||

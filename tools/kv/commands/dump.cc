@@ -30,7 +30,10 @@ void dump(call& c) {
   out.little_endian(rdb::is_expiring_hash(of) ? rdb::version_with_deadlines : rdb::written_version,
                     version_bytes);
   out.finish();
-  out.ok() ? c.reply.bulk(payload) : c.reply.too_long();
+  if (out.ok())
+    c.reply.bulk(payload);
+  else
+    c.reply.too_long();
 }
 
 struct restore_options {
@@ -47,12 +50,19 @@ std::optional<restore_options> read_restore_options(call& c) {
     if (c.read_flag(i, {{"replace", &options.replace}, {"absttl", &options.is_date}})) continue;
     if (c.is(i, "idletime") && i + 1 < c.size() && frequency < 0) {
       if (!c.read(++i, idle_time)) return std::nullopt;
-      if (idle_time < 0) return c.reply.error(wrong_idle_time), std::nullopt;
+      if (idle_time < 0) {
+        c.reply.error(wrong_idle_time);
+        return std::nullopt;
+      }
     } else if (c.is(i, "freq") && i + 1 < c.size() && idle_time < 0) {
       if (!c.read(++i, frequency)) return std::nullopt;
-      if (frequency < 0 || frequency > 255) return c.reply.error(wrong_frequency), std::nullopt;
+      if (frequency < 0 || frequency > 255) {
+        c.reply.error(wrong_frequency);
+        return std::nullopt;
+      }
     } else {
-      return c.reply.error(syntax_error), std::nullopt;
+      c.reply.error(syntax_error);
+      return std::nullopt;
     }
   }
   return options;
@@ -72,7 +82,8 @@ std::optional<dumped_value> open_payload(call& c, std::string_view payload) {
   if (in.ok() && rdb::is_known_version(version) &&
       sum == rdb::checksum(payload.substr(0, payload.size() - checksum_bytes)))
     return dumped_value{value, version};
-  return c.reply.error("ERR DUMP payload version or checksum are wrong"), std::nullopt;
+  c.reply.error("ERR DUMP payload version or checksum are wrong");
+  return std::nullopt;
 }
 
 // False: the reply is an error.
@@ -83,8 +94,10 @@ bool decode(call& c, dumped_value value, rdb::command_sink sink) {
   if (rdb::is_expiring_hash(of) && c.ctx.version < version_2)
     in.unsupported("a hash whose fields expire");
   else
-    rdb::read_value(in, value.version, of, c[1],
-                    [&](words command) { return is_empty = false, sink(command); });
+    rdb::read_value(in, value.version, of, c[1], [&](words command) {
+      is_empty = false;
+      return sink(command);
+    });
   if (is_empty) in.corrupt("a collection is empty");
   if (!in.rest().empty()) in.corrupt("data follows the value");
   if (!in.ok()) c.reply.error("ERR Bad data format: " + std::string(in.status().message()));

@@ -22,10 +22,13 @@ class a_payload : public machine_test {
   void fill(int elements) {
     for (int i = 1; i <= elements; ++i) {
       const auto n = std::to_string(i);
-      say({"append", "string", n}), say({"rpush", "list", n}), say({"sadd", "set", n});
-      say({"hset", "hash", n, "v"}), say({"zadd", "zset", n + ".1", n});
-      say({"hsetex", "timed", "px", n + "00", "fields", "1", n, "v"}),
-          say({"hset", "timed", "f", n});
+      say({"append", "string", n});
+      say({"rpush", "list", n});
+      say({"sadd", "set", n});
+      say({"hset", "hash", n, "v"});
+      say({"zadd", "zset", n + ".1", n});
+      say({"hsetex", "timed", "px", n + "00", "fields", "1", n, "v"});
+      say({"hset", "timed", "f", n});
       say({"xadd", "stream", n + "-1", i % 3 == 0 ? n : "f", "v"});
     }
     say({"xgroup", "create", "stream", "g", "0"});

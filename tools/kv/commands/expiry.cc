@@ -72,7 +72,10 @@ void expire(call& c) {
   if (!time) return;
   const auto old = c.find(c[1]);
   if (!old || !only->allow(old->expires, *time)) return c.reply.integer(0);
-  *time <= c.data().time() ? void(c.data().erase(c[1])) : c.data().set_expiry(c[1], *time);
+  if (*time <= c.data().time())
+    c.data().erase(c[1]);
+  else
+    c.data().set_expiry(c[1], *time);
   c.reply.integer(1);
 }
 

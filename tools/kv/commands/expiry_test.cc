@@ -146,8 +146,10 @@ TEST_P(expiry_test, a_key_may_get_value_and_time_in_one_batch) {
   const auto when = encode_number(100);
   for (int i = 0; i < 2000; ++i) {
     const auto key = std::to_string(i);
-    encode(op::set, 0, args{key, key}, bytes), commands.add(bytes);
-    encode(op::expire, 0, args{key, when}, bytes), commands.add(bytes);
+    encode(op::set, 0, args{key, key}, bytes);
+    commands.add(bytes);
+    encode(op::expire, 0, args{key, when}, bytes);
+    commands.add(bytes);
   }
   m.apply(commands);
   m.reopen();

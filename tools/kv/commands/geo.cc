@@ -49,7 +49,10 @@ void geopos(call& c) {
   c.reply.begin(group::marked, c.size() - 2);
   for (size_t i = 2; i < c.size() && !c.reply.full(); ++i) {
     const auto p = point_at(c, *places, i);
-    p ? show_point(c, *p) : c.reply.nil_array();
+    if (p)
+      show_point(c, *p);
+    else
+      c.reply.nil_array();
   }
 }
 
@@ -59,7 +62,10 @@ void geohash(call& c) {
   c.reply.begin(group::array, c.size() - 2);
   for (size_t i = 2; i < c.size(); ++i) {
     const auto p = point_at(c, *places, i);
-    p ? c.reply.bulk(geo::geohash_of(*p)) : c.reply.nil();
+    if (p)
+      c.reply.bulk(geo::geohash_of(*p));
+    else
+      c.reply.nil();
   }
 }
 

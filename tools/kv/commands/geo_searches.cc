@@ -42,14 +42,21 @@ bool read_member(call& c, size_t i, const sorted_set& places, search& s) {
   if (places.size() == 0) return true;
   c.charge(point_cost);
   const auto score = places.score_of(c[i]);
-  if (!score) return c.reply.error("ERR could not decode requested zset member"), false;
-  return s.area.center = geo::point_of(*score), true;
+  if (!score) {
+    c.reply.error("ERR could not decode requested zset member");
+    return false;
+  }
+  s.area.center = geo::point_of(*score);
+  return true;
 }
 
 bool read_radius(call& c, size_t i, search& s) {
   double radius = 0;
   if (!c.read(i, radius, "ERR need numeric radius")) return false;
-  if (radius < 0) return c.reply.error("ERR radius cannot be negative"), false;
+  if (radius < 0) {
+    c.reply.error("ERR radius cannot be negative");
+    return false;
+  }
   if (!read_unit(c, i + 1, s.unit)) return false;
   s.area.half_width = s.area.half_height = radius * s.unit;
   return s.has_size = true;
@@ -59,8 +66,10 @@ bool read_box(call& c, size_t i, search& s) {
   double width = 0, height = 0;
   if (!c.read(i, width, "ERR need numeric width")) return false;
   if (!c.read(i + 1, height, "ERR need numeric height")) return false;
-  if (width < 0 || height < 0)
-    return c.reply.error("ERR height or width cannot be negative"), false;
+  if (width < 0 || height < 0) {
+    c.reply.error("ERR height or width cannot be negative");
+    return false;
+  }
   if (!read_unit(c, i + 2, s.unit)) return false;
   s.area = {s.area.center, width * s.unit / 2, height * s.unit / 2, true};
   return s.has_size = true;
@@ -72,9 +81,18 @@ bool read_common_option(call& c, size_t& i, search& s) {
   if (c.is(i, "withhash")) return s.with_score = true;
   if (c.is(i, "withcoord")) return s.with_point = true;
   if (c.is(i, "any")) return s.takes_any = true;
-  if (c.is(i, "asc")) return s.in_order = search::order::nearest_first, true;
-  if (c.is(i, "desc")) return s.in_order = search::order::farthest_first, true;
-  if (!c.is(i, "count") || i + 1 == c.size()) return c.reply.error(syntax_error), false;
+  if (c.is(i, "asc")) {
+    s.in_order = search::order::nearest_first;
+    return true;
+  }
+  if (c.is(i, "desc")) {
+    s.in_order = search::order::farthest_first;
+    return true;
+  }
+  if (!c.is(i, "count") || i + 1 == c.size()) {
+    c.reply.error(syntax_error);
+    return false;
+  }
   if (!c.read(++i, s.most)) return false;
   return s.most > 0 || (c.reply.error("ERR COUNT must be > 0"), false);
 }
@@ -83,7 +101,8 @@ bool read_radius_option(call& c, size_t& i, search& s) {
   const bool stores = c.is(i, "store") || c.is(i, "storedist");
   if (!stores || i + 1 == c.size() || c.name().ends_with("_ro")) return read_common_option(c, i, s);
   s.stores_distance = c.is(i, "storedist");
-  return s.store = c[++i], true;
+  s.store = c[++i];
+  return true;
 }
 
 bool read_search_option(call& c, size_t& i, const sorted_set& places, search& s) {

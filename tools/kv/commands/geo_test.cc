@@ -52,8 +52,10 @@ TEST(geo_keys, are_behind_both_options_and_not_behind_a_member_like_them) {
   const std::string_view command[] = {"georadiusbymember", "g", "store", "1", "km", "STORE", "a",
                                       "STOREDIST",         "b"};
   std::vector<size_t> keys;
-  each_key(*find_command(command[0]), command,
-           [&](size_t at, key_use) { return keys.push_back(at), true; });
+  each_key(*find_command(command[0]), command, [&](size_t at, key_use) {
+    keys.push_back(at);
+    return true;
+  });
   EXPECT_EQ(keys, (std::vector<size_t>{1, 6, 8}));
 }
 

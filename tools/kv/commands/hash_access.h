@@ -16,7 +16,10 @@ inline std::optional<hash> open_hash(call& c) {
 }
 
 inline void show(call& c, const std::optional<std::string_view>& value) {
-  value ? c.reply.bulk(*value) : c.reply.nil();
+  if (value)
+    c.reply.bulk(*value);
+  else
+    c.reply.nil();
 }
 
 inline void keep_hash(call& c, const hash& fields) {

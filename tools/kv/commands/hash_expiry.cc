@@ -24,7 +24,10 @@ enum field_code : int64_t {
 
 // FIELDS count field…, as the rest of the words. Nothing: the reply is an error.
 std::optional<words> read_fields(call& c) {
-  const auto refuse = [&](std::string_view why) { return c.reply.error(why), std::nullopt; };
+  const auto refuse = [&](std::string_view why) {
+    c.reply.error(why);
+    return std::nullopt;
+  };
   int64_t count = 0;
   if (!c.is(2, "fields"))
     return refuse("ERR Mandatory argument FIELDS is missing or not at the right position");
@@ -57,7 +60,10 @@ bool takes_time(const call& c, size_t i) { return is_one_of(c, i, {"ex", "px", "
 // Returns the words behind the count. Nothing: the reply is an error.
 std::optional<words> read_options_and_fields(call& c, field_syntax syntax,
                                              std::initializer_list<choice*> choices) {
-  const auto refuse = [&](std::string_view why) { return c.reply.error(why), std::nullopt; };
+  const auto refuse = [&](std::string_view why) {
+    c.reply.error(why);
+    return std::nullopt;
+  };
   std::optional<words> fields;
   for (size_t i = syntax.first; i < c.size(); ++i) {
     const auto is_named = [&](std::string_view option) {
@@ -89,7 +95,10 @@ std::optional<words> read_options_and_fields(call& c, field_syntax syntax,
 std::optional<log_time> read_deadline(call& c, size_t i, int64_t unit, bool is_date) {
   int64_t n = 0;
   if (!c.read(i, n)) return std::nullopt;
-  if (n < 0) return c.reply.error("ERR invalid expire time, must be >= 0"), std::nullopt;
+  if (n < 0) {
+    c.reply.error("ERR invalid expire time, must be >= 0");
+    return std::nullopt;
+  }
   const auto from = static_cast<int64_t>(is_date ? 0 : c.date_of(c.data().time()));
   if (n <= (max_field_date - from) / unit)
     return is_date ? c.time_of_date(n * unit) : c.data().time() + static_cast<uint64_t>(n * unit);
@@ -111,7 +120,10 @@ std::optional<log_time> read_deadline(call& c, const choice& expiry) {
 field_code change_deadline(call& c, hash& fields, std::string_view field, log_time deadline) {
   if (!deadline && !fields.deadline_of(field)) return no_deadline;
   const bool deletes = deadline && deadline <= c.data().time();
-  deletes ? void(fields.erase(field)) : fields.set_deadline(field, deadline);
+  if (deletes)
+    fields.erase(field);
+  else
+    fields.set_deadline(field, deadline);
   const std::string_view event = deletes ? "hdel" : deadline ? "hexpire" : "hpersist";
   if (c.events.empty() || c.events.back() != event) c.events.push_back(event);
   return deletes ? field_deleted : deadline_changed;
@@ -225,7 +237,10 @@ void hsetex(call& c) {
   c.events.emplace_back("hset");
   for (size_t i = 0; i < pairs->size(); i += 2) {
     const auto name = (*pairs)[i], value = (*pairs)[i + 1];
-    expiry.at != 0 ? fields->update(name, value) : void(fields->put(name, value));
+    if (expiry.at != 0)
+      fields->update(name, value);
+    else
+      fields->put(name, value);
     if (*deadline) change_deadline(c, *fields, name, *deadline);
   }
   keep_hash(c, *fields);
@@ -240,7 +255,10 @@ void hgetdel(call& c) {
   for (const auto name : *names) {
     const auto value = fields->find(name);
     show(c, value);
-    if (value) fields->erase(name), c.events = {"hdel"};
+    if (value) {
+      fields->erase(name);
+      c.events = {"hdel"};
+    }
   }
   keep_if_changed(c, *fields);
 }

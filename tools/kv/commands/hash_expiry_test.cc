@@ -159,8 +159,11 @@ TEST_P(expiring_fields, move_with_their_key) {
 TEST_P(expiring_fields, leave_nothing_behind_a_key_that_goes) {
   for (const char* line : {"del h", "set h v", "pexpire h 1", "sunionstore h none", "hdel h a",
                            "rename other h", "flushdb"}) {
-    run("set other v"), run("copy other far db 1");
-    run("del h"), run("hsetex h ex 1000 fields 1 a 1"), run(line);
+    run("set other v");
+    run("copy other far db 1");
+    run("del h");
+    run("hsetex h ex 1000 fields 1 a 1");
+    run(line);
     m.set_time(m.data().time().value + 10);
     EXPECT_FALSE(m.data().has_schedule()) << line;
   }
@@ -189,7 +192,8 @@ TEST_P(expiring_fields, are_the_same_after_snapshots_and_restarts_and_all_go_in_
       ASSERT_TRUE(other.restore(source).ok());
     }
     if (now % 30 == 0) other.reopen();
-    m.set_time(now), other.set_time(now);
+    m.set_time(now);
+    other.set_time(now);
     for (int i = 0; i < 60; ++i) {
       const std::string key = "key" + below(i % 2 == 0 ? 3 : 300), field = " field" + below(400);
       const std::string rare[] = {"del " + key, "rename " + key + " key" + below(300),

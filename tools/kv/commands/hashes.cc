@@ -14,7 +14,10 @@ void set_fields(call& c, bool returns_ok) {
   int64_t added = 0;
   for (size_t i = 2; i < c.size(); i += 2) added += fields->put(c[i], c[i + 1]) ? 1 : 0;
   keep_hash(c, *fields);
-  returns_ok ? c.reply.ok() : c.reply.integer(added);
+  if (returns_ok)
+    c.reply.ok();
+  else
+    c.reply.integer(added);
 }
 void hset(call& c) { set_fields(c, false); }
 void hmset(call& c) { set_fields(c, true); }
@@ -73,7 +76,10 @@ void add_to_field(call& c) {
   c.reply.bulk(text);
 }
 void hincrbyfloat(call& c) {
-  c.ctx.version < version_1 ? add_to_field<long double>(c) : add_to_field<extended>(c);
+  if (c.ctx.version < version_1)
+    add_to_field<long double>(c);
+  else
+    add_to_field<extended>(c);
 }
 
 void hget(call& c) {
@@ -137,7 +143,8 @@ std::vector<uint64_t> ranks_without_overdue(call& c, const hash& fields) {
   uint64_t rank = 0;
   fields.stored().walk([&](dictionary::entry e) {
     if (!fields.is_overdue(e.name)) ranks.push_back(rank);
-    return ++rank, true;
+    ++rank;
+    return true;
   });
   return ranks;
 }

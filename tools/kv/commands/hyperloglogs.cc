@@ -12,7 +12,8 @@ constexpr uint64_t pass_cost = 20'000;
 std::optional<call::string_value> open_header(call& c, std::string_view key) {
   const auto found = c.open_string(key, 0, hyperloglog::header_bytes);
   if (!found || !found->exists || hyperloglog::is_header(found->bytes, found->size)) return found;
-  return c.reply.error("WRONGTYPE Key is not a valid HyperLogLog string value."), std::nullopt;
+  c.reply.error("WRONGTYPE Key is not a valid HyperLogLog string value.");
+  return std::nullopt;
 }
 
 // False: the reply is an error.
@@ -25,8 +26,10 @@ bool merge(call& c, words keys, hyperloglog& into) {
     if (!header->exists) continue;
     c.charge(pass_cost);
     const auto whole = c.open_string(key, 0, most);
-    if (!whole || !into.merge(whole->bytes))
-      return c.reply.error("INVALIDOBJ Corrupted HLL object detected"), false;
+    if (!whole || !into.merge(whole->bytes)) {
+      c.reply.error("INVALIDOBJ Corrupted HLL object detected");
+      return false;
+    }
   }
   return true;
 }

@@ -41,7 +41,8 @@ TEST_P(hyperloglogs, have_the_same_bytes_however_the_elements_came) {
 
 TEST_P(hyperloglogs, use_a_cached_count_until_they_change_and_keep_their_expiry) {
   std::string dense = header(0) + std::string(12'288, '\0');
-  dense[8] = 42, dense[15] = 0;
+  dense[8] = 42;
+  dense[15] = 0;
   m.command({"set", "h", dense, "px", "500"});
   EXPECT_EQ(ask({"pfcount", "h"}), ":42\r\n");
   say({"pfadd", "h", "a"});

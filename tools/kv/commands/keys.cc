@@ -86,7 +86,10 @@ void put(call& c, std::string_view key, content v) {
 // Returns whether there is a key to rename.
 bool rename(call& c, std::string_view from, std::string_view to) {
   auto value = content_at(c, from);
-  if (!value) return c.reply.error("ERR no such key"), false;
+  if (!value) {
+    c.reply.error("ERR no such key");
+    return false;
+  }
   if (from == to) return true;
   c.data().forget(from);
   put(c, to, *std::move(value));
@@ -139,7 +142,10 @@ void copy(call& c) {
   if (c[1] == c[2] && db == c.ctx.db) return c.reply.error(same_object);
   auto value = content_at(c, c[1]);
   std::optional<selected_database> target;
-  if (db != c.ctx.db) target.emplace(c.data(), db), c.ctx.changes_other_keys = true;
+  if (db != c.ctx.db) {
+    target.emplace(c.data(), db);
+    c.ctx.changes_other_keys = true;
+  }
   if (!value || (!replace && c.find(c[2]))) return c.reply.integer(0);
   if (value->type != value_type::string)
     value->bytes = std::string(mark_of(value->bytes)) +
@@ -226,7 +232,10 @@ void object(call& c) {
   if (c.is(1, "refcount")) return c.reply.integer(1);
   // Reads are not in the log, so no replica knows when a key was last used. Redis refuses too when
   // its eviction policy does not need that time.
-  c.ctx.version < version_1 ? c.reply.integer(0) : c.reply.error("ERR idle time is not tracked");
+  if (c.ctx.version < version_1)
+    c.reply.integer(0);
+  else
+    c.reply.error("ERR idle time is not tracked");
 }
 
 // MEMORY USAGE key [SAMPLES count]: what the key counts for in the quota.

@@ -43,7 +43,10 @@ void take(call& c, std::string_view key, list& from, list_end end, std::optional
     c.reply.bulk(e.value);
     return --left > 0 && !c.reply.full();
   };
-  end == list_end::left ? from.walk(0, show) : from.walk_back(size - 1, show);
+  if (end == list_end::left)
+    from.walk(0, show);
+  else
+    from.walk_back(size - 1, show);
   if (!c.reply.may_return(c.reply.mark())) return;
   from.erase(end == list_end::left ? 0 : size - count, count);
   c.keep(key, from);
@@ -171,7 +174,10 @@ void lindex(call& c) {
   if (elements->size() == 0) return c.reply.nil();
   if (!c.read(2, index)) return;
   const auto [rank, count] = part_of(*elements, index, index);
-  count == 0 ? c.reply.nil() : c.reply.bulk(elements->at(rank).value);
+  if (count == 0)
+    c.reply.nil();
+  else
+    c.reply.bulk(elements->at(rank).value);
 }
 
 void lset(call& c) {
@@ -209,7 +215,10 @@ std::vector<uint64_t> ranks_of(call& c, const list& elements, const list_search&
     }
     return ++seen < s.length && ranks.size() < s.most;
   };
-  s.from == list_end::left ? elements.walk(0, visit) : elements.walk_back(last, visit);
+  if (s.from == list_end::left)
+    elements.walk(0, visit);
+  else
+    elements.walk_back(last, visit);
   return ranks;
 }
 

@@ -12,20 +12,29 @@ std::optional<scan_options> read_scan_options(call& c, size_t first, bool of_key
   const bool has_novalues = c.name() == "hscan" && c.ctx.version >= version_3;
   for (size_t i = first; i < c.size(); ++i) {
     if (has_novalues && c.read_flag(i, {{"novalues", &o.names_only}})) continue;
-    if (i + 1 == c.size()) return c.reply.error(syntax_error), std::nullopt;
+    if (i + 1 == c.size()) {
+      c.reply.error(syntax_error);
+      return std::nullopt;
+    }
     if (c.is(i, "count")) {
       if (!c.read(++i, o.count)) return std::nullopt;
-      if (o.count < 1) return c.reply.error(syntax_error), std::nullopt;
+      if (o.count < 1) {
+        c.reply.error(syntax_error);
+        return std::nullopt;
+      }
     } else if (c.is(i, "match")) {
       o.pattern = c[++i];
     } else if (of_keys && c.is(i, "type")) {
       o.type = c[++i];
     } else {
-      return c.reply.error(syntax_error), std::nullopt;
+      c.reply.error(syntax_error);
+      return std::nullopt;
     }
   }
-  if (o.pattern && o.pattern->size() > max_pattern_bytes)
-    return c.reply.error(pattern_too_long), std::nullopt;
+  if (o.pattern && o.pattern->size() > max_pattern_bytes) {
+    c.reply.error(pattern_too_long);
+    return std::nullopt;
+  }
   o.count = std::min(o.count, max_page_entries);
   return o;
 }
@@ -41,7 +50,10 @@ void scan(call& c, int64_t cursor, const dictionary& of, uint64_t elements,
   uint64_t found = 0;
   const uint64_t next = of.scan(cursor, options->count, [&](dictionary::entry e) {
     if (hides(e.name) || (options->pattern && !c.matches(*options->pattern, e.name))) return true;
-    options->names_only ? c.reply.bulk(e.name) : show(e);
+    if (options->names_only)
+      c.reply.bulk(e.name);
+    else
+      show(e);
     found += options->names_only ? 1 : elements;
     return c.reply.mark() < page_bytes;
   });
@@ -60,11 +72,15 @@ bool read_count(call& c, int64_t& count) {
 bool read_count(call& c, int64_t& count, std::string_view option) {
   constexpr int64_t most = std::numeric_limits<int64_t>::max();
   if (!read_count(c, count)) return false;
-  if (c.size() > 4 || (c.size() == 4 && !c.is(3, option)))
-    return c.reply.error(syntax_error), false;
+  if (c.size() > 4 || (c.size() == 4 && !c.is(3, option))) {
+    c.reply.error(syntax_error);
+    return false;
+  }
   // Twice as many elements are a number, too.
-  if (c.size() == 4 && (count > most / 2 || count < -most / 2))
-    return c.reply.error("ERR value is out of range"), false;
+  if (c.size() == 4 && (count > most / 2 || count < -most / 2)) {
+    c.reply.error("ERR value is out of range");
+    return false;
+  }
   return true;
 }
 
@@ -77,7 +93,8 @@ std::optional<std::vector<uint64_t>> draw(call& c, uint64_t size, int64_t count)
     const auto wanted = std::min<uint64_t>(-static_cast<uint64_t>(count), c.reply.most() / 4);
     if (wanted * shortest_element > c.reply.most()) {
       c.ctx.random.skip(wanted);
-      return c.reply.too_long(), std::nullopt;
+      c.reply.too_long();
+      return std::nullopt;
     }
     c.charge(wanted * draw_cost);
     c.borrow(wanted * sizeof(uint64_t));

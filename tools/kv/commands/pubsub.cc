@@ -26,7 +26,10 @@ void list_channels(call& c, topic_kind kind) {
   uint64_t found = 0;
   c.ctx.subscribed->each(kind, [&](std::string_view channel, uint64_t /*clients*/) {
     c.charge(30);
-    if (c.size() == 2 || c.matches(c[2], channel)) c.reply.bulk(channel), ++found;
+    if (c.size() == 2 || c.matches(c[2], channel)) {
+      c.reply.bulk(channel);
+      ++found;
+    }
   });
   c.reply.begin_at(0, group::array, found);
 }
@@ -47,7 +50,10 @@ void pubsub(call& c) {
   if (!c.is(1, "numpat") || c.size() != 2)
     return c.reply.error("ERR unknown subcommand or wrong number of arguments for 'pubsub'");
   int64_t patterns = 0;
-  c.ctx.subscribed->each(topic_kind::pattern, [&](auto... /*any*/) { c.charge(30), ++patterns; });
+  c.ctx.subscribed->each(topic_kind::pattern, [&](auto... /*any*/) {
+    c.charge(30);
+    ++patterns;
+  });
   c.reply.integer(patterns);
 }
 

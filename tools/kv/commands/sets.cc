@@ -59,7 +59,10 @@ void smembers(call& c) {
   const auto members = c.open<set>(c[1]);
   if (!members) return;
   c.reply.begin(group::set, members->size());
-  members->walk([&](dictionary::entry e) { return c.reply.bulk(e.name), !c.reply.full(); });
+  members->walk([&](dictionary::entry e) {
+    c.reply.bulk(e.name);
+    return !c.reply.full();
+  });
 }
 
 void sscan(call& c) {
@@ -166,8 +169,12 @@ void each_in_first_alone(call& c, const sets& all, visitor visit) {
     if (first.contains(e.name)) remember(c, removed, e.name);
     return true;
   };
-  for (const set& s : std::span(all).subspan(1))
-    s.size() > first.size() ? larger.push_back(&s) : s.walk(remove);
+  for (const set& s : std::span(all).subspan(1)) {
+    if (s.size() > first.size())
+      larger.push_back(&s);
+    else
+      s.walk(remove);
+  }
   first.walk([&](dictionary::entry e) {
     const auto has_it = [&](const set* s) { return s->contains(e.name); };
     return removed.contains(std::string(e.name)) || std::ranges::any_of(larger, has_it) ||
@@ -180,8 +187,11 @@ void show(call& c) {
   const auto all = open_all(c, c.all().subspan(1));
   if (!all) return;
   uint64_t count = 0;
-  Each(c, *all,
-       [&](std::string_view member) { return ++count, c.reply.bulk(member), !c.reply.full(); });
+  Each(c, *all, [&](std::string_view member) {
+    ++count;
+    c.reply.bulk(member);
+    return !c.reply.full();
+  });
   c.reply.begin_at(0, group::set, count);
 }
 
@@ -190,7 +200,10 @@ void store_result(call& c) {
   const auto all = open_all(c, c.all().subspan(2));
   if (!all) return;
   auto result = c.make<set>();
-  Each(c, *all, [&](std::string_view member) { return result.put(member), true; });
+  Each(c, *all, [&](std::string_view member) {
+    result.put(member);
+    return true;
+  });
   c.put(c[1], result);
   c.reply.count(result.size());
 }

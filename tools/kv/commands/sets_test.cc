@@ -36,12 +36,17 @@ TEST_P(sets, stay_whole_when_a_member_is_added_again) {
     for (int i = 0; i < 3000; ++i) {
       const size_t n = random() % 30;
       const std::string member(1 + n * 7, 'm');
-      if (random() % 3 == 0)
-        say({"srem", "s", member}), model.erase(member);
-      else if (moves)
-        say({"sadd", "t", member}), say({"smove", "t", "s", member}), model.insert(member);
-      else
-        say({"sadd", "s", member}), model.insert(member);
+      if (random() % 3 == 0) {
+        say({"srem", "s", member});
+        model.erase(member);
+      } else if (moves) {
+        say({"sadd", "t", member});
+        say({"smove", "t", "s", member});
+        model.insert(member);
+      } else {
+        say({"sadd", "s", member});
+        model.insert(member);
+      }
       const auto all = ask({"smembers", "s"});
       ASSERT_EQ(static_cast<size_t>(std::ranges::count(all, '$')), model.size()) << i;
     }
@@ -100,7 +105,10 @@ TEST_P(sets, of_any_size_are_as_std_sets) {
       std::vector<std::string> members(1 + some(20));
       for (auto& member : members) {
         member = std::to_string(some(2000));
-        adds ? void(model[key].insert(member)) : void(model[key].erase(member));
+        if (adds)
+          model[key].insert(member);
+        else
+          model[key].erase(member);
       }
       std::vector<std::string_view> words = {adds ? "sadd" : "srem", key};
       words.insert(words.end(), members.begin(), members.end());

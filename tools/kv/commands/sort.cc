@@ -43,7 +43,8 @@ bool read_option(call& c, size_t& i, options& o) {
   } else if (c.is(i, "get") && left >= 1) {
     o.get.push_back(c[++i]);
   } else {
-    return c.reply.error(syntax_error), false;
+    c.reply.error(syntax_error);
+    return false;
   }
   return true;
 }
@@ -75,7 +76,8 @@ std::optional<std::vector<std::string>> elements_at(call& c, std::string_view ke
   std::vector<std::string> all;
   const auto add = [&](std::string_view text) {
     c.borrow(text.size() + element_overhead);
-    return all.emplace_back(text), true;
+    all.emplace_back(text);
+    return true;
   };
   const auto found = c.find(key);
   if (!found) return all;
@@ -124,11 +126,16 @@ bool sort(call& c, const options& o, std::vector<std::string>& texts) {
     const auto by = o.by ? look_up(c, *o.by, e.text) : e.text;
     const size_t by_size = by ? by->size() : 0;
     bytes += e.text.size() + by_size;
-    o.by_text ? c.borrow(by_size) : c.charge(100 + by_size);
+    if (o.by_text)
+      c.borrow(by_size);
+    else
+      c.charge(100 + by_size);
     if (o.by_text)
       e.by = by;
-    else if (by && !weigh(*by, c.ctx.version, e.weight))
-      return c.reply.error("ERR One or more scores can't be converted into double"), false;
+    else if (by && !weigh(*by, c.ctx.version, e.weight)) {
+      c.reply.error("ERR One or more scores can't be converted into double");
+      return false;
+    }
     all.push_back(std::move(e));
   }
   c.charge_sort(all.size(), bytes);
@@ -164,7 +171,10 @@ void show(call& c, const options& o, std::span<const std::string> chosen) {
     if (o.get.empty()) c.reply.bulk(text);
     for (const auto pattern : o.get) {
       const auto value = look_up(c, pattern, text);
-      value ? c.reply.bulk(*value) : c.reply.nil();
+      if (value)
+        c.reply.bulk(*value);
+      else
+        c.reply.nil();
     }
     if (c.reply.full()) return;
   }
@@ -179,15 +189,20 @@ void sort(call& c) {
   if (!all) return;
   // A set has no order of its own that all could rely on, so what is stored is sorted.
   const auto from = c.find(c[1]);
-  if (!o.in_order && o.store && from && from->type == value_type::set)
-    o.in_order = o.by_text = true, o.by.reset();
+  if (!o.in_order && o.store && from && from->type == value_type::set) {
+    o.in_order = o.by_text = true;
+    o.by.reset();
+  }
   if (o.in_order) {
     if (!sort(c, o, *all)) return;
   } else if (o.descends && from && from->type != value_type::set) {
     std::ranges::reverse(*all);
   }
   const auto chosen = part_of(*all, o);
-  o.store ? store(c, o, chosen) : show(c, o, chosen);
+  if (o.store)
+    store(c, o, chosen);
+  else
+    show(c, o, chosen);
 }
 
 constexpr uint32_t of_three = in("set") | in("sortedset") | in("list") | in("slow");

@@ -57,10 +57,12 @@ std::optional<bounds> read_bounds(call& c, range_kind kind, size_t min, size_t m
       return std::nullopt;
     case range_kind::by_score:
       if (read_score(c[min], b.min) && read_score(c[max], b.max)) return b;
-      return c.reply.error("ERR min or max is not a float"), std::nullopt;
+      c.reply.error("ERR min or max is not a float");
+      return std::nullopt;
     case range_kind::by_member:
       if (read_member(c[min], b.min) && read_member(c[max], b.max)) return b;
-      return c.reply.error("ERR min or max not valid string range item"), std::nullopt;
+      c.reply.error("ERR min or max not valid string range item");
+      return std::nullopt;
   }
   return std::nullopt;
 }
@@ -122,18 +124,21 @@ bool read_options(call& c, size_t first, bool stores, range_options& o) {
     } else if (!o.kind && c.is(i, "byscore")) {
       o.kind = range_kind::by_score;
     } else {
-      return c.reply.error(syntax_error), false;
+      c.reply.error(syntax_error);
+      return false;
     }
   }
   const auto kind = o.kind.value_or(range_kind::by_rank);
-  if (o.limit != -1 && kind == range_kind::by_rank)
-    return c.reply.error(
-               "ERR syntax error, LIMIT is only supported in combination with either BYSCORE "
-               "or BYLEX"),
-           false;
-  if (o.with_scores && kind == range_kind::by_member)
-    return c.reply.error("ERR syntax error, WITHSCORES not supported in combination with BYLEX"),
-           false;
+  if (o.limit != -1 && kind == range_kind::by_rank) {
+    c.reply.error(
+        "ERR syntax error, LIMIT is only supported in combination with either BYSCORE "
+        "or BYLEX");
+    return false;
+  }
+  if (o.with_scores && kind == range_kind::by_member) {
+    c.reply.error("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+    return false;
+  }
   return true;
 }
 
@@ -157,8 +162,10 @@ void show(call& c, const sorted_set& s, range r, direction way, bool with_scores
 
 void store(call& c, std::string_view key, const sorted_set& s, range r) {
   auto copies = c.make<sorted_set>();
-  s.walk(r, direction::up,
-         [&](sorted_set::entry e) { return copies.put(e.member, e.score), true; });
+  s.walk(r, direction::up, [&](sorted_set::entry e) {
+    copies.put(e.member, e.score);
+    return true;
+  });
   c.put(key, copies);
   c.reply.count(copies.size());
 }
@@ -180,7 +187,10 @@ void select(call& c, size_t key, range_options o = {}) {
     found = {s->size() - found.end, s->size() - found.first};
   // Redis takes LIMIT with -1 for ranks, too, and ignores it.
   if (kind != range_kind::by_rank) found = limited(found, way, o.offset, o.limit);
-  stores ? store(c, c[1], *s, found) : show(c, *s, found, way, o.with_scores);
+  if (stores)
+    store(c, c[1], *s, found);
+  else
+    show(c, *s, found, way, o.with_scores);
 }
 
 void zrange(call& c) { select(c, 1); }

@@ -91,7 +91,8 @@ bool read_options(call& c, size_t i, options allowed, inputs& in) {
       if (!c.read(i + 1, in.limit, "ERR LIMIT can't be negative", 0)) return false;
       i += 2;
     } else {
-      return c.reply.error(syntax_error), false;
+      c.reply.error(syntax_error);
+      return false;
     }
   }
   return true;
@@ -106,7 +107,10 @@ bool read(call& c, size_t at, options allowed, inputs& in) {
     return false;
   }
   const size_t first = at + 1;
-  if (static_cast<uint64_t>(keys) > c.size() - first) return c.reply.error(syntax_error), false;
+  if (static_cast<uint64_t>(keys) > c.size() - first) {
+    c.reply.error(syntax_error);
+    return false;
+  }
   for (const auto key : c.all().subspan(first, keys))
     if (!open(c, key, in)) return false;
   return read_options(c, first + keys, allowed, in);
@@ -139,7 +143,10 @@ scores unite(call& c, inputs& in) {
       const double score = number_or_0(i.score_in(e.value));
       const auto [known, is_new] = joined.try_emplace(std::string(e.name), score);
       c.charge(300 + e.name.size() / 4);
-      is_new ? borrow_for(c, e.name) : void(known->second = join(in.how, known->second, score));
+      if (is_new)
+        borrow_for(c, e.name);
+      else
+        known->second = join(in.how, known->second, score);
       return true;
     });
   return joined;
@@ -165,7 +172,8 @@ scores intersect(call& c, inputs& in) {
   scores joined;
   each_in_all(in, [&](std::string_view member, double score) {
     borrow_for(c, member);
-    return joined.emplace(member, score), true;
+    joined.emplace(member, score);
+    return true;
   });
   return joined;
 }
@@ -176,12 +184,15 @@ scores subtract(call& c, inputs& in) {
   scores left;
   take_first(in).members.walk([&](dictionary::entry e) {
     borrow_for(c, e.name);
-    return left.emplace(e.name, sorted_set::score_in(e.value)), true;
+    left.emplace(e.name, sorted_set::score_in(e.value));
+    return true;
   });
   for (const input& other : in.all)
     if (other.members.size() < left.size())
       other.members.walk([&](dictionary::entry e) {
-        return c.charge(300), left.erase(std::string(e.name)), true;
+        c.charge(300);
+        left.erase(std::string(e.name));
+        return true;
       });
     else
       std::erase_if(left, [&](const auto& e) { return other.members.contains(e.first); });

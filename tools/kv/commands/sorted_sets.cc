@@ -81,7 +81,12 @@ void zincrby(call& c) { add(c, true); }
 
 // -- members --------------------------------------------------------------------------------------
 
-void show(call& c, std::optional<double> score) { score ? c.reply.number(*score) : c.reply.nil(); }
+void show(call& c, std::optional<double> score) {
+  if (score)
+    c.reply.number(*score);
+  else
+    c.reply.nil();
+}
 
 void zscore(call& c) {
   if (const auto members = c.open<sorted_set>(c[1])) show(c, members->score_of(c[2]));
@@ -163,7 +168,10 @@ void pop(call& c, direction d) {
   if (!members) return;
   const auto count = std::min<uint64_t>(most, members->size());
   if (count == 0) return c.reply.begin(group::array, 0);
-  c.size() == 3 ? c.reply.begin(group::pairs, count) : c.reply.begin(group::marked, 2);
+  if (c.size() == 3)
+    c.reply.begin(group::pairs, count);
+  else
+    c.reply.begin(group::marked, 2);
   take(c, c[1], *members, d, count);
 }
 void zpopmin(call& c) { pop(c, direction::up); }
@@ -181,7 +189,8 @@ std::optional<keyed_set> open_first(call& c, words keys) {
     if (!members) return std::nullopt;
     if (const auto free = c.free(key, *members); free > 0) return keyed_set{key, *members, free};
   }
-  return c.reply.nil_array(), std::nullopt;
+  c.reply.nil_array();
+  return std::nullopt;
 }
 
 void blocking_pop(call& c, direction d) {

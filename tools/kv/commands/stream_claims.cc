@@ -31,7 +31,11 @@ void show_pending_summary(call& c, const consumer_groups& groups) {
   const uint64_t count = groups.count_pending({c[2]});
   c.reply.begin(group::array, 4);
   c.reply.count(count);
-  if (count == 0) return c.reply.nil(), c.reply.nil(), c.reply.nil_array();
+  if (count == 0) {
+    c.reply.nil();
+    c.reply.nil();
+    return c.reply.nil_array();
+  }
   c.reply.bulk(groups.pending_at(c[2], 0).text());
   c.reply.bulk(groups.pending_at(c[2], count - 1).text());
   const size_t mark = c.reply.mark();
@@ -42,7 +46,8 @@ void show_pending_summary(call& c, const consumer_groups& groups) {
     c.reply.begin(group::array, 2);
     c.reply.bulk(consumer);
     c.reply.bulk(std::to_string(own));
-    return ++consumers, !c.reply.full();
+    ++consumers;
+    return !c.reply.full();
   });
   c.reply.begin_at(mark, group::array, consumers);
 }
@@ -72,7 +77,8 @@ void xpending(call& c) {
     c.reply.bulk(p.consumer);
     c.reply.count(idle_since(c, p.delivered));
     c.reply.count(p.deliveries);
-    return ++count, !c.reply.full();
+    ++count;
+    return !c.reply.full();
   });
   c.reply.begin_at(0, group::array, count);
 }
@@ -101,7 +107,10 @@ class claims {
     const auto e = s_.find(id);
     if (!e && !o_.keep_deleted) return old ? change(id, std::nullopt) : outcome::left;
     if (old ? !has_idled(c_, old->delivered, o_.min_idle) : !o_.force) return outcome::left;
-    e && !o_.just_id ? show_entry(c_, *e) : c_.reply.bulk(id.text());
+    if (e && !o_.just_id)
+      show_entry(c_, *e);
+    else
+      c_.reply.bulk(id.text());
     ++taken_;
     const uint64_t counted = (old ? old->deliveries : 1) + (o_.just_id ? 0 : 1);
     const uint64_t deliveries = o_.deliveries < 0 ? counted : static_cast<uint64_t>(o_.deliveries);
@@ -115,8 +124,12 @@ class claims {
     const bool moves = position && position->last < o_.last;
     if (moves) groups.put(c_[2], {o_.last, position->entries_read});
     if (taken_ > 0) groups.put_consumer(c_[2], c_[3], c_.data().time());
-    for (const auto& [id, p] : changes_)
-      p ? groups.put_pending(c_[2], *p) : void(groups.erase_pending(c_[2], id));
+    for (const auto& [id, p] : changes_) {
+      if (p)
+        groups.put_pending(c_[2], *p);
+      else
+        groups.erase_pending(c_[2], id);
+    }
     if (moves || !changes_.empty()) c_.keep(c_[1], s_);
   }
 
@@ -166,7 +179,8 @@ bool read_claim_option(call& c, size_t& i, claim_options& o) {
     if (c.is(i, "retrycount"))
       return c.read(++i, o.deliveries, "ERR Invalid RETRYCOUNT option argument for XCLAIM");
   }
-  return c.reply.error("ERR Unrecognized XCLAIM option " + in_quotes(c[i])), false;
+  c.reply.error("ERR Unrecognized XCLAIM option " + in_quotes(c[i]));
+  return false;
 }
 
 // XCLAIM key group consumer min-idle id… [option…]
@@ -211,7 +225,10 @@ void xautoclaim(call& c) {
   std::vector<stream_id> deleted;
   int64_t attempts = 10 * wanted;
   s->readers().walk_pending({c[2]}, start, [&](consumer_groups::pending p) {
-    if (wanted == 0 || attempts-- == 0) return cursor = p.id, false;
+    if (wanted == 0 || attempts-- == 0) {
+      cursor = p.id;
+      return false;
+    }
     const auto result = all.claim(p.id);
     if (result == claims::outcome::deleted) deleted.push_back(p.id);
     if (result != claims::outcome::left) --wanted;

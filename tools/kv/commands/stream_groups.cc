@@ -15,10 +15,13 @@ bool read_group_options(call& c, group_options& o) {
       o.may_create = true;
     } else if (c.is(i, "entriesread") && i + 1 < c.size()) {
       if (!c.read(++i, o.entries_read)) return false;
-      if (o.entries_read < consumer_groups::position::unknown)
-        return c.reply.error("ERR value for ENTRIESREAD must be positive or -1"), false;
+      if (o.entries_read < consumer_groups::position::unknown) {
+        c.reply.error("ERR value for ENTRIESREAD must be positive or -1");
+        return false;
+      }
     } else {
-      return refuse_subcommand_options(c), false;
+      refuse_subcommand_options(c);
+      return false;
     }
   }
   return true;
@@ -27,46 +30,68 @@ bool read_group_options(call& c, group_options& o) {
 // Each subcommand returns whether it has changed the stream.
 
 bool create_group(call& c, stream& s, const group_options& o) {
-  if (c.size() > 8) return refuse_subcommand_options(c), false;
+  if (c.size() > 8) {
+    refuse_subcommand_options(c);
+    return false;
+  }
   stream_id last = s.past().last;
   if ((c[4] != "$" && !read_id(c, 4, last)) || !is_name(c, 3)) return false;
-  if (s.readers().find(c[3]))
-    return c.reply.error("BUSYGROUP Consumer Group name already exists"), false;
+  if (s.readers().find(c[3])) {
+    c.reply.error("BUSYGROUP Consumer Group name already exists");
+    return false;
+  }
   if (!s.exists()) s.set_past({});
   s.readers().put(c[3], {last, o.entries_read});
-  return c.reply.ok(), true;
+  c.reply.ok();
+  return true;
 }
 
 bool move_group(call& c, stream& s, const group_options& o) {
-  if (c.size() > 7) return refuse_subcommand_options(c), false;
+  if (c.size() > 7) {
+    refuse_subcommand_options(c);
+    return false;
+  }
   stream_id last = s.past().last;
-  if (c[4].starts_with('(')) return c.reply.error(not_an_id), false;
+  if (c[4].starts_with('(')) {
+    c.reply.error(not_an_id);
+    return false;
+  }
   if (c[4] != "$" && !read_start(c, 4, last)) return false;
   s.readers().put(c[3], {last, o.entries_read});
-  return c.reply.ok(), true;
+  c.reply.ok();
+  return true;
 }
 
 bool destroy_group(call& c, stream& s) {
   const bool was_there = s.readers().erase(c[3]);
-  return c.reply.integer(was_there ? 1 : 0), was_there;
+  c.reply.integer(was_there ? 1 : 0);
+  return was_there;
 }
 
 bool create_consumer(call& c, stream& s) {
   if (!is_name(c, 4)) return false;
-  if (s.readers().has_consumer(c[3], c[4])) return c.reply.integer(0), false;
+  if (s.readers().has_consumer(c[3], c[4])) {
+    c.reply.integer(0);
+    return false;
+  }
   s.readers().put_consumer(c[3], c[4], c.data().time());
-  return c.reply.integer(1), true;
+  c.reply.integer(1);
+  return true;
 }
 
 bool delete_consumer(call& c, stream& s) {
   const bool was_there = s.readers().has_consumer(c[3], c[4]);
-  return c.reply.count(s.readers().erase_consumer(c[3], c[4])), was_there;
+  c.reply.count(s.readers().erase_consumer(c[3], c[4]));
+  return was_there;
 }
 
 bool change_group(call& c, stream& s, const group_options& o) {
   if (c.is(1, "create")) return create_group(c, s, o);
   if (c.is(1, "destroy")) return destroy_group(c, s);
-  if (!s.readers().find(c[3])) return refuse_missing_group(c), false;
+  if (!s.readers().find(c[3])) {
+    refuse_missing_group(c);
+    return false;
+  }
   if (c.is(1, "setid")) return move_group(c, s, o);
   return c.is(1, "createconsumer") ? create_consumer(c, s) : delete_consumer(c, s);
 }

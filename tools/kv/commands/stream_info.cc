@@ -20,11 +20,16 @@ void show_field(call& c, std::string_view name, uint64_t n) {
 void show_position(call& c, const stream& s, consumer_groups::position p) {
   show_field(c, "last-delivered-id", p.last.text());
   c.reply.bulk("entries-read");
-  p.entries_read == consumer_groups::position::unknown ? c.reply.nil()
-                                                       : c.reply.integer(p.entries_read);
+  if (p.entries_read == consumer_groups::position::unknown)
+    c.reply.nil();
+  else
+    c.reply.integer(p.entries_read);
   c.reply.bulk("lag");
   const auto lag = s.lag_of(p, counting_of(c));
-  lag ? c.reply.integer(*lag) : c.reply.nil();
+  if (lag)
+    c.reply.integer(*lag);
+  else
+    c.reply.nil();
 }
 
 void show_groups(call& c, const stream& s) {
@@ -73,7 +78,10 @@ void show_stream(call& c, const stream& s) {
   const auto show_at = [&](std::string_view name, stream_id id) {
     c.reply.bulk(name);
     const auto e = s.find(id);
-    e ? show_entry(c, *e) : c.reply.nil();
+    if (e)
+      show_entry(c, *e);
+    else
+      c.reply.nil();
   };
   c.reply.begin(group::map, 10);
   show_history(c, s);
@@ -147,7 +155,10 @@ void xinfo(call& c) {
   if (!s->exists()) return c.reply.error("ERR no such key");
   if (c.is(1, "groups")) return show_groups(c, *s);
   if (c.is(1, "consumers")) return show_consumers(c, s->readers());
-  c.size() == 3 ? show_stream(c, *s) : show_in_full(c, *s);
+  if (c.size() == 3)
+    show_stream(c, *s);
+  else
+    show_in_full(c, *s);
 }
 
 constexpr uint32_t tells_of_stream = reads_stream | in("slow");

@@ -36,13 +36,17 @@ bool read_read_option(call& c, size_t& i, stream_read& r) {
   if (c.is(i, "block") && left >= 1) {
     int64_t ms = 0;  // the gateway does the waiting
     if (!c.read(++i, ms, "ERR timeout is not an integer or out of range")) return false;
-    if (ms < 0) return c.reply.error("ERR timeout is negative"), false;
+    if (ms < 0) {
+      c.reply.error("ERR timeout is negative");
+      return false;
+    }
   } else if (c.is(i, "count") && left >= 1) {
     int64_t count = 0;
     if (!c.read(++i, count)) return false;
     r.most = count > 0 ? static_cast<uint64_t>(count) : UINT64_MAX;
   } else if (!is_group && !c.is(i, "noack")) {
-    return c.reply.error(syntax_error), false;
+    c.reply.error(syntax_error);
+    return false;
   } else if (c.name() == "xread") {
     std::string why = is_group ? "ERR The GROUP" : "ERR The NOACK";
     c.reply.error(why += " option is only supported by XREADGROUP. You called XREAD instead.");
@@ -62,13 +66,22 @@ stream_id before_last_entry(const stream& s) {
 }
 
 bool read_source(call& c, size_t group_at, stream_read::source& from) {
-  const auto refuse = [&](std::string_view why) { return c.reply.error(why), false; };
+  const auto refuse = [&](std::string_view why) {
+    c.reply.error(why);
+    return false;
+  };
   const auto s = c.open<stream>(from.key);
   if (!s) return false;
   const auto id = c[from.id_at];
   if (group_at == 0) {
-    if (id == "$") return from.after = s->past().last, true;
-    if (id == "+" && c.ctx.version >= version_3) return from.after = before_last_entry(*s), true;
+    if (id == "$") {
+      from.after = s->past().last;
+      return true;
+    }
+    if (id == "+" && c.ctx.version >= version_3) {
+      from.after = before_last_entry(*s);
+      return true;
+    }
     if (id != ">") return read_id(c, from.id_at, from.after.emplace());
     return refuse(
         "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> "
@@ -89,7 +102,10 @@ bool read_source(call& c, size_t group_at, stream_read::source& from) {
 // It also checks the types of the keys, and that they have the group. Nothing: the reply is an
 // error. It changes no data.
 std::optional<stream_read> read_stream_words(call& c) {
-  const auto refuse = [&](std::string_view why) { return c.reply.error(why), std::nullopt; };
+  const auto refuse = [&](std::string_view why) {
+    c.reply.error(why);
+    return std::nullopt;
+  };
   stream_read r;
   // The same keys that access control has seen.
   const size_t first = streams_at(c.all()) + 1;
@@ -124,7 +140,10 @@ void begin_stream(call& c, std::string_view key) {
 }
 
 void end_streams(call& c, uint64_t count) {
-  count == 0 ? c.reply.nil_array() : c.reply.begin_at(0, group::keyed, count);
+  if (count == 0)
+    c.reply.nil_array();
+  else
+    c.reply.begin_at(0, group::keyed, count);
 }
 
 // `$` stays the id that it was when the client began to wait.
@@ -150,7 +169,10 @@ void xread(call& c) {
   end_streams(c, count);
   if (c.ctx.waiting == nullptr) return;
   // A client that waits is answered from the log.
-  count == 0 ? fix_ids(c, *r) : void(c.reply.may_return(c.reply.mark()));
+  if (count == 0)
+    fix_ids(c, *r);
+  else
+    c.reply.may_return(c.reply.mark());
 }
 
 // -- groups ---------------------------------------------------------------------------------------
@@ -166,7 +188,10 @@ class group_read {
     for (const auto& from : r_.sources) {
       const auto s = c_.open<stream>(from.key);
       if (!s) return;
-      from.after ? show_again(from.key, *s, *from.after) : show_news(from.key, *s);
+      if (from.after)
+        show_again(from.key, *s, *from.after);
+      else
+        show_news(from.key, *s);
       if (!c_.reply.may_return(c_.reply.mark())) return;
     }
     end_streams(c_, deliveries_.size());

@@ -11,13 +11,21 @@ bool parse_digits(std::string_view text, uint64_t& n) {
 }
 
 bool read_bound(call& c, size_t i, bool is_start, stream_id& id) {
-  if (c[i] == "-" || c[i] == "+")
-    return id = c[i] == "-" ? stream_id() : stream_id::greatest(), true;
+  if (c[i] == "-" || c[i] == "+") {
+    id = c[i] == "-" ? stream_id() : stream_id::greatest();
+    return true;
+  }
   const bool left_out = c[i].starts_with('(');
   auto bound = id_in(c[i].substr(left_out ? 1 : 0), is_start ? 0 : UINT64_MAX);
-  if (!bound) return c.reply.error(not_an_id), false;
+  if (!bound) {
+    c.reply.error(not_an_id);
+    return false;
+  }
   if (left_out) bound = is_start ? bound->next() : bound->previous();
-  if (bound) return id = *bound, true;
+  if (bound) {
+    id = *bound;
+    return true;
+  }
   c.reply.error(is_start ? "ERR invalid start ID for the interval"
                          : "ERR invalid end ID for the interval");
   return false;
@@ -45,8 +53,12 @@ std::optional<stream_id> id_in(std::string_view text, uint64_t sequence) {
 
 bool read_id(call& c, size_t i, stream_id& id) {
   const auto found = id_in(c[i]);
-  if (!found) return c.reply.error(not_an_id), false;
-  return id = *found, true;
+  if (!found) {
+    c.reply.error(not_an_id);
+    return false;
+  }
+  id = *found;
+  return true;
 }
 
 std::optional<std::vector<stream_id>> read_ids(call& c, size_t first) {
@@ -62,12 +74,16 @@ bool read_end(call& c, size_t i, stream_id& id) { return read_bound(c, i, false,
 
 bool is_name(call& c, size_t i) {
   if (c[i].size() <= max_key_bytes) return true;
-  return c.reply.error("ERR the name of a group or consumer is longer than 65536 bytes"), false;
+  c.reply.error("ERR the name of a group or consumer is longer than 65536 bytes");
+  return false;
 }
 
 bool is_subcommand(call& c) {
   const command* row = find_command(c[1], c.name());
-  if (row == nullptr) return c.reply.error(about_subcommand(c, "ERR unknown subcommand ")), false;
+  if (row == nullptr) {
+    c.reply.error(about_subcommand(c, "ERR unknown subcommand "));
+    return false;
+  }
   if (row->fits(c.size())) return true;
   c.reply.error("ERR wrong number of arguments for " + in_quotes(row->name) + " command");
   return false;
@@ -82,7 +98,8 @@ void refuse_subcommand_options(call& c) {
 std::optional<stream> open_with_group(call& c) {
   auto s = c.open<stream>(c[1]);
   if (!s || s->readers().find(c[2])) return s;
-  return c.reply.error(no_key_or_group(c[1], c[2])), std::nullopt;
+  c.reply.error(no_key_or_group(c[1], c[2]));
+  return std::nullopt;
 }
 
 std::string no_key_or_group(std::string_view key, std::string_view name) {

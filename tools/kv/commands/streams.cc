@@ -31,7 +31,8 @@ struct trimming {
 bool read_not_negative(call& c, size_t i, std::string_view option, std::optional<int64_t>& n) {
   if (!c.read(i, n.emplace())) return false;
   if (*n >= 0) return true;
-  return c.reply.error("ERR The " + std::string(option) + " argument must be >= 0."), false;
+  c.reply.error("ERR The " + std::string(option) + " argument must be >= 0.");
+  return false;
 }
 
 bool is_trimming_option(call& c, size_t i) {
@@ -53,7 +54,8 @@ bool read_trimming_option(call& c, size_t& i, trimming& t) {
 
 bool is_consistent(call& c, const trimming& t, bool is_needed) {
   const auto refuse = [&](const std::string& why) {
-    return c.reply.error("ERR syntax error, " + why), false;
+    c.reply.error("ERR syntax error, " + why);
+    return false;
   };
   if (t.limit.value_or(0) != 0 && !t.is_given())
     return refuse("LIMIT cannot be used without specifying a trimming strategy");

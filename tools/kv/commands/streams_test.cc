@@ -166,8 +166,10 @@ TEST(stream_keys, are_behind_the_option_and_not_behind_a_name_like_it) {
   const std::string_view command[] = {"xreadgroup", "GROUP", "streams", "streams", "STREAMS",
                                       "a",          "b",     "0",       ">"};
   std::vector<size_t> keys;
-  each_key(*find_command(command[0]), command,
-           [&](size_t at, key_use) { return keys.push_back(at), true; });
+  each_key(*find_command(command[0]), command, [&](size_t at, key_use) {
+    keys.push_back(at);
+    return true;
+  });
   EXPECT_EQ(keys, (std::vector<size_t>{5, 6}));
 }
 

@@ -24,7 +24,10 @@ bool find_returned(call& c, stored& value) {
 }
 
 void show(call& c, const stored& value) {
-  value ? c.reply.bulk(c.data().read(*value)) : c.reply.nil();
+  if (value)
+    c.reply.bulk(c.data().read(*value));
+  else
+    c.reply.nil();
 }
 
 bool holds(call& c, const stored& value, std::string_view expected) {
@@ -50,7 +53,10 @@ bool read_options(call& c, set_options& o) {
 }
 
 void set(call& c) {
-  if (c.size() == 3) return c.data().put(c[1], c[2]), c.reply.ok();
+  if (c.size() == 3) {
+    c.data().put(c[1], c[2]);
+    return c.reply.ok();
+  }
   set_options o;
   if (!read_options(c, o)) return c.reply.error(syntax_error);
   auto expires = o.expiry.read(c);
@@ -65,15 +71,20 @@ void set(call& c) {
       (old && o.nx) || (!old && o.xx) || (o.expected && !holds(c, old, *o.expected));
   if (o.get)
     show(c, old);
+  else if (refused)
+    c.reply.nil();
   else
-    refused ? c.reply.nil() : c.reply.ok();
+    c.reply.ok();
   if (!refused) c.data().put(c[1], c[2], *expires);
 }
 
 template <int64_t Unit>
 void setex(call& c) {
   const auto expires = read_time(c, 2, Unit, false, 1);
-  if (expires) c.data().put(c[1], c[3], *expires), c.reply.ok();
+  if (expires) {
+    c.data().put(c[1], c[3], *expires);
+    c.reply.ok();
+  }
 }
 
 void put_if(call& c, bool allowed) {
@@ -93,7 +104,11 @@ void put_pairs(call& c) {
   for (size_t i = 1; i < c.size(); i += 2) c.data().put(c[i], c[i + 1]);
 }
 
-void mset(call& c) { c.size() % 2 == 0 ? c.wrong_number() : (put_pairs(c), c.reply.ok()); }
+void mset(call& c) {
+  if (c.size() % 2 == 0) return c.wrong_number();
+  put_pairs(c);
+  c.reply.ok();
+}
 
 void msetnx(call& c) {
   if (c.size() % 2 == 0) return c.wrong_number();
@@ -104,8 +119,12 @@ void msetnx(call& c) {
 }
 
 void get(call& c) {
-  if (stored value; find_string(c, value))
-    value && value->size > c.reply.most() ? c.reply.too_long() : show(c, value);
+  if (stored value; find_string(c, value)) {
+    if (value && value->size > c.reply.most())
+      c.reply.too_long();
+    else
+      show(c, value);
+  }
 }
 
 void mget(call& c) {
@@ -119,7 +138,10 @@ void mget(call& c) {
 }
 
 void getset(call& c) {
-  if (stored old; find_returned(c, old)) show(c, old), c.data().put(c[1], c[2]);
+  if (stored old; find_returned(c, old)) {
+    show(c, old);
+    c.data().put(c[1], c[2]);
+  }
 }
 
 void getdel(call& c) {
@@ -184,7 +206,10 @@ void append(call& c) {
   if (!find_string(c, old)) return;
   const size_t size = (old ? old->size : 0) + c[2].size();
   if (size > max_value_bytes) return c.reply.error(value_too_long);
-  old ? void(c.data().append(c[1], c[2])) : c.data().put(c[1], c[2]);
+  if (old)
+    c.data().append(c[1], c[2]);
+  else
+    c.data().put(c[1], c[2]);
   c.reply.count(size);
 }
 

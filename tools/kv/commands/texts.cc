@@ -25,7 +25,10 @@ void add_to_string(call& c) {
   c.reply.bulk(text);
 }
 void incrbyfloat(call& c) {
-  c.ctx.version < version_1 ? add_to_string<long double>(c) : add_to_string<extended>(c);
+  if (c.ctx.version < version_1)
+    add_to_string<long double>(c);
+  else
+    add_to_string<extended>(c);
 }
 
 // -- the longest common subsequence ---------------------------------------------------------------
@@ -82,8 +85,10 @@ std::optional<lcs_options> read_options(call& c) {
   for (size_t i = 3; i < c.size(); ++i) {
     if (c.read_flag(i, {{"len", &o.length}, {"idx", &o.matches}, {"withmatchlen", &o.sizes}}))
       continue;
-    if (!c.is(i, "minmatchlen") || i + 1 == c.size())
-      return c.reply.error(syntax_error), std::nullopt;
+    if (!c.is(i, "minmatchlen") || i + 1 == c.size()) {
+      c.reply.error(syntax_error);
+      return std::nullopt;
+    }
     if (!c.read(++i, o.least)) return std::nullopt;
   }
   if (!o.length || !o.matches) return o;

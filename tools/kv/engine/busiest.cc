@@ -17,7 +17,10 @@ void busiest::begin(int64_t name) {
 
 void busiest::count(const invocation& i) {
   std::string_view key;
-  each_key(*i.what, i.args, [&](size_t at, key_use) { return key = i.args[at], false; });
+  each_key(*i.what, i.args, [&](size_t at, key_use) {
+    key = i.args[at];
+    return false;
+  });
   see(i.what->name, key);
 }
 
@@ -37,7 +40,10 @@ std::string busiest::told(const counts& all) const {
   std::string bytes;
   const auto add = [&](std::string_view argument) { append_arguments({&argument, 1}, bytes); };
   add(std::to_string(counted_));
-  for (const auto& [count, name] : sorted) add(name), add(std::to_string(-count));
+  for (const auto& [count, name] : sorted) {
+    add(name);
+    add(std::to_string(-count));
+  }
   return bytes;
 }
 

@@ -55,21 +55,26 @@ bool call::read_flag(size_t i,
 
 bool call::read(size_t i, int64_t& n, std::string_view error, int64_t least) {
   if (parse_integer(words_[i], n) && n >= least) return true;
-  return reply.error(error), false;
+  reply.error(error);
+  return false;
 }
 
 bool call::read(size_t i, double& n, std::string_view error) {
   if (parse_number(words_[i], n)) return true;
-  return reply.error(error), false;
+  reply.error(error);
+  return false;
 }
 
 bool call::is_timeout(size_t i) {
   extended seconds;
-  if (!parse_number(words_[i], seconds))
-    return reply.error("ERR timeout is not a float or out of range"), false;
+  if (!parse_number(words_[i], seconds)) {
+    reply.error("ERR timeout is not a float or out of range");
+    return false;
+  }
   // Redis counts whole milliseconds in 64 bits, where too many of them become negative.
   if (in_milliseconds(seconds)) return true;
-  return reply.error("ERR timeout is negative"), false;
+  reply.error("ERR timeout is negative");
+  return false;
 }
 
 bool call::are_names(size_t first, size_t step) {
@@ -80,14 +85,18 @@ bool call::are_names(size_t first, size_t step) {
 
 bool call::is_name(std::string_view word) {
   if (word.size() <= dictionary::max_name_bytes) return true;
-  return reply.error("ERR a field or member is longer than 65536 bytes"), false;
+  reply.error("ERR a field or member is longer than 65536 bytes");
+  return false;
 }
 
 std::optional<call::string_value> call::open_string(std::string_view key, size_t first,
                                                     size_t most) {
   const auto found = find(key);
   if (!found) return string_value();
-  if (found->type != value_type::string) return reply.error(wrong_type), std::nullopt;
+  if (found->type != value_type::string) {
+    reply.error(wrong_type);
+    return std::nullopt;
+  }
   first = std::min(first, found->size);
   return string_value{true, found->size,
                       data().read(*found, first, std::min(most, found->size - first))};
@@ -102,7 +111,10 @@ void call::write_part(std::string_view key, bool exists, size_t size, size_t fir
   tail.reserve(first + part.size() - size);
   tail.resize(std::max(first, size) - size);
   tail += part.substr(inside);
-  exists ? void(data().append(key, tail)) : data().put(key, tail);
+  if (exists)
+    data().append(key, tail);
+  else
+    data().put(key, tail);
 }
 
 void call::keep_string(std::string_view key, std::string_view bytes) {

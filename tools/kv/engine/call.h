@@ -142,8 +142,12 @@ bool call::read_one_of(size_t i, Value& value,
                        std::initializer_list<std::pair<std::string_view, Value>> choices,
                        std::string_view error) {
   for (const auto& [option, meaning] : choices)
-    if (is(i, option)) return value = meaning, true;
-  return reply.error(error), false;
+    if (is(i, option)) {
+      value = meaning;
+      return true;
+    }
+  reply.error(error);
+  return false;
 }
 
 template <class Collection>
@@ -151,8 +155,10 @@ std::optional<Collection> call::open(std::string_view key) {
   const auto found = find(key);
   const bool other = found && found->type != Collection::type;
   if (other &&
-      (ctx.waiting == nullptr || !ctx.waiting->has(ctx.client, Collection::type, {ctx.db, key})))
-    return reply.error(wrong_type), std::nullopt;
+      (ctx.waiting == nullptr || !ctx.waiting->has(ctx.client, Collection::type, {ctx.db, key}))) {
+    reply.error(wrong_type);
+    return std::nullopt;
+  }
   auto roots = found && !other ? roots_of(data().read(*found)) : std::string_view();
   return std::optional<Collection>(std::in_place, data().collections(), roots);
 }

@@ -36,9 +36,12 @@ void channels::set(const std::string& key, uint64_t number) {
   if (number == 0) records_.erase(key);
   if (on_change_) on_change_(key);
   const auto topic = key.substr(node_bytes);
-  if (topic.empty())
-    number == 0 ? void(nodes_.erase(key)) : void(nodes_.insert(key));
-  else if ((totals_[topic] += number - before) == 0)
+  if (topic.empty()) {
+    if (number == 0)
+      nodes_.erase(key);
+    else
+      nodes_.insert(key);
+  } else if ((totals_[topic] += number - before) == 0)
     totals_.erase(topic);
 }
 
@@ -52,7 +55,10 @@ void channels::set_time(log_time now) {
     const std::string node = *at++;
     const uint64_t lease = records_.at(node), missed = lease % most_missed + 1;
     if (now < end_of_lease(lease)) continue;
-    missed == most_missed ? forget(node) : set(node, lease_of(now, missed));
+    if (missed == most_missed)
+      forget(node);
+    else
+      set(node, lease_of(now, missed));
   }
 }
 

@@ -37,11 +37,15 @@ std::optional<uint8_t> databases::owner_of(std::string_view stored) const {
 bool databases::flush(uint8_t db) {
   uint64_t others = 0;
   for (const auto s : directory_.spaces) others += s == space(db) ? 0 : data_.size_of(s);
-  if (others == 0) return data_.clear(), true;
+  if (others == 0) {
+    data_.clear();
+    return true;
+  }
   if (data_.size_of(space(db)) == 0) return true;
   if (key_space(directory_.next_space) == schedule_space) return false;
   directory_.spaces[db] = key_space(directory_.next_space++);
-  return save(), true;
+  save();
+  return true;
 }
 
 void databases::swap(uint8_t one, uint8_t other) {

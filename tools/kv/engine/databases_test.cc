@@ -26,7 +26,8 @@ class databases_test : public machine_test {
 INSTANTIATE_TEST_SUITE_P(both, databases_test, both_kinds, name_of_kind);
 
 TEST_P(databases_test, each_has_its_own_keys) {
-  fill(0, 3), fill(15, 1);
+  fill(0, 3);
+  fill(15, 1);
   EXPECT_EQ(in_db(15, {"keys", "*"}), "*1\r\n$1\r\n0\r\n");
   EXPECT_EQ(in_db(15, {"randomkey"}), "$1\r\n0\r\n");
   EXPECT_EQ(in_db(15, {"get", "0"}), "$2\r\n15\r\n");
@@ -45,7 +46,8 @@ TEST_P(databases_test, no_key_of_one_names_a_key_of_another) {
 }
 
 TEST_P(databases_test, flushdb_hides_the_keys_at_once_and_removes_them_later) {
-  fill(0, 6000), fill(1, 10);
+  fill(0, 6000);
+  fill(1, 10);
   m.set_limits({.command_budget = node_limits::min_budget});
   EXPECT_EQ(in_db(0, {"flushdb"}), "+OK\r\n");
   fill(0, 1);
@@ -60,9 +62,12 @@ TEST_P(databases_test, flushdb_hides_the_keys_at_once_and_removes_them_later) {
 }
 
 TEST_P(databases_test, they_survive_a_restart_and_a_snapshot) {
-  fill(0, 2), fill(1, 3), fill(2, 4);
+  fill(0, 2);
+  fill(1, 3);
+  fill(2, 4);
   in_db(2, {"pexpire", "0", "1000"});
-  in_db(1, {"flushdb"}), in_db(0, {"swapdb", "0", "2"});
+  in_db(1, {"flushdb"});
+  in_db(0, {"swapdb", "0", "2"});
   const auto node = encode_number(7), count = encode_number(2);
   m.run(op::subscribers, {node, "cnews", count}, complete);
   const auto sizes = m.run(op::keyspace, {});
@@ -79,7 +84,8 @@ TEST_P(databases_test, they_survive_a_restart_and_a_snapshot) {
 }
 
 TEST_P(databases_test, the_removal_of_flushed_keys_changes_no_watch) {
-  fill(0, 1), fill(1, 1);
+  fill(0, 1);
+  fill(1, 1);
   m.run(op::watch, {"0"});
   in_db(0, {"flushdb"});
   const auto before = m.rest().watched.all();
@@ -89,14 +95,16 @@ TEST_P(databases_test, the_removal_of_flushed_keys_changes_no_watch) {
 }
 
 TEST_P(databases_test, flushed_keys_make_room_before_others_are_refused) {
-  fill(0, 100), fill(1, 1);
+  fill(0, 100);
+  fill(1, 1);
   m.set_limits({.maxmemory = m.data().used() - 1});
   in_db(0, {"flushdb"});
   EXPECT_EQ(in_db(1, {"set", "k", "v"}), "+OK\r\n");
 }
 
 TEST_P(databases_test, eviction_spares_the_directory) {
-  fill(0, 1), in_db(0, {"swapdb", "0", "1"});
+  fill(0, 1);
+  in_db(0, {"swapdb", "0", "1"});
   m.set_limits({.maxmemory = 1, .policy = eviction::allkeys_random});
   in_db(0, {"set", "k", "v"});
   EXPECT_NE(databases(m.data()).space(0), key_space(0));

@@ -42,7 +42,10 @@ void evaluator::add(std::string_view bytes, frames& replacements) {
   if (!parse(bytes, e).empty()) return replacements.add(bytes);
   if (e.what == op::pipeline) return replacements.add(replace_in_pipeline(e));
   if (e.what == op::transact) return replacements.add(replace_in_transaction(e));
-  if (!is_script(e.what)) return writes_.push_back(e), replacements.add(bytes);
+  if (!is_script(e.what)) {
+    writes_.push_back(e);
+    return replacements.add(bytes);
+  }
   if (!can_run()) return replacements.add(effects_with({}, postponed));
   const auto script = run(e);
   keeps_last_ = !script.aborted();

@@ -39,7 +39,12 @@ void executor::run(const invocation& i, reply_builder& reply, bool in_log) {
   if (grows && over_quota() && !make_room()) return reply.error(out_of_memory);
   const uint64_t pages_before = data_.collections().pages_added();
   if (i.args.size() > i.what->is.bounded_up_to && (limited || !in_log)) {
-    buffered([&] { return execute(context_, i, reply), true; }, reply);
+    buffered(
+        [&] {
+          execute(context_, i, reply);
+          return true;
+        },
+        reply);
   } else {
     data_.costs().begin();
     execute(context_, i, reply);
@@ -82,9 +87,14 @@ bool executor::buffered(absl::FunctionRef<bool()> commands, reply_builder& reply
     context_.data = &data_;
   };
   try {
-    if (!commands()) return buffer_.remove_spilled(), false;
+    if (!commands()) {
+      buffer_.remove_spilled();
+      return false;
+    }
   } catch (const budget_exceeded&) {
-    return buffer_.remove_spilled(), reply.error(over_budget), false;
+    buffer_.remove_spilled();
+    reply.error(over_budget);
+    return false;
   }
   buffer_.commit();
   published = context_.published.size();
@@ -140,7 +150,10 @@ size_t executor::evict_some() {
   for (const auto& key : keys) {
     const bool was_live = data_.erase(key);
     ++(was_live ? evicted_ : expired_);
-    was_live ? notify_removal('e', "evicted", key) : notify_removal('x', "expired", key);
+    if (was_live)
+      notify_removal('e', "evicted", key);
+    else
+      notify_removal('x', "expired", key);
     ++count;
     if (data_.used() <= eviction_goal(limits) || has_dropped_pages()) break;
   }
@@ -193,14 +206,22 @@ void executor::remove_overdue_fields() {
 // Returns how many they were, and at least 1.
 uint64_t executor::remove_overdue_fields_of(const std::string& stored) {
   const auto found = data_.find(stored);
-  if (!found) return data_.erase(stored), ++expired_, notify_removal('x', "expired", stored), 1;
+  if (!found) {
+    data_.erase(stored);
+    ++expired_;
+    notify_removal('x', "expired", stored);
+    return 1;
+  }
   const auto old = data_.read(*found);
   std::string bytes(mark_of(old));
   auto roots = roots_of(old);
   hash fields(data_.collections(), roots);
   fields.set_time(data_.time());
   const uint64_t removed = fields.remove_overdue(share_of(fields.overdue()));
-  fields.size() > 0 ? fields.append_to(bytes) : bytes.clear();
+  if (fields.size() > 0)
+    fields.append_to(bytes);
+  else
+    bytes.clear();
   data_.update(stored, hash::type, bytes);
   state_.watched.on_change_between_entries(database::hash_of(stored));
   notify_removal('h', "hexpired", stored);

@@ -246,7 +246,8 @@ TEST_P(limits, a_replica_from_a_snapshot_removes_dropped_pages_as_the_others_do)
   run({"del", "l"});
   any_machine other(machine_kind::rocksdb);
   copy_to(other);
-  m.set_time(2), other.set_time(2);
+  m.set_time(2);
+  other.set_time(2);
   EXPECT_EQ(m.digest(), other.digest());
 }
 
@@ -254,7 +255,8 @@ TEST_P(limits, a_replica_from_a_snapshot_removes_dropped_pages_as_the_others_do)
 
 TEST_P(limits, a_watch_notices_writes_that_restore_the_value) {
   auto guards = watch({"lock"});
-  run({"set", "lock", "me"}), run({"del", "lock"});
+  run({"set", "lock", "me"});
+  run({"del", "lock"});
   EXPECT_FALSE(holds(guards));
   guards = watch({"lock"});
   m.transaction({{"set", "lock", "me"}, {"flushall"}});
@@ -264,7 +266,8 @@ TEST_P(limits, a_watch_notices_writes_that_restore_the_value) {
 
 TEST_P(limits, a_watch_notices_expiry_and_flushall_and_no_refused_transaction) {
   m.set_limits({.command_budget = mib});
-  run({"psetex", "a", "5", "x"}), run({"set", "b", "x"});
+  run({"psetex", "a", "5", "x"});
+  run({"set", "b", "x"});
   const auto a = watch({"a"}), b = watch({"b"}), absent = watch({"c"});
   m.transaction({{"set", "b", "y"}, {"setrange", "long", "5000000", "x"}});
   m.set_time(100);
@@ -281,7 +284,8 @@ TEST_P(limits, watches_last_through_restarts_and_snapshots) {
   any_machine other(machine_kind::rocksdb);
   copy_to(other);
   for (auto* machine : {&m, &other}) {
-    machine->command({"set", "a", "1"}), machine->command({"del", "a"});
+    machine->command({"set", "a", "1"});
+    machine->command({"del", "a"});
     EXPECT_EQ(machine->transaction({}, a), resp::nil_array_reply);
     EXPECT_EQ(machine->transaction({}, b), resp::empty_array_reply);
   }
@@ -312,7 +316,8 @@ TEST_P(limits, floats_are_added_as_on_x86_64) {
       {"9007199254740993", "0", "9007199254740993"},
       {"1", "-1", "0"}};
   for (const auto& [old, by, sum] : sums) {
-    run({"set", "k", old}), run({"hset", "h", "f", old});
+    run({"set", "k", old});
+    run({"hset", "h", "f", old});
     EXPECT_TRUE(run({"incrbyfloat", "k", by}).ends_with("\n" + sum + "\r\n")) << sum;
     EXPECT_TRUE(run({"hincrbyfloat", "h", "f", by}).ends_with("\n" + sum + "\r\n")) << sum;
   }

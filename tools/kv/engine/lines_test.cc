@@ -262,7 +262,9 @@ TEST_P(group_lines, serve_readers_in_turn_and_invite_one_for_each_entry) {
 
 TEST_P(group_lines, leave_an_entry_for_each_reader_in_front) {
   for (const auto client : {first, second}) begin(client, read);
-  add(), add(), add();
+  add();
+  add();
+  add();
   EXPECT_TRUE(delivers(again(second, read)));
   EXPECT_TRUE(ask({"xpending", "s", "g"}).starts_with("*4\r\n:2\r\n"));
   EXPECT_TRUE(delivers(again(first, read)));
@@ -272,7 +274,9 @@ TEST_P(group_lines, are_apart_from_other_groups_and_from_plain_readers) {
   const words other{"xreadgroup", "group", "", "c", "block", "0", "streams", "s", ">"};
   const words plain{"xread", "block", "0", "streams", "s", "0"};
   say({"xgroup", "create", "s", "", "0"});
-  begin(first, read), begin(second, other), begin(third, plain);
+  begin(first, read);
+  begin(second, other);
+  begin(third, plain);
   say({"xack", "s", "g", "1"});
   EXPECT_FALSE(invited(first) || invited(second) || invited(third));
   m.reopen();
@@ -282,7 +286,8 @@ TEST_P(group_lines, are_apart_from_other_groups_and_from_plain_readers) {
 }
 
 TEST_P(group_lines, pass_an_entry_on_when_its_reader_is_gone) {
-  begin(dead, read), begin(first, read);
+  begin(dead, read);
+  begin(first, read);
   add();
   pass(700);
   EXPECT_TRUE(invited(first));
@@ -297,7 +302,8 @@ TEST_P(group_lines, end_with_an_error_however_the_group_goes) {
   for (const auto& change : changes) {
     m.command({"flushall"});
     say({"xgroup", "create", "s", "g", "0", "mkstream"});
-    begin(first, read), begin(second, read);
+    begin(first, read);
+    begin(second, read);
     m.command(change);
     pass(100);
     for (const auto client : {first, second}) {
@@ -316,7 +322,8 @@ TEST_P(group_lines, end_when_the_stream_is_evicted) {
 
 TEST_P(group_lines, do_not_exist_in_version_1_whose_readers_are_served_later_too) {
   m.set_version(version_1);
-  begin(first, read), begin(second, read);
+  begin(first, read);
+  begin(second, read);
   add();
   EXPECT_TRUE(invited(first) && invited(second));
   EXPECT_TRUE(delivers(again(second, read)));

@@ -180,8 +180,10 @@ void invalidate_without_events(context& c, const invocation& i) {
   if (i.what->name.starts_with("flush") || i.what->name == "swapdb")
     c.invalidated.push_back({c.index, std::nullopt});
   else if (c.version < version_1)
-    each_key(*i.what, i.args,
-             [&](size_t at, key_use) { return invalidate(c, c.index, i.args[at]), true; });
+    each_key(*i.what, i.args, [&](size_t at, key_use) {
+      invalidate(c, c.index, i.args[at]);
+      return true;
+    });
 }
 
 }  // namespace troupe::kv

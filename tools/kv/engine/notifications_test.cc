@@ -45,7 +45,10 @@ TEST_P(an_expired_key, is_announced_once_and_before_the_command_that_replaces_it
   for (const auto& [command, events] : cases)
     for (const bool alone : {true, false}) {
       expire_k();
-      alone ? m.command(command) : m.transaction({command});
+      if (alone)
+        m.command(command);
+      else
+        m.transaction({command});
       EXPECT_EQ(events_until_removed(), events) << command[0];
     }
 }

@@ -15,12 +15,14 @@ namespace {
 using encoder = bool (*)(words w, std::string& out);
 
 bool as(op what, uint8_t flags, std::initializer_list<std::string_view> args, std::string& out) {
-  return encode(what, flags, args, out), true;
+  encode(what, flags, args, out);
+  return true;
 }
 
 template <op What, uint8_t Flags = 0>
 bool plain(words w, std::string& out) {
-  return encode(What, Flags, w.subspan(1), out), true;
+  encode(What, Flags, w.subspan(1), out);
+  return true;
 }
 
 template <op What>
@@ -163,7 +165,8 @@ bool encode_scan(words w, std::string& out) {
   }
   const auto at = encode_number(cursor), n = encode_number(count);
   const std::string_view args[] = {at, n, pattern.value_or("*"), type};
-  return encode(op::scan, 0, words(args).first(!type.empty() ? 4 : pattern ? 3 : 2), out), true;
+  encode(op::scan, 0, words(args).first(!type.empty() ? 4 : pattern ? 3 : 2), out);
+  return true;
 }
 
 struct released {
@@ -293,7 +296,8 @@ const command* decoder::from_opcode(op what, uint8_t flags, arguments args) {
       add_expiry(flags, args.take_number(), {}, "persist");
       break;
     case op::expire:
-      add_words(1), add_number(args.take_number());
+      add_words(1);
+      add_number(args.take_number());
       add_if((flags & only_if_lasting) != 0, "nx");
       add_if((flags & only_if_expiring) != 0, "xx");
       add_if((flags & only_if_later) != 0, "gt");
@@ -302,18 +306,25 @@ const command* decoder::from_opcode(op what, uint8_t flags, arguments args) {
       break;
     case op::incr_by:
     case op::set_range:
-      add_words(1), add_number(args.take_number());
+      add_words(1);
+      add_number(args.take_number());
       break;
     case op::get_range:
-      add_words(1), add_number(args.take_number()), add_number(args.take_number());
+      add_words(1);
+      add_number(args.take_number());
+      add_number(args.take_number());
       break;
     case op::ttl:
       c = find_command(of_ttl[flags]);
       break;
     case op::scan:
       add_number(args.take_number());
-      words_.emplace_back("count"), add_number(args.take_number());
-      if (!args.done()) words_.emplace_back("match"), add_words(1);
+      words_.emplace_back("count");
+      add_number(args.take_number());
+      if (!args.done()) {
+        words_.emplace_back("match");
+        add_words(1);
+      }
       add_if(!args.done(), "type");
       break;
     default:
@@ -330,7 +341,10 @@ void decoder::add_expiry(uint8_t flags, int64_t when, std::string_view kept,
     return add_if(!word.empty(), word);
   }
   words_.emplace_back((flags & absolute) != 0 ? "pxat" : "px");
-  when == no_integer ? void(words_.emplace_back("?")) : add_number(when);
+  if (when == no_integer)
+    words_.emplace_back("?");
+  else
+    add_number(when);
 }
 
 void decoder::add_if(bool condition, std::string_view word) {

@@ -129,7 +129,10 @@ class command_source {
       all[at] = std::to_string(repeats ? all.size() - at - 1 : 1 + below(2));
     const std::vector<std::string_view> views(all.begin(), all.end());
     std::vector<size_t> keys;
-    each_key(c, views, [&](size_t at, key_use) { return keys.push_back(at), true; });
+    each_key(c, views, [&](size_t at, key_use) {
+      keys.push_back(at);
+      return true;
+    });
     const auto same = key_for(c);
     for (const size_t at : keys) all[at] = repeats ? same : key_for(c);
     return all;
@@ -230,7 +233,8 @@ void fill(any_machine& m, int many, size_t long_bytes) {
   for (int i = 0; i < many; i += 100) {
     texts pairs, ones, places{"geoadd", "geo0"};
     for (int j = i; j < i + 100; ++j) {
-      pairs.insert(pairs.end(), 2, std::to_string(j)), ones.emplace_back("1");
+      pairs.insert(pairs.end(), 2, std::to_string(j));
+      ones.emplace_back("1");
       places.insert(places.end(), {std::to_string(j % 70), std::to_string(j / 70), pairs.back()});
     }
     m.command(places);
@@ -269,11 +273,15 @@ TEST_F(drawn_commands, stay_within_their_budget_and_do_the_same_on_both_stores) 
   constexpr int64_t budget = 4 << 20, values_and_replies = 4 * max_reply_bytes;
   any_machine memory(machine_kind::memory), disk(machine_kind::rocksdb);
   int refusals = 0;
-  for (auto* m : {&memory, &disk}) m->set_time(1), m->set_limits({.command_budget = budget});
+  for (auto* m : {&memory, &disk}) {
+    m->set_time(1);
+    m->set_limits({.command_budget = budget});
+  }
   for (uint64_t round = 0; round < rounds; ++round) {
     if (round % 400 == 0) {
       ASSERT_EQ(memory.digest(), disk.digest());
-      fill(memory, 5000, 1 << 20), fill(disk, 5000, 1 << 20);
+      fill(memory, 5000, 1 << 20);
+      fill(disk, 5000, 1 << 20);
     }
     std::vector<texts> commands(source.below(5) == 0 ? 3 : 1);
     for (texts& words : commands) words = source.draw(/*extreme=*/true);
@@ -308,7 +316,10 @@ TEST_F(drawn_commands, do_the_same_in_a_transaction_as_alone_and_as_words) {
                                        "zrandmember", "randomkey",   "logindex",
                                        "scan",        "keys",        "memory"};
   for (uint64_t round = 0; round < rounds; ++round) {
-    if (round % 50 == 0) fill(alone, 200, 10'000), fill(together, 200, 10'000);
+    if (round % 50 == 0) {
+      fill(alone, 200, 10'000);
+      fill(together, 200, 10'000);
+    }
     texts parts{""};
     frames replies;
     std::string trace;

@@ -43,7 +43,10 @@ class reply_builder {
   void begin_reply(bounds b) {
     bounds_ = b;
     status_ = errc::none;
-    text_.capacity() > 2 * page_bytes ? std::string().swap(text_) : text_.clear();
+    if (text_.capacity() > 2 * page_bytes)
+      std::string().swap(text_);
+    else
+      text_.clear();
   }
   std::string_view bytes() const { return text_; }
   errc status() const { return status_; }
@@ -106,7 +109,8 @@ class reply_builder {
   // session keeps it, so it is short. False: the reply is an error, and nothing may happen.
   bool may_return(size_t bytes) {
     if (bytes <= bounds_.returned) return true;
-    return error(bounds_.returned < most() ? too_long_to_return : result_too_long), false;
+    error(bounds_.returned < most() ? too_long_to_return : result_too_long);
+    return false;
   }
   // The same for the old value of a string.
   bool may_return_old(size_t bytes) {

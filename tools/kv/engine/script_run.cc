@@ -103,7 +103,10 @@ std::optional<std::string_view> script_run::on_command(words command) {
   } else if (c->name == "select") {
     select(command[1]);
   } else if (c->name == "ping" || c->name == "echo") {
-    command.size() == 1 ? reply_.word("PONG") : reply_.bulk(command[1]);
+    if (command.size() == 1)
+      reply_.word("PONG");
+    else
+      reply_.bulk(command[1]);
   } else if (!record({c, command})) {
     return std::nullopt;
   }
@@ -134,7 +137,10 @@ void script_run::select(std::string_view number) {
 bool script_run::record(const invocation& i) {
   size_t bytes = calls_.size();
   for (const auto word : i.args) bytes += word.size() + 1;
-  if (bytes > max_effects_bytes) return limit_ = effects_too_long, false;
+  if (bytes > max_effects_bytes) {
+    limit_ = effects_too_long;
+    return false;
+  }
   const bool repeatable = is_repeatable(i);
   if (repeatable) context_.random = rng(seed_ + recorded_++);
   if (!freed_first_ && i.what->may_add_data()) freed_first_ = buffer_.has_changes();
@@ -143,9 +149,11 @@ bool script_run::record(const invocation& i) {
   try {
     run_in_script(context_, [&] { execute(context_, i, reply_); });
   } catch (const budget_exceeded&) {
-    return limit_ = over_budget.text, false;
+    limit_ = over_budget.text;
+    return false;
   } catch (...) {
-    return failure_ = std::current_exception(), false;
+    failure_ = std::current_exception();
+    return false;
   }
   if (reply_.full()) reply_.too_long();
   if (repeatable) append_call(context_.db, i, reply_.bytes(), calls_);

@@ -67,7 +67,10 @@ void write_databases(store& data, int64_t time_offset, rdb::output& out) {
     for (const auto& key : keys) {
       const auto db = all.owner_of(key);
       if (!db) continue;
-      if (std::exchange(selected, db) != db) out.byte(rdb::mark::database), out.length(*db);
+      if (std::exchange(selected, db) != db) {
+        out.byte(rdb::mark::database);
+        out.length(*db);
+      }
       write_key(data, key, time_offset, out);
     }
   } while (cursor != 0 && out.ok());

@@ -33,7 +33,8 @@ TEST_P(an_export, has_the_keys_of_one_moment_with_the_dates_of_the_calendar) {
   other.set_time(1);
   std::ifstream written(file);
   const auto run = [&](const rdb::origin&, std::span<const std::string_view> command) {
-    return other.command({command.begin(), command.end()}), absl::OkStatus();
+    other.command({command.begin(), command.end()});
+    return absl::OkStatus();
   };
   ASSERT_TRUE(rdb::read_file(std::string(std::istreambuf_iterator<char>(written), {}), run).ok());
   EXPECT_EQ(other.command({"dbsize"}), ":1002\r\n");

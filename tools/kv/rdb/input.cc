@@ -13,8 +13,10 @@ void input::fail(const absl::Status& why) {
 }
 
 std::string_view input::bytes(uint64_t count) {
-  if (count > rest_.size())
-    return fail(absl::DataLossError("truncated: the data ends too early")), std::string_view();
+  if (count > rest_.size()) {
+    fail(absl::DataLossError("truncated: the data ends too early"));
+    return std::string_view();
+  }
   const auto taken = rest_.substr(0, count);
   rest_.remove_prefix(count);
   return taken;
@@ -40,7 +42,8 @@ uint64_t input::length_from(uint8_t first) {
   if (first < 0x40) return first;
   if (first < 0x80) return uint64_t{first & 0x3fU} << 8 | byte();
   if (first <= 0x81) return big_endian(first == 0x80 ? 4 : 8);
-  return corrupt("a length has an unknown encoding"), 0;
+  corrupt("a length has an unknown encoding");
+  return 0;
 }
 
 std::string input::string() {
@@ -54,9 +57,12 @@ std::string input::string() {
 
 // A listpack may hold the longest value, and short ones beside it.
 bool input::admits(uint64_t size) {
-  if (size > max_value_bytes + max_key_bytes)
-    return unsupported("a value of more than 32 MiB"), false;
-  return charge(size), ok();
+  if (size > max_value_bytes + max_key_bytes) {
+    unsupported("a value of more than 32 MiB");
+    return false;
+  }
+  charge(size);
+  return ok();
 }
 
 std::string input::decompress() {
@@ -68,7 +74,8 @@ std::string input::decompress() {
   if (!admits(size)) return {};
   std::string plain(size, 0);
   if (lzf_decompress(packed.data(), packed.size(), plain.data(), size) == size) return plain;
-  return corrupt("a string cannot be decompressed"), std::string();
+  corrupt("a string cannot be decompressed");
+  return std::string();
 }
 
 void input::skip_string() {

@@ -26,7 +26,10 @@ class output {
   }
   void little_endian(uint64_t n, size_t count);
   void length(uint64_t n);
-  void string(std::string_view text) { length(text.size()), bytes(text); }
+  void string(std::string_view text) {
+    length(text.size());
+    bytes(text);
+  }
   // Adds the checksum of all bytes, and passes on what is left.
   void finish();
 

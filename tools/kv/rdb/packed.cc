@@ -26,7 +26,10 @@ bool packed::read_frame() {
   }
   if (!bytes_.ends_with('\xff')) return false;
   in_ = input(in_.bytes(bytes_.size() - 1));
-  if (how_ == packing::zipmap) return in_.byte(), true;
+  if (how_ == packing::zipmap) {
+    in_.byte();
+    return true;
+  }
   const uint64_t size = in_.little_endian(4);
   in_.bytes(how_ == packing::ziplist ? 6 : 2);  // where the last element is, and how many there are
   return size == bytes_.size();
@@ -68,7 +71,8 @@ std::string packed::of_listpack_without_trailer() {
   if (first < 0xf0) return std::string(in_.bytes((first & 0x0f) << 8 | in_.byte()));
   if (first == 0xf0) return std::string(in_.bytes(in_.little_endian(4)));
   if (first <= 0xf4) return std::to_string(in_.signed_number(first == 0xf4 ? 8 : first - 0xef));
-  return fail(), std::string();
+  fail();
+  return std::string();
 }
 
 std::string packed::of_ziplist() {
@@ -82,7 +86,8 @@ std::string packed::of_ziplist() {
       {0xfe, 1}, {0xc0, 2}, {0xf0, 3}, {0xd0, 4}, {0xe0, 8}};
   for (const auto& [code, width] : widths)
     if (first == code) return std::to_string(in_.signed_number(width));
-  return fail(), std::string();
+  fail();
+  return std::string();
 }
 
 std::string packed::of_zipmap() {

@@ -49,34 +49,60 @@ class file_reader {
       case mark::end:
         return false;
       case mark::database:
-        return at_.database = in_.length(), true;
+        at_.database = in_.length();
+        return true;
       case mark::expiry_ms:
-        return at_.expires = in_.signed_number(8), true;
+        at_.expires = in_.signed_number(8);
+        return true;
       case mark::expiry_seconds:
-        return at_.expires = 1000 * in_.signed_number(4), true;
+        at_.expires = 1000 * in_.signed_number(4);
+        return true;
       case mark::slot_sizes:
-        return in_.length(), in_.length(), in_.length(), true;
+        in_.length();
+        in_.length();
+        in_.length();
+        return true;
       case mark::database_sizes:
-        return in_.length(), in_.length(), true;
+        in_.length();
+        in_.length();
+        return true;
       case mark::property:
-        return in_.string(), in_.string(), true;
+        in_.string();
+        in_.string();
+        return true;
       case mark::idle_time:
-        return in_.length(), true;
+        in_.length();
+        return true;
       case mark::frequency:
-        return in_.byte(), true;
+        in_.byte();
+        return true;
       case mark::function:
-        if (skipped_ != nullptr) return in_.skip_string(), ++skipped_->function_libraries, true;
+        if (skipped_ != nullptr) {
+          in_.skip_string();
+          ++skipped_->function_libraries;
+          return true;
+        }
         [[fallthrough]];
       case mark::early_function:
-        return in_.unsupported("functions, which FUNCTION FLUSH removes"), true;
+        in_.unsupported("functions, which FUNCTION FLUSH removes");
+        return true;
       case mark::module_data:
-        if (skipped_ != nullptr) return in_.skip_module(), ++skipped_->module_records, true;
-        return in_.refuse_module(), true;
+        if (skipped_ != nullptr) {
+          in_.skip_module();
+          ++skipped_->module_records;
+          return true;
+        }
+        in_.refuse_module();
+        return true;
     }
     // Types count up from 0, and marks down from 255.
     if (first >= 0x80) in_.unsupported(absl::StrCat("a record of the unknown kind ", int{first}));
     const auto of = static_cast<type>(first);
-    return of == type::module && skipped_ != nullptr ? skip_module_key() : read_key(of), true;
+    if (of == type::module && skipped_ != nullptr)
+      skip_module_key();
+    else
+      read_key(of);
+    return true;
   }
 
   void skip_module_key() {

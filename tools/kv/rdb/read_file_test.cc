@@ -121,7 +121,8 @@ TEST(rdb_file, tells_the_database_of_each_key) {
   const auto key = record(type::string, "\1v");
   std::vector<uint64_t> databases;
   const auto note = [&](const origin& at, auto) {
-    return databases.push_back(at.database), absl::OkStatus();
+    databases.push_back(at.database);
+    return absl::OkStatus();
   };
   EXPECT_TRUE(read_file(file_of(key + "\xfe\x09" + key), note).ok());
   EXPECT_EQ(databases, (std::vector<uint64_t>{0, 9}));
@@ -132,7 +133,8 @@ TEST(rdb_file, becomes_short_commands_however_large_a_collection) {
   size_t elements = 0;
   const auto count = [&](const origin&, std::span<const std::string_view> words) {
     EXPECT_LT(words.size(), 200U);
-    return elements += words.size() - 2, absl::OkStatus();
+    elements += words.size() - 2;
+    return absl::OkStatus();
   };
   EXPECT_TRUE(read_file(file, count).ok());
   EXPECT_EQ(elements, 1000U);
@@ -171,7 +173,8 @@ TEST(rdb_file, has_its_functions_and_modules_counted_if_they_are_skipped) {
                             record(type::module, module) + record(type::string, "\1v"));
   std::vector<std::string> commands;
   const auto note = [&](const origin&, std::span<const std::string_view> words) {
-    return commands.emplace_back(words[0]), absl::OkStatus();
+    commands.emplace_back(words[0]);
+    return absl::OkStatus();
   };
   extensions skipped;
   ASSERT_EQ(read_file(file, note, &skipped), absl::OkStatus());

@@ -46,7 +46,9 @@ class stream_reader {
     const std::string name = in_.string();
     if (name.size() != stream_id::key_bytes) return in_.corrupt("a node of a stream has no id");
     packed node(in_, packing::listpack);
-    node.next(), node.next();  // how many entries are present, and how many are deleted
+    // how many entries are present, and how many are deleted
+    node.next();
+    node.next();
     const int64_t count = node.next_integer();
     if (count >= 1 << 19) return in_.unsupported("an entry of more than 524,287 fields");
     std::vector<std::string> fields;
@@ -63,7 +65,8 @@ class stream_reader {
     const int64_t count = shares ? std::ssize(fields) : node.next_integer();
     if (present) {
       if (id <= top_ || count < 1) return in_.corrupt("an entry is out of order, or empty");
-      top_ = id, ++entries_;
+      top_ = id;
+      ++entries_;
       out_.begin("xadd");
       out_.add(id.text());
     }
@@ -140,12 +143,19 @@ class stream_reader {
   }
 
   void skip_producers() {
-    in_.length(), in_.length();  // for how long, and how many, ids are remembered
+    // for how long, and how many, ids are remembered
+    in_.length();
+    in_.length();
     for (uint64_t producers = in_.length(); producers > 0 && in_.ok(); --producers) {
       in_.string();
-      for (uint64_t ids = in_.length(); ids > 0 && in_.ok(); --ids) in_.string(), short_id(in_);
+      for (uint64_t ids = in_.length(); ids > 0 && in_.ok(); --ids) {
+        in_.string();
+        short_id(in_);
+      }
     }
-    in_.length(), in_.length();  // statistics
+    // statistics
+    in_.length();
+    in_.length();
   }
 
   input& in_;

@@ -89,7 +89,10 @@ class value_reader {
     constexpr std::string_view commands[] = {"set", "hset", "rpush", "sadd", "zadd"};
     out_.begin(commands[static_cast<size_t>(of)]);
     if (of == value_type::sorted_set) add_score(second());
-    of == value_type::list ? out_.add(std::move(first)) : out_.add_name(std::move(first));
+    if (of == value_type::list)
+      out_.add(std::move(first));
+    else
+      out_.add_name(std::move(first));
     if (of == value_type::hash) out_.add(second());
     out_.may_end();
   }
@@ -98,9 +101,12 @@ class value_reader {
     if (!date) return add(value_type::hash, std::move(field), [&] { return std::move(value); });
     out_.end();
     out_.begin("hsetex");
-    out_.add("pxat"), out_.add(std::to_string(std::min<uint64_t>(*date, max_field_date)));
-    out_.add("fields"), out_.add("1");
-    out_.add_name(std::move(field)), out_.add(std::move(value));
+    out_.add("pxat");
+    out_.add(std::to_string(std::min<uint64_t>(*date, max_field_date)));
+    out_.add("fields");
+    out_.add("1");
+    out_.add_name(std::move(field));
+    out_.add(std::move(value));
     out_.end();
   }
   void add_score(std::string text) {
@@ -117,7 +123,8 @@ void read_elements(input& in, uint64_t version, type of, rebuilder& out) {
   value_reader read(in, out);
   switch (of) {
     case type::string:
-      return out.begin("set"), out.add(in.string());
+      out.begin("set");
+      return out.add(in.string());
     case type::list:
       return read.plain(value_type::list);
     case type::list_ziplist:
@@ -148,7 +155,8 @@ void read_elements(input& in, uint64_t version, type of, rebuilder& out) {
     case type::expiring_hash_listpack_1:
       return read.unpack_fields_with_dates();
     case type::expiring_hash_listpack_2:
-      return in.bytes(8), read.unpack_fields_with_dates();
+      in.bytes(8);
+      return read.unpack_fields_with_dates();
     case type::sorted_set:
       return read.plain(value_type::sorted_set, [&] { return read.binary_score(); });
     case type::sorted_set_with_texts:

@@ -25,11 +25,17 @@ class listpack_builder {
   }
   void string(std::string_view text) {
     const size_t start = bytes_.size();
-    text.size() < 0x40 ? put(0x80 | text.size(), 1) : put(0xf0 | text.size() << 8, 5);
+    if (text.size() < 0x40)
+      put(0x80 | text.size(), 1);
+    else
+      put(0xf0 | text.size() << 8, 5);
     bytes_ += text;
     end_element(start);
   }
-  void append(const listpack_builder& other) { bytes_ += other.bytes_, count_ += other.count_; }
+  void append(const listpack_builder& other) {
+    bytes_ += other.bytes_;
+    count_ += other.count_;
+  }
 
   void write(output& out) const {
     constexpr size_t frame_bytes = 7, uncounted = UINT16_MAX;
@@ -61,8 +67,14 @@ class stream_node {
  public:
   void add(stream::entry e) {
     std::vector<std::string_view> fields, values;
-    while (!e.fields.done()) fields.push_back(e.fields.take()), values.push_back(e.fields.take());
-    if (count_++ == 0) base_ = e.id, fields_.assign(fields.begin(), fields.end());
+    while (!e.fields.done()) {
+      fields.push_back(e.fields.take());
+      values.push_back(e.fields.take());
+    }
+    if (count_++ == 0) {
+      base_ = e.id;
+      fields_.assign(fields.begin(), fields.end());
+    }
     const bool shares = std::ranges::equal(fields, fields_);
     entries_.integer(shares ? shared_fields : 0);
     entries_.integer(static_cast<int64_t>(e.id.ms - base_.ms));
@@ -108,18 +120,25 @@ void walk_nodes(const stream& s, absl::FunctionRef<bool(stream::entry, bool begi
 
 void write_entries(const stream& s, output& out) {
   uint64_t nodes = 0;
-  walk_nodes(s, [&](stream::entry, bool begins) { return nodes += begins ? 1 : 0, true; });
+  walk_nodes(s, [&](stream::entry, bool begins) {
+    nodes += begins ? 1 : 0;
+    return true;
+  });
   out.length(nodes);
   std::optional<stream_node> node;
   walk_nodes(s, [&](stream::entry e, bool begins) {
     if (begins && node) node->write(out);
     if (begins) node.emplace();
-    return node->add(e), out.ok();
+    node->add(e);
+    return out.ok();
   });
   if (node) node->write(out);
 }
 
-void write_id(stream_id id, output& out) { out.length(id.ms), out.length(id.sequence); }
+void write_id(stream_id id, output& out) {
+  out.length(id.ms);
+  out.length(id.sequence);
+}
 
 void write_group(const consumer_groups& groups, const std::string& group, int64_t time_offset,
                  output& out) {
@@ -127,7 +146,8 @@ void write_group(const consumer_groups& groups, const std::string& group, int64_
   groups.walk_pending({group}, {}, [&](consumer_groups::pending p) {
     out.bytes(p.id.key());
     write_date(p.delivered, time_offset, out);
-    return out.length(p.deliveries), out.ok();
+    out.length(p.deliveries);
+    return out.ok();
   });
   out.length(groups.count_consumers(group));
   groups.walk_consumers(group, [&](std::string_view name, log_time seen) {
@@ -136,7 +156,8 @@ void write_group(const consumer_groups& groups, const std::string& group, int64_
     write_date(seen, time_offset, out);
     out.length(groups.count_pending({group, consumer}));
     groups.walk_pending({group, consumer}, {}, [&](consumer_groups::pending p) {
-      return out.bytes(p.id.key()), out.ok();
+      out.bytes(p.id.key());
+      return out.ok();
     });
     return out.ok();
   });
@@ -155,7 +176,8 @@ void write_stream(const stream& s, int64_t time_offset, output& out) {
     out.string(group);
     write_id(at.last, out);
     out.length(at.entries_read);
-    return write_group(s.readers(), std::string(group), time_offset, out), out.ok();
+    write_group(s.readers(), std::string(group), time_offset, out);
+    return out.ok();
   });
 }
 

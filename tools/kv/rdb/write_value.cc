@@ -14,7 +14,10 @@ namespace {
 
 void write_list(const list& elements, output& out) {
   out.length(elements.size());
-  elements.walk(0, [&](tree::entry e) { return out.string(e.value), out.ok(); });
+  elements.walk(0, [&](tree::entry e) {
+    out.string(e.value);
+    return out.ok();
+  });
 }
 
 void write_dictionary(const dictionary& entries, bool with_values, output& out) {

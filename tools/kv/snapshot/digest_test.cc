@@ -27,7 +27,10 @@ TEST(digest_test, it_is_equal_in_memory_and_on_rocksdb_through_restarts_and_snap
     for (uint64_t round = 1; round <= 30; ++round) {
       frames commands;
       for (int n = 0; n < 60; ++n) commands.add(random.write());
-      for (auto* m : {&one, &other}) m->set_time(25 * round), m->apply(commands);
+      for (auto* m : {&one, &other}) {
+        m->set_time(25 * round);
+        m->apply(commands);
+      }
       if (round % 7 == 0) other.reopen();
       if (round % 11 == 0) {
         bytes_source from(read_all(*one.get().begin_snapshot()), 5000, one.applied());

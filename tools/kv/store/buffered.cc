@@ -35,7 +35,9 @@ void buffered_pages::change(page_id id, std::optional<std::string_view> bytes) {
   costs().charge_access(size);
   // A page that was cut must not keep the memory that it had.
   if (p.bytes && p.bytes->capacity() > 2 * size) p.bytes.reset();
-  p.bytes = bytes, p.size = size, p.is_spilled = false;
+  p.bytes = bytes;
+  p.size = size;
+  p.is_spilled = false;
   // After clear(), new pages have numbers that the store still uses.
   if (may_spill_ && !cleared_ && is_new && added_ > added_when_spilled_ + spill_bytes) spill(id);
 }
@@ -49,7 +51,8 @@ void buffered_pages::spill(page_id up_to) {
     added_when_spilled_ = added_;
     if (!p.bytes) continue;
     base_.write(spilled_up_to_, *p.bytes);
-    p.bytes.reset(), p.is_spilled = true;
+    p.bytes.reset();
+    p.is_spilled = true;
   }
 }
 
@@ -69,7 +72,12 @@ void buffered_pages::clear() {
 
 void buffered_pages::commit() {
   for (auto& [id, p] : changes_) {
-    if (!p.is_spilled) p.bytes ? base_.write(id, *p.bytes) : base_.remove(id);
+    if (!p.is_spilled) {
+      if (p.bytes)
+        base_.write(id, *p.bytes);
+      else
+        base_.remove(id);
+    }
     p.bytes.reset();
   }
   base_.added_ += added_;
@@ -240,7 +248,10 @@ void buffered_database::hold(change& c, uint64_t bytes) {
 
 void buffered_database::forget_value(std::string_view key, change& c) {
   costs().release(c.held);
-  if (c.exists) --keys_, count(key, {.keys = -1});
+  if (c.exists) {
+    --keys_;
+    count(key, {.keys = -1});
+  }
   const change gone = std::exchange(c, {});
 }
 
@@ -249,7 +260,8 @@ void buffered_database::write(std::string_view key, std::string_view bytes, log_
   change& c = edit(key);
   forget_value(key, c);
   hold(c, bytes.size());
-  ++keys_, count(key, {.keys = 1});
+  ++keys_;
+  count(key, {.keys = 1});
   c.exists = true;
   c.expires = expires;
   c.type = type;

@@ -33,7 +33,10 @@ class insertion_map {
     index_.insert(slot{hash_of(key), &added});
     return added;
   }
-  void clear() { index_.clear(), elements_.clear(); }
+  void clear() {
+    index_.clear();
+    elements_.clear();
+  }
 
   bool empty() const { return elements_.empty(); }
   auto begin() { return elements_.begin(); }

@@ -47,7 +47,9 @@ struct space_size {
   int64_t keys = 0, expiring = 0;
 
   space_size& operator+=(const space_size& more) {
-    return keys += more.keys, expiring += more.expiring, *this;
+    keys += more.keys;
+    expiring += more.expiring;
+    return *this;
   }
   bool operator==(const space_size&) const = default;
 };

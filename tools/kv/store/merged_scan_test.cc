@@ -40,7 +40,10 @@ TEST_P(merged_scans, have_the_pages_of_a_store_with_the_same_changes) {
     const bool writes = random.below(4) == 0;
     for (database* data : std::initializer_list<database*>{&buffer, &model.data()}) {
       if (step == 4 * key_count) data->clear();
-      writes ? data->put(key, "w") : void(data->erase(key));
+      if (writes)
+        data->put(key, "w");
+      else
+        data->erase(key);
     }
     const uint64_t cursor = random.below(database::hash_limit), count = 1 + random.below(20);
     ASSERT_EQ(page_of(buffer, cursor, count), page_of(model.data(), cursor, count)) << step;

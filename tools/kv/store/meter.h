@@ -18,7 +18,8 @@ struct budget_exceeded {};
 class meter {
  public:
   void begin(uint64_t max_work = UINT64_MAX, uint64_t max_memory = UINT64_MAX) {
-    max_work_ = max_work, max_memory_ = max_memory;
+    max_work_ = max_work;
+    max_memory_ = max_memory;
     work_ = held_ = borrowed_ = 0;
   }
   uint64_t work() const { return work_; }
@@ -35,10 +36,16 @@ class meter {
   void charge_fetch() { charge(1000); }
 
   // Memory of changes that are buffered.
-  void hold(uint64_t bytes) { held_ += bytes, check_memory(); }
+  void hold(uint64_t bytes) {
+    held_ += bytes;
+    check_memory();
+  }
   void release(uint64_t bytes) { held_ -= bytes; }
   // Memory that a command needs until its end.
-  void borrow(uint64_t bytes) { borrowed_ += bytes, check_memory(); }
+  void borrow(uint64_t bytes) {
+    borrowed_ += bytes;
+    check_memory();
+  }
   void end_command() { borrowed_ = 0; }
 
  private:

@@ -87,7 +87,9 @@ tree::place tree::find(std::string_view key) const {
   }
   const stop at = search_leaf(page, wanted, order_ == order::by_key || depth > 0);
   trail_.depth = depth <= trail_.steps.size() && in_.editor() != nullptr ? depth : 0;
-  trail_.rank = rank + at.rank, trail_.begin = at.begin, trail_.end = at.end;
+  trail_.rank = rank + at.rank;
+  trail_.begin = at.begin;
+  trail_.end = at.end;
   slot s{.end = at.begin};
   const bool found = at.end > at.begin && s.next(page);
   return {trail_.rank, found, s.e.value};
@@ -250,7 +252,10 @@ void tree::splice(std::string& page, uint64_t first, uint64_t count, const entry
     while (s.next(page) && s.rank + s.count < first + (count > 0 ? 1 : 0)) continue;
     const uint64_t here = std::min(count, s.rank + s.count - first);
     if (here == s.count && added == nullptr) {
-      head.level > 1 ? in_.drop(s.id()) : in_.remove(s.id());
+      if (head.level > 1)
+        in_.drop(s.id());
+      else
+        in_.remove(s.id());
       page.erase(s.begin, s.end - s.begin);
     } else {
       std::string below(in_.read(s.id()));
@@ -289,7 +294,10 @@ void tree::join_neighbour(const std::string& page, slot& s, std::string& child) 
 // Writes a changed child, in several pages if it is too large, and what `page` says about it.
 void tree::keep_child(std::string& page, slot s, std::string_view child, where at) {
   std::vector<std::string> parts;
-  if (child.size() > largest) cut(child, at, parts), child = parts[0];
+  if (child.size() > largest) {
+    cut(child, at, parts);
+    child = parts[0];
+  }
   in_.write(s.id(), child);
   std::string slots;
   append_child(child, s.id(), slots);
@@ -409,8 +417,12 @@ void tree::drop(pages& in, std::string_view roots) {
 void tree::remove_dropped(pages& in, size_t most) {
   for (size_t removed = 0; removed < most && in.has_dropped(); ++removed) {
     const auto page = in.take_dropped();
-    for (slot s; s.next(page); ++removed)
-      head_of(page).level > 1 ? in.drop(s.id()) : in.remove(s.id());
+    for (slot s; s.next(page); ++removed) {
+      if (head_of(page).level > 1)
+        in.drop(s.id());
+      else
+        in.remove(s.id());
+    }
   }
 }
 

@@ -64,7 +64,10 @@ class tree {
   // By key. Inserts or replaces, and returns whether the key is new.
   bool put(entry e) {
     const place p = find(e.key);
-    p.found ? replace(p.rank, e) : insert(p.rank, e);
+    if (p.found)
+      replace(p.rank, e);
+    else
+      insert(p.rank, e);
     return !p.found;
   }
   // Returns whether the key was there.

@@ -19,7 +19,10 @@ using pair = std::pair<std::string, std::string>;
 
 std::vector<pair> entries(const tree& t) {
   std::vector<pair> all;
-  t.walk(0, [&](tree::entry e) { return all.emplace_back(e.key, e.value), true; });
+  t.walk(0, [&](tree::entry e) {
+    all.emplace_back(e.key, e.value);
+    return true;
+  });
   return all;
 }
 
@@ -100,7 +103,10 @@ TEST(tree, finds_each_key_and_its_place) {
         t.erase(at.rank);
         model.erase(key);
       } else {
-        at.found ? t.replace(at.rank, {key, value}) : t.insert(at.rank, {key, value});
+        if (at.found)
+          t.replace(at.rank, {key, value});
+        else
+          t.insert(at.rank, {key, value});
         model[key] = value;
       }
     }
@@ -173,7 +179,12 @@ TEST_P(random_changes, lead_to_the_same_pages_and_charges_in_place) {
     for (tree& t : both) {
       if (step % 2 == 0) t.find(key);
       const auto at = t.find(key);
-      if (at.found) erases ? t.erase(at.rank) : t.replace(at.rank, {key, value});
+      if (at.found) {
+        if (erases)
+          t.erase(at.rank);
+        else
+          t.replace(at.rank, {key, value});
+      }
       if (!at.found && !erases) t.insert(at.rank, {key, value});
     }
     ASSERT_EQ(roots_of(both[0]), roots_of(both[1])) << step;
@@ -215,7 +226,8 @@ TEST(tree, is_walked_from_any_entry_to_either_end) {
   std::iota(all.begin(), all.end(), 0);
   for (const uint64_t i : all) t.insert(i, {{}, std::to_string(i)});
   const auto visit = [&](tree::entry e) {
-    return seen.push_back(std::stoul(std::string(e.value))), true;
+    seen.push_back(std::stoul(std::string(e.value)));
+    return true;
   };
   for (const uint64_t from : {0, 1, 77, 2500, 4999}) {
     t.walk_back(from, visit);

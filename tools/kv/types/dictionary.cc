@@ -44,7 +44,10 @@ uint64_t dictionary::scan(uint64_t cursor, uint64_t count,
   const uint64_t first = whole ? 0 : tree_.find(numbered_key<hash_bytes>(cursor)).rank;
   tree_.walk(first, [&](tree::entry e) {
     const uint64_t hash = big_endian_at(e.key, hash_bytes);
-    if (!whole && count == 0 && hash != last) return next = hash, false;
+    if (!whole && count == 0 && hash != last) {
+      next = hash;
+      return false;
+    }
     if (!visit(named(e))) count = 1;
     if (count > 0) --count;
     last = hash;

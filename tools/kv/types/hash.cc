@@ -32,13 +32,19 @@ void hash::walk(absl::FunctionRef<bool(dictionary::entry)> visit) const {
 
 bool hash::put(std::string_view field, std::string_view value) {
   const bool was_overdue = is_overdue(field);
-  if (was_overdue) --overdue_, has_replaced_overdue_ = true;
+  if (was_overdue) {
+    --overdue_;
+    has_replaced_overdue_ = true;
+  }
   set_deadline(field, {});
   return values_.put(field, value) || was_overdue;
 }
 
 void hash::update(std::string_view field, std::string_view value) {
-  is_overdue(field) ? put(field, value) : values_.put(field, value);
+  if (is_overdue(field))
+    put(field, value);
+  else
+    values_.put(field, value);
 }
 
 bool hash::erase(std::string_view field) {

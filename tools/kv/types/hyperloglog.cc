@@ -70,7 +70,10 @@ bool hyperloglog::observation::raise_in(std::string& bytes) const {
   const uint64_t old = bits >> shift & 63;
   if (old >= value) return false;
   bits += (value - old) << shift;
-  for (char& byte : bytes) byte = static_cast<char>(bits), bits >>= 8;
+  for (char& byte : bytes) {
+    byte = static_cast<char>(bits);
+    bits >>= 8;
+  }
   return true;
 }
 
@@ -94,7 +97,8 @@ void hyperloglog::mark_stale(std::string& header) { header[header_bytes - 1] |= 
 
 bool hyperloglog::add(observation o) {
   if (values_[o.index] >= o.value) return false;
-  return values_[o.index] = o.value, true;
+  values_[o.index] = o.value;
+  return true;
 }
 
 bool hyperloglog::merge(std::string_view bytes) {
@@ -145,7 +149,10 @@ std::string hyperloglog::bytes() const {
   std::string out(hyperloglog_magic);
   out.resize(header_bytes);
   mark_stale(out);
-  if (!is_dense_ && append_runs(out)) return out[encoding_at] = 1, out;
+  if (!is_dense_ && append_runs(out)) {
+    out[encoding_at] = 1;
+    return out;
+  }
   out.resize(dense_bytes);
   for (size_t i = 0, at = header_bytes; i < registers; i += 4) {
     const int four = values_[i] | values_[i + 1] << 6 | values_[i + 2] << 12 | values_[i + 3] << 18;

@@ -87,8 +87,10 @@ void sorted_set::walk(range r, direction d, absl::FunctionRef<bool(entry)> visit
   uint64_t left = r.size();
   if (left == 0) return;
   const auto visit_some = [&](tree::entry e) { return visit(entry_in(e.key)) && --left > 0; };
-  d == direction::up ? ordered_.walk(r.first, visit_some)
-                     : ordered_.walk_back(r.end - 1, visit_some);
+  if (d == direction::up)
+    ordered_.walk(r.first, visit_some);
+  else
+    ordered_.walk_back(r.end - 1, visit_some);
 }
 
 bool sorted_set::put(std::string_view member, double score) {

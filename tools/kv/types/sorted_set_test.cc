@@ -20,7 +20,10 @@ using scored = std::pair<double, std::string>;
 
 std::vector<scored> entries(const sorted_set& s, sorted_set::range r, direction d) {
   std::vector<scored> all;
-  s.walk(r, d, [&](sorted_set::entry e) { return all.emplace_back(e.score, e.member), true; });
+  s.walk(r, d, [&](sorted_set::entry e) {
+    all.emplace_back(e.score, e.member);
+    return true;
+  });
   return all;
 }
 

@@ -22,7 +22,10 @@ stream::history stream::past() const {
 void stream::set_past(const history& h) {
   std::string bytes = h.last.key() + h.max_deleted.key();
   append_big_endian(h.added, 8, bytes);
-  exists() ? history_.replace(0, {{}, bytes}) : history_.insert(0, {{}, bytes});
+  if (exists())
+    history_.replace(0, {{}, bytes});
+  else
+    history_.insert(0, {{}, bytes});
 }
 
 // -- entries --------------------------------------------------------------------------------------

@@ -29,8 +29,12 @@ class rocksdb_digest final : public digest {
     const bool in_pages = from_ >= pages_begin;
     const auto begin = std::exchange(from_, std::string(in_pages ? pages_end : pages_begin));
     const auto visit = [this](std::string_view key, std::string_view record) {
-      if (!go_on()) return from_ = key, false;
-      return add_record(key, record), true;
+      if (!go_on()) {
+        from_ = key;
+        return false;
+      }
+      add_record(key, record);
+      return true;
     };
     auto& db = state_.database();
     check(walk(db, begin, in_pages ? pages_end : expiries_begin, visit, snapshot_.snapshot()),

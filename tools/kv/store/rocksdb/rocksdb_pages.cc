@@ -21,9 +21,11 @@ rocksdb_pages::rocksdb_pages(rocksdb::DB& database, uint64_t used)
 void rocksdb_pages::remove_uncommitted() {
   last_committed_ = newest();
   // They were never counted in used().
-  writes_.walk(
-      page_key(page_id{static_cast<uint64_t>(last_committed_) + 1}), pages_end,
-      [this](std::string_view key, std::string_view) { return new_writes_.erase(key), true; });
+  writes_.walk(page_key(page_id{static_cast<uint64_t>(last_committed_) + 1}), pages_end,
+               [this](std::string_view key, std::string_view) {
+                 new_writes_.erase(key);
+                 return true;
+               });
   if (new_writes_.bytes() > 0) write_new_pages();
 }
 
@@ -52,8 +54,10 @@ void rocksdb_pages::write(page_id id, std::string_view bytes) {
   set_cost(id, cost_of(bytes.size()));
   writes_of(id).put(page_key(id), bytes);
   if (writes_early_ &&
-      new_writes_.bytes() > (has_written_early_ ? later_early_write : first_early_write))
-    write_new_pages(), has_written_early_ = true;
+      new_writes_.bytes() > (has_written_early_ ? later_early_write : first_early_write)) {
+    write_new_pages();
+    has_written_early_ = true;
+  }
 }
 
 void rocksdb_pages::remove(page_id id) {

@@ -105,7 +105,10 @@ TEST_F(rocksdb_walk_test, a_flipped_bit_is_noticed_or_does_no_harm) {
     std::mt19937_64 random(seed);
     auto m = open(whole());
     // Some seeds leave a range deletion over older keys.
-    if (seed % 2 == 0) fill(*m, 3000, random), flush_all(*m);
+    if (seed % 2 == 0) {
+      fill(*m, 3000, random);
+      flush_all(*m);
+    }
     fill(*m, 3000, random);
     const auto expected = picture_of(*m);
     m = nullptr;

@@ -16,8 +16,8 @@ class cluster_identity {
   cluster_identity(bool is_managed, uint64_t stored_id)
       : is_managed_(is_managed), id_(is_managed ? stored_id : 0) {}
 
-  // As in proto::HostDirectory; 0 while it is not known.
-  uint64_t directory_id() const { return id_; }
+  // As in proto::ClusterMap; 0 while it is not known.
+  uint64_t cluster_map_id() const { return id_; }
 
   bool is_foreign(uint64_t other) const { return other != 0 && id_ != 0 && other != id_; }
 

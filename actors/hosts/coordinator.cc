@@ -201,18 +201,20 @@ void coordinator::sweep() {
 // A transfer that fails is not repeated before the other groups have had their turn.
 void coordinator::balance() {
   const bool settled = queue_.empty() && !host_.stopping;
-  leader_balance round(options_.own.id, settled ? leaders_.size() : 0, pulses_.leadership_counts(),
-                       queue_.window());
-  for (size_t left = leaders_.size(); left > 0 && !round.is_done(); --left) {
+  leader_balance balance(options_.own.id, settled ? leaders_.size() : 0,
+                         pulses_.leadership_counts(), queue_.window());
+  for (size_t left = leaders_.size(); left > 0 && !balance.is_done(); --left) {
     auto next = leaders_.upper_bound(balanced_);
     if (next == leaders_.end()) next = leaders_.begin();
     balanced_ = next->first;
     const auto& of = next->second.of;
-    const auto choose = [&](const metrics& m) { return round.successor(m.members, absent_in(m)); };
+    const auto choose = [&](const metrics& m) {
+      return balance.successor(m.members, absent_in(m));
+    };
     if (const auto to = of.board->read(choose))
       caf::anon_send(server_of(of), admin_request{{}, transfer{to}, balance_interval});
   }
-  const bool in_vain = !round.is_done() && round.given() == 0;
+  const bool in_vain = !balance.is_done() && balance.given() == 0;
   balance_.set(self_, now() + (in_vain ? balanced_interval : balance_interval));
 }
 

@@ -71,7 +71,7 @@ class coordinator {
   std::set<node_id> unchecked_;  // hosts with sleepers that were not looked for in their lists
   wake_queue queue_;
   bool probing_ = false, disk_hangs_ = false;
-  group_id balanced_;  // the next round goes on after it
+  group_id balanced_;  // the next pass goes on after it
   instant next_sweep_, next_check_;
   alarm pulse_, probe_, balance_;
 };

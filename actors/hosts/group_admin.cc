@@ -290,8 +290,8 @@ absl::Status group_admin::start_founders(const proto::Group& group, host_survey&
       return absl::UnavailableError(
           absl::StrCat(last_failure_, "; a majority of the group's hosts must answer"));
   }
-  // The first round decides between rival creators, host by host. Each host goes on to make its
-  // files, which takes most of the time, and the second round waits for that.
+  // The first phase decides between rival creators, host by host. Each host goes on to make its
+  // files, which takes most of the time, and the second phase waits for that.
   if (!exists) {
     request.set_answer_early(true);
     TROUPE_TRY(order_founders(request, first, found));
@@ -302,7 +302,7 @@ absl::Status group_admin::start_founders(const proto::Group& group, host_survey&
 
 absl::Status group_admin::order_founders(const proto::HostRequest& request,
                                          const core::membership& first, host_survey& found) {
-  // It may change between the rounds, since a refusal updates the survey.
+  // It may change between the phases, since a refusal updates the survey.
   const bool exists = found.bootstrapped() != nullptr;
   const auto members = exists ? members_in(*found.bootstrapped()) : first;
   const auto has_left = [&](node_id host) {

@@ -10,7 +10,7 @@
 #include "actors/hosts/host_caller.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/journal_writer.h"
-#include "actors/hosts/placement/directory_machine.h"
+#include "actors/hosts/placement/cluster_map_machine.h"
 #include "actors/hosts/placement/manager.h"
 #include "actors/hosts/registry.h"
 #include "actors/hosts/replica_policy.h"
@@ -125,7 +125,7 @@ std::shared_ptr<last_announcement> stored_announcement(const known_hosts& others
                                                        std::shared_ptr<host_links> links,
                                                        caf::actor_system& system) {
   proto::Announcement stored;
-  *stored.mutable_directory() = others.directory();
+  *stored.mutable_cluster_map() = others.cluster_map();
   auto last = std::make_shared<last_announcement>(std::move(links));
   last->set(stored, system.clock().now());
   return last;
@@ -134,7 +134,7 @@ std::shared_ptr<last_announcement> stored_announcement(const known_hosts& others
 }  // namespace
 
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_host_options o) {
-  if (o.management.is_on) o.kinds.push_back(planning::directory_kind());
+  if (o.management.is_on) o.kinds.push_back(planning::cluster_map_kind());
   TROUPE_TRY(check_host(o));
   if (o.management.is_on && !o.simulated_threads && !compat::has_threads(system))
     return absl::InvalidArgumentError("manage_hosts: needs an actor system with threads");
@@ -143,7 +143,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   if (!is_cluster_given) o.cluster[o.id] = o.address;
   TROUPE_TRY_LET(const auto record, read_host_record(*o.storage));
   const auto identity =
-      std::make_shared<cluster_identity>(o.management.is_on, record.directory().id());
+      std::make_shared<cluster_identity>(o.management.is_on, record.cluster_map().id());
   const auto host = context_for(system, o);
   auto p = std::make_shared<group_host::shared>();
   p->system = &system;

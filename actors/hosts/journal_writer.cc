@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -31,6 +32,7 @@ void journal_writer::add(commit_journal m) {
 }
 
 void journal_writer::sync() {
+  TROUPE_CHECK(!probe_ || !waiting_.empty(), "a probe that was asked for has somebody to answer");
   if (waiting_.empty()) return;
   auto& storage = *options_.storage;
   const bool probes = std::exchange(probe_, false);

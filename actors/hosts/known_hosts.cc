@@ -31,10 +31,10 @@ bool has_relocated(const proto::HostRecord& last, const known_hosts::options& no
 
 }  // namespace
 
-proto::HostDirectory directory_with_id(uint64_t id) {
-  proto::HostDirectory directory;
-  directory.set_id(id);
-  return directory;
+proto::ClusterMap cluster_map_with_id(uint64_t id) {
+  proto::ClusterMap cluster_map;
+  cluster_map.set_id(id);
+  return cluster_map;
 }
 
 absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage) {
@@ -57,10 +57,10 @@ absl::StatusOr<known_hosts> known_hosts::load(options o, proto::HostRecord store
   if (record.relocated() && record.address() != o.address) {
     TROUPE_EVENT(warn) << "this host's address and all addresses in `cluster` are new, so its "
                           "groups look for their members only at the addresses in `cluster`";
-    if (record.has_directory())
-      *record.mutable_directory() = directory_with_id(record.directory().id());
+    if (record.has_cluster_map())
+      *record.mutable_cluster_map() = cluster_map_with_id(record.cluster_map().id());
   }
-  if (!o.is_managed) record.clear_directory();
+  if (!o.is_managed) record.clear_cluster_map();
   known.last_address_ = record.address();
   record.set_address(o.address);
   record.clear_cluster();
@@ -109,18 +109,18 @@ absl::Status known_hosts::meet(node_id id, uint64_t incarnation) {
   return is_new ? remember(id, incarnation) : absl::OkStatus();
 }
 
-absl::Status known_hosts::keep(const proto::HostDirectory& directory) {
-  if (directory.id() == record_.directory().id() &&
-      directory.generation() == record_.directory().generation() &&
-      directory.version() == record_.directory().version())
+absl::Status known_hosts::keep(const proto::ClusterMap& cluster_map) {
+  if (cluster_map.id() == record_.cluster_map().id() &&
+      cluster_map.generation() == record_.cluster_map().generation() &&
+      cluster_map.version() == record_.cluster_map().version())
     return absl::OkStatus();
   auto next = record_;
-  *next.mutable_directory() = directory;
+  *next.mutable_cluster_map() = cluster_map;
   return save(std::move(next));
 }
 
-absl::Status known_hosts::keep_directory_id(uint64_t id) {
-  return id == directory().id() ? absl::OkStatus() : keep(directory_with_id(id));
+absl::Status known_hosts::keep_cluster_map_id(uint64_t id) {
+  return id == cluster_map().id() ? absl::OkStatus() : keep(cluster_map_with_id(id));
 }
 
 absl::Status known_hosts::remember(node_id id, uint64_t incarnation) {

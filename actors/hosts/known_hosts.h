@@ -22,7 +22,7 @@ inline uint64_t incarnation_met(const auto& host, node_id other) {
 }
 
 // Of a cluster whose hosts are not known yet.
-proto::HostDirectory directory_with_id(uint64_t id);
+proto::ClusterMap cluster_map_with_id(uint64_t id);
 
 absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage);
 
@@ -53,14 +53,14 @@ class known_hosts {
   // False when one of the two remembers another data directory of the other.
   bool trusts(const proto::HostReply& other, node_id self) const;
   void describe(proto::HostReply& reply) const;
-  const proto::HostDirectory& directory() const { return record_.directory(); }
+  const proto::ClusterMap& cluster_map() const { return record_.cluster_map(); }
 
   // The first directory of a host counts.
   absl::Status meet(node_id id, uint64_t incarnation);
   // Replaces what is known of a host; 0 forgets it.
   absl::Status remember(node_id id, uint64_t incarnation);
-  absl::Status keep(const proto::HostDirectory& directory);
-  absl::Status keep_directory_id(uint64_t id);
+  absl::Status keep(const proto::ClusterMap& cluster_map);
+  absl::Status keep_cluster_map_id(uint64_t id);
 
  private:
   absl::Status save(proto::HostRecord record);

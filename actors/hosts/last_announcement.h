@@ -23,14 +23,14 @@ class last_announcement {
   // hosts.
   bool set(const proto::Announcement& next, instant now) {
     const std::lock_guard lock(mutex_);
-    const auto &directory = next.directory(), &known = last_.directory();
-    if (directory.id() == 0 || !links_->identity()->adopt(directory.id()) ||
-        directory.hosts().empty() ||
-        std::pair(directory.generation(), directory.version()) <
+    const auto &cluster_map = next.cluster_map(), &known = last_.cluster_map();
+    if (cluster_map.id() == 0 || !links_->identity()->adopt(cluster_map.id()) ||
+        cluster_map.hosts().empty() ||
+        std::pair(cluster_map.generation(), cluster_map.version()) <
             std::pair(known.generation(), known.version()))
       return false;
     host_addresses cluster;
-    for (const auto& host : directory.hosts()) cluster[node_id(host.id())] = host.address();
+    for (const auto& host : cluster_map.hosts()) cluster[node_id(host.id())] = host.address();
     links_->set_cluster(std::move(cluster));
     last_ = next;
     at_ = now;
@@ -40,7 +40,7 @@ class last_announcement {
   // Nothing unless the hosts manage themselves.
   std::optional<proto::Announcement> get(instant now) const {
     const std::lock_guard lock(mutex_);
-    if (!last_.has_directory()) return std::nullopt;
+    if (!last_.has_cluster_map()) return std::nullopt;
     auto copy = last_;
     copy.set_age_ms(std::max(now - at_, duration()) / std::chrono::milliseconds(1));
     return copy;

@@ -1,4 +1,4 @@
-// One round in which a host gives leaderships to hosts that have fewer.
+// One pass in which a host gives leaderships to hosts that have fewer.
 #pragma once
 
 #include <algorithm>

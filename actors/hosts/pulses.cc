@@ -69,15 +69,15 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
   const node_id from(in.from());
   const auto timeout =
-      identity_.directory_id() != 0 ? table_.timeout() + managed_caller_timeout : caller_timeout;
-  if (identity_.adopt(in.directory_id()) && !answers_elsewhere(from, in.address()) &&
+      identity_.cluster_map_id() != 0 ? table_.timeout() + managed_caller_timeout : caller_timeout;
+  if (identity_.adopt(in.cluster_map_id()) && !answers_elsewhere(from, in.address()) &&
       (callers_.contains(from) || callers_.size() < max_callers))
     callers_[from] = {options_.links->to(from, in.address()), now() + timeout};
   proto::PulseReply out;
   out.set_from(options_.id.value);
   out.set_run(options_.run);
   out.set_epoch(epoch_);
-  out.set_directory_id(identity_.directory_id());
+  out.set_cluster_map_id(identity_.cluster_map_id());
   out.set_takes_leaderships(takes_leaderships);
   out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
   out.set_catalog_version(*options_.catalog_version);
@@ -106,7 +106,7 @@ void pulses::send_to(const host_links::link& to, duration timeout) {
   out.set_address(options_.address);
   out.set_run(host.run);
   out.set_epoch(host.epoch);
-  out.set_directory_id(identity_.directory_id());
+  out.set_cluster_map_id(identity_.cluster_map_id());
   const admin_request request{{}, host_command{out.SerializeAsString(), true}, timeout};
   self_->request(to.connection, timeout, request)
       .then(
@@ -128,7 +128,7 @@ void pulses::note_round_trip(other_host& host, duration took) {
 
 bool pulses::check_cluster(const proto::PulseReply& reply) {
   const node_id from(reply.from());
-  const bool is_own = identity_.adopt(reply.directory_id());
+  const bool is_own = identity_.adopt(reply.cluster_map_id());
   if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
     TROUPE_EVENT(warn) << "host " << from
                        << " belongs to another cluster, and counts as down; to add it, start it "

@@ -86,7 +86,7 @@ void registry::describe_host(proto::HostReply& reply) const {
   for (const auto& [id, address] : options_.links->addresses())
     to_proto(id, core::member{address}, reply.add_hosts());
   for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
-  reply.set_directory_id(options_.links->identity()->directory_id());
+  reply.set_cluster_map_id(options_.links->identity()->cluster_map_id());
   reply.set_disk_full(options_.host->load.disk_full);
   options_.others.describe(reply);
 }
@@ -140,7 +140,7 @@ absl::Status registry::reserve(const proto::Group& group) {
 absl::Status registry::take(const proto::Announcement& announcement) {
   if (!options_.announcement || !options_.announcement->set(announcement, self_->clock().now()))
     return absl::OkStatus();
-  return options_.others.keep(announcement.directory());
+  return options_.others.keep(announcement.cluster_map());
 }
 
 // After an early answer the replica starts even if its creator is gone. Only a new record gets one:
@@ -195,7 +195,7 @@ absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostR
 admin_reply registry::answer(const admin_request& m) {
   // The id is stored before any replica: without it, a restarted host would join whichever cluster
   // dials it. After a failure, the next request tries again.
-  options_.others.keep_directory_id(options_.links->identity()->directory_id()).IgnoreError();
+  options_.others.keep_cluster_map_id(options_.links->identity()->cluster_map_id()).IgnoreError();
   proto::HostRequest request;
   if (!request.ParseFromString(std::get<host_command>(m.command).bytes)) request.Clear();
   proto::HostReply reply;

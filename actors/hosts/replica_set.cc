@@ -13,6 +13,7 @@
 #include "actors/hosts/routing.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/runtime/compat/thread.h"
+#include "proto/check.h"
 #include "proto/trace_subject.h"
 #include "storage/try.h"
 
@@ -317,6 +318,7 @@ void replica_set::set_node(const std::string& name, absl::StatusOr<raft> node) {
   lock.unlock();
   changed_.insert(name);
   if (node.ok()) {
+    TROUPE_CHECK(count > 0, "a replica that ends was counted when it began");
     --count;
     node->stop();
   }

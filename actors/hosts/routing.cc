@@ -22,7 +22,7 @@ void visit_request(caf::message& m, exchange_list<Exchange...> /*all*/, Visit vi
 
 template <class Request>
 bool is_for_other_cluster(const Request& m, const cluster_identity& own) {
-  if constexpr (names_directory<Request>) return own.is_foreign(m.directory_id);
+  if constexpr (names_cluster_map<Request>) return own.is_foreign(m.directory_id);
   return false;
 }
 
@@ -59,8 +59,8 @@ class group_proxy final : public compat::proxy {
   template <class Request>
   void address(Request& m) const {
     if (group_) m.group = group_;
-    if constexpr (names_directory<Request>)
-      if (cluster_) m.directory_id = cluster_->directory_id();
+    if constexpr (names_cluster_map<Request>)
+      if (cluster_) m.directory_id = cluster_->cluster_map_id();
   }
 
   const group_id group_;

@@ -16,7 +16,7 @@ class wake_queue {
  public:
   static constexpr size_t min_waking = 8, max_waking = 128;
   // A group that stays busy gives up its place after this time.
-  static constexpr duration longest_turn = std::chrono::seconds(1);
+  static constexpr duration max_waking_time = std::chrono::seconds(1);
 
   // Hosts go through the groups in different orders, so that two seldom campaign for the same one.
   explicit wake_queue(uint64_t seed) : order_(seed) {}
@@ -30,11 +30,12 @@ class wake_queue {
   // halves while answers are late.
   void on_pulse(instant now, bool late) {
     window_ = std::clamp(late ? window_ / 2 : window_ + min_waking, min_waking, max_waking);
-    std::erase_if(waking_, [&](const auto& turn) { return now >= turn.second + longest_turn; });
+    std::erase_if(waking_,
+                  [&](const auto& group) { return now >= group.second + max_waking_time; });
   }
   void start_slowly() { window_ = min_waking; }
 
-  // The group whose turn begins now.
+  // The group that may wake now.
   std::optional<group_id> take(instant now) {
     if (waiting_.empty() || waking_.size() >= window_) return std::nullopt;
     const auto next = waiting_.upper_bound(last_);

@@ -306,7 +306,7 @@ TEST_F(effects_test, only_a_handle_with_stale_reads_answers_without_a_quorum) {
 
 TEST_F(effects_test, replies_that_take_several_turns_come_in_order_and_wait_for_no_timer) {
   const auto handle = caf::actor_cast<caf::actor>(add_nodes<office::archive>(first_)[0]);
-  std::vector<size_t> sent(5 * reply_queue::replies_per_turn), answered;
+  std::vector<size_t> sent(5 * reply_queue::replies_per_slice), answered;
   std::iota(sent.begin(), sent.end(), 0);
   std::set<instant> times;
   keep(system_.spawn([&](caf::event_based_actor* self) {

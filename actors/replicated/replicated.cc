@@ -7,8 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/hosts/client/ask_in_turn.h"
-#include "actors/hosts/client/server_directory.h"
+#include "actors/hosts/client/ask_any_server.h"
+#include "actors/hosts/client/known_servers.h"
 #include "actors/hosts/start/program_check.h"
 #include "actors/operations/service/run.h"
 #include "actors/protocol/edge/exit_failure.h"
@@ -31,8 +31,8 @@ absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::opt
   const auto is_complete = [&](const outcome& got) {
     return got.results.size() == question.queries.size();
   };
-  if (auto answer = ask_in_turn<outcome>(system, o.find_servers, question, o.attempt_timeout,
-                                         timeout, is_complete))
+  if (auto answer = ask_any_server<outcome>(system, o.find_servers, question, o.attempt_timeout,
+                                            timeout, is_complete))
     return std::move(answer->results);
   return absl::UnavailableError("no leader answered in time");
 }
@@ -125,23 +125,23 @@ absl::StatusOr<caf::actor> connect(caf::actor_system& system, const actor_descri
   if (!options.group.empty()) TROUPE_TRY(storage::check_group_name(options.group));
   TROUPE_TRY_LET(const auto pool,
                  link_pool::of(system, options.tls, options.tls_name, options.network));
-  using source = server_directory::source;
+  using source = known_servers::source;
   const auto from = options.group.empty() ? source::members : source::hosts;
-  const auto directory =
-      server_directory::of(pool, addresses, options.learns_addresses ? from : source::none);
-  const auto find_servers = directory->finder(options.group);
+  const auto known =
+      known_servers::of(pool, addresses, options.learns_addresses ? from : source::none);
+  const auto find_servers = known->finder(options.group);
   front::options o{.servers = {},
                    .timeout = options.request_timeout,
                    .attempt_timeout = front::attempt_timeout(core::timing()),
                    .partner = pool->owner(),
                    .find_servers = find_servers,
-                   .kept = directory};
+                   .kept = known};
   if (mode == connect_mode::checked)
     if (const auto s = check_cluster(system, what, o, options.connect_timeout); !s.ok())
-      return absl::Status(s.code(),
-                          absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message(),
-                                       absl::IsUnavailable(s) ? hint_for(options.group) : "",
-                                       directory->failures()));
+      return absl::Status(
+          s.code(),
+          absl::StrCat(absl::StrJoin(addresses, ","), ": ", s.message(),
+                       absl::IsUnavailable(s) ? hint_for(options.group) : "", known->failures()));
   o.servers = find_servers();
   return front::start(system, with_program(what, std::move(o)));
 }

@@ -11,10 +11,10 @@
 namespace troupe {
 namespace {
 
-class typed_rounds final : public round_wrapper {
+class typed_bundles final : public bundle_wrapper {
  public:
-  typed_rounds(caf::event_based_actor* self, const actor_description& program,
-               const front::options& o)
+  typed_bundles(caf::event_based_actor* self, const actor_description& program,
+                const front::options& o)
       : own_(program.types),
         session_(o.session),
         client_timeout_ms_(program.client_timeout / std::chrono::milliseconds(1)) {
@@ -101,7 +101,7 @@ class typed_rounds final : public round_wrapper {
   uint64_t session_;
   uint32_t client_timeout_ms_;
   std::optional<client_agent> agent_;
-  // The message types of the last envelope and their encoded schemas, reused while rounds have the
+  // The message types of the last envelope and their encoded schemas, reused while bundles have the
   // same types.
   std::vector<type_hash> ids_;
   std::string types_;
@@ -114,7 +114,7 @@ front::options with_program(const actor_description& program, front::options o) 
   o.kinds = program.kinds;
   o.has_notices = program.decode_notice != nullptr;
   o.make_wrapper = [&program](caf::event_based_actor* self, const front::options& final) {
-    return std::make_unique<typed_rounds>(self, program, final);
+    return std::make_unique<typed_bundles>(self, program, final);
   };
   return o;
 }

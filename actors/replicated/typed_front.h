@@ -1,4 +1,4 @@
-// The front of a replicated actor. It says in each round which types it has, converts the results
+// The front of a replicated actor. It says in each bundle which types it has, converts the results
 // of a leader with other types, and has a client_agent if the handlers deal with clients.
 #pragma once
 

@@ -19,7 +19,7 @@
 namespace troupe::runtime {
 namespace {
 
-constexpr size_t messages_per_turn = 64;
+constexpr size_t messages_per_slice = 64;
 constexpr size_t jobs_per_flush = 64;
 constexpr std::chrono::milliseconds monitor_period(10);
 constexpr std::chrono::milliseconds retry_period(100);
@@ -161,7 +161,7 @@ void thread_pool::work() {
     const auto began = period_;
     lock.unlock();
     prefetch(static_cast<const caf::scheduled_actor*>(job));
-    const bool again = job->resume(&others, messages_per_turn) == caf::resumable::resume_later;
+    const bool again = job->resume(&others, messages_per_slice) == caf::resumable::resume_later;
     if (!again) intrusive_ptr_release(job);
     if (taken % jobs_per_flush == 0) deferred_.flush();
     lock.lock();

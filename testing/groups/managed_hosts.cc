@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/last_announcement.h"
-#include "actors/hosts/placement/directory_machine.h"
+#include "actors/hosts/placement/cluster_map_machine.h"
 #include "caf/send.hpp"
 #include "proto/trace.h"
 #include "testing/simulator/cluster/host_site.h"
@@ -52,18 +52,18 @@ void managed_hosts::start_founders() {
 }
 
 void managed_hosts::send_orders() {
-  const auto directory = newest_directory();
+  const auto cluster_map = newest_cluster_map();
   propose m;
   m.group = id_of_group(system_group);
-  proto::DirectoryCommand command;
+  proto::ClusterMapCommand command;
   command.set_pause(is_paused_);
-  if (directory.paused() != is_paused_) m.commands.add(command.SerializeAsString());
+  if (cluster_map.paused() != is_paused_) m.commands.add(command.SerializeAsString());
   for (const auto id : hosts_) {
     if (drained_.contains(id))
       command.set_drain(id.value);
     else
       command.set_undrain(id.value);
-    if (planning::is_drained(directory, id) != drained_.contains(id))
+    if (planning::is_drained(cluster_map, id) != drained_.contains(id))
       m.commands.add(command.SerializeAsString());
   }
   const auto& host = cluster_.host_at(chance_.one_of(hosts_)).handle();
@@ -107,12 +107,12 @@ std::map<std::string, managed_hosts::replicas> managed_hosts::survey() const {
   return found;
 }
 
-proto::HostDirectory managed_hosts::newest_directory() const {
-  proto::HostDirectory newest;
+proto::ClusterMap managed_hosts::newest_cluster_map() const {
+  proto::ClusterMap newest;
   for (const auto id : cluster_.up())
     if (const auto last = host_vitals::announcement_of(cluster_.host_at(id).handle().value());
-        last && last->directory().version() > newest.version())
-      newest = last->directory();
+        last && last->cluster_map().version() > newest.version())
+      newest = last->cluster_map();
   return newest;
 }
 
@@ -191,9 +191,9 @@ std::string managed_hosts::obstacle() const {
     for (const auto b : usable_hosts())
       if (count_zones({a, b}) == 1 && load[a] >= load[b] + 2)
         return absl::StrCat("n", a.value, " has more replicas than n", b.value);
-  const auto directory = newest_directory();
+  const auto cluster_map = newest_cluster_map();
   for (const auto id : hosts_)
-    if ((planning::find_host(directory, id) == nullptr) != (id == lost_))
+    if ((planning::find_host(cluster_map, id) == nullptr) != (id == lost_))
       return absl::StrCat("the list of hosts is wrong about n", id.value);
   return "";
 }

@@ -41,7 +41,7 @@ class managed_hosts final : public host_operator {
   using replicas = std::map<node_id, metrics>;
 
   std::map<std::string, replicas> survey() const;
-  proto::HostDirectory newest_directory() const;
+  proto::ClusterMap newest_cluster_map() const;
   void start_founders();
   void send_orders();
   void check_voters(const std::string& group, const metrics& m);

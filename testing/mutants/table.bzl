@@ -15,10 +15,12 @@ def _swap(expression, wrong):
 _ACCEPTOR = "actors/core/acceptor.cc"
 _CANDIDACY = "actors/core/candidacy.cc"
 _DEDUPLICATOR = "actors/replicated/sessions/deduplicator.cc"
+_ENTITY_WRITE = "actors/replicated/entities/entity_write.cc"
 _FOUNDING = "actors/core/founding.cc"
 _LEADERSHIP = "actors/core/leadership.cc"
 _LEASE_RULES = "actors/core/lease_rules.cc"
 _MEMBERSHIP_FILE = "actors/core/membership.cc"
+_PLANNER = "actors/hosts/placement/planner.cc"
 _RETRY_RULES = "actors/replicated/sessions/retry_rules.cc"
 _SEGMENT = "storage/durable/segment.cc"
 _SESSION_TABLE = "actors/replicated/sessions/session_table.cc"
@@ -787,15 +789,15 @@ _SESSIONS = [
         name = "apply_a_retry_again",
         why = "A command takes effect twice (thesis 6.3).",
         file = _DEDUPLICATOR,
-        edits = [("if (!round_.is_new) {", "if (!BUG && !round_.is_new) {")],
-        checks = {"sessions": "deduplicator_test.a_repeated_round_gets_its_first_results_also_after_a_snapshot"},
+        edits = [("if (!bundle_.is_new) {", "if (!BUG && !bundle_.is_new) {")],
+        checks = {"sessions": "deduplicator_test.a_repeated_bundle_gets_its_first_results_also_after_a_snapshot"},
     ),
     dict(
         name = "restore_a_snapshot_without_its_sessions",
         why = "A retry takes effect twice, and only on this node.",
         file = _DEDUPLICATOR,
         edits = [_skip("table_ = *std::move(table);")],
-        checks = {"sessions": "deduplicator_test.a_repeated_round_gets_its_first_results_also_after_a_snapshot"},
+        checks = {"sessions": "deduplicator_test.a_repeated_bundle_gets_its_first_results_also_after_a_snapshot"},
     ),
     dict(
         name = "never_store_a_session",
@@ -819,32 +821,32 @@ _SESSIONS = [
         checks = {"sessions": "deduplicator_test.a_machine_with_its_own_disk_gets_no_command_twice_after_a_restart"},
     ),
     dict(
-        name = "snapshot_within_a_round",
-        why = "A node that loads it takes the rest of a repeated round for new commands.",
+        name = "snapshot_within_a_bundle",
+        why = "A node that loads it takes the rest of a repeated bundle for new commands.",
         file = _DEDUPLICATOR,
-        edits = [("round_.left > 0) return nullptr;", "(!BUG && round_.left > 0)) return nullptr;")],
-        checks = {"sessions": "deduplicator_test.no_snapshot_is_made_within_a_round"},
+        edits = [("bundle_.left > 0) return nullptr;", "(!BUG && bundle_.left > 0)) return nullptr;")],
+        checks = {"sessions": "deduplicator_test.no_snapshot_is_made_within_a_bundle"},
     ),
     dict(
-        name = "apply_rounds_out_of_order",
+        name = "apply_bundles_out_of_order",
         why = "A client's command overtakes its earlier one, which is then dropped.",
         file = _SESSION_TABLE,
         edits = [_before("if (h.number > s.last + 1)", "s.last = std::max(s.last, h.number - 1);")],
-        checks = {"sessions": "deduplicator_test.a_round_waits_for_the_one_before_unless_that_was_given_up"},
+        checks = {"sessions": "deduplicator_test.a_bundle_waits_for_the_one_before_unless_that_was_given_up"},
     ),
     dict(
         name = "reopen_an_evicted_session",
         why = "Its retry takes effect twice (thesis 6.3).",
         file = _SESSION_TABLE,
-        edits = [_skip("return {{round_status::expired}};")],
-        checks = {"sessions": "deduplicator_test.an_evicted_session_cannot_repeat_a_round_and_can_go_on"},
+        edits = [_skip("return {{bundle_status::expired}};")],
+        checks = {"sessions": "deduplicator_test.an_evicted_session_cannot_repeat_a_bundle_and_can_go_on"},
     ),
     dict(
         name = "keep_all_results",
         why = "Clients can fill the memory of every node.",
         file = _SESSION_TABLE,
         edits = [_skip("while (result_bytes_ > max_result_bytes)")],
-        checks = {"sessions": "deduplicator_test.results_beyond_the_bound_are_dropped_and_their_round_is_not_repeated"},
+        checks = {"sessions": "deduplicator_test.results_beyond_the_bound_are_dropped_and_their_bundle_is_not_repeated"},
     ),
     dict(
         name = "report_a_refusal_after_an_unknown_outcome",
@@ -864,22 +866,22 @@ _SESSIONS = [
         name = "take_a_dropped_write_for_refused",
         why = "Another leader may still commit it, and then it takes effect twice.",
         file = _RETRY_RULES,
-        edits = [_swap("r.code == raft_errc::dropped", "false")],
+        edits = [_swap("code == raft_errc::dropped", "false")],
         checks = {"sessions": "retry_queue_test.a_plain_write_that_a_leader_has_dropped_is_not_repeated"},
     ),
     dict(
-        name = "reopen_a_session_for_an_uncertain_round",
+        name = "reopen_a_session_for_an_uncertain_bundle",
         why = "The evicted session may have applied it already.",
         file = _RETRY_RULES,
         edits = [_swap("!r.may_be_applied", "true")],
-        checks = {"sessions": "retry_queue_test.an_expired_session_is_opened_anew_only_for_a_round_that_was_never_applied"},
+        checks = {"sessions": "retry_queue_test.an_expired_session_is_opened_anew_only_for_a_bundle_that_was_never_applied"},
     ),
     dict(
-        name = "give_up_a_round_that_came_early",
+        name = "give_up_a_bundle_that_came_early",
         why = "A write fails although it only had to wait for the one before.",
         file = _RETRY_RULES,
-        edits = [_swap("status == round_status::out_of_order", "false")],
-        checks = {"sessions": "retry_queue_test.a_round_that_came_before_its_predecessor_is_sent_again"},
+        edits = [_swap("status == bundle_status::out_of_order", "false")],
+        checks = {"sessions": "retry_queue_test.a_bundle_that_came_before_its_predecessor_is_sent_again"},
     ),
 ]
 
@@ -897,7 +899,7 @@ _RELEASES = [
         file = "actors/replicated/types/agreed_types.cc",
         edits = [
             _before("if (program.is_other_than(agreed.types))", "return program.can_read(agreed.types);"),
-            _before("if (!has(id))", "continue;"),
+            _before("if (!is_listed)", "return absl::OkStatus();"),
         ],
         checks = {"releases": "releases_test.*"},
     ),
@@ -1024,6 +1026,84 @@ _GROUPS = [
     ),
 ]
 
+_PLACEMENT = [
+    dict(
+        name = "replace_a_host_that_is_only_down",
+        why = "Each restart of a host would copy all of its replicas.",
+        file = _PLANNER,
+        edits = [_swap("host(id).life == liveness::dead", "host(id).life != liveness::up")],
+        checks = {"planner": "planner_test.a_host_that_is_down_is_replaced_only_when_it_is_dead_and_holds_up_balancing"},
+        in_ci = True,
+    ),
+    dict(
+        name = "move_to_a_host_without_the_kind",
+        why = "That host cannot start the replica, so the move never ends.",
+        file = _PLANNER,
+        edits = [_swap("h.kinds.contains(g.kind)", "true")],
+        checks = {"planner": "planner_test.a_target_has_the_kind_and_space_and_does_not_rest"},
+    ),
+    dict(
+        name = "give_a_group_two_members_at_one_address",
+        why = "The new host at an old address would be asked as both.",
+        file = _PLANNER,
+        edits = [_swap("std::ranges::none_of(g.voters, clashes)", "true")],
+        checks = {"planner": "planner_test.a_new_host_at_an_old_address_takes_only_the_place_of_the_old_one"},
+    ),
+    dict(
+        name = "go_on_with_a_move_for_other_voters",
+        why = "The move was planned for a quorum that no longer exists.",
+        file = _PLANNER,
+        edits = [_swap("bystanders(g.voters) == bystanders(m.voters)", "true")],
+        checks = {"planner": "planner_test.a_running_move_for_other_voters_is_cancelled"},
+    ),
+    dict(
+        name = "balance_across_zones",
+        why = "A group ends with two voters in one zone, and the moves never end.",
+        file = _PLANNER,
+        edits = [_swap("zone_surplus(g, from, to) >= 1", "true")],
+        checks = {"planner": "planner_test.after_random_faults_and_interrupted_moves_all_is_repaired_and_the_moves_end"},
+    ),
+]
+
+_ENTITIES = [
+    dict(
+        name = "keep_the_timers_of_an_erased_entity",
+        why = "A timer would create the entity again.",
+        file = _ENTITY_WRITE,
+        edits = [_skip("if (erases_) cancel_all_timers();")],
+        checks = {"shard": "shard_test.a_timer_that_erases_its_entity_is_its_last_also_after_a_restart"},
+        in_ci = True,
+    ),
+    dict(
+        name = "cancel_the_timer_of_another_entity",
+        why = "An entity could stop any other's timer by guessing its id.",
+        file = _ENTITY_WRITE,
+        edits = [_swap("shard_.index.pending.contains({self_, id})", "true")],
+        checks = {"shard": "shard_test.an_entity_cancels_only_its_own_timers_and_each_once"},
+    ),
+    dict(
+        name = "refuse_a_call_for_a_full_target",
+        why = "The calling entity has acted on its call, and cannot try again.",
+        file = _ENTITY_WRITE,
+        edits = [_swap("origin_ != origin::other_entity", "true")],
+        checks = {"shard": "shard_test.a_full_target_refuses_clients_and_delays_timers_but_takes_calls"},
+    ),
+    dict(
+        name = "count_a_large_call_as_one",
+        why = "The waiting calls have no bound in bytes.",
+        file = _ENTITY_WRITE,
+        edits = [_swap("size / bytes_per_call", "0")],
+        checks = {"shard": "shard_test.large_calls_fill_their_target_by_their_size_until_they_are_answered"},
+    ),
+    dict(
+        name = "lose_the_id_of_a_repeated_timer",
+        why = "A timer that keeps failing could not be cancelled.",
+        file = _ENTITY_WRITE,
+        edits = [_skip("if (origin_ == origin::timer) shard_.index.pending")],
+        checks = {"shard": "shard_test.a_timer_that_fails_is_shown_and_repeated_until_it_succeeds_or_is_cancelled"},
+    ),
+]
+
 _AREAS = {
     "elections": _ELECTIONS,
     "replication": _REPLICATION,
@@ -1035,6 +1115,8 @@ _AREAS = {
     "sessions": _SESSIONS,
     "releases": _RELEASES,
     "groups": _GROUPS,
+    "placement": _PLACEMENT,
+    "entities": _ENTITIES,
 }
 
 MUTANTS = [dict(mutant, area = area) for area, mutants in _AREAS.items() for mutant in mutants]

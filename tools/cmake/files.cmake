@@ -45,14 +45,14 @@ set(troupe_library_units
     actors/hosts/replica_set.cc
     actors/hosts/routing.cc"
   "actors/hosts/client/address_book.cc
-    actors/hosts/client/link_pool.cc
-    actors/hosts/client/server_directory.cc"
+    actors/hosts/client/known_servers.cc
+    actors/hosts/client/link_pool.cc"
   "actors/hosts/monitoring/group_health.cc
     actors/hosts/monitoring/host_metrics.cc
     actors/hosts/monitoring/host_pages.cc"
   "actors/hosts/placement/announcement_json.cc
+    actors/hosts/placement/cluster_map_machine.cc
     actors/hosts/placement/cluster_reader.cc
-    actors/hosts/placement/directory_machine.cc
     actors/hosts/placement/manager.cc
     actors/hosts/placement/move_runner.cc
     actors/hosts/placement/planner.cc"
@@ -489,9 +489,9 @@ set(troupe_headers
   "actors/hosts/backup_list.h"
   "actors/hosts/catalog_sync.h"
   "actors/hosts/client/address_book.h"
-  "actors/hosts/client/ask_in_turn.h"
+  "actors/hosts/client/ask_any_server.h"
+  "actors/hosts/client/known_servers.h"
   "actors/hosts/client/link_pool.h"
-  "actors/hosts/client/server_directory.h"
   "actors/hosts/client/shared_objects.h"
   "actors/hosts/cluster_identity.h"
   "actors/hosts/coordinator.h"
@@ -510,8 +510,8 @@ set(troupe_headers
   "actors/hosts/monitoring/group_health.h"
   "actors/hosts/name_reservations.h"
   "actors/hosts/placement/announcement_json.h"
+  "actors/hosts/placement/cluster_map_machine.h"
   "actors/hosts/placement/cluster_reader.h"
-  "actors/hosts/placement/directory_machine.h"
   "actors/hosts/placement/manager.h"
   "actors/hosts/placement/move_runner.h"
   "actors/hosts/placement/planner.h"
@@ -766,6 +766,9 @@ set(troupe_headers
   "actors/replicated/library_state.h"
   "actors/replicated/protobuf.h"
   "actors/replicated/response_maker.h"
+  "actors/replicated/sessions/bundle.h"
+  "actors/replicated/sessions/bundle_pacer.h"
+  "actors/replicated/sessions/bundle_wrapper.h"
   "actors/replicated/sessions/deduplicator.h"
   "actors/replicated/sessions/front.h"
   "actors/replicated/sessions/repeat_log.h"
@@ -773,9 +776,6 @@ set(troupe_headers
   "actors/replicated/sessions/request_queue.h"
   "actors/replicated/sessions/retry_queue.h"
   "actors/replicated/sessions/retry_rules.h"
-  "actors/replicated/sessions/round.h"
-  "actors/replicated/sessions/round_pacer.h"
-  "actors/replicated/sessions/round_wrapper.h"
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
   "actors/replicated/sessions/snapshot_section.h"

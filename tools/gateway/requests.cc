@@ -213,7 +213,7 @@ void requests::enqueue(redis::read_mode mode, message m, instant now, on_done do
   const bool repeats = mode != redis::read_mode::stale && options_.retries.timeout > duration();
   const auto kind = !repeats                          ? retry_kind::once
                     : std::holds_alternative<read>(m) ? retry_kind::read
-                    : options_.retries.has_sessions() ? retry_kind::round
+                    : options_.retries.has_sessions() ? retry_kind::bundle
                                                       : retry_kind::plain_write;
   auto& queue = queues_[static_cast<size_t>(mode)];
   auto& added = queue.add(kind, now + options_.retries.timeout);
@@ -274,7 +274,7 @@ void requests::advance(call_queue& queue) {
 
 requests::message requests::attempt_of(call_queue& queue, call& c) {
   if (c.kind == retry_kind::once) return std::move(c.what);
-  if (c.kind != retry_kind::round) return c.what;
+  if (c.kind != retry_kind::bundle) return c.what;
   auto& own = std::get<propose>(c.what);
   auto commands = std::exchange(own.commands, {});
   propose m = own;
@@ -303,7 +303,7 @@ void requests::send_attempt(call_queue& queue, uint64_t number, Message m) {
     std::erase_if(attempts_, [id](const auto& attempt) { return attempt.first == id; });
     auto& c = *queue.find(number);
     const auto results = queue.on_outcome(c, o, self_->clock().now());
-    if (c.kind == retry_kind::round) o.results = frames(results);
+    if (c.kind == retry_kind::bundle) o.results = frames(results);
     c.last = std::move(o);
     advance(queue);
     send();

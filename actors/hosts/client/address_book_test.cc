@@ -43,8 +43,8 @@ TEST(address_book_test, an_outage_drops_nothing_and_brings_the_given_addresses_b
 TEST(address_book_test, a_stranger_at_a_given_address_is_believed_only_when_the_cluster_is_gone) {
   address_book book({"a:1", "balancer:1"});
   book.on_answer("a:1", {1, {{"a:1", 1}, {"b:1", 2}}}, start);
-  const cluster_roll stranger{7, {{"a:1", 7}}};
-  EXPECT_FALSE(book.trusts("a:1"));
+  const address_report stranger{7, {{"a:1", 7}}};
+  EXPECT_FALSE(book.accepts_any_node_at("a:1"));
   EXPECT_FALSE(book.on_answer("a:1", stranger, start));
   EXPECT_TRUE(book.on_answer("balancer:1", {2, {{"b:1", 2}}}, start));
   EXPECT_FALSE(book.on_answer("balancer:1", stranger, start));

@@ -1,4 +1,4 @@
-#include "actors/hosts/client/server_directory.h"
+#include "actors/hosts/client/known_servers.h"
 
 #include <algorithm>
 #include <tuple>
@@ -19,22 +19,22 @@ namespace {
 
 using address_list = std::vector<std::string>;
 
-cluster_roll roll_in(const status& member) {
-  cluster_roll roll{member.incarnation};
+address_report report_in(const status& member) {
+  address_report report{member.incarnation};
   if (!member.is_relocated)
     for (const auto& [id, node] : member.members.nodes())
-      roll.incarnations[node.address] = node.incarnation;
-  return roll;
+      report.incarnations[node.address] = node.incarnation;
+  return report;
 }
 
-std::optional<cluster_roll> roll_in(const admin_reply& answer) {
+std::optional<address_report> report_in(const admin_reply& answer) {
   proto::HostReply reply;
   if (answer.code != raft_errc::none || !reply.ParseFromString(answer.bytes)) return std::nullopt;
-  cluster_roll roll{reply.incarnation()};
+  address_report report{reply.incarnation()};
   for (const auto& host : reply.hosts())
-    roll.incarnations[host.address()] =
+    report.incarnations[host.address()] =
         host.id() == reply.id() ? reply.incarnation() : incarnation_met(reply, node_id(host.id()));
-  return roll;
+  return report;
 }
 
 class discovery {
@@ -42,8 +42,8 @@ class discovery {
   static constexpr const char* actor_name = "discovery";
   using handle = caf::typed_actor<reacts_to<wake>, reacts_to<tick>>;
   struct options {
-    std::weak_ptr<server_directory> directory;
-    server_directory::source from;
+    std::weak_ptr<known_servers> servers;
+    known_servers::source from;
   };
 
   discovery(handle::pointer self, options o) : self_(self), options_(std::move(o)) {}
@@ -63,14 +63,14 @@ class discovery {
 
   // New links take a moment to connect, so it asks often at first.
   void ask() {
-    const auto directory = options_.directory.lock();
-    if (!directory) return self_->quit();
+    const auto servers = options_.servers.lock();
+    if (!servers) return self_->quit();
     asked_ = now();
     next_.set(self_, asked_ + backoff_.next());
     proto::HostRequest request;
     request.set_list(".");  // no group has this name, so the answer has only the hosts
-    for (const auto& server : directory->next_to_ask(asked_)) {
-      if (options_.from == server_directory::source::members)
+    for (const auto& server : servers->next_to_ask(asked_)) {
+      if (options_.from == known_servers::source::members)
         ask<status>(server, status_request{});
       else
         ask<admin_reply>(server, to_admin_request(request, timeout));
@@ -80,13 +80,13 @@ class discovery {
   template <class Reply>
   void ask(const peer_actor& server, auto request) {
     self_->request(server, timeout, std::move(request))
-        .then([this, server](const Reply& reply) { take(server, roll_in(reply)); },
+        .then([this, server](const Reply& reply) { take(server, report_in(reply)); },
               [](const caf::error&) { /* it is asked again */ });
   }
 
-  void take(const peer_actor& from, std::optional<cluster_roll> roll) {
-    const auto directory = options_.directory.lock();
-    if (!directory || !roll || !directory->on_answer(from, *std::move(roll), now())) return;
+  void take(const peer_actor& from, std::optional<address_report> report) {
+    const auto servers = options_.servers.lock();
+    if (!servers || !report || !servers->on_answer(from, *std::move(report), now())) return;
     backoff_.reset();
     next_.set_by(self_, now() + backoff_.next());
   }
@@ -100,12 +100,12 @@ class discovery {
 
 }  // namespace
 
-std::shared_ptr<server_directory> server_directory::of(const std::shared_ptr<link_pool>& pool,
-                                                       const address_list& given, source from) {
+std::shared_ptr<known_servers> known_servers::of(const std::shared_ptr<link_pool>& pool,
+                                                 const address_list& given, source from) {
   using key = std::tuple<const link_pool*, address_list, source>;
-  static auto& all = *new shared_objects<key, server_directory>;
+  static auto& all = *new shared_objects<key, known_servers>;
   return all.get({pool.get(), given, from}, [&] {
-    auto made = std::make_shared<server_directory>(pool, given, from);
+    auto made = std::make_shared<known_servers>(pool, given, from);
     if (from == source::none) return made;
     made->discovery_ = caf::actor_cast<caf::actor>(
         pool->owner().home_system().spawn(as_actor<discovery>, discovery::options{made, from}));
@@ -115,16 +115,16 @@ std::shared_ptr<server_directory> server_directory::of(const std::shared_ptr<lin
   });
 }
 
-server_directory::server_directory(std::shared_ptr<link_pool> pool, address_list given, source from)
+known_servers::known_servers(std::shared_ptr<link_pool> pool, address_list given, source from)
     : pool_(std::move(pool)), learns_(from != source::none), book_(std::move(given)) {
   update_links();
 }
 
-server_directory::~server_directory() {
+known_servers::~known_servers() {
   caf::anon_send_exit(discovery_, caf::exit_reason::user_shutdown);
 }
 
-bool server_directory::update_links() {
+bool known_servers::update_links() {
   const auto before = std::exchange(servers_, {});
   bool has_new = false;
   for (const auto& address : book_.addresses()) {
@@ -136,52 +136,52 @@ bool server_directory::update_links() {
   return has_new;
 }
 
-std::vector<peer_actor> server_directory::next_to_ask(instant now) {
+std::vector<peer_actor> known_servers::next_to_ask(instant now) {
   const std::lock_guard lock(mutex_);
   book_.on_tick(now);
   update_links();
-  const auto* in_turn = &servers_[turn_++ % servers_.size()];
+  const auto* chosen = &servers_[next_++ % servers_.size()];
   std::vector<peer_actor> due;
   for (const auto& s : servers_)
-    if (!s.has_answered || &s == in_turn) due.push_back(s.link->actor());
+    if (!s.has_answered || &s == chosen) due.push_back(s.link->actor());
   return due;
 }
 
-bool server_directory::on_answer(const peer_actor& from, cluster_roll roll, instant now) {
-  std::erase_if(roll.incarnations, [this](const auto& named) {
+bool known_servers::on_answer(const peer_actor& from, address_report report, instant now) {
+  std::erase_if(report.incarnations, [this](const auto& named) {
     return !check_addresses("", {named.first}, pool_->network()).ok();
   });
   const std::lock_guard lock(mutex_);
   const auto asked =
       std::ranges::find(servers_, from, [](const auto& s) { return s.link->actor(); });
-  if (asked == servers_.end() || !book_.on_answer(asked->address, roll, now)) return false;
+  if (asked == servers_.end() || !book_.on_answer(asked->address, report, now)) return false;
   asked->has_answered = true;
   return update_links();
 }
 
-std::vector<peer_actor> server_directory::usable_servers() const {
+std::vector<peer_actor> known_servers::usable_servers() const {
   std::vector<peer_actor> all;
   const std::lock_guard lock(mutex_);
   for (const auto& s : servers_)
-    if (s.has_answered || book_.trusts(s.address)) all.push_back(s.link->actor());
+    if (s.has_answered || book_.accepts_any_node_at(s.address)) all.push_back(s.link->actor());
   // A front needs one. The owner of the links is no server, so it only refuses.
   if (all.empty()) all.push_back(caf::actor_cast<peer_actor>(pool_->owner()));
   return all;
 }
 
-std::function<std::vector<peer_actor>()> server_directory::finder(const std::string& group) {
+std::function<std::vector<peer_actor>()> known_servers::finder(const std::string& group) {
   return [weak = weak_from_this(), group] {
-    const auto directory = weak.lock();
-    if (!directory) return std::vector<peer_actor>();
-    if (directory->discovery_) caf::anon_send(directory->discovery_, wake{});
-    auto all = directory->usable_servers();
+    const auto servers = weak.lock();
+    if (!servers) return std::vector<peer_actor>();
+    if (servers->discovery_) caf::anon_send(servers->discovery_, wake{});
+    auto all = servers->usable_servers();
     if (!group.empty())
       for (auto& server : all) server = addressed_to(id_of_group(group), server);
     return all;
   };
 }
 
-std::string server_directory::failures() const {
+std::string known_servers::failures() const {
   std::string text;
   const std::lock_guard lock(mutex_);
   for (const auto& s : servers_)

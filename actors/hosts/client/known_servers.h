@@ -17,22 +17,22 @@
 namespace troupe {
 
 // Thread safe.
-class server_directory : public std::enable_shared_from_this<server_directory> {
+class known_servers : public std::enable_shared_from_this<known_servers> {
  public:
   // How it learns addresses.
   enum class source : uint8_t { none, members, hosts };
 
   // All handles with the same arguments share one.
-  static std::shared_ptr<server_directory> of(const std::shared_ptr<link_pool>& pool,
-                                              const std::vector<std::string>& given, source from);
+  static std::shared_ptr<known_servers> of(const std::shared_ptr<link_pool>& pool,
+                                           const std::vector<std::string>& given, source from);
 
-  server_directory(std::shared_ptr<link_pool> pool, std::vector<std::string> given, source from);
-  ~server_directory();
-  server_directory(const server_directory&) = delete;
-  server_directory& operator=(const server_directory&) = delete;
+  known_servers(std::shared_ptr<link_pool> pool, std::vector<std::string> given, source from);
+  ~known_servers();
+  known_servers(const known_servers&) = delete;
+  known_servers& operator=(const known_servers&) = delete;
 
-  // For a server_rotation. `group` may be empty. The function also makes the directory ask soon,
-  // and does not keep it.
+  // For a server_rotation. `group` may be empty. The function also makes this object ask soon,
+  // and does not keep it alive.
   std::function<std::vector<peer_actor>()> finder(const std::string& group);
   // Why each address has no connection, for people. Each part begins with "; ".
   std::string failures() const;
@@ -42,7 +42,7 @@ class server_directory : public std::enable_shared_from_this<server_directory> {
   // Those that have not answered yet, and one of the others in turn.
   std::vector<peer_actor> next_to_ask(instant now);
   // Returns whether there is a new link.
-  bool on_answer(const peer_actor& from, cluster_roll roll, instant now);
+  bool on_answer(const peer_actor& from, address_report report, instant now);
 
  private:
   struct server {
@@ -60,7 +60,7 @@ class server_directory : public std::enable_shared_from_this<server_directory> {
   mutable std::mutex mutex_;
   address_book book_;
   std::vector<server> servers_;
-  size_t turn_ = 0;
+  size_t next_ = 0;  // of `servers_`: the one to ask
 };
 
 }  // namespace troupe

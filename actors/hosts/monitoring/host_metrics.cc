@@ -73,7 +73,7 @@ void add_moves(const proto::Announcement& last, exposition& to) {
   to.gauge("troupe_moves_waiting", "Moves that are planned and have not begun.", last.waiting());
   to.gauge("troupe_moves_stuck", "Moves that are needed and cannot be made.", stuck);
   to.gauge("troupe_moves_paused", "1 while the moves are paused.",
-           last.directory().paused() ? 1 : 0);
+           last.cluster_map().paused() ? 1 : 0);
 }
 
 void add_each(const group_metrics& all, exposition& to) {

@@ -29,16 +29,16 @@ std::string text_of(const proto::Announcement::Obstacle& stuck) {
 }
 
 nlohmann::json json_of(const proto::Announcement& last) {
-  const auto& directory = last.directory();
+  const auto& cluster_map = last.cluster_map();
   auto hosts = json::array(), running = json::array(), stuck = json::array();
-  for (const auto& host : directory.hosts()) {
+  for (const auto& host : cluster_map.hosts()) {
     const auto found = std::ranges::find(last.hosts(), host.id(), &proto::Announcement::Host::id);
     const auto seen = found != last.hosts().end() ? *found : proto::Announcement::Host();
     hosts.push_back({{"id", host.id()},
                      {"address", host.address()},
                      {"zone", host.zone()},
                      {"state", seen.state().empty() ? "unknown" : seen.state()},
-                     {"drained", std::ranges::count(directory.drained(), host.id()) != 0},
+                     {"drained", std::ranges::count(cluster_map.drained(), host.id()) != 0},
                      {"replicas", seen.replicas()},
                      {"leads", seen.leads()}});
   }
@@ -56,9 +56,9 @@ nlohmann::json json_of(const proto::Announcement& last) {
         {{"why", s.why()}, {"count", s.count()}, {"groups", groups}, {"text", text_of(s)}});
   }
   return {
-      {"planner", last.planner()},    {"age_ms", last.age_ms()}, {"outdated", is_outdated(last)},
-      {"paused", directory.paused()}, {"hosts", hosts},          {"running", running},
-      {"waiting", last.waiting()},    {"stuck", stuck}};
+      {"planner", last.planner()},      {"age_ms", last.age_ms()}, {"outdated", is_outdated(last)},
+      {"paused", cluster_map.paused()}, {"hosts", hosts},          {"running", running},
+      {"waiting", last.waiting()},      {"stuck", stuck}};
 }
 
 }  // namespace troupe::planning

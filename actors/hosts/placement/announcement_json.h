@@ -8,7 +8,7 @@
 
 namespace troupe::planning {
 
-// Whether the planner has missed several of its rounds, which are rarer with more replicas.
+// Whether the planner has missed several of its passes, which are rarer with more replicas.
 bool is_outdated(const proto::Announcement& last);
 std::string text_of(const proto::Announcement::Move& m);
 std::string text_of(const proto::Announcement::Obstacle& stuck);

@@ -1,4 +1,4 @@
-#include "actors/hosts/placement/directory_machine.h"
+#include "actors/hosts/placement/cluster_map_machine.h"
 
 #include <algorithm>
 #include <memory>
@@ -11,7 +11,7 @@
 namespace troupe::planning {
 namespace {
 
-using host_entry = proto::HostDirectory::Host;
+using host_entry = proto::ClusterMap::Host;
 
 bool is_valid(const host_entry& host) {
   return !host.address().empty() && host.address().size() <= max_address_bytes &&
@@ -22,7 +22,7 @@ void erase_if(auto& repeated, const auto& holds) {
   repeated.erase(std::remove_if(repeated.begin(), repeated.end(), holds), repeated.end());
 }
 
-void put(const host_entry& host, proto::HostDirectory& into) {
+void put(const host_entry& host, proto::ClusterMap& into) {
   if (host.id() == 0 || !is_valid(host)) return;
   auto& hosts = *into.mutable_hosts();
   const auto known = std::ranges::find(hosts, host.id(), &host_entry::id);
@@ -35,7 +35,7 @@ void put(const host_entry& host, proto::HostDirectory& into) {
   into.set_last_id(std::max(into.last_id(), host.id()));
 }
 
-void update(const proto::DirectoryCommand::Update& changes, proto::HostDirectory& into) {
+void update(const proto::ClusterMapCommand::Update& changes, proto::ClusterMap& into) {
   if (into.id() == 0) into.set_id(changes.id());
   into.set_last_id(std::max(into.last_id(), changes.last_id()));
   for (const auto id : changes.gone())
@@ -44,7 +44,7 @@ void update(const proto::DirectoryCommand::Update& changes, proto::HostDirectory
 }
 
 // An id is never given twice, and not before the first hosts are known.
-void join(host_entry host, proto::HostDirectory& into) {
+void join(host_entry host, proto::ClusterMap& into) {
   if (into.id() == 0 || host.join_token() == 0 ||
       std::ranges::count(into.hosts(), host.join_token(), &host_entry::join_token) != 0)
     return;
@@ -52,39 +52,39 @@ void join(host_entry host, proto::HostDirectory& into) {
   put(host, into);
 }
 
-class directory_machine final : public machine {
+class cluster_map_machine final : public machine {
  public:
   void apply(log_index /*first*/, frames_view commands, frames& results) override {
     for (const auto bytes : commands) {
-      if (proto::DirectoryCommand command; command.ParseFromString(std::string(bytes)))
-        planning::apply(command, directory_);
+      if (proto::ClusterMapCommand command; command.ParseFromString(std::string(bytes)))
+        planning::apply(command, cluster_map_);
       query({}, results);
     }
   }
   void query(std::string_view /*question*/, frames& results) override {
-    results.add(directory_.SerializeAsString());
+    results.add(cluster_map_.SerializeAsString());
   }
   std::unique_ptr<snapshot_source> begin_snapshot() override {
-    return std::make_unique<bytes_source>(directory_.SerializeAsString());
+    return std::make_unique<bytes_source>(cluster_map_.SerializeAsString());
   }
   absl::Status restore(snapshot_source& from) override {
     TROUPE_TRY_LET(const auto bytes, read_to_end(from));
-    proto::HostDirectory loaded;
+    proto::ClusterMap loaded;
     if (!loaded.ParseFromString(bytes)) return absl::DataLossError("it is no list of hosts");
-    directory_ = std::move(loaded);
+    cluster_map_ = std::move(loaded);
     return absl::OkStatus();
   }
   std::unique_ptr<digest_source> begin_digest() override {
-    return digest_of(directory_.SerializeAsString());
+    return digest_of(cluster_map_.SerializeAsString());
   }
 
  private:
-  proto::HostDirectory directory_;
+  proto::ClusterMap cluster_map_;
 };
 
 }  // namespace
 
-void apply(const proto::DirectoryCommand& command, proto::HostDirectory& to) {
+void apply(const proto::ClusterMapCommand& command, proto::ClusterMap& to) {
   const auto before = to.SerializeAsString();
   if (command.has_update()) update(command.update(), to);
   if (command.has_join()) join(command.join(), to);
@@ -96,19 +96,20 @@ void apply(const proto::DirectoryCommand& command, proto::HostDirectory& to) {
   if (to.SerializeAsString() != before) to.set_version(to.version() + 1);
 }
 
-const host_entry* find_host(const proto::HostDirectory& directory, node_id id) {
-  const auto found = std::ranges::find(directory.hosts(), id.value, &host_entry::id);
-  return found != directory.hosts().end() ? &*found : nullptr;
+const host_entry* find_host(const proto::ClusterMap& cluster_map, node_id id) {
+  const auto found = std::ranges::find(cluster_map.hosts(), id.value, &host_entry::id);
+  return found != cluster_map.hosts().end() ? &*found : nullptr;
 }
 
-bool is_drained(const proto::HostDirectory& directory, node_id id) {
-  return std::ranges::count(directory.drained(), id.value) != 0;
+bool is_drained(const proto::ClusterMap& cluster_map, node_id id) {
+  return std::ranges::count(cluster_map.drained(), id.value) != 0;
 }
 
-group_kind directory_kind() {
-  return {.name = system_kind,
-          .make_machine = [](const std::string&) { return std::make_shared<directory_machine>(); },
-          .replicas = 3};
+group_kind cluster_map_kind() {
+  return {
+      .name = system_kind,
+      .make_machine = [](const std::string&) { return std::make_shared<cluster_map_machine>(); },
+      .replicas = 3};
 }
 
 }  // namespace troupe::planning

@@ -12,11 +12,11 @@ inline constexpr size_t max_zone_bytes = 128, max_address_bytes = 512;
 inline constexpr int max_hosts = 4096;
 
 // A command that is past those limits, or names an unknown host, changes nothing.
-void apply(const proto::DirectoryCommand& command, proto::HostDirectory& to);
-// Null if the directory lacks it.
-const proto::HostDirectory::Host* find_host(const proto::HostDirectory& directory, node_id id);
-bool is_drained(const proto::HostDirectory& directory, node_id id);
+void apply(const proto::ClusterMapCommand& command, proto::ClusterMap& to);
+// Null if the cluster map lacks it.
+const proto::ClusterMap::Host* find_host(const proto::ClusterMap& cluster_map, node_id id);
+bool is_drained(const proto::ClusterMap& cluster_map, node_id id);
 
-group_kind directory_kind();
+group_kind cluster_map_kind();
 
 }  // namespace troupe::planning

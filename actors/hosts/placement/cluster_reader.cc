@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/hosts/placement/directory_machine.h"
+#include "actors/hosts/placement/cluster_map_machine.h"
 
 namespace troupe::planning {
 namespace {
@@ -41,8 +41,8 @@ bool is_of_same_group(const replica_info& r, const replica_info& best) {
 
 // A host that only the planner cannot reach is not dead.
 host_state cluster_reader::read_host(node_id id, const sources& from) const {
-  host_state host{.is_drained = is_drained(from.directory, id)};
-  if (const auto* listed = find_host(from.directory, id)) host.zone = listed->zone();
+  host_state host{.is_drained = is_drained(from.cluster_map, id)};
+  if (const auto* listed = find_host(from.cluster_map, id)) host.zone = listed->zone();
   if (from.known.contains(id)) host.address = from.known.at(id);
   if (!from.survey.has_answered(id)) {
     const auto reaches_it = [id](const auto& other) {
@@ -106,17 +106,17 @@ cluster_reader::reading cluster_reader::read(const sources& from, instant now) {
   return result;
 }
 
-std::optional<proto::DirectoryCommand::Update> changes_to(const proto::HostDirectory& directory,
-                                                          const cluster_reader::reading& now) {
-  proto::DirectoryCommand::Update changes;
+std::optional<proto::ClusterMapCommand::Update> changes_to(const proto::ClusterMap& cluster_map,
+                                                           const cluster_reader::reading& now) {
+  proto::ClusterMapCommand::Update changes;
   const auto& hosts = now.cluster.hosts;
-  for (const auto& listed : directory.hosts())
+  for (const auto& listed : cluster_map.hosts())
     if (const node_id id(listed.id()); hosts.contains(id) && hosts.at(id).life == liveness::dead &&
                                        now.counts.at(id).replicas() == 0)
       changes.add_gone(id.value);
   for (const auto& [id, host] : hosts) {
     changes.set_last_id(id.value);
-    const auto* listed = find_host(directory, id);
+    const auto* listed = find_host(cluster_map, id);
     const bool is_news =
         listed != nullptr ? host.life == liveness::up &&
                                 (listed->address() != host.address || listed->zone() != host.zone)

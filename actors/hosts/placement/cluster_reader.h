@@ -18,7 +18,7 @@ class cluster_reader {
   struct sources {
     const host_survey& survey;  // with each host's list of all its replicas
     const host_addresses& known;
-    const proto::HostDirectory& directory;
+    const proto::ClusterMap& cluster_map;
     // For how long this host has not heard from another.
     std::function<duration(node_id)> silence;
   };
@@ -46,8 +46,9 @@ class cluster_reader {
   failures failures_;
 };
 
-// What the directory lacks, and which of its hosts are dead and empty. Nothing if it is up to date.
-std::optional<proto::DirectoryCommand::Update> changes_to(const proto::HostDirectory& directory,
-                                                          const cluster_reader::reading& now);
+// What the cluster map lacks, and which of its hosts are dead and empty. Nothing if it is up to
+// date.
+std::optional<proto::ClusterMapCommand::Update> changes_to(const proto::ClusterMap& cluster_map,
+                                                           const cluster_reader::reading& now);
 
 }  // namespace troupe::planning

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/hosts/placement/directory_machine.h"
+#include "actors/hosts/placement/cluster_map_machine.h"
 #include "actors/protocol/messages/membership_proto.h"
 
 namespace troupe::planning {
@@ -30,12 +30,13 @@ class cluster_reader_test : public testing::Test {
   }
   cluster_reader::reading read_after(duration time) {
     now_ += time;
-    return reader_.read({survey_, known_, directory_, [this](node_id) { return silence_; }}, now_);
+    return reader_.read({survey_, known_, cluster_map_, [this](node_id) { return silence_; }},
+                        now_);
   }
 
   const host_addresses known_{{node_id(1), "a"}, {node_id(2), "b"}, {node_id(3), "c"}};
   host_survey survey_;
-  proto::HostDirectory directory_;
+  proto::ClusterMap cluster_map_;
   cluster_reader reader_{10s};
   duration silence_{};
   instant now_;
@@ -71,9 +72,9 @@ TEST_F(cluster_reader_test, a_replica_of_an_unrelated_group_is_no_leftover) {
   EXPECT_EQ(read_after(0s).cluster.groups.at(0).leftovers, host_ids{node_id(4)});
 }
 
-TEST(directory_test, gives_each_id_once_and_remembers_a_drain_of_a_host_that_is_gone) {
-  proto::HostDirectory directory;
-  proto::DirectoryCommand join, first, drain, gone;
+TEST(cluster_map_test, gives_each_id_once_and_remembers_a_drain_of_a_host_that_is_gone) {
+  proto::ClusterMap cluster_map;
+  proto::ClusterMapCommand join, first, drain, gone;
   join.mutable_join()->set_address("b");
   join.mutable_join()->set_join_token(9);
   first.mutable_update()->set_id(1);
@@ -81,14 +82,14 @@ TEST(directory_test, gives_each_id_once_and_remembers_a_drain_of_a_host_that_is_
   drain.set_drain(4);
   gone.mutable_update()->add_gone(4);
   for (const auto* command : {&join, &drain, &first, &join, &join, &drain, &drain})
-    apply(*command, directory);
-  EXPECT_EQ(directory.version(), 3U);
-  ASSERT_EQ(directory.hosts_size(), 1);
-  EXPECT_EQ(directory.hosts(0).id(), 4U);
-  apply(gone, directory);
-  apply(join, directory);
-  EXPECT_EQ(directory.hosts(0).id(), 5U);
-  EXPECT_TRUE(is_drained(directory, node_id(4)));
+    apply(*command, cluster_map);
+  EXPECT_EQ(cluster_map.version(), 3U);
+  ASSERT_EQ(cluster_map.hosts_size(), 1);
+  EXPECT_EQ(cluster_map.hosts(0).id(), 4U);
+  apply(gone, cluster_map);
+  apply(join, cluster_map);
+  EXPECT_EQ(cluster_map.hosts(0).id(), 5U);
+  EXPECT_TRUE(is_drained(cluster_map, node_id(4)));
 }
 
 }  // namespace

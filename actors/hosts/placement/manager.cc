@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/host_caller.h"
+#include "actors/hosts/placement/cluster_map_machine.h"
 #include "actors/hosts/placement/cluster_reader.h"
-#include "actors/hosts/placement/directory_machine.h"
 #include "actors/hosts/placement/move_runner.h"
 #include "actors/hosts/routing.h"
 #include "proto/trace.h"
@@ -18,10 +18,10 @@ namespace {
 constexpr std::chrono::seconds request_timeout(5);
 // A large replica takes long. The planner cancels a move that cannot end.
 constexpr std::chrono::hours move_timeout(24);
-// A survey of thousands of groups keeps the hosts busy, so those rounds are further apart.
+// A survey of thousands of groups keeps the hosts busy, so those passes are further apart.
 constexpr std::chrono::microseconds interval_per_replica(250);
 
-uint64_t new_directory_id(const host_parts& host) { return std::mt19937_64(~host.seed)() | 1; }
+uint64_t new_cluster_map_id(const host_parts& host) { return std::mt19937_64(~host.seed)() | 1; }
 
 void add_obstacle(const std::string& why, const std::vector<std::string>& groups,
                   proto::Announcement& to) {
@@ -53,7 +53,7 @@ class manager {
       if (!has_system_group_ || own.record.state() == proto::Group::REMOVED) create_system_group();
       auto node = own.node;
       if (!node.ok() || !node->is_leader() || is_stopping() ||
-          !plan_round(*node, own.record.generation()))
+          !plan_once(*node, own.record.generation()))
         runner_.cancel_all();
     }
   }
@@ -111,7 +111,7 @@ class manager {
     return steps.move_as_planned(m.group, m.from, m.to, m.voters);
   }
 
-  bool take_directory(std::future<reply> answer, proto::HostDirectory& into) const {
+  bool take_cluster_map(std::future<reply> answer, proto::ClusterMap& into) const {
     if (!threads_.wait(request_timeout, answer)) return false;
     const auto got = answer.get();
     return got.ok() && into.ParseFromString(got.result);
@@ -145,9 +145,9 @@ class manager {
 
   // False if the system group does not answer. No move begins during the survey, so each one that
   // the survey may have missed counts as running.
-  bool plan_round(raft& node, uint64_t generation) {
-    proto::HostDirectory directory;
-    if (!take_directory(node.read("", read_mode::linearizable, request_timeout), directory))
+  bool plan_once(raft& node, uint64_t generation) {
+    proto::ClusterMap cluster_map;
+    if (!take_cluster_map(node.read("", read_mode::linearizable, request_timeout), cluster_map))
       return false;
     runner_.set_waiting({});
     const auto moves = runner_.get();
@@ -155,10 +155,11 @@ class manager {
     const auto known = hosts_heard_of(survey);
     if (!survey.has_answered(host_.id)) return false;
     for (const auto& [id, reply] : survey.replies) surveyed_replicas_ += reply.replicas_size();
-    auto seen = reader_.read(
-        {survey, known, directory, [this](node_id id) { return silence_of(id); }}, threads_.now());
-    if (const auto command = update_of(directory, seen);
-        command && !take_directory(node.write(command->SerializeAsString()), directory))
+    auto seen =
+        reader_.read({survey, known, cluster_map, [this](node_id id) { return silence_of(id); }},
+                     threads_.now());
+    if (const auto command = update_of(cluster_map, seen);
+        command && !take_cluster_map(node.write(command->SerializeAsString()), cluster_map))
       return false;
 
     seen.cluster.running = moves.running;
@@ -170,26 +171,26 @@ class manager {
     for (const auto& [why, groups] : next.stuck) add_obstacle(why, groups, news);
     for (const auto& group : next.hopeless) runner_.cancel(group);
     const auto planned = next.moves.size();
-    if (directory.paused())
+    if (cluster_map.paused())
       runner_.cancel_all();
     else
       runner_.set_waiting(next.moves);
     describe(runner_.get(), news);
-    if (directory.paused()) news.set_waiting(planned);
-    directory.set_generation(generation);
-    *news.mutable_directory() = directory;
+    if (cluster_map.paused()) news.set_waiting(planned);
+    cluster_map.set_generation(generation);
+    *news.mutable_cluster_map() = cluster_map;
     announce(std::move(news), survey, known);
-    introduce_new_disks(survey, directory.id());
+    introduce_new_disks(survey, cluster_map.id());
     return true;
   }
 
   // A host that has lost its disk and kept its id gets replicas again, so hosts and clients must
   // trust its new data directory.
-  void introduce_new_disks(const host_survey& survey, uint64_t directory_id) const {
+  void introduce_new_disks(const host_survey& survey, uint64_t cluster_map_id) const {
     for (const auto& [observer, view] : survey.replies) {
       for (const auto& met : view.met()) {
         const auto own = survey.replies.find(node_id(met.id()));
-        if (own == survey.replies.end() || own->second.directory_id() != directory_id) continue;
+        if (own == survey.replies.end() || own->second.cluster_map_id() != cluster_map_id) continue;
         const auto actual = own->second.incarnation();
         if (actual != 0 && met.incarnation() != actual)
           return admin().remember(own->first, actual).IgnoreError();
@@ -197,21 +198,21 @@ class manager {
     }
   }
 
-  // The directory of a cluster that has moved, or of a copy, has the addresses of the original. Its
-  // hosts are entered anew as they answer.
-  std::optional<proto::DirectoryCommand> update_of(const proto::HostDirectory& directory,
-                                                   const cluster_reader::reading& seen) const {
+  // The cluster map of a cluster that has moved, or of a copy, has the addresses of the original.
+  // Its hosts are entered anew as they answer.
+  std::optional<proto::ClusterMapCommand> update_of(const proto::ClusterMap& cluster_map,
+                                                    const cluster_reader::reading& seen) const {
     const auto context = host_.context.lock();
-    const auto* own = find_host(directory, host_.id);
+    const auto* own = find_host(cluster_map, host_.id);
     const bool is_outdated = context && context->relocated && own != nullptr &&
                              own->address() != seen.cluster.hosts.at(host_.id).address;
-    auto changes = changes_to(is_outdated ? proto::HostDirectory() : directory, seen);
+    auto changes = changes_to(is_outdated ? proto::ClusterMap() : cluster_map, seen);
     if (!changes) return std::nullopt;
     if (is_outdated)
-      for (const auto& host : directory.hosts()) changes->add_gone(host.id());
-    const auto known_id = host_.links->identity()->directory_id();
-    changes->set_id(known_id != 0 ? known_id : new_directory_id(host_));
-    proto::DirectoryCommand command;
+      for (const auto& host : cluster_map.hosts()) changes->add_gone(host.id());
+    const auto known_id = host_.links->identity()->cluster_map_id();
+    changes->set_id(known_id != 0 ? known_id : new_cluster_map_id(host_));
+    proto::ClusterMapCommand command;
     *command.mutable_update() = *std::move(changes);
     return command;
   }
@@ -229,7 +230,7 @@ class manager {
 
   const host_parts host_;
   detail::admin_threads& threads_ = *host_.threads;
-  int64_t surveyed_replicas_ = 0;  // in the last round
+  int64_t surveyed_replicas_ = 0;  // in the last pass
   bool has_system_group_ = false;
   absl::Status last_refusal_;
   cluster_reader reader_{host_.replace_after};
@@ -246,13 +247,13 @@ bool host_parts::reaches(node_id other) const {
 }
 
 void host_parts::await_own_cluster() const {
-  if (!announcement || links->identity()->directory_id() != 0 || links->cluster().size() > 1 ||
+  if (!announcement || links->identity()->cluster_map_id() != 0 || links->cluster().size() > 1 ||
       !replicas->all().empty())
     return;
   // Twice the longest pause between two attempts to connect, and the time for a pulse.
   const auto until = started + std::chrono::seconds(2) + timing.election_timeout_max;
   threads->wait(until - threads->now(), [this](duration timeout) { return exits.await(timeout); });
-  links->identity()->adopt(new_directory_id(*this));
+  links->identity()->adopt(new_cluster_map_id(*this));
 }
 
 absl::Status start_manager(const host_parts& host) {
@@ -263,14 +264,14 @@ absl::Status start_manager(const host_parts& host) {
 host_addresses founders_of(const std::string& group, const std::string& kind,
                            const host_parts& host) {
   const auto last = host.announcement ? host.announcement->get(host.threads->now()) : std::nullopt;
-  const auto directory = last.value_or(proto::Announcement()).directory();
+  const auto cluster_map = last.value_or(proto::Announcement()).cluster_map();
   auto cluster = host.links->cluster();
   std::map<node_id, host_state> hosts;
   for (const auto& [id, address] : cluster) {
-    const auto* listed = find_host(directory, id);
+    const auto* listed = find_host(cluster_map, id);
     hosts[id] = {.life = host.reaches(id) ? liveness::up : liveness::down,
                  .zone = listed != nullptr ? listed->zone() : "",
-                 .is_drained = is_drained(directory, id)};
+                 .is_drained = is_drained(cluster_map, id)};
   }
   const auto wanted = host.replicas_of_kind.contains(kind) ? host.replicas_of_kind.at(kind) : 0;
   const auto count = wanted != 0 ? wanted : hosts.size();

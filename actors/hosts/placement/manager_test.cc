@@ -116,12 +116,12 @@ class manager_test : public testing::Test {
     return taken;
   }
   void drain(uint64_t id) {
-    proto::DirectoryCommand command;
+    proto::ClusterMapCommand command;
     command.set_drain(id);
     ASSERT_TRUE(write(system_group, command.SerializeAsString()));
   }
   void pause(bool is_paused) {
-    proto::DirectoryCommand command;
+    proto::ClusterMapCommand command;
     command.set_pause(is_paused);
     ASSERT_TRUE(write(system_group, command.SerializeAsString()));
   }
@@ -162,7 +162,7 @@ TEST_F(manager_test, a_cluster_opts_in_by_a_rolling_restart_and_spreads_over_zon
   start_cluster(4);
   is_managed_ = true;
   for (uint64_t id = 1; id <= 4; ++id) {
-    EXPECT_FALSE(last().has_directory());
+    EXPECT_FALSE(last().has_cluster_map());
     stop(id);
     start(id);
   }
@@ -187,7 +187,7 @@ TEST_F(manager_test, a_dead_host_is_replaced_neither_early_nor_never_while_plann
   }));
   EXPECT_GT(steady_clock::now() - died, replace_after_ - 500ms);
   EXPECT_TRUE(comes_to_rest_with({{1, 5}, {2, 5}, {3, 5}}));
-  EXPECT_TRUE(becomes_true([&] { return last().directory().hosts_size() == 3; }));
+  EXPECT_TRUE(becomes_true([&] { return last().cluster_map().hosts_size() == 3; }));
 }
 
 TEST_F(manager_test, a_host_that_returns_after_its_replacement_is_cleaned_and_used_again) {
@@ -196,7 +196,7 @@ TEST_F(manager_test, a_host_that_returns_after_its_replacement_is_cleaned_and_us
   ASSERT_TRUE(comes_to_rest_with({{1, 2}, {2, 5}, {3, 5}, {4, 2}}));
   stop(3);
   ASSERT_TRUE(comes_to_rest_with({{1, 5}, {2, 5}, {4, 5}}));
-  ASSERT_TRUE(becomes_true([&] { return last().directory().hosts_size() == 3; }));
+  ASSERT_TRUE(becomes_true([&] { return last().cluster_map().hosts_size() == 3; }));
   start(3);
   EXPECT_TRUE(comes_to_rest_with({{1, 2}, {2, 5}, {3, 5}, {4, 2}}));
   for (const auto& group : hosts_.at(3).group_names()) EXPECT_TRUE(has_voter(group, 3)) << group;
@@ -265,11 +265,11 @@ TEST_F(manager_test, a_system_group_that_is_removed_returns_for_the_same_cluster
   start_cluster(4);
   ASSERT_TRUE(comes_to_rest_with({{4, 3}}));
   pause(true);
-  ASSERT_TRUE(becomes_true([&] { return last().directory().paused(); }));
-  const auto id = last().directory().id();
+  ASSERT_TRUE(becomes_true([&] { return last().cluster_map().paused(); }));
+  const auto id = last().cluster_map().id();
   ASSERT_EQ(hosts_.at(1).remove(system_group, patience), absl::OkStatus());
-  EXPECT_TRUE(becomes_true([&] { return !last().directory().paused(); }));
-  EXPECT_EQ(last().directory().id(), id);
+  EXPECT_TRUE(becomes_true([&] { return !last().cluster_map().paused(); }));
+  EXPECT_EQ(last().cluster_map().id(), id);
   EXPECT_TRUE(comes_to_rest_with({{4, 3}}));
 }
 
@@ -304,8 +304,8 @@ TEST_F(manager_test, a_cluster_at_new_addresses_forgets_the_old_ones) {
   prefix_ = "copy-";
   for (uint64_t id = 1; id <= 3; ++id) start(id);
   ASSERT_TRUE(becomes_true([&] { return last().planner() != 0; }));
-  const auto directory = last().directory();
-  for (const auto& host : directory.hosts()) EXPECT_FALSE(host.address().starts_with("host-"));
+  const auto cluster_map = last().cluster_map();
+  for (const auto& host : cluster_map.hosts()) EXPECT_FALSE(host.address().starts_with("host-"));
 }
 
 }  // namespace

@@ -6,6 +6,8 @@
 #include <tuple>
 #include <utility>
 
+#include "proto/check.h"
+
 namespace troupe::planning {
 namespace {
 
@@ -94,6 +96,8 @@ class planner {
   }
 
   bool add(const group_state& g, node_id from, node_id to, move_reason why) {
+    TROUPE_CHECK(to || !g.voters.contains(from), "no move leaves a group with fewer voters");
+    TROUPE_CHECK(!g.voters.contains(to), "a replica moves to a host that is no voter of its group");
     plan_.moves.push_back({g.name, from, to, why, g.voters});
     count_as_done(g, plan_.moves.back());
     return true;

@@ -1,4 +1,4 @@
-// The planner against a model in which a move takes one round.
+// The planner against a model in which a move takes one pass.
 #include "actors/hosts/placement/planner.h"
 
 #include <algorithm>
@@ -46,10 +46,10 @@ class planner_test : public testing::Test {
     g.learners.erase(m.from);
     g.learners.erase(m.to);
   }
-  // Each target takes so many moves in a round. Returns how many replicas were copied.
+  // Each target takes so many moves in a pass. Returns how many replicas were copied.
   size_t settle(size_t per_target = 1) {
     size_t copied = 0;
-    for (int round = 0; round < 1000 && !HasFailure(); ++round) {
+    for (int pass = 0; pass < 1000 && !HasFailure(); ++pass) {
       const auto next = plan_moves(cluster_);
       if (next.moves.empty()) return copied;
       std::map<node_id, size_t> taken;

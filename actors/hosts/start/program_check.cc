@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/command_format.h"
 #include "actors/hosts/backup_list.h"
-#include "actors/hosts/client/ask_in_turn.h"
+#include "actors/hosts/client/ask_any_server.h"
 #include "actors/hosts/client/link_pool.h"
 #include "actors/hosts/host_survey.h"
 #include "actors/hosts/last_announcement.h"
@@ -117,7 +117,7 @@ class running_cluster {
 
   template <class Reply, class Request, class Good>
   std::optional<Reply> ask(const std::vector<peer_actor>& servers, const Request& m, Good good) {
-    return ask_in_turn<Reply>(
+    return ask_any_server<Reply>(
         system_, [&] { return servers; }, m, std::chrono::seconds(5), timeout_, good);
   }
 

@@ -1,7 +1,7 @@
 // Subscriptions and spans of the handle, in virtual time.
 #include "actors/exactly_once.h"
 #include "actors/protocol/handle/raft_fixture.h"
-#include "actors/replicated/sessions/round.h"
+#include "actors/replicated/sessions/bundle.h"
 #include "storage/env/memory_env.h"
 
 namespace troupe {
@@ -122,10 +122,10 @@ TEST_F(subscription_test, a_purged_start_is_an_error_that_names_the_first_entry)
 
 TEST_F(subscription_test, a_retried_command_is_given_once_also_after_a_snapshot_was_loaded) {
   start_nodes({1});
-  frames round;
-  round.add(header_entry({.session = 1, .number = 1, .oldest = 1, .count = 1}));
-  round.add("once");
-  for (int attempt = 0; attempt < 3; ++attempt) got(nodes_[0].write_many(round));
+  frames bundle;
+  bundle.add(header_entry({.session = 1, .number = 1, .oldest = 1, .count = 1}));
+  bundle.add("once");
+  for (int attempt = 0; attempt < 3; ++attempt) got(nodes_[0].write_many(bundle));
   EXPECT_EQ(texts_in(got(nodes_[0].subscribe({}).next())), texts{"once"});
   got(nodes_[0].order(snapshot_now{node_id(1)}));
   nodes_[0].stop();

@@ -9,7 +9,7 @@ namespace troupe {
 address_check::address_check(leader_actor::pointer self, const node_context& node)
     : self_(self),
       node_(node),
-      next_round_(self->clock().now() + node.config.timing.rpc_timeout()) {}
+      next_check_(self->clock().now() + node.config.timing.rpc_timeout()) {}
 
 bool address_check::is_in_doubt(const core::membership& members) const {
   const auto& nodes = members.nodes();
@@ -20,8 +20,8 @@ bool address_check::is_in_doubt(const core::membership& members) const {
 
 bool address_check::has_moved(const core::membership& members, const followers& others) {
   const auto now = self_->clock().now();
-  if (!is_in_doubt(members) || now < next_round_) return false;
-  next_round_ = now + node_.config.timing.rpc_timeout();
+  if (!is_in_doubt(members) || now < next_check_) return false;
+  next_check_ = now + node_.config.timing.rpc_timeout();
   if (std::exchange(was_missed_, false)) return true;
   for (const auto& [id, replicator] : others.actors()) ask(others.link(id));
   return false;

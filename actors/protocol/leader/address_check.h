@@ -28,7 +28,7 @@ class address_check {
 
   leader_actor::pointer self_;
   const node_context& node_;
-  instant next_round_;
+  instant next_check_;
   bool was_found_ = false, was_missed_ = false;
 };
 

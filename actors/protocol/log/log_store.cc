@@ -6,6 +6,7 @@
 #include "actors/core/pace.h"
 #include "actors/protocol/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
+#include "proto/check.h"
 #include "proto/trace.h"
 #include "storage/env/errors.h"
 #include "storage/try.h"
@@ -162,6 +163,8 @@ caf::result<Reply> log_store::on_append(const append& m, std::optional<prepared_
   if (auto status = write(m); !status.ok()) return fail(status);
   if (reply && reply->repeated.last)
     if (auto status = verify_repeated(*reply); !status.ok()) return fail(status);
+  TROUPE_CHECK(!reply || reply->what.durable.index <= storage_->tail().last.index,
+               "a follower acknowledges only entries that its log has");
   TROUPE_EVENT(trace) << "written up to " << storage_->tail().last;
   unsynced_.waiting.push_back(
       {route::of_current(self_, raft_errc::storage_failed), std::move(reply)});
@@ -175,6 +178,8 @@ caf::result<Reply> log_store::on_append(const append& m, std::optional<prepared_
 
 absl::Status log_store::write(const append& m) {
   if (m.truncate_after) {
+    TROUPE_CHECK(m.batches.empty() || m.batches.front()->first_index() == m.truncate_after->next(),
+                 "new batches begin where the truncation ends the log");
     TROUPE_TRY(storage_->truncate_after(*m.truncate_after));
     memberships_.truncate_after(*m.truncate_after);
     board_->post([&](metrics& b) { b.found = std::min(b.found, *m.truncate_after); });

@@ -10,7 +10,7 @@ namespace troupe {
 // Writes, reads and orders name the cluster of managed hosts that they are for. The requests
 // between replicas have their group's own cluster id.
 template <class Request>
-concept names_directory = requires(Request m) {
+concept names_cluster_map = requires(Request m) {
   m.directory_id;
 };
 

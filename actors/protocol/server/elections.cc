@@ -4,6 +4,7 @@
 #include "actors/protocol/leader/leader.h"
 #include "actors/protocol/server/server.h"
 #include "caf/send.hpp"
+#include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -116,6 +117,9 @@ void server::campaign_in_time() {
 // -- leaderships ----------------------------------------------------------------------------------
 
 void server::lead() {
+  TROUPE_CHECK(voter_.saved().committed && voter_.saved().leader.node == node().id,
+               "a node leads under its own committed vote");
+  TROUPE_CHECK(tail_.last == voter_.log().last(), "the leader continues the end of the stored log");
   wake();
   leader::options o;
   o.node = options_.node;

@@ -52,7 +52,7 @@ void log_relay::ask_for_statuses(const log_id& goal) {
 void log_relay::cancel() {
   if (attempt_) attempt_->cancelled = true;
   timeout_.reset();
-  turn_ = 0;
+  attempts_ = 0;
 }
 
 void log_relay::on_status(const contact& from, const status& s) {
@@ -62,7 +62,7 @@ void log_relay::on_status(const contact& from, const status& s) {
     a.logs.push_back({from, s.purged, std::max(s.purged, s.committed), s.last, has_state});
   if (--a.unanswered > 0) return;
   if (!is_current() || !choose_receiver()) return attempt_.reset();
-  if (turn_ == 1)  // attempts that fail are repeated every few seconds
+  if (attempts_ == 1)  // attempts that fail are repeated every few seconds
     TROUPE_EVENT(info) << "node " << node_.id << " relays the entries up to " << a.goal
                        << " to node " << a.receiver().member.id << ", which has a state";
   a.ends.push_back({a.goal});
@@ -81,7 +81,7 @@ bool log_relay::choose_receiver() {
     if (log.has_state && log.committed < a.goal.index) able.push_back(&log);
   }
   if (able.empty()) return false;
-  std::swap(a.logs.front(), *able[turn_++ % able.size()]);
+  std::swap(a.logs.front(), *able[attempts_++ % able.size()]);
   return true;
 }
 

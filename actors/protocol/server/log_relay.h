@@ -63,7 +63,7 @@ class log_relay : server_part {
 
   const own_leader& leader_;
   std::optional<attempt> attempt_;
-  size_t turn_ = 0;  // members with a state take turns, since one of them may always refuse
+  size_t attempts_ = 0;  // members with a state take turns, since one of them may always refuse
   growing_timeout timeout_;
 };
 

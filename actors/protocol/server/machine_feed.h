@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/core/acceptor.h"
+#include "proto/check.h"
 #include "proto/recent_batches.h"
 
 namespace troupe {
@@ -32,6 +33,7 @@ class machine_feed {
   // Whether it was told less than `step` ago.
   bool is_recent(instant now, duration step) const { return now < told_at_ + step; }
   std::vector<batch_ptr> take_until(log_index committed, instant now) {
+    TROUPE_CHECK(committed > told_, "the commit index that the machine is told only grows");
     told_ = committed;
     told_at_ = now;
     return accepted_.take_until(committed);

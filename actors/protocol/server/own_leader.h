@@ -10,6 +10,7 @@
 #include "actors/protocol/messages/interfaces.h"
 #include "caf/send.hpp"
 #include "caf/typed_event_based_actor.hpp"
+#include "proto/check.h"
 
 namespace troupe {
 
@@ -22,6 +23,7 @@ class own_leader {
   uint64_t leaderships() const { return leaderships_; }
 
   void begin(leader_actor spawned) {
+    TROUPE_CHECK(!actor_, "a node has one leader actor at a time");
     set(std::move(spawned));
     ++leaderships_;
     successor_ = {};

@@ -145,7 +145,7 @@ void whereabouts::ask(const peer_actor& peer, node_id leader) {
   });
 }
 
-// Not at the first sight of it: the other members have until the next round to answer.
+// Not at the first sight of it: the other members have until the next look to answer.
 void whereabouts::call_founder(const status& s, const peer_actor& peer) {
   const bool is_member = members().admits(s.id, s.incarnation);
   is_outdated_ |= is_member && roster_.at() < s.membership_at;

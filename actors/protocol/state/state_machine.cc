@@ -6,6 +6,7 @@
 #include "actors/protocol/messages/membership_codec.h"
 #include "actors/protocol/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
+#include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe {
@@ -124,6 +125,9 @@ void state_machine::publish() {
 
 void state_machine::apply_one(apply_queue::item next) {
   const batch& b = *next.what;
+  TROUPE_CHECK(b.first_index() <= applied_.next() && applied_ < b.last_index(),
+               "entries are applied once, in order and without a gap");
+  TROUPE_CHECK(b.last_index() <= committed_, "only committed entries are applied");
   TROUPE_EVENT(debug) << "applies " << b.first_index() << ".." << b.last_index()
                       << " request=" << b.request();
   if (const auto why = rules_.obstacle(b, b.last_index() <= stored_); !why.empty())
@@ -214,6 +218,7 @@ bool state_machine::apply_commands(const batch& b, std::vector<claim>& claims) {
     index += done;
   }
   for (claim& c : claims) {
+    TROUPE_CHECK(c.bytes <= rest.size(), "each client's commands lie within the batch");
     outcome answer{c.id, raft_errc::none, {}, index + (c.count - 1), {}, b.leader(), c.older};
     if (!apply_run(index, {rest.substr(0, c.bytes), c.count}, answer.results)) return false;
     c.to.deliver(self_, std::move(answer));

@@ -2,7 +2,7 @@
 #include "actors/exactly_once.h"
 #include "actors/protocol/handle/raft_fixture.h"
 #include "actors/protocol/state/bytes_source.h"
-#include "actors/replicated/sessions/round.h"
+#include "actors/replicated/sessions/bundle.h"
 #include "storage/env/memory_env.h"
 
 namespace troupe {

@@ -117,10 +117,16 @@ class entity_write {
     std::string target;  // of a call; empty for a timer
     duration delay{};
     uint64_t extra_calls = 0;
+
+    bool is_timer() const { return target.empty(); }
   };
 
+  caf::error check_callee(const entity_id& to) const;
+  bool is_full(const std::string& target) const;
   uint64_t hold(held_effect effect, bool is_readable);
   void refuse(caf::error why);
+  void add_to_agenda(held_effect effect);
+  void cancel_all_timers();
   void remove_timer(uint64_t id);
 
   const shard_parts shard_;

@@ -1,6 +1,6 @@
-// When a front sends a small round of writes. Callers that are answered together send their next
+// When a front sends a small bundle of writes. Callers that are answered together send their next
 // requests one by one. If the first left at once, the others would wait for its sync and then for
-// their own. So a round waits for the one before it, and briefly for the callers of that one.
+// their own. So a bundle waits for the one before it, and briefly for the callers of that one.
 //
 // It has no actor or clock.
 #pragma once
@@ -12,28 +12,28 @@
 
 namespace troupe {
 
-class round_pacer {
+class bundle_pacer {
  public:
-  // On a long path, rounds must overlap.
+  // On a long path, bundles must overlap.
   static constexpr duration longest_wait = std::chrono::milliseconds(2);
-  // A round of this size keeps the CPU busy for about a sync, so it does not wait.
+  // A bundle of this size keeps the CPU busy for about a sync, so it does not wait.
   static constexpr size_t many_calls = 128;
 
   void on_sent(instant now) { sent_ = now; }
-  // Waiting for these callers is worth a part of the time that their round took.
+  // Waiting for these callers is worth a part of the time that their bundle took.
   void on_answered(size_t calls, instant now) {
     absent_ = calls;
     expected_until_ = now + (now - sent_) / 2;
   }
   void on_request() { absent_ -= std::min<size_t>(absent_, 1); }
 
-  // When to ask again unless a request comes first, or nothing if the round may leave. That is
-  // never very soon, since a timer for each of many quick rounds would cost more than it saves.
-  std::optional<instant> holds(size_t calls, instant opened, bool has_earlier_round,
+  // When to ask again unless a request comes first, or nothing if the bundle may leave. That is
+  // never very soon, since a timer for each of many quick bundles would cost more than it saves.
+  std::optional<instant> holds(size_t calls, instant opened, bool has_earlier_bundle,
                                instant now) const {
     const auto latest = opened + longest_wait;
     if (calls >= many_calls || now >= latest) return std::nullopt;
-    if (has_earlier_round) return latest;
+    if (has_earlier_bundle) return latest;
     if (absent_ == 0 || now >= expected_until_) return std::nullopt;
     return std::clamp(expected_until_, opened + longest_wait / 4, latest);
   }

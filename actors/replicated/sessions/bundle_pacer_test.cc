@@ -1,4 +1,4 @@
-#include "actors/replicated/sessions/round_pacer.h"
+#include "actors/replicated/sessions/bundle_pacer.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-class round_pacer_test : public testing::Test {
+class bundle_pacer_test : public testing::Test {
  protected:
   void answer(size_t calls) {
     pacer_.on_sent(answered_ - 1ms);
@@ -15,36 +15,36 @@ class round_pacer_test : public testing::Test {
   }
   bool holds_next_request(duration later) {
     pacer_.on_request();
-    return pacer_.holds(++calls_, answered_, /*has_earlier_round=*/false, answered_ + later)
+    return pacer_.holds(++calls_, answered_, /*has_earlier_bundle=*/false, answered_ + later)
         .has_value();
   }
 
   const instant answered_{1s};
-  round_pacer pacer_;
+  bundle_pacer pacer_;
   size_t calls_ = 0;
 };
 
-TEST_F(round_pacer_test, a_lone_caller_never_waits) {
+TEST_F(bundle_pacer_test, a_lone_caller_never_waits) {
   answer(1);
   EXPECT_FALSE(holds_next_request(0us));
 }
 
-TEST_F(round_pacer_test, callers_that_were_answered_together_share_the_next_round) {
+TEST_F(bundle_pacer_test, callers_that_were_answered_together_share_the_next_bundle) {
   answer(3);
   EXPECT_TRUE(holds_next_request(10us));
   EXPECT_TRUE(holds_next_request(20us));
   EXPECT_FALSE(holds_next_request(30us));
 }
 
-TEST_F(round_pacer_test, callers_are_expected_for_half_the_time_of_their_round) {
+TEST_F(bundle_pacer_test, callers_are_expected_for_half_the_time_of_their_bundle) {
   answer(3);
   EXPECT_FALSE(holds_next_request(500us));
 }
 
-TEST_F(round_pacer_test, only_a_small_round_waits_for_an_earlier_one_and_only_briefly) {
+TEST_F(bundle_pacer_test, only_a_small_bundle_waits_for_an_earlier_one_and_only_briefly) {
   EXPECT_TRUE(pacer_.holds(1, answered_, true, answered_));
-  EXPECT_FALSE(pacer_.holds(round_pacer::many_calls, answered_, true, answered_));
-  EXPECT_FALSE(pacer_.holds(1, answered_, true, answered_ + round_pacer::longest_wait));
+  EXPECT_FALSE(pacer_.holds(bundle_pacer::many_calls, answered_, true, answered_));
+  EXPECT_FALSE(pacer_.holds(1, answered_, true, answered_ + bundle_pacer::longest_wait));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// What a front adds to its rounds for a machine that needs more than the bare messages.
+// What a front adds to its bundles for a machine that needs more than the bare messages.
 #pragma once
 
 #include <span>
@@ -10,11 +10,11 @@
 namespace troupe {
 
 // Part of the front actor.
-class round_wrapper {
+class bundle_wrapper {
  public:
   using calls = std::span<const request_queue::call>;
 
-  virtual ~round_wrapper() = default;
+  virtual ~bundle_wrapper() = default;
 
   // Returns the envelope: an extra command or query that is sent before those of the calls.
   virtual std::string envelope_for(calls messages) = 0;

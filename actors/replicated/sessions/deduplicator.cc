@@ -15,7 +15,7 @@ constexpr std::string_view sessions_section = "TROUPEX1", repeats_section = "TRO
 // The keys of the records in a session_storage. A session's key is `session_key` and its id.
 constexpr char session_key[] = "s", newest_key[] = "n", repeats_key[] = "r";
 
-// The newest round, which a restart may find half applied.
+// The newest bundle, which a restart may find half applied.
 struct newest_record {
   uint64_t evicted_up_to = 0;  // as session_table::evicted_up_to()
   uint64_t header_at = 0;
@@ -57,7 +57,7 @@ bool deduplicator::load(const session_storage::records& all) {
     if (!codec::reader(value).get_all(r)) return false;
     table_.set_evicted_up_to(r.evicted_up_to);
     const auto left = std::max(r.header_at + r.count, held_.value) - held_.value;
-    round_ = {log_index(r.header_at), static_cast<uint32_t>(left), r.is_new, {}, {}};
+    bundle_ = {log_index(r.header_at), static_cast<uint32_t>(left), r.is_new, {}, {}};
     return true;
   });
 }
@@ -68,11 +68,11 @@ void deduplicator::apply(log_index first, frames_view commands, frames& results)
   const auto is_header = [](std::string_view entry) { return header_in(entry).has_value(); };
   while (!commands.empty()) {
     const auto before = commands.size();
-    if (round_.left > 0) {
-      continue_round(first, take_front(commands, round_.left), results);
+    if (bundle_.left > 0) {
+      continue_bundle(first, take_front(commands, bundle_.left), results);
     } else if (const auto header = header_in(*commands.begin())) {
       take_front(commands, 1);
-      begin_round(*header, first, results);
+      begin_bundle(*header, first, results);
     } else {
       const auto plain = std::distance(commands.begin(),
                                        std::find_if(commands.begin(), commands.end(), is_header));
@@ -82,19 +82,19 @@ void deduplicator::apply(log_index first, frames_view commands, frames& results)
   }
 }
 
-void deduplicator::begin_round(const round_header& h, log_index at, frames& results) {
+void deduplicator::begin_bundle(const bundle_header& h, log_index at, frames& results) {
   const auto decision = table_.admit(h, at);
   results.add(codec::encode(decision.verdict));
-  round_ = {at,
-            h.count,
-            decision.is_new,
-            {},
-            decision.results ? decision.results->view() : frames_view()};
-  if (round_.is_new && round_.left == 0) table_.keep(at, {});
-  const bool repeats = !round_.is_new && h.count > 0;
+  bundle_ = {at,
+             h.count,
+             decision.is_new,
+             {},
+             decision.results ? decision.results->view() : frames_view()};
+  if (bundle_.is_new && bundle_.left == 0) table_.keep(at, {});
+  const bool repeats = !bundle_.is_new && h.count > 0;
   if (repeats) repeats_.add(at.next(), at + h.count);
   if (storage_ == nullptr) return pass_over(at);
-  const newest_record newest{table_.evicted_up_to(), at.value, h.count, round_.is_new};
+  const newest_record newest{table_.evicted_up_to(), at.value, h.count, bundle_.is_new};
   storage_->store_record(newest_key, codec::encode(newest));
   storage_->store_record(key_of_session(h.session), table_.record_of(h.session));
   if (decision.evicted) storage_->store_record(key_of_session(*decision.evicted), "");
@@ -107,10 +107,10 @@ void deduplicator::begin_round(const round_header& h, log_index at, frames& resu
     pass_over(at);
 }
 
-void deduplicator::continue_round(log_index first, frames_view commands, frames& results) {
-  if (!round_.is_new) {
-    round_.left -= commands.size();
-    const auto known = take_front(round_.repeated, commands.size());
+void deduplicator::continue_bundle(log_index first, frames_view commands, frames& results) {
+  if (!bundle_.is_new) {
+    bundle_.left -= commands.size();
+    const auto known = take_front(bundle_.repeated, commands.size());
     results.add_all(known);
     add_empty(commands.size() - known.size(), results);
     return pass_over(first + (commands.size() - 1));
@@ -122,13 +122,13 @@ void deduplicator::continue_round(log_index first, frames_view commands, frames&
               {std::string_view(results.bytes()).substr(before), results.size() - count});
 }
 
-// Collects the results of the next `count` commands of a new round. After the last command, the
+// Collects the results of the next `count` commands of a new bundle. After the last command, the
 // session table keeps them, unless the inner machine had applied some before the restart.
 void deduplicator::add_results(uint32_t count, frames_view results) {
-  round_.left -= count;
-  round_.results.add_all(results);
-  const bool has_results = round_.header_at >= held_;
-  if (round_.left == 0 && has_results) table_.keep(round_.header_at, std::move(round_.results));
+  bundle_.left -= count;
+  bundle_.results.add_all(results);
+  const bool has_results = bundle_.header_at >= held_;
+  if (bundle_.left == 0 && has_results) table_.keep(bundle_.header_at, std::move(bundle_.results));
 }
 
 void deduplicator::pass(log_index first, frames_view commands, frames& results) {
@@ -143,7 +143,7 @@ void deduplicator::pass(log_index first, frames_view commands, frames& results) 
   if (!commands.empty()) inner_->apply(first, commands, results);
 }
 
-// The inner machine evaluates only the commands that it will later apply. The commands of rounds
+// The inner machine evaluates only the commands that it will later apply. The commands of bundles
 // that will not be applied are replaced by empty ones.
 void deduplicator::evaluate(moment now, frames_view commands, frames& replacements) {
   if (!active_) return inner_->evaluate(now, commands, replacements);
@@ -169,17 +169,17 @@ void deduplicator::evaluate(moment now, frames_view commands, frames& replacemen
   }
 }
 
-// An operator may order the node to skip a command of a round. That command gets an empty result.
+// An operator may order the node to skip a command of a bundle. That command gets an empty result.
 void deduplicator::skip(log_index last) {
   const auto count =
-      static_cast<uint32_t>(std::min<uint64_t>(round_.left, last.value - reached_.value));
+      static_cast<uint32_t>(std::min<uint64_t>(bundle_.left, last.value - reached_.value));
   frames empty;
   add_empty(count, empty);
-  if (count > 0 && round_.is_new) {
+  if (count > 0 && bundle_.is_new) {
     add_results(count, empty);
   } else {
-    round_.left -= count;
-    take_front(round_.repeated, count);
+    bundle_.left -= count;
+    take_front(bundle_.repeated, count);
   }
   pass_over(last);
 }
@@ -195,10 +195,10 @@ void deduplicator::begin_new_cluster(log_index last) {
 }
 
 std::unique_ptr<snapshot_source> deduplicator::begin_snapshot() {
-  if (reached_ < held_ || round_.left > 0) return nullptr;
+  if (reached_ < held_ || bundle_.left > 0) return nullptr;
   auto state = inner_->begin_snapshot();
   if (!state || !active_) return state;
-  if (!repeats_.rounds.empty())
+  if (!repeats_.bundles.empty())
     state = with_section(repeats_section, codec::encode(repeats_), std::move(state));
   return with_section(sessions_section, table_.save(), std::move(state));
 }
@@ -229,7 +229,7 @@ absl::Status deduplicator::restore(snapshot_source& from) {
   table_ = *std::move(table);
   repeats_ = *std::move(repeats);
   reached_ = from.last();
-  round_ = {};
+  bundle_ = {};
   loaded_ = true;
   return absl::OkStatus();
 }

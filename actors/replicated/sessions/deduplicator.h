@@ -1,5 +1,5 @@
-// A machine around another one, which gets the commands of each round (round.h) at most once.
-// Commands outside a round pass through.
+// A machine around another one, which gets the commands of each bundle (bundle.h) at most once.
+// Commands outside a bundle pass through.
 //
 // The session table is in memory and in snapshots. If the inner machine keeps its state over a
 // restart, and is no session_storage, the log is replayed for the table alone up to where that
@@ -68,17 +68,17 @@ class deduplicator final : public machine {
   bool blocks() const override { return inner_->blocks(); }
 
  private:
-  // The round that is being applied. The node may divide a round among several calls of apply().
-  struct open_round {
+  // The bundle that is being applied. The node may divide a bundle among several calls of apply().
+  struct open_bundle {
     log_index header_at;
     uint32_t left = 0;
     bool is_new = false;
-    frames results;        // of a new round: the results collected so far
-    frames_view repeated;  // of a repeated round: the stored results not yet returned
+    frames results;        // of a new bundle: the results collected so far
+    frames_view repeated;  // of a repeated bundle: the stored results not yet returned
   };
 
-  void begin_round(const round_header& h, log_index at, frames& results);
-  void continue_round(log_index first, frames_view commands, frames& results);
+  void begin_bundle(const bundle_header& h, log_index at, frames& results);
+  void continue_bundle(log_index first, frames_view commands, frames& results);
   void add_results(uint32_t count, frames_view results);
   void pass(log_index first, frames_view commands, frames& results);
   void pass_over(log_index last);
@@ -93,7 +93,7 @@ class deduplicator final : public machine {
   log_index reached_;
   session_table table_;
   repeat_log repeats_;
-  open_round round_;
+  open_bundle bundle_;
   uint64_t commands_ = 0;
 };
 

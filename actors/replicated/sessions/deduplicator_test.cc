@@ -74,15 +74,15 @@ class recorder_with_sessions final : public recorder, public session_storage {
 class deduplicator_test : public testing::Test {
  protected:
   // One command for each letter, in calls of one entry each, as the node may divide them.
-  round_status round(round_header h, std::string_view letters) {
+  bundle_status bundle(bundle_header h, std::string_view letters) {
     h.count = static_cast<uint32_t>(letters.size());
     frames results;
     apply(header_entry(h), results);
     for (const char& letter : letters) apply({&letter, 1}, results);
     frames_view rest = results;
-    const auto verdict = codec::decode<round_verdict>(*take_front(rest, 1).begin());
+    const auto verdict = codec::decode<bundle_verdict>(*take_front(rest, 1).begin());
     answers_.assign(rest.begin(), rest.end());
-    return verdict.value_or(round_verdict{round_status::expired}).status;
+    return verdict.value_or(bundle_verdict{bundle_status::expired}).status;
   }
   void apply(std::string_view entry, frames& results) {
     frames one;
@@ -105,43 +105,43 @@ class deduplicator_test : public testing::Test {
   texts answers_;
 };
 
-TEST_F(deduplicator_test, a_repeated_round_gets_its_first_results_also_after_a_snapshot) {
-  ASSERT_EQ(round({7, 1, 1}, "ab"), round_status::applied);
-  ASSERT_EQ(round({7, 2, 1}, "c"), round_status::applied);
+TEST_F(deduplicator_test, a_repeated_bundle_gets_its_first_results_also_after_a_snapshot) {
+  ASSERT_EQ(bundle({7, 1, 1}, "ab"), bundle_status::applied);
+  ASSERT_EQ(bundle({7, 2, 1}, "c"), bundle_status::applied);
   reload();
-  EXPECT_EQ(round({7, 1, 1}, "ab"), round_status::applied);
+  EXPECT_EQ(bundle({7, 1, 1}, "ab"), bundle_status::applied);
   EXPECT_EQ(answers_, (texts{"a", "ab"}));
   EXPECT_EQ(inner_->text, "abc");
 }
 
-TEST_F(deduplicator_test, a_round_waits_for_the_one_before_unless_that_was_given_up) {
-  ASSERT_EQ(round({7, 1, 1}, "a"), round_status::applied);
-  EXPECT_EQ(round({7, 3, 2}, "c"), round_status::out_of_order);
-  EXPECT_EQ(round({7, 3, 3}, "c"), round_status::applied);
-  EXPECT_EQ(round({7, 2, 2}, "b"), round_status::results_lost);
+TEST_F(deduplicator_test, a_bundle_waits_for_the_one_before_unless_that_was_given_up) {
+  ASSERT_EQ(bundle({7, 1, 1}, "a"), bundle_status::applied);
+  EXPECT_EQ(bundle({7, 3, 2}, "c"), bundle_status::out_of_order);
+  EXPECT_EQ(bundle({7, 3, 3}, "c"), bundle_status::applied);
+  EXPECT_EQ(bundle({7, 2, 2}, "b"), bundle_status::results_lost);
   EXPECT_EQ(inner_->text, "ac");
 }
 
-TEST_F(deduplicator_test, an_evicted_session_cannot_repeat_a_round_and_can_go_on) {
-  ASSERT_EQ(round({7, 1, 1}, "a"), round_status::applied);
+TEST_F(deduplicator_test, an_evicted_session_cannot_repeat_a_bundle_and_can_go_on) {
+  ASSERT_EQ(bundle({7, 1, 1}, "a"), bundle_status::applied);
   for (uint64_t other = 0; other < session_table::max_sessions; ++other)
-    ASSERT_EQ(round({100 + other, 1, 1, last_.value}, ""), round_status::applied);
+    ASSERT_EQ(bundle({100 + other, 1, 1, last_.value}, ""), bundle_status::applied);
   reload();
-  EXPECT_EQ(round({7, 1, 1}, "a"), round_status::expired);
-  EXPECT_EQ(round({7, 2, 2, last_.value}, "b"), round_status::applied);
+  EXPECT_EQ(bundle({7, 1, 1}, "a"), bundle_status::expired);
+  EXPECT_EQ(bundle({7, 2, 2, last_.value}, "b"), bundle_status::applied);
   EXPECT_EQ(inner_->text, "ab");
 }
 
-TEST_F(deduplicator_test, results_beyond_the_bound_are_dropped_and_their_round_is_not_repeated) {
+TEST_F(deduplicator_test, results_beyond_the_bound_are_dropped_and_their_bundle_is_not_repeated) {
   inner_->text.assign(session_table::max_result_bytes / 2, '.');
-  ASSERT_EQ(round({7, 1, 1}, "a"), round_status::applied);
-  ASSERT_EQ(round({8, 1, 1}, "b"), round_status::applied);
-  EXPECT_EQ(round({7, 1, 1}, "a"), round_status::results_lost);
-  EXPECT_EQ(round({8, 1, 1}, "b"), round_status::applied);
+  ASSERT_EQ(bundle({7, 1, 1}, "a"), bundle_status::applied);
+  ASSERT_EQ(bundle({8, 1, 1}, "b"), bundle_status::applied);
+  EXPECT_EQ(bundle({7, 1, 1}, "a"), bundle_status::results_lost);
+  EXPECT_EQ(bundle({8, 1, 1}, "b"), bundle_status::applied);
   EXPECT_TRUE(inner_->text.ends_with(".ab"));
 }
 
-TEST_F(deduplicator_test, commands_outside_a_round_pass_and_an_older_snapshot_loads) {
+TEST_F(deduplicator_test, commands_outside_a_bundle_pass_and_an_older_snapshot_loads) {
   frames entries, results;
   for (const auto& entry : texts{"x", header_entry({7, 1, 1, 0, 1}), "a", "y"}) entries.add(entry);
   outer_->apply(log_index(1), entries, results);
@@ -153,13 +153,13 @@ TEST_F(deduplicator_test, commands_outside_a_round_pass_and_an_older_snapshot_lo
 
 TEST_F(deduplicator_test, a_machine_with_its_own_disk_gets_no_command_twice_after_a_restart) {
   inner_->persistent = true;
-  ASSERT_EQ(round({7, 1, 1}, "ab"), round_status::applied);
+  ASSERT_EQ(bundle({7, 1, 1}, "ab"), bundle_status::applied);
   outer_ = std::make_unique<deduplicator>(inner_);
   EXPECT_EQ(outer_->applied_inside(), std::exchange(last_, {}));
   EXPECT_EQ(outer_->begin_snapshot(), nullptr) << "table and state are of different entries";
-  round({7, 1, 1}, "ab");
-  EXPECT_EQ(round({7, 1, 1}, "ab"), round_status::results_lost);
-  EXPECT_EQ(round({7, 2, 2}, "c"), round_status::applied);
+  bundle({7, 1, 1}, "ab");
+  EXPECT_EQ(bundle({7, 1, 1}, "ab"), bundle_status::results_lost);
+  EXPECT_EQ(bundle({7, 2, 2}, "c"), bundle_status::applied);
   EXPECT_EQ(inner_->text, "abc");
   EXPECT_NE(outer_->begin_snapshot(), nullptr);
 }
@@ -190,21 +190,21 @@ TEST_F(deduplicator_test,
 }
 
 TEST_F(deduplicator_test, stored_sessions_come_with_a_snapshot_and_go_with_their_eviction) {
-  ASSERT_EQ(round({7, 1, 1}, "a"), round_status::applied);
+  ASSERT_EQ(bundle({7, 1, 1}, "a"), bundle_status::applied);
   const auto inner = std::make_shared<recorder_with_sessions>();
   ASSERT_TRUE(deduplicator(inner).restore(*outer_->begin_snapshot()).ok());
   outer_ = std::make_unique<deduplicator>(inner);
-  EXPECT_EQ(round({7, 1, 1}, "a"), round_status::results_lost);
+  EXPECT_EQ(bundle({7, 1, 1}, "a"), bundle_status::results_lost);
   for (uint64_t other = 0; other < session_table::max_sessions; ++other)
-    ASSERT_EQ(round({100 + other, 1, 1, last_.value}, ""), round_status::applied);
+    ASSERT_EQ(bundle({100 + other, 1, 1, last_.value}, ""), bundle_status::applied);
   EXPECT_EQ(inner->stored.size(), session_table::max_sessions + 2);
   outer_ = std::make_unique<deduplicator>(inner);
-  EXPECT_EQ(round({7, 1, 1}, "a"), round_status::expired);
+  EXPECT_EQ(bundle({7, 1, 1}, "a"), bundle_status::expired);
   EXPECT_EQ(inner->text, "a");
 }
 
-// A snapshot does not say how much of a round is left, nor whether that is a repetition.
-TEST_F(deduplicator_test, no_snapshot_is_made_within_a_round) {
+// A snapshot does not say how much of a bundle is left, nor whether that is a repetition.
+TEST_F(deduplicator_test, no_snapshot_is_made_within_a_bundle) {
   frames results;
   for (const auto& entry : texts{header_entry({7, 1, 1, 0, 2}), "a"}) {
     apply(entry, results);
@@ -214,12 +214,12 @@ TEST_F(deduplicator_test, no_snapshot_is_made_within_a_round) {
   EXPECT_NE(outer_->begin_snapshot(), nullptr);
 }
 
-TEST_F(deduplicator_test, a_skipped_command_counts_for_its_round) {
+TEST_F(deduplicator_test, a_skipped_command_counts_for_its_bundle) {
   frames results;
   apply(header_entry({7, 1, 1, 0, 2}), results);
   outer_->skip(last_ = last_.next());
   apply("b", results);
-  EXPECT_EQ(round({7, 1, 1}, "ab"), round_status::applied);
+  EXPECT_EQ(bundle({7, 1, 1}, "ab"), bundle_status::applied);
   EXPECT_EQ(answers_, (texts{"", "b"}));
   EXPECT_EQ(inner_->text, "b");
 }

@@ -56,21 +56,21 @@ void front::on_exit() {
   if (options_.owns_partner) caf::anon_send_exit(options_.partner, caf::exit_reason::user_shutdown);
 }
 
-// Runs one turn of the actor. Returning `resume_later` puts the front behind the callers that its
+// Runs one slice of the actor. Returning `resume_later` puts the front behind the callers that its
 // replies have woken, so that their next requests gather in its mailbox.
 caf::resumable::resume_result front::resume(compat::context* where, size_t max_messages) {
   if (options_.has_notices) return base::resume(where, max_messages);
   context(where);
-  queue_.replies().begin_turn(clock().now());
+  queue_.replies().begin_slice(clock().now());
   const auto result = base::resume(where, max_messages);
-  // Once the mailbox is blocked, a sender may schedule the next turn; then `try_unblock` fails.
+  // Once the mailbox is blocked, a sender may schedule the next slice; then `try_unblock` fails.
   const bool goes_on =
-      result == awaiting_message && queue_.replies().wants_turn() && mailbox().try_unblock();
+      result == awaiting_message && queue_.replies().wants_slice() && mailbox().try_unblock();
   return goes_on ? resume_later : result;
 }
 
 // Queues a request, and sends `wake` to the front itself. The requests that are already in the
-// mailbox are handled before `wake`, and so share a round.
+// mailbox are handled before `wake`, and so share a bundle.
 bool front::on_request(const compat::content& message) {
   const auto kind =
       std::ranges::find_if(options_.kinds, [&](const auto& k) { return k.matches(message); });
@@ -87,7 +87,7 @@ bool front::on_request(const compat::content& message) {
 void front::on_tick(const tick& t) {
   attempts_.on_tick(this, t);
   if (wrapper_) wrapper_->on_tick(t);
-  if (auto& reads = queue_.rounds(lane::reads); read_again_.on_tick(this, t) && !reads.empty()) {
+  if (auto& reads = queue_.bundles(lane::reads); read_again_.on_tick(this, t) && !reads.empty()) {
     reads.oldest().phase = retry_phase::waiting;
     servers_.on_failure(servers_.position());
     advance(clock().now());
@@ -104,13 +104,13 @@ void front::advance(instant now) {
     late_.set_by(this, std::min(queue_.next_deadline(now), now + deadline_check_interval));
   for (const auto l : {lane::writes, lane::reads}) {
     while (auto* r = queue_.next(l, now)) {
-      queue_.rounds(l).begin_attempt(*r);
+      queue_.bundles(l).begin_attempt(*r);
       if (l == lane::writes)
         send_writes(*r);
       else
         send_reads(*r);
     }
-    if (const auto until = queue_.rounds(l).paused_until(); until && now < *until)
+    if (const auto until = queue_.bundles(l).paused_until(); until && now < *until)
       pause_.set_by(this, *until);
   }
   const auto held = queue_.held_until(now);
@@ -123,7 +123,7 @@ void front::advance(instant now) {
 // Sends `m` to the current server, and returns the id of the CAF request. `then` is called with
 // that id and the outcome; a CAF error counts as `outcome_unknown`.
 template <class Message, class Then>
-caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then then) {
+caf::message_id front::send_attempt(bundle& r, Message m, instant deadline, Then then) {
   r.closed = true;
   m.id = request_id(options_.session + r.number);
   m.patience = deadline - clock().now();
@@ -142,10 +142,10 @@ caf::message_id front::send_attempt(round& r, Message m, instant deadline, Then 
 
 // -- writes ---------------------------------------------------------------------------------------
 
-void front::send_writes(round& r) {
+void front::send_writes(bundle& r) {
   const uint32_t count = r.items.size() + (has_envelope(r) ? 1 : 0);
   propose m;
-  m.commands.add(queue_.rounds(lane::writes).header_for(r, count));
+  m.commands.add(queue_.bundles(lane::writes).header_for(r, count));
   if (has_envelope(r)) m.commands.add(wrapper_->envelope_for(r.calls));
   m.commands.add_all(r.items);
   const auto then = [this, number = r.number, server = servers_.position()](
@@ -154,7 +154,7 @@ void front::send_writes(round& r) {
 }
 
 void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
-  auto& writes = queue_.rounds(lane::writes);
+  auto& writes = queue_.bundles(lane::writes);
   writes.note_index(o.index);
   if (o.code != raft_errc::none) servers_.on_failure(server);
   auto* r = writes.find(number);
@@ -171,7 +171,7 @@ void front::on_write_outcome(uint64_t number, size_t server, const outcome& o) {
 
 // A read may take long. So when an answer is late, the front sends another attempt, but still
 // accepts the answer to the earlier one.
-void front::send_reads(round& r) {
+void front::send_reads(bundle& r) {
   frames_view unanswered = r.items;
   take_front(unanswered, r.results.size());
   read m{{}, {}, options_.reads};
@@ -189,9 +189,9 @@ void front::send_reads(round& r) {
 }
 
 void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {
-  queue_.rounds(lane::writes).note_index(o.index);
-  auto& reads = queue_.rounds(lane::reads);
-  auto* r = reads.find(attempt.round);
+  queue_.bundles(lane::writes).note_index(o.index);
+  auto& reads = queue_.bundles(lane::reads);
+  auto* r = reads.find(attempt.bundle);
   if (r == nullptr || r->is_finished() || r->results.size() != attempt.answered) return;
   if (o.code != raft_errc::none && attempt.attempt != r->attempt) return;
   const auto now = clock().now();
@@ -206,7 +206,7 @@ void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {
   advance(now);
 }
 
-void front::take_read(round& r, const outcome& o) {
+void front::take_read(bundle& r, const outcome& o) {
   const auto before = r.results.size();
   if (wrapper_)
     r.results.add_all(wrapper_->results_of(std::span(r.calls).subspan(before), o.results));

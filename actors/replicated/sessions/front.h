@@ -3,9 +3,9 @@
 //
 //   callers ──request──► front ──propose, read──► server, or a peer_link to any member
 //
-// It gathers requests in rounds (request_queue.h), and sends each round until it is answered or its
-// deadline has passed. A round of writes is applied at most once (round.h), so repeating it does no
-// harm.
+// It gathers requests in bundles (request_queue.h), and sends each bundle until it is answered or
+// its deadline has passed. A bundle of writes is applied at most once (bundle.h), so repeating it
+// does no harm.
 #pragma once
 
 #include <algorithm>
@@ -18,8 +18,8 @@
 #include "actors/protocol/messages/answering.h"
 #include "actors/protocol/messages/deadlines.h"
 #include "actors/raft.h"
+#include "actors/replicated/sessions/bundle_wrapper.h"
 #include "actors/replicated/sessions/request_queue.h"
-#include "actors/replicated/sessions/round_wrapper.h"
 #include "actors/replicated/sessions/server_rotation.h"
 #include "caf/event_based_actor.hpp"
 
@@ -38,8 +38,8 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     // The id of the session. If it is 0, start() picks a random one.
     uint64_t session = 0;
     server_rotation::finder find_servers = {};
-    // Makes the front's round_wrapper. If null, rounds have only the items of their requests.
-    std::function<std::unique_ptr<round_wrapper>(caf::event_based_actor*, const options&)>
+    // Makes the front's bundle_wrapper. If null, bundles have only the items of their requests.
+    std::function<std::unique_ptr<bundle_wrapper>(caf::event_based_actor*, const options&)>
         make_wrapper = {};
     read_mode reads = read_mode::linearizable;
     bool has_notices = false;  // if true, no reply is delayed, since a notice could overtake it
@@ -66,35 +66,35 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
  private:
   using base = troupe::answering<caf::event_based_actor, raft_errc::shutting_down>;
   using lane = request_queue::lane;
-  using round = request_queue::round;
+  using bundle = request_queue::bundle;
   struct read_attempt {
-    uint64_t round = 0, attempt = 0;
+    uint64_t bundle = 0, attempt = 0;
     size_t server = 0;
-    uint32_t answered = 0;  // how many of the round's queries had results before this attempt
+    uint32_t answered = 0;  // how many of the bundle's queries had results before this attempt
   };
 
   bool on_request(const compat::content& message);
   void on_tick(const tick& t);
   void advance(instant now);
-  bool has_envelope(const round& r) const { return wrapper_ && !r.calls.empty(); }
+  bool has_envelope(const bundle& r) const { return wrapper_ && !r.calls.empty(); }
   template <class Message, class Then>
-  caf::message_id send_attempt(round& r, Message m, instant deadline, Then then);
-  void send_writes(round& r);
-  void send_reads(round& r);
+  caf::message_id send_attempt(bundle& r, Message m, instant deadline, Then then);
+  void send_writes(bundle& r);
+  void send_reads(bundle& r);
   void on_write_outcome(uint64_t number, size_t server, const outcome& o);
   void on_read_outcome(const read_attempt& attempt, const outcome& o);
-  void take_read(round& r, const outcome& o);
+  void take_read(bundle& r, const outcome& o);
 
   std::shared_ptr<void> kept_;
   const options options_;
   request_queue queue_;
   server_rotation servers_{options_.servers, options_.find_servers};
-  const std::unique_ptr<round_wrapper> wrapper_ =
+  const std::unique_ptr<bundle_wrapper> wrapper_ =
       options_.make_wrapper ? options_.make_wrapper(this, options_) : nullptr;
   std::optional<instant> woken_;  // when the pending `wake` message was sent
   alarm pause_, late_, hold_;
   alarm read_again_;
-  std::vector<caf::message_id> open_reads_;  // the attempts of the oldest round of reads
+  std::vector<caf::message_id> open_reads_;  // the attempts of the oldest bundle of reads
   deadlines attempts_;
 };
 

@@ -10,21 +10,21 @@
 namespace troupe {
 
 struct repeat_log {
-  static constexpr size_t max_rounds = 4096;
+  static constexpr size_t max_bundles = 4096;
 
   void add(log_index first, log_index last) {
-    rounds[last.value] = first.value;
-    if (rounds.size() > max_rounds) known_from = rounds.extract(rounds.begin()).key() + 1;
+    bundles[last.value] = first.value;
+    if (bundles.size() > max_bundles) known_from = bundles.extract(bundles.begin()).key() + 1;
   }
   bool has(log_index at) const {
-    const auto round = rounds.lower_bound(at.value);
-    return round != rounds.end() && round->second <= at.value;
+    const auto bundle = bundles.lower_bound(at.value);
+    return bundle != bundles.end() && bundle->second <= at.value;
   }
 
-  friend auto inspect(auto& f, repeat_log& r) { return f(r.known_from, r.rounds); }
+  friend auto inspect(auto& f, repeat_log& r) { return f(r.known_from, r.bundles); }
 
   uint64_t known_from = 0;
-  std::map<uint64_t, uint64_t> rounds;  // maps a round's last log index to its first
+  std::map<uint64_t, uint64_t> bundles;  // maps a bundle's last log index to its first
 };
 
 }  // namespace troupe

@@ -11,8 +11,9 @@ namespace {
 // Beyond it, the oldest replies are delivered at once.
 constexpr size_t max_reply_bytes = 4 << 20;
 constexpr size_t reply_overhead = 128;
-// If turns are further apart, the workers are busy: none steals, and each further turn is slow too.
-constexpr std::chrono::milliseconds max_turn_interval(2);
+// If slices are further apart, the workers are busy: none steals, and each further slice is slow
+// too.
+constexpr std::chrono::milliseconds max_slice_interval(2);
 
 }  // namespace
 
@@ -21,21 +22,21 @@ void reply_queue::add(caf::response_promise promise, caf::message response, size
   if (waiting_.empty() && delivered_ < limit_) return deliver(next);
   bytes_ += next.bytes;
   waiting_.push_back(std::move(next));
-  wants_turn_.store(true, std::memory_order_relaxed);
+  wants_slice_.store(true, std::memory_order_relaxed);
   while (bytes_ > max_reply_bytes) deliver_oldest();
 }
 
-void reply_queue::begin_turn(instant now) {
-  const bool is_late = !waiting_.empty() && now - began_ > max_turn_interval;
+void reply_queue::begin_slice(instant now) {
+  const bool is_late = !waiting_.empty() && now - began_ > max_slice_interval;
   began_ = now;
-  limit_ = is_late ? SIZE_MAX : replies_per_turn;
+  limit_ = is_late ? SIZE_MAX : replies_per_slice;
   delivered_ = requests_ = 0;
-  wants_turn_.store(waiting_.size() > limit_, std::memory_order_relaxed);
+  wants_slice_.store(waiting_.size() > limit_, std::memory_order_relaxed);
   while (!waiting_.empty() && delivered_ < limit_) deliver_oldest();
 }
 
 void reply_queue::on_request() {
-  if (++requests_ > replies_per_turn && !waiting_.empty()) deliver_oldest();
+  if (++requests_ > replies_per_slice && !waiting_.empty()) deliver_oldest();
 }
 
 void reply_queue::deliver_all() {

@@ -1,9 +1,9 @@
 // The replies of a front (front.h) that are ready, but not delivered yet. They leave in order, a
-// limited number in each turn that the scheduler gives to the front.
+// limited number in each time slice that the scheduler gives to the front.
 //
 // A reply puts its receiver at the head of this worker's job queue. If a thousand were delivered at
 // once, each caller's next request would put the front ahead of the other callers, and so cost a
-// turn of its own. And in CAF 0.17, a worker that steals a job locks and walks the whole queue.
+// slice of its own. And in CAF 0.17, a worker that steals a job locks and walks the whole queue.
 #pragma once
 
 #include <atomic>
@@ -18,17 +18,17 @@ namespace troupe {
 
 class reply_queue {
  public:
-  static constexpr size_t replies_per_turn = 128;
+  static constexpr size_t replies_per_slice = 128;
 
-  // Until the first turn begins, it delivers at once. Else `wants_turn` may become true.
+  // Until the first slice begins, it delivers at once. Else `wants_slice` may become true.
   void add(caf::response_promise promise, caf::message response, size_t result_bytes);
-  void begin_turn(instant now);
-  // A turn lasts while requests come, so a long one delivers a reply for each request.
+  void begin_slice(instant now);
+  // A slice lasts while requests come, so a long one delivers a reply for each request.
   void on_request();
   void deliver_all();
 
   // Thread safe.
-  bool wants_turn() const { return wants_turn_.load(std::memory_order_relaxed); }
+  bool wants_slice() const { return wants_slice_.load(std::memory_order_relaxed); }
 
  private:
   struct reply {
@@ -42,8 +42,8 @@ class reply_queue {
 
   std::deque<reply> waiting_;
   size_t bytes_ = 0;
-  std::atomic<bool> wants_turn_ = false;
-  // -- of this turn --
+  std::atomic<bool> wants_slice_ = false;
+  // -- of this slice --
   instant began_;
   size_t limit_ = SIZE_MAX, delivered_ = 0, requests_ = 0;
 };

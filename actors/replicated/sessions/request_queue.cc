@@ -9,25 +9,25 @@ namespace troupe {
 namespace {
 
 constexpr size_t call_cost = sizeof(request_queue::call) + 64;
-constexpr size_t full_round = 256 << 10, many_rounds = 8;
-// The most rounds in flight in each lane. Only one round of reads is allowed, since a second one
+constexpr size_t full_bundle = 256 << 10, many_bundles = 8;
+// The most bundles in flight in each lane. Only one bundle of reads is allowed, since a second one
 // could see an older state than the first.
 constexpr size_t max_writes = 4, max_reads = 1;
-// The requests of a round have one deadline, so a round takes new ones for this long only.
+// The requests of a bundle have one deadline, so a bundle takes new ones for this long only.
 constexpr std::chrono::milliseconds gathering_time(50);
 
 request_queue::lane other(request_queue::lane l) {
   return l == request_queue::writes ? request_queue::reads : request_queue::writes;
 }
 
-bool has_room(const request_queue::round& r) {
-  return !r.closed && r.items.bytes().size() < full_round;
+bool has_room(const request_queue::bundle& r) {
+  return !r.closed && r.items.bytes().size() < full_bundle;
 }
 
-retry_queue<request_queue::round> new_lane(uint64_t session) {
-  return retry_queue<request_queue::round>({.session = session,
-                                            .longest_pause = std::chrono::milliseconds(100),
-                                            .has_other_servers = true});
+retry_queue<request_queue::bundle> new_lane(uint64_t session) {
+  return retry_queue<request_queue::bundle>({.session = session,
+                                             .longest_pause = std::chrono::milliseconds(100),
+                                             .has_other_servers = true});
 }
 
 }  // namespace
@@ -57,18 +57,18 @@ void request_queue::add(const request_kind& kind, const compat::content& message
   bytes_ += cost;
   const auto l = kind.is_read ? reads : writes;
   const auto trace = kind.trace_of != nullptr ? kind.trace_of(message) : trace_context();
-  // A round has one trace context, so a second traced request starts a new round. If many rounds
-  // wait, the request shares the round instead and loses its trace.
+  // A bundle has one trace context, so a second traced request starts a new bundle. If many bundles
+  // wait, the request shares the bundle instead and loses its trace.
   auto& all = lanes_[l];
-  if (trace.sampled && !all.empty() && all.size() < many_rounds)
+  if (trace.sampled && !all.empty() && all.size() < many_bundles)
     all.newest().closed |= all.newest().trace.sampled;
-  auto& r = open_round(l, now);
+  auto& r = open_bundle(l, now);
   if (trace.sampled && !r.trace.sampled) r.trace = trace;
   auto& sender = senders_[promise.source().get()];
   ++sender.calls;
   sender.newest[l] = r.number;
-  // This round must wait for the sender's earlier round in the other lane. That round is closed,
-  // since a further request could make the two rounds wait for each other.
+  // This bundle must wait for the sender's earlier bundle in the other lane. That bundle is closed,
+  // since a further request could make the two bundles wait for each other.
   if (auto* earlier = lanes_[other(l)].find(sender.newest[other(l)])) {
     earlier->closed = true;
     r.after = std::max(r.after, earlier->number);
@@ -77,17 +77,17 @@ void request_queue::add(const request_kind& kind, const compat::content& message
   r.calls.push_back({std::move(promise), &kind, *tag, encoded_.size(), sender_number});
 }
 
-request_queue::round& request_queue::open_round(lane l, instant now) {
+request_queue::bundle& request_queue::open_bundle(lane l, instant now) {
   auto& all = lanes_[l];
   const auto deadline = now + bounded(timeout_);
   if (!all.empty() && has_room(all.newest()) && all.newest().deadline >= deadline)
     return all.newest();
-  auto& r = all.add(l == writes ? retry_kind::round : retry_kind::read, deadline + gathering_time);
+  auto& r = all.add(l == writes ? retry_kind::bundle : retry_kind::read, deadline + gathering_time);
   r.opened = now;
   return r;
 }
 
-request_queue::round* request_queue::next(lane l, instant now) {
+request_queue::bundle* request_queue::next(lane l, instant now) {
   auto* r = lanes_[l].next(now);
   if (r == nullptr || !may_send(l, *r)) return nullptr;
   if (l == reads) return r;
@@ -106,7 +106,7 @@ std::optional<instant> request_queue::held_until(instant now) {
 instant request_queue::next_deadline(instant now) {
   auto first = instant::max();
   for (auto& all : lanes_) {
-    // A round that was given up stays the oldest, and the next one has the deadline that counts.
+    // A bundle that was given up stays the oldest, and the next one has the deadline that counts.
     for (size_t i = 0; i < std::min<size_t>(all.size(), 2); ++i)
       if (const auto at = all.find(all.oldest().number + i)->deadline; at > now)
         first = std::min(first, at);
@@ -114,10 +114,10 @@ instant request_queue::next_deadline(instant now) {
   return first;
 }
 
-bool request_queue::may_send(lane l, const round& r) const {
+bool request_queue::may_send(lane l, const bundle& r) const {
   if (r.number - lanes_[l].oldest().number >= (l == writes ? max_writes : max_reads)) return false;
   const auto& others = lanes_[other(l)];
-  // A round that was given up is sent only while another round waits for it.
+  // A bundle that was given up is sent only while another bundle waits for it.
   if (r.given_up) return !others.empty() || lanes_[l].size() > 1;
   return others.empty() || (others.oldest().number > r.after && !others.oldest().given_up);
 }
@@ -127,8 +127,8 @@ void request_queue::respond(instant now) {
     while (!lanes_[l].empty() && settle_oldest(l, now)) lanes_[l].remove_oldest();
 }
 
-// Responds to the callers of the oldest round if it is finished or late. Returns whether the round
-// can be removed.
+// Responds to the callers of the oldest bundle if it is finished or late. Returns whether the
+// bundle can be removed.
 bool request_queue::settle_oldest(lane l, instant now) {
   auto& oldest = lanes_[l].oldest();
   if (oldest.is_finished()) {
@@ -137,8 +137,8 @@ bool request_queue::settle_oldest(lane l, instant now) {
     const bool is_refused =
         oldest.code != raft_errc::none && oldest.code != raft_errc::outcome_unknown;
     if (!is_refused || !oldest.may_be_applied) return true;
-    // This round has replaced one that was given up (see below), but was refused. It must be sent
-    // again, so that the session rejects late attempts of the replaced round.
+    // This bundle has replaced one that was given up (see below), but was refused. It must be sent
+    // again, so that the session rejects late attempts of the replaced bundle.
     oldest.phase = retry_phase::waiting;
     oldest.deadline = now;
   }
@@ -147,13 +147,13 @@ bool request_queue::settle_oldest(lane l, instant now) {
   if (!oldest.may_take_effect()) return true;
   oldest.given_up = oldest.closed = true;
   if (lanes_[l].size() == 1) return false;
-  // Once a later round is applied, the session rejects late attempts of this one as well. So if the
-  // next round is finished or late too, it replaces this one.
+  // Once a later bundle is applied, the session rejects late attempts of this one as well. So if
+  // the next bundle is finished or late too, it replaces this one.
   auto& later = *lanes_[l].find(oldest.number + 1);
   if (!later.is_finished() && now < later.deadline) return false;
   later.may_be_applied = true;
-  // The later round is repeated without items, so it can safely take a fresh `since`, which lets it
-  // open an expired session whenever this round could.
+  // The later bundle is repeated without items, so it can safely take a fresh `since`, which lets
+  // it open an expired session whenever this bundle could.
   later.since.reset();
   return true;
 }
@@ -169,7 +169,7 @@ void request_queue::abandon() {
   replies_.deliver_all();
 }
 
-void request_queue::respond_to(lane l, round& r, raft_errc code) {
+void request_queue::respond_to(lane l, bundle& r, raft_errc code) {
   bytes_ -= std::exchange(r.items, {}).bytes().size() + r.calls.size() * call_cost;
   const bool has_results = code == raft_errc::none;
   auto index = has_results ? r.index : log_index();

@@ -1,18 +1,18 @@
-// The requests that a front (front.h) has not answered yet, gathered in rounds. Each round becomes
-// one `propose` or `read`.
+// The requests that a front (front.h) has not answered yet, gathered in bundles. Each bundle
+// becomes one `propose` or `read`.
 //
-// Writes and reads have a lane each, in which rounds are answered in order. A round waits for a
-// round of the other lane only if that has an earlier request of one of its senders. So each
+// Writes and reads have a lane each, in which bundles are answered in order. A bundle waits for a
+// bundle of the other lane only if that has an earlier request of one of its senders. So each
 // sender's requests take effect in the order in which it sent them, and different senders share
-// rounds.
+// bundles.
 #pragma once
 
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "actors/replicated/sessions/bundle_pacer.h"
 #include "actors/replicated/sessions/reply_queue.h"
 #include "actors/replicated/sessions/retry_queue.h"
-#include "actors/replicated/sessions/round_pacer.h"
 #include "actors/replicated/types/request_kind.h"
 #include "caf/response_promise.hpp"
 
@@ -31,14 +31,14 @@ class request_queue {
     uint32_t count;   // the number of its commands or queries
     uint64_t sender;  // as client::number
   };
-  struct round : retry_state {
+  struct bundle : retry_state {
     frames items;
     std::vector<call> calls;
-    uint64_t after = 0;  // the round of the other lane that must be answered first
+    uint64_t after = 0;  // the bundle of the other lane that must be answered first
     instant opened;
     bool closed = false;
-    trace_context trace;  // of the round's one traced request, if any
-    // The round's callers got `outcome_unknown`, and its items were dropped. The empty round is
+    trace_context trace;  // of the bundle's one traced request, if any
+    // The bundle's callers got `outcome_unknown`, and its items were dropped. The empty bundle is
     // still sent, and reads wait for it, so that an earlier attempt cannot take effect after those
     // reads.
     bool given_up = false;
@@ -49,20 +49,21 @@ class request_queue {
 
   request_queue(duration timeout, uint64_t session);
 
-  // Adds a request to a round. A request that cannot be encoded or does not fit is refused at once.
+  // Adds a request to a bundle. A request that cannot be encoded or does not fit is refused at
+  // once.
   void add(const request_kind& kind, const compat::content& message, caf::response_promise promise,
            instant now, uint64_t sender_number = 0);
 
-  retry_queue<round>& rounds(lane l) { return lanes_[l]; }
+  retry_queue<bundle>& bundles(lane l) { return lanes_[l]; }
   reply_queue& replies() { return replies_; }
-  // The round that is to be sent now, if any.
-  round* next(lane l, instant now);
-  // Responds to the callers of the oldest rounds that are finished or past their deadline.
+  // The bundle that is to be sent now, if any.
+  bundle* next(lane l, instant now);
+  // Responds to the callers of the oldest bundles that are finished or past their deadline.
   void respond(instant now);
-  // Responds to the callers of all rounds, finished or not. Called when the front exits.
+  // Responds to the callers of all bundles, finished or not. Called when the front exits.
   void abandon();
   bool has_callers() const { return !senders_.empty(); }
-  // When the newest round of writes leaves at the latest, if it waits for more (round_pacer.h).
+  // When the newest bundle of writes leaves at the latest, if it waits for more (bundle_pacer.h).
   std::optional<instant> held_until(instant now);
   // The first deadline that has not passed.
   instant next_deadline(instant now);
@@ -70,18 +71,18 @@ class request_queue {
  private:
   struct sender_state {
     size_t calls = 0;
-    uint64_t newest[2] = {0, 0};  // the number of the sender's newest round in each lane
+    uint64_t newest[2] = {0, 0};  // the number of the sender's newest bundle in each lane
   };
 
-  round& open_round(lane l, instant now);
-  bool may_send(lane l, const round& r) const;
+  bundle& open_bundle(lane l, instant now);
+  bool may_send(lane l, const bundle& r) const;
   bool settle_oldest(lane l, instant now);
-  void respond_to(lane l, round& r, raft_errc code);
+  void respond_to(lane l, bundle& r, raft_errc code);
 
   duration timeout_;
-  retry_queue<round> lanes_[2];
+  retry_queue<bundle> lanes_[2];
   reply_queue replies_;
-  round_pacer pacer_;
+  bundle_pacer pacer_;
   absl::flat_hash_map<const caf::actor_control_block*, sender_state> senders_;
   size_t bytes_ = 0;
   std::string scratch_;

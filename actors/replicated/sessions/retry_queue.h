@@ -13,8 +13,8 @@
 
 #include "actors/core/backoff.h"
 #include "actors/protocol/messages/messages.h"
+#include "actors/replicated/sessions/bundle.h"
 #include "actors/replicated/sessions/retry_rules.h"
-#include "actors/replicated/sessions/round.h"
 #include "actors/replicated/sessions/session_table.h"
 
 namespace troupe {
@@ -22,7 +22,7 @@ namespace troupe {
 template <class Request = retry_state>
 class retry_queue {
  public:
-  explicit retry_queue(const retry_terms& terms)
+  explicit retry_queue(const retry_options& terms)
       : terms_(terms), backoff_(std::chrono::milliseconds(2), terms.longest_pause) {}
 
   Request& add(retry_kind kind, instant deadline) {
@@ -30,7 +30,7 @@ class retry_queue {
     r.number = ++added_;
     r.kind = kind;
     r.deadline = deadline;
-    if (kind == retry_kind::round) r.number_in_session = ++rounds_;
+    if (kind == retry_kind::bundle) r.number_in_session = ++bundles_;
     return r;
   }
 
@@ -53,10 +53,10 @@ class retry_queue {
     if (failure_ && now < resume_) return nullptr;
     if (failure_ && terms_.tries_oldest_alone && (r != all_.begin() || has_in_flight()))
       return nullptr;
-    // The session table keeps the results of `max_rounds` rounds only, so a round waits while it is
-    // that far ahead of the oldest one.
+    // The session table keeps the results of `max_bundles` bundles only, so a bundle waits while it
+    // is that far ahead of the oldest one.
     if (r->number_in_session != 0 &&
-        r->number_in_session - oldest_round() >= session_table::max_rounds)
+        r->number_in_session - oldest_bundle() >= session_table::max_bundles)
       return nullptr;
     return &*r;
   }
@@ -69,12 +69,12 @@ class retry_queue {
     r.phase = retry_phase::in_flight;
   }
 
-  // Returns the header entry that precedes the `count` commands in an attempt of round `r`.
+  // Returns the header entry that precedes the `count` commands in an attempt of bundle `r`.
   std::string header_for(Request& r, uint32_t count) {
     r.count = count;
     if (!r.since) r.since = seen_;
     return header_entry(
-        {terms_.session, r.number_in_session, oldest_round(), r.since->value, count});
+        {terms_.session, r.number_in_session, oldest_bundle(), r.since->value, count});
   }
 
   // Records the outcome of an attempt; for an attempt without an answer, pass `outcome_unknown`.
@@ -86,7 +86,7 @@ class retry_queue {
     frames_view results = o.results;
     r.code = o.code;
     r.index = o.index;
-    const bool is_final = judge_outcome(r, results, terms_);
+    const bool is_final = settle_attempt(r, results, terms_);
     r.phase = is_final ? retry_phase::finished : retry_phase::waiting;
     const bool was_probe = std::exchange(is_probing_, false);
     if (!is_final) {
@@ -99,8 +99,8 @@ class retry_queue {
     return results;
   }
 
-  // Notes that the log has reached `index`. New rounds use the greatest such index as `since`: the
-  // later it is, the less likely a round is refused as expired.
+  // Notes that the log has reached `index`. New bundles use the greatest such index as `since`: the
+  // later it is, the less likely a bundle is refused as expired.
   void note_index(log_index index) { seen_ = std::max(seen_, index); }
 
   bool is_retrying() const { return failure_.has_value(); }
@@ -151,13 +151,13 @@ class retry_queue {
   bool has_in_flight() const {
     return std::ranges::find(all_, retry_phase::in_flight, &retry_state::phase) != all_.end();
   }
-  uint64_t oldest_round() const {
-    return std::ranges::find(all_, retry_kind::round, &retry_state::kind)->number_in_session;
+  uint64_t oldest_bundle() const {
+    return std::ranges::find(all_, retry_kind::bundle, &retry_state::kind)->number_in_session;
   }
 
-  retry_terms terms_;
+  retry_options terms_;
   std::deque<Request> all_;
-  uint64_t added_ = 0, rounds_ = 0;
+  uint64_t added_ = 0, bundles_ = 0;
   log_index seen_;  // the greatest log index since the last applied write
   // The code of the last failure. It is set until an attempt after the pause gets a final outcome.
   std::optional<raft_errc> failure_;

@@ -72,14 +72,14 @@ class trial {
 
   void add() {
     writes.push_back(chance(0.6));
-    const auto write = sessions_ ? retry_kind::round : retry_kind::plain_write;
+    const auto write = sessions_ ? retry_kind::bundle : retry_kind::plain_write;
     queue_.add(writes.back() ? write : retry_kind::read, now_ + 2s);
   }
 
   void send(numbered_call& c) {
     queue_.begin_attempt(c);
     frames commands;
-    if (c.kind == retry_kind::round) commands.add(queue_.header_for(c, 1));
+    if (c.kind == retry_kind::bundle) commands.add(queue_.header_for(c, 1));
     if (c.kind != retry_kind::read) commands.add(std::to_string(c.number - 1));
     link_.push_back({c.number, std::move(commands)});
   }
@@ -187,7 +187,7 @@ raft_errc reported(retry_queue<>& queue, instant now) {
 constexpr instant start;
 
 TEST(retry_queue_test, a_full_disk_is_reported_at_once_to_every_client) {
-  for (const auto kind : {retry_kind::read, retry_kind::round, retry_kind::idempotent_write,
+  for (const auto kind : {retry_kind::read, retry_kind::bundle, retry_kind::idempotent_write,
                           retry_kind::plain_write, retry_kind::once}) {
     for (const bool is_gateway : {false, true}) {
       retry_queue<> queue({7, 50ms, !is_gateway, is_gateway});
@@ -200,17 +200,17 @@ TEST(retry_queue_test, a_full_disk_is_reported_at_once_to_every_client) {
 
 TEST(retry_queue_test, a_full_disk_holds_up_no_later_write) {
   retry_queue<> queue({.session = 7, .longest_pause = 50ms, .tries_oldest_alone = true});
-  for (int i = 0; i < 2; ++i) queue.add(retry_kind::round, start + 5s);
+  for (int i = 0; i < 2; ++i) queue.add(retry_kind::bundle, start + 5s);
   fail_attempt(queue, raft_errc::read_only, start);
   EXPECT_EQ(reported(queue, start), raft_errc::read_only);
   auto* next = queue.next(start);
   ASSERT_NE(next, nullptr);
   EXPECT_EQ(next->number, 2U);
-  EXPECT_EQ(header_in(queue.header_for(*next, 0)).value_or(round_header()).oldest, 2U);
+  EXPECT_EQ(header_in(queue.header_for(*next, 0)).value_or(bundle_header()).oldest, 2U);
 }
 
 TEST(retry_queue_test, no_refusal_is_reported_for_a_write_that_may_have_been_applied) {
-  for (const auto kind : {retry_kind::round, retry_kind::idempotent_write}) {
+  for (const auto kind : {retry_kind::bundle, retry_kind::idempotent_write}) {
     retry_queue<> queue({.session = 7, .longest_pause = 50ms});
     queue.add(kind, start + 5s);
     fail_attempt(queue, raft_errc::outcome_unknown, start);
@@ -220,17 +220,17 @@ TEST(retry_queue_test, no_refusal_is_reported_for_a_write_that_may_have_been_app
   }
 }
 
-TEST(retry_queue_test, a_round_that_replaces_one_that_was_given_up_closes_a_new_session_to_it) {
+TEST(retry_queue_test, a_bundle_that_replaces_one_that_was_given_up_closes_a_new_session_to_it) {
   session_table sessions;
   sessions.set_evicted_up_to(10);
   request_queue queue(5s, 7);
-  auto& writes = queue.rounds(request_queue::writes);
-  const auto header = [&](request_queue::round& r) {
-    return header_in(writes.header_for(r, 0)).value_or(round_header());
+  auto& writes = queue.bundles(request_queue::writes);
+  const auto header = [&](request_queue::bundle& r) {
+    return header_in(writes.header_for(r, 0)).value_or(bundle_header());
   };
-  for (int i = 0; i < 2; ++i) writes.add(retry_kind::round, start + 5s);
+  for (int i = 0; i < 2; ++i) writes.add(retry_kind::bundle, start + 5s);
   ASSERT_EQ(header(writes.newest()).since, 0U);
-  // As after `expired`, the first round has a later index than the second. That attempt hangs.
+  // As after `expired`, the first bundle has a later index than the second. That attempt hangs.
   writes.note_index(log_index(20));
   writes.begin_attempt(writes.oldest());
   const auto delayed = header(writes.oldest());
@@ -252,35 +252,35 @@ TEST(retry_queue_test, the_pause_doubles_up_to_its_bound) {
   }
 }
 
-// An attempt of the oldest round is answered with this verdict, and with no results.
-void answer_attempt(retry_queue<>& queue, round_status status, instant now) {
+// An attempt of the oldest bundle is answered with this verdict, and with no results.
+void answer_attempt(retry_queue<>& queue, bundle_status status, instant now) {
   auto* next = queue.next(now);
   ASSERT_NE(next, nullptr);
   queue.begin_attempt(*next);
   queue.header_for(*next, 0);
   outcome o{.index = log_index(30)};
-  o.results.add(codec::encode(round_verdict{status}));
+  o.results.add(codec::encode(bundle_verdict{status}));
   queue.on_outcome(*next, o, now);
 }
 
-TEST(retry_queue_test, an_expired_session_is_opened_anew_only_for_a_round_that_was_never_applied) {
+TEST(retry_queue_test, an_expired_session_is_opened_anew_only_for_a_bundle_that_was_never_applied) {
   retry_queue<> fresh({.session = 7, .longest_pause = 50ms}),
       uncertain({.session = 7, .longest_pause = 50ms});
-  fresh.add(retry_kind::round, start + 5s);
-  answer_attempt(fresh, round_status::expired, start);
+  fresh.add(retry_kind::bundle, start + 5s);
+  answer_attempt(fresh, bundle_status::expired, start);
   EXPECT_FALSE(fresh.oldest().is_finished());
   EXPECT_EQ(fresh.oldest().since, log_index(30));
 
-  uncertain.add(retry_kind::round, start + 5s);
+  uncertain.add(retry_kind::bundle, start + 5s);
   fail_attempt(uncertain, raft_errc::outcome_unknown, start);
-  answer_attempt(uncertain, round_status::expired, start + 1s);
+  answer_attempt(uncertain, bundle_status::expired, start + 1s);
   EXPECT_EQ(reported(uncertain, start + 1s), raft_errc::outcome_unknown);
 }
 
-TEST(retry_queue_test, a_round_that_came_before_its_predecessor_is_sent_again) {
+TEST(retry_queue_test, a_bundle_that_came_before_its_predecessor_is_sent_again) {
   retry_queue<> queue({.session = 7, .longest_pause = 50ms});
-  queue.add(retry_kind::round, start + 5s);
-  answer_attempt(queue, round_status::out_of_order, start);
+  queue.add(retry_kind::bundle, start + 5s);
+  answer_attempt(queue, bundle_status::out_of_order, start);
   EXPECT_NE(queue.next(start + 1s), nullptr);
 }
 

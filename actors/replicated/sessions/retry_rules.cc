@@ -1,33 +1,49 @@
 #include "actors/replicated/sessions/retry_rules.h"
 
-#include "actors/replicated/sessions/round.h"
+#include "actors/replicated/sessions/bundle.h"
 
 namespace troupe {
 namespace {
 
-bool judge_error(retry_state& r, const retry_terms& terms) {
-  const bool is_uncertain = r.code == raft_errc::outcome_unknown || r.code == raft_errc::dropped;
-  r.may_be_applied |= is_uncertain && r.kind != retry_kind::read;
-  if (r.kind == retry_kind::once) return true;
-  if (r.may_be_applied) return r.kind == retry_kind::plain_write;
-  return r.code == raft_errc::read_only || r.code == raft_errc::too_large ||
-         r.code == raft_errc::invalid ||
-         (r.code == raft_errc::storage_failed && !terms.has_other_servers);
+bool leaves_outcome_unknown(raft_errc code) {
+  return code == raft_errc::outcome_unknown || code == raft_errc::dropped;
 }
 
-bool judge_verdict(retry_state& r, frames_view& results) {
-  // Without a verdict, the machine is no deduplicator.
-  std::optional<round_verdict> verdict;
-  if (!results.empty()) verdict = codec::decode<round_verdict>(*take_front(results, 1).begin());
-  const auto status = verdict ? verdict->status : round_status::results_lost;
-  const bool may_open_anew = status == round_status::expired && !r.may_be_applied;
+// Whether the next attempt would most likely get the same refusal.
+bool is_lasting(raft_errc code, const retry_options& terms) {
+  return code == raft_errc::read_only || code == raft_errc::too_large ||
+         code == raft_errc::invalid ||
+         (code == raft_errc::storage_failed && !terms.has_other_servers);
+}
+
+bool settle_error(retry_state& r, const retry_options& terms) {
+  if (r.kind != retry_kind::read && leaves_outcome_unknown(r.code)) r.may_be_applied = true;
+  if (r.kind == retry_kind::once) return true;
+  // A plain write could be applied twice. The other kinds go on until they know their outcome.
+  if (r.may_be_applied) return r.kind == retry_kind::plain_write;
+  return is_lasting(r.code, terms);
+}
+
+// A machine that is no deduplicator gives no verdict, so nothing is known about the bundle.
+bundle_verdict take_verdict(frames_view& results) {
+  const bundle_verdict unknown{bundle_status::results_lost};
+  if (results.empty()) return unknown;
+  return codec::decode<bundle_verdict>(*take_front(results, 1).begin()).value_or(unknown);
+}
+
+bool settle_bundle(retry_state& r, frames_view& results) {
+  const auto verdict = take_verdict(results);
+  const auto status = verdict.status;
+  // A session that was evicted has forgotten what it applied. Opening it anew for a bundle that an
+  // earlier attempt may have applied would apply that bundle twice.
+  const bool may_open_anew = status == bundle_status::expired && !r.may_be_applied;
   if (may_open_anew) r.since = r.index;
-  if (may_open_anew || status == round_status::out_of_order) {
+  if (may_open_anew || status == bundle_status::out_of_order) {
     r.code = raft_errc::busy;
     return false;
   }
-  if (status == round_status::applied && results.size() == r.count)
-    r.index = log_index(verdict->index);
+  if (status == bundle_status::applied && results.size() == r.count)
+    r.index = log_index(verdict.index);
   else
     r.code = raft_errc::outcome_unknown;
   return true;
@@ -35,9 +51,9 @@ bool judge_verdict(retry_state& r, frames_view& results) {
 
 }  // namespace
 
-bool judge_outcome(retry_state& r, frames_view& results, const retry_terms& terms) {
-  if (r.code != raft_errc::none) return judge_error(r, terms);
-  return r.kind != retry_kind::round || judge_verdict(r, results);
+bool settle_attempt(retry_state& r, frames_view& results, const retry_options& terms) {
+  if (r.code != raft_errc::none) return settle_error(r, terms);
+  return r.kind != retry_kind::bundle || settle_bundle(r, results);
 }
 
 }  // namespace troupe

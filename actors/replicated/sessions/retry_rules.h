@@ -1,8 +1,12 @@
-// Whether the outcome of an attempt is final for a request in a retry_queue.
+// Decides, after each attempt of a request in a retry_queue, whether the caller gets the outcome or
+// the request is sent again.
 //
-// A refusal that no new leader is sure to end is reported at once; `read_only` is one. But a write
-// that an earlier attempt may have applied is never reported as refused: it is repeated until its
-// outcome is known or its deadline has passed.
+// Most errors end when another leader is elected, so the request is sent again. An error that
+// another attempt would only repeat, such as `read_only`, goes to the caller at once.
+//
+// But a refusal tells the caller that the write had no effect. So once an attempt of a write may
+// have been applied, no later refusal is reported. The write is sent again until its outcome is
+// known or its deadline has passed.
 #pragma once
 
 #include <optional>
@@ -13,12 +17,18 @@
 
 namespace troupe {
 
+// What makes it safe to send a request again.
 enum class retry_kind : uint8_t {
+  // It changes nothing.
   read,
-  round,  // of the queue's session (round.h): applied once, and after the rounds before it
-  idempotent_write,  // the machine itself ignores a repetition
-  plain_write,       // repeated only if neither it nor a later write can have taken effect
-  once,              // any outcome is final
+  // The session (bundle.h) applies it once, and after the bundles before it.
+  bundle,
+  // The machine itself ignores a repetition.
+  idempotent_write,
+  // Nothing does. It is sent again only if neither it nor a later write can have taken effect.
+  plain_write,
+  // It is never sent again.
+  once,
 };
 
 enum class retry_phase : uint8_t { waiting, in_flight, finished };
@@ -32,29 +42,38 @@ struct retry_state {
 
   uint64_t number = 0;  // in its queue, from 1
   retry_kind kind = retry_kind::read;
-  retry_phase phase = retry_phase::waiting;  // a client sets `waiting` to have it sent again
-  raft_errc code = raft_errc::none;          // of the newest attempt; when finished, the answer
-  bool may_be_applied = false;               // an attempt of this write had an unknown outcome
+  // A client may set a finished request back to `waiting`, to have it sent again.
+  retry_phase phase = retry_phase::waiting;
+  // The error of the newest attempt. When the request is finished, this is the caller's answer.
+  raft_errc code = raft_errc::none;
+  // An attempt of this write had an unknown outcome.
+  bool may_be_applied = false;
   instant deadline;
-  log_index index;  // with `none`: that of the outcome, or of a round's header
-  // -- of a round, as in round_header --
+  // After a success: the log index of the outcome, or of the header that applied a bundle.
+  log_index index;
+  // -- of a bundle, as in bundle_header --
   uint64_t number_in_session = 0;
   uint32_t count = 0;
   std::optional<log_index> since;
 };
 
-struct retry_terms {
-  uint64_t session = 0;  // a random number, if there are rounds
+struct retry_options {
+  uint64_t session = 0;  // a random number, if there are bundles
   duration longest_pause{};
-  bool has_other_servers = false;  // so `storage_failed` is not final
-  // After a failure the queue waits until nothing is in flight, and tries its oldest request alone
-  // until that is answered. Reads behind it are sent again, since they must see it. A queue needs
-  // this if it has plain writes, or both reads and writes.
+  // Whether a request may be sent again after `storage_failed`, since another node can take it.
+  bool has_other_servers = false;
+  // After a failure the queue waits until nothing is in flight, and sends only its oldest request
+  // until that is answered. Otherwise a later request could overtake it. Reads behind it are sent
+  // again, since they must see it. A queue needs this if it has plain writes, or both reads and
+  // writes.
   bool tries_oldest_alone = false;
 };
 
-// Whether `r` is finished by the outcome whose code and index it has. It takes a round's verdict
-// from the front of `results`, and corrects the code and the index by it.
-bool judge_outcome(retry_state& r, frames_view& results, const retry_terms& terms);
+// Call it when `r.code` and `r.index` are those of an attempt's outcome. Returns true if the caller
+// gets `r.code` now, and false if the request must be sent again.
+//
+// The first result of a bundle is the session's verdict. It is removed from `results`, and may
+// change `r.code` and `r.index`.
+bool settle_attempt(retry_state& r, frames_view& results, const retry_options& terms);
 
 }  // namespace troupe

@@ -12,12 +12,12 @@ using saved_results = std::tuple<uint64_t, uint32_t, std::string>;
 
 }  // namespace
 
-session_table::decision session_table::admit(const round_header& h, log_index at) {
+session_table::decision session_table::admit(const bundle_header& h, log_index at) {
   if (!sessions_.contains(h.session)) {
-    // Only the client's oldest pending round may open a session, since a header's `since` does not
-    // tell whether earlier rounds were applied.
-    if (h.number != h.oldest) return {{round_status::out_of_order}};
-    if (h.since < evicted_up_to_) return {{round_status::expired}};
+    // Only the client's oldest pending bundle may open a session, since a header's `since` does not
+    // tell whether earlier bundles were applied.
+    if (h.number != h.oldest) return {{bundle_status::out_of_order}};
+    if (h.since < evicted_up_to_) return {{bundle_status::expired}};
   }
   auto& s = sessions_[h.session];
   by_use_.erase(std::exchange(s.used_at, at.value));
@@ -28,7 +28,7 @@ session_table::decision session_table::admit(const round_header& h, log_index at
   return decided;
 }
 
-bool session_table::foresee(const round_header& h, std::map<uint64_t, uint64_t>& last) const {
+bool session_table::foresee(const bundle_header& h, std::map<uint64_t, uint64_t>& last) const {
   if (!last.contains(h.session)) {
     const auto known = sessions_.find(h.session);
     if (known == sessions_.end() && (h.number != h.oldest || h.since < evicted_up_to_))
@@ -42,24 +42,24 @@ bool session_table::foresee(const round_header& h, std::map<uint64_t, uint64_t>&
   return true;
 }
 
-session_table::decision session_table::decide(session& s, const round_header& h, log_index at) {
+session_table::decision session_table::decide(session& s, const bundle_header& h, log_index at) {
   if (h.oldest > s.last) {
     keep_newest(s, 0);
     s.last = h.oldest - 1;
   }
-  if (h.number > s.last + 1) return {{round_status::out_of_order}};
+  if (h.number > s.last + 1) return {{bundle_status::out_of_order}};
   if (h.number == s.last + 1) {
     s.last = h.number;
-    s.rounds.push_back(at.value);
-    keep_newest(s, std::min<uint64_t>(max_rounds, h.number - h.oldest + 1));
-    return {{round_status::applied, at.value}, /*is_new=*/true};
+    s.bundles.push_back(at.value);
+    keep_newest(s, std::min<uint64_t>(max_bundles, h.number - h.oldest + 1));
+    return {{bundle_status::applied, at.value}, /*is_new=*/true};
   }
   const auto age = s.last - h.number;
-  const auto kept =
-      age < s.rounds.size() ? results_.find(s.rounds[s.rounds.size() - 1 - age]) : results_.end();
+  const auto kept = age < s.bundles.size() ? results_.find(s.bundles[s.bundles.size() - 1 - age])
+                                           : results_.end();
   if (kept == results_.end() || kept->second.size() != h.count)
-    return {{round_status::results_lost}};
-  return {{round_status::applied, kept->first}, /*is_new=*/false, &kept->second};
+    return {{bundle_status::results_lost}};
+  return {{bundle_status::applied, kept->first}, /*is_new=*/false, &kept->second};
 }
 
 std::optional<uint64_t> session_table::evict() {
@@ -70,8 +70,9 @@ std::optional<uint64_t> session_table::evict() {
   return oldest.mapped();
 }
 
-void session_table::keep_newest(session& s, size_t rounds) {
-  for (; s.rounds.size() > rounds; s.rounds.erase(s.rounds.begin())) drop_results(s.rounds.front());
+void session_table::keep_newest(session& s, size_t bundles) {
+  for (; s.bundles.size() > bundles; s.bundles.erase(s.bundles.begin()))
+    drop_results(s.bundles.front());
 }
 
 void session_table::drop_results(uint64_t index) {

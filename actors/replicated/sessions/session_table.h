@@ -1,4 +1,4 @@
-// Which rounds of each session were applied, and their results. Replicated state: every node makes
+// Which bundles of each session were applied, and their results. Replicated state: every node makes
 // the same decisions from the same headers.
 #pragma once
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/replicated/sessions/round.h"
+#include "actors/replicated/sessions/bundle.h"
 #include "proto/frames.h"
 
 namespace troupe {
@@ -15,24 +15,24 @@ namespace troupe {
 class session_table {
  public:
   // Beyond this number of sessions, the least recently used one is evicted. The bound decides which
-  // rounds are applied, so all nodes and versions must have the same number.
+  // bundles are applied, so all nodes and versions must have the same number.
   static constexpr size_t max_sessions = 10'000;
-  // Beyond this size the oldest results are dropped. That changes the answer to a repeated round,
-  // but never whether a round is applied.
+  // Beyond this size the oldest results are dropped. That changes the answer to a repeated bundle,
+  // but never whether a bundle is applied.
   static constexpr size_t max_result_bytes = 64 << 20;
-  // The number of rounds of one session whose results are kept.
-  static constexpr size_t max_rounds = 16;
+  // The number of bundles of one session whose results are kept.
+  static constexpr size_t max_bundles = 16;
 
   struct decision {
-    round_verdict verdict;
+    bundle_verdict verdict;
     bool is_new = false;                   // apply the commands, and give their results to keep()
-    const frames* results = nullptr;       // of a repeated round; valid until the next call
+    const frames* results = nullptr;       // of a repeated bundle; valid until the next call
     std::optional<uint64_t> evicted = {};  // the session that was evicted to make room
   };
-  decision admit(const round_header& h, log_index at);
-  // Whether admit() would apply the round; the table does not change. `last` maps each session to
-  // its newest round as predicted by earlier calls, and this call updates it.
-  bool foresee(const round_header& h, std::map<uint64_t, uint64_t>& last) const;
+  decision admit(const bundle_header& h, log_index at);
+  // Whether admit() would apply the bundle; the table does not change. `last` maps each session to
+  // its newest bundle as predicted by earlier calls, and this call updates it.
+  bool foresee(const bundle_header& h, std::map<uint64_t, uint64_t>& last) const;
   void keep(log_index header_at, frames results);
 
   std::string save() const;
@@ -48,16 +48,16 @@ class session_table {
 
  private:
   struct session {
-    uint64_t used_at = 0;          // log index of its latest header
-    uint64_t last = 0;             // the number of its newest round
-    std::vector<uint64_t> rounds;  // log indexes of the rounds up to `last` that it may repeat
+    uint64_t used_at = 0;           // log index of its latest header
+    uint64_t last = 0;              // the number of its newest bundle
+    std::vector<uint64_t> bundles;  // log indexes of the bundles up to `last` that it may repeat
 
-    friend auto inspect(auto& f, session& s) { return f(s.used_at, s.last, s.rounds); }
+    friend auto inspect(auto& f, session& s) { return f(s.used_at, s.last, s.bundles); }
   };
 
-  decision decide(session& s, const round_header& h, log_index at);
+  decision decide(session& s, const bundle_header& h, log_index at);
   std::optional<uint64_t> evict();
-  void keep_newest(session& s, size_t rounds);
+  void keep_newest(session& s, size_t bundles);
   void drop_results(uint64_t index);
 
   std::map<uint64_t, session> sessions_;

@@ -1,6 +1,7 @@
 #include "actors/replicated/types/agreed_types.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "absl/strings/str_cat.h"
 #include "storage/try.h"
@@ -10,10 +11,57 @@ namespace {
 
 using codec::conversion;
 
-absl::Status unless_empty(const std::string& field, const message_type& of, const char* why) {
-  if (field.empty()) return absl::OkStatus();
+absl::Status field_error(const message_type& type, const std::string& field, const char* why) {
   return absl::FailedPreconditionError(
-      absl::StrCat(codec::printable_name(of.name), ": ", field, why));
+      absl::StrCat(codec::printable_name(type.name), ": ", field, why));
+}
+
+// Entries and snapshots that were written with `oldest` lack the fields that were appended since,
+// and get the program's initial values for them. If these differed between `before` and `own`, two
+// members would read the same entry differently.
+absl::Status check_same_initial_values(const std::string& oldest, const std::string& before,
+                                       const message_type& own) {
+  const auto field = conversion::other_initial_value(oldest, before, own.schema);
+  if (field.empty()) return absl::OkStatus();
+  return field_error(own, field, " has another initial value than before");
+}
+
+// For the same reason a field that the program appends must not begin with a random number or the
+// time. `again` is a second description of the type, in which such a field has another value.
+absl::Status check_new_fields_are_constant(const message_type& agreed, const message_type& own,
+                                           const auto& again) {
+  const bool has_changed = !agreed.schema.empty() && agreed.schema != own.schema;
+  if (!has_changed) return absl::OkStatus();
+  const auto field = conversion::other_initial_value(agreed.schema, own.schema, again().schema);
+  if (field.empty()) return absl::OkStatus();
+  return field_error(own, field, " is new, and has no constant initial value");
+}
+
+// A timer, output, call or notice that waits in the state must still be delivered. So the program
+// must list its type in that `role`, and be able to convert it.
+absl::Status check_pending_type(const actor_description& program, const program_types& written,
+                                type_hash id, const char* role, bool is_listed) {
+  const auto* before = written.find(id);
+  const auto name = before != nullptr ? codec::printable_name(before->name)
+                                      : absl::StrCat("type ", absl::Hex(id, absl::kZeroPad8));
+  if (!is_listed)
+    return absl::FailedPreconditionError(
+        absl::StrCat(name, ": it is pending as ", role, ", and the program does not list it"));
+  if (before == nullptr) return absl::OkStatus();
+  return conversion::between(before->schema, program.types.find(id)->schema, name).status();
+}
+
+// The program must be able to load the state of the running member. A state without a schema
+// streams its own snapshots, so nothing is known about it.
+absl::Status check_can_load_state(const actor_description& program, const program_types& running) {
+  const auto& own = program.types;
+  if (own.state.empty() || running.state.empty()) return absl::OkStatus();
+  TROUPE_TRY(conversion::between(running.state, own.state, own.state_name).status());
+  // If the state computes an initial value, it differs between any two descriptions. Comparing
+  // those would refuse even the program that the cluster runs already.
+  const bool computes_initial_values = own.state != program.describe_again.at(own_message)().schema;
+  if (computes_initial_values) return absl::OkStatus();
+  return check_same_initial_values("", running.state, type_in(own, own_message));
 }
 
 }  // namespace
@@ -30,7 +78,8 @@ std::optional<agreed_types> agreed_types::in(std::string_view command) {
   return codec::decode<agreed_types>(own->payload);
 }
 
-// Types alone change no result, so an older release may skip them.
+// A release that does not know decisions may skip one that has only types, since it changes no
+// result. One that bounds the callers changes the state, so such a release must exit at it.
 std::string agreed_types::command() const {
   return bytes_of({{own_request::kind::decision},
                    codec::encode(*this),
@@ -46,50 +95,31 @@ absl::Status check_covers(const program_types& program, const agreed_types& agre
   if (program.is_other_than(agreed.types)) return program.can_read(agreed.types);
   for (const auto& [id, type] : agreed.types.messages) TROUPE_TRY(program.check_covers(id, type));
   TROUPE_TRY(program.check_covers_state(agreed.types.state));
-  for (const auto& [id, first] : agreed.first_schemas) {
-    const auto own = type_in(program, id);
-    TROUPE_TRY(unless_empty(
-        conversion::other_initial_value(first, type_in(agreed.types, id).schema, own.schema), own,
-        " has another initial value than before"));
-  }
+  for (const auto& [id, first] : agreed.first_schemas)
+    TROUPE_TRY(
+        check_same_initial_values(first, type_in(agreed.types, id).schema, type_in(program, id)));
   return absl::OkStatus();
 }
 
 absl::Status check_program(const actor_description& program, const agreed_types& agreed) {
   TROUPE_TRY(check_covers(program.types, agreed));
-  for (const auto& [id, describe] : program.describe_again) {
-    const auto own = type_in(program.types, id), known = type_in(agreed.types, id);
-    if (known.schema.empty() || known.schema == own.schema) continue;
-    TROUPE_TRY(
-        unless_empty(conversion::other_initial_value(known.schema, own.schema, describe().schema),
-                     own, " is new, and has no constant initial value"));
-  }
+  for (const auto& [id, describe] : program.describe_again)
+    TROUPE_TRY(check_new_fields_are_constant(type_in(agreed.types, id), type_in(program.types, id),
+                                             describe));
   return absl::OkStatus();
 }
 
 absl::Status check_pending(const actor_description& program, const pending_types& pending,
                            const program_types& written) {
-  const auto check = [&](const char* role, const std::set<type_hash>& ids,
-                         auto has) -> absl::Status {
-    for (const auto id : ids) {
-      const auto* before = written.find(id);
-      const auto name = before != nullptr ? codec::printable_name(before->name)
-                                          : absl::StrCat("type ", absl::Hex(id, absl::kZeroPad8));
-      if (!has(id))
-        return absl::FailedPreconditionError(
-            absl::StrCat(name, ": it is pending as ", role, ", and the program does not list it"));
-      if (before != nullptr)
-        TROUPE_TRY(
-            conversion::between(before->schema, program.types.find(id)->schema, name).status());
-    }
-    return absl::OkStatus();
-  };
-  TROUPE_TRY(check("a timer or event", pending.timers,
-                   [&](auto id) { return program.types.find_handled(id) != nullptr; }));
-  TROUPE_TRY(
-      check("an output", pending.outputs, [&](auto id) { return program.outputs.contains(id); }));
-  TROUPE_TRY(check("a call", pending.calls, [&](auto id) { return program.calls.contains(id); }));
-  return check("a notice", pending.notices, [&](auto id) { return program.notices.contains(id); });
+  const auto check = std::bind_front(check_pending_type, std::cref(program), std::cref(written));
+  for (const auto id : pending.timers)
+    TROUPE_TRY(check(id, "a timer or event", program.types.find_handled(id) != nullptr));
+  for (const auto id : pending.outputs)
+    TROUPE_TRY(check(id, "an output", program.outputs.contains(id)));
+  for (const auto id : pending.calls) TROUPE_TRY(check(id, "a call", program.calls.contains(id)));
+  for (const auto id : pending.notices)
+    TROUPE_TRY(check(id, "a notice", program.notices.contains(id)));
+  return absl::OkStatus();
 }
 
 absl::Status check_requirements(const actor_description& program,
@@ -97,14 +127,11 @@ absl::Status check_requirements(const actor_description& program,
   const auto& own = program.types;
   TROUPE_TRY(needs.agreed ? check_program(program, *needs.agreed) : own.can_read(needs.running));
   TROUPE_TRY(check_pending(program, needs.pending, needs.running));
-  if (needs.agreed && needs.agreed->retires_unknown_type(own) && needs.retired_at == 0)
+  const bool drops_a_type = needs.agreed && needs.agreed->retires_unknown_type(own);
+  const bool is_retired_type_pending = needs.retired_at == 0;
+  if (drops_a_type && is_retired_type_pending)
     return absl::FailedPreconditionError("no type can be dropped while a retired one is pending");
-  if (own.state.empty() || needs.running.state.empty()) return absl::OkStatus();
-  TROUPE_TRY(conversion::between(needs.running.state, own.state, own.state_name).status());
-  // A program that has always computed a value is not refused for that.
-  if (own.state != program.describe_again.at(own_message)().schema) return absl::OkStatus();
-  return unless_empty(conversion::other_initial_value("", needs.running.state, own.state),
-                      type_in(own, own_message), " has another initial value than before");
+  return check_can_load_state(program, needs.running);
 }
 
 }  // namespace troupe

@@ -102,33 +102,48 @@ exit_code rebuild_member(session& s, node_id who) {
       absl::StrCat("node ", who.value, " has the snapshot up to entry ", end, "\n"));
 }
 
+// A member that is taking a snapshot gives no digest. Waiting for the end of that snapshot lets the
+// next attempt succeed.
+bool is_done_with_digest(const status& member, log_index at) {
+  const auto& check = member.machine.check;
+  return !member.machine.owes_digest(at, member.applied) && !check.pending &&
+         (check.digest || !member.making);
+}
+
+member_statuses await_digests(session& s, const core::membership& members, log_index at) {
+  const auto is_done = [at](const status& m) { return is_done_with_digest(m, at); };
+  const auto is_computing = [](const status& m) { return m.machine.check.pending; };
+  member_statuses all;
+  for (const auto& [id, member] : members.nodes())
+    all[id] = await_member(s, id, is_done, is_computing);
+  return all;
+}
+
+// Whether a member that can give digests was busy with a snapshot or another digest at this entry.
+// Unlike a member that is down, it may take part in the next attempt.
+bool has_anybody_missed(const member_statuses& all, log_index at) {
+  return std::ranges::any_of(all, [at](const auto& member) {
+    if (!member.second) return false;
+    const auto& check = member.second->machine.check;
+    return check.at && (check.at != at || !check.digest);
+  });
+}
+
 }  // namespace
 
-// A member gives no digest during a snapshot or another digest, so the next round waits for its
-// end.
 std::variant<check_result, exit_code> compare_states(session& s) {
-  constexpr int max_rounds = 3;
-  for (int round = 1;; ++round) {
+  constexpr int max_attempts = 3;
+  for (int attempt = 1;; ++attempt) {
     const auto reply = ask_cluster(s, check_states{});
     if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
     const auto known = status_of(s);
     if (!known) return say(refused, no_status);
     const auto at = reply->at.index;
-    const auto finished = [at](const status& m) {
-      const auto& check = m.machine.check;
-      return !m.machine.owes_digest(at, m.applied) && !check.pending && (check.digest || !m.making);
-    };
-    member_statuses all;
-    for (const auto& [id, member] : known->members.nodes())
-      all[id] =
-          await_member(s, id, finished, [](const status& m) { return m.machine.check.pending; });
+    const auto all = await_digests(s, known->members, at);
     auto result = assess_digests(all, known->members.voters(), at);
-    const bool missed = std::ranges::any_of(all, [at](const auto& m) {
-      return m.second && m.second->machine.check.at &&
-             (m.second->machine.check.at != at || !m.second->machine.check.digest);
-    });
-    if (result.is != check_result::level::incomplete || !missed || round == max_rounds)
-      return result;
+    const bool is_worth_repeating =
+        result.is == check_result::level::incomplete && has_anybody_missed(all, at);
+    if (!is_worth_repeating || attempt == max_attempts) return result;
   }
 }
 

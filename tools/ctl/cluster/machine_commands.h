@@ -8,7 +8,9 @@
 
 namespace troupe::tools {
 
-// With an exit code, the states were not compared, and it has said why.
+// Has all members compute a digest of their state at the same entry, and compares the digests.
+// If the cluster refuses that or does not answer, it prints the reason to stderr, and returns the
+// code with which ctl should exit.
 std::variant<check_result, exit_code> compare_states(session& s);
 
 }  // namespace troupe::tools

@@ -59,7 +59,7 @@ class remote_node {
     caf::scoped_actor self{*system_};
     std::optional<Reply> answer;
     if (!m.group) m.group = group_;
-    if constexpr (names_directory<Request>) m.directory_id = directory_id_;
+    if constexpr (names_cluster_map<Request>) m.directory_id = directory_id_;
     self->request(node_, patience, std::move(m))
         .receive([&](Reply& reply) { answer = std::move(reply); },
                  [&](const caf::error& e) {

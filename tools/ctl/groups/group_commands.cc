@@ -128,7 +128,7 @@ absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& g
   proto::HostReply reply;
   if (!answer || answer->code != raft_errc::none || !reply.ParseFromString(answer->bytes))
     return absl::UnavailableError("the host did not list its groups in time; check that it runs");
-  host.keep_to_cluster(reply.directory_id());
+  host.keep_to_cluster(reply.cluster_map_id());
   return reply;
 }
 

@@ -44,7 +44,7 @@ std::string text_of_hosts(const nlohmann::json& hosts) {
 std::string text_of_moves(const proto::Announcement& last) {
   if (last.planner() == 0) return "no planner has reported to this host yet\n";
   auto text =
-      absl::StrCat("moves: ", last.directory().paused() ? "paused, " : "", last.running_size(),
+      absl::StrCat("moves: ", last.cluster_map().paused() ? "paused, " : "", last.running_size(),
                    " running, ", last.waiting(), " waiting (planned by host ", last.planner(), ", ",
                    last.age_ms() / 1000, " s ago)\n");
   if (planning::is_outdated(last))
@@ -67,29 +67,29 @@ command_result show_hosts(session& s) {
 // -- changing -------------------------------------------------------------------------------------
 
 // Any replica of the system group passes the command on to its leader.
-absl::StatusOr<proto::HostDirectory> change_directory(session& s, const proto::HostReply& listed,
-                                                      const proto::DirectoryCommand& command) {
+absl::StatusOr<proto::ClusterMap> change_cluster_map(session& s, const proto::HostReply& listed,
+                                                     const proto::ClusterMapCommand& command) {
   propose m;
   m.commands.add(command.SerializeAsString());
   m.group = id_of_group(system_group);
-  proto::HostDirectory directory;
+  proto::ClusterMap cluster_map;
   const auto takes_it = [&](const auto& host) {
     auto node = s.node.connect_to(host.address(), s.chosen.patience, node_id(host.id()));
     const auto answer =
         node.ok() ? node->template ask<outcome>(m, s.chosen.patience) : std::nullopt;
     return answer && !answer->results.empty() &&
-           directory.ParseFromString(std::string(*answer->results.begin()));
+           cluster_map.ParseFromString(std::string(*answer->results.begin()));
   };
   if (ask_until(
           s, [&] { return std::ranges::any_of(listed.hosts(), takes_it); }, std::identity()))
-    return directory;
+    return cluster_map;
   return absl::UnavailableError(absl::StrCat("the group ", system_group, " takes no write"));
 }
 
-absl::StatusOr<proto::HostDirectory> change_directory(session& s,
-                                                      const proto::DirectoryCommand& command) {
+absl::StatusOr<proto::ClusterMap> change_cluster_map(session& s,
+                                                     const proto::ClusterMapCommand& command) {
   TROUPE_TRY_LET(const auto listed, list_managed_host(s));
-  return change_directory(s, listed, command);
+  return change_cluster_map(s, listed, command);
 }
 
 absl::Status unknown_host(node_id host) {
@@ -98,30 +98,30 @@ absl::Status unknown_host(node_id host) {
 
 template <bool Pauses>
 command_result set_paused(session& s) {
-  proto::DirectoryCommand command;
+  proto::ClusterMapCommand command;
   command.set_pause(Pauses);
-  return report_change(s, change_directory(s, command).status(), /*has_changed=*/false);
+  return report_change(s, change_cluster_map(s, command).status(), /*has_changed=*/false);
 }
 
 exit_code undrain(session& s, node_id host) {
-  proto::DirectoryCommand command;
+  proto::ClusterMapCommand command;
   command.set_undrain(host.value);
-  const auto directory = change_directory(s, command);
-  const bool is_unknown = directory.ok() && host.value > directory->last_id();
-  return report_change(s, is_unknown ? unknown_host(host) : directory.status(),
+  const auto cluster_map = change_cluster_map(s, command);
+  const bool is_unknown = cluster_map.ok() && host.value > cluster_map->last_id();
+  return report_change(s, is_unknown ? unknown_host(host) : cluster_map.status(),
                        /*has_changed=*/false);
 }
 
 // The timeout counts from the last progress, and not while one of the host's replicas moves.
 exit_code await_empty(session& s, node_id host, uint64_t version) {
-  // A planner may be between two rounds, or be changing.
+  // A planner may be between two passes, or be changing.
   const auto timeout = s.chosen.patience + std::chrono::seconds(5);
   auto deadline = steady_clock::now() + timeout;
   for (uint64_t left = UINT64_MAX;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
     const auto reply = list_managed_host(s);
     if (!reply.ok()) return report_change(s, reply.status(), /*has_changed=*/true);
     const auto& last = reply->announcement();
-    if (last.planner() != 0 && last.directory().version() >= version) {
+    if (last.planner() != 0 && last.cluster_map().version() >= version) {
       const auto seen = std::ranges::find(last.hosts(), host.value, &proto::Announcement::Host::id);
       const auto now = seen != last.hosts().end() ? seen->replicas() : 0;
       if (now == 0) return report_change(s, absl::OkStatus(), /*has_changed=*/true);
@@ -136,7 +136,7 @@ exit_code await_empty(session& s, node_id host, uint64_t version) {
     std::cerr << text_of_moves(last);
     return say(unknown,
                absl::StrCat("the host is not empty yet; the drain goes on ",
-                            last.directory().paused() ? "after `resume-moves`" : "when it can",
+                            last.cluster_map().paused() ? "after `resume-moves`" : "when it can",
                             ", and `undrain` ends it"));
   }
 }
@@ -144,12 +144,12 @@ exit_code await_empty(session& s, node_id host, uint64_t version) {
 }  // namespace
 
 command_result drain_managed_host(session& s, const proto::HostReply& listed, node_id host) {
-  proto::DirectoryCommand command;
+  proto::ClusterMapCommand command;
   command.set_drain(host.value);
-  const auto directory = change_directory(s, listed, command);
-  if (!directory.ok()) return report_change(s, directory.status(), /*has_changed=*/false);
-  if (std::ranges::count(directory->drained(), host.value) == 0) return unknown_host(host);
-  return await_empty(s, host, directory->version());
+  const auto cluster_map = change_cluster_map(s, listed, command);
+  if (!cluster_map.ok()) return report_change(s, cluster_map.status(), /*has_changed=*/false);
+  if (std::ranges::count(cluster_map->drained(), host.value) == 0) return unknown_host(host);
+  return await_empty(s, host, cluster_map->version());
 }
 
 std::span<const command> managed_commands() {

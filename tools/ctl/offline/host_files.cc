@@ -100,7 +100,7 @@ absl::Status begin_restore(storage::env& files, const std::string& dir) {
 // The new id keeps managed hosts of the old cluster from taking this one for theirs.
 absl::Status begin_new_cluster(storage::group_storage& host) {
   proto::HostRecord record;
-  *record.mutable_directory() = directory_with_id(storage::draw_incarnation());
+  *record.mutable_cluster_map() = cluster_map_with_id(storage::draw_incarnation());
   return host.put_host_record(record.SerializeAsString());
 }
 

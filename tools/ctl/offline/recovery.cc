@@ -6,7 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "actors/operations/join/new_cluster.h"
 #include "actors/protocol/messages/membership_codec.h"
-#include "actors/replicated/sessions/round.h"
+#include "actors/replicated/sessions/bundle.h"
 #include "proto/text_of.h"
 
 namespace troupe::tools {
@@ -16,7 +16,7 @@ constexpr byte_count chunk = MiB(8);
 
 absl::Status note(const batch_ptr& b, remains& r) {
   if (b->kind() == batch_kind::commands)
-    for (const auto entry : b->entries()) r.commands += entry.starts_with(round_magic) ? 0 : 1;
+    for (const auto entry : b->entries()) r.commands += entry.starts_with(bundle_magic) ? 0 : 1;
   if (b->kind() != batch_kind::membership) return absl::OkStatus();
   auto members = decode_membership(*b->entries().begin());
   if (!members)

@@ -29,7 +29,8 @@ command_filter::command_filter(const actor_description& own, format_options opti
   approves_types_ = spreads_ids_ || options.streams;
 }
 
-// An envelope stands before its messages, so after a decision all commands are replaced anew.
+// A message may cause a decision after its envelope was already rewritten for the old agreed types.
+// So after each decision, the filter starts again with the first command.
 std::optional<frames> command_filter::operator()(frames_view commands) {
   constexpr size_t max_plan_bytes = 256 << 10;
   if (plan_bytes_ > max_plan_bytes) forget_plans();
@@ -76,8 +77,9 @@ command_filter::replacement command_filter::replace_own(const own_entry& entry) 
     return absl::InvalidArgumentError("only a leader approves");
   if (entry.request.has_envelope()) return replace_envelope(entry);
   if (what == own_kind::client_report) return replace_report(entry);
-  if (what != own_kind::name_life && what != own_kind::fail_calls && what != own_kind::pause_calls)
-    return std::nullopt;
+  const bool needs_release_0_5 =
+      what == own_kind::name_life || what == own_kind::fail_calls || what == own_kind::pause_calls;
+  if (!needs_release_0_5) return std::nullopt;
   if (const auto older = agreement_.unaware_of(own_entry_id::since_0_5))
     return absl::FailedPreconditionError(
         absl::StrCat("node ", older.value, " runs a release of Troupe before 0.5.0"));
@@ -102,7 +104,8 @@ command_filter::replacement command_filter::replace_envelope(const own_entry& en
   }
   envelope->types = plan_->logged_types();
   envelope->spreads_ids = spreads_ids_;
-  // Release 0.4.0 would take the time of calls for a count, and only a bounded table needs it.
+  // For calls, `request.id` is the time at which they were made. Release 0.4.0 would read it as a
+  // count, so it is cleared until the caller_table is bounded; only then is it needed.
   auto request = entry.request;
   const auto* agreed = agreement_.agreed();
   if (what != own_kind::types && (agreed == nullptr || !agreed->bounds_callers)) request.id = 0;
@@ -119,8 +122,10 @@ command_filter::replacement command_filter::replace_report(const own_entry& entr
   return bytes_of({{own_kind::client_report}, codec::encode(client_report{report.session})});
 }
 
-// The call of a response was handled, so a result that a member cannot read counts as lost. Groups
-// of one program call each other, and may have calls of a retired type under way.
+// Converts a call or response that an envelope carries. If a member cannot read a response, its
+// result is replaced by a lost one instead of being refused, since the target has handled the call.
+// Retired types are accepted for responses and for calls that this program makes itself: groups of
+// one program call each other, and may still have such calls under way.
 absl::Status command_filter::replace_carried(own_kind what, std::string& message) {
   const auto entry = parse_entry(message);
   if (!entry) return absl::InvalidArgumentError("the bytes are no message");
@@ -139,7 +144,7 @@ absl::Status command_filter::replace_carried(own_kind what, std::string& message
 
 // -- messages -------------------------------------------------------------------------------------
 
-// A cluster's clients use few sets of types.
+// Plans are cached, because a cluster's clients use only a few different sets of types.
 envelope_plan& command_filter::plan_for(const std::string& types) {
   const auto [plan, is_new] = plans_.try_emplace(types, types, own_, agreement_);
   if (is_new) plan_bytes_ += cost_of(types);
@@ -158,8 +163,8 @@ bool command_filter::needs_agreement(const message_entry& entry) const {
          own_.types.find_handled(entry.id) != nullptr;
 }
 
-// Each member that counts can read the agreed types, so none is asked about a message that fits
-// them.
+// Every member that is not refused can read the agreed types. So a message is checked against each
+// member's types only if it does not fit the agreed ones.
 command_filter::replacement command_filter::replace_described(const message_entry& entry,
                                                               bool may_be_retired) {
   const auto id = entry.id;
@@ -191,8 +196,9 @@ command_filter::replacement command_filter::with_agreed_body(const message_entry
   return converted.append(body);
 }
 
-// Bytes without a description are taken to have the leader's types. No envelope could tell of a
-// conversion, so the agreed type must read them as they are, with initial values for the rest.
+// A message without an envelope is assumed to have the leader's types. It cannot be converted,
+// since there is no envelope to tell the members its new type. So the agreed type must read its
+// bytes as they are, with initial values for any further fields.
 command_filter::replacement command_filter::replace_undescribed(const message_entry& entry) {
   TROUPE_TRY(undescribed_.at_all(entry));
   if (!needs_agreement(entry)) return std::nullopt;

@@ -25,7 +25,8 @@ class command_filter {
   std::optional<frames> operator()(frames_view commands);
 
  private:
-  // What to log in place of a command; nullopt if it stays as it is. After a decision it is void.
+  // What to log in place of a command; nullopt if it stays as it is. If the function that returns
+  // it has set `has_decided_`, the value is discarded and all commands are filtered again.
   using replacement = absl::StatusOr<std::optional<std::string>>;
 
   std::optional<frames> replace_all(frames_view commands);

@@ -61,8 +61,9 @@ command_format::member_review type_agreement::review() const {
   return {refused_, "", !agreed_};
 }
 
-// The log has every field of the agreed messages. A program fills in the others, and those of a new
-// state, by itself.
+// Names a field to which `other` gives another initial value than the leader; empty if there is
+// none. The log has every agreed field of a message. Each program fills in the remaining fields,
+// and those of a new state, by itself, so different initial values can make the replicas diverge.
 std::string type_agreement::other_initial_value(const program_types& other) const {
   std::map<type_hash, std::string> logged{{own_message, ""}};
   if (agreed_)
@@ -76,7 +77,7 @@ std::string type_agreement::other_initial_value(const program_types& other) cons
   return "";
 }
 
-// The leader's comes first.
+// The types of the leader, followed by those in others().
 std::vector<const program_types*> type_agreement::programs() const {
   std::vector<const program_types*> all{&own_->types};
   for (const auto& m : others_) all.push_back(&m.types);
@@ -144,7 +145,8 @@ bool type_agreement::retire() {
   return has_changed;
 }
 
-// After a switch of the machine version, no member can return to an earlier program anyway.
+// A new machine version widens all types at once. Widening only on demand keeps a rollback
+// possible, but after a switch of the version no member can return to an earlier program anyway.
 bool type_agreement::catch_up() {
   if (!has_all_current()) return false;
   const bool is_due = !agreed_ || agreed_->version < version_.value;
@@ -153,8 +155,8 @@ bool type_agreement::catch_up() {
   return retire() || is_due;
 }
 
-// The handler of a new message may use new timers, outputs and the like. No message asks for these,
-// so they are decided with it.
+// The handler of the widened message may use new types for timers, outputs and the like. No request
+// would ever cause a decision for those types, so they are added in the same decision.
 absl::Status type_agreement::widen(type_hash id, const test& suffices) {
   TROUPE_TRY_LET(auto wider, common_type(id));
   TROUPE_TRY(suffices(wider));

@@ -43,10 +43,13 @@ class type_agreement {
   // Replaces a type by what all members can read, if that `suffices`.
   using test = std::function<absl::Status(const message_type&)>;
   absl::Status widen(type_hash id, const test& suffices);
+  // Decides to bound the caller_table, once no member runs a release that keeps all callers.
+  // Returns whether this call has made the decision.
   bool begin_bounding_callers();
 
  private:
   std::vector<const program_types*> programs() const;
+  // Whether every member has described its program, and none runs a release before 0.5.0.
   bool has_all_current() const { return has_all_ && !unaware_of(own_entry_id::since_0_5); }
   absl::StatusOr<message_type> common_type(type_hash id) const;
   void note_first_schema(type_hash id, const std::string& before, const std::string& next);

@@ -13,9 +13,12 @@ void call_table::add(const std::string& target, uint64_t id, std::string entry, 
   calls.emplace_hint(calls.end(), id, std::move(entry));
 }
 
-// Two names may stand for one target, which must not take their calls for one sequence. Abandoned
-// calls end a sequence too: a later call must not make the target count them as handled, since a
-// restored caller may send them again.
+// Returns the id by which the target knows this caller. A target treats every call up to the last
+// one that it has handled for that id as a repeat, so each sequence of calls needs an id of its
+// own:
+// - The id depends on the target's name, because two names may stand for one target.
+// - The id changes when calls are abandoned. Otherwise a later call would make the target count the
+//   abandoned ones as handled, although a restored caller may send them again.
 uint64_t call_table::caller_for(const std::string& target, uint64_t identity) const {
   auto bytes = codec::encode(std::pair(identity, target));
   if (abandoned_.contains(target)) codec::append(bytes, abandoned_.at(target));
@@ -27,7 +30,8 @@ uint64_t call_table::waiting_since(const std::string& target) const {
   return found != waiting_since_.end() ? found->second : 0;
 }
 
-// A batch has the calls of one life.
+// A batch ends where the calls of the next life begin, because it carries one caller id, and that
+// id depends on the life.
 call_batches call_table::oldest(const call_poll& poll, const life_table& lives,
                                 uint64_t now) const {
   constexpr size_t full_batch = 256 << 10, full_answer = 4 << 20;

@@ -11,7 +11,8 @@ std::string caller_table::lost_result() {
   return error_result(make_error(raft_errc::outcome_unknown));
 }
 
-// A snapshot of release 0.4.0 has no times of use, so until now the replicas may have other ones.
+// A snapshot of release 0.4.0 has no times of use, so the replicas may disagree about them. They
+// are all reset here, since the replicas would otherwise forget different callers.
 void caller_table::begin_forgetting(uint64_t now) {
   if (std::exchange(forgets_, true)) return;
   for (auto& [caller, r] : callers_) r.used_at = now;
@@ -27,12 +28,14 @@ caller_table::admission caller_table::begin_batch(uint64_t caller, uint64_t olde
   return admission::admitted;
 }
 
-// Calls that were made after the last use of every forgotten caller cannot have been handled.
-// `since` is by another cluster's clock, which may be ahead by half of `min_idle_ms`.
+// An unknown caller may be one that was forgotten, and admitting it could handle its calls twice.
+// It is safe only if its calls were made after the last use of every forgotten caller. `since`
+// comes from another cluster's clock, which is allowed to be ahead by half of `min_idle_ms`.
 caller_table::admission caller_table::admit_new(uint64_t since, uint64_t now) {
   if (!forgets_) return admission::admitted;
-  if (forgotten_up_to_ != 0 && since <= forgotten_up_to_ + min_idle_ms / 2)
-    return admission::forgotten;
+  const bool may_have_been_forgotten =
+      forgotten_up_to_ != 0 && since <= forgotten_up_to_ + min_idle_ms / 2;
+  if (may_have_been_forgotten) return admission::forgotten;
   if (callers_.size() < max_callers) return admission::admitted;
   for (auto it = callers_.begin(); it != callers_.end();) {
     if (it->second.used_at + min_idle_ms > now) {
@@ -46,7 +49,8 @@ caller_table::admission caller_table::admit_new(uint64_t since, uint64_t now) {
   return callers_.size() < max_callers ? admission::admitted : admission::full;
 }
 
-// A caller that was restored from a backup asks for results that were dropped.
+// A caller that was restored from a backup may repeat a call whose result was dropped. The call
+// must not be handled again, so it gets lost_result().
 std::optional<std::string> caller_table::earlier_result(uint64_t caller, uint64_t id) const {
   const auto& r = callers_.at(caller);
   if (id > r.last) return std::nullopt;
@@ -67,7 +71,8 @@ void caller_table::drop_results(record& of, uint64_t before_id) {
     result_bytes_ -= cost_of(of.results.extract(of.results.begin()).mapped().second);
 }
 
-// It frees half of the space, so that it is seldom called.
+// Drops the results of the least recently used callers first, and those of the caller `newest`
+// last. It frees half of the space, so that this scan of all callers is seldom needed.
 void caller_table::drop_oldest_results(uint64_t newest) {
   std::multimap<uint64_t, record*> by_use;
   for (auto& [caller, r] : callers_)

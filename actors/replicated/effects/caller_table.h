@@ -24,7 +24,8 @@ class caller_table {
   // returned.
   static std::string lost_result();
 
-  // From now on the table is bounded. Release 0.4.0 keeps all callers, so a decision begins that.
+  // From now on the table forgets idle callers when it is full. Release 0.4.0 keeps all callers, so
+  // the replicas must all begin at one log entry: a decision with agreed_types::bounds_callers.
   void begin_forgetting(uint64_t now);
 
   enum class admission {

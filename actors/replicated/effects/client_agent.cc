@@ -86,7 +86,8 @@ bool client_agent::is_other_life(uint64_t life) const {
   return life != 0 && life_ != 0 && life != life_;
 }
 
-// `life` is from the answer to a write, and so is that of the present actor.
+// `life` comes from the answer to a write, so it is the actor's present life. If that is a new one,
+// the clients that the old life knew are given up, and the agent starts afresh.
 void client_agent::note_life(uint64_t life) {
   if (life_ == 0) life_ = life;
   if (!is_other_life(life)) return;
@@ -144,8 +145,8 @@ void client_agent::poll(const delivery_loop::poll& p) {
   read m{{}, only({{own_request::kind::client_news}, codec::encode(asking)}), read_mode::stale};
   m.min_applied = std::max(p.min_applied, written_);
   ask(std::move(m), [this, p, about = life_](const std::optional<client_news>& news, log_index at) {
-    // To a question with the versions of the life before, a new one answers that nothing has
-    // changed.
+    // If the life has changed since the poll was sent, its answer is discarded: the poll carried
+    // the versions of the old life, to which a new life wrongly answers that nothing has changed.
     if (!news || is_other_life(about)) return loop_.on_poll_failed(p);
     // A replica of an old life may still answer, so only a report tells which life is the present.
     if (is_other_life(news->life())) {
@@ -157,7 +158,7 @@ void client_agent::poll(const delivery_loop::poll& p) {
     loop_.on_polled(p, at, now());
     if (!concerns_us) loop_.pause_polls(now() + pause_without_news);
     const bool has_lease = now() < lease_until_;
-    if (has_lease) take(*news);
+    if (has_lease) apply_news(*news);
     if (has_lease || !concerns_us) return release_clients(*news, at);
     has_to_report_ = true;
     // Without a lease, only the notices that a client counts as gone are delivered. They need no
@@ -188,13 +189,14 @@ void client_agent::report() {
     const auto life = news->life();
     if (about != life_ && is_other_life(life)) return;
     note_life(life);
-    take(*news);
+    apply_news(*news);
     release_clients(*news, at);
   });
 }
 
-// News without a life may be from a restored actor that has not named its own yet. The clients that
-// it lacks stay held, so that note_life tells them.
+// Drops the references to the clients that have written up to `at` and are not monitored. News
+// without a life releases none: it may come from a restored actor that has not named its life yet,
+// and the clients that it omits must stay held so that note_life tells them that they are gone.
 void client_agent::release_clients(const client_news& news, log_index at) {
   if (news.is_full() || (news.life() == 0 && life_ != 0)) return;
   std::erase_if(held_, [&](const auto& client) {
@@ -202,7 +204,7 @@ void client_agent::release_clients(const client_news& news, log_index at) {
   });
 }
 
-void client_agent::take(const client_news& news) {
+void client_agent::apply_news(const client_news& news) {
   if (news.version < next_.seen || !news.has_changed) return;
   next_.seen = news.version;
   monitored_ = news.monitored;

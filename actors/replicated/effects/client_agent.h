@@ -48,7 +48,7 @@ class client_agent {
   void ask(Request m, Then then);
   bool is_other_life(uint64_t life) const;
   void note_life(uint64_t life);
-  void take(const client_news& news);
+  void apply_news(const client_news& news);
   void release_clients(const client_news& news, log_index at);
   void deliver(const notice& n, const translator& to_own);
   void give_up(uint64_t number);
@@ -62,8 +62,9 @@ class client_agent {
   std::map<caf::actor_addr, uint64_t> numbers_;
   std::map<uint64_t, caf::actor_addr> alive_;
   uint64_t last_number_ = 0;
-  // A client is kept alive while it is monitored, as by an actor that stores its sender. That is
-  // known only with the news after its last write.
+  // The agent holds a strong reference to each monitored client, as a plain actor does that stores
+  // its sender. Only the news after a client's last write tells whether it is monitored, so every
+  // client that has written is held until that news arrives.
   struct held_client {
     caf::strong_actor_ptr actor;
     log_index written;

@@ -27,8 +27,10 @@ std::optional<delivery_loop::poll> delivery_loop::begin_poll(instant now) {
 void delivery_loop::on_polled(const poll& p, log_index at, instant now) {
   bool& is_under_way = p.min_applied ? has_waiting_poll_ : has_immediate_poll_;
   is_under_way = false;
-  // An older poll has left out a destination that is free now, so `at` may have unseen items.
-  if (p.deliveries == deliveries_) polled_ = std::max(polled_, at);
+  // If a delivery has ended during the poll, the poll has left out a destination that is free now.
+  // The state at `at` may have items for that destination, so `at` must not count as polled.
+  const bool has_delivery_ended = p.deliveries != deliveries_;
+  if (!has_delivery_ended) polled_ = std::max(polled_, at);
   pause_until_ = now + options_.pause_between_polls;
 }
 
@@ -86,9 +88,10 @@ void delivery_loop::on_acknowledged(const std::string& to) {
 bool delivery_loop::on_failure(const std::string& to, std::string why, instant now) {
   auto& d = destinations_.at(to);
   d.pauses_until = now + options_.pause_after_failure;
-  // A server gives up a little before the timeout. A quick refusal says nothing about speed.
-  if (d.attempt_began && now > *d.attempt_began + d.timeout / 2)
-    d.timeout = std::min(2 * d.timeout, options_.max_timeout);
+  // Only a slow failure lengthens the timeout, since a quick refusal says nothing about speed. Half
+  // of the timeout counts as slow, because a server gives up a little before the timeout ends.
+  const bool was_slow = d.attempt_began && now > *d.attempt_began + d.timeout / 2;
+  if (was_slow) d.timeout = std::min(2 * d.timeout, options_.max_timeout);
   if (!d.fails_since) d.fails_since = now;
   if (now < *d.fails_since + stall_time) return false;
   return !std::exchange(d.stalled_by, std::move(why));

@@ -25,12 +25,14 @@ class delivery_loop {
   struct options {
     duration pause_between_polls{};  // under load, each applied batch would answer a poll
     duration pause_after_failure{};  // of a poll or a delivery
-    // Of an attempt. It doubles with each timeout, so that a slow destination gets through at last.
+    // The bounds of an attempt's timeout. The timeout doubles whenever an attempt runs into it, so
+    // that a delivery to a slow destination succeeds in the end.
     duration min_timeout{}, max_timeout{};
     // The answer to an acknowledgement has the next items, so no poll need follow a delivery.
     bool acknowledgements_poll = false;
   };
-  // An election or a restart ends sooner.
+  // How long deliveries must fail to count as a stall. An election or a restart takes less time,
+  // and so is not reported.
   static constexpr std::chrono::seconds stall_time{2};
 
   explicit delivery_loop(const options& o) : options_(o) {}
@@ -42,15 +44,15 @@ class delivery_loop {
   struct poll {
     log_index min_applied;  // 0: it does not wait
     instant began;
-    uint64_t deliveries = 0;  // that had ended before it began
+    uint64_t deliveries = 0;  // how many deliveries had ended when the poll began
   };
   // The poll to send now, if any. Call on_polled or on_poll_failed for it.
   std::optional<poll> begin_poll(instant now);
-  // The state after the entry `at` has answered.
+  // The poll was answered from the state as it was after the log entry `at`.
   void on_polled(const poll& p, log_index at, instant now);
   // Lengthens the pause before the next poll that waits.
   void pause_polls(instant until) { pause_until_ = std::max(pause_until_, until); }
-  // That includes a poll that has waited in vain.
+  // Call it also for a poll that has timed out while it waited for a new entry.
   void on_poll_failed(const poll& p);
   // When begin_poll has the next poll; empty if that depends on an answer.
   std::optional<instant> next_poll() const;
@@ -102,7 +104,7 @@ class delivery_loop {
   std::map<std::string, destination> destinations_;  // those that are busy, slow or failing
   log_index polled_;
   uint64_t deliveries_ = 0;
-  bool owes_poll_ = false;  // one that does not wait
+  bool owes_poll_ = false;  // a poll that does not wait is due
   bool has_waiting_poll_ = false, has_immediate_poll_ = false;
   instant pause_until_ = instant::min(), retry_at_ = instant::min();
 };

@@ -28,14 +28,16 @@ class life_table {
   void begin_life(uint64_t last_id) {
     if (first_ != 0 && !unnamed_after_) unnamed_after_ = last_id;
   }
-  // Release 0.4.0 has delivered calls since the restore, with the identity from before.
+  // Cancels begin_life. Called when a leader of release 0.4.0 has delivered calls since the restore
+  // with the earlier identity: under a new one, their targets would not recognize repeats.
   void continue_life() { unnamed_after_.reset(); }
 
+  // Returns nullopt if the present life has its identity.
   std::optional<identity_request> request(uint64_t now) const {
     if (first_ != 0 && !unnamed_after_) return std::nullopt;
     return identity_request{unnamed_after_, now};
   }
-  // A life keeps its identity, so these two ignore a second one.
+  // A life keeps its first identity, so name_first and name_later ignore a second one for it.
   void name_first(uint64_t identity) { first_ = first_ != 0 ? first_ : identity; }
   // A replica that has loaded a snapshot of release 0.4.0 has missed begin_life, so the log says
   // where the life begins.
@@ -57,7 +59,8 @@ class life_table {
 
  private:
   uint64_t first_ = 0;
-  std::map<uint64_t, uint64_t> later_;  // by the last id before them
+  std::map<uint64_t, uint64_t> later_;  // identities, by the last id of the life before
+  // While a later life has no identity yet: the last id of the life before it.
   std::optional<uint64_t> unnamed_after_;
 };
 

@@ -14,21 +14,23 @@ namespace troupe {
 
 class bundle_pacer {
  public:
-  // On a long path, bundles must overlap.
+  // The wait is bounded so that several bundles are in flight at once if a round trip is slow.
   static constexpr duration longest_wait = std::chrono::milliseconds(2);
   // A bundle of this size keeps the CPU busy for about a sync, so it does not wait.
   static constexpr size_t many_calls = 128;
 
   void on_sent(instant now) { sent_ = now; }
-  // Waiting for these callers is worth a part of the time that their bundle took.
+  // The callers that were just answered will probably send again. The next bundle waits for them
+  // for half of the time that their bundle took.
   void on_answered(size_t calls, instant now) {
     absent_ = calls;
     expected_until_ = now + (now - sent_) / 2;
   }
   void on_request() { absent_ -= std::min<size_t>(absent_, 1); }
 
-  // When to ask again unless a request comes first, or nothing if the bundle may leave. That is
-  // never very soon, since a timer for each of many quick bundles would cost more than it saves.
+  // Returns nullopt if the bundle may be sent now. Otherwise returns the time at which to ask
+  // again, unless a request comes first. That time is at least a quarter of `longest_wait` after
+  // `opened`, since a timer for each of many quick bundles would cost more than it saves.
   std::optional<instant> holds(size_t calls, instant opened, bool has_earlier_bundle,
                                instant now) const {
     const auto latest = opened + longest_wait;
@@ -40,7 +42,7 @@ class bundle_pacer {
 
  private:
   instant sent_, expected_until_;
-  size_t absent_ = 0;
+  size_t absent_ = 0;  // answered calls that no new request has followed yet
 };
 
 }  // namespace troupe

@@ -115,11 +115,16 @@ instant request_queue::next_deadline(instant now) {
 }
 
 bool request_queue::may_send(lane l, const bundle& r) const {
-  if (r.number - lanes_[l].oldest().number >= (l == writes ? max_writes : max_reads)) return false;
+  const auto bundles_ahead = r.number - lanes_[l].oldest().number;
+  if (bundles_ahead >= (l == writes ? max_writes : max_reads)) return false;
   const auto& others = lanes_[other(l)];
   // A bundle that was given up is sent only while another bundle waits for it.
   if (r.given_up) return !others.empty() || lanes_[l].size() > 1;
-  return others.empty() || (others.oldest().number > r.after && !others.oldest().given_up);
+  if (others.empty()) return true;
+  // The bundle waits for its senders' earlier requests in the other lane, to keep their order. It
+  // also waits for a bundle that was given up, which could otherwise take effect after this one.
+  const bool are_earlier_requests_answered = others.oldest().number > r.after;
+  return are_earlier_requests_answered && !others.oldest().given_up;
 }
 
 void request_queue::respond(instant now) {

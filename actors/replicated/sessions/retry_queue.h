@@ -51,8 +51,8 @@ class retry_queue {
     const auto r = std::ranges::find(all_, retry_phase::waiting, &retry_state::phase);
     if (r == all_.end()) return nullptr;
     if (failure_ && now < resume_) return nullptr;
-    if (failure_ && terms_.tries_oldest_alone && (r != all_.begin() || has_in_flight()))
-      return nullptr;
+    const bool only_oldest_may_go = failure_ && terms_.tries_oldest_alone;
+    if (only_oldest_may_go && (r != all_.begin() || has_in_flight())) return nullptr;
     // The session table keeps the results of `max_bundles` bundles only, so a bundle waits while it
     // is that far ahead of the oldest one.
     if (r->number_in_session != 0 &&
@@ -80,7 +80,8 @@ class retry_queue {
   // Records the outcome of an attempt; for an attempt without an answer, pass `outcome_unknown`.
   // Returns the part of `o.results` that belongs to the request's own commands or queries.
   frames_view on_outcome(Request& r, const outcome& o, instant now) {
-    // A write may lower the index: that of a group which was created again begins at 1.
+    // An applied write may lower `seen_`, because the log of a group that was removed and created
+    // again begins at index 1.
     const bool is_applied = r.kind != retry_kind::read && o.code == raft_errc::none;
     seen_ = is_applied ? o.index : std::max(seen_, o.index);
     frames_view results = o.results;

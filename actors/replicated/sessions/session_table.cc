@@ -17,6 +17,8 @@ session_table::decision session_table::admit(const bundle_header& h, log_index a
     // Only the client's oldest pending bundle may open a session, since a header's `since` does not
     // tell whether earlier bundles were applied.
     if (h.number != h.oldest) return {{bundle_status::out_of_order}};
+    // The session may have applied this bundle and then been evicted. Opening it again could apply
+    // the bundle twice.
     if (h.since < evicted_up_to_) return {{bundle_status::expired}};
   }
   auto& s = sessions_[h.session];
@@ -43,6 +45,8 @@ bool session_table::foresee(const bundle_header& h, std::map<uint64_t, uint64_t>
 }
 
 session_table::decision session_table::decide(session& s, const bundle_header& h, log_index at) {
+  // The client has given up the bundles before `oldest`, or has their results. They count as done,
+  // so that this bundle does not wait for them, and a late attempt of one is not applied.
   if (h.oldest > s.last) {
     keep_newest(s, 0);
     s.last = h.oldest - 1;
@@ -54,6 +58,7 @@ session_table::decision session_table::decide(session& s, const bundle_header& h
     keep_newest(s, std::min<uint64_t>(max_bundles, h.number - h.oldest + 1));
     return {{bundle_status::applied, at.value}, /*is_new=*/true};
   }
+  // The bundle is a repeat, so it is not applied. It gets its first results if they are still kept.
   const auto age = s.last - h.number;
   const auto kept = age < s.bundles.size() ? results_.find(s.bundles[s.bundles.size() - 1 - age])
                                            : results_.end();

@@ -8,7 +8,8 @@
 
 namespace troupe {
 
-// The log, the links to other nodes and the program need file descriptors too.
+// Clients and nodes each get only a share of the file descriptors, because the log, the links to
+// other nodes and the program need some too.
 size_t admission::limit_of(kind of) const {
   rlimit files{RLIM_INFINITY, RLIM_INFINITY};
   ::getrlimit(RLIMIT_NOFILE, &files);
@@ -30,8 +31,11 @@ absl::StatusOr<std::shared_ptr<void>> admission::admit(const hello& caller) {
 
 size_t admission::max_silent() const {
   const size_t for_clients = limit_of(client);
-  return max_tools - std::min(open_[tool].load(), max_tools * 3 / 4) + for_clients -
-         std::min(open_[client].load(), for_clients);
+  // A quarter of the tools' places always counts as free, so that a node can still send its hello
+  // when tools and clients have taken all of theirs.
+  const size_t left_by_tools = max_tools - std::min(open_[tool].load(), max_tools * 3 / 4);
+  const size_t left_by_clients = for_clients - std::min(open_[client].load(), for_clients);
+  return left_by_tools + left_by_clients;
 }
 
 }  // namespace troupe

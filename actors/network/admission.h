@@ -20,10 +20,12 @@ class admission : public std::enable_shared_from_this<admission> {
 
   explicit admission(size_t max_clients) : max_clients_(max_clients) {}
 
-  // The connection keeps the result for as long as it is open. The error is for the caller.
+  // The result holds a place until it is destroyed, so the connection keeps it for as long as it is
+  // open. The text of an error is meant for the peer that has called.
   absl::StatusOr<std::shared_ptr<void>> admit(const hello& caller);
-  // The room for connections that have not greeted yet. It includes what the clients leave, so that
-  // their handshakes after a restart displace none of a node.
+  // How many connections may be open that have not sent their hello yet; beyond that, the listener
+  // closes the oldest. The number includes the places that clients do not use. Otherwise the many
+  // clients that reconnect after a restart would displace the handshake of a node.
   size_t max_silent() const;
 
  private:

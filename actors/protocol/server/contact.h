@@ -7,7 +7,8 @@
 
 namespace troupe {
 
-// That of the sender's data directory. An older version tells only what its membership says.
+// The incarnation of the data directory of the node that sent `s`. A node of an older version sends
+// neither `run` nor `incarnation`, so its own entry in its membership is used.
 inline uint64_t incarnation_in(const status& s) {
   return s.run != 0 ? s.incarnation : s.members.incarnation_of(s.id);
 }
@@ -22,7 +23,8 @@ struct contact {
   // that it once had. So at another address than the known one, only the data directory proves it.
   bool is_sender_of(const status& s) const {
     const auto told = incarnation_in(s);
-    return s.id == id && (incarnation != 0 && told != 0 ? told == incarnation : !is_elsewhere);
+    const bool can_compare_directories = incarnation != 0 && told != 0;
+    return s.id == id && (can_compare_directories ? told == incarnation : !is_elsewhere);
   }
 };
 

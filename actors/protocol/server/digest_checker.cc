@@ -10,7 +10,7 @@ namespace troupe {
 void digest_checker::begin(const digested& own) {
   at_ = own.at;
   digests_ = {{node_.id, own.digest}};
-  named_.clear();
+  reported_as_diverged_.clear();
   awaited_.clear();
   for (const auto& [id, member] : members().nodes())
     if (id != node_.id) awaited_.insert(id);
@@ -19,7 +19,7 @@ void digest_checker::begin(const digested& own) {
 }
 
 void digest_checker::on_tick(const tick& t) {
-  if (again_.on_tick(self_, t)) ask();
+  if (next_ask_.on_tick(self_, t)) ask();
 }
 
 void digest_checker::ask() {
@@ -28,19 +28,20 @@ void digest_checker::ask() {
   for (const auto id : awaited_)
     if (const auto peer = peers_.find(id))
       ask_peer(peer, status_request{}, [this, id](const status& s) { on_status(id, s); });
-  again_.set(self_, now() + backoff_.next());
+  next_ask_.set(self_, now() + backoff_.next());
 }
 
-// A node of another cluster may be at a member's address.
+// The id and the data directory are checked first, because a node of another cluster may be at a
+// member's address, and its digest must not count.
 void digest_checker::on_status(node_id from, const status& s) {
   if (s.id != from || !members().admits(from, s.incarnation)) return;
   if (s.machine.owes_digest(at_, s.applied) || awaited_.erase(from) == 0) return;
   const auto& check = s.machine.check;
   if (check.at == at_ && check.digest) digests_.emplace(from, *check.digest);
-  judge();
+  compare_digests();
 }
 
-void digest_checker::judge() {
+void digest_checker::compare_digests() {
   const auto verdict = core::compare(digests_, members().voters());
   if (verdict.disputed || !verdict.majority.empty())
     node_.board->post([&](metrics& m) { m.machine.disputed = verdict.disputed; });
@@ -48,7 +49,7 @@ void digest_checker::judge() {
     TROUPE_EVENT(error) << "the members' states differ at entry " << at_
                         << ", and none has a majority";
   for (const auto id : verdict.minority) {
-    if (!named_.insert(id).second) continue;
+    if (!reported_as_diverged_.insert(id).second) continue;
     auto why = absl::StrCat("node ", id.value, " has diverged: its state at entry ", at_.value,
                             " differs from that of nodes ",
                             absl::StrJoin(verdict.majority, ", ", absl::StreamFormatter()),

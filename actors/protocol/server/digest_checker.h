@@ -18,21 +18,22 @@ class digest_checker : server_part {
   digest_checker(const server_part& base, const state_machine_actor& machine)
       : server_part(base), machine_(machine) {}
 
-  // Ends the comparison that is in progress.
+  // Starts a comparison with this digest, and abandons the one that is in progress.
   void begin(const digested& own);
   void on_tick(const tick& t);
 
  private:
   void ask();
   void on_status(node_id from, const status& s);
-  void judge();
+  void compare_digests();
 
   const state_machine_actor& machine_;
   log_index at_;
-  std::set<node_id> awaited_, named_;  // named: as diverged, in the log
+  std::set<node_id> awaited_;  // members that may still give a digest for `at_`
+  std::set<node_id> reported_as_diverged_;
   std::map<node_id, state_digest> digests_;
   core::backoff backoff_{std::chrono::milliseconds(20), std::chrono::seconds(10)};
-  alarm again_;
+  alarm next_ask_;
 };
 
 }  // namespace troupe

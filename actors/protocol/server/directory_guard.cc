@@ -11,13 +11,14 @@
 
 namespace troupe {
 
-// A program may give each of its starts the same seed.
+// The time goes into `run_` because a program may give each of its starts the same seed. The lowest
+// bit is set because a `run` of 0 means a node of an older version.
 directory_guard::directory_guard(const server_part& base, uint64_t seed)
     : server_part(base), run_((seed + node_.clock(now()).value) << 1 | 1) {}
 
 // -- a copy whose original runs -------------------------------------------------------------------
 
-// The copy of a sole member knows no other node, so it harms none.
+// A sole member does not look for its original: its copy knows no other node, so it can harm none.
 void directory_guard::begin(const peer_table::finder& find) {
   const auto& nodes = members().nodes();
   const auto own = nodes.find(node_.id);
@@ -35,20 +36,22 @@ void directory_guard::begin(const peer_table::finder& find) {
 
 bool directory_guard::on_tick(const tick& t, bool leads) {
   if (!again_.on_tick(self_, t)) return false;
-  const bool led = leads || voter_.leader(now());
-  if (led)
+  const bool has_leader = leads || voter_.leader(now());
+  if (has_leader)
     caf::anon_send_exit(std::exchange(original_, {}), caf::exit_reason::normal);
   else
     ask_for_original();
-  return (led || now() >= held_until_) && std::exchange(holds_back_, false);
+  return (has_leader || now() >= held_until_) && std::exchange(holds_back_, false);
 }
 
-// The old address may be another name of this very node. A process there with a shorter log is the
-// directory that this node left behind, which stops by itself. After a move nobody answers there.
+// After a real move, nobody answers at the old address. Two answers do not prove a copy either: one
+// with this node's `run`, since the old address may be another name of this process, and one with a
+// shorter log, which comes from the directory that this node left behind. That one stops by itself.
 void directory_guard::ask_for_original() {
   ask_peer(original_, status_request{}, [this](const status& s) {
-    if (s.id == node_.id && incarnation_in(s) == voter_.incarnation() && s.run != run_ &&
-        s.last >= voter_.log().last_index())
+    const bool has_same_directory = s.id == node_.id && incarnation_in(s) == voter_.incarnation();
+    const bool is_other_process = s.run != run_;
+    if (has_same_directory && is_other_process && s.last >= voter_.log().last_index())
       refuse_copy(absl::StrCat("node ", s.id.value, " runs at ", old_address_));
   });
   again_.set(self_,
@@ -57,7 +60,8 @@ void directory_guard::ask_for_original() {
 
 // -- what other nodes know ------------------------------------------------------------------------
 
-// While this node leads, the voter's view of the log is out of date.
+// A leader does not check for a missing entry: the voter's view of the log is out of date while the
+// node leads, so a sound directory could be refused.
 bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory& known,
                                    bool leads) {
   const auto id = node_.id.value;
@@ -79,8 +83,9 @@ bool directory_guard::on_addressed(uint64_t cluster, const core::known_directory
   return refused_;
 }
 
-// A leader also knows what the member has acknowledged since its start. A node at the member's own
-// address may have lost that in a crash, and gets it again.
+// The status of a leader also shows which entries the member has acknowledged since its start.
+// Lacking one proves a copy only if this node is at another address than the member's: the member
+// itself may have lost the entry in a crash, and then gets it again.
 bool directory_guard::on_status(const status& other) {
   const auto known = other.members.directory_of(node_.id);
   if (known.incarnation == 0 || known.incarnation != voter_.incarnation()) return false;
@@ -94,8 +99,10 @@ bool directory_guard::on_status(const status& other) {
   return on_addressed(voter_.cluster(), known, /*leads=*/false);
 }
 
-// A sole member may have written other entries since, so the end of its log proves nothing. But
-// entries are registered only behind a membership of several nodes.
+// Whether this directory is a copy from the time when the node was the only member. Such a copy may
+// have written entries of its own since, so the end of its log proves nothing. But an entry is
+// registered only after a membership of several nodes, so a registered entry that is later than
+// this node's membership of one shows that the cluster has grown.
 bool directory_guard::missed_growth(const core::known_directory& known) const {
   const auto& nodes = members().nodes();
   return known.incarnation == voter_.incarnation() && nodes.size() == 1 &&
@@ -103,9 +110,10 @@ bool directory_guard::missed_growth(const core::known_directory& known) const {
          roster_.at().index < known.acknowledged.index;
 }
 
+// Whether this node has bootstrapped a new cluster in place of a founder that lost its directory.
 // Only a cluster of one that began by itself gives way, and only to a cluster that was founded
-// earlier under the same id and address. An older version tells no time, but then both have the
-// same first membership.
+// earlier under the same node id and address. An older version sends no time of founding, but then
+// both clusters have the same first membership, and so the same cluster id.
 bool directory_guard::replaces_founder(uint64_t cluster, const core::known_directory& known) const {
   const auto& nodes = members().nodes();
   if (known.incarnation == 0 || known.incarnation == voter_.incarnation()) return false;
@@ -114,7 +122,8 @@ bool directory_guard::replaces_founder(uint64_t cluster, const core::known_direc
   const auto& own = nodes.at(node_.id);
   const auto alone = core::membership::of_majority({{node_.id, own.address}});
   const bool younger = !voter_.started() || own.founded > known.founded;
-  // Another generation of a group is no rival.
+  // An earlier group with the same name and members is no rival, so where one may have existed,
+  // only the same cluster id counts.
   const bool is_rival =
       cluster == voter_.cluster() || (known.founded && !node_.policy->may_have_predecessor);
   return younger && is_rival &&
@@ -132,7 +141,8 @@ void directory_guard::refuse_copy(const std::string& proof) {
                       node_.policy->advice(node_policy::problem::copy, plain)));
 }
 
-// The server handles nothing else any more.
+// `await` keeps the server from handling any other message until the directory is marked and the
+// actor quits.
 void directory_guard::refuse(const std::string& why) {
   if (std::exchange(refused_, true)) return;
   const auto text = "this data directory is refused for good: " + why;

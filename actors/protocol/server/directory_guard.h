@@ -20,17 +20,18 @@ namespace troupe {
 
 class directory_guard : server_part {
  public:
-  // `seed` is the server's.
+  // `seed` is the server's random seed.
   directory_guard(const server_part& base, uint64_t seed);
 
-  // As in `status`.
+  // Identifies this start of the node, as `status::run`.
   uint64_t run() const { return run_; }
 
   // If the node has moved, looks for its original until a leader is known.
   void begin(const peer_table::finder& find);
-  // The original has not had the time to answer, so the node must not campaign yet.
+  // True while the node must not campaign, because it may be a copy whose original has not had the
+  // time to answer.
   bool holds_back() const { return holds_back_; }
-  // True when holds_back() has just ended. `leads`: this node does.
+  // Returns true when holds_back() has just become false. `leads`: this node is the leader.
   bool on_tick(const tick& t, bool leads);
 
   // These return true when they have stopped the node.

@@ -29,16 +29,18 @@ follower_sleep::~follower_sleep() {
 
 void follower_sleep::fall_asleep(leader_id under) {
   if (is_asleep()) return;
-  heard_.reset();
+  leader_heard_at_.reset();
   voter_.fall_asleep(/*has_leader=*/static_cast<bool>(under));
   count_as_awake(false);
   changed_();
   report(under);
 }
 
+// The node is awake, but relies on pulses if its leader's host sends any. For the voter that counts
+// as sleep, since its lease must not end meanwhile.
 void follower_sleep::on_leader_heard(leader_id leader, instant at) {
-  if (!heard_ && !pulses_.is_up(leader.node)) return wake();
-  if (std::exchange(heard_, at)) return;
+  if (!leader_heard_at_ && !pulses_.is_up(leader.node)) return wake();
+  if (std::exchange(leader_heard_at_, at)) return;
   voter_.fall_asleep(/*has_leader=*/true);
   count_as_awake(true);
   changed_();
@@ -55,18 +57,21 @@ void follower_sleep::on_client_request() {
 }
 
 std::optional<instant> follower_sleep::deadline() const {
-  if (!heard_) return std::nullopt;
-  return *heard_ + std::max(node_.config.timing.lease(), node_.policy->share.stall_timeout());
+  if (!leader_heard_at_) return std::nullopt;
+  return *leader_heard_at_ +
+         std::max(node_.config.timing.lease(), node_.policy->share.stall_timeout());
 }
 
 void follower_sleep::wake_if_leader_stalls() {
   if (const auto stalled = deadline(); stalled && now() >= *stalled) wake();
 }
 
+// The voter's lease continues from the last pulse of the leader's host. That time is capped, or the
+// pulses of a live host would extend the lease of a stalled leader beyond deadline().
 void follower_sleep::wake_from_sleep() {
   const auto latest = deadline().value_or(instant::max()) - node_.config.timing.lease();
   voter_.wake(std::min(pulses_.last(voter_.leader(now())), latest));
-  heard_.reset();
+  leader_heard_at_.reset();
   count_as_awake(true);
   changed_();
   report({});
@@ -84,8 +89,8 @@ void follower_sleep::await_permission() {
 bool follower_sleep::skips_election(bool was_removed) {
   if (voter_.lease_live(now())) return false;
   if (was_removed) {
-    // Without a report it is never allowed to campaign, and sleeps until a leader or a client
-    // comes.
+    // A removed node does not report its sleep to the host, so the host never tells it to campaign.
+    // It sleeps until a leader or a client comes.
     voter_.fall_asleep(/*has_leader=*/false);
     count_as_awake(false);
   } else if (!pulses_.has_quorum(memberships_.members(), core::quorum_kind::read, node_.id) ||
@@ -106,11 +111,11 @@ void follower_sleep::wake_leader(const peer_table& peers) {
     if (call.to == id)
       self_->request(leader, node_.config.timing.rpc_timeout(), call)
           .then([](const core::vote_reply&) {},
-                [](const caf::error&) { /* then its lease may end */ });
+                [](const caf::error&) { /* the leader's lease may end then */ });
 }
 
 void follower_sleep::count_as_awake(bool is_awake) {
-  if (std::exchange(is_counted_, is_awake) != is_awake) coordinator_.count_awake(is_awake);
+  if (std::exchange(is_counted_as_awake_, is_awake) != is_awake) coordinator_.count_awake(is_awake);
 }
 
 void follower_sleep::report(leader_id under) {

@@ -26,13 +26,13 @@ class follower_sleep {
                  const core::roster& memberships, std::function<void()> changed);
   ~follower_sleep();
 
-  // `under`: the leader that has asked for it.
+  // `under` is the leader that has asked the node to sleep; empty if it sleeps without a leader.
   void fall_asleep(leader_id under);
   // This leader has sent a request that keeps the node awake.
   void on_leader_heard(leader_id leader, instant at);
   // A client needs the leader, so a node that sleeps begins to expect its requests.
   void on_client_request();
-  bool is_asleep() const { return voter_.asleep() && !heard_; }
+  bool is_asleep() const { return voter_.asleep() && !leader_heard_at_; }
   // When the leader counts as stalled, if the node is awake and relies on pulses.
   std::optional<instant> deadline() const;
   void wake_if_leader_stalls();
@@ -42,7 +42,7 @@ class follower_sleep {
   }
   // Sleeps until the node is told that it may campaign.
   void await_permission();
-  // The host or a candidate tells it so.
+  // Wakes the node, because its host or a candidate has told it that it may campaign.
   void allow_campaign();
   // Call it when an election is due. True if the node sleeps instead: with a thousand groups,
   // elections that cannot succeed would take all the time of the process.
@@ -63,10 +63,10 @@ class follower_sleep {
   core::acceptor& voter_;
   const core::roster& memberships_;
   std::function<void()> changed_;
-  bool is_counted_ = false;
+  bool is_counted_as_awake_ = false;
   instant may_campaign_until_;
   // When the leader was heard last; set while the node is awake and relies on pulses.
-  std::optional<instant> heard_;
+  std::optional<instant> leader_heard_at_;
 };
 
 }  // namespace troupe

@@ -27,12 +27,14 @@ log_compactor::log_compactor(server_actor::pointer self, const node_context& nod
       state_(state),
       machine_(std::move(machine)) {}
 
+// The leader actor is asked how far to purge, because the log keeps entries that followers lack.
 void log_compactor::on_snapshot_kept(const snapshot_kept& m) {
-  const auto alone = core::purge_point(node_.compaction(), m.last, m.before, m.since, {});
-  if (!leader_) return purge(alone);
+  const auto upto_without_followers =
+      core::purge_point(node_.compaction(), m.last, m.before, m.since, {});
+  if (!leader_) return purge(upto_without_followers);
   self_->request(leader_.actor(), caf::infinite, m)
       .then([this](const purge_log& allowed) { purge(allowed.upto); },
-            [this, alone](const caf::error&) { purge(alone); });
+            [this, upto_without_followers](const caf::error&) { purge(upto_without_followers); });
 }
 
 void log_compactor::free_space() {
@@ -40,7 +42,8 @@ void log_compactor::free_space() {
   self_->send(machine_, make_room{});
 }
 
-// While this node leads, the voter's view of the log is out of date in any case.
+// While this node leads, the leader actor is told of the purge instead of the voter, whose view of
+// the log is out of date then in any case.
 void log_compactor::purge(log_index upto, const route& to) {
   self_->request(node_.store, caf::infinite, purge_log{upto})
       .then(
@@ -82,8 +85,8 @@ caf::result<admin_reply> log_compactor::on_snapshot_order(duration timeout) {
   if (leader_ || !voter_.leader(now())) {
     make();
   } else {
-    // A follower first applies what the leader has acknowledged. If it cannot, it gives what it
-    // has.
+    // A follower first applies what the leader has acknowledged, so that the snapshot contains it.
+    // If that fails, it makes a snapshot of the state that it has.
     const read catch_up{.mode = read_mode::follower, .patience = bounded(timeout) / 2};
     self_->request(server_actor{self_}, catch_up.patience, catch_up)
         .then([make](const outcome&) { make(); }, [make](const caf::error&) { make(); });

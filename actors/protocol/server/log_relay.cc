@@ -66,22 +66,23 @@ void log_relay::on_status(const contact& from, const status& s) {
     TROUPE_EVENT(info) << "node " << node_.id << " relays the entries up to " << a.goal
                        << " to node " << a.receiver().member.id << ", which has a state";
   a.ends.push_back({a.goal});
-  step();
+  continue_attempt();
 }
 
-// Chooses a member with a state that the logs of the members connect with the goal.
+// The receiver must have a state and a commit index below the goal, and the members' logs together
+// must cover the entries between its log and the goal. Otherwise the relay would meet a gap.
 bool log_relay::choose_receiver() {
   auto& a = *attempt_;
   std::ranges::sort(a.logs, std::greater{}, &member_log::last);
-  auto earliest = a.goal.index;
-  std::vector<member_log*> able;
+  auto covered_after = a.goal.index;
+  std::vector<member_log*> receivers;
   for (auto& log : a.logs) {
-    if (log.last < earliest) break;
-    earliest = std::min(earliest, log.purged);
-    if (log.has_state && log.committed < a.goal.index) able.push_back(&log);
+    if (log.last < covered_after) break;
+    covered_after = std::min(covered_after, log.purged);
+    if (log.has_state && log.committed < a.goal.index) receivers.push_back(&log);
   }
-  if (able.empty()) return false;
-  std::swap(a.logs.front(), *able[attempts_++ % able.size()]);
+  if (receivers.empty()) return false;
+  std::swap(a.logs.front(), *receivers[attempts_++ % receivers.size()]);
   return true;
 }
 
@@ -89,7 +90,7 @@ bool log_relay::is_current() const {
   return !attempt_->cancelled && leader_ && voter_.saved() == attempt_->leader;
 }
 
-void log_relay::step() {
+void log_relay::continue_attempt() {
   auto& a = *attempt_;
   if (!is_current()) return attempt_.reset();
   // A receiver that had all entries still has to learn that they are committed.
@@ -102,9 +103,10 @@ void log_relay::step() {
     fetch(0);
 }
 
-// An append needs the id of the entry before it, which every log may have purged. The receiver's
-// answer to a probe is enough for an entry that it has purged. Its commit index would not do: a
-// power failure can bring back entries that a leader had replaced there.
+// An append needs the id of the entry before it, which every log may have purged. So the relay
+// sends the receiver a probe, and takes the id from the answer. That is safe only for an entry that
+// the receiver has purged. An entry below its commit index would not do: a power failure can bring
+// back entries that a leader had replaced there.
 void log_relay::ask_for_id(log_index purged) {
   const log_id probe{attempt_->goal.leader, purged};
   append(probe, {}, [this, probe](const core::append_reply& reply) {
@@ -137,7 +139,8 @@ void log_relay::fetch(size_t source) {
           },
           [this, source](const caf::error& e) {
             timeout_.on_error(e);
-            attempt_->logs[source].last = {};  // or each further piece would wait for it too
+            // The log counts as empty from now on, or each further piece would wait for it too.
+            attempt_->logs[source].last = {};
             fetch(source + 1);
           });
 }
@@ -147,9 +150,10 @@ void log_relay::on_fetched(size_t source, const std::vector<batch_ptr>& batches)
   const auto last = batches.back()->last();
   if (source == 0) return on_reached(last);  // the receiver has the piece
   const auto before = batch_name::before(*batches.front());
-  if (!a.reached || before.last.index > a.reached->index) {
+  const bool has_gap_before_piece = !a.reached || before.last.index > a.reached->index;
+  if (has_gap_before_piece) {
     a.ends.push_back(before);
-    return step();
+    return continue_attempt();
   }
   append(*a.reached, batches, [this, last](const core::append_reply& reply) {
     if (reply.verdict == core::verdict::matched)
@@ -162,7 +166,7 @@ void log_relay::on_fetched(size_t source, const std::vector<batch_ptr>& batches)
 void log_relay::on_reached(const log_id& last) {
   attempt_->reached = last;
   attempt_->ends.pop_back();
-  step();
+  continue_attempt();
 }
 
 // To the receiver this is a request of the leader like any other, so it ends with the leadership.

@@ -6,7 +6,8 @@
 // These are the entries that the leader's log once had. The id of the last purged entry names one
 // batch for ever (thesis 3.5), and each batch has the checksum of the one before it. So the relay
 // first goes backwards, keeping one name for each piece, until it meets the member's log. Then it
-// fetches each piece again and sends it. All of them are committed, and no answer is counted.
+// fetches each piece again and sends it. All these entries are committed already, so the
+// answers count towards no quorum.
 //
 // Part of the server actor.
 #pragma once
@@ -53,7 +54,7 @@ class log_relay : server_part {
   void on_status(const contact& from, const status& s);
   bool choose_receiver();
   bool is_current() const;
-  void step();
+  void continue_attempt();
   void ask_for_id(log_index purged);
   void fetch(size_t source);
   void on_fetched(size_t source, const std::vector<batch_ptr>& batches);

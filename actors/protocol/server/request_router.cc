@@ -17,7 +17,8 @@ request_router::request_router(const server_part& base, const own_leader& leader
       machine_(std::move(machine)),
       await_entry_(std::move(await_entry)) {}
 
-// A node without a cluster can do nothing with such a request, and may say why.
+// A node without a cluster need not turn the request away here: it cannot carry out the request in
+// any case, and its ordinary answer may say why.
 bool request_router::is_for_another(uint64_t incarnation) const {
   return incarnation != 0 && incarnation != voter_.incarnation() && voter_.cluster() != 0;
 }
@@ -29,7 +30,8 @@ Request request_router::addressed(Request m, node_id to) const {
   return m;
 }
 
-// Only the first node samples.
+// Only the node that gets a request from the client decides whether it is traced. Otherwise each
+// hop would give it another chance to be sampled.
 template <class Request>
 trace_context request_router::trace_of(const Request& m) const {
   const auto* t = node_.board->tracing();
@@ -67,7 +69,8 @@ caf::result<outcome> request_router::to_leader(Request m) {
 template caf::result<outcome> request_router::to_leader(propose m);
 template caf::result<outcome> request_router::to_leader(read m);
 
-// A read without an answer did nothing, so its route answers `not_leader`.
+// If the query is dropped, its route answers `not_leader` and not `outcome_unknown`, because a read
+// has no effect.
 query request_router::query_of(const read& m) {
   const auto* t = node_.board->tracing();
   return {m.min_applied,

@@ -11,7 +11,7 @@
 namespace troupe {
 namespace {
 
-// After this time the other nodes are not only starting.
+// The node warns that it is alone only after this time, because the others may still be starting.
 constexpr duration long_alone = std::chrono::seconds(10);
 
 // A learner never campaigns, so only a roll call tells the voters its address while none of them
@@ -24,14 +24,16 @@ std::vector<core::vote_request> announcements(const node_context& node, const co
     call.incarnation = voter.incarnation();
     call.address = node.address;
     call.founding = voter.founding();
-    call.voter = {};  // this node may be out of date, so it has no directory refused
+    // This node's membership may be out of date, so it must not make a voter refuse its directory.
+    call.voter = {};
   }
   return calls;
 }
 
 }  // namespace
 
-// The membership that the cluster began with says nothing new, however the nodes have moved since.
+// Decides whether the whole cluster is at other addresses now. A `genesis` that is still the one
+// that the cluster began with is no sign of that, even if all nodes have moved since.
 void whereabouts::begin(const core::membership& genesis) {
   if (const auto& book = node_.policy->book) {
     if (book->relocated) relocation_ = configured(genesis);
@@ -65,7 +67,7 @@ std::map<node_id, core::member> whereabouts::configured(const core::membership& 
 void whereabouts::on_membership() {
   is_outdated_ = false;
   end_relocation_if_in(members());
-  if (!again_.armed()) look_later();
+  if (!next_look_.armed()) look_later();
 }
 
 void whereabouts::end_relocation_if_in(const core::membership& members) {
@@ -92,32 +94,34 @@ bool whereabouts::is_elsewhere() const {
          known->second.address != found_at_;
 }
 
-// A replica that has not moved sleeps without a timer.
+// A replica on a host sets the timer only if it has moved, so that the timer does not disturb its
+// sleep.
 void whereabouts::look_later() {
   if (!node_.policy->sleep || !relocation_.empty() || is_elsewhere())
-    again_.set(self_, now() + patience());
+    next_look_.set(self_, now() + patience());
 }
 
 bool whereabouts::on_tick(const tick& t, bool leads) {
-  if (!again_.on_tick(self_, t)) return false;
+  if (!next_look_.on_tick(self_, t)) return false;
   if (!leads && !is_found()) {
     if (now() >= alone_since_ + long_alone) warn_of_solitude();
-    for (const auto& [id, peer] : peers_.all()) ask(peer, {});
-    if (is_elsewhere() && hears(node_id()))
+    for (const auto& [id, peer] : peers_.all()) ask_for_leader(peer, {});
+    if (is_elsewhere() && !knows_leader())
       for (const auto& call : announcements(node_, voter_, members()))
         ask_peer(peers_.find(call.to), call, [](const core::vote_reply&) {});
   } else {
     stranger_since_.reset();
   }
   look_later();
-  // A leader that had moved would have written the new addresses in its first entry.
-  const bool unmoved =
-      !hears(node_id()) && voter_.log().leader_at(voter_.committed()) == voter_.saved().leader;
-  return unmoved && !std::exchange(relocation_, {}).empty();
+  // A leader that had moved would have written the new addresses in its first entry. So once an
+  // entry of the current leader is committed, the addresses in the membership hold.
+  const bool leader_has_committed =
+      knows_leader() && voter_.log().leader_at(voter_.committed()) == voter_.saved().leader;
+  return leader_has_committed && !std::exchange(relocation_, {}).empty();
 }
 
 void whereabouts::warn_of_solitude() {
-  if (!is_elsewhere() || std::exchange(warned_, true)) return;
+  if (!is_elsewhere() || std::exchange(warned_of_solitude_, true)) return;
   TROUPE_EVENT(warn) << "node " << node_.id
                      << " came back at another address, and finds no other member "
                      << "at the address in the membership. If they have moved too, start each node "
@@ -128,25 +132,28 @@ void whereabouts::warn_of_solitude() {
 bool whereabouts::is_found() const {
   const auto& nodes = members().nodes();
   const auto known = nodes.find(node_.id);
-  const bool led = !hears(node_id());
+  const bool has_leader = knows_leader();
   // Without a log the node may still know the first members.
-  if (known == nodes.end()) return led || !nodes.empty();
-  return led && !is_elsewhere();
+  if (known == nodes.end()) return has_leader || !nodes.empty();
+  return has_leader && !is_elsewhere();
 }
 
 // Asks a peer for the leader that it knows, which may have moved too, and through it that leader.
-void whereabouts::ask(const peer_actor& peer, node_id leader) {
+void whereabouts::ask_for_leader(const peer_actor& peer, node_id leader) {
   ask_peer(peer, status_request{leader}, [this, leader, peer](const status& s) {
     alone_since_ = now();
-    if (!trusts_(s)) return;
-    if (!leader) call_founder(s, peer);
-    if (s.leader == s.id) return judge(s, peer);
-    if (s.leader && !leader) ask(peer, s.leader);
+    if (!may_act_on_(s)) return;
+    if (!leader) check_for_replaced_founder(s, peer);
+    if (s.leader == s.id) return on_leader_status(s, peer);
+    if (s.leader && !leader) ask_for_leader(peer, s.leader);
   });
 }
 
-// Not at the first sight of it: the other members have until the next look to answer.
-void whereabouts::call_founder(const status& s, const peer_actor& peer) {
+// A leader whose data directory is not a member's may be a founder that has lost its disk. A roll
+// call lets its directory_guard find that out and stop it. The call is not sent at once: the other
+// members have until the next look to report a newer membership, which may have removed the
+// founder.
+void whereabouts::check_for_replaced_founder(const status& s, const peer_actor& peer) {
   const bool is_member = members().admits(s.id, s.incarnation);
   is_outdated_ |= is_member && roster_.at() < s.membership_at;
   if (is_member || s.leader != s.id) return;
@@ -158,7 +165,7 @@ void whereabouts::call_founder(const status& s, const peer_actor& peer) {
 
 // The data directory proves that this leader is of the node's own cluster: another one may have
 // nodes with the same ids, at addresses that this cluster once had.
-void whereabouts::judge(const status& s, const peer_actor& peer) {
+void whereabouts::on_leader_status(const status& s, const peer_actor& peer) {
   const auto mine = s.members.nodes().find(node_.id);
   const auto sought = std::ranges::find(s.replication, node_.id, &status::peer::id);
   if (mine == s.members.nodes().end() || sought == s.replication.end()) return;
@@ -166,16 +173,18 @@ void whereabouts::judge(const status& s, const peer_actor& peer) {
   const auto incarnation = mine->second.incarnation;
   if (incarnation == 0 || incarnation != voter_.incarnation()) return;
   const bool is_unknown = address == unknown_address(node_.id);
-  if (hears(s.id) && !is_unknown) found_at_ = address;
-  const bool in_vain = is_unknown || (sought->state != "asleep" &&
-                                      std::chrono::milliseconds(sought->last_ack_ms) >= patience());
-  if (in_vain && !node_.address.empty() && address != node_.address && address != found_at_)
-    tell(s, peer);
+  if (follows(s.id) && !is_unknown) found_at_ = address;
+  const bool leader_gets_no_answer =
+      is_unknown ||
+      (sought->state != "asleep" && std::chrono::milliseconds(sought->last_ack_ms) >= patience());
+  const bool may_be_old_address =
+      !node_.address.empty() && address != node_.address && address != found_at_;
+  if (leader_gets_no_answer && may_be_old_address) request_address_change(s, peer);
 }
 
-void whereabouts::tell(const status& leader, const peer_actor& peer) {
+void whereabouts::request_address_change(const status& leader, const peer_actor& peer) {
   const auto& old = leader.members.nodes().at(node_.id).address;
-  if (std::exchange(told_, old) != old)
+  if (std::exchange(warned_of_address_, old) != old)
     TROUPE_EVENT(warn) << "node " << node_.id << ": the leader, node " << leader.id
                        << ", does not find this node at " << old
                        << ", so the membership gets its current address, " << node_.address;

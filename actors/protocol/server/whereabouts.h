@@ -29,9 +29,10 @@ namespace troupe {
 
 class whereabouts : server_part {
  public:
-  // `trusts` gets each status of another node first, and returns whether this node may act on it.
-  whereabouts(const server_part& base, std::function<bool(const status&)> trusts)
-      : server_part(base), trusts_(std::move(trusts)), alone_since_(now()) {}
+  // `may_act_on` gets each status of another node first, and returns whether this node may act on
+  // it.
+  whereabouts(const server_part& base, std::function<bool(const status&)> may_act_on)
+      : server_part(base), may_act_on_(std::move(may_act_on)), alone_since_(now()) {}
 
   // `genesis`: the first membership, as this node is configured.
   void begin(const core::membership& genesis);
@@ -41,32 +42,33 @@ class whereabouts : server_part {
   bool is_relocated() const { return !relocation_.empty(); }
   // `members` with the addresses at which this node looks for them.
   core::membership relocated(const core::membership& members) const;
-  // `leads`: this node itself does, so it looks after its address in another way. True when
-  // relocated() has changed.
+  // `leads` says that this node is the leader, which checks its address in another way. Returns
+  // true when the result of relocated() has changed.
   bool on_tick(const tick& t, bool leads);
 
  private:
   void end_relocation_if_in(const core::membership& members);
   bool is_elsewhere() const;
   void look_later();
-  void call_founder(const status& s, const peer_actor& peer);
+  void check_for_replaced_founder(const status& s, const peer_actor& peer);
   bool is_found() const;
   void warn_of_solitude();
-  void ask(const peer_actor& peer, node_id leader);
-  void judge(const status& s, const peer_actor& peer);
-  void tell(const status& leader, const peer_actor& peer);
-  bool hears(node_id leader) const { return voter_.leader(now()) == leader; }
+  void ask_for_leader(const peer_actor& peer, node_id leader);
+  void on_leader_status(const status& s, const peer_actor& peer);
+  void request_address_change(const status& leader, const peer_actor& peer);
+  bool follows(node_id leader) const { return voter_.leader(now()) == leader; }
+  bool knows_leader() const { return voter_.leader(now()) != node_id(); }
   duration patience() const { return 2 * timing().election_timeout_max; }
 
-  std::function<bool(const status&)> trusts_;
+  std::function<bool(const status&)> may_act_on_;
   std::map<node_id, core::member> relocation_;  // empty: the membership's addresses hold
-  std::string found_at_;                        // by a leader, since the node started
-  std::string told_;                            // the address that was wrong last, for people only
-  instant alone_since_;                         // no other node has answered since
-  std::optional<instant> stranger_since_;       // another directory leads at a member's address
-  bool is_outdated_ = false;                    // a member knows a newer membership
-  bool warned_ = false;
-  alarm again_;
+  std::string found_at_;                   // where a leader has reached this node since its start
+  std::string warned_of_address_;          // the last wrong address that was logged
+  instant alone_since_;                    // no other node has answered since
+  std::optional<instant> stranger_since_;  // another directory leads at a member's address
+  bool is_outdated_ = false;               // a member knows a newer membership
+  bool warned_of_solitude_ = false;
+  alarm next_look_;
 };
 
 }  // namespace troupe

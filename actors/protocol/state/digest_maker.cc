@@ -23,7 +23,8 @@ void digest_maker::on_more() {
   ended_(report_);
 }
 
-// The next step comes after the messages in the mailbox.
+// Runs one step, and asks for the next one with a message to the actor itself, so that a long
+// digest does not hold up the messages in the mailbox.
 void digest_maker::run(const std::function<void()>& step) {
   try {
     step();

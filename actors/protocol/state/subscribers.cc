@@ -28,7 +28,8 @@ void subscribers::serve(log_index applied) {
   }
 }
 
-// Entries that are not applied yet may be overwritten while they are read.
+// The slice ends at what was applied when the read began, because later entries may be overwritten
+// while they are read.
 void subscribers::read(const request& r) {
   ++reading_;
   self_->request(node_.store, caf::infinite, read_log{r.from, r.most})
@@ -84,7 +85,8 @@ std::vector<std::string> subscribers::commands_at(const batch& b, log_index at,
   return {};
 }
 
-// An entry that is not purged may be missing while a corrupt log is repaired.
+// Answers a request that could not be read: `purged` if its first entry is gone for good, and
+// otherwise `busy`, since an entry may be missing for a while when a corrupt log is repaired.
 void subscribers::refuse(const request& r) {
   self_->request(node_.store, caf::infinite, describe_log{})
       .then(

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::chrono::seconds pause_length(10), renewal_interval(1);
 
-// The command is idempotent.
+// Pauses the calls of `group` for `length`. The command is idempotent, so it may be sent again.
 std::optional<outcome> pause_for(remote_node& host, group_id group, duration length,
                                  duration timeout) {
   const uint64_t ms = length / std::chrono::milliseconds(1);
@@ -38,13 +38,14 @@ absl::Status call_pauses::add(const std::string& group, node_id host, const std:
     hosts_.emplace(host, std::move(node));
   }
   pause added{&hosts_.at(host), id_of_group(group)};
-  TROUPE_TRY_LET(added.began_at, insist(added));
+  TROUPE_TRY_LET(added.began_at, pause_with_retries(added));
   const std::lock_guard lock(mutex_);
   pauses_.push_back(added);
   return absl::OkStatus();
 }
 
-// end() notices if a pause has run out.
+// A renewal that fails is ignored here. If the pause runs out because of that, end() finds that the
+// current pause began at another entry.
 void call_pauses::renew_all() {
   std::unique_lock lock(mutex_);
   const auto all = pauses_;
@@ -57,14 +58,14 @@ bool call_pauses::end() {
   renewals_.get();
   bool have_lasted = true;
   for (const auto& p : pauses_) {
-    have_lasted = have_lasted && insist(p).value_or(0) == p.began_at;
+    have_lasted = have_lasted && pause_with_retries(p).value_or(0) == p.began_at;
     pause_for(*p.host, p.group, duration(), renewal_interval);
   }
   return have_lasted;
 }
 
 // Begins or renews the pause, and returns the entry at which it began.
-absl::StatusOr<uint64_t> call_pauses::insist(const pause& p) const {
+absl::StatusOr<uint64_t> call_pauses::pause_with_retries(const pause& p) const {
   const auto has_result = [](const auto& answer) { return answer && !answer->results.empty(); };
   const auto ask = [&] {
     return pause_for(*p.host, p.group, pause_length, session_.chosen.patience);

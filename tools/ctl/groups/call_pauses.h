@@ -32,7 +32,7 @@ class call_pauses {
   };
 
   void renew_all();
-  absl::StatusOr<uint64_t> insist(const pause& p) const;
+  absl::StatusOr<uint64_t> pause_with_retries(const pause& p) const;
 
   const session& session_;
   std::map<node_id, remote_node> hosts_;

@@ -28,6 +28,12 @@ bool awaits(const proto::HostReply::Replica& group, node_id founder) {
   return member != nullptr && member->incarnation() == 0;
 }
 
+// A name gets a later generation only after its group was removed, so that shows a removal too.
+bool shows_removal_of(uint64_t generation, const proto::Group& record) {
+  return record.generation() > generation ||
+         (record.generation() == generation && record.state() == proto::Group::REMOVED);
+}
+
 }  // namespace
 
 catalog_sync::catalog_sync(registry_actor::pointer self, options o)
@@ -46,7 +52,7 @@ void catalog_sync::on_tick(const tick& t) {
   if (again_.on_tick(self_, t)) advance();
 }
 
-// A host that is down is asked when it comes.
+// A host that is down is not asked. When it answers a pulse again, on_news() is called for it.
 void catalog_sync::advance() {
   for (auto& [id, host] : hosts_) {
     host.wanted &= options_.host.pulses.is_up(id);
@@ -58,22 +64,30 @@ void catalog_sync::advance() {
   }
   if (options_.host.knows_removals) return;
   if (now() < all_up_by_) again_.set_by(self_, all_up_by_);
-  options_.host.knows_removals = std::ranges::all_of(hosts_, [this](const auto& entry) {
+  options_.host.knows_removals = has_asked_all_reachable_hosts();
+}
+
+// A host that is still down at `all_up_by_` is left out. Otherwise this host would not get
+// `knows_removals` for as long as any other host is down.
+bool catalog_sync::has_asked_all_reachable_hosts() const {
+  return std::ranges::all_of(hosts_, [this](const auto& entry) {
     const auto& host = entry.second;
-    return host.heard || (now() >= all_up_by_ && !host.asking && !host.wanted);
+    return host.was_asked || (now() >= all_up_by_ && !host.asking && !host.wanted);
   });
 }
 
 void catalog_sync::ask(node_id id) {
   const auto link = options_.links.to(id, unknown_address(id));
-  if (!link) return;  // its first pulse has not been handled to its end, and brings news
+  // The address is not known until the answer to the host's first pulse has been handled. That
+  // leads to on_news(), so the host is asked then.
+  if (!link) return;
   const auto pause =
       std::max<duration>(sync_interval, options_.host.load.replicas.load() * interval_per_replica);
-  hosts_[id] = {.asking = true, .heard = hosts_[id].heard, .next = now() + pause};
+  hosts_[id] = {.asking = true, .was_asked = hosts_[id].was_asked, .next = now() + pause};
   const auto finish = [this, id](const absl::Status& outcome) {
     auto& host = hosts_[id];
     host.asking = false;
-    host.heard |= !absl::IsAborted(outcome);
+    host.was_asked |= !absl::IsAborted(outcome);
     host.wanted |= !outcome.ok() && !storage::is_final(outcome);
     options_.changed();
     advance();
@@ -94,11 +108,12 @@ void catalog_sync::ask(node_id id) {
 
 // -- learning -------------------------------------------------------------------------------------
 
-// A host counts as met only when all its names are known here. kAborted comes before other errors:
-// a removal may be pending.
+// The other host is recorded as met only after all its records have been taken, because this host
+// may then answer for it about which names are in use (host_survey::witnesses). kAborted takes
+// precedence over other errors, because it tells ask() that a removal may still be pending.
 absl::Status catalog_sync::learn(const proto::HostReply& from) {
   const node_id id(from.id());
-  if (!options_.others.trusts(from, options_.id)) return absl::OkStatus();
+  if (!options_.others.agrees_on_incarnations(from, options_.id)) return absl::OkStatus();
   absl::Status status;
   for (const auto& theirs : from.replicas()) {
     auto learnt = learn(id, theirs);
@@ -114,7 +129,7 @@ absl::Status catalog_sync::learn(const proto::HostReply& from) {
 
 absl::Status catalog_sync::learn(node_id from, const proto::HostReply::Replica& theirs) {
   const auto& group = theirs.group();
-  // Most records are no news, and find() copies.
+  // Most records are known already. has_live() tells that without the copy that find() makes.
   if (group.state() == proto::Group::LIVE && options_.replicas.has_live(group))
     return absl::OkStatus();
   TROUPE_TRY(end_if_removed(from, group));
@@ -135,15 +150,14 @@ absl::Status catalog_sync::learn(node_id from, const proto::HostReply::Replica& 
                                      : options_.replicas.note(group);
 }
 
-// Data is deleted only on the word of another member, or of a host that names the founders of
-// this very group: an unrelated one may have had the same name.
+// Ends this host's replica if the other host's record shows that the group was removed. The report
+// is believed only if it comes from a member, or names the founders of this very group. Otherwise
+// the removal of an unrelated group with the same name would delete this group's data.
 absl::Status catalog_sync::end_if_removed(node_id from, const proto::Group& theirs) {
   const auto own = options_.replicas.find(theirs.name());
   if (!own || own->record.state() != proto::Group::LIVE) return absl::OkStatus();
   const auto generation = own->record.generation();
-  if (theirs.generation() < generation ||
-      (theirs.generation() == generation && theirs.state() != proto::Group::REMOVED))
-    return absl::OkStatus();
+  if (!shows_removal_of(generation, theirs)) return absl::OkStatus();
   metrics m;
   if (own->node.ok()) m = own->node->metrics();
   if (own->node.ok() && m.life == node_life::starting) return absl::AbortedError("it is starting");

@@ -30,7 +30,7 @@ class catalog_sync {
     host_links& links;
     replica_set& replicas;
     known_hosts& others;
-    std::function<void()> changed;  // the replicas or the known hosts may have
+    std::function<void()> changed;  // called when the replicas or known hosts may have changed
   };
 
   catalog_sync(registry_actor::pointer self, options o);
@@ -41,12 +41,14 @@ class catalog_sync {
 
  private:
   struct other_host {
-    bool wanted = false, asking = false;
-    bool heard = false;  // it was asked at least once
-    instant next;        // not before this time
+    bool wanted = false;     // its catalog may have news, so it must be asked
+    bool asking = false;     // a request is in flight
+    bool was_asked = false;  // a request has ended, even by a timeout, and left no removal pending
+    instant next;            // the earliest time of the next request
   };
 
   void advance();
+  bool has_asked_all_reachable_hosts() const;
   void ask(node_id id);
   absl::Status learn(const proto::HostReply& from);
   absl::Status learn(node_id from, const proto::HostReply::Replica& theirs);

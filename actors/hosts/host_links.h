@@ -29,7 +29,8 @@ class host_links {
 
     const node_id id;
     const std::string address;
-    // It passes requests on as they are. A pulse needs that: other clusters must answer it too.
+    // Unlike `actor`, this handle does not name the cluster in a request. Pulses use it, because a
+    // host of another cluster must answer them too, and would refuse a request that names this one.
     const peer_actor connection;
     const std::shared_ptr<const cluster_identity> cluster;  // this host's
     const peer_actor actor = for_group({});
@@ -43,12 +44,13 @@ class host_links {
   // Null if the resolver does not know the host yet. unknown_address(id) stands for the address
   // at which it has answered last.
   link_ptr to(node_id id, const std::string& address);
-  // The same for the requests of one group. This host's own id at another address is its original,
-  // if it is a copy (directory_guard.h).
+  // The same for the requests of one group. Here this host's own id with another address leads to
+  // that address, so that a copy of a host can reach its original (directory_guard.h).
   peer_actor to(node_id id, const std::string& address, group_id group);
   // To all other hosts that are known.
   std::vector<link_ptr> all();
-  // Their addresses, and this host's. Forgotten hosts are left out of these two.
+  // The addresses of all known hosts, including this one. addresses() and cluster() leave out
+  // forgotten hosts.
   host_addresses addresses();
   host_addresses cluster();
 
@@ -72,8 +74,8 @@ class host_links {
   host_addresses cluster_;
   resolver resolve_;
   std::map<std::pair<node_id, std::string>, std::weak_ptr<link>> links_;
-  std::map<node_id, link_ptr> of_cluster_;
-  host_addresses answering_;
+  std::map<node_id, link_ptr> of_cluster_;  // keeps the links to the hosts of `cluster_` open
+  host_addresses answering_;                // where each host has last answered a pulse
   std::set<node_id> forgotten_;
 };
 

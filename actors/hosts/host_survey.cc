@@ -14,6 +14,7 @@
 namespace troupe {
 namespace {
 
+// Whether both replicas are known to belong to the same group, not only to groups of one name.
 bool are_peers(const replica_info& a, const replica_info& b) {
   return a.group().generation() == b.group().generation() && a.cluster() != 0 && b.cluster() != 0 &&
          !is_unrelated(a, b);
@@ -92,6 +93,8 @@ bool host_survey::has_quorum(const replica_info& r) const {
   return members_in(r).satisfied(core::quorum_kind::read, is_peer);
 }
 
+// A record is foreign if its own group has no quorum, while a conflicting group of the same name
+// has one. They conflict if they are unrelated in one generation, or if their hosts are estranged.
 void host_survey::find_foreign(const host_survey& hosts) {
   foreign.clear();
   for (const auto& [host, reply] : replies) {
@@ -156,7 +159,8 @@ node_id host_survey::leader() const {
   for (const auto& [host, reply] : replies) {
     const auto* r = counted_at(host);
     if (r == nullptr || r->group().generation() != generation || r->term() < greatest) continue;
-    if (std::exchange(greatest, r->term()) < r->term()) found = {};
+    if (r->term() > greatest) found = {};  // the leader of an earlier term is outdated
+    greatest = r->term();
     if (r->leader() == host.value && r->failure().empty()) found = host;
   }
   return found;
@@ -198,15 +202,16 @@ bool host_survey::are_estranged(node_id a, node_id b) const {
   return has_answered(a) && has_answered(b) && disputes(a, b) && disputes(b, a);
 }
 
-// An older version has no incarnation, and remembers nobody.
+// A host of an older version reports no incarnation and remembers nobody. It is left out, since the
+// result would otherwise never become true.
 bool host_survey::have_met() const {
   const auto all = cluster();
-  const auto counts = [&](const auto& entry) {
+  const auto can_meet = [&](const auto& entry) {
     return all.contains(entry.first) && entry.second.incarnation() != 0;
   };
   for (const auto& one : replies)
     for (const auto& other : replies)
-      if (counts(one) && counts(other) && one.first != other.first &&
+      if (can_meet(one) && can_meet(other) && one.first != other.first &&
           incarnation_met(one.second, other.first) == 0)
         return false;
   return true;

@@ -17,9 +17,9 @@ namespace troupe {
 using replica_info = proto::HostReply::Replica;
 
 absl::StatusOr<std::vector<proto::Group>> read_catalog(storage::group_storage& storage);
-// As in proto::Group.
+// A hash of the group's founders. It tells apart unrelated groups of one name and generation.
 uint64_t origin_of(const proto::Group& group);
-// Without `first`, which makes the replica a founder.
+// The record with only the hash of `first`. A replica whose record has `first` is a founder.
 proto::Group without_founders(proto::Group group);
 // Whether the host of this record had a replica, which has left it.
 bool was_moved_away(const proto::Group& record);
@@ -31,7 +31,8 @@ admin_request catalog_news(node_id host);
 core::membership members_in(const replica_info& r);
 // Whether the leader finds that member with another data directory than it had.
 bool is_replaced(const replica_info& leader, node_id id);
-// Whether they belong to two groups of the same name. An older version does not tell.
+// Whether the replicas belong to two different groups of the same name. False if one of them
+// reports no cluster id, as with an older version.
 bool is_unrelated(const replica_info& r, const replica_info& leader);
 
 struct host_survey {
@@ -48,7 +49,8 @@ struct host_survey {
   // The next five leave out the records of `foreign`.
   // The hosts whose record is of a generation before this one.
   std::vector<node_id> earlier_than(uint64_t generation) const;
-  // Of the records with the newest generation: that of its end, else a founder's, else a replica's.
+  // A record of the newest generation. It prefers that of a removal, then a founder's, then that of
+  // any live replica.
   std::optional<proto::Group> newest() const;
   // A replica of the newest generation that has members; null if there is none.
   const replica_info* bootstrapped() const;
@@ -62,10 +64,11 @@ struct host_survey {
   // The hosts of `cluster`, as those that answered have it.
   std::set<node_id> cluster() const;
   bool is_majority_of_cluster(const std::set<node_id>& hosts) const;
-  // Whether those of them that answered remember each other.
+  // Whether all hosts of cluster() that answered remember each other.
   bool have_met() const;
-  // The hosts whose answer stands in for those of the silent ones among `known`. They have the data
-  // directory that the others remember, and have learnt the names of the silent hosts' groups.
+  // The hosts that can say which group names the silent hosts among `known` have. Without them, no
+  // group could be created while a host is down. A witness has learnt the catalog of each silent
+  // host, and still has the data directory that the other hosts remember.
   std::set<node_id> witnesses(const host_addresses& known) const;
 
   std::map<node_id, proto::HostReply> replies;

@@ -12,6 +12,10 @@ namespace {
 
 constexpr int max_remembered_hosts = 4096;
 
+bool is_unknown_or_same(uint64_t remembered_incarnation, uint64_t actual_incarnation) {
+  return remembered_incarnation == 0 || remembered_incarnation == actual_incarnation;
+}
+
 bool shares_an_address(const host_addresses& cluster, const auto& nodes) {
   return std::ranges::any_of(nodes, [&](const auto& node) {
     const auto named = cluster.find(node_id(node.id()));
@@ -24,6 +28,7 @@ bool has_relocated(const proto::HostRecord& last, const known_hosts::options& no
   if (last.address() == now.address) return last.relocated();
   if (!now.is_cluster_given || catalog.empty()) return false;
   if (!last.address().empty()) return !shares_an_address(now.cluster, last.cluster());
+  // An older version stored no addresses in the host's record, so those of the founders are used.
   return std::ranges::none_of(catalog, [&](const proto::Group& group) {
     return shares_an_address(now.cluster, group.first().nodes());
   });
@@ -92,11 +97,11 @@ std::set<node_id> known_hosts::forgotten() const {
   return ids;
 }
 
-bool known_hosts::trusts(const proto::HostReply& other, node_id self) const {
-  const auto theirs = incarnation_met(record_, node_id(other.id()));
-  const auto ours = incarnation_met(other, self);
-  return other.incarnation() != 0 && (theirs == 0 || theirs == other.incarnation()) &&
-         (ours == 0 || ours == record_.incarnation());
+bool known_hosts::agrees_on_incarnations(const proto::HostReply& other, node_id self) const {
+  const auto remembered_here = incarnation_met(record_, node_id(other.id()));
+  const auto remembered_there = incarnation_met(other, self);
+  return other.incarnation() != 0 && is_unknown_or_same(remembered_here, other.incarnation()) &&
+         is_unknown_or_same(remembered_there, record_.incarnation());
 }
 
 void known_hosts::describe(proto::HostReply& reply) const {

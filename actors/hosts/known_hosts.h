@@ -14,14 +14,14 @@
 
 namespace troupe {
 
-// 0 if `host` has not met `other`.
+// The data directory that `host` remembers of `other`; 0 if it has not met `other`.
 inline uint64_t incarnation_met(const auto& host, node_id other) {
   for (const auto& met : host.met())
     if (met.id() == other.value) return met.incarnation();
   return 0;
 }
 
-// Of a cluster whose hosts are not known yet.
+// A map that has only the id, for a cluster whose hosts are not known yet.
 proto::ClusterMap cluster_map_with_id(uint64_t id);
 
 absl::StatusOr<proto::HostRecord> read_host_record(storage::group_storage& storage);
@@ -45,17 +45,20 @@ class known_hosts {
   // Whether the host's address and all of its `cluster` changed at once: the whole cluster has
   // moved, or this is a copy of it. That holds until the address changes again.
   bool is_relocated() const { return record_.relocated(); }
-  // That of the start before this one; empty if it is not known.
+  // This host's address at its previous start; empty if it is not known.
   const std::string& last_address() const { return last_address_; }
   std::set<node_id> met() const;
-  // An operator has said that they are gone for good.
+  // The hosts that an operator has declared gone for good.
   std::set<node_id> forgotten() const;
-  // False when one of the two remembers another data directory of the other.
-  bool trusts(const proto::HostReply& other, node_id self) const;
+  // False if either host remembers a different data directory (incarnation) of the other, or if
+  // `other` reports none. Its catalog may then be that of another cluster, and a host that believed
+  // it could delete replicas of groups that still exist.
+  bool agrees_on_incarnations(const proto::HostReply& other, node_id self) const;
   void describe(proto::HostReply& reply) const;
   const proto::ClusterMap& cluster_map() const { return record_.cluster_map(); }
 
-  // The first directory of a host counts.
+  // Remembers the host's data directory, unless one is remembered already. If a later directory
+  // replaced the first, a host that has lost its disk would pass for the original.
   absl::Status meet(node_id id, uint64_t incarnation);
   // Replaces what is known of a host; 0 forgets it.
   absl::Status remember(node_id id, uint64_t incarnation);

@@ -11,13 +11,16 @@ namespace troupe {
 
 class leader_balance {
  public:
-  // `others`: how many groups each host leads that may lead more. Other hosts give to the same
-  // ones at the same time, so each closes only its part of a difference.
+  // `own` is the number of groups that this host leads. `others` has that number for each host that
+  // accepts more leaderships.
+  //
+  // Other hosts transfer leaderships to the same receivers at the same time. So this host closes
+  // only its share of each difference; otherwise a receiver would end up with too many.
   leader_balance(node_id self, size_t own, const std::map<node_id, size_t>& others,
                  size_t max_transfers)
       : self_(self), max_transfers_(max_transfers), own_(own) {
     for (const auto& [id, leads] : others)
-      if (leads + 1 < own)
+      if (transfer_evens_out(own, leads))
         takers_[id] = {leads, std::max<size_t>((own - leads) / (others.size() + 1), 1)};
   }
 
@@ -30,24 +33,33 @@ class leader_balance {
     if (is_done() || members.joint() || !members.contains(self_)) return {};
     node_id best;
     for (const auto& [id, taker] : takers_) {
-      const bool may = members.is_voter(id) && !absent.contains(id) &&
-                       members.nodes().at(id).priority >= members.nodes().at(self_).priority;
-      if (may && (!best || taker.leads < takers_.at(best).leads)) best = id;
+      const bool is_eligible =
+          members.is_voter(id) && !absent.contains(id) &&
+          members.nodes().at(id).priority >= members.nodes().at(self_).priority;
+      if (is_eligible && (!best || taker.leads < takers_.at(best).leads)) best = id;
     }
     if (!best) return {};
     ++given_;
     --own_;
     ++takers_.at(best).leads;
-    --takers_.at(best).takes;
-    std::erase_if(takers_,
-                  [&](const auto& t) { return t.second.takes == 0 || t.second.leads + 1 >= own_; });
+    --takers_.at(best).quota;
+    std::erase_if(takers_, [&](const auto& t) {
+      return t.second.quota == 0 || !transfer_evens_out(own_, t.second.leads);
+    });
     return best;
   }
 
  private:
   struct taking_host {
-    size_t leads = 0, takes = 0;
+    size_t leads = 0;
+    size_t quota = 0;  // how many more leaderships it may get in this pass
   };
+
+  // With a difference of one, a transfer would only swap the two counts, and the leadership would
+  // move back and forth.
+  static bool transfer_evens_out(size_t giver_leads, size_t taker_leads) {
+    return taker_leads + 1 < giver_leads;
+  }
 
   const node_id self_;
   const size_t max_transfers_;

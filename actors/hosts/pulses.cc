@@ -57,7 +57,8 @@ bool pulses::has_older_host() const {
   });
 }
 
-// Then a host with this id at `address` is a copy, or has another name for the same address.
+// Whether the host with this id is up at a different address. If so, the host at `address` is
+// either a copy of it, or the same host under another name.
 bool pulses::answers_elsewhere(node_id id, const std::string& address) const {
   const auto host = others_.find(id);
   return host != others_.end() && host->second.address != address && table_.is_up(id);
@@ -86,7 +87,8 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   return {raft_errc::none, {}, {}, "", out.SerializeAsString()};
 }
 
-// What arrived while this process was held up is not read yet, so only the time until `due` counts.
+// Silence is measured until `due`, not until now. If this process was held up, answers may be
+// waiting unread, and their hosts would wrongly be reported as lost.
 void pulses::send(instant due, duration grace) {
   const auto timeout = table_.timeout() + grace;
   std::erase_if(callers_, [&](const auto& c) { return due >= c.second.until; });
@@ -119,14 +121,17 @@ void pulses::send_to(const host_links::link& to, duration timeout) {
           [](const caf::error&) { /* it is asked again */ });
 }
 
-// A distant host is not late. Nor is one whose path has become longer, since the usual time creeps
-// up.
+// An answer is late only in comparison with that host's usual round trip. Otherwise a distant host
+// would always be late. The usual time is the shortest one seen, but it may rise a little with each
+// answer, so that it adapts when the network path becomes longer.
 void pulses::note_round_trip(other_host& host, duration took) {
   host.round_trip = std::min(took, host.round_trip.value_or(took) + table_.period() / 100);
   late_ |= took > *host.round_trip + table_.period();
 }
 
-bool pulses::check_cluster(const proto::PulseReply& reply) {
+// Returns false if the answer comes from another cluster. That is logged once for each run of the
+// other host, and not at every pulse.
+bool pulses::adopt_cluster_or_warn(const proto::PulseReply& reply) {
   const node_id from(reply.from());
   const bool is_own = identity_.adopt(reply.cluster_map_id());
   if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
@@ -140,12 +145,16 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
                       instant asked) {
   const node_id from(reply.from());
   auto& host = others_[from];
-  if (!check_cluster(reply)) return;
-  if (answers_elsewhere(from, address) && reply.run() != host.run) return;
-  const bool is_known = reply.run() == host.run && reply.epoch() == host.epoch;
-  if (asked < host.asked || (!has_list && !is_known)) return;
+  if (!adopt_cluster_or_warn(reply)) return;
+  const bool is_from_copy = answers_elsewhere(from, address) && reply.run() != host.run;
+  if (is_from_copy) return;
+  const bool is_list_known = reply.run() == host.run && reply.epoch() == host.epoch;
+  // An answer that a later one has overtaken would bring back an outdated list of leaderships.
+  if (asked < host.asked) return;
+  // The answer leaves out a list that this host no longer has. Taking it would empty the list.
+  if (!has_list && !is_list_known) return;
   const bool came = !table_.is_up(from) || reply.run() != host.run;
-  if (!is_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
+  if (!is_list_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
   note_round_trip(host, now() - asked);
   host.takes_leaderships = reply.takes_leaderships();
   host.heartbeat_interval.reset();
@@ -165,7 +174,7 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
     TROUPE_EVENT(info) << "host " << from << " answers";
     on_.came(from);
   }
-  on_.answered(from, asked, !is_known);
+  on_.answered(from, asked, !is_list_known);
 }
 
 void pulses::report_catalog(node_id id) {

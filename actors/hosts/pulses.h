@@ -42,22 +42,22 @@ class pulses {
   pulses(coordinator_actor::pointer self, pulse_table& table, options o, events on)
       : self_(self), table_(table), options_(std::move(o)), on_(std::move(on)) {}
 
-  // Asks all other hosts. Those that had not answered for the timeout and `grace` at `due` are
-  // lost.
+  // Sends a pulse to all other hosts. `due` is the time for which this call was scheduled. A host
+  // is reported as lost if by then it had been silent for the timeout plus `grace`.
   void send(instant due, duration grace);
   admin_reply answer(const std::string& pulse, bool takes_leaderships, duration heartbeat_interval);
 
-  // Of this host.
+  // The leaderships of this host, which it lists in its answers.
   void add_leadership(group_id group, leader_id leader);
   void remove_leadership(group_id group, leader_id leader);
 
   // Whether an answer since the last call took longer than usual: this host or the other is behind.
   bool take_late() { return std::exchange(late_, false); }
-  // As of the last answer of the leader's host.
+  // Whether the leader's host listed this leadership in its last answer.
   bool is_listed(group_id group, leader_id leader) const;
-  // Of the hosts that are up and take further ones.
+  // How many groups each host leads, for the hosts that are up and accept more leaderships.
   std::map<node_id, size_t> leadership_counts() const;
-  // Of the hosts that are up (heartbeat_pace.h).
+  // These two consider only the hosts that are up. They set the pace in heartbeat_pace.h.
   duration longest_heartbeat_interval() const;
   bool has_older_host() const;
 
@@ -67,9 +67,9 @@ class pulses {
     bool takes_leaderships = false;
     std::string address;  // at which it answers
     uint64_t run = 0, epoch = 0, catalog_version = 0;
-    uint64_t foreign_run = 0;            // the last one that was logged as of another cluster
-    instant asked = instant::min();      // the last pulse that was answered
-    std::optional<duration> round_trip;  // without load
+    uint64_t foreign_run = 0;                    // the last run that was logged as foreign
+    instant asked = instant::min();              // when the last answered pulse was sent
+    std::optional<duration> round_trip;          // without load
     std::optional<duration> heartbeat_interval;  // a host before 0.5.0 tells none
     leaderships leads;
   };
@@ -81,7 +81,7 @@ class pulses {
 
   void send_to(const host_links::link& to, duration timeout);
   void note_round_trip(other_host& host, duration took);
-  bool check_cluster(const proto::PulseReply& reply);
+  bool adopt_cluster_or_warn(const proto::PulseReply& reply);
   bool answers_elsewhere(node_id id, const std::string& address) const;
   void on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
                 instant asked);

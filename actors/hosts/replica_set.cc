@@ -22,7 +22,8 @@ namespace {
 
 bool is_live(const proto::Group& record) { return record.state() == proto::Group::LIVE; }
 
-// kFailedPrecondition of the storage: actors that exit still hold the files.
+// The storage returns kFailedPrecondition while exiting actors still hold the files. That will
+// pass, so it becomes kAborted, which tells the caller to try again.
 absl::Status again_if_held(const absl::Status& status) {
   return absl::IsFailedPrecondition(status) ? absl::AbortedError(status.message()) : status;
 }
@@ -37,9 +38,11 @@ absl::Status check_order(const proto::Group& has, const proto::Group& wanted) {
     if (same_generation && same_founders && wanted.kind() == has.kind()) return absl::OkStatus();
     return absl::FailedPreconditionError("another group has this name");
   }
-  const bool returns = same_generation && has.state() == proto::Group::MOVED &&
-                       (!wanted.has_first() || has.is_name_only());
-  if (returns || wanted.generation() > has.generation()) return absl::OkStatus();
+  // A replica may return to a host that it has left, but not as a founder: a late order would
+  // bootstrap the group a second time. A host that has only kept the name may still be a founder.
+  const bool may_return = same_generation && has.state() == proto::Group::MOVED &&
+                          (!wanted.has_first() || has.is_name_only());
+  if (may_return || wanted.generation() > has.generation()) return absl::OkStatus();
   return absl::FailedPreconditionError("its replica here was removed");
 }
 
@@ -166,7 +169,8 @@ absl::Status replica_set::check_new(const proto::Group& wanted, const proto::Gro
   return before != nullptr ? check_order(*before, wanted) : check_hash(wanted.name());
 }
 
-// For a name that has no record.
+// Replicas are stored and addressed by the hash of their group's name, so two names must not share
+// one. Call it only for a name that has no record here.
 absl::Status replica_set::check_hash(const std::string& name) const {
   const std::lock_guard lock(mutex_);
   if (!replicas_.contains(id_of_group(name))) return absl::OkStatus();
@@ -282,7 +286,8 @@ absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool
   auto opened = opened_.extract(name);
   auto files = opened ? opened.mapped().get() : options_.storage->open(name, rng_() | 1);
   if (!files.ok()) return again_if_held(files.status());
-  // A restored backup would lead as a second group of this name.
+  // A replica that joins must start empty. Data in its directory may be a restored backup, with
+  // which it would become the leader of a second group of this name.
   if (joins && files->log->tail().last)
     return absl::AlreadyExistsError(
         absl::StrCat("groups/", name, " has data already; delete that directory, or remove the ",
@@ -312,7 +317,7 @@ void replica_set::set_node(const std::string& name, absl::StatusOr<raft> node) {
   if (node.ok()) ++count;
   std::unique_lock lock(mutex_);
   std::swap(replicas_[group].node, node);
-  // One that has exited returns at once.
+  // shutdown() with a zero timeout does not block, and returns true if the node has exited.
   std::erase_if(exiting_, [](raft& r) { return r.board()->ended() && r.shutdown(duration()); });
   if (node.ok()) exiting_.push_back(*node);
   lock.unlock();
@@ -350,7 +355,8 @@ absl::Status replica_set::stop(const proto::Group& ended) {
   return absl::OkStatus();
 }
 
-// Once they are gone, an operator may restore a backup in their place.
+// The record notes that the files are erased, so that they are never deleted a second time. An
+// operator may have restored a backup in their place by then.
 absl::Status replica_set::erase(const std::string& name) {
   auto ended = find(name);
   if (!ended || is_live(ended->record) || ended->record.erased()) return absl::OkStatus();

@@ -78,17 +78,22 @@ std::string host_readiness::update(std::vector<group_health>& groups, instant no
   size_t count = 0;
   for (auto& g : groups) {
     const bool is_down = g.state <= group_state::unavailable;
-    if (!is_down && (!g.has_unapplied || g.state == group_state::joining)) continue;
+    const bool may_be_stalled = g.has_unapplied && g.state != group_state::joining;
+    if (!is_down && !may_be_stalled) continue;
     const auto known = before.find(g.name);
-    const bool goes_on = known != before.end() && (is_down || known->second.applied == g.applied);
-    const auto since = goes_on ? known->second.since : now;
+    const bool is_same_trouble =
+        known != before.end() && (is_down || known->second.applied == g.applied);
+    const auto since = is_same_trouble ? known->second.since : now;
     suspects_[g.name] = {since, g.applied};
     const bool lasts = now - since >= max_ready_stall;
     if (!is_down && lasts) {
       g.state = group_state::unavailable;
       g.problem = stall_beyond(unready_after, {.writes = now - since});
     }
-    if (!lasts && g.state != group_state::failed && (was_ready_ || !is_down)) continue;
+    // Once the host has been ready, a short outage does not count, or any election would make the
+    // whole host unready.
+    const bool counts_at_once = g.state == group_state::failed || (is_down && !was_ready_);
+    if (!lasts && !counts_at_once) continue;
     ++count;
     if (worst == nullptr || is_worse(g, *worst)) worst = &g;
   }

@@ -42,11 +42,12 @@ bool is_worse(const group_health& a, const group_health& b);
 // groups one is often between two leaders, so from then on `unavailable` counts only when it lasts.
 class host_readiness {
  public:
-  // Returns why the host is not ready, or an empty text. Also finds the groups whose machines
-  // stall.
+  // Returns why the host is not ready, or an empty text. Also marks a group as `unavailable`
+  // if it has committed entries to apply, and has applied none for `max_ready_stall`.
   std::string update(std::vector<group_health>& groups, instant now);
 
  private:
+  // A group that cannot serve, or has entries to apply, at each update since `since`.
   struct suspect {
     instant since;
     log_index applied;

@@ -36,7 +36,8 @@ move_runner::~move_runner() {
 void move_runner::set_waiting(const std::vector<replica_move>& moves) {
   std::erase_if(workers_, [this](const auto& w) { return threads_.wait(duration(), w); });
   const std::lock_guard lock(mutex_);
-  // A group that always fails makes its target rest, so it must not come before the others.
+  // Groups whose last move failed go last. A failure makes the target host rest, so a group that
+  // always fails would otherwise keep all other groups from that host.
   waiting_.clear();
   for (const bool has_failed : {false, true})
     for (const auto& m : moves)
@@ -100,7 +101,8 @@ void move_runner::work(running_moves::iterator move) {
   }
 }
 
-// A cleanup that succeeds follows a move that has failed, so it ends no series of failures.
+// Only a successful move with a target clears the failures of its group and target. A cleanup has
+// no target and often follows a failed move. If it cleared them, the rest would never grow.
 void move_runner::note_result(const running_move& move, const absl::Status& result) {
   const auto& m = move.what;
   if (result.ok()) {

@@ -43,7 +43,7 @@ class planner {
     std::vector<const group_state*> idle, sound;
     for (const auto& g : cluster_.groups) {
       if (cluster_.running.contains(g.name))
-        follow(g, cluster_.running.at(g.name));
+        check_running_move(g, cluster_.running.at(g.name));
       else
         idle.push_back(&g);
     }
@@ -51,7 +51,7 @@ class planner {
       if (!repair(*g) && !spread(*g) && !use_learner(*g)) sound.push_back(g);
     balance(sound);
     for (const auto& [name, running] : cluster_.running)
-      if (!followed_.contains(name)) plan_.hopeless.insert(name);
+      if (!may_go_on_.contains(name)) plan_.hopeless.insert(name);
     std::ranges::sort(plan_.moves, {}, [](const auto& m) { return std::tie(m.why, m.group); });
     return std::move(plan_);
   }
@@ -72,8 +72,9 @@ class planner {
     return !g.voters.contains(to) && !g.leftovers.contains(to) && can_hold(to, g) &&
            !host(to).is_resting && std::ranges::none_of(g.voters, clashes);
   }
-  // How many more voters the zone of `from` has than that of `to`; 1 within a zone. A move keeps
-  // the spread from 1 on, and improves it from 2 on.
+  // How many more of the group's voters are in the zone of `from` than in that of `to`; 1 if the
+  // zone is the same. With 1, a move leaves the voters as evenly spread over the zones as before.
+  // With 2 or more it improves the spread, and with less than 1 it makes the spread worse.
   int zone_surplus(const group_state& g, node_id from, node_id to) const {
     const auto &before = host(from).zone, &after = host(to).zone;
     if (before == after) return 1;
@@ -81,7 +82,8 @@ class planner {
            count_in_zone(cluster_.hosts, g.voters, after);
   }
 
-  // In the emptiest zone: a learner, which has some of the log, or else the emptiest host.
+  // Prefers the zone with the fewest of the group's other voters, then a learner, because it has
+  // some of the log already, and then the host with the lowest load. 0 if no host can take it.
   node_id best_target(const group_state& g, node_id from) const {
     auto others = g.voters;
     others.erase(from);
@@ -111,7 +113,9 @@ class planner {
     return true;
   }
 
-  void follow(const group_state& g, const replica_move& m) {
+  // A running move may go on only while its group has a leader, the other voters are those for
+  // which it was planned, and its target can hold the replica. run() reports the rest as hopeless.
+  void check_running_move(const group_state& g, const replica_move& m) {
     count_as_done(g, m);
     const auto bystanders = [&](host_ids ids) {
       ids.erase(m.from);
@@ -120,10 +124,11 @@ class planner {
     };
     if (g.has_leader && bystanders(g.voters) == bystanders(m.voters) &&
         (!m.to || (cluster_.hosts.contains(m.to) && can_hold(m.to, g))))
-      followed_.insert(g.name);
+      may_go_on_.insert(g.name);
   }
 
-  // These three return false if the group needs nothing of the kind.
+  // repair(), spread() and use_learner() return true if they have dealt with the group: a move is
+  // planned, or the group must wait. No later step may then plan a move for it.
 
   bool repair(const group_state& g) {
     if (!g.has_leader) return give_up(g, "the group has no leader");
@@ -148,7 +153,8 @@ class planner {
     return silent && give_up(g, "waiting up to replace-after for the replica of host " +
                                     std::to_string(silent.value));
   }
-  // It comes after the repairs, since a broken disk may refuse it for ever.
+  // A leftover is deleted only when no repair can be planned. A broken disk may refuse the deletion
+  // for ever, and the repairs would then never get their turn.
   bool delete_leftover(const group_state& g) {
     return !g.leftovers.empty() && add(g, *g.leftovers.begin(), {}, move_reason::cleanup);
   }
@@ -170,7 +176,8 @@ class planner {
     return to && zone_surplus(g, from, to) >= 2 && add(g, from, to, move_reason::spread);
   }
 
-  // A learner is left of an interrupted move, which is finished if it still helps.
+  // A learner remains from an interrupted move. The move is finished if it still evens out the
+  // load. Otherwise the learner is removed.
   bool use_learner(const group_state& g) {
     if (g.learners.empty()) return false;
     const auto to = *g.learners.begin();
@@ -179,6 +186,8 @@ class planner {
     return from ? add(g, from, to, move_reason::balance) : add(g, to, {}, move_reason::cleanup);
   }
 
+  // The loads must differ by at least 2. With a difference of 1, a move would only swap them, and
+  // the replica would move back and forth.
   bool evens_out(const group_state& g, node_id from, node_id to) const {
     return load_.at(from) >= load_.at(to) + 2 && can_take(to, g, from) &&
            zone_surplus(g, from, to) >= 1;
@@ -215,10 +224,10 @@ class planner {
     return h.second.zone == cluster_.hosts.begin()->second.zone;
   });
   std::map<node_id, int64_t> load_;  // how many groups each host is a voter of
-  std::set<std::string> followed_;
+  std::set<std::string> may_go_on_;  // groups whose running move is still valid
   std::map<node_id, std::vector<const group_state*>> movable_;
   std::set<const group_state*> moved_;
-  std::set<std::pair<node_id, node_id>> exhausted_;
+  std::set<std::pair<node_id, node_id>> exhausted_;  // (from, to) with no group left to move
   plan plan_;
 };
 

@@ -6,6 +6,8 @@
 namespace troupe {
 namespace {
 
+// Turns each log entry into the messages that handlers got for it. Entries before `from` yield no
+// messages, but their envelopes are read, since they may describe later entries.
 class feed_reader {
  public:
   feed_reader(const feed_notes& notes, const program_types& own, log_index from)
@@ -20,11 +22,14 @@ class feed_reader {
     auto messages = note != nullptr ? note->unlogged : std::vector<std::string>();
     const auto handled = note != nullptr ? note->handled : std::nullopt;
     if (!entry) return messages;
+    // A message of the program has a `handled` note only if the machine has declined it.
+    const bool was_declined = handled.has_value();
     if (own)
-      add_carried(*own, envelope, handled.value_or(feed_notes::id_range(0, UINT64_MAX)), messages);
-    else if (!handled && at <= described_up_to_)
-      add(*command, messages);
-    else if (!handled)
+      add_calls_or_responses(*own, envelope, handled.value_or(feed_notes::id_range(0, UINT64_MAX)),
+                             messages);
+    else if (!was_declined && at <= described_up_to_)
+      add_converted(*command, messages);
+    else if (!was_declined)
       messages.emplace_back(*command);
     return messages;
   }
@@ -39,15 +44,16 @@ class feed_reader {
     return envelope;
   }
 
-  void add_carried(const own_entry& entry, const std::optional<types_envelope>& envelope,
-                   feed_notes::id_range handled, std::vector<std::string>& into) const {
+  void add_calls_or_responses(const own_entry& entry, const std::optional<types_envelope>& envelope,
+                              feed_notes::id_range handled, std::vector<std::string>& into) const {
     if (!envelope || entry.request.what == own_request::kind::types || !entry.is_approved()) return;
     for (const auto& [id, message] : envelope->messages)
-      if (id >= handled.first && id <= handled.second) add(message, into);
+      if (id >= handled.first && id <= handled.second) add_converted(message, into);
   }
 
-  // An entry before the snapshot may be of a type that this program no longer has.
-  void add(std::string_view entry, std::vector<std::string>& into) const {
+  // Leaves out a message that cannot be converted. An entry before the snapshot may have a type
+  // that this program no longer has.
+  void add_converted(std::string_view entry, std::vector<std::string>& into) const {
     if (auto own = to_own_.convert_entry(entry); own.ok()) into.push_back(*std::move(own));
   }
 

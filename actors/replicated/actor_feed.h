@@ -25,15 +25,17 @@ class feed_notes {
   struct note {
     // Timers and events, handled before the entry's own messages.
     std::vector<std::string> unlogged;
-    std::optional<id_range> handled;  // unless all messages of the entry were
+    // Absent if all messages of the entry were handled.
+    std::optional<id_range> handled;
 
     friend auto inspect(auto& f, note& n) { return f(n.unlogged, n.handled); }
   };
 
   // `at` never decreases.
   void add_unlogged(log_index at, std::string entry);
+  // Notes that handlers did not get all messages of the entry `at`, but only those in `handled`.
   void add_exception(log_index at, id_range handled = {});
-  // Some of these notes may stay.
+  // Drops the notes up to this index. Only whole blocks are dropped, so some of them may stay.
   void forget(log_index up_to);
   // Converts the loaded notes from an earlier program's types to this program's.
   void adopt(const translator& messages);

@@ -94,7 +94,8 @@ void actor_machine::begin_new_cluster(log_index last) {
   set_founding(0);
 }
 
-// The answers to envelopes have the founding id.
+// The cached answers to envelopes contain the founding id. They are cleared, or clients would still
+// get the old id and not notice a new life.
 void actor_machine::set_founding(uint64_t founding) {
   founding_ = founding;
   commands_.answer.clear();
@@ -111,6 +112,7 @@ void actor_machine::apply(log_index first, frames_view commands, frames& results
 
 void actor_machine::apply_one(std::string_view command) {
   const auto entry = parse_entry(command);
+  // The last envelope describes this command only if `position` is less than its count.
   const auto position = at_.value - commands_.at.value - 1;
   if (!entry) {
     result_ = error_result(make_error(raft_errc::invalid));
@@ -127,13 +129,15 @@ void actor_machine::apply_one(std::string_view command) {
   }
 }
 
-// No handler gets any message of the entry.
+// Answers the current entry without calling a handler. The note in the feed keeps subscribers from
+// getting the entry's messages as if they had been handled.
 void actor_machine::decline(std::string result) {
   result_ = std::move(result);
   library_.feed.add_exception(at_);
 }
 
-// An unknown entry gets an empty result.
+// Applies a command that is meant for the library. A command of an unknown kind gets an empty
+// result.
 void actor_machine::apply_own(const own_entry& entry) {
   result_.clear();
   const bool is_approved = entry.id == own_entry_id::since_0_5;
@@ -192,17 +196,19 @@ void actor_machine::apply_decision(const own_entry& entry) {
     throw unfit_program(
         absl::StrCat("this program cannot read the cluster's agreed types, as of entry ", at_.value,
                      ": ", fit.message()));
-  const auto is_new = [this](const auto& type) {
+  const auto is_newly_retired = [this](const auto& type) {
     return !library_.agreed || !library_.agreed->retired.contains(type.first);
   };
-  if (std::ranges::any_of(next->retired, is_new)) library_.retired_at = 0;
+  if (std::ranges::any_of(next->retired, is_newly_retired)) library_.retired_at = 0;
   if (next->bounds_callers) agenda_.callers().begin_forgetting(agenda_.now().value);
   library_.agreed = std::move(next);
   note_retirement();
 }
 
-// Finds `retired_at`. That takes a look at all that is pending, so it is done only when it matters,
-// and the index may be later than it could be.
+// Sets `retired_at` to the current index once no pending timer, output, call or notice has a
+// retired type, and resets it while one has. This scans everything that is pending, so it runs only
+// for a decision, a snapshot or a query of the requirements. The index may therefore be later than
+// necessary.
 void actor_machine::note_retirement(const pending_types* known) {
   if (!library_.agreed) return;
   const auto& retired = library_.agreed->retired;
@@ -210,6 +216,7 @@ void actor_machine::note_retirement(const pending_types* known) {
     return own_types().find(type.first) != nullptr;
   };
   if (std::ranges::none_of(retired, is_known)) return;
+  // `all` starts with the types of the timers, and the other types are merged into it.
   auto [all, outputs, calls, notices] = known != nullptr ? *known : agenda_.pending();
   for (const auto id : calls) all.insert(state_->description().calls.at(id).response);
   for (auto* more : {&outputs, &calls, &notices}) all.merge(*more);
@@ -232,14 +239,14 @@ void actor_machine::apply_calls(const open_envelope& calls, uint64_t since) {
                                                               agenda_.now().value);
   if (admission != caller_table::admission::admitted) return decline(refusal_of(admission));
   auto done = value_in_result<types_envelope>(calls.answer).value_or(types_envelope());
-  std::string obstacle = error_result(make_error(raft_errc::busy));
+  std::string error_if_no_results = error_result(make_error(raft_errc::busy));
   size_t result_bytes = 0;
   handled_messages handled;
   for (const auto& [id, bytes] : messages) {
     auto result = table.earlier_result(caller, id);
     if (!result) {
       const auto entry = parse_entry(bytes);
-      if (entry && entry->since > version_) obstacle = too_early(*entry);
+      if (entry && entry->since > version_) error_if_no_results = too_early(*entry);
       if (!entry || entry->since > version_ || !agenda_.takes_calls()) break;
       write(*entry, calls.to_own);
       if (library_.agreed && library_.agreed->retired.contains(entry->id)) library_.retired_at = 0;
@@ -247,17 +254,21 @@ void actor_machine::apply_calls(const open_envelope& calls, uint64_t since) {
       table.keep_result(caller, id, entry->id, *(result = result_));
     }
     if (result->size() > call_table::max_entry_bytes) result = caller_table::lost_result();
-    if (std::exchange(result_bytes, result_bytes + result->size()) < call_table::max_entry_bytes)
-      done.messages.emplace_back(id, *std::move(result));
+    const bool answer_has_room = result_bytes < call_table::max_entry_bytes;
+    result_bytes += result->size();
+    if (answer_has_room) done.messages.emplace_back(id, *std::move(result));
   }
   if (handled.count != messages.size()) library_.feed.add_exception(at_, handled.ids);
-  result_ = done.messages.empty() ? obstacle : result_with(done);
+  result_ = done.messages.empty() ? error_if_no_results : result_with(done);
 }
 
 void actor_machine::apply_responses(const open_envelope& responses) {
   const auto& messages = responses.what.messages;
   agenda_.lives().name_first(responses.what.source);
-  // A courier of a later release names a new life before it delivers any call.
+  // Since release 0.5.0, a courier names a new life before it delivers any call. Responses without
+  // an entry of that release show that a leader of release 0.4.0 has delivered calls under the
+  // earlier identity. The actor keeps that identity, or the targets would not recognize repeated
+  // calls.
   if (!messages.empty() && agenda_.newest_id() != own_entry_id::since_0_5)
     agenda_.lives().continue_life();
   handled_messages handled;
@@ -271,7 +282,8 @@ void actor_machine::apply_responses(const open_envelope& responses) {
   result_.assign(1, value_follows);
 }
 
-// The text of the error reaches handlers, so it must never change.
+// Gives each pending call to `target` an error as its response. Handlers see the text of the error,
+// so it must never change: replicas of different releases could otherwise diverge.
 void actor_machine::fail_calls(const std::string& target) {
   const auto calls = agenda_.calls().abandon(target);
   for (const auto& [id, bytes] : calls) {
@@ -294,7 +306,8 @@ void actor_machine::tell_gone(const std::vector<client>& gone, log_index at) {
   for (const auto& who : gone) write_unlogged(entry_of(client_down{who}), at);
 }
 
-// For a message that no log entry has. Subscribers get it with the entry `at`.
+// Gives a handler a message that is not in the log, such as a timer. Subscribers could not find it
+// there, so the feed keeps it for them with the entry `at`.
 void actor_machine::write_unlogged(std::string entry, log_index at) {
   const auto message = parse_entry(entry);
   if (!message) return;
@@ -334,7 +347,8 @@ void actor_machine::write(message_entry entry, const translator& to_own, client 
 void actor_machine::set_time(log_time now) {
   agenda_.set_time(now);
   auto& clients = agenda_.clients();
-  // The time is that of the next batch.
+  // `now` is the time of the batch that is applied next, so the following messages belong to the
+  // next entry.
   while (clients.due() && clients.due() <= agenda_.now())
     tell_gone(clients.expire(agenda_.now()), at_.next());
   for (auto left = state_->description().max_timers_per_batch; left > 0; --left) {

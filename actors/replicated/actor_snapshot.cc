@@ -94,6 +94,7 @@ class image_digest final : public digest_source {
         done += element.size();
       };
       if (map.encode_more(add)) continue;
+      // The map is complete. The sum of its elements' hashes takes its place in the image.
       for (size_t i = 0; i < sizeof sum_; ++i)
         state_.bytes[map.offset + i] = static_cast<char>(sum_ >> 8 * i);
       sum_ = 0;
@@ -176,13 +177,15 @@ absl::StatusOr<std::string> convert_state(std::string bytes, const snapshot_type
   const auto before = schema_in(written.program.state).root().parts;
   const auto now = schema_in(own.state).root().parts;
   std::string omitted;
-  bool are_initial_now = true;
+  // The reader gives omitted fields this program's initial values. If those differ from the
+  // writer's, the writer's values must be appended, or the state would change when it is loaded.
+  bool has_same_initial_values = true;
   for (auto i = before.size() - std::min<size_t>(written.omitted_fields, before.size());
        i < before.size(); ++i) {
     omitted += before[i].initial;
-    are_initial_now &= i < now.size() && now[i].initial == before[i].initial;
+    has_same_initial_values &= i < now.size() && now[i].initial == before[i].initial;
   }
-  if (how.keeps_bytes() && are_initial_now) return bytes;
+  if (how.keeps_bytes() && has_same_initial_values) return bytes;
   return how(bytes += omitted);
 }
 
@@ -243,10 +246,12 @@ absl::Status restore_sections(erased_state& state, library_state& library, secti
 
 }  // namespace
 
-// Release 0.3.0 ignores what follows the state_section, so the types can always go there. It skips
-// no section before a struct's own snapshot, so such a snapshot gets the types only once the log
-// has an entry that 0.3.0 cannot read either. Likewise, an empty lives_section keeps release 0.4.0
-// from loading a state whose appendix it must not ignore.
+// The order of the sections lets an older release load a snapshot when that is safe:
+// - Release 0.3.0 ignores what follows the state_section, so the types can always go there.
+// - Release 0.3.0 cannot skip a section before a struct's own snapshot. Such a snapshot gets the
+//   types only after the log has an entry that 0.3.0 cannot read either.
+// - Release 0.4.0 would ignore the appendix. Once the state depends on the appendix, an empty
+//   lives_section comes first, which makes that release refuse the snapshot.
 std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_state& library) {
   const auto& asked = library.asked;
   snapshot_types types{state.description().types.with(appendix_of(library)), 0, asked.save_more()};
@@ -264,6 +269,7 @@ std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_
     const bool is_large = !image.large_maps.empty();
     if (!is_large)
       types.omitted_fields = omit_initial_fields(image, schema_in(types.program.state));
+    // A trial load finds an unreadable state now, instead of when a node needs the snapshot.
     if (const auto loads = load(state, image.bytes, /*keeps=*/false); !loads.ok())
       throw std::runtime_error(absl::StrCat("it would not load: ", loads.message()));
     if (is_large) {

@@ -71,13 +71,14 @@ class agenda {
   // Removes the earliest timer that is due, if any, and returns its entry.
   std::optional<std::string> take_due();
 
-  // A new cluster continues from this state after log index `last`. Its ids are raised, which keeps
-  // them above those of the old cluster unless that has spread them since.
+  // A new cluster continues from this state after log index `last`. The ids are raised so that they
+  // stay above those that the old cluster has handed out, unless the old cluster has called
+  // spread_ids() since.
   void begin_life(uint64_t last);
   // Moves the ids, once, to a range that no other group has.
   void spread_ids(uint64_t random);
-  // Notes an entry with this id. Snapshots need no longer be readable by a release that exits at
-  // it.
+  // Records that an entry with this id was applied. A release that does not know the id exits at
+  // that entry, so later snapshots need not be readable by that release.
   void note_entry(own_entry_id id) { newest_id_ = std::max(newest_id_, id); }
   own_entry_id newest_id() const;
 
@@ -91,8 +92,8 @@ class agenda {
   std::string save_more() const;
   // Adds the parts that release 0.4.0 lacks.
   void save_appendix(format_appendix& into) const;
-  // Loads what those two have saved, and converts all entries from the types of the program that
-  // saved them (`written`) to this program's (`own`).
+  // Loads what save_more() and save_appendix() have saved, and converts all entries from the types
+  // of the program that saved them (`written`) to this program's (`own`).
   absl::Status adopt(std::string_view more, const format_appendix& added,
                      const program_types& written, const program_types& own);
 
@@ -105,6 +106,8 @@ class agenda {
 
   static constexpr uint64_t least_spread_id = uint64_t{1} << 48;
 
+  // No timer fires while outputs, notices or calls are at their bound, since its handler could add
+  // more of them.
   bool holds_timers_back() const {
     return std::max({output_bytes_, clients_.bytes(), calls_.bytes()}) >= max_output_bytes;
   }

@@ -35,7 +35,8 @@ void courier::on_exit() {
   count_stalls(0);
 }
 
-// The other couriers of the node add to the same sum.
+// All couriers of the node share this metric, so each adds the change of its own count instead of
+// setting the value.
 void courier::count_stalls(size_t count) {
   node_.board()->measured().stalled_deliveries += count - std::exchange(counted_stalls_, count);
 }
@@ -90,8 +91,10 @@ void courier::write_checked(const peer_actor& server, const std::string& to, fra
         });
 }
 
-// The ids of a cluster differ from those of any other cluster, and the time covers a cluster that
-// has no founding id. The first life is named by an entry that release 0.4.0 knows.
+// The identity must differ from that of every other life. It is a hash of the cluster's id and
+// founding id, and of the log time in case there is no founding id. Its lowest bit is set, since 0
+// means that a life has no identity. The first life is named by an empty `responses` entry, because
+// release 0.4.0 does not know `name_life`.
 void courier::store_identity(const std::string& to, const identity_request& wanted) {
   const auto m = node_.metrics();
   const auto unique = std::tuple(m.cluster, m.members.founding().value, wanted.now);

@@ -16,7 +16,8 @@
 namespace troupe::entity_detail {
 namespace {
 
-// The first keys of all shards are among the first keys of each.
+// Merges the pages of all shards into one. One page from each shard is enough, since a key that is
+// among the first `limit` of all keys is also among the first `limit` of its shard.
 struct page_merger {
   void add(entity_keys page) {
     auto& keys = merged.keys;
@@ -24,18 +25,19 @@ struct page_merger {
     std::ranges::sort(keys);
     merged.has_more |= page.has_more || keys.size() > limit;
     keys.resize(std::min(keys.size(), limit));
-    if (--missing == 0 && promise.pending()) promise.deliver(std::move(merged));
+    if (--awaited_pages == 0 && promise.pending()) promise.deliver(std::move(merged));
   }
   void fail(const caf::error& why) {
     if (promise.pending()) promise.deliver(why);
   }
 
   caf::response_promise promise;
-  size_t limit = 0, missing = 0;
+  size_t limit = 0, awaited_pages = 0;
   entity_keys merged = {};
 };
 
-// Answers one listing. A front answers each request within its timeout.
+// An actor that answers one listing. Its requests need no timeout, since a front answers each
+// request within its own timeout.
 caf::behavior lister(caf::event_based_actor* self, const std::vector<caf::actor>& fronts) {
   return {[self, fronts](const list_entities& m) {
     const auto merger = std::make_shared<page_merger>(
@@ -75,7 +77,7 @@ class key_router final : public compat::proxy {
     if (m.match_elements<list_entities>()) return check_listing(m.get_as<list_entities>(0));
     return {};
   }
-  // Any front refuses an unknown message.
+  // An unknown message goes to the first front, which refuses it as any other front would.
   caf::actor receiver_of(const caf::message& m) {
     if (m.match_elements<list_entities>()) return home_system().spawn(lister, fronts_);
     return fronts_[has_key(m) ? shard_of(m.get_as<std::string>(0), fronts_.size()) : 0];

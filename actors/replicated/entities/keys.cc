@@ -8,7 +8,8 @@ namespace troupe::entity_detail {
 
 static_assert(compat::first_type_id + message_types::size <= compat::first_test_type_id - 2);
 
-// The top bits choose the shard, so each of twice as many shards would have half of one.
+// The top bits of the hash choose the shard. So doubling the number of shards would split each
+// shard into two, and move no key elsewhere.
 size_t shard_of(std::string_view key, size_t shards) {
   return (codec::hash_of(key) >> 56) * shards / max_shards;
 }

@@ -76,7 +76,8 @@ result_of<E, M> call_handler(auto& state, const M& m, entity_effects<E>* fx) {
   }
 }
 
-// One state that could not be loaded again would fail each snapshot of its shard.
+// Refuses a state that is too large or could not be loaded again. A single entity that cannot be
+// loaded would make every snapshot of its shard fail.
 template <class E>
 caf::error check_state(std::string_view bytes) {
   if (E loaded{}; !codec::reader(bytes, codec::max_state_depth / 2).get_all(loaded))
@@ -93,14 +94,16 @@ caf::error store(cow_map<std::string, E>& table, const entity_write& w, E state,
     return caf::error();
   }
   const auto bytes = codec::encode(state);
-  if (is_new && bytes == initial && !w.sets_timer()) return {};
+  const bool needs_no_storage = is_new && bytes == initial && !w.sets_timer();
+  if (needs_no_storage) return {};
   if (auto why = check_state<E>(bytes)) return why;
   table[w.self().key] = std::move(state);
   return {};
 }
 
-// A failure leaves no trace. A lack of memory is not the same on all replicas, so it stops this
-// one.
+// Runs the handler on a copy of the entity, so that a failed write changes nothing. std::bad_alloc
+// is rethrown and stops this replica: other replicas may have enough memory, so answering with an
+// error would make them diverge.
 template <class E, class M>
 result_of<E, M> write(cow_map<std::string, E>& table, entity_write& w, const M& m) {
   try {
@@ -122,7 +125,8 @@ result_of<E, M> write(cow_map<std::string, E>& table, entity_write& w, const M& 
 
 }  // namespace entity_detail
 
-// A shard holds effects back, so it needs the agenda itself.
+// A shard adds an entity's effects to the agenda only after the write has succeeded, so it needs
+// the agenda itself.
 template <class... Es>
 class effects<entity_detail::shard<Es...>> {
  public:

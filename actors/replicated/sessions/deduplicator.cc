@@ -56,6 +56,8 @@ bool deduplicator::load(const session_storage::records& all) {
     newest_record r;
     if (!codec::reader(value).get_all(r)) return false;
     table_.set_evicted_up_to(r.evicted_up_to);
+    // A restart may have interrupted the newest bundle. Its commands after `held_` are still to
+    // come, and must not be taken for commands outside a bundle.
     const auto left = std::max(r.header_at + r.count, held_.value) - held_.value;
     bundle_ = {log_index(r.header_at), static_cast<uint32_t>(left), r.is_new, {}, {}};
     return true;
@@ -64,7 +66,7 @@ bool deduplicator::load(const session_storage::records& all) {
 
 void deduplicator::apply(log_index first, frames_view commands, frames& results) {
   if (!loaded_) throw std::runtime_error("the sessions in the machine's state cannot be read");
-  if (!active_) return pass(first, commands, results);
+  if (!active_) return apply_to_inner(first, commands, results);
   const auto is_header = [](std::string_view entry) { return header_in(entry).has_value(); };
   while (!commands.empty()) {
     const auto before = commands.size();
@@ -76,7 +78,7 @@ void deduplicator::apply(log_index first, frames_view commands, frames& results)
     } else {
       const auto plain = std::distance(commands.begin(),
                                        std::find_if(commands.begin(), commands.end(), is_header));
-      pass(first, take_front(commands, static_cast<uint32_t>(plain)), results);
+      apply_to_inner(first, take_front(commands, static_cast<uint32_t>(plain)), results);
     }
     first += before - commands.size();
   }
@@ -93,7 +95,7 @@ void deduplicator::begin_bundle(const bundle_header& h, log_index at, frames& re
   if (bundle_.is_new && bundle_.left == 0) table_.keep(at, {});
   const bool repeats = !bundle_.is_new && h.count > 0;
   if (repeats) repeats_.add(at.next(), at + h.count);
-  if (storage_ == nullptr) return pass_over(at);
+  if (storage_ == nullptr) return skip_in_inner(at);
   const newest_record newest{table_.evicted_up_to(), at.value, h.count, bundle_.is_new};
   storage_->store_record(newest_key, codec::encode(newest));
   storage_->store_record(key_of_session(h.session), table_.record_of(h.session));
@@ -104,7 +106,7 @@ void deduplicator::begin_bundle(const bundle_header& h, log_index at, frames& re
   if (h.count > 0)
     reached_ = at;
   else
-    pass_over(at);
+    skip_in_inner(at);
 }
 
 void deduplicator::continue_bundle(log_index first, frames_view commands, frames& results) {
@@ -113,11 +115,11 @@ void deduplicator::continue_bundle(log_index first, frames_view commands, frames
     const auto known = take_front(bundle_.repeated, commands.size());
     results.add_all(known);
     add_empty(commands.size() - known.size(), results);
-    return pass_over(first + (commands.size() - 1));
+    return skip_in_inner(first + (commands.size() - 1));
   }
   const auto before = results.bytes().size();
   const auto count = results.size();
-  pass(first, commands, results);
+  apply_to_inner(first, commands, results);
   add_results(commands.size(),
               {std::string_view(results.bytes()).substr(before), results.size() - count});
 }
@@ -131,7 +133,9 @@ void deduplicator::add_results(uint32_t count, frames_view results) {
   if (bundle_.left == 0 && has_results) table_.keep(bundle_.header_at, std::move(bundle_.results));
 }
 
-void deduplicator::pass(log_index first, frames_view commands, frames& results) {
+// Commands up to `held_` are replayed only to rebuild the session table, and get empty results. The
+// inner machine applied them before the restart, and would otherwise apply them twice.
+void deduplicator::apply_to_inner(log_index first, frames_view commands, frames& results) {
   reached_ = first + (commands.size() - 1);
   if (first <= held_) {
     const auto done = static_cast<uint32_t>(std::min(held_, reached_).value - first.value + 1);
@@ -155,7 +159,8 @@ void deduplicator::evaluate(moment now, frames_view commands, frames& replacemen
   bool is_new = false;
   for (const auto command : commands) {
     const auto header = left == 0 ? header_in(command) : std::nullopt;
-    roles.push_back(header ? role::header : left == 0 || is_new ? role::passed : role::dropped);
+    const bool will_be_applied = left == 0 || is_new;
+    roles.push_back(header ? role::header : will_be_applied ? role::passed : role::dropped);
     if (roles.back() == role::passed) passed.add(command);
     if (header) is_new = table_.foresee(*header, last);
     left = header ? header->count : left - std::min(left, 1U);
@@ -181,10 +186,10 @@ void deduplicator::skip(log_index last) {
     bundle_.left -= count;
     take_front(bundle_.repeated, count);
   }
-  pass_over(last);
+  skip_in_inner(last);
 }
 
-void deduplicator::pass_over(log_index last) {
+void deduplicator::skip_in_inner(log_index last) {
   reached_ = last;
   if (last > held_) inner_->skip(last);
 }
@@ -195,6 +200,9 @@ void deduplicator::begin_new_cluster(log_index last) {
 }
 
 std::unique_ptr<snapshot_source> deduplicator::begin_snapshot() {
+  // During the replay, the sessions and the inner state belong to different entries. Within a
+  // bundle, a node that loads the snapshot would take the rest of a repeated bundle for new
+  // commands.
   if (reached_ < held_ || bundle_.left > 0) return nullptr;
   auto state = inner_->begin_snapshot();
   if (!state || !active_) return state;
@@ -203,7 +211,8 @@ std::unique_ptr<snapshot_source> deduplicator::begin_snapshot() {
   return with_section(sessions_section, table_.save(), std::move(state));
 }
 
-// A snapshot without the section is from before the program wrapped its machine.
+// A snapshot without a sessions_section was made before the deduplicator was in use, so it restores
+// an empty table.
 absl::Status deduplicator::restore(snapshot_source& from) {
   section_reader rest(from);
   TROUPE_TRY_LET(const auto saved, rest.take(sessions_section));

@@ -80,17 +80,17 @@ class deduplicator final : public machine {
   void begin_bundle(const bundle_header& h, log_index at, frames& results);
   void continue_bundle(log_index first, frames_view commands, frames& results);
   void add_results(uint32_t count, frames_view results);
-  void pass(log_index first, frames_view commands, frames& results);
-  void pass_over(log_index last);
+  void apply_to_inner(log_index first, frames_view commands, frames& results);
+  void skip_in_inner(log_index last);
   bool load(const session_storage::records& all);
 
   std::shared_ptr<machine> inner_;
   session_storage* const storage_;  // null if the inner machine is no session_storage
-  const log_index held_;            // the inner machine had applied this much at the start
+  const log_index held_;            // the inner machine's applied index at the start
   const machine_version since_;
   bool active_;
-  bool loaded_ = true;
-  log_index reached_;
+  bool loaded_ = true;  // false if the records in `storage_` could not be read
+  log_index reached_;   // the last entry that was applied or skipped here; may be before `held_`
   session_table table_;
   repeat_log repeats_;
   open_bundle bundle_;

@@ -42,7 +42,7 @@ caf::behavior front::make_behavior() {
   set_error_handler([](const caf::error&) {});
   return {
       [this](const wake&) {
-        woken_.reset();
+        wake_sent_at_.reset();
         advance(clock().now());
       },
       [this](const tick& t) { on_tick(t); },
@@ -75,11 +75,14 @@ bool front::on_request(const compat::content& message) {
   const auto kind =
       std::ranges::find_if(options_.kinds, [&](const auto& k) { return k.matches(message); });
   if (kind == options_.kinds.end()) return false;
-  const auto now = woken_ ? *woken_ : clock().now();
+  const auto now = wake_sent_at_ ? *wake_sent_at_ : clock().now();
   const auto sender = wrapper_ && !kind->is_read ? wrapper_->number_of(current_sender()) : 0;
   queue_.add(*kind, message, make_response_promise(), now, sender);
-  if (woken_ || (!kind->is_read && hold_.armed() && queue_.held_until(now))) return true;
-  woken_ = now;
+  if (wake_sent_at_) return true;
+  // A write whose bundle waits for more requests needs no `wake`, since `hold_` will send it.
+  const bool is_held_back = !kind->is_read && hold_.armed() && queue_.held_until(now);
+  if (is_held_back) return true;
+  wake_sent_at_ = now;
   send(this, wake{});
   return true;
 }
@@ -92,7 +95,7 @@ void front::on_tick(const tick& t) {
     servers_.on_failure(servers_.position());
     advance(clock().now());
   }
-  if (pause_.on_tick(this, t) || late_.on_tick(this, t) || hold_.on_tick(this, t))
+  if (pause_.on_tick(this, t) || deadline_check_.on_tick(this, t) || hold_.on_tick(this, t))
     advance(clock().now());
 }
 
@@ -101,7 +104,8 @@ void front::advance(instant now) {
   // Deadlines are checked at intervals instead of with one long timer, since a pending tick
   // keeps this actor alive after its last handle is gone.
   if (queue_.has_callers())
-    late_.set_by(this, std::min(queue_.next_deadline(now), now + deadline_check_interval));
+    deadline_check_.set_by(this,
+                           std::min(queue_.next_deadline(now), now + deadline_check_interval));
   for (const auto l : {lane::writes, lane::reads}) {
     while (auto* r = queue_.next(l, now)) {
       queue_.bundles(l).begin_attempt(*r);
@@ -130,12 +134,12 @@ caf::message_id front::send_attempt(bundle& r, Message m, instant deadline, Then
   m.trace = r.trace;
   auto sent = request(servers_.current(), caf::infinite, std::move(m));
   attempts_.add(this, sent.id(), deadline);
-  const auto land = [this, id = sent.id(), then](const outcome& o) {
+  const auto end_attempt = [this, id = sent.id(), then](const outcome& o) {
     attempts_.remove(id);
     then(id, o);
   };
-  sent.then(land, [land](const caf::error&) {
-    land({{}, raft_errc::outcome_unknown, {}, {}, {}});
+  sent.then(end_attempt, [end_attempt](const caf::error&) {
+    end_attempt({{}, raft_errc::outcome_unknown, {}, {}, {}});
   });
   return sent.id();
 }
@@ -192,13 +196,17 @@ void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {
   queue_.bundles(lane::writes).note_index(o.index);
   auto& reads = queue_.bundles(lane::reads);
   auto* r = reads.find(attempt.bundle);
+  // Several attempts may be open. If another one has added results since this one was sent, this
+  // one's results would be matched with the wrong queries.
   if (r == nullptr || r->is_finished() || r->results.size() != attempt.answered) return;
-  if (o.code != raft_errc::none && attempt.attempt != r->attempt) return;
+  // The failure of an older attempt is ignored, since the newest one may still succeed.
+  const bool is_outdated_failure = o.code != raft_errc::none && attempt.attempt != r->attempt;
+  if (is_outdated_failure) return;
   const auto now = clock().now();
   reads.on_outcome(*r, o, now);
   read_again_.cancel();
   if (o.code == raft_errc::none) {
-    take_read(*r, o);
+    add_read_results(*r, o);
     for (const auto id : std::exchange(open_reads_, {})) give_up(this, id);
   } else {
     servers_.on_failure(attempt.server);
@@ -206,7 +214,10 @@ void front::on_read_outcome(const read_attempt& attempt, const outcome& o) {
   advance(now);
 }
 
-void front::take_read(bundle& r, const outcome& o) {
+// A server may answer only the first queries of a bundle, and the rest are then sent again. If it
+// has answered none, the bundle fails with `too_large`, since it would otherwise be repeated
+// without progress.
+void front::add_read_results(bundle& r, const outcome& o) {
   const auto before = r.results.size();
   if (wrapper_)
     r.results.add_all(wrapper_->results_of(std::span(r.calls).subspan(before), o.results));

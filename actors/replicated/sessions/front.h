@@ -83,7 +83,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   void send_reads(bundle& r);
   void on_write_outcome(uint64_t number, size_t server, const outcome& o);
   void on_read_outcome(const read_attempt& attempt, const outcome& o);
-  void take_read(bundle& r, const outcome& o);
+  void add_read_results(bundle& r, const outcome& o);
 
   std::shared_ptr<void> kept_;
   const options options_;
@@ -91,9 +91,11 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
   server_rotation servers_{options_.servers, options_.find_servers};
   const std::unique_ptr<bundle_wrapper> wrapper_ =
       options_.make_wrapper ? options_.make_wrapper(this, options_) : nullptr;
-  std::optional<instant> woken_;  // when the pending `wake` message was sent
-  alarm pause_, late_, hold_;
-  alarm read_again_;
+  std::optional<instant> wake_sent_at_;  // when the pending `wake` message was sent
+  alarm pause_;                          // ends the pause before a retry
+  alarm deadline_check_;
+  alarm hold_;        // ends the wait of the newest bundle of writes for more requests
+  alarm read_again_;  // starts another attempt of a read whose answer is late
   std::vector<caf::message_id> open_reads_;  // the attempts of the oldest bundle of reads
   deadlines attempts_;
 };

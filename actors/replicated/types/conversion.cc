@@ -201,8 +201,9 @@ class converter : public walk {
     if (n > UINT64_MAX >> (64 - from.size)) return does_not_fit();
     if (from.what == kind::real && from.size < to.size)
       n = std::bit_cast<uint64_t>(double{std::bit_cast<float>(static_cast<uint32_t>(n))});
+    // The kinds differ only if an unsigned number becomes a signed one, which encodes n >= 0 as 2n.
     append_number(out_, from.what == to.what ? n : 2 * n);
-    // Only the values from 0 on have names.
+    // An odd encoding is a negative number. Those have no enumerator names to check.
     const bool is_signed = from.what == kind::signed_number;
     if (is_signed && n % 2 != 0) return true;
     return fail_unless_empty(
@@ -228,7 +229,8 @@ class converter : public walk {
     const auto shared = std::min(from.parts.size(), to.parts.size());
     for (size_t i = 0; i < from.parts.size(); ++i) {
       const auto& field = from.parts[i];
-      // A value that an earlier program has stored lacks the last fields, as for the reader.
+      // A value that an earlier program has stored may lack the last fields. They get their initial
+      // values, as they do in codec::reader.
       if (depth == 0 && rest_.empty()) rest_ = field.initial;
       if (i < shared) {
         if (!convert(field.type, to.parts[i].type, depth + 1)) return fail_in(to, i);
@@ -281,7 +283,8 @@ absl::Status conversion::check_covers(std::string_view written, std::string_view
   return both.compare(0, 0, 0) ? absl::OkStatus() : type_error(name, both.why());
 }
 
-// Where the two types differ, equal values of a struct or of a widened number have other bytes.
+// Initial values are compared as bytes, and only where both types encode them alike. Otherwise
+// equal values of a struct or of a widened number would be reported as different.
 std::string conversion::other_initial_value(std::string_view written, std::string_view one,
                                             std::string_view other) {
   if (one == other) return "";
@@ -293,8 +296,8 @@ std::string conversion::other_initial_value(std::string_view written, std::strin
   const bool has_same_shape = first->shape() == second->shape();
   const auto differ = [&](const schema::part& a, const schema::part& b) {
     const auto &x = first->types[a.type], &y = second->types[b.type];
-    const bool has_same_bytes = x.what <= kind::text && x.what == y.what && x.size == y.size;
-    return (has_same_shape || has_same_bytes) && a.initial != b.initial;
+    const bool has_same_encoding = x.what <= kind::text && x.what == y.what && x.size == y.size;
+    return (has_same_shape || has_same_encoding) && a.initial != b.initial;
   };
   std::multimap<uint32_t, uint32_t> counterparts(both.pairs().begin(), both.pairs().end());
   counterparts.emplace(0, 0);

@@ -145,10 +145,31 @@ TEST_F(bad_block_test, entries_of_a_block_that_is_readable_again_return_without_
         disk.mend_sectors([](const std::string&) { return true; });
         const auto log = open_on(disk).value();
         ASSERT_EQ(restore_from(*log, *log), absl::OkStatus());
-        ASSERT_EQ(log->tail(), whole_);
+        if (log->tail() == whole_) continue;
+        // An upper bound names no batch to repair the log up to, but the batch is still there.
+        ASSERT_TRUE(is_upper_bound(log->lost().value()));
+        const auto kept = log->find({log->tail().last.index, {whole_.last}}, MiB(1)).value();
+        ASSERT_FALSE(kept.empty());
+        ASSERT_EQ(kept.back()->tail(), whole_);
       }
     }
   }
+}
+
+TEST_F(bad_block_test, a_flaky_header_takes_no_batch_before_a_corrupt_one) {
+  storage_.reset();
+  flip(path_of(1), start + (2 * step) + 100);
+  int starts_with_the_header = 0;
+  for (int reads = 0; reads < 200; ++reads) {
+    memory_env disk(files_);
+    ASSERT_TRUE(disk.spoil_sector(path_of(1), 0, sector_fault::flaky));
+    for (int i = 0; i < reads; ++i) read_file(disk, path_of(1)).IgnoreError();
+    const auto log = open_on(disk);
+    if (!log.ok() || !(*log)->lost()->where.starts_with(path_of(1) + " at offset 6")) continue;
+    ++starts_with_the_header;
+    EXPECT_EQ((*log)->tail(), written_[1]->tail()) << "after " << reads << " reads";
+  }
+  EXPECT_GT(starts_with_the_header, 0);
 }
 
 TEST_F(bad_block_test, an_unreadable_header_is_not_reported_as_corrupt) {

@@ -144,7 +144,7 @@ absl::Status durable_storage::cut(const noted_end& noted) {
       remove_if_there(files_, absl::StrCat(log_dir_of(dir_), "/", std::string(reserve_name))));
   TROUPE_TRY(write_promise(files_, dir_, owner_, lost));
   lost_ = std::move(lost);
-  return cut_damage(files_, log_dir_of(dir_), owner_, *damage);
+  return cut_damage(files_, log_dir_of(dir_), *damage);
 }
 
 absl::Status durable_storage::forget_promise() {

@@ -35,7 +35,7 @@ class examination {
     TROUPE_TRY(list());
     for (const uint64_t sequence : sequences_) TROUPE_TRY(look_at(sequence));
     if (!damage_) return std::nullopt;
-    damage_->later.assign(std::ranges::upper_bound(sequences_, damage_->sequence),
+    damage_->later.assign(std::ranges::upper_bound(sequences_, damage_->header.sequence),
                           sequences_.end());
     auto& lost = damage_->lost;
     lost.last = std::max({end_.last, elsewhere_.noted.durable, elsewhere_.covered});
@@ -107,7 +107,9 @@ class examination {
     const bool all_lost = first && seen == segment_header::block_size;
     lost_entries lost{
         {}, std::string(wrong.message()), all_lost ? beginning_of(content, place) : 0};
-    damage_ = {std::move(lost), sequence, offset, first, std::move(content)};
+    const auto kept =
+        offset != 0 ? *header : segment_header{owner_.node, owner_.incarnation, sequence};
+    damage_ = {std::move(lost), kept, offset, first, std::move(content)};
     return absl::OkStatus();
   }
 
@@ -226,7 +228,7 @@ std::string with_zeros(const file_content& content, uint64_t begin, uint64_t end
 
 // Copies the segment from the corruption on. Only intact batches are taken from the copy.
 absl::Status keep_copy(env& files, const std::string& dir, const log_damage& at) {
-  const aside_origin origin{at.sequence, at.offset};
+  const aside_origin origin{at.header.sequence, at.offset};
   const auto rest = with_zeros(at.content, at.offset, at.content.end());
   TROUPE_TRY_LET(const bool there, has_copy(files, dir, origin, rest));
   if (there) return absl::OkStatus();
@@ -242,30 +244,31 @@ absl::Status quarantine_later(env& files, const std::string& dir, const log_dama
   return absl::OkStatus();
 }
 
-// `new_header` is empty unless the segment's own is corrupt.
-absl::Status cut_in_place(env& files, const std::string& dir, const log_damage& at,
-                          std::string_view new_header) {
+absl::Status cut_in_place(env& files, const std::string& dir, const log_damage& at) {
   TROUPE_TRY(keep_copy(files, dir, at));
   TROUPE_TRY(quarantine_later(files, dir, at));
-  TROUPE_TRY_LET(auto from, files.open(segment_path(dir, at.sequence), open_mode::existing));
+  TROUPE_TRY_LET(auto from, files.open(segment_path(dir, at.header.sequence), open_mode::existing));
   TROUPE_TRY(from->truncate(std::max(at.offset, segment_header::block_size)));
   TROUPE_TRY(from->sync());
-  if (new_header.empty()) return absl::OkStatus();
-  TROUPE_TRY(from->write(0, new_header));
+  if (at.offset != 0) return absl::OkStatus();
+  TROUPE_TRY(from->write(0, encode_header(at.header)));
   return from->sync();
 }
 
 // A block that is unreadable now may be readable later, and no other node may have its entries. No
 // copy can hold it, so the file itself is quarantined, and a copy of its beginning takes its name.
 // A hard link lets the log have that segment at every moment.
-absl::Status cut_a_copy(env& files, const std::string& dir, const log_damage& at,
-                        const std::string& new_header) {
-  const auto path = segment_path(dir, at.sequence);
-  TROUPE_TRY(write_copy(files, dir, new_header + with_zeros(at.content, 0, at.offset)));
-  TROUPE_TRY_LET(const auto second_name, free_path(files, dir, {at.sequence}));
+absl::Status cut_a_copy(env& files, const std::string& dir, const log_damage& at) {
+  const auto path = segment_path(dir, at.header.sequence);
+  const auto batches = with_zeros(at.content, segment_header::block_size, at.offset);
+  TROUPE_TRY(write_copy(files, dir, encode_header(at.header) + batches));
+  TROUPE_TRY_LET(const auto second_name, free_path(files, dir, {at.header.sequence}));
   const auto linked = files.link(path, second_name);
-  const bool has_no_links = absl::IsUnimplemented(linked) || absl::IsPermissionDenied(linked);
-  if (has_no_links) return cut_in_place(files, dir, at, new_header);
+  if (absl::IsUnimplemented(linked) || absl::IsPermissionDenied(linked)) {
+    TROUPE_EVENT(warn) << linked.message() << "; the unreadable blocks are given up";
+    TROUPE_TRY(files.remove(absl::StrCat(dir, "/", unfinished_copy)));
+    return cut_in_place(files, dir, at);
+  }
   TROUPE_TRY(linked);
   TROUPE_TRY(files.sync_dir(dir));
   TROUPE_TRY(quarantine_later(files, dir, at));
@@ -280,17 +283,15 @@ absl::StatusOr<std::optional<log_damage>> find_damage(env& files, const std::str
   return examination(files, log_dir, owner, known).run();
 }
 
-absl::Status cut_damage(env& files, const std::string& log_dir, const identity& owner,
-                        const log_damage& at) {
+absl::Status cut_damage(env& files, const std::string& log_dir, const log_damage& at) {
   if (at.offset == 0 && !at.first) {
     TROUPE_TRY(quarantine_later(files, log_dir, at));
-    return quarantine(files, log_dir, at.sequence);
+    return quarantine(files, log_dir, at.header.sequence);
   }
-  TROUPE_EVENT(warn) << "cuts " << segment_path(log_dir, at.sequence) << " at offset " << at.offset;
-  const auto new_header =
-      at.offset == 0 ? encode_header({owner.node, owner.incarnation, at.sequence}) : "";
-  if (at.content.unreadable().empty()) return cut_in_place(files, log_dir, at, new_header);
-  return cut_a_copy(files, log_dir, at, new_header);
+  TROUPE_EVENT(warn) << "cuts " << segment_path(log_dir, at.header.sequence) << " at offset "
+                     << at.offset;
+  if (at.content.unreadable().empty()) return cut_in_place(files, log_dir, at);
+  return cut_a_copy(files, log_dir, at);
 }
 
 }  // namespace troupe::storage

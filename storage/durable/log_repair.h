@@ -35,7 +35,9 @@ struct log_damage {
   // What is missing after the cut. If unreadable bytes hide the end of the log, `lost.last` is the
   // greatest log id that they can hold.
   lost_entries lost;
-  uint64_t sequence = 0;        // of the segment
+  // Of the segment after the cut: its own, or a new one if that is corrupt. It was read apart from
+  // `content`, in which it may be unreadable.
+  segment_header header;
   uint64_t offset = 0;          // nothing counts from there on; 0: not even the header
   bool first = false;           // there is no segment before it
   file_content content;         // of the segment
@@ -53,7 +55,6 @@ absl::StatusOr<std::optional<log_damage>> find_damage(env& files, const std::str
 
 // Quarantines everything from that corruption on. Durable when it returns; the log can be opened
 // then. Precondition: `at.lost` is recorded durably.
-absl::Status cut_damage(env& files, const std::string& log_dir, const identity& owner,
-                        const log_damage& at);
+absl::Status cut_damage(env& files, const std::string& log_dir, const log_damage& at);
 
 }  // namespace troupe::storage

@@ -39,7 +39,7 @@ void leader::switch_if_agreed() {
 
 void leader::recount_space() {
   if (!space_.recount(protocol_.members())) return;
-  followers_.announce(&leader_news::use_reserve, space_.is_short());
+  followers_.announce_shortage(space_.is_short());
   publish();
 }
 

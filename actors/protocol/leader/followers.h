@@ -52,10 +52,15 @@ class followers {
   // wait with it, and then get several batches in one request.
   void replicate(const batch_ptr& b, log_index committed, bool may_delay_send);
   void on_commit(const core::leadership& protocol);
-  // Tells the replicators, if this differs from what they know.
-  template <class Fact>
-  void announce(Fact leader_news::*which, const Fact& value) {
-    if (std::exchange(news_.*which, value) != value) tell(news_);
+  // These tell the replicators, if the value differs from what they know.
+  void announce_offset(std::optional<std::chrono::seconds> offset) {
+    if (std::exchange(news_.time_offset, offset) != offset) tell(news_);
+  }
+  void announce_shortage(bool is_short) {
+    if (std::exchange(news_.use_reserve, is_short) != is_short) tell(news_);
+  }
+  void announce_founding(core::founding_id id) {
+    if (std::exchange(news_.founding, id) != id) tell(news_);
   }
 
   size_t size() const { return all_.size(); }

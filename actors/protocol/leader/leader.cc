@@ -126,7 +126,7 @@ caf::result<outcome> leader::on_propose(const propose& m) {
     return caf::delegated<outcome>{};
   }
   gather(m, std::move(to));
-  if (gathering_.size() >= limits().batch.value && clock_.is_right() && is_admitted())
+  if (gathering_.size() >= limits().batch.value && clock_.is_right() && ask_to_send())
     seal(batch_kind::commands);
   else
     want_seal();
@@ -330,7 +330,7 @@ void leader::tell_time() {
 void leader::tell_time_if_due() {
   if (!clock_.is_due())
     clock_.watch_due();
-  else if (is_admitted())
+  else if (ask_to_send())
     tell_time();
 }
 
@@ -354,7 +354,6 @@ void leader::on_acked(const acked& m) {
 
 void leader::commit(std::optional<log_index> committed, instant now) {
   if (!committed) return;
-  TROUPE_CHECK(*committed >= protocol_.first_own(), "only its own entries commit by counting");
   // Whoever sees that this node serves must find the offset.
   if (!clock_.known_offset()) clock_.compare_clocks();
   node().facts->leader.commit(*committed);
@@ -375,7 +374,7 @@ void leader::commit(std::optional<log_index> committed, instant now) {
   }
   self_->send(options_.machine, std::move(m));
   if (admission_) admission_->release(now);
-  if (!uncommitted_.empty()) is_admitted();  // asks for the permit of the next batch
+  if (!uncommitted_.empty()) ask_to_send();
   want_seal();
   release_reads();
   members_.tend();

@@ -4,11 +4,11 @@
 //
 // The leader itself does three things (leader.cc):
 //
-//   gather     Proposals gather until the mailbox is empty and fewer than a few batches are under
-//   way. replicate  It seals them as one batch, and sends its bytes to the log store and to every
-//              replicator at the same time.
-//   commit     When a write quorum has the batch on disk, it goes to the state machine with the
-//              routes of the clients that wait, and the state machine answers them.
+// 1. It gathers proposals until the mailbox is empty and fewer than a few batches are under way.
+// 2. It replicates them: it seals them as one batch, and sends its bytes to the log store and to
+//    every replicator at the same time.
+// 3. It commits the batch when a write quorum has it on disk. The batch then goes to the state
+//    machine with the routes of the clients that wait, and the state machine answers them.
 //
 // Reads join that path (reads.cc). Every other task is a part with its own state: see the data
 // members. duties.cc passes reports, orders, news and time on to them.
@@ -75,8 +75,9 @@ class leader {
   void end_evaluation();
 
   // -- replicate --
-  bool is_admitted() { return !admission_ || admission_->may_send(gathering_.size()); }
-  bool may_seal() { return protocol_.may_append() && clock_.is_right() && is_admitted(); }
+  // Whether the leader may send now. On a busy host, this queues it for a permit if it has none.
+  bool ask_to_send() { return !admission_ || admission_->may_send(gathering_.size()); }
+  bool may_seal() { return protocol_.may_append() && clock_.is_right() && ask_to_send(); }
   void want_seal();
   void on_seal();
   void seal(batch_kind kind);

@@ -56,7 +56,7 @@ void leader_clock::on_tick(const tick& t) {
 void leader_clock::compare_clocks() {
   const auto at = now();
   if (time_.compare_clocks(reading(at))) skew_.look(node(), at, time_.at(at), time_.offset());
-  followers_.announce(&leader_news::time_offset, time_.known_offset());
+  followers_.announce_offset(time_.known_offset());
 }
 
 void leader_clock::watch_due() {

@@ -160,7 +160,7 @@ void member_keeper::announce_founding() {
   is_founding_committed_ = true;
   const auto id = protocol_.members().founding();
   self_->send(options_.server, founding_committed{id});
-  followers_.announce(&leader_news::founding, id);
+  followers_.announce_founding(id);
 }
 
 }  // namespace troupe

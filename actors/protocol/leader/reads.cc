@@ -42,7 +42,7 @@ void leader::await_round(query q) {
 
 // Commands that were proposed before a read must be in the log for the read to see them.
 void leader::start_round() {
-  if ((!gathering_.empty() && !clock_.is_right()) || !is_admitted()) return;
+  if ((!gathering_.empty() && !clock_.is_right()) || !ask_to_send()) return;
   if (clock_.is_due())
     tell_time();
   else if (!gathering_.empty())

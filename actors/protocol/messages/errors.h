@@ -42,8 +42,8 @@ inline constexpr raft_errc last_raft_errc = raft_errc::purged;  // the greatest
 // One or two plain words, for logs and error texts.
 std::string_view to_string(raft_errc code);
 
-// The code as a CAF error of category "raft" (compat/errors.h). It has a text, by default that of
-// the code, so that programs without Troupe can print it.
+// The code as a CAF error of category "raft" (runtime/compat/errors.h). It has a text, by default
+// that of the code, so that programs without Troupe can print it.
 caf::error make_error(raft_errc code);
 caf::error make_error(raft_errc code, std::string text);
 // "raft: outcome unknown" for such an error, and any other as CAF prints it.

@@ -125,7 +125,7 @@ void state_machine::publish() {
 
 void state_machine::apply_one(apply_queue::item next) {
   const batch& b = *next.what;
-  TROUPE_CHECK(b.first_index() <= applied_.next() && applied_ < b.last_index(),
+  TROUPE_CHECK(b.first_index() == applied_.next(),
                "entries are applied once, in order and without a gap");
   TROUPE_CHECK(b.last_index() <= committed_, "only committed entries are applied");
   TROUPE_EVENT(debug) << "applies " << b.first_index() << ".." << b.last_index()

@@ -709,8 +709,13 @@ _STORAGE = [
     dict(
         name = "cut_off_an_unreadable_block",
         why = "A later read may give it, and no other node may have its entries.",
-        file = "storage/durable/log_repair.cc",
-        edits = [_swap("at.content.unreadable().empty()", "true")],
+        file = "storage/durable/durable_storage.cc",
+        edits = [_before(
+            "return cut_damage(",
+            "auto filled = *damage; std::string bytes(filled.content.end(), 0); " +
+            "for (const auto& p : filled.content.pieces_from(0)) p.bytes.copy(&bytes[p.offset], p.bytes.size()); " +
+            "filled.content = file_content(bytes); return cut_damage(files_, log_dir_of(dir_), filled);",
+        )],
         checks = {"storage": "bad_block_test.entries_of_a_block_that_is_readable_again_return_without_another_node"},
     ),
     dict(
@@ -1003,8 +1008,8 @@ _GROUPS = [
     dict(
         name = "ignore_the_pulses_of_busy_followers",
         why = "An overloaded host refuses writes, and its leaders step down.",
-        file = "actors/protocol/leader/duties.cc",
-        edits = [_skip("if (pulses_) pulses_->count_as_signs_of_life(at);")],
+        file = _LEADERSHIP,
+        edits = [("instant now, duration stall_timeout) {", "instant now, duration stall_timeout) { if (BUG) return;")],
         checks = {"groups": "overload_test.late_answers_fail_no_write_while_pulses_arrive_but_end_the_lease"},
     ),
     dict(

@@ -51,7 +51,7 @@ TEST_F(bad_block_test, any_bad_sector_of_the_log_or_the_vote_is_repaired_with_th
   const auto peer = open_on(peer_disk).value();
   for (const auto& path : {path_of(1), path_of(2), path_of(3), std::string("data/vote")}) {
     const auto size = read_file(peer_disk, path).value().size();
-    for (uint64_t at = 0; at < size; at += memory_env::sector_size) {
+    for (uint64_t at = 0; at < size; at += memory_sector_size) {
       SCOPED_TRACE(path + " at " + std::to_string(at));
       memory_env copy(files_);
       ASSERT_TRUE(copy.spoil_sector(path, at));
@@ -60,7 +60,7 @@ TEST_F(bad_block_test, any_bad_sector_of_the_log_or_the_vote_is_repaired_with_th
       EXPECT_EQ(restore_from(*log, *peer), absl::OkStatus());
       // Only the sector with the last mark hides the end, and then a leader must send the entries.
       const bool hides_end =
-          path == path_of(3) && at < end && at + memory_env::sector_size > end - mark::size;
+          path == path_of(3) && at < end && at + memory_sector_size > end - mark::size;
       EXPECT_EQ(log->lost().has_value(), hides_end);
       for (const auto& b : written_)
         if (hides_end && b->first_index() > log->tail().last.index)
@@ -77,14 +77,14 @@ TEST_F(bad_block_test, any_bad_sector_of_the_log_or_the_vote_is_repaired_with_th
 TEST_F(bad_block_test, a_bad_sector_in_the_zeros_behind_the_log_takes_no_entry) {
   files_.set_folio_size(2048);  // it has the last batch and its mark, but not the header
   lose_the_note();
-  ASSERT_TRUE(files_.spoil_sector(path_of(3), end + memory_env::sector_size));
+  ASSERT_TRUE(files_.spoil_sector(path_of(3), end + memory_sector_size));
   open();
   expect_all_entries();
   EXPECT_EQ(quarantined(), 0u);
 }
 
 TEST_F(bad_block_test, a_running_node_appends_over_a_bad_sector_behind_its_log) {
-  ASSERT_TRUE(files_.spoil_sector(path_of(3), end + memory_env::sector_size));
+  ASSERT_TRUE(files_.spoil_sector(path_of(3), end + memory_sector_size));
   written_.push_back(batch_after(whole_, leader_of(9), 1, 500));
   add(written_.back());
   whole_ = storage_->tail();
@@ -109,8 +109,7 @@ TEST_F(bad_block_test, an_unreadable_end_is_no_torn_write_and_no_end_of_the_log)
 TEST_F(bad_block_test, a_flaky_sector_and_a_power_cut_never_make_the_node_forget_an_entry) {
   lose_the_note();
   for (const auto& path : {path_of(2), path_of(3)}) {
-    for (uint64_t at = 0; at < end + (path == path_of(3) ? 1024 : 0);
-         at += memory_env::sector_size) {
+    for (uint64_t at = 0; at < end + (path == path_of(3) ? 1024 : 0); at += memory_sector_size) {
       for (uint64_t call = 1; call <= 30; ++call) {
         SCOPED_TRACE(path + " at " + std::to_string(at) + ", call " + std::to_string(call));
         memory_env disk(files_);
@@ -134,7 +133,7 @@ TEST_F(bad_block_test, a_flaky_sector_and_a_power_cut_never_make_the_node_forget
 TEST_F(bad_block_test, entries_of_a_block_that_is_readable_again_return_without_another_node) {
   storage_.reset();
   for (const auto& path : {path_of(1), path_of(2), path_of(3)}) {
-    for (uint64_t at = 0; at < end; at += memory_env::sector_size) {
+    for (uint64_t at = 0; at < end; at += memory_sector_size) {
       for (uint64_t call = 0; call <= 30; ++call) {
         SCOPED_TRACE(path + " at " + std::to_string(at) + ", call " + std::to_string(call));
         memory_env disk(files_);

@@ -5,12 +5,9 @@
 #include <map>
 #include <optional>
 
+#include "storage/env/memory_sector.h"
+
 namespace troupe::storage {
-
-inline constexpr uint64_t memory_sector_size = 512;
-
-// The offset of the sector that has this byte.
-constexpr uint64_t sector_of(uint64_t offset) { return offset - (offset % memory_sector_size); }
 
 // A flaky sector is unreadable for some reads in a row, then readable for some, and so on.
 enum class sector_fault { lasting, flaky };

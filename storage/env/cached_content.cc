@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/env/bad_sectors.h"
+#include "storage/env/memory_sector.h"
 #include "storage/env/survival.h"
 
 namespace troupe::storage {

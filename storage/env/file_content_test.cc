@@ -17,7 +17,7 @@ namespace {
 
 class bad_sector_test : public testing::Test {
  protected:
-  static constexpr uint64_t sector = memory_env::sector_size;
+  static constexpr uint64_t sector = memory_sector_size;
   using ranges = std::vector<byte_range>;
 
   void make_file(uint64_t size) {

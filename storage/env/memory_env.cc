@@ -60,7 +60,7 @@ class memory_file final : public file {
   }
 
   absl::StatusOr<std::string> read_uncached(uint64_t offset, uint64_t length) override {
-    return read_in_units(offset, length, memory_env::sector_size);
+    return read_in_units(offset, length, memory_sector_size);
   }
 
   absl::StatusOr<uint64_t> size() override {
@@ -68,7 +68,7 @@ class memory_file final : public file {
     return node_->size();
   }
 
-  uint64_t block_size() const override { return memory_env::sector_size; }
+  uint64_t block_size() const override { return memory_sector_size; }
 
   void uncache(uint64_t offset, uint64_t length) override {
     if (alive().ok()) node_->content.uncache(offset, offset + length);

@@ -22,8 +22,6 @@ namespace troupe::storage {
 
 class memory_env final : public env {
  public:
-  static constexpr uint64_t sector_size = memory_sector_size;
-
   memory_env();
   // Copies the disk at this moment, both what is written and what is durable. The copy has no open
   // files, no locks and no faults but its bad sectors.
@@ -135,7 +133,7 @@ class memory_env final : public env {
   uint64_t capacity_ = std::numeric_limits<uint64_t>::max();
   uint64_t calls_ = 0;
   bad_sector_reads bad_reads_;
-  uint64_t folio_size_ = sector_size;
+  uint64_t folio_size_ = memory_sector_size;
   uint64_t power_off_call_ = 0;  // 0: none is planned
   bool power_off_ = false;
   bool files_in_order_ = false;

@@ -262,21 +262,20 @@ TEST_F(memory_env_test, where_files_are_kept_in_order_a_beginning_of_the_writes_
     auto f = *files.open("d/f", open_mode::create);
     ASSERT_TRUE(files.sync_dir("d").ok());
     for (uint64_t i = 0; i < 20; ++i)
-      ASSERT_TRUE(
-          f->write(i * memory_env::sector_size, std::string(memory_env::sector_size, 'x')).ok());
+      ASSERT_TRUE(f->write(i * memory_sector_size, std::string(memory_sector_size, 'x')).ok());
     files.crash(seed);
     f = *files.open("d/f", open_mode::existing);
     const auto left = *f->read(0, 1 << 20);
     EXPECT_EQ(left, std::string(left.size(), 'x')) << "a hole with seed " << seed;
     none |= left.empty();
-    all |= left.size() == 20 * memory_env::sector_size;
-    part |= !left.empty() && left.size() < 20 * memory_env::sector_size;
+    all |= left.size() == 20 * memory_sector_size;
+    part |= !left.empty() && left.size() < 20 * memory_sector_size;
   }
   EXPECT_TRUE(none && part && all);
 }
 
 TEST(failed_sync_test, its_writes_can_be_read_but_only_a_rewrite_makes_them_durable) {
-  const std::string bytes(64 * memory_env::sector_size, 'x');
+  const std::string bytes(64 * memory_sector_size, 'x');
   const auto survivors = [&](bool rewrites) {
     memory_env files;
     EXPECT_TRUE(files.create_dirs("d").ok());
@@ -299,7 +298,7 @@ TEST(failed_sync_test, its_writes_can_be_read_but_only_a_rewrite_makes_them_dura
 }
 
 TEST(failed_sync_test, an_unwritten_sector_loses_later_writes_until_the_cache_is_discarded) {
-  const std::string bytes(64 * memory_env::sector_size, 'x');
+  const std::string bytes(64 * memory_sector_size, 'x');
   const auto survivors = [&](bool discards) {
     memory_env files;
     files.keep_lost_sectors_unwritten();

@@ -85,7 +85,7 @@ class group_scene : public testing::Test {
     ASSERT_TRUE(is_ok(to->write(offset, bytes)));
     ASSERT_TRUE(is_ok(to->sync()));
   }
-  void rot(const std::string& path, uint64_t offset, uint64_t length = memory_env::sector_size) {
+  void rot(const std::string& path, uint64_t offset, uint64_t length = memory_sector_size) {
     overwrite(path, offset, std::string(length, '\xa5'));
   }
 

@@ -200,7 +200,7 @@ TEST_F(journal_test, any_rotten_sector_of_the_journal_loses_nothing) {
   promise_in_journal();
   const memory_env before(*disk_);
   const uint64_t size = content(journal_path).size();
-  for (uint64_t at = 0; at < size && !HasFailure(); at += memory_env::sector_size) {
+  for (uint64_t at = 0; at < size && !HasFailure(); at += memory_sector_size) {
     SCOPED_TRACE(absl::StrCat("offset ", at));
     switch_to(before);
     rot(journal_path, at);
@@ -484,7 +484,7 @@ TEST_F(journal_test, a_host_loses_nothing_to_any_bad_sector_of_its_journal_ident
   kill();
   const memory_env before(*disk_);
   for (const char* path : {journal_path, "host/host.identity", "host/groups/a/vote"}) {
-    for (uint64_t at = 0;; at += memory_env::sector_size) {
+    for (uint64_t at = 0;; at += memory_sector_size) {
       SCOPED_TRACE(absl::StrCat(path, " at ", at));
       switch_to(before);
       if (!disk_->spoil_sector(path, at)) break;

@@ -88,7 +88,7 @@ TEST_P(damage_test,
   const auto victim = a_follower();
   const auto batches = extents_of(victim, extent::kind::batch);
   const auto& last = batches.back();
-  constexpr uint64_t size = storage::memory_env::sector_size;
+  constexpr uint64_t size = storage::memory_sector_size;
   const extent sector{last.what, last.path, (last.offset + last.size) / size * size, size};
   s.nodes().spoil_log_block(victim, s.nodes().main(), sector, batches);
   up_again(victim);

@@ -202,7 +202,7 @@ void nemesis::spoil_a_block() {
   auto& victim = cluster_.at(any_node());
   if (victim.files().has_bad_sectors()) return victim.rescue_bad_blocks();
   victim.fail_read(0);  // the search for a block would use it up
-  victim.files().set_folio_size(storage::memory_env::sector_size << chance_.below(8));
+  victim.files().set_folio_size(storage::memory_sector_size << chance_.below(8));
   const auto& g = any_group();
   if (cluster_.options().hosts && chance_.chance(0.2))
     return void(victim.rot_shared_files(/*is_unreadable=*/true));

@@ -101,7 +101,7 @@ storage::group_storage_options host_site::storage_options() {
   o.salt = cluster_.chance().any();
   o.journal = cluster_.options().journal;
   o.segment = cluster_.options().segment_size;
-  o.page = storage::memory_env::sector_size;
+  o.page = storage::memory_sector_size;
   if (id_.value % 2 == 0) o.large_append = byte_count(4500);  // more than the header of a segment
   return o;
 }

@@ -163,7 +163,7 @@ bool remove_snapshot(storage::env& files, const std::string& snapshots_dir) {
 // -- bad blocks -----------------------------------------------------------------------------------
 
 std::optional<extent> any_sector_of(const extent& place, dice& chance) {
-  constexpr uint64_t size = storage::memory_env::sector_size;
+  constexpr uint64_t size = storage::memory_sector_size;
   // The zeros that follow the last mark show where the log ends. Without them the node would wait
   // for an election (damage_test has that).
   const bool is_end = place.what == extent::kind::end_of_log;
@@ -186,7 +186,7 @@ bool spoil_block_of_snapshot(storage::memory_env& files, const std::string& snap
 // -- misdirected writes ---------------------------------------------------------------------------
 
 std::vector<extent> extents_in(storage::env& files, const std::string& dir, dice& chance) {
-  constexpr uint64_t sector = storage::memory_env::sector_size;
+  constexpr uint64_t sector = storage::memory_sector_size;
   std::vector<extent> all;
   const auto segments = segments_in(files, dir + "/log");
   for (const auto& path : segments)

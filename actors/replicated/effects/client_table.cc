@@ -27,7 +27,7 @@ bool client_news::is_full() const {
 
 // Returns the client's session, created if necessary, with a new version. The timeout of an empty
 // or expired session starts again, since its agent has not been reporting.
-client_table::session& client_table::change(client of, log_time now) {
+client_table::session_clients& client_table::change(client of, log_time now) {
   auto& s = sessions_[of.session];
   s.timeout_ms = std::max<uint32_t>(of.timeout_ms, 1);
   if (std::exchange(s.has_expired, false) || (s.monitored.empty() && s.notices.empty()))
@@ -41,7 +41,7 @@ void client_table::set_deadline(uint64_t id, log_time deadline) {
   by_deadline_.emplace(deadline.value, id);
 }
 
-void client_table::drop_notices(session& s,
+void client_table::drop_notices(session_clients& s,
                                 const std::function<bool(uint64_t id, const notice&)>& which) {
   std::erase_if(s.notices, [&](const auto& n) {
     const bool goes = which(n.first, n.second);

@@ -1,7 +1,8 @@
 // The clients that handlers monitor, and the notices that wait for clients. Replicated state.
 //
-// A session is the clients of one handle. Its client_agent fetches the news, and reports who has
-// exited. When it has not reported for a timeout, all its clients count as gone.
+// The clients of one handle are kept under the id of its session. Its client_agent fetches the
+// news, and reports who has exited. When it has not reported for a timeout, all its clients count
+// as gone.
 #pragma once
 
 #include <functional>
@@ -39,7 +40,7 @@ struct client_news {
   bool has_changed = false;  // since client_report::seen; if false, the fields below are empty
   std::set<uint64_t> monitored = {};
   std::map<uint64_t, notice> notices = {};  // the oldest undelivered ones, by id
-  // Of the notices, as in an envelope. For the id `own_message`, which release 0.4.0 ignores, it
+  // Of the notices, as in an envelope. For the id `own_message`, which no notice has, it
   // has the actor's life in place of an expected result.
   std::string types = {};
 
@@ -80,7 +81,7 @@ class client_table {
   friend auto inspect(auto& f, client_table& t) { return f(t.version_, t.sessions_); }
 
  private:
-  struct session {
+  struct session_clients {
     uint32_t timeout_ms = 0;
     uint64_t deadline = 0;
     uint64_t version = 0;      // of its last change
@@ -88,18 +89,19 @@ class client_table {
     std::set<uint64_t> monitored;
     std::map<uint64_t, notice> notices;  // by the version that added them
 
-    friend auto inspect(auto& f, session& s) {
+    friend auto inspect(auto& f, session_clients& s) {
       return f(s.timeout_ms, s.deadline, s.version, s.has_expired, s.monitored, s.notices);
     }
   };
 
-  session& change(client of, log_time now);
+  session_clients& change(client of, log_time now);
   void set_deadline(uint64_t id, log_time deadline);
-  void drop_notices(session& s, const std::function<bool(uint64_t id, const notice&)>& which);
+  void drop_notices(session_clients& s,
+                    const std::function<bool(uint64_t id, const notice&)>& which);
   void erase(uint64_t id);
 
   uint64_t version_ = 0;
-  std::map<uint64_t, session> sessions_;
+  std::map<uint64_t, session_clients> sessions_;
   // The following fields are derived from those above, and are not saved.
   std::set<std::pair<uint64_t, uint64_t>> by_deadline_;
   size_t bytes_ = 0;

@@ -22,8 +22,8 @@ namespace troupe {
 template <class Request = retry_state>
 class retry_queue {
  public:
-  explicit retry_queue(const retry_options& terms)
-      : terms_(terms), backoff_(std::chrono::milliseconds(2), terms.longest_pause) {}
+  explicit retry_queue(const retry_options& options)
+      : options_(options), backoff_(std::chrono::milliseconds(2), options.longest_pause) {}
 
   Request& add(retry_kind kind, instant deadline) {
     auto& r = all_.emplace_back();
@@ -51,7 +51,7 @@ class retry_queue {
     const auto r = std::ranges::find(all_, retry_phase::waiting, &retry_state::phase);
     if (r == all_.end()) return nullptr;
     if (failure_ && now < resume_) return nullptr;
-    const bool only_oldest_may_go = failure_ && terms_.tries_oldest_alone;
+    const bool only_oldest_may_go = failure_ && options_.tries_oldest_alone;
     if (only_oldest_may_go && (r != all_.begin() || has_in_flight())) return nullptr;
     // The session table keeps the results of `max_bundles` bundles only, so a bundle waits while it
     // is that far ahead of the oldest one.
@@ -63,7 +63,7 @@ class retry_queue {
 
   void begin_attempt(Request& r) {
     is_probing_ = failure_.has_value();
-    if (is_probing_ && terms_.tries_oldest_alone)
+    if (is_probing_ && options_.tries_oldest_alone)
       for (auto& any : all_)
         if (any.kind == retry_kind::read) any.phase = retry_phase::waiting;
     r.phase = retry_phase::in_flight;
@@ -74,7 +74,7 @@ class retry_queue {
     r.count = count;
     if (!r.since) r.since = seen_;
     return header_entry(
-        {terms_.session, r.number_in_session, oldest_bundle(), r.since->value, count});
+        {options_.session, r.number_in_session, oldest_bundle(), r.since->value, count});
   }
 
   // Records the outcome of an attempt; for an attempt without an answer, pass `outcome_unknown`.
@@ -87,7 +87,7 @@ class retry_queue {
     frames_view results = o.results;
     r.code = o.code;
     r.index = o.index;
-    const bool is_final = settle_attempt(r, results, terms_);
+    const bool is_final = settle_attempt(r, results, options_);
     r.phase = is_final ? retry_phase::finished : retry_phase::waiting;
     const bool was_probe = std::exchange(is_probing_, false);
     if (!is_final) {
@@ -107,7 +107,7 @@ class retry_queue {
   bool is_retrying() const { return failure_.has_value(); }
   // The end of the pause after a failure: next() may then return a request without a new outcome.
   std::optional<instant> paused_until() const {
-    if (!failure_ || (terms_.tries_oldest_alone && has_in_flight())) return std::nullopt;
+    if (!failure_ || (options_.tries_oldest_alone && has_in_flight())) return std::nullopt;
     return resume_;
   }
 
@@ -156,7 +156,7 @@ class retry_queue {
     return std::ranges::find(all_, retry_kind::bundle, &retry_state::kind)->number_in_session;
   }
 
-  retry_options terms_;
+  retry_options options_;
   std::deque<Request> all_;
   uint64_t added_ = 0, bundles_ = 0;
   log_index seen_;  // the greatest log index since the last applied write

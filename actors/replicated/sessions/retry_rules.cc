@@ -10,18 +10,18 @@ bool leaves_outcome_unknown(raft_errc code) {
 }
 
 // Whether the next attempt would most likely get the same refusal.
-bool is_lasting(raft_errc code, const retry_options& terms) {
+bool is_lasting(raft_errc code, const retry_options& options) {
   return code == raft_errc::read_only || code == raft_errc::too_large ||
          code == raft_errc::invalid ||
-         (code == raft_errc::storage_failed && !terms.has_other_servers);
+         (code == raft_errc::storage_failed && !options.has_other_servers);
 }
 
-bool settle_error(retry_state& r, const retry_options& terms) {
+bool settle_error(retry_state& r, const retry_options& options) {
   if (r.kind != retry_kind::read && leaves_outcome_unknown(r.code)) r.may_be_applied = true;
   if (r.kind == retry_kind::once) return true;
   // A plain write could be applied twice. The other kinds go on until they know their outcome.
   if (r.may_be_applied) return r.kind == retry_kind::plain_write;
-  return is_lasting(r.code, terms);
+  return is_lasting(r.code, options);
 }
 
 // A machine that is no deduplicator gives no verdict, so nothing is known about the bundle.
@@ -51,8 +51,8 @@ bool settle_bundle(retry_state& r, frames_view& results) {
 
 }  // namespace
 
-bool settle_attempt(retry_state& r, frames_view& results, const retry_options& terms) {
-  if (r.code != raft_errc::none) return settle_error(r, terms);
+bool settle_attempt(retry_state& r, frames_view& results, const retry_options& options) {
+  if (r.code != raft_errc::none) return settle_error(r, options);
   return r.kind != retry_kind::bundle || settle_bundle(r, results);
 }
 

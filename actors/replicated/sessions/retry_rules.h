@@ -74,6 +74,6 @@ struct retry_options {
 //
 // The first result of a bundle is the session's verdict. It is removed from `results`, and may
 // change `r.code` and `r.index`.
-bool settle_attempt(retry_state& r, frames_view& results, const retry_options& terms);
+bool settle_attempt(retry_state& r, frames_view& results, const retry_options& options);
 
 }  // namespace troupe

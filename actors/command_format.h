@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "../proto/cluster_version.h"
 #include "../proto/frames.h"
 #include "../proto/ids.h"
 #include "../proto/machine_entries.h"
@@ -29,8 +30,7 @@ class command_format {
   struct readers {
     // Of those that have answered and run this program. Empty text: a release that has none.
     std::map<node_id, std::string> descriptions;
-    // All have answered, or the cluster is new; and it may begin to log what earlier releases
-    // cannot read.
+    // `has_all`, and the cluster has risen to a version in which members describe their formats.
     bool may_upgrade = false;
     bool has_all = false;          // all have answered, or the cluster is new
     machine_version version = {};  // at the end of the log
@@ -39,6 +39,7 @@ class command_format {
     std::string decision = {};
     // The filter may call it. The leader logs this command before those that are being filtered.
     std::function<void(std::string command)> decide = {};
+    cluster_version cluster = cluster_version::none;  // which of Troupe's formats may be logged
   };
   // Returns what to log in place of the commands, one for each; nothing if they stay as they are.
   using filter = std::function<std::optional<frames>(frames_view commands)>;

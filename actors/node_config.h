@@ -48,8 +48,9 @@ struct node_config {
   bool leader_restore = true;   // a sole member resumes leading after a restart, unelected
   // Bytes of the log, and of the snapshot, that are verified each second, for ever; 0: none.
   byte_count scrub = MiB(1);
-  // The cluster switches to a new machine version as soon as all members support it. If any member
-  // says false, only `switch_version` does, and until then nodes can be rolled back.
+  // The cluster switches to a new machine version or cluster version as soon as all members support
+  // it. If any member says false, only `switch_version` does, and until then nodes can be rolled
+  // back.
   bool auto_upgrade = true;
   // How often this node, as leader, has the members compare the digests of their states; 0: only
   // on `check_states`.

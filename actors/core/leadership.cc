@@ -117,12 +117,6 @@ void leadership::on_clock(node_id from, log_time clock, instant sent, instant no
   it->second.clock_at = now;
 }
 
-node_id leadership::older_member() const {
-  for (const auto& [id, p] : peers_)
-    if (id != elected_.leader.node && !p.clock) return id;
-  return {};
-}
-
 log_time leadership::agreed_time(instant now, log_time own) const {
   return log_time(members().held_by(quorum_kind::write, [&](node_id id) {
     if (id == elected_.leader.node) return own.value;

@@ -61,9 +61,6 @@ class leadership {
   // `set_by` is as in append_reply.
   void on_clock(node_id from, log_time clock, instant sent, instant now,
                 std::chrono::milliseconds set_by = {});
-  // A member that has not told what its clock shows, so its version may read no batch with a time;
-  // 0: there is none.
-  node_id older_member() const;
   // The clocks of a write quorum show at least this; `own` is what this node's clock shows. A clock
   // that may show the same counts as such, however long its answer took. So the time does not jump
   // when a quicker answer comes.
@@ -145,6 +142,8 @@ class leadership {
   instant lease_end(double drift) const;
   // The index of this leadership's first entry.
   log_index first_own() const { return first_own_; }
+  // Whether the log had only its first membership at the election.
+  bool is_first() const { return first_own_ == log_index(2); }
   // When the leader gives up if no quorum answers: one lease after it became inactive.
   instant deadline(instant now) const;
 

@@ -270,18 +270,6 @@ TEST(leadership_test, a_learner_that_answers_does_not_keep_a_leader_active) {
 
 // -- the time of the log --------------------------------------------------------------------------
 
-TEST(leadership_test, a_member_that_does_not_tell_its_clock_may_be_an_older_one) {
-  auto l = of(majority_of(3));
-  EXPECT_EQ(l.older_member(), node_id(2));
-  l.on_clock(node_id(2), log_time(5), time_zero, time_zero);
-  EXPECT_EQ(l.older_member(), node_id(3));
-  l.on_clock(node_id(3), log_time(), time_zero, time_zero);
-  l.on_clock(node_id(9), log_time(5), time_zero, time_zero);
-  EXPECT_EQ(l.older_member(), node_id(3));
-  l.on_clock(node_id(3), log_time(5), time_zero, time_zero);
-  EXPECT_EQ(l.older_member(), node_id());
-}
-
 TEST(leadership_test, the_clocks_of_a_majority_agree_on_the_time_whatever_one_of_them_shows) {
   for (const uint64_t wrong : {1u, 1'000'000u}) {
     auto l = of(majority_of(3));

@@ -12,6 +12,7 @@
 #include <absl/functional/function_ref.h>
 #include <absl/status/status.h>
 
+#include "../../proto/cluster_version.h"
 #include "../../proto/ids.h"
 #include "quorum.h"
 #include "vote_order.h"
@@ -97,7 +98,10 @@ class membership {
   // 0 unless the membership comes from the log. Comparisons ignore it.
   founding_id founding() const { return founding_; }
   void set_founding(founding_id id) { founding_ = id; }
-  // The same configs and founding id, with other facts about the nodes.
+  // Likewise `none` unless it comes from the log, and ignored by comparisons.
+  cluster_version version() const { return version_; }
+  void set_version(cluster_version v) { version_ = v; }
+  // The same configs, founding id and version, with other facts about the nodes.
   membership with_nodes(std::map<node_id, member> nodes) const;
 
   bool operator==(const membership& other) const {
@@ -108,6 +112,7 @@ class membership {
   std::vector<quorum> configs_;
   std::map<node_id, member> nodes_;
   founding_id founding_;
+  cluster_version version_ = cluster_version::none;
 };
 
 // majority(1,2,3) + majority(3,4,5) learners {6}

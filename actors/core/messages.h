@@ -106,7 +106,7 @@ struct append_reply {
   log_id hint;
   vote saved;
   uint64_t incarnation = 0;  // of the follower
-  // What the follower's clock shows. 0: its version cannot read a batch that has a time.
+  // What the follower's clock shows. 0: it does not tell.
   log_time clock;
   // Where the follower's log ended when it started. Empty once a later entry is registered.
   log_id started = {};

@@ -9,6 +9,7 @@
 #include "actors/core/clock_reading.h"
 #include "actors/core/leadership.h"
 #include "actors/core/log_clock.h"
+#include "actors/core/versions.h"
 
 namespace troupe::core {
 
@@ -24,7 +25,8 @@ class timekeeper {
   };
 
   // Make it at the election.
-  timekeeper(const leadership& protocol, const options& o, const clock_reading& reading);
+  timekeeper(const leadership& protocol, const version_offers& offers, const options& o,
+             const clock_reading& reading);
 
   // -- the time in batches --
 
@@ -36,9 +38,13 @@ class timekeeper {
   // that has not answered counts as too old for one, so the leader awaits its members first.
   bool is_right() const;
   void await_members() { awaits_members_ = true; }
-  // `is_older`: the member's release has no time in its batches. True if that ends the wait.
-  bool on_member_answered(node_id from, bool is_older);
+  // Call it after the member's offer was heard. True if that ends the wait.
+  bool on_member_answered(node_id from);
   void give_up_members() { awaits_members_ = false; }
+  // A member that may be unable to read a batch with a time; 0: there is none.
+  node_id member_without_time() const {
+    return offers_.member_without(cluster_version::batch_time, protocol_.members());
+  }
   // Whether batches get a time although a member has not said that it can read one.
   bool has_early_time() const { return machine_has_format_ && knows_quorum_clocks_; }
   // The time that the clocks of a quorum show at least; 0 if they are not known.
@@ -89,6 +95,7 @@ class timekeeper {
 
  private:
   const leadership& protocol_;
+  const version_offers& offers_;
   log_clock clock_;
   clock_jumps last_jumps_;
   const bool machine_has_format_;

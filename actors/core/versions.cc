@@ -35,17 +35,58 @@ bool version_offers::is_unopposed(machine_version to, const membership& members,
   });
 }
 
+// All members must have answered since the last offer changed: one may have stopped just before, to
+// be rolled back. A new cluster has nothing to roll back to, so it needs no order.
+bool version_offers::may_switch_by_itself(const membership& members, bool is_new,
+                                          instant now) const {
+  return std::ranges::all_of(members.nodes(), [&](const auto& member) {
+    const node_id id = member.first;
+    const auto* offer = offer_of(id, now);
+    if (offer == nullptr) return false;
+    const bool is_current = id == self_ || heard_.at(id).second >= changed_;
+    return is_new || (is_current && !offer->on_order);
+  });
+}
+
 machine_version version_offers::automatic(const membership& members, bool is_new,
                                           instant now) const {
+  if (!may_switch_by_itself(members, is_new, now)) return {};
   auto common = own_.supported;
   for (const auto& [id, member] : members.nodes()) {
-    const auto* offer = offer_of(id, now);
-    if (offer == nullptr || (offer->on_order && !is_new)) return {};
-    if (id != self_ && !is_new && heard_.at(id).second < changed_) return {};
-    common.oldest = std::max(common.oldest, offer->supported.oldest);
-    common.newest = std::min(common.newest, offer->supported.newest);
+    const auto& supported = offer_of(id, now)->supported;
+    common.oldest = std::max(common.oldest, supported.oldest);
+    common.newest = std::min(common.newest, supported.newest);
   }
   return common.contains(common.newest) ? common.newest : machine_version();
+}
+
+cluster_version version_offers::common_cluster_version(const membership& members,
+                                                       instant now) const {
+  auto common = own_.cluster;
+  for (const auto& [id, member] : members.nodes()) {
+    const auto* offer = offer_of(id, now);
+    if (offer == nullptr) return cluster_version::none;
+    common = std::min(common, offer->cluster);
+  }
+  return common;
+}
+
+cluster_version version_offers::automatic_cluster_version(const membership& members, bool is_new,
+                                                          instant now) const {
+  if (!may_switch_by_itself(members, is_new, now)) return cluster_version::none;
+  return common_cluster_version(members, now);
+}
+
+cluster_version version_offers::supported_by(node_id id) const {
+  if (id == self_) return own_.cluster;
+  const auto it = heard_.find(id);
+  return it != heard_.end() ? it->second.first.cluster : cluster_version::none;
+}
+
+node_id version_offers::member_without(cluster_version v, const membership& members) const {
+  for (const auto& [id, member] : members.nodes())
+    if (supported_by(id) < v) return id;
+  return {};
 }
 
 }  // namespace troupe::core

@@ -1,4 +1,5 @@
-// When a cluster may switch to another machine version: once every member supports it.
+// When a cluster may switch to another machine version, which numbers the rules of its program, or
+// to another cluster version, which numbers the formats of Troupe: once every member supports it.
 #pragma once
 
 #include <map>
@@ -9,12 +10,12 @@
 
 namespace troupe::core {
 
-// What a node says about its program. A release without versions says nothing, which means this
-// default.
+// What a node says about its program.
 struct version_offer {
   version_range supported;
   bool on_order = false;  // the cluster must not switch by itself
   uint64_t format = 0;    // a hash of the description of its commands; 0: it has none
+  cluster_version cluster = cluster_version::newest;
 
   bool operator==(const version_offer&) const = default;
 };
@@ -27,17 +28,27 @@ class version_offers {
       : self_(self), own_(own), lifetime_(lifetime) {}
 
   void hear(node_id from, const version_offer& offer, instant now);
+  bool has_offer(node_id id, instant now) const { return offer_of(id, now) != nullptr; }
 
   // Why the cluster cannot switch to `to`; empty: it can.
   std::string obstacle(machine_version to, const membership& members, instant now) const;
-  // The newest version that it switches to by itself; 0: none. All members must have answered since
-  // the last offer changed: one may have stopped just before. A new cluster has nothing to roll
-  // back to, so it needs no order.
+  // The newest version that it switches to by itself; 0: none.
   machine_version automatic(const membership& members, bool is_new, instant now) const;
   // Whether no member that answers lacks this version.
   bool is_unopposed(machine_version to, const membership& members, instant now) const;
 
+  // The newest cluster version that all members support; `none` while one does not answer.
+  cluster_version common_cluster_version(const membership& members, instant now) const;
+  // The same, but also `none` if the cluster must not rise to it by itself.
+  cluster_version automatic_cluster_version(const membership& members, bool is_new,
+                                            instant now) const;
+  // What the member has offered last, however long ago; `none` if it has never answered.
+  cluster_version supported_by(node_id id) const;
+  // A member that has not offered this version; 0: all have.
+  node_id member_without(cluster_version v, const membership& members) const;
+
  private:
+  bool may_switch_by_itself(const membership& members, bool is_new, instant now) const;
   const version_offer* offer_of(node_id id, instant now) const;
 
   node_id self_;

@@ -62,5 +62,38 @@ TEST_F(versions_test, only_a_member_that_answers_and_lacks_a_version_opposes_it)
   EXPECT_TRUE(offers.is_unopposed(machine_version(3), with_learner, at));
 }
 
+TEST_F(versions_test, the_cluster_version_is_the_lowest_offer_of_all_members_and_learners) {
+  const auto rises_to = [&] { return offers.automatic_cluster_version(with_learner, false, at); };
+  offers.hear(node_id(2), {}, at);
+  EXPECT_EQ(rises_to(), cluster_version::none);
+  offers.hear(node_id(3), {.cluster = cluster_version::envelopes}, at);
+  EXPECT_EQ(rises_to(), cluster_version::envelopes);
+  for (const int id : {2, 3}) offers.hear(node_id(id), {.cluster = cluster_version{999}}, at);
+  EXPECT_EQ(rises_to(), cluster_version::newest) << "the leader's own";
+  at += std::chrono::seconds(2);
+  EXPECT_EQ(offers.common_cluster_version(with_learner, at), cluster_version::none);
+}
+
+TEST_F(versions_test, one_member_that_wants_an_order_holds_back_the_cluster_version) {
+  offers.hear(node_id(2), {.on_order = true}, at);
+  offers.hear(node_id(3), {}, at);
+  EXPECT_EQ(offers.automatic_cluster_version(with_learner, false, at), cluster_version::none);
+  EXPECT_EQ(offers.automatic_cluster_version(with_learner, true, at), cluster_version::newest);
+  EXPECT_EQ(offers.common_cluster_version(with_learner, at), cluster_version::newest);
+}
+
+TEST_F(versions_test, a_member_lacks_a_cluster_version_until_it_has_offered_it) {
+  const auto lacks = [&] {
+    return offers.member_without(cluster_version::batch_time, with_learner);
+  };
+  EXPECT_EQ(lacks(), node_id(2));
+  offers.hear(node_id(2), {}, at);
+  offers.hear(node_id(3), {.cluster = cluster_version::first}, at);
+  offers.hear(node_id(9), {}, at);
+  EXPECT_EQ(lacks(), node_id(3));
+  offers.hear(node_id(3), {.cluster = cluster_version::batch_time}, at);
+  EXPECT_EQ(lacks(), node_id());
+}
+
 }  // namespace
 }  // namespace troupe::core

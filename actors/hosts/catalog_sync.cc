@@ -98,7 +98,7 @@ void catalog_sync::ask(node_id id) {
       .then(
           [this, id, finish](const admin_reply& answer) {
             proto::HostReply reply;
-            if (answer.code == raft_errc::invalid) return finish({});  // an older version
+            if (answer.code == raft_errc::invalid) return finish({});  // it keeps no records
             const bool is_valid = answer.code == raft_errc::none &&
                                   reply.ParseFromString(answer.bytes) && reply.id() == id.value;
             finish(is_valid ? learn(reply) : absl::UnavailableError(answer.why));

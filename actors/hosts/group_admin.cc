@@ -6,6 +6,7 @@
 #include "actors/hosts/routing.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/protocol/messages/patience.h"
+#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 #include "actors/protocol/server/peer_table.h"
 #include "storage/engine_check.h"
@@ -77,8 +78,11 @@ absl::Status check_end_is_own(const proto::Group& next, const host_survey& found
   return absl::OkStatus();
 }
 
-// An older version knows only `start`, `stop` and `list`, and does not tell what an order changed.
-bool is_of_older_version(const proto::HostReply& reply) { return !reply.has_changed(); }
+// A host without records knows only `start`, `stop` and `list`, and does not tell what an order has
+// changed.
+bool has_records(const proto::HostReply& reply) {
+  return wire::proven_version(reply) >= cluster_version::host_records;
+}
 
 bool is_before_or_after_move(const core::membership& members, std::set<node_id> planned,
                              node_id from, node_id to) {
@@ -152,7 +156,7 @@ admin_reply group_admin::ask(node_id host, const proto::HostRequest& request) {
 absl::Status group_admin::order_once(node_id host, const proto::HostRequest& request) {
   const auto answer = ask(host, request);
   proto::HostReply reply;
-  const bool tells = reply.ParseFromString(answer.bytes) && !is_of_older_version(reply);
+  const bool tells = reply.ParseFromString(answer.bytes) && has_records(reply);
   has_changed_ |= tells
                       ? reply.changed()
                       : answer.code == raft_errc::none || answer.code == raft_errc::outcome_unknown;
@@ -218,7 +222,7 @@ absl::Status group_admin::remember(node_id host, uint64_t incarnation) {
   request.mutable_remember()->set_id(host.value);
   request.mutable_remember()->set_incarnation(incarnation);
   for (const auto& [other, reply] : look_for("").replies)
-    if (other != host && !is_of_older_version(reply)) TROUPE_TRY(order(other, request));
+    if (other != host && has_records(reply)) TROUPE_TRY(order(other, request));
   return absl::OkStatus();
 }
 
@@ -269,7 +273,7 @@ absl::Status group_admin::reserve_name(const proto::Group& group, const host_sur
   proto::HostRequest request;
   *request.mutable_reserve() = group;
   for (const auto host : found.cluster())
-    if (found.has_answered(host) && !is_of_older_version(found.replies.at(host)))
+    if (found.has_answered(host) && has_records(found.replies.at(host)))
       TROUPE_TRY(order_once(host, request));
   return absl::OkStatus();
 }
@@ -326,8 +330,8 @@ absl::Status group_admin::order_founders(const proto::HostRequest& request,
   return absl::OkStatus();
 }
 
-// After the founders have accepted the group, so that a wrong kind takes no name. An older version
-// keeps no names, and is no witness either.
+// After the founders have accepted the group, so that a wrong kind takes no name. A host without
+// records keeps no names, and is no witness either.
 absl::Status group_admin::take_name(const proto::Group& group, const host_survey& found) {
   const auto first = from_proto(group.first()).value_or(core::membership());
   const auto cluster = found.cluster();
@@ -335,7 +339,7 @@ absl::Status group_admin::take_name(const proto::Group& group, const host_survey
   *request.mutable_note() = group;
   std::set<node_id> knowing;
   for (const auto& [host, reply] : found.replies) {
-    const bool needs_note = cluster.contains(host) && !is_of_older_version(reply) &&
+    const bool needs_note = cluster.contains(host) && has_records(reply) &&
                             found.at(host) == nullptr && !first.contains(host);
     if (!needs_note || order_once(host, request).ok()) knowing.insert(host);
   }

@@ -202,7 +202,7 @@ bool host_survey::are_estranged(node_id a, node_id b) const {
   return has_answered(a) && has_answered(b) && disputes(a, b) && disputes(b, a);
 }
 
-// A host of an older version reports no incarnation and remembers nobody. It is left out, since the
+// A host that reports no incarnation remembers nobody. It is left out, since the
 // result would otherwise never become true.
 bool host_survey::have_met() const {
   const auto all = cluster();

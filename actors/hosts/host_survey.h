@@ -32,7 +32,7 @@ core::membership members_in(const replica_info& r);
 // Whether the leader finds that member with another data directory than it had.
 bool is_replaced(const replica_info& leader, node_id id);
 // Whether the replicas belong to two different groups of the same name. False if one of them
-// reports no cluster id, as with an older version.
+// reports no cluster id.
 bool is_unrelated(const replica_info& r, const replica_info& leader);
 
 struct host_survey {

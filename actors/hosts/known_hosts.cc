@@ -28,7 +28,7 @@ bool has_relocated(const proto::HostRecord& last, const known_hosts::options& no
   if (last.address() == now.address) return last.relocated();
   if (!now.is_cluster_given || catalog.empty()) return false;
   if (!last.address().empty()) return !shares_an_address(now.cluster, last.cluster());
-  // An older version stored no addresses in the host's record, so those of the founders are used.
+  // Without a record of the last start, only the founders' addresses tell where the hosts were.
   return std::ranges::none_of(catalog, [&](const proto::Group& group) {
     return shares_an_address(now.cluster, group.first().nodes());
   });

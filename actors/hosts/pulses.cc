@@ -5,6 +5,7 @@
 #include <xxhash.h>
 
 #include "actors/hosts/host_survey.h"
+#include "actors/protocol/messages/released_wire.h"
 #include "caf/send.hpp"
 #include "proto/trace.h"
 #include "troupe/proto/host.pb.h"
@@ -47,13 +48,13 @@ std::map<node_id, size_t> pulses::leadership_counts() const {
 duration pulses::longest_heartbeat_interval() const {
   duration longest{0};
   for (const auto& [id, host] : others_)
-    if (table_.is_up(id)) longest = std::max(longest, host.heartbeat_interval.value_or(duration()));
+    if (table_.is_up(id)) longest = std::max(longest, host.heartbeat_interval);
   return longest;
 }
 
-bool pulses::has_older_host() const {
+bool pulses::has_unpaced_host() const {
   return std::ranges::any_of(others_, [this](const auto& other) {
-    return table_.is_up(other.first) && !other.second.heartbeat_interval;
+    return table_.is_up(other.first) && other.second.version < cluster_version::paced_heartbeats;
   });
 }
 
@@ -157,9 +158,8 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
   if (!is_list_known) host.leads = {reply.leaderships().begin(), reply.leaderships().end()};
   note_round_trip(host, now() - asked);
   host.takes_leaderships = reply.takes_leaderships();
-  host.heartbeat_interval.reset();
-  if (reply.has_heartbeat_interval_ms())
-    host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
+  host.version = wire::proven_version(reply);
+  host.heartbeat_interval = std::chrono::milliseconds(reply.heartbeat_interval_ms());
   host.run = reply.run();
   host.epoch = reply.epoch();
   host.asked = asked;

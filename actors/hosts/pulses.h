@@ -59,7 +59,7 @@ class pulses {
   std::map<node_id, size_t> leadership_counts() const;
   // These two consider only the hosts that are up. They set the pace in heartbeat_pace.h.
   duration longest_heartbeat_interval() const;
-  bool has_older_host() const;
+  bool has_unpaced_host() const;
 
  private:
   using leaderships = absl::flat_hash_set<uint64_t>;
@@ -67,10 +67,11 @@ class pulses {
     bool takes_leaderships = false;
     std::string address;  // at which it answers
     uint64_t run = 0, epoch = 0, catalog_version = 0;
-    uint64_t foreign_run = 0;                    // the last run that was logged as foreign
-    instant asked = instant::min();              // when the last answered pulse was sent
-    std::optional<duration> round_trip;          // without load
-    std::optional<duration> heartbeat_interval;  // a host before 0.5.0 tells none
+    uint64_t foreign_run = 0;            // the last run that was logged as foreign
+    instant asked = instant::min();      // when the last answered pulse was sent
+    std::optional<duration> round_trip;  // without load
+    duration heartbeat_interval{0};
+    cluster_version version = cluster_version::none;
     leaderships leads;
   };
   // A host that shares no group with this one is known while it sends pulses.

@@ -1,7 +1,7 @@
 #include "actors/replicated/actor_feed.h"
 
 #include "actors/protocol/messages/compression.h"
-#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace troupe {
 namespace {
@@ -36,9 +36,9 @@ class feed_reader {
 
  private:
   std::optional<types_envelope> read_envelope(log_index at, const own_entry& entry) {
-    if (!entry.request.has_envelope()) return std::nullopt;
+    if (!entry.has_envelope()) return std::nullopt;
     auto envelope = codec::decode<types_envelope>(entry.payload);
-    described_up_to_ = at + (envelope ? entry.request.described() : 0);
+    described_up_to_ = at + (envelope ? entry.described() : 0);
     if (envelope && std::exchange(types_, envelope->types) != envelope->types)
       to_own_ = translator(types_, *own_);
     return envelope;
@@ -46,7 +46,7 @@ class feed_reader {
 
   void add_calls_or_responses(const own_entry& entry, const std::optional<types_envelope>& envelope,
                               feed_notes::id_range handled, std::vector<std::string>& into) const {
-    if (!envelope || entry.request.what == own_request::kind::types || !entry.is_approved()) return;
+    if (!envelope || entry.is<own_request::types>() || !entry.has_needed_approval()) return;
     for (const auto& [id, message] : envelope->messages)
       if (id >= handled.first && id <= handled.second) add_converted(message, into);
   }

@@ -9,13 +9,12 @@
 #include "actors/replicated/actor_snapshot.h"
 #include "actors/replicated/agreement/actor_format.h"
 #include "actors/replicated/typed_state.h"
+#include "actors/replicated/types/own_request.h"
 #include "caf/sec.hpp"
 #include "storage/try.h"
 
 namespace troupe {
 namespace {
-
-using own_kind = own_request::kind;
 
 std::string result_with(const auto& value) { return value_follows + codec::encode(value); }
 
@@ -66,7 +65,7 @@ caf::error error_of_exception() {
 // of those results that differ from what the sender expects, so that the sender can convert them.
 bool actor_machine::open(const own_entry& entry, open_envelope& into) const {
   auto next = codec::decode<types_envelope>(entry.payload);
-  into.count = next ? entry.request.described() : 0;
+  into.count = next ? entry.described() : 0;
   if (!next) return false;
   if (next->types != into.what.types || into.answer.empty()) {
     into.to_own = translator(next->types, own_types());
@@ -140,53 +139,41 @@ void actor_machine::decline(std::string result) {
 // result.
 void actor_machine::apply_own(const own_entry& entry) {
   result_.clear();
-  const bool is_approved = entry.id == own_entry_id::since_0_5;
-  if (is_approved) agenda_.note_entry(entry.id);
-  switch (entry.request.what) {
-    case own_kind::types:
-    case own_kind::calls:
-    case own_kind::responses:
-      return apply_envelope(entry);
-    case own_kind::acknowledge:
-      if (entry.payload.empty()) agenda_.acknowledge(entry.request.id);
-      return;
-    case own_kind::refused:
-      result_ = refusal(std::string(entry.payload));
-      return;
-    case own_kind::client_report:
-      return apply_report(entry.payload);
-    case own_kind::decision:
-      return apply_decision(entry);
-    case own_kind::name_life:
-      if (is_approved) name_life(entry);
-      return;
-    case own_kind::fail_calls:
-      if (is_approved) fail_calls(std::string(entry.payload));
-      return;
-    case own_kind::pause_calls:
-      if (is_approved) result_ = result_with(agenda_.pause_calls(entry.request.id, at_));
-      return;
-    default:
-      return;
+  if (entry.approved_for >= cluster_version::lives) agenda_.require(entry.approved_for);
+  if (entry.has_envelope()) return apply_envelope(entry);
+  if (!entry.has_needed_approval()) return;
+  if (const auto* acknowledge = entry.as<own_request::acknowledge>()) {
+    if (entry.payload.empty()) agenda_.acknowledge(acknowledge->delivered_id);
+  } else if (entry.is<own_request::refused>()) {
+    result_ = refusal(std::string(entry.payload));
+  } else if (entry.is<own_request::report>()) {
+    apply_report(entry.payload);
+  } else if (entry.is<own_request::decision>()) {
+    apply_decision(entry);
+  } else if (const auto* life = entry.as<own_request::name_life>()) {
+    name_life(life->identity, entry.payload);
+  } else if (entry.is<own_request::fail_calls>()) {
+    fail_calls(std::string(entry.payload));
+  } else if (const auto* pause = entry.as<own_request::pause_calls>()) {
+    result_ = result_with(agenda_.pause_calls(pause->ms, at_));
   }
 }
 
-void actor_machine::name_life(const own_entry& entry) {
-  if (const auto after_id = codec::decode<uint64_t>(entry.payload))
-    agenda_.lives().name_later(*after_id, entry.request.id);
+void actor_machine::name_life(uint64_t identity, std::string_view payload) {
+  if (const auto after_id = codec::decode<uint64_t>(payload))
+    agenda_.lives().name_later(*after_id, identity);
   result_.assign(1, value_follows);
 }
 
 void actor_machine::apply_envelope(const own_entry& entry) {
-  const auto what = entry.request.what;
   if (!open(entry, commands_)) return;
   commands_.at = at_;
-  if (what == own_kind::types) result_ = commands_.answer;
-  if (!entry.is_approved()) return;
-  agenda_.note_entry(entry.id);
+  if (entry.is<own_request::types>()) result_ = commands_.answer;
+  if (entry.approved_for < cluster_version::envelopes) return;
+  agenda_.require(entry.approved_for);
   if (commands_.what.spreads_ids) agenda_.spread_ids(codec::hash_of(entry.payload));
-  if (what == own_kind::calls) apply_calls(commands_, entry.request.id);
-  if (what == own_kind::responses) apply_responses(commands_);
+  if (const auto* calls = entry.as<own_request::calls>()) apply_calls(commands_, calls->made_since);
+  if (entry.is<own_request::responses>()) apply_responses(commands_);
 }
 
 void actor_machine::apply_decision(const own_entry& entry) {
@@ -265,11 +252,10 @@ void actor_machine::apply_calls(const open_envelope& calls, uint64_t since) {
 void actor_machine::apply_responses(const open_envelope& responses) {
   const auto& messages = responses.what.messages;
   agenda_.lives().name_first(responses.what.source);
-  // Since release 0.5.0, a courier names a new life before it delivers any call. Responses without
-  // an entry of that release show that a leader of release 0.4.0 has delivered calls under the
-  // earlier identity. The actor keeps that identity, or the targets would not recognize repeated
-  // calls.
-  if (!messages.empty() && agenda_.newest_id() != own_entry_id::since_0_5)
+  // A courier that knows lives names a new one before it delivers any call. So responses without
+  // an entry of that version show that a leader without lives has delivered calls under the earlier
+  // identity. The actor keeps that identity, or the targets would not recognize repeated calls.
+  if (!messages.empty() && agenda_.required_version() < cluster_version::lives)
     agenda_.lives().continue_life();
   handled_messages handled;
   for (const auto& [id, bytes] : messages) {
@@ -395,41 +381,39 @@ bool actor_machine::answer(message_entry entry) {
 
 // Returns nothing for an unknown query.
 std::string actor_machine::answer_own(const own_entry& entry) {
-  const auto now = agenda_.now().value;
-  switch (entry.request.what) {
-    case own_kind::known_messages: {
-      std::vector<type_hash> ids;
-      for (const auto& name : state_->description().messages) ids.push_back(id_of_name(name));
-      return codec::encode(ids);
-    }
-    case own_kind::description:
-      return own_types().bytes();
-    case own_kind::types:
-      return open(entry, queries_) ? queries_.answer : "";
-    case own_kind::outputs_after:
-      return result_with(agenda_.outputs_after(entry.request.id));
-    case own_kind::pending_calls: {
-      const auto poll = codec::decode<call_poll>(entry.payload).value_or(call_poll());
-      auto found = agenda_.pauses_calls() ? call_batches()
-                                          : agenda_.calls().oldest(poll, agenda_.lives(), now);
-      found.problem = state_->problem();
-      return result_with(found);
-    }
-    case own_kind::waiting_calls:
-      return result_with(agenda_.calls().backlogs(now));
-    case own_kind::client_news:
-      return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
-    case own_kind::last_decision:
-      return library_.agreed ? library_.agreed->command() : std::string(1, value_follows);
-    case own_kind::requirements: {
-      const auto pending = agenda_.pending();
-      note_retirement(&pending);
-      return result_with(
-          program_requirements{library_.agreed, own_types(), pending, library_.retired_at});
-    }
-    default:
-      return "";
+  if (entry.is<own_request::types>()) return open(entry, queries_) ? queries_.answer : "";
+  if (const auto* outputs = entry.as<own_request::outputs>())
+    return result_with(agenda_.outputs_after(outputs->after_id));
+  if (entry.is<own_request::pending_calls>())
+    return result_with(
+        pending_calls(codec::decode<call_poll>(entry.payload).value_or(call_poll())));
+  if (entry.is<own_request::waiting_calls>())
+    return result_with(agenda_.calls().backlogs(agenda_.now().value));
+  if (entry.is<own_request::news>())
+    return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
+  if (entry.is<own_request::description>()) return own_types().bytes();
+  if (entry.is<own_request::last_decision>())
+    return library_.agreed ? library_.agreed->command() : std::string(1, value_follows);
+  if (entry.is<own_request::known_messages>()) {
+    std::vector<type_hash> ids;
+    for (const auto& name : state_->description().messages) ids.push_back(id_of_name(name));
+    return codec::encode(ids);
   }
+  if (entry.is<own_request::requirements>()) {
+    const auto pending = agenda_.pending();
+    note_retirement(&pending);
+    return result_with(
+        program_requirements{library_.agreed, own_types(), pending, library_.retired_at});
+  }
+  return "";
+}
+
+call_batches actor_machine::pending_calls(const call_poll& poll) {
+  call_batches found;
+  if (!agenda_.pauses_calls())
+    found = agenda_.calls().oldest(poll, agenda_.lives(), agenda_.now().value);
+  found.problem = state_->problem();
+  return found;
 }
 
 std::string actor_machine::news_for(const client_report& report) const {

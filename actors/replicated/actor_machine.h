@@ -14,6 +14,8 @@
 
 namespace troupe {
 
+struct own_entry;
+
 class actor_machine final : public machine {
  public:
   // `is_group`: the actor is a group of a host, so its outputs share their receiver with those of
@@ -66,7 +68,7 @@ class actor_machine final : public machine {
   void apply_envelope(const own_entry& entry);
   void apply_decision(const own_entry& entry);
   void note_retirement(const pending_types* known = nullptr);
-  void name_life(const own_entry& entry);
+  void name_life(uint64_t identity, std::string_view payload);
   void apply_calls(const open_envelope& calls, uint64_t since);
   void apply_responses(const open_envelope& responses);
   void apply_report(std::string_view payload);
@@ -76,6 +78,7 @@ class actor_machine final : public machine {
   void tell_gone(const std::vector<client>& gone, log_index at);
   bool answer(message_entry entry);
   std::string answer_own(const own_entry& entry);
+  call_batches pending_calls(const call_poll& poll);
   std::string news_for(const client_report& report) const;
   std::string too_early(const message_entry& entry) const;
 

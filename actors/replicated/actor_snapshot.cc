@@ -2,33 +2,17 @@
 
 #include <algorithm>
 #include <stdexcept>
-#include <tuple>
 #include <utility>
 
 #include <xxhash.h>
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/sessions/snapshot_section.h"
+#include "actors/replicated/snapshot_layout.h"
 #include "storage/try.h"
 
 namespace troupe {
 namespace {
-
-constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV1",
-                           types_section = "TROUPET1", large_state_section = "TROUPEV2",
-                           lives_section = "TROUPEL1";
-constexpr char agreed_part[] = "agreed", feed_part[] = "feed notes";
-
-// The content of the types_section.
-struct snapshot_types {
-  program_types program;
-  uint64_t omitted_fields = 0;  // how many last fields the state_section leaves out
-  std::string more_of_agenda;
-
-  friend auto inspect(auto& f, snapshot_types& t) {
-    return f(t.program, t.omitted_fields, t.more_of_agenda);
-  }
-};
 
 constexpr size_t step_bytes = 32 << 10;
 
@@ -143,8 +127,8 @@ codec::schema schema_in(const std::string& bytes) {
 }
 
 // Leaves out the last fields while they have their initial values, which a reader assumes for
-// missing fields, and returns their number. So a program on release 0.3.0 that lacks an appended
-// field can read the state until that field is used.
+// missing fields, and returns their number. So even a program that converts nothing and lacks an
+// appended field can read the state until that field is used.
 uint64_t omit_initial_fields(codec::image& state, const codec::schema& of) {
   const auto& fields = of.root().parts;
   auto& offsets = state.field_offsets;
@@ -169,19 +153,19 @@ absl::Status load(erased_state& state, std::string_view bytes, bool keeps) {
       reader->failure()));
 }
 
-absl::StatusOr<std::string> convert_state(std::string bytes, const snapshot_types& written,
-                                          const program_types& own) {
-  if (written.program.state == own.state) return bytes;
+absl::StatusOr<std::string> convert_state(std::string bytes, uint64_t omitted_fields,
+                                          const program_types& written, const program_types& own) {
+  if (own.state.empty() || written.state == own.state) return bytes;
   TROUPE_TRY_LET(const auto how,
-                 codec::conversion::between(written.program.state, own.state, own.state_name));
-  const auto before = schema_in(written.program.state).root().parts;
+                 codec::conversion::between(written.state, own.state, own.state_name));
+  const auto before = schema_in(written.state).root().parts;
   const auto now = schema_in(own.state).root().parts;
   std::string omitted;
   // The reader gives omitted fields this program's initial values. If those differ from the
   // writer's, the writer's values must be appended, or the state would change when it is loaded.
   bool has_same_initial_values = true;
-  for (auto i = before.size() - std::min<size_t>(written.omitted_fields, before.size());
-       i < before.size(); ++i) {
+  for (auto i = before.size() - std::min<size_t>(omitted_fields, before.size()); i < before.size();
+       ++i) {
     omitted += before[i].initial;
     has_same_initial_values &= i < now.size() && now[i].initial == before[i].initial;
   }
@@ -189,114 +173,58 @@ absl::StatusOr<std::string> convert_state(std::string bytes, const snapshot_type
   return how(bytes += omitted);
 }
 
-// The sections after the agenda. If `state` is absent, the struct's own snapshot follows them.
-struct sections {
-  std::optional<std::string> state;
-  std::optional<snapshot_types> types;  // absent in the format of release 0.3.0
-};
-
-absl::StatusOr<sections> take_sections(section_reader& from) {
-  sections found;
-  TROUPE_TRY_LET(found.state, from.take(state_section));
-  TROUPE_TRY_LET(const auto types, from.take(types_section));
-  if (types && !(found.types = codec::decode<snapshot_types>(*types)))
-    return absl::FailedPreconditionError("its description of the types cannot be read");
-  TROUPE_TRY_LET(const auto large, from.take(large_state_section));
-  if (found.state || large) {
-    TROUPE_TRY_LET(auto rest, from.take_rest());
-    if (large) found.state = std::move(rest);
-  }
-  return found;
-}
-
-format_appendix appendix_of(const library_state& library) {
-  format_appendix more{{agreed_part, codec::encode(std::tie(library.agreed, library.retired_at))},
-                       {feed_part, codec::encode(library.feed)}};
-  library.asked.save_appendix(more);
-  return more;
-}
-
-absl::Status restore_library(library_state& library, snapshot_types& written,
-                             const actor_description& program) {
+// Converts the library's state from the types of the program that wrote it to this program's.
+absl::Status adopt_library(library_state& library, const program_types& written,
+                           const actor_description& program) {
   const auto& own = program.types;
-  const auto more = written.program.take_appendix().value_or(format_appendix());
-  if (own.is_other_than(written.program)) return own.can_read(written.program);
-  auto agreed = std::tie(library.agreed, library.retired_at);
-  if ((more.contains(agreed_part) && !codec::reader(more.at(agreed_part)).get_all(agreed)) ||
-      (more.contains(feed_part) && !codec::reader(more.at(feed_part)).get_all(library.feed)))
-    return absl::FailedPreconditionError("its appendix cannot be read");
+  if (own.is_other_than(written)) return own.can_read(written);
   if (library.agreed) TROUPE_TRY(check_program(program, *library.agreed));
-  library.feed.adopt({all_types_of(written.program, translator::part::message), own});
-  return library.asked.adopt(written.more_of_agenda, more, written.program, own);
+  library.feed.adopt({all_types_of(written, translator::part::message), own});
+  TROUPE_TRY(library.asked.adopt(written, own));
+  return check_pending(program, library.asked.pending(), written);
 }
 
-absl::Status restore_sections(erased_state& state, library_state& library, sections found,
-                              section_reader& rest) {
-  const auto& program = state.description();
-  const auto& own = program.types;
-  if (found.types) TROUPE_TRY(restore_library(library, *found.types, program));
-  TROUPE_TRY(check_pending(program, library.asked.pending(),
-                           found.types ? found.types->program : program_types()));
-  if (!found.state) return state.restore(rest);
-  if (found.types && !own.state.empty()) {
-    TROUPE_TRY_LET(found.state, convert_state(*std::move(found.state), *found.types, own));
+absl::StatusOr<library_state> read_and_restore(erased_state& state, snapshot_source& from) {
+  const auto& own = state.description().types;
+  section_reader rest(from);
+  TROUPE_TRY_LET(auto found, snapshot_layout::read(rest, own));
+  TROUPE_TRY(adopt_library(found.library, found.types, state.description()));
+  if (found.state) {
+    TROUPE_TRY_LET(const auto bytes,
+                   convert_state(*std::move(found.state), found.omitted_fields, found.types, own));
+    TROUPE_TRY(load(state, bytes, /*keeps=*/true));
+  } else {
+    TROUPE_TRY(state.restore(rest));
   }
-  return load(state, *found.state, /*keeps=*/true);
+  return std::move(found.library);
 }
 
 }  // namespace
 
-// The order of the sections lets an older release load a snapshot when that is safe:
-// - Release 0.3.0 ignores what follows the state_section, so the types can always go there.
-// - Release 0.3.0 cannot skip a section before a struct's own snapshot. Such a snapshot gets the
-//   types only after the log has an entry that 0.3.0 cannot read either.
-// - Release 0.4.0 would ignore the appendix. Once the state depends on the appendix, an empty
-//   lives_section comes first, which makes that release refuse the snapshot.
 std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_state& library) {
-  const auto& asked = library.asked;
-  snapshot_types types{state.description().types.with(appendix_of(library)), 0, asked.save_more()};
-  const auto with_types = [&](std::unique_ptr<snapshot_source> rest) {
-    return with_section(types_section, codec::encode(types), std::move(rest));
-  };
-  std::unique_ptr<snapshot_source> source;
+  const auto& types = state.description().types;
   if (state.streams()) {
-    source = state.begin_snapshot();
-    if (!source) return nullptr;
-    if (asked.newest_id() != own_entry_id::any) source = with_types(std::move(source));
-  } else {
-    codec::image image;
-    state.save(image);
-    const bool is_large = !image.large_maps.empty();
-    if (!is_large)
-      types.omitted_fields = omit_initial_fields(image, schema_in(types.program.state));
-    // A trial load finds an unreadable state now, instead of when a node needs the snapshot.
-    if (const auto loads = load(state, image.bytes, /*keeps=*/false); !loads.ok())
-      throw std::runtime_error(absl::StrCat("it would not load: ", loads.message()));
-    if (is_large) {
-      source = std::make_unique<image_snapshot>(std::move(image));
-      source = with_types(with_section(large_state_section, "", std::move(source)));
-    } else {
-      source = with_section(state_section, std::move(image.bytes), with_types(nullptr));
-    }
+    auto stream = state.begin_snapshot();
+    return stream ? snapshot_layout::with_own_stream(library, types, std::move(stream)) : nullptr;
   }
-  source = with_section(agenda_section, asked.save(), std::move(source));
-  if (asked.newest_id() != own_entry_id::since_0_5) return source;
-  return with_section(lives_section, "", std::move(source));
+  codec::image image;
+  state.save(image);
+  const bool is_large = !image.large_maps.empty();
+  const auto omitted = is_large ? 0 : omit_initial_fields(image, schema_in(types.state));
+  // A trial load finds an unreadable state now, instead of when a node needs the snapshot.
+  if (const auto loads = load(state, image.bytes, /*keeps=*/false); !loads.ok())
+    throw std::runtime_error(absl::StrCat("it would not load: ", loads.message()));
+  if (!is_large)
+    return snapshot_layout::with_small_state(library, types, std::move(image.bytes), omitted);
+  return snapshot_layout::with_large_state(library, types,
+                                           std::make_unique<image_snapshot>(std::move(image)));
 }
 
 absl::StatusOr<library_state> restore_into(erased_state& state, snapshot_source& from) {
-  section_reader rest(from);
-  TROUPE_TRY(rest.take(lives_section).status());
-  TROUPE_TRY_LET(const auto saved, rest.take(agenda_section));
-  auto asked = saved ? agenda::load(*saved) : std::nullopt;
-  if (!asked) return absl::FailedPreconditionError("the snapshot is not of a replicated actor");
-  TROUPE_TRY_LET(auto found, take_sections(rest));
-  library_state library{*std::move(asked)};
-  auto status = restore_sections(state, library, std::move(found), rest);
-  if (status.ok()) return library;
-  if (!absl::IsFailedPrecondition(status)) return status;
+  auto library = read_and_restore(state, from);
+  if (!absl::IsFailedPrecondition(library.status())) return library;
   return absl::FailedPreconditionError(
-      absl::StrCat("this program cannot read the snapshot: ", status.message()));
+      absl::StrCat("this program cannot read the snapshot: ", library.status().message()));
 }
 
 std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& asked) {

@@ -4,6 +4,7 @@
 
 #include "absl/strings/escaping.h"
 #include "actors/protocol/state/bytes_source.h"
+#include "actors/replicated/types/own_request.h"
 #include "actors/replicated_actor.h"
 
 // The program that has written the bytes of release 0.3.0 below.
@@ -93,7 +94,7 @@ TEST(actor_snapshot_test, a_snapshot_of_release_0_3_0_loads_with_its_timer_and_i
     m->set_time(m->due());
     EXPECT_EQ(add_to(*m, "a", 0), 2 * 7 + 100);
     frames outputs;
-    m->query(bytes_of({{own_request::kind::outputs_after}}), outputs);
+    m->query(bytes_of({own_request::outputs{}}), outputs);
     EXPECT_EQ(value_in_result<output_batch>(*outputs.begin()).value().outputs,
               (numbered_entries{{2, entry_of(stored::remind{"a"})}}));
   }

@@ -5,6 +5,7 @@
 
 #include "actors/replicated/cluster_fixture.h"
 #include "actors/replicated/sessions/reply_queue.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace office {
 
@@ -349,7 +350,7 @@ TEST_F(effects_test, no_report_of_a_problem_erases_another_or_outlives_its_cause
     return leader.metrics().machine.problem.find(text) != std::string::npos;
   };
   EXPECT_TRUE(reports("no tea") && reports("calls to store") && reports("outputs are not"));
-  const auto failed = got(leader.write(bytes_of({{own_request::kind::fail_calls}, "store"})));
+  const auto failed = got(leader.write(bytes_of({own_request::fail_calls{}, "store"})));
   EXPECT_EQ(value_in_result<uint64_t>(failed.result), 3U);
   pass(1s);
   EXPECT_TRUE(reports("no tea") && !reports("calls to store") && reports("outputs are not"));

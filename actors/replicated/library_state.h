@@ -12,7 +12,7 @@ namespace troupe {
 
 struct library_state {
   agenda asked;
-  // No result and no digest depends on the rest, so a snapshot of release 0.4.0 may lack it.
+  // No result and no digest depends on the rest, so a snapshot may lack it.
   std::optional<agreed_types> agreed = {};
   uint64_t retired_at = 0;  // as in program_requirements
   feed_notes feed = {};

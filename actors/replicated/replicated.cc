@@ -16,6 +16,7 @@
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
+#include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
 
 namespace troupe::untyped {
@@ -25,9 +26,8 @@ namespace {
 absl::StatusOr<frames> ask_for_types(caf::actor_system& system, const front::options& o,
                                      duration timeout) {
   read question;
-  question.queries.add(bytes_of({{own_request::kind::known_messages}}));
-  // Release 0.3.0 takes this query for one about outputs. With the highest id, it returns none.
-  question.queries.add(bytes_of({{own_request::kind::description, UINT64_MAX}}));
+  question.queries.add(bytes_of({own_request::known_messages{}}));
+  question.queries.add(bytes_of({own_request::description{}}));
   const auto is_complete = [&](const outcome& got) {
     return got.results.size() == question.queries.size();
   };

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/effects/client_agent.h"
-#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace troupe {
 namespace {
@@ -39,7 +39,7 @@ class typed_bundles final : public bundle_wrapper {
     }
     made.types = types_;
     made.client_timeout_ms = client_timeout_ms_;
-    return bytes_of({{own_request::kind::types, messages.size()}, codec::encode(made)});
+    return bytes_of({own_request::types{messages.size()}, codec::encode(made)});
   }
 
   frames results_of(calls messages, frames_view results) override {

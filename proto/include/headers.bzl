@@ -136,6 +136,7 @@ PUBLIC_HEADERS = [
     "actors/transport_network.h",
     "actors/wrapper_hooks.h",
     "proto/batch.h",
+    "proto/cluster_version.h",
     "proto/file_place.h",
     "proto/frames.h",
     "proto/ids.h",

@@ -6,6 +6,7 @@
 #include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/effects/couriers.h"
 #include "actors/replicated/typed_front.h"
+#include "actors/replicated/types/own_request.h"
 #include "proto/trace.h"
 #include "testing/bank/actor_guests.h"
 #include "testing/bank/deployment.h"
@@ -207,7 +208,7 @@ class release_guests final : public actor_guests {
 
   void fail_calls() {
     caf::anon_send(chance().one_of(bank_links_),
-                   propose{{}, only({{own_request::kind::fail_calls}, "branch"})});
+                   propose{{}, only({own_request::fail_calls{}, "branch"})});
   }
 
   // -- clients --

@@ -39,9 +39,9 @@ absl::Status side_actor::begin_life(const backup& from) {
         .IgnoreError();
     // As `ctl recover` does, the new log begins at the time in microseconds.
     TROUPE_TRY_LET(const auto old, storage::durable_storage::open(*files_, how));
-    const auto plan =
-        plan_new_cluster(sole_member, side_address, old->saved_vote().leader.in,
-                         log_index(true_time(born_at_).value * 1000), how.incarnation);
+    const auto plan = plan_new_cluster(sole_member, side_address, old->saved_vote().leader.in,
+                                       log_index(true_time(born_at_).value * 1000), how.incarnation,
+                                       cluster_version::newest);
     TROUPE_TRY(storage::refound(*files_, *old, how.dir, plan, how.log));
   }
   node_options o;

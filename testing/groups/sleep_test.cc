@@ -56,6 +56,18 @@ TEST_F(sleep_test, the_first_request_after_a_sleep_is_served_at_any_host) {
   EXPECT_EQ(elections(), 1U);
 }
 
+TEST_F(sleep_test, an_order_to_upgrade_does_not_take_sleeping_members_for_silent_ones) {
+  begin();
+  run_for(10s);
+  const auto upgrade = [&] {
+    const admin_request order{{}, switch_version{}};
+    return await(send<admin_reply>(all().door(g(), leader()), order)).reply.code;
+  };
+  EXPECT_EQ(upgrade(), raft_errc::busy);
+  run_for(100ms);
+  EXPECT_EQ(upgrade(), raft_errc::none);
+}
+
 TEST_F(sleep_test, a_sleeper_with_the_longer_log_wins_promptly_when_its_leader_is_lost) {
   begin();
   const auto old = leader();

@@ -533,7 +533,7 @@ _TIME = [
         name = "write_a_time_beside_an_older_member",
         why = "That member cannot read the batch.",
         file = _TIMEKEEPER,
-        edits = [_swap("protocol_.older_member()", "node_id()")],
+        edits = [_swap("member_without_time()", "node_id()")],
         checks = {"core": "timekeeper_test.a_log_gets_no_time_while_a_member_may_be_too_old_to_read_one"},
     ),
     dict(
@@ -897,6 +897,20 @@ _RELEASES = [
         file = "actors/replicated/agreement/type_agreement.cc",
         edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!has_all_current()) return false;", "if (agreed_ || !others_.empty()) return false;")],
         checks = {"releases": "releases_test.*"},
+    ),
+    dict(
+        name = "raise_the_cluster_version_beyond_a_member",
+        why = "That member exits, in the middle of a rolling upgrade.",
+        file = "actors/core/versions.cc",
+        edits = [_skip("common = std::min(common, offer->cluster);")],
+        checks = {"core": "versions_test.the_cluster_version_is_the_lowest_offer_of_all_members_and_learners"},
+    ),
+    dict(
+        name = "raise_a_version_without_the_wanted_order",
+        why = "The operator can no longer roll back.",
+        file = "actors/core/versions.cc",
+        edits = [_swap("offer->on_order", "false")],
+        checks = {"core": "versions_test.one_member_that_wants_an_order_holds_back_the_cluster_version"},
     ),
     dict(
         name = "accept_a_program_that_lacks_an_agreed_type",

@@ -112,6 +112,14 @@ class UpgradeTest(unittest.TestCase):
         founding_id, = {node.status()['founding_id'] for node in self.cluster}
         return str(founding_id)
 
+    def check_cluster_version(self) -> None:
+        """An order records the newest one at every member."""
+        def has_risen() -> bool:
+            ctl.run(self.cluster[0].raft_port, 'upgrade')
+            statuses = [node.status() for node in self.cluster]
+            return all(s['cluster_version'] == s['newest_cluster_version'] for s in statuses)
+        nodes.await_until('the cluster version rises', has_risen)
+
     def check_switch(self) -> None:
         """Until the switch a node can go back to the older program; after it, no more."""
         first, last = self.cluster[0], self.cluster[-1]
@@ -166,7 +174,9 @@ class UpgradeTest(unittest.TestCase):
             self.check_states(count)
             print(f'{count} of 3 nodes are upgraded', flush=True)
         founding_id = self.await_founding_id()
+        self.assertEqual(self.cluster[0].status()['cluster_version'], 0, 'there was no order')
         self.check_switch()
+        self.check_cluster_version()
         self.assertEqual(self.await_founding_id(), founding_id)
         stop.set()
         running.finish()

@@ -167,6 +167,7 @@ set(troupe_library_units
     actors/protocol/messages/message_name.cc
     actors/protocol/messages/operations.cc
     actors/protocol/messages/placement.cc
+    actors/protocol/messages/released_wire.cc
     actors/protocol/messages/wire.cc
     actors/protocol/messages/wire_admin.cc
     actors/protocol/messages/wire_snapshot.cc"
@@ -206,6 +207,7 @@ set(troupe_library_units
     actors/replicated/actor_snapshot.cc
     actors/replicated/description_builder.cc
     actors/replicated/replicated.cc
+    actors/replicated/snapshot_layout.cc
     actors/replicated/typed_front.cc"
   "actors/replicated/agreement/actor_format.cc
     actors/replicated/agreement/command_filter.cc
@@ -243,7 +245,7 @@ set(troupe_library_units
     actors/replicated/types/describe.cc
     actors/replicated/types/entries.cc
     actors/replicated/types/enumerators.cc
-    actors/replicated/types/own_entries.cc
+    actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
     actors/replicated/types/schema.cc"
@@ -683,6 +685,7 @@ set(troupe_headers
   "actors/protocol/messages/patience.h"
   "actors/protocol/messages/placement.h"
   "actors/protocol/messages/read_mode.h"
+  "actors/protocol/messages/released_wire.h"
   "actors/protocol/messages/route.h"
   "actors/protocol/messages/server_interface.h"
   "actors/protocol/messages/snapshot_messages.h"
@@ -779,6 +782,7 @@ set(troupe_headers
   "actors/replicated/sessions/server_rotation.h"
   "actors/replicated/sessions/session_table.h"
   "actors/replicated/sessions/snapshot_section.h"
+  "actors/replicated/snapshot_layout.h"
   "actors/replicated/typed_front.h"
   "actors/replicated/typed_state.h"
   "actors/replicated/types/actor_description.h"
@@ -791,9 +795,11 @@ set(troupe_headers
   "actors/replicated/types/enumerators.h"
   "actors/replicated/types/object_style.h"
   "actors/replicated/types/own_entries.h"
+  "actors/replicated/types/own_request.h"
   "actors/replicated/types/program_types.h"
   "actors/replicated/types/protobuf_schema.h"
   "actors/replicated/types/reader.h"
+  "actors/replicated/types/released_entries.h"
   "actors/replicated/types/request_kind.h"
   "actors/replicated/types/schema.h"
   "actors/replicated/types/storable.h"
@@ -840,6 +846,7 @@ set(troupe_headers
   "actors/wrapper_hooks.h"
   "proto/batch.h"
   "proto/check.h"
+  "proto/cluster_version.h"
   "proto/file_place.h"
   "proto/frames.h"
   "proto/glog_warning.h"
@@ -880,6 +887,7 @@ set(troupe_headers
   "storage/env/files.h"
   "storage/env/home_directory.h"
   "storage/env/memory_env.h"
+  "storage/env/memory_sector.h"
   "storage/env/name_tree.h"
   "storage/env/posix_env.h"
   "storage/env/retired_files.h"

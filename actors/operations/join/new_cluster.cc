@@ -33,22 +33,27 @@ absl::StatusOr<log_index> index_for_new_cluster(log_index last, log_index after,
 }
 
 storage::refounding plan_new_cluster(node_id id, const std::string& address, term last_term,
-                                     log_index seed_end, uint64_t incarnation) {
+                                     log_index seed_end, uint64_t incarnation,
+                                     cluster_version version) {
   const auto alone = core::membership::of_majority({{id, address}});
   storage::refounding made;
   made.incarnation = incarnation;
-  made.first = first_batch({alone.configs(), {{id, core::member{address, incarnation}}}});
+  made.first =
+      first_batch({alone.configs(), {{id, core::member{address, incarnation}}}}, 0, version);
   made.leader = {std::max(last_term, term_for_new_cluster(seed_end)).next(), id};
   made.seed_end = seed_end;
   return made;
 }
 
 absl::StatusOr<storage::refounding> plan_restore(node_id id, const std::string& address,
-                                                 const log_id& end, const std::string& file,
-                                                 log_index after, uint64_t incarnation) {
+                                                 const storage::snapshot_meta& backup,
+                                                 const std::string& file, log_index after,
+                                                 uint64_t incarnation) {
+  const auto& end = backup.last.last;
   const auto now = absl::Now();
   TROUPE_TRY_LET(const auto seed_end, index_for_new_cluster(end.index, after, now));
-  auto how = plan_new_cluster(id, address, end.leader.in, seed_end, incarnation);
+  auto how = plan_new_cluster(id, address, end.leader.in, seed_end, incarnation,
+                              cluster_version_in(backup.membership));
   how.record = absl::StrCat("`ctl restore` began a new cluster here.\nwhen: ",
                             absl::FormatTime(absl::RFC3339_sec, now, absl::UTCTimeZone()),
                             "\nwith the backup: ", file, ", up to ", text_of(end), "\n");

@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "proto/cluster_version.h"
 #include "proto/ids.h"
 #include "storage/offline/refound.h"
 
@@ -24,12 +25,15 @@ constexpr term term_for_new_cluster(log_index begin) { return term(begin.value /
 
 // The new cluster has this node as its only member. `incarnation` is that of its new data
 // directory; it makes the first batch, and so the cluster's id, unique. Its log begins after
-// `seed_end`, in a term above `last_term` and all others of the old cluster.
+// `seed_end`, in a term above `last_term` and all others of the old cluster. It keeps the old
+// cluster's `version`, whose formats the data may have.
 storage::refounding plan_new_cluster(node_id id, const std::string& address, term last_term,
-                                     log_index seed_end, uint64_t incarnation);
-// The same for the backup in `file`, which ends at `end`. Errors as of index_for_new_cluster.
+                                     log_index seed_end, uint64_t incarnation,
+                                     cluster_version version);
+// The same for the backup in `file`. Errors as of index_for_new_cluster.
 absl::StatusOr<storage::refounding> plan_restore(node_id id, const std::string& address,
-                                                 const log_id& end, const std::string& file,
-                                                 log_index after, uint64_t incarnation);
+                                                 const storage::snapshot_meta& backup,
+                                                 const std::string& file, log_index after,
+                                                 uint64_t incarnation);
 
 }  // namespace troupe

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/protocol/messages/membership_codec.h"
+
 namespace troupe {
 namespace {
 
@@ -33,6 +35,14 @@ TEST(new_cluster_test, the_operators_index_only_raises_the_start_and_must_fit_a_
   EXPECT_EQ(index_for_new_cluster({}, log_index(9), today).value(), usual);
   EXPECT_GT(index_for_new_cluster({}, usual + 9, today).value(), usual + 9);
   EXPECT_FALSE(index_for_new_cluster({}, log_index(uint64_t{1} << 53), today).ok());
+}
+
+TEST(new_cluster_test, it_keeps_the_cluster_version_of_its_backup) {
+  auto members = core::membership::of_majority({{node_id(1), "a"}});
+  members.set_version(cluster_version::envelopes);
+  const auto plan = plan_restore(node_id(2), "b", {.membership = encode_membership(members)},
+                                 "file", log_index(1), 7);
+  EXPECT_EQ(cluster_version_in(*plan.value().first->entries().begin()), members.version());
 }
 
 }  // namespace

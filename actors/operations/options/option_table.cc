@@ -151,8 +151,8 @@ std::vector<option> of_hosts(member_options& m) {
 std::vector<option> of_upgrades(option_values& v) {
   return {
       {"auto_upgrade", &v.member.node.auto_upgrade,
-       "switch to a new machine version when all members support it; false: only on `ctl "
-       "upgrade`, so that nodes can be rolled back until then"},
+       "switch to a new machine or cluster version when all members support it; false: only on "
+       "`ctl upgrade`, so that nodes can be rolled back until then"},
       {"manual_upgrade", &v.manual_upgrade, "true is the same as auto_upgrade=false", programs},
       {"check_against", &v.member.check_against,
        "start nothing, and check that this program can run on the data of a cluster "

@@ -12,8 +12,8 @@ absl::Status restore_backup(const std::string& file, const std::string& data_dir
     return absl::InvalidArgumentError("the new node needs a directory, an id and an address");
   const auto files = storage::make_posix_env();
   TROUPE_TRY_LET(const auto backup, storage::snapshot_reader::open(*files, file));
-  TROUPE_TRY_LET(const auto how, plan_restore(id, address, backup->meta().last.last, file,
-                                              after_index, storage::draw_incarnation()));
+  TROUPE_TRY_LET(const auto how, plan_restore(id, address, backup->meta(), file, after_index,
+                                              storage::draw_incarnation()));
   return storage::found_with_backup(*files, *backup, data_dir, id, how);
 }
 

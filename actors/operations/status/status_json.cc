@@ -112,7 +112,9 @@ std::string status_json(const status& s, const std::string& machine) {
               {"committed_membership", members(s.committed_members)},
               {"replication", replication(s)},
               {"snapshots", snapshots(s)},
-              {"version", s.version}};
+              {"version", s.version},
+              {"cluster_version", cluster_version_number(s.members.version())},
+              {"newest_cluster_version", cluster_version_number(s.machine.offer.cluster)}};
   if (s.time_offset.count() != 0) out["time_offset_s"] = s.time_offset.count();
   if (is_wrong_clock(s.clock_skew)) out["clock_skew_s"] = s.clock_skew.count();
   if (s.founding) out["founding_id"] = absl::StrCat(absl::Hex(s.founding.value, absl::kZeroPad16));

@@ -20,10 +20,10 @@ void leader::on_report(const acked& m, instant at) {
   recount_space();
   protocol_.on_clock(m.from, report.clock, m.sent, at, report.clock_set_by);
   relief_.on_follower(m.from, report.applied);
-  machines_.on_offer(m.from, report.versions, at);
+  offers_.hear(m.from, report.versions, at);
   switch_if_agreed();
   formats_.hear(m.from, report.versions.format, [&] { return followers_.link(m.from); });
-  clock_.on_follower(m.from, /*is_older=*/!report.clock, at);
+  clock_.on_follower(m.from, at);
   members_.on_report(m, report);
 }
 
@@ -69,6 +69,7 @@ caf::result<admin_reply> leader::on_admin(const admin_request& m) {
   } else if (const auto why = why_no_entry(); why != raft_errc::none) {
     answer({why, node().id});
   } else if (new_version) {
+    if (pulses_) pulses_->demand_answers();
     machines_.on_switch_order(new_version->to, now(), answer);
   } else {
     machines_.on_check_order(now(), answer);

@@ -123,15 +123,27 @@ std::string format_guard::objection_to(node_id id) const {
   return is_asked ? "has not described its types yet" : "";
 }
 
+// A new cluster does not wait for a founder that is down before it uses the formats that bar no
+// release. Its groups would otherwise begin with the same ids for their outputs. A restored cluster
+// may count as new too, but it has data, and its operator may want to keep a rollback possible.
+cluster_version format_guard::usable_version() const {
+  const auto recorded = protocol_.members().version();
+  const bool needs_no_order = node_.config.auto_upgrade || protocol_.is_first();
+  if (!is_new_cluster_ || !needs_no_order) return recorded;
+  return std::max(recorded, last_version_without_barrier);
+}
+
 // A member with another program must not keep the rest from writing. It exits at the first command.
 command_format::readers format_guard::readers() const {
   const auto& members = protocol_.members();
   const bool has_all = is_new_cluster_ || has_heard_all();
-  command_format::readers found{.may_upgrade = may_upgrade_ && has_all,
+  const auto cluster = usable_version();
+  command_format::readers found{.may_upgrade = has_all && cluster >= cluster_version::envelopes,
                                 .has_all = has_all,
                                 .version = version_,
                                 .founding = members.founding().value,
-                                .decision = decision_.value_or("")};
+                                .decision = decision_.value_or(""),
+                                .cluster = cluster};
   for (const auto& [id, m] : members_)
     if (id != node_.id && members.contains(id) && m.description && !m.is_other_program)
       found.descriptions[id] = *m.description;
@@ -156,11 +168,9 @@ void format_guard::review() {
   problem_.set(absl::StrJoin(problems, "; "));
 }
 
-format_guard::filtered format_guard::filter(frames_view commands, bool may_upgrade,
-                                            machine_version version) {
+format_guard::filtered format_guard::filter(frames_view commands, machine_version version) {
   if (!node_.format) return {};
-  if (!filter_ || may_upgrade != may_upgrade_ || version != version_) {
-    may_upgrade_ = may_upgrade;
+  if (!filter_ || version != version_) {
     version_ = version;
     auto members = readers();
     members.decide = [this](std::string command) {

@@ -52,7 +52,7 @@ class format_guard {
     std::optional<frames> commands;  // as command_format::filter
     frames decisions;                // to be logged before them
   };
-  filtered filter(frames_view commands, bool may_upgrade, machine_version version);
+  filtered filter(frames_view commands, machine_version version);
 
  private:
   struct member {
@@ -67,6 +67,7 @@ class format_guard {
   bool has_heard_all() const;
   bool dissents(node_id id) const;
   void ask_for_decision();
+  cluster_version usable_version() const;
   command_format::readers readers() const;
   void review();
 
@@ -85,8 +86,7 @@ class format_guard {
   bool repeats_decision_ = false;        // the log may lack it
   frames unlogged_;                      // decisions that the filter has just made
   command_format::filter filter_;        // null: to be made again
-  bool may_upgrade_ = false;             // as when the filter was made
-  machine_version version_;              // likewise
+  machine_version version_;              // as when the filter was made
   std::map<node_id, std::string> refused_;
   bool is_undecided_ = false;  // as in member_review
   problem_slot problem_{node_.board};

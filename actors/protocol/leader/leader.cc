@@ -27,7 +27,7 @@ leader::leader(handle::pointer self, options o)
                [this] {
                  if (!evaluations_.running()) end_evaluation();
                }),
-      clock_(part(), reads_,
+      clock_(part(), offers_, reads_,
              {.must_tell = [this] { tell_time(); },
               .may_be_due =
                   [this] {
@@ -35,7 +35,7 @@ leader::leader(handle::pointer self, options o)
                     release_unused_permit();
                   },
               .may_be_right = [this] { on_seal(); }}),
-      members_(part(), log_,
+      members_(part(), log_, offers_,
                {.seal_commands =
                     [this] {
                       if (gathering_.has_entries()) seal(batch_kind::commands);
@@ -58,7 +58,10 @@ leader::leader(handle::pointer self, options o)
                        publish();
                      },
                  .end = std::bind_front(&leader::end, this)}),
-      machines_(node(), protocol_, std::bind_front(&leader::write_entry, this), now()) {
+      machines_(node(), protocol_, offers_,
+                {.write = std::bind_front(&leader::write_entry, this),
+                 .on_upgrade_order = [this] { members_.raise_version(); }},
+                now()) {
   const auto& host = *node().policy;
   if (host.admission) admission_.emplace(self, host);
   if (host.pulses) pulses_.emplace(node(), protocol_, followers_);
@@ -144,8 +147,7 @@ raft_errc leader::refuse_now(size_t bytes) {
 }
 
 void leader::gather(const propose& m, route to) {
-  const bool may_upgrade = node().config.auto_upgrade || machines_.is_new();
-  auto [replacements, decisions] = formats_.filter(m.commands, may_upgrade, machines_.version());
+  auto [replacements, decisions] = formats_.filter(m.commands, machines_.version());
   if (!decisions.empty()) {
     work_.add(work_bound::cost(decisions.bytes().size()));
     gather_unfiltered({{}, std::move(decisions)}, route());
@@ -228,7 +230,7 @@ void leader::seal(batch_kind kind) {
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
   if (kind == batch_kind::commands) machines_.on_commands();
   if (!time)
-    for (auto& c : sealed.claims) c.older = protocol_.older_member();
+    for (auto& c : sealed.claims) c.older = clock_.member_without_time();
   if (tracing()) write_spans::on_sealed(*tracing(), sealed);
   const auto b = sealed.what;
   evaluations_.on_sealed(*b);
@@ -293,6 +295,8 @@ void leader::write_entry(batch_kind kind, std::string_view entry) {
 
 log_id leader::write_membership(const core::membership& next) {
   TROUPE_CHECK(!gathering_.has_entries(), "a membership is the only entry of its batch");
+  TROUPE_CHECK(next.version() >= protocol_.members().version(),
+               "a leader never lowers the cluster version");
   gathering_.add_entry(encode_membership(next));
   seal(batch_kind::membership);
   const auto at = protocol_.last().last;

@@ -24,13 +24,13 @@ class leader_clock : leader_part {
     std::function<void()> may_be_right;  // ask is_right()
   };
 
-  leader_clock(leader_part part, read_queue& reads, events on);
+  leader_clock(leader_part part, const core::version_offers& offers, read_queue& reads, events on);
 
   // In a log without a time, commands wait until the members have said whether they can read one.
   // Returns the end of that wait, or nothing if the log has a time.
   std::optional<instant> await_members();
-  // A follower has reported its clock, or has shown that its release does not.
-  void on_follower(node_id from, bool is_older, instant at);
+  // A follower has reported its clock and its versions.
+  void on_follower(node_id from, instant at);
   void on_applied(const applied& m);
   void on_tick(const tick& t);
   // Brings the offset up to date, on the board and at the followers.
@@ -51,6 +51,7 @@ class leader_clock : leader_part {
   bool is_right() const { return time_.is_right(); }
   bool is_due() const { return time_.is_due(now()); }
   bool is_untold() const { return time_.is_untold(); }
+  node_id member_without_time() const { return time_.member_without_time(); }
   log_index told_at() const { return time_.told_at(); }
   instant resumed() const { return time_.resumed(); }
   const std::optional<std::chrono::seconds>& known_offset() const { return time_.known_offset(); }

@@ -66,6 +66,7 @@ class leader_test : public virtual_raft_test {
     o.node = node_;
     o.elected = {{term(2), node_id(1)}, true};
     o.members = members_of({1});
+    o.members.set_version(versions.cluster);
     o.membership_at = first;
     o.log = core::log_view({}, {{log_index(1), {}}}, log_index(1));
     if (!is_new) o.log.append({term(1), node_id(1)}, log_index(2));
@@ -157,6 +158,33 @@ TEST_F(leader_reports_test, a_follower_that_takes_a_snapshot_does_not_count_as_a
   caf::anon_send(leader_, of_append);
   caf::anon_send(leader_, of_snapshot);
   EXPECT_EQ(order(switch_version{machine_version(1)}), raft_errc::none);
+}
+
+// The leader runs a later release, so its cluster has a version that bars this one.
+class leader_barrier_test : public leader_test {
+ protected:
+  static constexpr core::version_offer later{.cluster = cluster_version{999}};
+
+  leader_barrier_test() : leader_test(later) {}
+};
+
+TEST_F(leader_barrier_test, a_learner_without_the_cluster_version_does_not_become_a_voter) {
+  using kind = core::member_change::kind;
+  const node_id two(2);
+  const auto session = std::make_shared<core::session>();
+  ASSERT_EQ(order(kind::add_nodes, two, "two"), raft_errc::none);
+  adopted(two, spawn(watched_peer, session));
+  acked answer{*session, two, {{}, log_index(1)}, system_.clock().now()};
+  answer.report = acked::follower_report{.clock = log_time(1)};
+  caf::anon_send(leader_, answer);
+  const change_members promote{{{kind::add_voters, {{two, {"two"}}}, {}}}};
+  std::optional<admin_reply> reply;
+  others_.push_back(system_.spawn([&](caf::event_based_actor* self) {
+    self->request(leader_, caf::infinite, admin_request{{}, promote, std::chrono::milliseconds(10)})
+        .then([&](const admin_reply& r) { reply = r; }, [](const caf::error&) {});
+  }));
+  ASSERT_TRUE(run_until([&] { return reply.has_value(); }));
+  EXPECT_EQ(reply->why, "the new quorum needs node 2, which does not support cluster version 999");
 }
 
 }  // namespace

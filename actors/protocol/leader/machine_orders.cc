@@ -8,12 +8,12 @@
 namespace troupe {
 
 machine_orders::machine_orders(const node_context& node, const core::leadership& protocol,
-                               writer write, instant now)
+                               const core::version_offers& offers, leader_calls leader, instant now)
     : node_(node),
       protocol_(protocol),
-      write_(std::move(write)),
-      offers_(node.id, node.versions, node.config.timing.lease()),
-      is_new_(protocol.last().last.index == log_index(1)),
+      offers_(offers),
+      leader_(std::move(leader)),
+      is_new_(protocol.is_first()),
       is_known_(is_new_),
       elected_at_(now) {}
 
@@ -55,12 +55,23 @@ void machine_orders::on_switch_order(machine_version to, instant now, const admi
   if (to < version_)
     return refuse(raft_errc::not_allowed, absl::StrCat("the cluster runs version ", version_.value,
                                                        ", and cannot go back"));
+  if (awaits_offers(now))
+    return refuse(raft_errc::busy, "the leader has not heard the members' versions yet");
   if (to > version_) {
     auto why = offers_.obstacle(to, protocol_.members(), now);
     if (!why.empty()) return refuse(raft_errc::not_ready, std::move(why));
     write_switch(to);
   }
+  leader_.on_upgrade_order();
   await_commit(answer);
+}
+
+// A member of a group that has slept, or whose host is busy, is alive without a recent answer. An
+// order would take it for a member that is down, although it is about to answer.
+bool machine_orders::awaits_offers(instant now) const {
+  return std::ranges::any_of(protocol_.members().nodes(), [&](const auto& member) {
+    return protocol_.is_alive(member.first, now) && !offers_.has_offer(member.first, now);
+  });
 }
 
 void machine_orders::on_check_order(instant now, const admin_answer& answer) {
@@ -73,12 +84,12 @@ void machine_orders::write_switch(machine_version to) {
   TROUPE_EVENT(info) << "node " << node_.id << " switches the cluster from machine version "
                      << version_ << " to " << to;
   is_new_ = false;
-  write_(batch_kind::version, entry_of_switch({std::exchange(version_, to), to}));
+  leader_.write(batch_kind::version, entry_of_switch({std::exchange(version_, to), to}));
 }
 
 void machine_orders::write_check(instant now) {
   checked_at_ = now;
-  write_(batch_kind::blank, digest_entry);
+  leader_.write(batch_kind::blank, digest_entry);
 }
 
 void machine_orders::await_commit(const admin_answer& answer) {

@@ -16,27 +16,25 @@ namespace troupe {
 
 class machine_orders {
  public:
-  // Appends an entry to the log at once.
-  using writer = std::function<void(batch_kind, std::string_view entry)>;
+  struct leader_calls {
+    std::function<void(batch_kind, std::string_view entry)> write;  // appends it to the log at once
+    // An order to switch is accepted. Its answer also waits for what this call appends.
+    std::function<void()> on_upgrade_order;
+  };
 
   // Make it at the election, before `protocol` has an entry of its own.
-  machine_orders(const node_context& node, const core::leadership& protocol, writer write,
-                 instant now);
+  machine_orders(const node_context& node, const core::leadership& protocol,
+                 const core::version_offers& offers, leader_calls leader, instant now);
 
   // At the end of the log. It may be an earlier one until the first call of on_applied.
   machine_version version() const { return version_; }
   // No machine of this program could apply a command now.
   bool is_too_old() const { return version_ < node_.versions.supported.oldest; }
-  // The log has neither a command nor a switch yet.
-  bool is_new() const { return is_new_; }
 
   void on_commands() { is_new_ = false; }
   void on_news(const machine_news& m);
   // The machine has applied the entries of all earlier leaders.
   void on_applied(machine_version version);
-  void on_offer(node_id from, const core::version_offer& offer, instant now) {
-    offers_.hear(from, offer, now);
-  }
   void switch_if_agreed(instant now);
   void check_if_due(instant now);
 
@@ -48,16 +46,17 @@ class machine_orders {
  private:
   static constexpr size_t max_waiting = 64;
 
+  bool awaits_offers(instant now) const;
   void write_switch(machine_version to);
   void write_check(instant now);
   void await_commit(const admin_answer& answer);
 
   const node_context& node_;
   const core::leadership& protocol_;
-  writer write_;
-  core::version_offers offers_;
+  const core::version_offers& offers_;
+  const leader_calls leader_;
   machine_version version_;
-  bool is_new_;
+  bool is_new_;  // the log has neither a command nor a switch yet
   bool is_known_;
   instant elected_at_;
   instant checked_at_ = instant::min();

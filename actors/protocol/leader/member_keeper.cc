@@ -3,14 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "proto/check.h"
 #include "proto/trace.h"
 
 namespace troupe {
 
-member_keeper::member_keeper(leader_part part, const core::log_view& log, leader_calls leader)
-    : leader_part(std::move(part)), log_(log), leader_(std::move(leader)) {
+member_keeper::member_keeper(leader_part part, const core::log_view& log,
+                             const core::version_offers& offers, leader_calls leader)
+    : leader_part(std::move(part)), log_(log), offers_(offers), leader_(std::move(leader)) {
   for (const auto& [id, incarnation] : options_.voted)
     directories_.on_incarnation(options_.members, id, incarnation);
   directories_.on_incarnation(options_.members, node().id, options_.incarnation);
@@ -45,7 +47,8 @@ void member_keeper::tend() {
     leader_.step_down();
   } else {
     register_starts();
-    if (!space_.is_full() && lacks_founding() && choose_founding()) append(protocol_.members());
+    if (space_.is_full()) return;
+    if ((lacks_founding() && choose_founding()) || may_raise_version()) append(protocol_.members());
   }
 }
 
@@ -89,7 +92,11 @@ void member_keeper::write(const core::membership& wanted) {
   append(core::with_founder(protocol_.members(), wanted, node().clock(now())));
 }
 
-void member_keeper::append(core::membership next) {
+void member_keeper::append(core::membership next, cluster_version at_least) {
+  next.set_version(std::max(at_least, next_version()));
+  if (next.version() > protocol_.members().version())
+    TROUPE_EVENT(info) << "node " << node().id << " raises the cluster version to "
+                       << cluster_version_number(next.version());
   next.set_founding(choose_founding());
   leader_.seal_commands();
   // A copy from the time when this node was alone would serve alone, so growth counts as a start.
@@ -161,6 +168,30 @@ void member_keeper::announce_founding() {
   const auto id = protocol_.members().founding();
   self_->send(options_.server, founding_committed{id});
   followers_.announce_founding(id);
+}
+
+// -- the cluster version --------------------------------------------------------------------------
+
+// Every membership carries it, so a rise often needs no entry of its own. A cluster counts as new
+// until its first leader has recorded a version.
+cluster_version member_keeper::next_version() const {
+  const auto& members = protocol_.members();
+  if (members.version() >= node().versions.cluster) return members.version();
+  const bool is_new = protocol_.is_first() && members.version() == cluster_version::none;
+  return std::max(members.version(), offers_.automatic_cluster_version(members, is_new, now()));
+}
+
+void member_keeper::raise_version() {
+  const auto common = offers_.common_cluster_version(protocol_.members(), now());
+  if (common > protocol_.members().version()) append(protocol_.members(), common);
+}
+
+// A learner that has the entries before the rise may seem caught up, but exits at the next one.
+std::string member_keeper::objection_to(node_id id) const {
+  const auto version = protocol_.members().version(), supported = offers_.supported_by(id);
+  if (supported != cluster_version::none && is_barred_from(version, supported))
+    return absl::StrCat("does not support cluster version ", cluster_version_number(version));
+  return leader_.objection_to(id);
 }
 
 }  // namespace troupe

@@ -132,22 +132,27 @@ TEST_F(leader_parts_test, a_transfer_needs_a_voter_with_its_registered_data_dire
 }
 
 TEST_F(leader_parts_test, a_switch_needs_all_members_and_is_answered_at_its_commit) {
-  machine_orders orders(
-      *node_, protocol_, [&](batch_kind, std::string_view) { append(); }, time_zero);
+  core::version_offers offers(node_->id, node_->versions, core::ms(1000));
+  int accepted = 0;
+  machine_orders orders(*node_, protocol_, offers,
+                        {[&](batch_kind, std::string_view) { append(); }, [&] { ++accepted; }},
+                        time_zero);
   const auto order = [&](uint32_t to) {
     orders.on_switch_order(machine_version(to), time_zero, answer_);
     return take_answer();
   };
   EXPECT_EQ(order(1), raft_errc::busy);
   orders.on_applied(machine_version(0));
-  orders.on_offer(node_id(2), node_->versions, time_zero);
+  EXPECT_EQ(order(0), raft_errc::busy) << "node 2 is alive, so its offer is about to come";
+  offers.hear(node_id(2), node_->versions, time_zero);
   EXPECT_EQ(order(1), raft_errc::not_ready);
-  orders.on_offer(node_id(3), node_->versions, time_zero);
+  offers.hear(node_id(3), node_->versions, time_zero);
   EXPECT_EQ(order(1), std::nullopt);
   commit();
   orders.on_commit();
   EXPECT_EQ(take_answer(), raft_errc::none);
   EXPECT_EQ(order(0), raft_errc::not_allowed);
+  EXPECT_EQ(accepted, 1) << "a refused order raises no cluster version";
 }
 
 TEST_F(leader_parts_test, a_read_waits_for_a_round_that_began_after_it_and_for_the_log_before_it) {

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/core/pace.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "actors/protocol/messages/tell.h"
 #include "caf/typed_event_based_actor.hpp"
 #include "proto/check.h"
@@ -89,7 +90,7 @@ absl::Status log_store::begin_behind(const storage::snapshot_meta& snapshot) {
   compacted_ = holds(*storage_, snapshot.last.last) ? snapshot.last.last.index : begins;
   if (memberships_.begin_behind(begins, snapshot.cluster, snapshot.membership_at,
                                 snapshot.membership))
-    return absl::OkStatus();
+    return check_supported(memberships_.version());
   return absl::DataLossError("the membership in a snapshot cannot be decoded");
 }
 
@@ -97,6 +98,7 @@ absl::Status log_store::begin_behind(const storage::snapshot_meta& snapshot) {
 absl::Status log_store::read_from(log_index first) {
   TROUPE_TRY_LET(const auto memberships, storage_->memberships(first));
   if (!memberships_.note(memberships)) return undecodable();
+  TROUPE_TRY(check_supported(memberships_.version()));
   if (const auto last = storage_->tail().last.index; last != storage_->purged().last.index) {
     TROUPE_TRY_LET(const auto newest, storage_->read(last, byte_count(0)));
     time_ = newest.back()->time();
@@ -185,6 +187,10 @@ absl::Status log_store::write(const append& m) {
     board_->post([&](metrics& b) { b.found = std::min(b.found, *m.truncate_after); });
   }
   if (m.batches.empty()) return absl::OkStatus();
+  // A stored version would prevent each later start, even if the cluster never commits it.
+  for (const auto& b : m.batches)
+    if (b->kind() == batch_kind::membership)
+      TROUPE_TRY(check_supported(cluster_version_in(*b->entries().begin())));
   TROUPE_TRY(storage_->append(m.batches));
   time_ = m.batches.back()->time();
   // Entries that only tell the time go on while the disk is full.

@@ -219,6 +219,18 @@ TEST_F(log_store_test, memberships_are_found_again_at_a_start) {
   EXPECT_EQ(s.cluster, first->checksum());
 }
 
+TEST_F(log_store_test, a_later_cluster_version_is_not_stored_and_a_stored_one_prevents_the_start) {
+  const auto later = first_batch(members_of({1, 2, 3}), 0, cluster_version{999});
+  EXPECT_EQ(ask<flushed>(append{vote{}, {}, {later}}).error, raft_errc::storage_failed);
+  EXPECT_FALSE(disk_->tail().last);
+  ASSERT_TRUE(disk_->append(std::vector{later}).ok());
+  const auto next = std::make_shared<observed>();
+  store_ = system_.spawn(as_actor<log_store>, log_store::options{disk_, {}, next, KiB(64)});
+  scheduler().run();
+  for (const auto& board : {board_, next})
+    EXPECT_NE(board->get().failure_text.find("requires cluster version 999"), std::string::npos);
+}
+
 // A node could win an election with members that are not the present ones.
 TEST_F(log_store_test, where_its_beginning_is_lost_the_members_of_an_older_snapshot_do_not_count) {
   const auto first = first_batch(members_of({1, 2, 3}));

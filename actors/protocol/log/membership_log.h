@@ -19,6 +19,11 @@ class membership_log {
   // The checksum of the first membership's batch, which names the cluster; 0 when it is unknown.
   uint64_t cluster() const { return cluster_; }
 
+  // The version of the effective membership.
+  cluster_version version() const {
+    return all_.empty() ? cluster_version::none : all_.back().second.version();
+  }
+
   // Adds the memberships of batches that were read or appended. False when one cannot be decoded.
   bool note(std::span<const batch_ptr> batches);
   // The log was truncated.

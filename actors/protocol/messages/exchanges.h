@@ -3,7 +3,7 @@
 //
 // A new request needs its structs in messages.h, its header in proto/wire.proto, encode and decode
 // in a wire_*.cc, a line at the end of this list and of type_ids.h, and a handler in the server.
-// Nodes of older versions do not get it (peer_link.h).
+// It is sent only once the committed cluster version has it (proto/cluster_version.h).
 #pragma once
 
 #include <type_traits>

@@ -1,7 +1,9 @@
 #include "actors/protocol/messages/membership_codec.h"
 
+#include "absl/strings/str_cat.h"
 #include "actors/core/quorum_text.h"
 #include "actors/protocol/messages/membership_proto.h"
+#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 
 namespace troupe {
@@ -22,6 +24,11 @@ std::optional<core::quorum> read_quorum(const proto::Quorum& in, size_t depth) {
     }
   }
   return core::quorum(std::move(children), in.read_threshold(), in.write_threshold());
+}
+
+std::string stored_form(proto::Membership members) {
+  wire::add_barrier(members);
+  return members.SerializeAsString();
 }
 
 }  // namespace
@@ -65,6 +72,7 @@ proto::Membership to_proto(const core::membership& members) {
   for (const auto& config : members.configs()) to_proto(config, out.add_configs());
   for (const auto& [id, member] : members.nodes()) to_proto(id, member, out.add_nodes());
   out.set_founding(members.founding().value);
+  out.set_cluster_version(cluster_version_number(members.version()));
   return out;
 }
 
@@ -79,16 +87,18 @@ std::optional<core::membership> from_proto(const proto::Membership& message) {
   for (const auto& node : message.nodes()) nodes.insert(from_proto(node));
   core::membership members(std::move(configs), std::move(nodes));
   members.set_founding(core::founding_id(message.founding()));
+  members.set_version(wire::version_of(message.cluster_version()));
   return members;
 }
 
 std::string encode_membership(const core::membership& members) {
-  return to_proto(members).SerializeAsString();
+  return stored_form(to_proto(members));
 }
 
 std::optional<core::membership> decode_membership(std::string_view bytes) {
   proto::Membership message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return std::nullopt;
+  wire::remove_barrier(message);
   return from_proto(message);
 }
 
@@ -96,12 +106,25 @@ core::founding_id founding_in(std::string_view membership) {
   return decode_membership(membership).value_or(core::membership()).founding();
 }
 
-batch_ptr first_batch(const core::membership& members, uint64_t group) {
+cluster_version cluster_version_in(std::string_view membership) {
+  return decode_membership(membership).value_or(core::membership()).version();
+}
+
+absl::Status check_supported(cluster_version v) {
+  if (v <= cluster_version::newest) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("the data requires cluster version ", cluster_version_number(v),
+                   ", and this release of Troupe supports up to ",
+                   cluster_version_number(cluster_version::newest), "; run a newer one"));
+}
+
+batch_ptr first_batch(const core::membership& members, uint64_t group, cluster_version version) {
   auto entry = to_proto(members);
   entry.set_group(group);
   entry.clear_founding();  // the members may have been copied from another cluster
+  entry.set_cluster_version(cluster_version_number(version));
   batch_builder builder;
-  builder.add(entry.SerializeAsString());
+  builder.add(stored_form(std::move(entry)));
   return builder.seal(batch_kind::membership, leader_id{}, log_tail{});
 }
 

@@ -447,7 +447,9 @@ struct purge_now {  // the node `who` purges its log up to `upto`, as far as its
   node_id who;
   log_index upto;
 };
-struct switch_version {  // for good; refused unless all members support it
+// For good; refused unless all members support `to`. Also raises the cluster version as far as all
+// members support it. A group that has slept first answers `busy`, until it has heard its members.
+struct switch_version {
   machine_version to;
 };
 // All members compare the digests of their states at a new entry, which the answer names. The
@@ -514,11 +516,11 @@ struct status {
   std::string version;
   snapshot_progress making, receiving, restoring;
   std::string state_lost;  // why the machine has no state; empty: it has one
-  disk_use disk;           // empty: the node does not know, or has an older version
+  disk_use disk;           // empty: the node does not tell
   // How many writes that it led, and how many syncs of its log, took up to each of `time_bounds`
-  // (board/measurements.h) and longer. Empty from a node of an older version.
+  // (board/measurements.h) and longer.
   std::vector<uint64_t> write_times, sync_times;
-  // These are empty from a node of an older version.
+  // Those and the following are empty if the node does not tell.
   uint64_t incarnation = 0;  // of its data directory
   uint64_t run = 0;          // a random number, drawn at each start
   std::chrono::seconds time_offset{0}, clock_skew{0};

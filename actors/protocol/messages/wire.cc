@@ -6,6 +6,7 @@
 #include <google/protobuf/arena.h>
 
 #include "actors/protocol/messages/messages.h"
+#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 
 namespace troupe::wire {
@@ -173,7 +174,7 @@ parts encode(const core::append_reply& m) {
   h.set_clock_set_by(m.clock_set_by.count());
   h.set_applied(m.applied.value);
   h.set_disk_full(m.disk_full);
-  if (m.versions != core::version_offer()) put(m.versions, h.mutable_versions());
+  put(m.versions, h.mutable_versions());
   h.set_asleep(m.asleep);
   h.set_lease_ms(static_cast<uint32_t>(m.lease.count()));
   if (m.founding) h.set_founding(m.founding->value);
@@ -185,6 +186,7 @@ bool decode(received bytes, core::append_reply& m) {
   on_stack<proto::AppendReply> header;
   auto& h = *header;
   if (!parse(bytes, 0, h) || !proto::AppendReply::Verdict_IsValid(h.verdict())) return false;
+  complete(h);
   m = {get(h.session()),
        h.round(),
        static_cast<core::verdict>(h.verdict()),

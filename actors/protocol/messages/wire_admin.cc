@@ -1,6 +1,7 @@
 // The operators' messages.
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/protocol/messages/messages.h"
+#include "actors/protocol/messages/released_wire.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 
 namespace troupe::wire {
@@ -317,7 +318,8 @@ void put(const status& m, proto::StatusReply* out) {
   out->set_is_relocated(m.is_relocated);
 }
 
-std::optional<status> get(const proto::StatusReply& in) {
+std::optional<status> get(proto::StatusReply& in) {
+  complete(in);
   auto members = from_proto(in.membership());
   auto committed_members = from_proto(in.committed_membership());
   if (!members || !committed_members) return std::nullopt;

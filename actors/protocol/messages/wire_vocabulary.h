@@ -33,6 +33,7 @@ inline void put(const core::version_offer& v, proto::VersionOffer* out) {
   out->set_newest(v.supported.newest.value);
   out->set_on_order(v.on_order);
   out->set_format(v.format);
+  out->set_cluster_version(cluster_version_number(v.cluster));
 }
 
 inline void put(const trace_context& t, proto::TraceContext* out) {
@@ -46,8 +47,11 @@ inline trace_context get(const proto::TraceContext& in) {
   t.sampled = t.exists();
   return t;
 }
+inline cluster_version version_of(uint32_t number) {
+  return static_cast<cluster_version>(std::min<uint32_t>(number, UINT16_MAX));
+}
 inline core::version_offer get(const proto::VersionOffer& in) {
-  return {{in.oldest(), in.newest()}, in.on_order(), in.format()};
+  return {{in.oldest(), in.newest()}, in.on_order(), in.format(), version_of(in.cluster_version())};
 }
 inline leader_id get(const proto::LeaderId& in) { return {term(in.term()), node_id(in.node())}; }
 inline log_id get(const proto::LogId& in) { return {get(in.leader()), log_index(in.index())}; }

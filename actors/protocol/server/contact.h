@@ -7,12 +7,6 @@
 
 namespace troupe {
 
-// The incarnation of the data directory of the node that sent `s`. A node of an older version sends
-// neither `run` nor `incarnation`, so its own entry in its membership is used.
-inline uint64_t incarnation_in(const status& s) {
-  return s.run != 0 ? s.incarnation : s.members.incarnation_of(s.id);
-}
-
 struct contact {
   node_id id;
   peer_actor peer;
@@ -22,9 +16,8 @@ struct contact {
   // Whether this status is the member's. A node of another cluster may have its id and an address
   // that it once had. So at another address than the known one, only the data directory proves it.
   bool is_sender_of(const status& s) const {
-    const auto told = incarnation_in(s);
-    const bool can_compare_directories = incarnation != 0 && told != 0;
-    return s.id == id && (can_compare_directories ? told == incarnation : !is_elsewhere);
+    const bool can_compare_directories = incarnation != 0 && s.incarnation != 0;
+    return s.id == id && (can_compare_directories ? s.incarnation == incarnation : !is_elsewhere);
   }
 };
 

@@ -12,7 +12,7 @@
 namespace troupe {
 
 // The time goes into `run_` because a program may give each of its starts the same seed. The lowest
-// bit is set because a `run` of 0 means a node of an older version.
+// bit is set because a `run` of 0 means that a status does not tell it.
 directory_guard::directory_guard(const server_part& base, uint64_t seed)
     : server_part(base), run_((seed + node_.clock(now()).value) << 1 | 1) {}
 
@@ -49,7 +49,7 @@ bool directory_guard::on_tick(const tick& t, bool leads) {
 // shorter log, which comes from the directory that this node left behind. That one stops by itself.
 void directory_guard::ask_for_original() {
   ask_peer(original_, status_request{}, [this](const status& s) {
-    const bool has_same_directory = s.id == node_.id && incarnation_in(s) == voter_.incarnation();
+    const bool has_same_directory = s.id == node_.id && s.incarnation == voter_.incarnation();
     const bool is_other_process = s.run != run_;
     if (has_same_directory && is_other_process && s.last >= voter_.log().last_index())
       refuse_copy(absl::StrCat("node ", s.id.value, " runs at ", old_address_));
@@ -112,8 +112,8 @@ bool directory_guard::missed_growth(const core::known_directory& known) const {
 
 // Whether this node has bootstrapped a new cluster in place of a founder that lost its directory.
 // Only a cluster of one that began by itself gives way, and only to a cluster that was founded
-// earlier under the same node id and address. An older version sends no time of founding, but then
-// both clusters have the same first membership, and so the same cluster id.
+// earlier under the same node id and address. Without a time of founding, only the same first
+// membership, and so the same cluster id, shows that.
 bool directory_guard::replaces_founder(uint64_t cluster, const core::known_directory& known) const {
   const auto& nodes = members().nodes();
   if (known.incarnation == 0 || known.incarnation == voter_.incarnation()) return false;

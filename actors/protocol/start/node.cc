@@ -11,6 +11,7 @@
 #include "actors/protocol/edge/watchdog.h"
 #include "actors/protocol/log/log_store.h"
 #include "actors/protocol/messages/lifetime.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "actors/protocol/messages/message_name.h"
 #include "actors/protocol/messages/placement.h"
 #include "actors/protocol/server/server.h"
@@ -88,6 +89,8 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   TROUPE_TRY(check(options));
   TROUPE_TRY(options.storage->refusal());
   TROUPE_TRY_LET(const auto beginning, find_beginning(*options.storage, options.snapshots.get()));
+  if (beginning.newest)
+    TROUPE_TRY(check_supported(cluster_version_in(beginning.newest->membership)));
   TROUPE_TRY(check_machine(options, beginning));
   const bool blocks = options.storage_blocks;
   const node_config& config = options;

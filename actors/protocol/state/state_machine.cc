@@ -161,7 +161,13 @@ bool state_machine::tell_membership() {
       std::exchange(membership_told_, now.membership_at) == now.membership_at)
     return true;
   const auto members = decode_membership(now.membership);
-  return !members || guarded([&] { options_.hosted->set_membership(now.membership_at, *members); });
+  if (!members) return true;
+  // The log store refuses such a version too, but this actor may have the later entries first.
+  if (const auto known = check_supported(members->version()); !known.ok()) {
+    fail(std::string(known.message()));
+    return false;
+  }
+  return guarded([&] { options_.hosted->set_membership(now.membership_at, *members); });
 }
 
 // A digest that is in progress is finished, or a large state would never get one. Of many entries

@@ -1,6 +1,7 @@
 // Machine versions and digests in whole nodes, in virtual time.
 #include "actors/exactly_once.h"
 #include "actors/protocol/handle/raft_fixture.h"
+#include "actors/protocol/messages/membership_codec.h"
 #include "actors/protocol/state/bytes_source.h"
 #include "actors/replicated/sessions/bundle.h"
 #include "storage/env/memory_env.h"
@@ -192,6 +193,31 @@ TEST_F(versions_test, a_new_cluster_without_the_first_rules_serves_without_a_fou
   nodes_[2].stop();
   await_leader();
   EXPECT_EQ(write("a"), "a2 ");
+}
+
+TEST_F(versions_test, the_cluster_version_of_an_older_log_waits_for_an_order_if_members_want_one) {
+  automatic = false;
+  start_all({1, 2, 3}, {});
+  const auto all_have = [&](cluster_version v) {
+    return std::ranges::all_of(nodes_, [v](auto& n) { return n.metrics().members.version() == v; });
+  };
+  EXPECT_TRUE(all_have(cluster_version::newest)) << "a new cluster needs no order";
+  // A leader of 0.5.0 writes memberships without a version.
+  auto members = leader()->metrics().members;
+  members.set_version(cluster_version::none);
+  for (auto& node : nodes_) node.stop();
+  run();
+  for (auto& [log, files] : disks) {
+    batch_builder entry;
+    entry.add(encode_membership(members));
+    const std::vector last{
+        entry.seal(batch_kind::membership, log->tail().last.leader, log->tail())};
+    ASSERT_EQ(log->append(last), absl::OkStatus());
+  }
+  restart({{}, {}, {}});
+  EXPECT_TRUE(all_have(cluster_version::none));
+  ASSERT_EQ(order(switch_version{}).code, raft_errc::none);
+  EXPECT_TRUE(run_until([&] { return all_have(cluster_version::newest); }, 1s));
 }
 
 TEST_F(versions_test, a_new_cluster_begins_with_the_newest_version_even_without_the_first_ones) {

@@ -4,11 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/agreement/command_filter.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace troupe {
 namespace {
-
-using own_kind = own_request::kind;
 
 class actor_format final : public command_format {
  public:
@@ -32,16 +31,15 @@ class actor_format final : public command_format {
                frames_view commands) { return (*made)(commands); };
   }
 
-  std::string decision_query() const override { return bytes_of({{own_kind::last_decision}}); }
+  std::string decision_query() const override { return bytes_of({own_request::last_decision{}}); }
   member_review review_members(const readers& members) const override {
     const auto is_own = [this](const auto& member) { return member.second == description_; };
     if (std::ranges::all_of(members.descriptions, is_own)) return {};
     return type_agreement(program_, members).review();
   }
 
-  // Release 0.3.0 takes this query for one about outputs. With the highest id, it returns none.
   std::string requirements_query() const override {
-    return bytes_of({{own_kind::requirements, UINT64_MAX}});
+    return bytes_of({own_request::requirements{}});
   }
   std::optional<program_fitness> assess_requirements(std::string_view answer) const override {
     const auto needs = value_in_result<program_requirements>(answer);

@@ -4,15 +4,15 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/effects/client_table.h"
+#include "actors/replicated/types/own_request.h"
+#include "actors/replicated/types/released_entries.h"
 #include "storage/try.h"
 
 namespace troupe {
 namespace {
 
-using own_kind = own_request::kind;
-
 std::string refused_entry(const absl::Status& why) {
-  return bytes_of({{own_kind::refused}, {why.message().data(), why.message().size()}});
+  return bytes_of({own_request::refused{}, {why.message().data(), why.message().size()}});
 }
 
 }  // namespace
@@ -24,7 +24,7 @@ command_filter::command_filter(const actor_description& own, format_options opti
       decide_(members.decide),
       version_(members.version),
       founding_(members.founding) {
-  if (!members.may_upgrade || agreement_.unaware_of(own_entry_id::since_0_4)) return;
+  if (!agreement_.may_use(cluster_version::envelopes)) return;
   spreads_ids_ = options.is_group && !own.outputs.empty();
   approves_types_ = spreads_ids_ || options.streams;
 }
@@ -72,64 +72,70 @@ std::optional<frames> command_filter::replace_all(frames_view commands) {
 // -- entries for the library ----------------------------------------------------------------------
 
 command_filter::replacement command_filter::replace_own(const own_entry& entry) {
-  const auto what = entry.request.what;
-  if (entry.is_approved() || what == own_kind::decision)
+  if (entry.approved_for != cluster_version::none || entry.is<own_request::decision>())
     return absl::InvalidArgumentError("only a leader approves");
-  if (entry.request.has_envelope()) return replace_envelope(entry);
-  if (what == own_kind::client_report) return replace_report(entry);
-  const bool needs_release_0_5 =
-      what == own_kind::name_life || what == own_kind::fail_calls || what == own_kind::pause_calls;
-  if (!needs_release_0_5) return std::nullopt;
-  if (const auto older = agreement_.unaware_of(own_entry_id::since_0_5))
+  if (entry.has_envelope()) return replace_envelope(entry);
+  if (const auto* report = entry.as<own_request::report>())
+    return replace_report(*report, entry.payload);
+  if (entry.needed_version() == cluster_version::none) return std::nullopt;
+  TROUPE_TRY(check_members_support(entry));
+  return bytes_of({entry.request, entry.payload, entry.needed_version()});
+}
+
+// The released commands wait neither for members that are down nor for an order to upgrade: they
+// are refused only if a member is known to exit at them. Later ones wait for the cluster version.
+absl::Status command_filter::check_members_support(const own_entry& entry) const {
+  const auto needed = entry.needed_version();
+  if (needed > last_version_without_barrier && !agreement_.may_use(needed))
     return absl::FailedPreconditionError(
-        absl::StrCat("node ", older.value, " runs a release of Troupe before 0.5.0"));
-  return bytes_of({entry.request, entry.payload, own_entry_id::since_0_5});
+        absl::StrCat("requires cluster version ", cluster_version_number(needed)));
+  const auto lacking = agreement_.member_known_to_lack(needed);
+  if (!lacking) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      "node ", lacking.value, " runs a release of Troupe ", released::words_for_lacking(needed)));
 }
 
 command_filter::replacement command_filter::replace_envelope(const own_entry& entry) {
-  const auto what = entry.request.what;
   auto envelope = codec::decode<types_envelope>(entry.payload);
-  described_ = envelope ? entry.request.described() : 0;
+  described_ = envelope ? entry.described() : 0;
   if (!envelope) return std::nullopt;
   plan_ = &plan_for(envelope->types);
-  const bool approves = what != own_kind::types || approves_types_;
+  const bool carries_messages = !entry.is<own_request::types>();
+  const bool has_calls = entry.is<own_request::calls>();
+  const bool approves = carries_messages || approves_types_;
   if (!approves && plan_->logged_types() == envelope->types) return std::nullopt;
-  if (what != own_kind::types) {
-    if (const auto older = agreement_.unaware_of(own_entry_id::since_0_4))
-      return absl::FailedPreconditionError(
-          absl::StrCat("node ", older.value, " runs a release of Troupe without calls"));
-    if (what == own_kind::calls && agreement_.begin_bounding_callers()) has_decided_ = true;
+  if (carries_messages) {
+    TROUPE_TRY(check_members_support(entry));
+    if (has_calls && agreement_.begin_bounding_callers()) has_decided_ = true;
     for (auto& [id, message] : envelope->messages)
-      if (!has_decided_) TROUPE_TRY(replace_carried(what, message));
+      if (!has_decided_) TROUPE_TRY(replace_carried(/*is_response=*/!has_calls, message));
   }
   envelope->types = plan_->logged_types();
   envelope->spreads_ids = spreads_ids_;
-  // For calls, `request.id` is the time at which they were made. Release 0.4.0 would read it as a
-  // count, so it is cleared until the caller_table is bounded; only then is it needed.
-  auto request = entry.request;
+  // Only a bounded caller_table needs the time of the calls, and a member without that bound would
+  // misread the time as a count of messages.
   const auto* agreed = agreement_.agreed();
-  if (what != own_kind::types && (agreed == nullptr || !agreed->bounds_callers)) request.id = 0;
-  return bytes_of(
-      {request, codec::encode(*envelope), approves ? own_entry_id::since_0_4 : own_entry_id::any});
+  const bool omits_time = has_calls && (agreed == nullptr || !agreed->bounds_callers);
+  return bytes_of({omits_time ? own_request::calls{} : entry.request, codec::encode(*envelope),
+                   approves ? cluster_version::envelopes : cluster_version::none});
 }
 
 // A report about another life names notices and clients that mean nothing in this one. The answer
 // to an empty report tells the client of the new life.
-command_filter::replacement command_filter::replace_report(const own_entry& entry) const {
-  const auto about = entry.request.id;
-  if (about == 0 || founding_ == 0 || about == founding_) return std::nullopt;
-  const auto report = codec::decode<client_report>(entry.payload).value_or(client_report());
-  return bytes_of({{own_kind::client_report}, codec::encode(client_report{report.session})});
+command_filter::replacement command_filter::replace_report(own_request::report request,
+                                                           std::string_view payload) const {
+  if (request.life == 0 || founding_ == 0 || request.life == founding_) return std::nullopt;
+  const auto report = codec::decode<client_report>(payload).value_or(client_report());
+  return bytes_of({own_request::report{}, codec::encode(client_report{report.session})});
 }
 
 // Converts a call or response that an envelope carries. If a member cannot read a response, its
 // result is replaced by a lost one instead of being refused, since the target has handled the call.
 // Retired types are accepted for responses and for calls that this program makes itself: groups of
 // one program call each other, and may still have such calls under way.
-absl::Status command_filter::replace_carried(own_kind what, std::string& message) {
+absl::Status command_filter::replace_carried(bool is_response, std::string& message) {
   const auto entry = parse_entry(message);
   if (!entry) return absl::InvalidArgumentError("the bytes are no message");
-  const bool is_response = what == own_kind::responses;
   auto made = replace_described(*entry, is_response || own_.calls.contains(entry->id));
   if (!made.ok() && is_response && plan_->as_sent().is_as_own(entry->id) &&
       own_.lose_result.contains(entry->id)) {

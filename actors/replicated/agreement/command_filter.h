@@ -9,6 +9,7 @@
 
 #include "actors/replicated/agreement/actor_format.h"
 #include "actors/replicated/agreement/envelope_plan.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace troupe {
 
@@ -32,8 +33,9 @@ class command_filter {
   std::optional<frames> replace_all(frames_view commands);
   replacement replace_own(const own_entry& entry);
   replacement replace_envelope(const own_entry& entry);
-  replacement replace_report(const own_entry& entry) const;
-  absl::Status replace_carried(own_request::kind what, std::string& message);
+  replacement replace_report(own_request::report request, std::string_view payload) const;
+  absl::Status check_members_support(const own_entry& entry) const;
+  absl::Status replace_carried(bool is_response, std::string& message);
   replacement replace_described(const message_entry& entry, bool may_be_retired = false);
   replacement replace_undescribed(const message_entry& entry);
   replacement with_agreed_body(const message_entry& entry, const std::string& body) const;

@@ -39,7 +39,7 @@ absl::Status message_check::at_leader(const message_entry& entry) const {
   if (!body.ok())
     return absl::FailedPreconditionError(
         absl::StrCat("the leader cannot read ", body.status().message()));
-  if (const auto older = members_->unaware_of(own_entry_id::since_0_4);
+  if (const auto older = members_->member_known_to_lack(cluster_version::envelopes);
       older && *body != entry.body)
     return absl::FailedPreconditionError(absl::StrCat(
         own->name, " has other fields here, and node ", older.value, " cannot convert them"));

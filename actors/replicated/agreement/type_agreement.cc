@@ -9,9 +9,15 @@
 namespace troupe {
 namespace {
 
+// The schemas of a program that does not agree on types lack enumerators and Protobuf fields. So
+// they can neither contradict other schemas nor become the agreed ones.
+bool knows_agreement(const program_types& program) {
+  return program.supported >= cluster_version::agreed_types;
+}
+
 // Fails if the programs have versions of a type of which neither covers the other.
 absl::Status check_reconcilable(const program_types& own, const program_types& other) {
-  if (other.is_before_0_5) return absl::OkStatus();
+  if (!knows_agreement(other)) return absl::OkStatus();
   for (const auto& [id, type] : other.messages)
     if (own.find(id) != nullptr && !own.check_covers(id, type).ok())
       TROUPE_TRY(other.check_covers(id, *own.find(id)));
@@ -24,7 +30,7 @@ absl::Status check_reconcilable(const program_types& own, const program_types& o
 type_agreement::type_agreement(const actor_description& own, const command_format::readers& members)
     : own_(&own),
       has_all_(members.has_all),
-      may_upgrade_(members.may_upgrade),
+      cluster_(members.cluster),
       version_(members.version),
       agreed_(agreed_types::in(members.decision)) {
   const auto own_description = members.descriptions.empty() ? "" : own.types.bytes();
@@ -44,11 +50,16 @@ type_agreement::type_agreement(const actor_description& own, const command_forma
   }
 }
 
-node_id type_agreement::unaware_of(own_entry_id id) const {
-  if (undescribed_ || id == own_entry_id::since_0_4) return undescribed_;
-  const auto older =
-      std::ranges::find_if(others_, [](const member& m) { return m.types.is_before_0_5; });
-  return older != others_.end() ? older->id : node_id();
+node_id type_agreement::member_known_to_lack(cluster_version v) const {
+  if (undescribed_ && v >= cluster_version::envelopes) return undescribed_;
+  const auto lacking =
+      std::ranges::find_if(others_, [v](const member& m) { return m.types.supported < v; });
+  return lacking != others_.end() ? lacking->id : node_id();
+}
+
+// Without a barrier, a member may have been rolled back since the cluster version rose.
+bool type_agreement::may_use(cluster_version v) const {
+  return cluster_ >= v && (cluster_ > last_version_without_barrier || is_supported_by_all(v));
 }
 
 command_format::member_review type_agreement::review() const {
@@ -96,7 +107,7 @@ absl::StatusOr<message_type> type_agreement::common_type(type_hash id) const {
   for (const auto* candidate : all) {
     const auto* type = candidate->find(id);
     const auto covers = [&](const auto* p) { return p->check_covers(id, *type).ok(); };
-    if (type != nullptr && !candidate->is_before_0_5 && std::ranges::all_of(all, covers))
+    if (type != nullptr && knows_agreement(*candidate) && std::ranges::all_of(all, covers))
       return *type;
   }
   return absl::FailedPreconditionError("the members have no version of " + name + " in common");
@@ -148,7 +159,7 @@ bool type_agreement::retire() {
 // A new machine version widens all types at once. Widening only on demand keeps a rollback
 // possible, but after a switch of the version no member can return to an earlier program anyway.
 bool type_agreement::catch_up() {
-  if (!has_all_current()) return false;
+  if (!is_supported_by_all(cluster_version::agreed_types)) return false;
   const bool is_due = !agreed_ || agreed_->version < version_.value;
   if (!agreed_) agreed_.emplace();
   if (is_due) widen_all();
@@ -161,7 +172,7 @@ absl::Status type_agreement::widen(type_hash id, const test& suffices) {
   TROUPE_TRY_LET(auto wider, common_type(id));
   TROUPE_TRY(suffices(wider));
   adopt(id, std::move(wider));
-  if (!has_all_current()) return absl::OkStatus();
+  if (!is_supported_by_all(cluster_version::agreed_types)) return absl::OkStatus();
   for (const auto& [other, type] : own_->types.messages) {
     const bool is_request = std::ranges::find(own_->messages, type.name) != own_->messages.end();
     if (is_request || agreed_->types.find(other) != nullptr) continue;
@@ -171,7 +182,7 @@ absl::Status type_agreement::widen(type_hash id, const test& suffices) {
 }
 
 bool type_agreement::begin_bounding_callers() {
-  return agreed_ && may_upgrade_ && has_all_current() &&
+  return agreed_ && may_use(cluster_version::lives) &&
          !std::exchange(agreed_->bounds_callers, true);
 }
 

@@ -31,8 +31,10 @@ class type_agreement {
   const agreed_types* agreed() const { return agreed_ ? &*agreed_ : nullptr; }
   // The members whose types are not the leader's, without the refused ones.
   const std::vector<member>& others() const { return others_; }
-  // A member that runs a release which exits at entries with this id; 0 if none is known.
-  node_id unaware_of(own_entry_id id) const;
+  // A member whose description shows that it lacks this version; 0 if none is known.
+  node_id member_known_to_lack(cluster_version v) const;
+  // Whether the leader may begin to log a format of this version.
+  bool may_use(cluster_version v) const;
   command_format::member_review review() const;
 
   // Each of the following functions may change agreed(). The caller then logs it.
@@ -43,14 +45,13 @@ class type_agreement {
   // Replaces a type by what all members can read, if that `suffices`.
   using test = std::function<absl::Status(const message_type&)>;
   absl::Status widen(type_hash id, const test& suffices);
-  // Decides to bound the caller_table, once no member runs a release that keeps all callers.
+  // Decides to bound the caller_table, once the cluster version allows it.
   // Returns whether this call has made the decision.
   bool begin_bounding_callers();
 
  private:
   std::vector<const program_types*> programs() const;
-  // Whether every member has described its program, and none runs a release before 0.5.0.
-  bool has_all_current() const { return has_all_ && !unaware_of(own_entry_id::since_0_5); }
+  bool is_supported_by_all(cluster_version v) const { return has_all_ && !member_known_to_lack(v); }
   absl::StatusOr<message_type> common_type(type_hash id) const;
   void note_first_schema(type_hash id, const std::string& before, const std::string& next);
   void adopt(type_hash id, message_type type);
@@ -59,12 +60,13 @@ class type_agreement {
   std::string other_initial_value(const program_types& other) const;
 
   const actor_description* own_;
-  bool has_all_, may_upgrade_;
+  bool has_all_;
+  cluster_version cluster_;
   machine_version version_;
   std::optional<agreed_types> agreed_;
   std::vector<member> others_;
   std::map<node_id, std::string> refused_;
-  node_id undescribed_;  // a member that runs release 0.3.0
+  node_id undescribed_;  // a member without cluster_version::envelopes
 };
 
 }  // namespace troupe

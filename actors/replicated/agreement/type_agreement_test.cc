@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/replicated/types/own_request.h"
 #include "actors/replicated_actor.h"
 
 namespace agreeing {
@@ -127,8 +128,8 @@ class type_agreement_test : public testing::Test {
   std::string send(const Message& m) {
     const used_types used{{id_of<Message>(), {codec::description_of<Message>().schema}}};
     frames commands;
-    commands.add(bytes_of({{own_request::kind::types, 1},
-                           codec::encode(types_envelope{.types = codec::encode(used)})}));
+    commands.add(bytes_of(
+        {own_request::types{1}, codec::encode(types_envelope{.types = codec::encode(used)})}));
     commands.add(entry_of(m));
     const auto logged = members_[0]->format()->filter_for(readers())(commands).value_or(commands);
     std::string result;
@@ -159,6 +160,26 @@ TEST_F(type_agreement_test, a_member_that_cannot_read_the_agreed_types_is_refuse
   EXPECT_TRUE(
       members_[0]->format()->review_members(readers()).refused.at(node_id(9)).ends_with(why));
   EXPECT_EQ(send(agreeing::with_fee<0>{5, 1}), "9");
+}
+
+TEST_F(type_agreement_test, callers_are_bounded_once_the_cluster_and_each_member_have_the_version) {
+  run({machine_of<first>(), machine_of<first>()});
+  send(agreeing::deposit{5});
+  auto members = readers();
+  const auto bounds_at_a_call = [&] {
+    members_[0]->format()->filter_for(members)(
+        only({own_request::calls{}, codec::encode(types_envelope())}));
+    return agreed_types::in(readers().decision).value().bounds_callers;
+  };
+  members.cluster = cluster_version::envelopes;
+  EXPECT_FALSE(bounds_at_a_call());
+  members.cluster = cluster_version::lives;
+  auto& description = members.descriptions.at(node_id(2));
+  const auto without_appendix = codec::encode(program_types::parse(description).value());
+  const auto current = std::exchange(description, without_appendix);
+  EXPECT_FALSE(bounds_at_a_call()) << "node 2 was rolled back";
+  description = current;
+  EXPECT_TRUE(bounds_at_a_call());
 }
 
 TEST_F(type_agreement_test, a_release_can_be_rolled_back_until_its_new_field_is_used) {

@@ -7,11 +7,6 @@
 #include "storage/try.h"
 
 namespace troupe {
-namespace {
-
-constexpr char agenda_part[] = "agenda", pause_part[] = "pause of calls";
-
-}  // namespace
 
 uint64_t agenda::add_output(std::string entry) {
   output_bytes_ += cost_of(entry);
@@ -69,7 +64,7 @@ uint64_t agenda::add_timer(duration delay, std::string entry) {
   return last_id_;
 }
 
-// A log written by release 0.3.0 may begin without a time. Timers that were set before the first
+// A log may begin without a time. Timers that were set before the first
 // time arrived count their delay from that time.
 void agenda::set_time(log_time now) {
   if (now_ == 0) {
@@ -97,17 +92,13 @@ std::optional<std::string> agenda::take_due() {
   return timers_.take_first();
 }
 
-void agenda::count_output_bytes() {
-  output_bytes_ = 0;
-  for (const auto& [id, entry] : outputs_) output_bytes_ += cost_of(entry);
-}
-
 bool agenda::has_calls_or_clients() const {
   return lives_.first() != 0 || !calls_.empty() || callers_.size() != 0 || !clients_.empty();
 }
 
-own_entry_id agenda::newest_id() const {
-  return std::max(newest_id_, has_calls_or_clients() ? own_entry_id::since_0_4 : own_entry_id::any);
+cluster_version agenda::required_version() const {
+  return std::max(required_,
+                  has_calls_or_clients() ? cluster_version::envelopes : cluster_version::none);
 }
 
 pending_types agenda::pending() const {
@@ -131,58 +122,14 @@ byte_pieces agenda::outline() const {
   return timers_.outline(std::move(before), std::move(after));
 }
 
-section_content agenda::save() const {
-  return timers_.save(codec::encode(std::tie(now_, last_id_, outputs_)));
-}
-
-std::optional<agenda> agenda::load(std::string_view bytes) {
-  agenda a;
-  timer_table::timers_by_id timers;
-  auto parts = std::tie(a.now_, a.last_id_, a.outputs_, timers);
-  if (!codec::reader(bytes).get_all(parts)) return std::nullopt;
-  a.timers_ = timer_table(std::move(timers));
-  a.count_output_bytes();
-  return a;
-}
-
-std::string agenda::save_more() const {
-  const bool is_upgraded = newest_id_ != own_entry_id::any;
-  const auto identity = lives_.first();
-  return codec::encode(std::tie(is_upgraded, identity, calls_, callers_, clients_));
-}
-
-void agenda::save_appendix(format_appendix& into) const {
-  into[agenda_part] =
-      codec::encode(std::tuple(newest_id_, lives_, calls_.save_more(), callers_.save_more()));
-  if (pauses_calls()) into[pause_part] = codec::encode(pause_);
-}
-
-bool agenda::load_more(std::string_view more, const format_appendix& added) {
-  bool is_upgraded = false;
-  uint64_t identity = 0;
-  auto parts = std::tie(is_upgraded, identity, calls_, callers_, clients_);
-  if (!codec::reader(more).get_all(parts)) return false;
-  note_entry(is_upgraded ? own_entry_id::since_0_4 : own_entry_id::any);
-  lives_.name_first(identity);
-  if (added.contains(pause_part) && !codec::reader(added.at(pause_part)).get_all(pause_))
-    return false;
-  if (!added.contains(agenda_part)) return true;
-  std::string of_calls, of_callers;
-  auto newer_parts = std::tie(newest_id_, lives_, of_calls, of_callers);
-  return codec::reader(added.at(agenda_part)).get_all(newer_parts) && calls_.load_more(of_calls) &&
-         callers_.load_more(of_callers);
-}
-
-absl::Status agenda::adopt(std::string_view more, const format_appendix& added,
-                           const program_types& written, const program_types& own) {
-  if (!load_more(more, added))
-    return absl::FailedPreconditionError("its calls and clients cannot be read");
+absl::Status agenda::adopt(const program_types& written, const program_types& own) {
   using part = translator::part;
   const translator messages(all_types_of(written, part::message), own);
+  output_bytes_ = 0;
   for (auto& [id, entry] : outputs_) {
     TROUPE_TRY_LET(entry, messages.convert_entry(entry));
+    output_bytes_ += cost_of(entry);
   }
-  count_output_bytes();
   if (!messages.keeps_all()) {
     timer_table converted;
     for (const auto& [id, t] : timers_.all()) {

@@ -77,27 +77,22 @@ class agenda {
   void begin_life(uint64_t last);
   // Moves the ids, once, to a range that no other group has.
   void spread_ids(uint64_t random);
-  // Records that an entry with this id was applied. A release that does not know the id exits at
-  // that entry, so later snapshots need not be readable by that release.
-  void note_entry(own_entry_id id) { newest_id_ = std::max(newest_id_, id); }
-  own_entry_id newest_id() const;
+  // Records that an entry was applied which needs this version. The state then depends on that
+  // version too, and a member without it must not load its snapshots.
+  void require(cluster_version v) { required_ = std::max(required_, v); }
+  cluster_version required_version() const;
 
   pending_types pending() const;
   // A summary for the state's digest: ids, due times and types. The bytes of messages are left out,
   // since equal messages may be encoded differently.
   byte_pieces outline() const;
-  section_content save() const;
-  static std::optional<agenda> load(std::string_view bytes);
-  // Saves the parts that release 0.3.0 lacks: the upgrade flag, the calls and the clients.
-  std::string save_more() const;
-  // Adds the parts that release 0.4.0 lacks.
-  void save_appendix(format_appendix& into) const;
-  // Loads what save_more() and save_appendix() have saved, and converts all entries from the types
-  // of the program that saved them (`written`) to this program's (`own`).
-  absl::Status adopt(std::string_view more, const format_appendix& added,
-                     const program_types& written, const program_types& own);
+  // Converts all loaded entries from the types of the program that saved them (`written`) to this
+  // program's (`own`).
+  absl::Status adopt(const program_types& written, const program_types& own);
 
  private:
+  friend struct agenda_layout;  // saves and loads it (snapshot_layout.cc)
+
   struct call_pause {
     uint64_t began_at = 0, until = 0;  // a log index and a log time
 
@@ -112,9 +107,7 @@ class agenda {
     return std::max({output_bytes_, clients_.bytes(), calls_.bytes()}) >= max_output_bytes;
   }
   bool has_calls_or_clients() const;
-  bool load_more(std::string_view more, const format_appendix& added);
   log_time timer_due() const;
-  void count_output_bytes();
 
   uint64_t now_ = 0, last_id_ = 0;
   std::map<uint64_t, std::string> outputs_;
@@ -123,7 +116,7 @@ class agenda {
   caller_table callers_;
   client_table clients_;
   life_table lives_;
-  own_entry_id newest_id_ = own_entry_id::any;
+  cluster_version required_ = cluster_version::none;
   call_pause pause_;
   size_t output_bytes_ = 0;  // not saved
 };

@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "actors/replicated/effects/caller_table.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace troupe {
 
@@ -36,8 +37,8 @@ void call_courier::on_exit() {
 }
 
 frames call_courier::query() const {
-  return only({{own_request::kind::pending_calls},
-               codec::encode(call_poll{loop_.busy(), loop_.failing()})});
+  return only(
+      {own_request::pending_calls{}, codec::encode(call_poll{loop_.busy(), loop_.failing()})});
 }
 
 bool call_courier::deliver(std::string_view result) {
@@ -74,7 +75,7 @@ void call_courier::send_calls(const std::string& target, call_batches::batch bat
   const types_envelope content{
       .source = batch.caller, .types = types_of(batch.calls), .messages = batch.calls};
   write_checked(servers_.at(target).current(), target,
-                only({{own_request::kind::calls, batch.since}, codec::encode(content)}),
+                only({own_request::calls{batch.since}, codec::encode(content)}),
                 [this, target, calls = std::move(batch.calls)](std::string_view result) {
                   send_responses(
                       target, calls,
@@ -96,8 +97,7 @@ void call_courier::send_responses(const std::string& target, const numbered_entr
   }
   if (content.messages.empty()) return fail(target, "no response can be made");
   content.types = types_of(content.messages);
-  write_checked(node_.server(), target,
-                only({{own_request::kind::responses}, codec::encode(content)}),
+  write_checked(node_.server(), target, only({own_request::responses{}, codec::encode(content)}),
                 [this, target](std::string_view) { finish(target); });
 }
 

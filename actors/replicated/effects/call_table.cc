@@ -101,11 +101,11 @@ std::string call_table::outline() const {
   return bytes;
 }
 
-std::string call_table::save_more() const {
+std::string call_table::save_targets() const {
   return codec::encode(std::tie(waiting_since_, abandoned_));
 }
 
-bool call_table::load_more(std::string_view bytes) {
+bool call_table::load_targets(std::string_view bytes) {
   auto parts = std::tie(waiting_since_, abandoned_);
   return codec::reader(bytes).get_all(parts);
 }

@@ -61,9 +61,9 @@ class call_table {
   // A summary for the state's digest. Like agenda::outline, it leaves out the bytes of messages.
   std::string outline() const;
 
-  // The parts that release 0.4.0 lacks.
-  std::string save_more() const;
-  bool load_more(std::string_view bytes);
+  // Since when each target waits, and its last abandoned call. `inspect` leaves these out.
+  std::string save_targets() const;
+  bool load_targets(std::string_view bytes);
   // Converts the loaded calls from an earlier program's types to this program's.
   absl::Status adopt(const translator& messages);
 

@@ -11,7 +11,7 @@ std::string caller_table::lost_result() {
   return error_result(make_error(raft_errc::outcome_unknown));
 }
 
-// A snapshot of release 0.4.0 has no times of use, so the replicas may disagree about them. They
+// An earlier snapshot may lack the times of use, so the replicas may disagree about them. They
 // are all reset here, since the replicas would otherwise forget different callers.
 void caller_table::begin_forgetting(uint64_t now) {
   if (std::exchange(forgets_, true)) return;
@@ -88,13 +88,13 @@ std::string caller_table::outline() const {
   return bytes;
 }
 
-std::string caller_table::save_more() const {
+std::string caller_table::save_uses() const {
   std::map<uint64_t, uint64_t> used_at;
   for (const auto& [caller, r] : callers_) used_at.emplace_hint(used_at.end(), caller, r.used_at);
   return codec::encode(std::tie(forgets_, forgotten_up_to_, used_at));
 }
 
-bool caller_table::load_more(std::string_view bytes) {
+bool caller_table::load_uses(std::string_view bytes) {
   std::map<uint64_t, uint64_t> used_at;
   auto parts = std::tie(forgets_, forgotten_up_to_, used_at);
   if (!codec::reader(bytes).get_all(parts)) return false;

@@ -24,8 +24,9 @@ class caller_table {
   // returned.
   static std::string lost_result();
 
-  // From now on the table forgets idle callers when it is full. Release 0.4.0 keeps all callers, so
-  // the replicas must all begin at one log entry: a decision with agreed_types::bounds_callers.
+  // From now on the table forgets idle callers when it is full. That decides which calls are
+  // handled, so the replicas must all begin at one log entry: a decision with
+  // agreed_types::bounds_callers.
   void begin_forgetting(uint64_t now);
 
   enum class admission {
@@ -44,9 +45,9 @@ class caller_table {
   // A summary for the state's digest, without results.
   std::string outline() const;
 
-  // The parts that release 0.4.0 lacks.
-  std::string save_more() const;
-  bool load_more(std::string_view bytes);
+  // When the callers were last used, and which are forgotten. `inspect` leaves these out.
+  std::string save_uses() const;
+  bool load_uses(std::string_view bytes);
   // Converts the loaded results to this program's types. One that it cannot read counts as lost.
   void adopt(const translator& results);
 
@@ -56,7 +57,7 @@ class caller_table {
   struct record {
     uint64_t last = 0;
     std::map<uint64_t, std::pair<type_hash, std::string>> results;  // by the id of the call
-    uint64_t used_at = 0;                                           // log time; see save_more
+    uint64_t used_at = 0;                                           // log time; see save_uses
 
     friend auto inspect(auto& f, record& r) { return f(r.last, r.results); }
   };

@@ -41,7 +41,7 @@ TEST_F(caller_table_test, a_full_table_forgets_only_idle_callers_and_handles_no_
   EXPECT_EQ(table_.earlier_result(5, 1), "r");
 
   auto loaded = codec::decode<caller_table>(codec::encode(table_)).value();
-  ASSERT_TRUE(loaded.load_more(table_.save_more()));
+  ASSERT_TRUE(loaded.load_uses(table_.save_uses()));
   table_ = loaded;
   EXPECT_EQ(call(6, start, idle), admission::forgotten) << "it repeats the call from before";
   EXPECT_EQ(call(6, 0, idle), admission::forgotten) << "release 0.4.0 does not say since when";

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/own_request.h"
 #include "caf/send.hpp"
 
 namespace troupe {
@@ -142,7 +142,7 @@ void client_agent::ask(Request m, Then then) {
 // committed, and the versions keep the news in order.
 void client_agent::poll(const delivery_loop::poll& p) {
   const client_report asking{next_.session, next_.seen, next_.delivered};
-  read m{{}, only({{own_request::kind::client_news}, codec::encode(asking)}), read_mode::stale};
+  read m{{}, only({own_request::news{}, codec::encode(asking)}), read_mode::stale};
   m.min_applied = std::max(p.min_applied, written_);
   ask(std::move(m), [this, p, about = life_](const std::optional<client_news>& news, log_index at) {
     // If the life has changed since the poll was sent, its answer is discarded: the poll carried
@@ -173,7 +173,7 @@ void client_agent::poll(const delivery_loop::poll& p) {
 // clock that may be a little faster.
 void client_agent::report() {
   has_to_report_ = false;
-  const propose m{{}, only({{own_request::kind::client_report, life_}, codec::encode(next_)})};
+  const propose m{{}, only({own_request::report{life_}, codec::encode(next_)})};
   ask(m, [this, sent = now(), about = life_](const std::optional<client_news>& news, log_index at) {
     // If the lease has ended meanwhile, its clients are given up before a new lease begins.
     watch_lease();

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "actors/replicated/sessions/front.h"
-#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/own_request.h"
 #include "proto/trace.h"
 #include "proto/trace_subject.h"
 
@@ -93,16 +93,15 @@ void courier::write_checked(const peer_actor& server, const std::string& to, fra
 
 // The identity must differ from that of every other life. It is a hash of the cluster's id and
 // founding id, and of the log time in case there is no founding id. Its lowest bit is set, since 0
-// means that a life has no identity. The first life is named by an empty `responses` entry, because
-// release 0.4.0 does not know `name_life`.
+// means that a life has no identity. The first life is named by an empty `responses` entry, which
+// needs a lower cluster version than `name_life`.
 void courier::store_identity(const std::string& to, const identity_request& wanted) {
   const auto m = node_.metrics();
   const auto unique = std::tuple(m.cluster, m.members.founding().value, wanted.now);
   const auto identity = codec::hash_of(codec::encode(unique)) | 1;
-  auto command =
-      wanted.after_id
-          ? only({{own_request::kind::name_life, identity}, codec::encode(*wanted.after_id)})
-          : only({{own_request::kind::responses}, codec::encode(types_envelope{identity})});
+  auto command = wanted.after_id
+                     ? only({own_request::name_life{identity}, codec::encode(*wanted.after_id)})
+                     : only({own_request::responses{}, codec::encode(types_envelope{identity})});
   write_checked(node_.server(), to, std::move(command),
                 [this, to](std::string_view) { finish(to); });
 }

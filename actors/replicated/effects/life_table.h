@@ -28,7 +28,7 @@ class life_table {
   void begin_life(uint64_t last_id) {
     if (first_ != 0 && !unnamed_after_) unnamed_after_ = last_id;
   }
-  // Cancels begin_life. Called when a leader of release 0.4.0 has delivered calls since the restore
+  // Cancels begin_life. Called when a leader without lives has delivered calls since the restore
   // with the earlier identity: under a new one, their targets would not recognize repeats.
   void continue_life() { unnamed_after_.reset(); }
 
@@ -39,7 +39,7 @@ class life_table {
   }
   // A life keeps its first identity, so name_first and name_later ignore a second one for it.
   void name_first(uint64_t identity) { first_ = first_ != 0 ? first_ : identity; }
-  // A replica that has loaded a snapshot of release 0.4.0 has missed begin_life, so the log says
+  // A replica that has loaded a snapshot without lives has missed begin_life, so the log says
   // where the life begins.
   void name_later(uint64_t after_id, uint64_t identity) {
     later_.emplace(after_id, identity);
@@ -54,7 +54,7 @@ class life_table {
   uint64_t first() const { return first_; }
   const std::map<uint64_t, uint64_t>& later() const { return later_; }
 
-  // A snapshot has first() in another place, where release 0.4.0 reads it.
+  // A snapshot has first() in another place (snapshot_layout.cc).
   friend auto inspect(auto& f, life_table& t) { return f(t.later_, t.unnamed_after_); }
 
  private:

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/replicated/effects/agenda.h"
+#include "actors/replicated/types/own_request.h"
 
 namespace troupe {
 namespace {
@@ -27,9 +28,7 @@ void output_courier::on_exit() {
 
 bool output_courier::has_free_destination() const { return !loop_.is_busy(the_outputs); }
 
-frames output_courier::query() const {
-  return only({{own_request::kind::outputs_after, delivered_}});
-}
+frames output_courier::query() const { return only({own_request::outputs{delivered_}}); }
 
 // An acknowledgement that has failed comes before further outputs, so that a failover repeats few.
 bool output_courier::deliver(std::string_view result) {
@@ -85,7 +84,7 @@ void output_courier::on_response(size_t position, const caf::error& error) {
 
 void output_courier::acknowledge() {
   if (acknowledged_ == delivered_) return end_batch();
-  write(node_.server(), the_outputs, only({{own_request::kind::acknowledge, delivered_}}),
+  write(node_.server(), the_outputs, only({own_request::acknowledge{delivered_}}),
         [this](std::string_view) {
           acknowledged_ = delivered_;
           end_batch();

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/replicated/entities/sample_entities.h"
+#include "actors/replicated/types/own_request.h"
 
 // Two releases of one entity. The second appends fields to the state, to a struct in it and to a
 // timer, and migrates.
@@ -75,7 +76,6 @@ using samples::plan;
 using samples::releases::cart;
 using samples::releases::grow;
 using samples::releases::tag;
-using own_kind = own_request::kind;
 using keys = std::vector<std::string>;
 
 // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing sets a variable
@@ -119,11 +119,11 @@ class shard_test : public testing::Test {
     return value_in_result<entity_keys>(result).value_or(entity_keys{{text_of(result)}});
   }
   call_batches poll() {
-    const auto result = query(bytes_of({{own_kind::pending_calls}, codec::encode(call_poll())}));
+    const auto result = query(bytes_of({own_request::pending_calls{}, codec::encode(call_poll())}));
     return value_in_result<call_batches>(result).value_or(call_batches());
   }
   uint64_t pause_calls(uint64_t ms) {
-    const own_entry pause{{own_kind::pause_calls, ms}, "", own_entry_id::since_0_5};
+    const own_entry pause{own_request::pause_calls{ms}, "", cluster_version::lives};
     return value_in_result<uint64_t>(apply(bytes_of(pause))).value_or(0);
   }
   // As another shard's courier sends it.
@@ -131,7 +131,7 @@ class shard_test : public testing::Test {
     using request = request_to<counter, decltype(m)>;
     const types_envelope calls{.source = 1,
                                .messages = {{id, entry_of(request{key, {1, "x"}, m})}}};
-    apply(bytes_of({{own_kind::calls}, codec::encode(calls), own_entry_id::since_0_4}));
+    apply(bytes_of({own_request::calls{}, codec::encode(calls), cluster_version::envelopes}));
   }
   absl::Status restart(std::shared_ptr<machine> next = machine_of_entities<counter, payer>()) {
     auto restored = next->restore(*machine_->begin_snapshot());
@@ -245,7 +245,7 @@ TEST_F(shard_test, large_calls_fill_their_target_by_their_size_until_they_are_an
   ASSERT_EQ(restart(), absl::OkStatus());
   const auto target = group_of_shard(shard_of("full", 4));
   EXPECT_EQ(tell("a", calls_of(1, 1)), "raft: too many calls wait for " + target);
-  apply(bytes_of({{own_kind::fail_calls}, target, own_entry_id::since_0_5}));
+  apply(bytes_of({own_request::fail_calls{}, target, cluster_version::lives}));
   EXPECT_EQ(tell("a", calls_of(1, 1)), "0");
 }
 

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "absl/strings/str_cat.h"
+#include "actors/replicated/types/own_request.h"
 #include "storage/try.h"
 
 namespace troupe {
@@ -74,16 +75,15 @@ message_type type_in(const program_types& program, type_hash id) {
 std::optional<agreed_types> agreed_types::in(std::string_view command) {
   const auto entry = parse_entry(command);
   const auto own = entry ? own_entry_in(*entry) : std::nullopt;
-  if (!own || own->request.what != own_request::kind::decision) return std::nullopt;
+  if (!own || !own->is<own_request::decision>()) return std::nullopt;
   return codec::decode<agreed_types>(own->payload);
 }
 
-// A release that does not know decisions may skip one that has only types, since it changes no
-// result. One that bounds the callers changes the state, so such a release must exit at it.
+// A member that does not know decisions may skip one that has only types, since it changes no
+// result. One that bounds the callers changes the state, so such a member must exit at it.
 std::string agreed_types::command() const {
-  return bytes_of({{own_request::kind::decision},
-                   codec::encode(*this),
-                   bounds_callers ? own_entry_id::since_0_5 : own_entry_id::any});
+  return bytes_of({own_request::decision{}, codec::encode(*this),
+                   bounds_callers ? cluster_version::lives : cluster_version::none});
 }
 
 bool agreed_types::retires_unknown_type(const program_types& program) const {

@@ -17,9 +17,6 @@ namespace troupe {
 // Identifies a type of message in the log: a hash of its name.
 using type_hash = uint32_t;
 // The ids of the commands and queries that are for the library, and not for a handler.
-// A release skips an unknown entry with the first id. The others are for entries that it must not
-// skip: a release before the one in the name exits at them.
-enum class own_entry_id : type_hash { any = 0, since_0_4 = 2, since_0_5 = 3 };
 inline constexpr type_hash own_message = 0;
 constexpr bool is_own(type_hash id) { return id == 0 || id == 2 || id == 3; }
 

@@ -16,7 +16,7 @@ std::optional<program_types> program_types::parse(std::string_view bytes) {
   auto parsed = codec::decode<program_types>(bytes);
   if (!parsed || parsed->state_name.empty()) return std::nullopt;
   auto more = parsed->take_appendix();
-  parsed->is_before_0_5 = !more;
+  if (!more) parsed->supported = cluster_version::envelopes;
   using ids = std::set<type_hash>;
   if (more) parsed->retired = codec::decode<ids>((*more)[retired_part]).value_or(ids());
   return parsed;

@@ -11,6 +11,7 @@
 
 #include <absl/status/statusor.h>
 
+#include "../../../proto/cluster_version.h"
 #include "conversion.h"
 #include "entries.h"
 
@@ -24,7 +25,7 @@ struct message_type {
   friend auto inspect(auto& f, message_type& t) { return f(t.name, t.schema, t.result); }
 };
 
-// Named parts that were added to a format after release 0.4.0, which must still read that format.
+// Named parts that a format can gain without a new cluster version.
 // A reader ignores the names that it does not know.
 using format_appendix = std::map<std::string, std::string>;
 
@@ -50,10 +51,10 @@ struct program_types {
 
   std::map<type_hash, message_type> messages;
   std::string state_name;
-  std::string state;  // the struct's schema; empty if the struct has no `inspect`
-  // bytes() has these two in its appendix.
-  std::set<type_hash> retired;
-  bool is_before_0_5 = false;
+  std::string state;            // the struct's schema; empty if the struct has no `inspect`
+  std::set<type_hash> retired;  // bytes() has them in its appendix
+  // The program supports at most this version. parse() lowers it for bytes without an appendix.
+  cluster_version supported = cluster_version::newest;
 
   friend auto inspect(auto& f, program_types& p) { return f(p.messages, p.state_name, p.state); }
 };

@@ -1,7 +1,7 @@
 // Commands about the calls that a replicated actor has made to others, and that still wait.
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/own_request.h"
 #include "actors/replicated/types/program_types.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/command.h"
@@ -15,7 +15,9 @@ absl::Status check_has_calls(session& s) {
   if (!leader) return absl::UnavailableError(no_status);
   const auto types = program_types::parse(leader->machine.description);
   if (!types) return absl::FailedPreconditionError("the cluster runs no replicated actor");
-  return types->is_before_0_5 ? absl::FailedPreconditionError(unknown_request) : absl::OkStatus();
+  return leader->machine.offer.cluster < cluster_version::lives
+             ? absl::FailedPreconditionError(unknown_request)
+             : absl::OkStatus();
 }
 
 template <class Request>
@@ -25,7 +27,7 @@ std::optional<outcome> ask_actor(session& s, const Request& m) {
 
 command_result list_calls(session& s) {
   TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, read{{}, only({{own_request::kind::waiting_calls}})});
+  const auto answer = ask_actor(s, read{{}, only({own_request::waiting_calls{}})});
   if (!answer || answer->results.empty()) return say(refused, "no leader answered in time");
   const auto all = value_in_result<call_backlogs>(*answer->results.begin());
   if (!all) return say(refused, unknown_request);
@@ -44,7 +46,7 @@ command_result list_calls(session& s) {
 
 command_result fail_calls(session& s, const std::string& target) {
   TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, propose{{}, only({{own_request::kind::fail_calls}, target})});
+  const auto answer = ask_actor(s, propose{{}, only({own_request::fail_calls{}, target})});
   if (!answer || answer->code == raft_errc::outcome_unknown)
     return say(unknown, "no answer; the calls may or may not have failed. Check with `calls`");
   if (answer->results.empty())

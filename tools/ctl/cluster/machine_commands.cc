@@ -60,9 +60,14 @@ exit_code upgrade(session& s, std::optional<machine_version> to) {
     const auto common = common_version(members);
     to = common > known->machine.version ? common : newest;
   }
-  const auto reply = ask_cluster(s, switch_version{*to});
+  const auto reply = ask_until(
+      s, [&] { return ask_cluster(s, switch_version{*to}); },
+      [](const auto& r) { return !r || r->code != raft_errc::busy; });
   if (reply && reply->code == raft_errc::not_ready) return say(refused, reply->why);
   if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
+  if (known->members.version() < cluster_version::newest)
+    if (const auto rest = pending_rise_text(survey_members(s, known->members)); !rest.empty())
+      say(done, rest);
   return print_result(s.chosen, {{"machine_version", to->value}},
                       absl::StrCat("the cluster runs version ", to->value, "\n"));
 }
@@ -150,7 +155,8 @@ std::variant<check_result, exit_code> compare_states(session& s) {
 std::span<const command> machine_commands() {
   static constexpr command all[] = {
       {"versions", just<on_versions>, "shows each member's machine versions"},
-      {"upgrade [VERSION]", parse_upgrade, "switches to a newer machine version, for good"},
+      {"upgrade [VERSION]", parse_upgrade,
+       "switches to newer machine and cluster versions, for good"},
       {"check", just<on_check>, "compares the states of all members"},
       {"rebuild ID", with_id<rebuild_member>, "replaces a halted member's state by another's"},
   };

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/hosts/routing.h"
-#include "actors/replicated/types/own_entries.h"
+#include "actors/replicated/types/own_request.h"
 #include "tools/ctl/common/admin.h"
 
 namespace troupe::tools {
@@ -16,7 +16,7 @@ constexpr std::chrono::seconds pause_length(10), renewal_interval(1);
 std::optional<outcome> pause_for(remote_node& host, group_id group, duration length,
                                  duration timeout) {
   const uint64_t ms = length / std::chrono::milliseconds(1);
-  propose m{{}, only({{own_request::kind::pause_calls, ms}})};
+  propose m{{}, only({own_request::pause_calls{ms}})};
   m.group = group;
   return host.ask<outcome>(std::move(m), timeout);
 }

@@ -99,7 +99,7 @@ absl::StatusOr<remains> read_remains(storage::log_storage& log, node_id node,
 storage::refounding new_cluster(const remains& r, const std::string& address, log_index seed_end,
                                 uint64_t incarnation) {
   const auto last_term = std::max(r.voted.leader.in, r.last.leader.in);
-  return plan_new_cluster(r.node, address, last_term, seed_end, incarnation);
+  return plan_new_cluster(r.node, address, last_term, seed_end, incarnation, r.members.version());
 }
 
 std::string explanation(const remains& r, const std::string& dir) {

@@ -73,6 +73,12 @@ TEST_F(recovery_test, the_new_cluster_is_this_node_alone_and_unlike_any_other) {
   EXPECT_NE(one.first->checksum(), other.first->checksum()) << "another cluster each time";
 }
 
+TEST_F(recovery_test, the_new_cluster_keeps_the_cluster_version_of_its_data) {
+  add(first_batch(three, 0, cluster_version::envelopes));
+  const auto made = new_cluster(read_remains(log_, node_id(3)).value(), "c:3", {}, 815);
+  EXPECT_EQ(cluster_version_in(*made.first->entries().begin()), cluster_version::envelopes);
+}
+
 TEST_F(recovery_test, what_is_no_member_or_has_no_whole_log_is_refused_with_a_reason) {
   EXPECT_NE(refusal(3).find("is empty"), std::string::npos);
   add(first_batch(three));

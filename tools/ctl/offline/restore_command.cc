@@ -28,8 +28,9 @@ absl::StatusOr<founder> parse_founder(const std::string& text) {
 }
 
 absl::StatusOr<storage::refounding> plan_restore(const founder& who, const std::string& file,
-                                                 const log_id& end, const choices& chosen) {
-  return troupe::plan_restore(who.id, who.address, end, file, chosen.after_index,
+                                                 const storage::snapshot_meta& backup,
+                                                 const choices& chosen) {
+  return troupe::plan_restore(who.id, who.address, backup, file, chosen.after_index,
                               storage::draw_incarnation());
 }
 
@@ -53,7 +54,7 @@ exit_code report_restored(const founder& who, const std::string& dir, log_index 
 absl::Status restore_group(storage::env& files, const std::string& file, const std::string& dir,
                            const founder& who, const choices& chosen) {
   TROUPE_TRY_LET(const auto backup, open_backup(file));
-  TROUPE_TRY_LET(auto how, plan_restore(who, file, backup->meta().last.last, chosen));
+  TROUPE_TRY_LET(auto how, plan_restore(who, file, backup->meta(), chosen));
   progress shown("restores", progress::in_logs::lines);
   how.progress = [&](byte_count) { shown.show(backup->position(), backup->size()); };
   return storage::found_with_backup(files, *backup, dir, who.id, how);
@@ -69,7 +70,7 @@ command_result restore(words args, const choices& chosen) {
   TROUPE_TRY_LET(const auto files, env_for_writing(dir, chosen.owner));
   TROUPE_TRY_LET(const auto backup, open_backup(args[0]));
   const auto& end = backup->meta().last.last;
-  TROUPE_TRY_LET(auto how, plan_restore(who, args[0], end, chosen));
+  TROUPE_TRY_LET(auto how, plan_restore(who, args[0], backup->meta(), chosen));
   progress shown("restores", progress::in_logs::lines);
   how.progress = [&](byte_count) { shown.show(backup->position(), backup->size()); };
   const auto made = storage::found_with_backup(*files, *backup, dir, who.id, how);

@@ -21,19 +21,45 @@ std::string why_no_digest(const std::optional<status>& s, log_index at) {
 
 std::string hex_of(uint64_t n) { return absl::StrCat(absl::Hex(n, absl::kZeroPad16)); }
 
+nlohmann::ordered_json versions_json(const status& s) {
+  auto out = machine_json(s.machine);
+  out["cluster_version"] = cluster_version_number(s.members.version());
+  out["newest_cluster_version"] = cluster_version_number(s.machine.offer.cluster);
+  return out;
+}
+
 }  // namespace
 
 printout describe_versions(const member_statuses& members) {
   printout out;
   auto all = nlohmann::ordered_json::object();
   for (const auto& [id, s] : members) {
-    all[absl::StrCat(id.value)] = s ? machine_json(s->machine) : nullptr;
+    all[absl::StrCat(id.value)] = s ? versions_json(*s) : nullptr;
     absl::StrAppend(
         &out.text, "node ", id.value, " ", s ? version_text(s->machine) : "does not answer",
         s && !s->machine.halted.empty() ? "; has halted: " + s->machine.halted : "", "\n");
   }
+  if (const auto rise = pending_rise_text(members); !rise.empty()) out.text += rise + "\n";
   out.json = json_text(all);
   return out;
+}
+
+std::string pending_rise_text(const member_statuses& members) {
+  auto now = cluster_version::none, newest = now;
+  for (const auto& [id, s] : members) {
+    if (!s) continue;
+    now = std::max(now, s->members.version());
+    newest = std::max(newest, s->machine.offer.cluster);
+  }
+  if (now >= newest) return "";
+  const auto is =
+      now == cluster_version::none ? "not recorded yet" : absl::StrCat(cluster_version_number(now));
+  auto text = absl::StrCat("the cluster version is ", is, "; the newest is ",
+                           cluster_version_number(newest));
+  for (const auto& [id, s] : members)
+    if (!s || s->machine.offer.cluster < newest)
+      absl::StrAppend(&text, "; node ", id.value, s ? " lacks it" : " has not answered");
+  return text;
 }
 
 std::string version_text(const machine_status& m) {

@@ -20,6 +20,9 @@ struct printout {
 // "runs version 1, supports versions 0 to 2"
 std::string version_text(const machine_status& m);
 printout describe_versions(const member_statuses& members);
+// Empty unless a member supports a later cluster version than the cluster has. Names the members
+// that hold it back.
+std::string pending_rise_text(const member_statuses& members);
 // The newest version that all members support; 0 if one does not answer.
 machine_version common_version(const member_statuses& members);
 

@@ -1,0 +1,41 @@
+// The cluster version says which of Troupe's own formats a cluster may use in its log, snapshots
+// and messages. It is part of the membership. The leader raises it when all members support the
+// next one, and a node that does not support it exits.
+//
+// A new format gets a name below, and is used only once the membership has that version. It needs
+// no other check for older members (actors/README.md, "Versions").
+#pragma once
+
+#include <cstdint>
+
+namespace troupe {
+
+enum class cluster_version : uint16_t {
+  none = 0,  // the log records no version yet
+  // Release 0.1.0.
+  first = 1,
+  // Releases 0.2.0 and 0.3.0.
+  batch_time = 2,
+  // Release 0.4.0.
+  envelopes = 3,     // a replicated actor describes its types, and has calls and clients
+  host_records = 3,  // hosts remember each other, and the names of all groups
+  // Release 0.5.0.
+  agreed_types = 4,
+  lives = 4,             // also a bound for callers, and an operator's commands for calls
+  paced_heartbeats = 4,  // pulses stand in for the heartbeats of groups that are awake
+
+  newest = 4,  // of this release
+};
+
+// Releases up to this version do not know the cluster version. They run on in a cluster that has
+// it, until they meet a format that they lack. Every later version keeps them out.
+inline constexpr cluster_version last_version_without_barrier{4};
+
+constexpr uint16_t cluster_version_number(cluster_version v) { return static_cast<uint16_t>(v); }
+
+// Whether a release that supports only `supported` exits in a cluster of version `cluster`.
+constexpr bool is_barred_from(cluster_version cluster, cluster_version supported) {
+  return cluster > supported && cluster > last_version_without_barrier;
+}
+
+}  // namespace troupe

@@ -165,13 +165,20 @@ class client {
     return "ok";
   }
 
-  // How many of the crowd get an answer from a group.
+  // How many of the crowd get an answer from a group. All ask at once, since thousands of round
+  // trips in a row take minutes on a busy machine.
   size_t connected() const {
-    size_t count = 0;
     const caf::scoped_actor self(system_);
-    for (const auto& [pool, link] : crowd_)
-      self->request(link->actor(), 10s, troupe::status_request{{}, troupe::id_of_group(name_of(0))})
-          .receive([&](const troupe::status&) { ++count; }, [](const caf::error&) {});
+    const auto ask_over = [&](const auto& link) {
+      return self->request(link->actor(), 10s,
+                           troupe::status_request{{}, troupe::id_of_group(name_of(0))});
+    };
+    std::vector<decltype(ask_over(crowd_.front().second))> pending;
+    pending.reserve(crowd_.size());
+    for (const auto& [pool, link] : crowd_) pending.push_back(ask_over(link));
+    size_t count = 0;
+    for (auto& answer : pending)
+      answer.receive([&](const troupe::status&) { ++count; }, [](const caf::error&) {});
     return count;
   }
 

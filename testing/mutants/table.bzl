@@ -895,7 +895,7 @@ _RELEASES = [
         name = "decide_no_types",
         why = "A member with a faulty release keeps the others from taking a write.",
         file = "actors/replicated/agreement/type_agreement.cc",
-        edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!has_all_current()) return false;", "if (agreed_ || !others_.empty()) return false;")],
+        edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!is_supported_by_all(cluster_version::agreed_types)) return false;", "if (agreed_ || !others_.empty()) return false;")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(

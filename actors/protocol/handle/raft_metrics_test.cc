@@ -33,7 +33,7 @@ TEST_F(raft_metrics_test, metrics_follow_a_write_on_every_node) {
     EXPECT_EQ(m.leader.node, leader()->id());
     EXPECT_EQ(m.vote, (vote{m.leader, true}));
     EXPECT_EQ(m.members, members);
-    EXPECT_EQ(m.members_at.index, log_index(2)) << "the first leader adds the founding id";
+    EXPECT_EQ(m.members_at.index, log_index(3)) << "after the founding id, the cluster version";
     EXPECT_TRUE(m.members_committed());
     EXPECT_EQ(m.role == node_role::leader, node.is_leader());
     EXPECT_EQ(m.quorum_acked.has_value(), node.is_leader());
@@ -83,7 +83,7 @@ TEST_F(raft_metrics_test, a_membership_that_is_not_committed_stands_beside_the_o
   const auto m = node.metrics();
   EXPECT_FALSE(m.members_committed());
   EXPECT_EQ(m.committed_members(), before);
-  EXPECT_EQ(m.committed_members_at().index, log_index(2));
+  EXPECT_EQ(m.committed_members_at().index, log_index(3));
   const auto s = got(node.status());
   EXPECT_TRUE(s.value.members.contains(node_id(3)));
   EXPECT_EQ(s.value.committed_members, before);

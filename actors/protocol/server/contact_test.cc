@@ -17,7 +17,9 @@ TEST(contact_test, the_id_and_the_data_directory_must_be_those_of_the_member) {
 }
 
 TEST(contact_test, an_older_version_tells_its_data_directory_in_its_membership) {
-  const status s{.id = learner, .members = core::membership({}, {{learner, {.incarnation = 7}}})};
+  status s{.id = learner, .members = core::membership({}, {{learner, {.incarnation = 7}}})};
+  s.machine.offer.cluster = cluster_version::none;  // such a release does not send it
+  ASSERT_TRUE(wire::decode({wire::encode(s).header, {}}, s));
   EXPECT_TRUE((contact{learner, {}, 7, true}.is_sender_of(s)));
   EXPECT_FALSE((contact{learner, {}, 8, false}.is_sender_of(s)));
 }

@@ -183,9 +183,11 @@ void cluster::spoil_log_block(node_id id, const group& g, const extent& sector,
   if (!at(id).files().spoil_sector(sector.path, sector.offset, kind)) return;
   TROUPE_EVENT(debug) << "SIM " << sector.path << " of n" << id << " has a bad block at "
                       << sector.offset;
-  for (const auto& e : all)
-    if (e.what == extent::kind::batch && e.overlaps(sector))
-      g.rules.on_rotted(id, e.entries->first_index());
+  for (const auto& e : all) {
+    if (e.what != extent::kind::batch || !e.overlaps(sector)) continue;
+    g.rules.on_rotted(id, e.entries->first_index());
+    if (kind == storage::sector_fault::flaky) g.rules.on_flaky(id, e.entries->last());
+  }
 }
 
 std::vector<extent> cluster::extents_after_power_cut(node_id id, const group& g) {

@@ -44,6 +44,8 @@ class judge {
   // A durable byte of the node's log became corrupt, in the batch with `entry`; 0: it is unknown
   // where.
   void on_rotted(node_id node, log_index entry = {});
+  // The batch that ends here lies on a flaky sector.
+  void on_flaky(node_id node, const log_id& end) { world_.disks[node].flaky.insert(end); }
   // A byte of the snapshot before the node's log became corrupt.
   void on_state_rotted(node_id node);
   // The node has another snapshot in its place.

@@ -39,6 +39,8 @@ struct disk {
   // that are no longer in the log but can still be read.
   std::set<log_id> spoilt;
   std::set<log_id> set_aside;
+  // The ends of batches on a flaky sector. A start may read one that a later start cannot.
+  std::set<log_id> flaky;
 
   // The node acknowledged `id` durably, even if corruption took it since.
   bool holds_durably(const log_id& id) const;

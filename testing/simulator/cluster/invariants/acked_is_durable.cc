@@ -19,11 +19,13 @@ void acked_is_durable::on_committed(node_id node, const committed_entry& entry, 
 
 void acked_is_durable::on_reopened(node_id node, const vote&, const batches& log) {
   const disk& before = world_.disks.at(node);
+  bool is_damaged = before.rotten;
   for (const auto& b : before.log) {
     if (before.durable < b->last_index()) break;
     const batch* found = find_in(log, b->last_index());
     if (found != nullptr && found->checksum() == b->checksum()) continue;
-    require(before.rotten, "n", node, " lost ", b->last(), " in a crash, which was durable");
+    is_damaged |= before.flaky.contains(b->last());  // the log is cut at that batch
+    require(is_damaged, "n", node, " lost ", b->last(), " in a crash, which was durable");
     require(b->last() <= before.promised, "n", node, " lost ", b->last(),
             " to damage, and does not know it");
   }

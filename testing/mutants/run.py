@@ -76,6 +76,8 @@ class Runner:
     def run(self, check: Check, mutant: str) -> tuple[int | None, str]:
         """Returns the exit code, which is None after a timeout, and the output."""
         env = {name: value for name, value in os.environ.items() if name not in _NOT_INHERITED}
+        if check == Check.whole(check.program):
+            env['TROUPE_ALL_SEEDS'] = '1'  # a rare bug may need more seeds than CI runs
         command = [self.programs[check.program]['path'], *check.arguments()]
         with subprocess.Popen(command, env=env | {'TROUPE_MUTANT': mutant}, text=True,
                               errors='replace', stdout=subprocess.PIPE, stderr=subprocess.STDOUT,

@@ -105,6 +105,7 @@ class UpgradeTest(unittest.TestCase):
         self.assertTrue(said.startswith('equal' if complete else 'incomplete'), (code, said))
         self.assertEqual(ctl.run(port, 'versions')[1].count('supports versions 0 to 3'),
                          3 if self.older_has_version_3 else upgraded)
+        self.assertNotIn('node 1 lacks it', ctl.run(self.cluster[-1].raft_port, 'versions')[1])
 
     def await_founding_id(self) -> str:
         nodes.await_until('all have a founding id',
@@ -119,6 +120,7 @@ class UpgradeTest(unittest.TestCase):
             statuses = [node.status() for node in self.cluster]
             return all(s['cluster_version'] == s['newest_cluster_version'] for s in statuses)
         nodes.await_until('the cluster version rises', has_risen)
+        self.assertIn('cluster_version', ctl.do(self.cluster[0], '--json', 'upgrade'))
 
     def check_switch(self) -> None:
         """Until the switch a node can go back to the older program; after it, no more."""

@@ -25,10 +25,28 @@ std::optional<status> await_member(session& s, node_id who, Finished finished, W
     if (auto last = ask_until(s, ask, over); over(last) || !works(*last)) return last;
 }
 
-member_statuses survey_members(session& s, const core::membership& members) {
+// A node passes on only the fields that its own release knows. So a member of another release is
+// also asked directly, or it could seem to lack a version that it has.
+member_statuses survey_members(session& s, const status& connected) {
   member_statuses all;
-  for (const auto& [id, member] : members.nodes()) all[id] = status_through_node(s, id);
+  for (const auto& [id, member] : connected.members.nodes()) {
+    all[id] = status_through_node(s, id);
+    if (!all[id] || all[id]->version == connected.version) continue;
+    if (auto own = status_of_member(s, id)) all[id] = std::move(own);
+  }
   return all;
+}
+
+// Says what an order has done to the cluster version, and returns that version.
+cluster_version report_rise(session& s, const status& before) {
+  if (before.members.version() >= cluster_version::newest) return before.members.version();
+  const auto members = survey_members(s, before);
+  const auto now = recorded_version(members);
+  if (now > before.members.version())
+    say(done, absl::StrCat("the cluster version has risen to ", cluster_version_number(now)));
+  if (const auto rest = pending_rise_text(members); !rest.empty())
+    say(done, rest + ". Repeat this command when all members are upgraded and up");
+  return now;
 }
 
 void show(const session& s, const printout& p) { print(s.chosen.json ? p.json + "\n" : p.text); }
@@ -44,7 +62,7 @@ exit_code explain_order(session& s, const std::optional<admin_reply>& reply) {
 exit_code on_versions(session& s) {
   const auto known = status_of(s);
   if (!known) return say(refused, no_status);
-  show(s, describe_versions(survey_members(s, known->members)));
+  show(s, describe_versions(survey_members(s, *known)));
   return done;
 }
 
@@ -53,7 +71,7 @@ exit_code upgrade(session& s, std::optional<machine_version> to) {
   if (!known) return say(refused, no_status);
   // Without a newer common version, the leader's refusal names the member that lacks it.
   if (!to) {
-    const auto members = survey_members(s, known->members);
+    const auto members = survey_members(s, *known);
     auto newest = known->machine.version;
     for (const auto& [id, own] : members)
       if (own) newest = std::max(newest, own->machine.offer.supported.newest);
@@ -65,10 +83,8 @@ exit_code upgrade(session& s, std::optional<machine_version> to) {
       [](const auto& r) { return !r || r->code != raft_errc::busy; });
   if (reply && reply->code == raft_errc::not_ready) return say(refused, reply->why);
   if (!reply || reply->code != raft_errc::none) return explain_order(s, reply);
-  if (known->members.version() < cluster_version::newest)
-    if (const auto rest = pending_rise_text(survey_members(s, known->members)); !rest.empty())
-      say(done, rest);
-  return print_result(s.chosen, {{"machine_version", to->value}},
+  const auto cluster = cluster_version_number(report_rise(s, *known));
+  return print_result(s.chosen, {{"machine_version", to->value}, {"cluster_version", cluster}},
                       absl::StrCat("the cluster runs version ", to->value, "\n"));
 }
 

@@ -44,13 +44,18 @@ printout describe_versions(const member_statuses& members) {
   return out;
 }
 
+cluster_version recorded_version(const member_statuses& members) {
+  auto found = cluster_version::none;
+  for (const auto& [id, s] : members)
+    if (s) found = std::max(found, s->members.version());
+  return found;
+}
+
 std::string pending_rise_text(const member_statuses& members) {
-  auto now = cluster_version::none, newest = now;
-  for (const auto& [id, s] : members) {
-    if (!s) continue;
-    now = std::max(now, s->members.version());
-    newest = std::max(newest, s->machine.offer.cluster);
-  }
+  const auto now = recorded_version(members);
+  auto newest = now;
+  for (const auto& [id, s] : members)
+    if (s) newest = std::max(newest, s->machine.offer.cluster);
   if (now >= newest) return "";
   const auto is =
       now == cluster_version::none ? "not recorded yet" : absl::StrCat(cluster_version_number(now));

@@ -20,6 +20,8 @@ struct printout {
 // "runs version 1, supports versions 0 to 2"
 std::string version_text(const machine_status& m);
 printout describe_versions(const member_statuses& members);
+// The highest cluster version in the memberships of those that have answered.
+cluster_version recorded_version(const member_statuses& members);
 // Empty unless a member supports a later cluster version than the cluster has. Names the members
 // that hold it back.
 std::string pending_rise_text(const member_statuses& members);

@@ -36,28 +36,29 @@ bool version_offers::is_unopposed(machine_version to, const membership& members,
 }
 
 // All members must have answered since the last offer changed: one may have stopped just before, to
-// be rolled back. A new cluster has nothing to roll back to, so it needs no order.
-bool version_offers::may_switch_by_itself(const membership& members, bool is_new,
-                                          instant now) const {
+// be rolled back.
+bool version_offers::may_switch_by_itself(const membership& members, instant now) const {
   return std::ranges::all_of(members.nodes(), [&](const auto& member) {
     const node_id id = member.first;
     const auto* offer = offer_of(id, now);
-    if (offer == nullptr) return false;
-    const bool is_current = id == self_ || heard_.at(id).second >= changed_;
-    return is_new || (is_current && !offer->on_order);
+    if (offer == nullptr || needs_order(*offer)) return false;
+    return is_new_ || id == self_ || heard_.at(id).second >= changed_;
   });
 }
 
-machine_version version_offers::automatic(const membership& members, bool is_new,
-                                          instant now) const {
-  if (!may_switch_by_itself(members, is_new, now)) return {};
-  auto common = own_.supported;
+machine_version version_offers::common(const membership& members, instant now) const {
+  auto range = own_.supported;
   for (const auto& [id, member] : members.nodes()) {
-    const auto& supported = offer_of(id, now)->supported;
-    common.oldest = std::max(common.oldest, supported.oldest);
-    common.newest = std::min(common.newest, supported.newest);
+    const auto* offer = offer_of(id, now);
+    if (offer == nullptr) return {};
+    range.oldest = std::max(range.oldest, offer->supported.oldest);
+    range.newest = std::min(range.newest, offer->supported.newest);
   }
-  return common.contains(common.newest) ? common.newest : machine_version();
+  return range.contains(range.newest) ? range.newest : machine_version();
+}
+
+machine_version version_offers::automatic(const membership& members, instant now) const {
+  return may_switch_by_itself(members, now) ? common(members, now) : machine_version();
 }
 
 cluster_version version_offers::common_cluster_version(const membership& members,
@@ -71,9 +72,9 @@ cluster_version version_offers::common_cluster_version(const membership& members
   return common;
 }
 
-cluster_version version_offers::automatic_cluster_version(const membership& members, bool is_new,
+cluster_version version_offers::automatic_cluster_version(const membership& members,
                                                           instant now) const {
-  if (!may_switch_by_itself(members, is_new, now)) return cluster_version::none;
+  if (!may_switch_by_itself(members, now)) return cluster_version::none;
   return common_cluster_version(members, now);
 }
 

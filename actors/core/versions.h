@@ -24,36 +24,44 @@ struct version_offer {
 class version_offers {
  public:
   // An offer counts for `lifetime`: a member that is silent may be on its way to an older program.
-  version_offers(node_id self, version_offer own, duration lifetime)
-      : self_(self), own_(own), lifetime_(lifetime) {}
+  version_offers(node_id self, version_offer own, duration lifetime, bool is_first_leader = false)
+      : self_(self), own_(own), lifetime_(lifetime), is_new_(is_first_leader) {}
+
+  // A cluster is new until its first leader logs a command. It has no data to roll back to, so none
+  // of its versions waits for an order.
+  void on_commands() { is_new_ = false; }
+  bool needs_order(const version_offer& of_member) const { return of_member.on_order && !is_new_; }
 
   void hear(node_id from, const version_offer& offer, instant now);
   bool has_offer(node_id id, instant now) const { return offer_of(id, now) != nullptr; }
 
   // Why the cluster cannot switch to `to`; empty: it can.
   std::string obstacle(machine_version to, const membership& members, instant now) const;
-  // The newest version that it switches to by itself; 0: none.
-  machine_version automatic(const membership& members, bool is_new, instant now) const;
+  // Whether all members answer, and none of them needs an order.
+  bool may_switch_by_itself(const membership& members, instant now) const;
+  // The newest version that all members support; 0 while one does not answer.
+  machine_version common(const membership& members, instant now) const;
+  // The same, but also 0 if the cluster must not switch to it by itself.
+  machine_version automatic(const membership& members, instant now) const;
   // Whether no member that answers lacks this version.
   bool is_unopposed(machine_version to, const membership& members, instant now) const;
 
   // The newest cluster version that all members support; `none` while one does not answer.
   cluster_version common_cluster_version(const membership& members, instant now) const;
   // The same, but also `none` if the cluster must not rise to it by itself.
-  cluster_version automatic_cluster_version(const membership& members, bool is_new,
-                                            instant now) const;
+  cluster_version automatic_cluster_version(const membership& members, instant now) const;
   // What the member has offered last, however long ago; `none` if it has never answered.
   cluster_version supported_by(node_id id) const;
   // A member that has not offered this version; 0: all have.
   node_id member_without(cluster_version v, const membership& members) const;
 
  private:
-  bool may_switch_by_itself(const membership& members, bool is_new, instant now) const;
   const version_offer* offer_of(node_id id, instant now) const;
 
   node_id self_;
   version_offer own_;
   duration lifetime_;
+  bool is_new_;
   instant changed_ = {};
   std::map<node_id, std::pair<version_offer, instant>> heard_;
 };

@@ -6,9 +6,7 @@ namespace troupe::core {
 namespace {
 
 struct versions_test : testing::Test {
-  machine_version automatic(bool is_new = false) const {
-    return offers.automatic(with_learner, is_new, at);
-  }
+  machine_version automatic() const { return offers.automatic(with_learner, at); }
 
   const membership with_learner{
       membership::of_majority({{node_id(1), "a"}, {node_id(2), "b"}}).configs(),
@@ -48,10 +46,14 @@ TEST_F(versions_test, a_member_that_stopped_just_before_the_last_upgrade_holds_b
 }
 
 TEST_F(versions_test, one_member_that_wants_an_order_holds_back_all_but_a_new_cluster) {
+  offers = {node_id(1), {{0, 3}}, std::chrono::seconds(1), /*is_first_leader=*/true};
   offers.hear(node_id(2), {{0, 3}, true}, at);
   offers.hear(node_id(3), {{0, 3}}, at);
+  EXPECT_EQ(automatic(), machine_version(3));
+  EXPECT_EQ(offers.automatic_cluster_version(with_learner, at), cluster_version::newest);
+  offers.on_commands();
   EXPECT_FALSE(automatic());
-  EXPECT_EQ(automatic(/*is_new=*/true), machine_version(3));
+  EXPECT_EQ(offers.automatic_cluster_version(with_learner, at), cluster_version::none);
 }
 
 TEST_F(versions_test, only_a_member_that_answers_and_lacks_a_version_opposes_it) {
@@ -63,7 +65,7 @@ TEST_F(versions_test, only_a_member_that_answers_and_lacks_a_version_opposes_it)
 }
 
 TEST_F(versions_test, the_cluster_version_is_the_lowest_offer_of_all_members_and_learners) {
-  const auto rises_to = [&] { return offers.automatic_cluster_version(with_learner, false, at); };
+  const auto rises_to = [&] { return offers.automatic_cluster_version(with_learner, at); };
   offers.hear(node_id(2), {}, at);
   EXPECT_EQ(rises_to(), cluster_version::none);
   offers.hear(node_id(3), {.cluster = cluster_version::envelopes}, at);
@@ -77,8 +79,7 @@ TEST_F(versions_test, the_cluster_version_is_the_lowest_offer_of_all_members_and
 TEST_F(versions_test, one_member_that_wants_an_order_holds_back_the_cluster_version) {
   offers.hear(node_id(2), {.on_order = true}, at);
   offers.hear(node_id(3), {}, at);
-  EXPECT_EQ(offers.automatic_cluster_version(with_learner, false, at), cluster_version::none);
-  EXPECT_EQ(offers.automatic_cluster_version(with_learner, true, at), cluster_version::newest);
+  EXPECT_EQ(offers.automatic_cluster_version(with_learner, at), cluster_version::none);
   EXPECT_EQ(offers.common_cluster_version(with_learner, at), cluster_version::newest);
 }
 

@@ -909,7 +909,7 @@ _RELEASES = [
         name = "raise_a_version_without_the_wanted_order",
         why = "The operator can no longer roll back.",
         file = "actors/core/versions.cc",
-        edits = [_swap("offer->on_order", "false")],
+        edits = [_swap("needs_order(*offer)", "false")],
         checks = {"core": "versions_test.one_member_that_wants_an_order_holds_back_the_cluster_version"},
     ),
     dict(

@@ -10,8 +10,9 @@
 namespace troupe {
 
 format_guard::format_guard(self_ptr self, const node_context& node,
-                           const core::leadership& protocol, std::function<void()> changed)
-    : self_(self), node_(node), protocol_(protocol), changed_(std::move(changed)) {
+                           const core::leadership& protocol, const core::version_offers& offers,
+                           std::function<void()> changed)
+    : self_(self), node_(node), protocol_(protocol), offers_(offers), changed_(std::move(changed)) {
   if (!node_.format) return;
   if (node_.format->decision_query().empty()) decision_.emplace();
   members_[node_.id] = {node_.versions.format, node_.format->description()};
@@ -19,7 +20,7 @@ format_guard::format_guard(self_ptr self, const node_context& node,
 }
 
 void format_guard::await_founders(instant until) {
-  is_new_cluster_ = true;
+  skips_silent_members_ = true;
   if (node_.format) grace_.set(self_, until);
 }
 
@@ -124,19 +125,17 @@ std::string format_guard::objection_to(node_id id) const {
 }
 
 // A new cluster does not wait for a founder that is down before it uses the formats that bar no
-// release. Its groups would otherwise begin with the same ids for their outputs. A restored cluster
-// may count as new too, but it has data, and its operator may want to keep a rollback possible.
+// release. Its groups would otherwise begin with the same ids for their outputs.
 cluster_version format_guard::usable_version() const {
   const auto recorded = protocol_.members().version();
-  const bool needs_no_order = node_.config.auto_upgrade || protocol_.is_first();
-  if (!is_new_cluster_ || !needs_no_order) return recorded;
+  if (!skips_silent_members_ || offers_.needs_order(node_.versions)) return recorded;
   return std::max(recorded, last_version_without_barrier);
 }
 
 // A member with another program must not keep the rest from writing. It exits at the first command.
 command_format::readers format_guard::readers() const {
   const auto& members = protocol_.members();
-  const bool has_all = is_new_cluster_ || has_heard_all();
+  const bool has_all = skips_silent_members_ || has_heard_all();
   const auto cluster = usable_version();
   command_format::readers found{.may_upgrade = has_all && cluster >= cluster_version::envelopes,
                                 .has_all = has_all,

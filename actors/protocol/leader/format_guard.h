@@ -14,6 +14,7 @@
 
 #include "actors/command_format.h"
 #include "actors/core/leadership.h"
+#include "actors/core/versions.h"
 #include "actors/protocol/board/problem_slot.h"
 #include "actors/protocol/context/node_context.h"
 #include "actors/protocol/messages/alarm.h"
@@ -27,7 +28,7 @@ class format_guard {
 
   // `changed` is called when is_ready may have another answer.
   format_guard(self_ptr self, const node_context& node, const core::leadership& protocol,
-               std::function<void()> changed);
+               const core::version_offers& offers, std::function<void()> changed);
 
   // The log has no commands yet. A founder that is silent until then is not waited for any more.
   void await_founders(instant until);
@@ -74,10 +75,11 @@ class format_guard {
   self_ptr self_;
   const node_context& node_;
   const core::leadership& protocol_;
+  const core::version_offers& offers_;
   std::function<void()> changed_;
   std::map<node_id, member> members_;
   alarm grace_;
-  bool is_new_cluster_ = false;
+  bool skips_silent_members_ = false;  // see await_founders
 
   state_machine_actor machine_;  // null until it is asked
   alarm ask_again_;

@@ -23,7 +23,7 @@ leader::leader(handle::pointer self, options o)
       times_(node().board->measured()),
       evaluations_(work_, {std::bind_front(&leader::gather, this),
                            std::bind_front(&leader::await_round, this)}),
-      formats_(self, node(), protocol_,
+      formats_(self, node(), protocol_, offers_,
                [this] {
                  if (!evaluations_.running()) end_evaluation();
                }),
@@ -228,7 +228,7 @@ void leader::seal(batch_kind kind) {
   const auto& evaluation = evaluations_.running();
   const auto time = evaluation ? clock_.seal(evaluation->time) : clock_.seal(at);
   auto sealed = gathering_.seal(kind, options_.elected.leader, protocol_.last(), time);
-  if (kind == batch_kind::commands) machines_.on_commands();
+  if (kind == batch_kind::commands) offers_.on_commands();
   if (!time)
     for (auto& c : sealed.claims) c.older = clock_.member_without_time();
   if (tracing()) write_spans::on_sealed(*tracing(), sealed);

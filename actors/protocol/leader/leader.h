@@ -134,7 +134,7 @@ class leader {
   handle::pointer self_;
   options options_;
   core::leadership protocol_;
-  core::version_offers offers_{node().id, node().versions, timing().lease()};
+  core::version_offers offers_{node().id, node().versions, timing().lease(), protocol_.is_first()};
   core::log_view log_;
   core::space_policy space_;
   core::lease_rules lease_;

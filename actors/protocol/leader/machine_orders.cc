@@ -13,8 +13,7 @@ machine_orders::machine_orders(const node_context& node, const core::leadership&
       protocol_(protocol),
       offers_(offers),
       leader_(std::move(leader)),
-      is_new_(protocol.is_first()),
-      is_known_(is_new_),
+      is_known_(protocol.is_first()),
       elected_at_(now) {}
 
 void machine_orders::on_news(const machine_news& m) {
@@ -31,7 +30,7 @@ void machine_orders::switch_if_agreed(instant now) {
   const auto& supported = node_.versions.supported;
   if (!is_known_ || version_ >= supported.newest) return;
   const auto& members = protocol_.members();
-  auto to = offers_.automatic(members, is_new_ || is_too_old(), now);
+  auto to = is_too_old() ? offers_.common(members, now) : offers_.automatic(members, now);
   // Nothing can be written until this switch, so it does not wait for members that are down.
   if (!to && is_too_old() && now >= elected_at_ + node_.config.timing.lease() &&
       offers_.is_unopposed(supported.oldest, members, now))
@@ -83,7 +82,6 @@ void machine_orders::on_check_order(instant now, const admin_answer& answer) {
 void machine_orders::write_switch(machine_version to) {
   TROUPE_EVENT(info) << "node " << node_.id << " switches the cluster from machine version "
                      << version_ << " to " << to;
-  is_new_ = false;
   leader_.write(batch_kind::version, entry_of_switch({std::exchange(version_, to), to}));
 }
 

@@ -31,7 +31,6 @@ class machine_orders {
   // No machine of this program could apply a command now.
   bool is_too_old() const { return version_ < node_.versions.supported.oldest; }
 
-  void on_commands() { is_new_ = false; }
   void on_news(const machine_news& m);
   // The machine has applied the entries of all earlier leaders.
   void on_applied(machine_version version);
@@ -56,7 +55,6 @@ class machine_orders {
   const core::version_offers& offers_;
   const leader_calls leader_;
   machine_version version_;
-  bool is_new_;  // the log has neither a command nor a switch yet
   bool is_known_;
   instant elected_at_;
   instant checked_at_ = instant::min();

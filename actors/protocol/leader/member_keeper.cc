@@ -172,13 +172,11 @@ void member_keeper::announce_founding() {
 
 // -- the cluster version --------------------------------------------------------------------------
 
-// Every membership carries it, so a rise often needs no entry of its own. A cluster counts as new
-// until its first leader has recorded a version.
+// Every membership carries it, so a rise often needs no entry of its own.
 cluster_version member_keeper::next_version() const {
   const auto& members = protocol_.members();
   if (members.version() >= node().versions.cluster) return members.version();
-  const bool is_new = protocol_.is_first() && members.version() == cluster_version::none;
-  return std::max(members.version(), offers_.automatic_cluster_version(members, is_new, now()));
+  return std::max(members.version(), offers_.automatic_cluster_version(members, now()));
 }
 
 void member_keeper::raise_version() {

@@ -14,10 +14,14 @@ cluster_version version_by_fields(const proto::AppendReply& reply) {
   return reply.clock() != 0 ? cluster_version::batch_time : cluster_version::first;
 }
 
-// Release 0.2.0 calls itself 0.1.0, but is the first to send the times of its syncs.
+// Release 0.2.0 calls itself 0.1.0, but is the first to send the times of its syncs. The status of
+// a later release lacks its version only if an older node has passed it on, and then stays without
+// one.
 cluster_version version_by_fields(const proto::StatusReply& reply) {
   if (reply.version() == "0.5.0") return cluster_version::agreed_types;
   if (reply.version() == "0.4.0") return cluster_version::envelopes;
+  if (reply.version() == "0.3.0") return cluster_version::batch_time;
+  if (reply.version() != "0.1.0") return cluster_version::none;
   return reply.sync_times().empty() ? cluster_version::first : cluster_version::batch_time;
 }
 

@@ -58,6 +58,8 @@ TEST(released_wire_test, the_status_of_a_release_gets_its_version_and_its_data_d
   EXPECT_EQ(received_as<status>(reply).incarnation, 77U);
   reply.set_run(1);
   reply.set_incarnation(78);
+  EXPECT_EQ(version_of("0.6.0"), cluster_version::none) << "an older node has passed it on";
+  EXPECT_EQ(version_of("0.3.0"), cluster_version::batch_time);
   EXPECT_EQ(version_of("0.4.0"), cluster_version::envelopes);
   EXPECT_EQ(version_of("0.5.0"), cluster_version::agreed_types);
   EXPECT_EQ(received_as<status>(reply).incarnation, 78U);

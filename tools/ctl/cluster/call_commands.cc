@@ -15,9 +15,8 @@ absl::Status check_has_calls(session& s) {
   if (!leader) return absl::UnavailableError(no_status);
   const auto types = program_types::parse(leader->machine.description);
   if (!types) return absl::FailedPreconditionError("the cluster runs no replicated actor");
-  return leader->machine.offer.cluster < cluster_version::lives
-             ? absl::FailedPreconditionError(unknown_request)
-             : absl::OkStatus();
+  return types->supported < cluster_version::lives ? absl::FailedPreconditionError(unknown_request)
+                                                   : absl::OkStatus();
 }
 
 template <class Request>

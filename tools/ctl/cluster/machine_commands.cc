@@ -25,13 +25,13 @@ std::optional<status> await_member(session& s, node_id who, Finished finished, W
     if (auto last = ask_until(s, ask, over); over(last) || !works(*last)) return last;
 }
 
-// A node passes on only the fields that its own release knows. So a member of another release is
-// also asked directly, or it could seem to lack a version that it has.
+// A node passes on only the fields that its own release knows. So a member whose status has lost
+// its cluster version is asked directly.
 member_statuses survey_members(session& s, const status& connected) {
   member_statuses all;
   for (const auto& [id, member] : connected.members.nodes()) {
     all[id] = status_through_node(s, id);
-    if (!all[id] || all[id]->version == connected.version) continue;
+    if (!all[id] || all[id]->machine.offer.cluster != cluster_version::none) continue;
     if (auto own = status_of_member(s, id)) all[id] = std::move(own);
   }
   return all;

@@ -228,10 +228,22 @@ class cow_map {
   static cell_ptr cell_with(std::unique_ptr<value_type> entry) {
     return std::make_shared<cell>(cell{std::move(entry)});
   }
-  // How many of the sorted cells or bounds come before a position.
-  template <class T>
-  static size_t count_leading(const std::vector<T>& all, position before) {
-    const auto is_before = [before](const T& one) { return before.follows(one); };
+  // How many of the sorted cells come before a position. Each key is two pointers away, so a binary
+  // search would wait for memory a dozen times. This one loads eight keys at a time.
+  static size_t count_leading(const std::vector<cell_ptr>& all, position before) {
+    constexpr size_t ways = 8;
+    size_t count = 0;
+    for (const size_t step : {ways, size_t{1}}) {
+      const size_t end = std::min(all.size(), count + ways * step);
+      for (size_t i = count + step; i <= end; i += step)
+        __builtin_prefetch(all[i - 1]->entry.get());
+      while (count + step <= all.size() && before.follows(all[count + step - 1])) count += step;
+    }
+    return count;
+  }
+  // The same for bounds.
+  static size_t count_leading(const std::vector<Key>& all, position before) {
+    const auto is_before = [before](const Key& one) { return before.follows(one); };
     return std::partition_point(all.begin(), all.end(), is_before) - all.begin();
   }
 

@@ -40,6 +40,8 @@ class command_format {
     // The filter may call it. The leader logs this command before those that are being filtered.
     std::function<void(std::string command)> decide = {};
     cluster_version cluster = cluster_version::none;  // which of Troupe's formats may be logged
+    // All have answered, and versions may rise: none needs an order, or an operator has given one.
+    bool may_switch = false;
   };
   // Returns what to log in place of the commands, one for each; nothing if they stay as they are.
   using filter = std::function<std::optional<frames>(frames_view commands)>;
@@ -84,6 +86,16 @@ class command_format {
   virtual std::string why_unfit_to_replace(std::string_view description) const {
     return why_unreadable(description);
   }
+
+  // -- for a format whose log has the outcomes of commands --
+
+  // From cluster_version::outcomes on, the leader then uses no filter, and has machine::evaluate
+  // replace every command. It also evaluates when the machine is due, and when `readers` changes.
+  virtual bool logs_outcomes() const { return false; }
+  // The two commands with which each such evaluation begins. Their replacements may be empty.
+  // - That of the first is a decision. The leader logs only this, and then evaluates again.
+  // - That of the second is the work that was due, and is logged before the other replacements.
+  virtual frames opening_for(const readers& /*members*/) const { return {}; }
 };
 
 }  // namespace troupe

@@ -10,6 +10,7 @@
 
 #include "entity.h"
 #include "replicated.h"
+#include "replicated/entities/local_shard.h"
 
 namespace troupe {
 namespace entity_detail {
@@ -35,10 +36,11 @@ absl::Status create_entity_shards(const group_host& host) {
 
 // -- for //testing/kit ----------------------------------------------------------------------------
 
-// One shard that takes all keys, without sessions. Nothing delivers its calls.
+// One shard that takes all keys, without sessions. Nothing delivers its calls. In the
+// kit it logs requests, as a shard does before cluster version 5.
 template <class... Es>
 std::shared_ptr<machine> machine_of_entities() {
-  return machine_of<entity_detail::shard<Es...>>();
+  return entity_detail::machine_of_all_keys(entity_detail::shard_description<Es...>());
 }
 
 // A command or query of that machine.
@@ -47,5 +49,40 @@ std::string entry_for_entity(std::string key, M message) {
   static_assert(E::messages::template has<M>, "list this type in `messages`");
   return entry_of(entity_detail::request_to<E, M>{std::move(key), {}, std::move(message)});
 }
+
+// Entities for a unit test: in the caller's thread, without an actor system, and in virtual time.
+// The handlers run as at a leader, with the same limits.
+template <class... Es>
+class entity_world {
+ public:
+  explicit entity_world(std::chrono::sys_seconds start =
+                            std::chrono::sys_seconds(std::chrono::seconds(1'800'000'000)))
+      : shard_(entity_detail::shard_description<Es...>(),
+               log_time(timer_delay::of(start.time_since_epoch()).ms)) {}
+
+  // Returns the handler's value or error, after all calls and responses that follow are handled.
+  // Throws std::runtime_error if those never end.
+  template <class E, class M, class Handler = entity_detail::handler_of<E, M>>
+  caf::expected<typename Handler::stored_value> ask(std::string key, M message) {
+    static_assert(types<Es...>::template has<E>, "this type is none of the world's entities");
+    const auto entry = entry_for_entity<E>(std::move(key), std::move(message));
+    const auto result = Handler::is_read ? shard_.read(entry) : shard_.write(entry);
+    shard_.deliver_calls();
+    if (auto value = value_in_result<typename Handler::stored_value>(result))
+      return *std::move(value);
+    return error_in(result);
+  }
+
+  // Lets time pass, at least a millisecond. Each timer fires at its time, and its calls are handled
+  // then.
+  template <class Rep, class Period>
+  void advance(std::chrono::duration<Rep, Period> by) {
+    shard_.advance_to(now() + timer_delay::of(by).ms);
+  }
+  log_time now() const { return shard_.now(); }
+
+ private:
+  entity_detail::local_shard shard_;
+};
 
 }  // namespace troupe

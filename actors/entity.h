@@ -43,7 +43,7 @@ namespace entity_detail {
 
 template <class... Es>
 const actor_description& shard_description() {
-  return typed_state<shard<Es...>>().description();
+  return shard<Es...>::program().description();
 }
 
 // Starts a host that manages itself, and creates the shards. If `options` is null, it uses those of
@@ -84,7 +84,7 @@ absl::StatusOr<std::tuple<group_host, entity_handle<Es>...>> spawn(caf::actor_sy
 //
 // These do not block, so an actor may call them. Requests wait for their shard and its leader.
 
-// The handle exits with the host.
+// The handle keeps the host running, and exits if the host is stopped.
 template <class E>
 absl::StatusOr<entity_handle<E>> connect_entities(const group_host& host) {
   return entity_detail::connect_as<E>(host);
@@ -101,8 +101,8 @@ absl::StatusOr<entity_handle<E>> connect_entities(caf::actor_system& system,
 // -- hosts ----------------------------------------------------------------------------------------
 
 // Starts a host that manages itself with the others, creates the shards, and returns a handle for
-// each type. The host runs while the program holds it. A later release of the program may append
-// types to `Es`.
+// each type. The host runs while the program holds it or one of the handles. A later release of the
+// program may append types to `Es`.
 template <class... Es>
 absl::StatusOr<std::tuple<group_host, entity_handle<Es>...>> spawn_entities(
     caf::actor_system& system, const member_options& options) {

@@ -67,6 +67,9 @@ struct node_config {
   // For how long the machine may work on one command or query, such as a script. The leader waits
   // so much longer before it takes its machine for stalled, and transfers the leadership.
   duration longest_command{0};
+  // Of a host: when its entities, timers and calls take this much memory, the shards that it leads
+  // refuse to grow. 0: a third of what the machine, cgroup and rlimits allow the process.
+  byte_count entity_memory = {};
 };
 
 // Whether a node can run with this config. The error is kInvalidArgument with one line, "NAME:

@@ -30,8 +30,8 @@ class wrapper_hooks {
   virtual effect_reader begin_reading_effects(log_index /*from*/) const { return nullptr; }
   // The log has no entries up to here any more, so no subscriber asks for them.
   virtual void forget_effects(log_index /*up_to*/) {}
-  // Asked after a snapshot is loaded. The program cannot replay the log up to here, and neither can
-  // a node that joins with it, so the node purges these entries.
+  // The log up to here must not be replayed again, also not by a node that joins. So the node takes
+  // a snapshot unless it has one that far, and purges these entries.
   virtual log_index unreadable_up_to() const { return {}; }
   // What the inner machine has applied, if the wrapper needs the log again for itself. The node
   // refuses a log that ends before it.

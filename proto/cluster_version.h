@@ -23,8 +23,11 @@ enum class cluster_version : uint16_t {
   agreed_types = 4,
   lives = 4,             // also a bound for callers, and an operator's commands for calls
   paced_heartbeats = 4,  // pulses stand in for the heartbeats of groups that are awake
+  // Release 0.6.0.
+  outcomes = 5,      // the log of a shard has what its handlers have done, and no requests
+  agenda_rules = 5,  // sizes in an agenda do not depend on the program, and far timers saturate
 
-  newest = 4,  // of this release
+  newest = 5,  // of this release
 };
 
 // Releases up to this version do not know the cluster version. They run on in a cluster that has

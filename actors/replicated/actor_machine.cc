@@ -16,8 +16,6 @@
 namespace troupe {
 namespace {
 
-std::string result_with(const auto& value) { return value_follows + codec::encode(value); }
-
 std::string refusal(std::string why) {
   return error_result(make_error(raft_errc::invalid, std::move(why)));
 }
@@ -150,6 +148,8 @@ void actor_machine::apply_own(const own_entry& entry) {
     apply_report(entry.payload);
   } else if (entry.is<own_request::decision>()) {
     apply_decision(entry);
+  } else if (entry.is<own_request::outcomes>()) {
+    result_ = apply_outcomes(entry.payload);
   } else if (const auto* life = entry.as<own_request::name_life>()) {
     name_life(life->identity, entry.payload);
   } else if (entry.is<own_request::fail_calls>()) {
@@ -177,7 +177,7 @@ void actor_machine::apply_envelope(const own_entry& entry) {
 }
 
 void actor_machine::apply_decision(const own_entry& entry) {
-  auto next = codec::decode<agreed_types>(entry.payload);
+  auto next = agreed_types::in(bytes_of(entry));
   if (!next) return;
   if (const auto fit = check_program(state_->description(), *next); !fit.ok())
     throw unfit_program(
@@ -188,6 +188,8 @@ void actor_machine::apply_decision(const own_entry& entry) {
   };
   if (std::ranges::any_of(next->retired, is_newly_retired)) library_.retired_at = 0;
   if (next->bounds_callers) agenda_.callers().begin_forgetting(agenda_.now().value);
+  agenda_.follow(*next, own_types());
+  on_decision(*next, at_);
   library_.agreed = std::move(next);
   note_retirement();
 }
@@ -268,14 +270,13 @@ void actor_machine::apply_responses(const open_envelope& responses) {
   result_.assign(1, value_follows);
 }
 
-// Gives each pending call to `target` an error as its response. Handlers see the text of the error,
-// so it must never change: replicas of different releases could otherwise diverge.
+// Gives each pending call to `target` an error as its response.
 void actor_machine::fail_calls(const std::string& target) {
   const auto calls = agenda_.calls().abandon(target);
   for (const auto& [id, bytes] : calls) {
     const auto request = parse_entry(bytes).value_or(message_entry{});
     const auto& how = state_->description().calls.at(request.id);
-    if (auto response = how.make_failure(id, request.body, "an operator has failed the call"))
+    if (auto response = how.make_failure(id, request.body, call_failed_by_operator))
       write_unlogged(*std::move(response), at_);
   }
   result_ = result_with(uint64_t{calls.size()});
@@ -304,9 +305,7 @@ void actor_machine::write_unlogged(std::string entry, log_index at) {
 // The error for a message that needs a later machine version. The entry itself names that version,
 // so programs that lack its handler give the same answer.
 std::string actor_machine::too_early(const message_entry& entry) const {
-  return error_result(make_error(
-      raft_errc::not_ready,
-      absl::StrCat("requires version ", entry.since.value, "; the cluster runs ", version_.value)));
+  return error_result(too_early_error(entry.since, version_.value));
 }
 
 // Gives a message to its handler, and throws if this program cannot read it. Other nodes may be
@@ -389,6 +388,7 @@ std::string actor_machine::answer_own(const own_entry& entry) {
         pending_calls(codec::decode<call_poll>(entry.payload).value_or(call_poll())));
   if (entry.is<own_request::waiting_calls>())
     return result_with(agenda_.calls().backlogs(agenda_.now().value));
+  if (entry.is<own_request::failures>()) return result_with(failures());
   if (entry.is<own_request::news>())
     return news_for(codec::decode<client_report>(entry.payload).value_or(client_report()));
   if (entry.is<own_request::description>()) return own_types().bytes();
@@ -402,8 +402,8 @@ std::string actor_machine::answer_own(const own_entry& entry) {
   if (entry.is<own_request::requirements>()) {
     const auto pending = agenda_.pending();
     note_retirement(&pending);
-    return result_with(
-        program_requirements{library_.agreed, own_types(), pending, library_.retired_at});
+    return result_with(program_requirements{library_.agreed, own_types(), pending,
+                                            library_.retired_at, entity_versions_in_use()});
   }
   return "";
 }

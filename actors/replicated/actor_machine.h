@@ -16,7 +16,7 @@ namespace troupe {
 
 struct own_entry;
 
-class actor_machine final : public machine {
+class actor_machine : public machine {
  public:
   // `is_group`: the actor is a group of a host, so its outputs share their receiver with those of
   // other groups.
@@ -48,7 +48,7 @@ class actor_machine final : public machine {
   void forget_effects(log_index up_to) override { library_.feed.forget(up_to); }
   log_index unreadable_up_to() const override;
 
- private:
+ protected:
   // The last envelope, kept for the messages that follow it. Most envelopes have the same types as
   // the one before, so `to_own` and `answer` are reused.
   struct open_envelope {
@@ -61,6 +61,17 @@ class actor_machine final : public machine {
 
   const program_types& own_types() const { return state_->description().types; }
   bool open(const own_entry& entry, open_envelope& into) const;
+  library_state& library() { return library_; }
+  const library_state& library() const { return library_; }
+
+  // -- for the machine of a shard --
+  virtual void on_decision(const agreed_types& /*agreed*/, log_index /*at*/) {}
+  // Returns the entry's result.
+  virtual std::string apply_outcomes(std::string_view /*payload*/) { return {}; }
+  virtual entity_version_ranges entity_versions_in_use() const { return {}; }
+  virtual entity_failures failures() const { return {}; }
+
+ private:
   void set_founding(uint64_t founding);
   void apply_one(std::string_view command);
   void decline(std::string result);

@@ -181,6 +181,7 @@ absl::Status adopt_library(library_state& library, const program_types& written,
   if (library.agreed) TROUPE_TRY(check_program(program, *library.agreed));
   library.feed.adopt({all_types_of(written, translator::part::message), own});
   TROUPE_TRY(library.asked.adopt(written, own));
+  if (library.agreed) library.asked.follow(*library.agreed, own);
   return check_pending(program, library.asked.pending(), written);
 }
 
@@ -201,6 +202,14 @@ absl::StatusOr<library_state> read_and_restore(erased_state& state, snapshot_sou
 
 }  // namespace
 
+std::unique_ptr<snapshot_source> snapshot_of_image(codec::image state) {
+  return std::make_unique<image_snapshot>(std::move(state));
+}
+
+std::unique_ptr<digest_source> digest_of_image(codec::image state, uint64_t scheme) {
+  return std::make_unique<image_digest>(std::move(state), scheme);
+}
+
 std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_state& library) {
   const auto& types = state.description().types;
   if (state.streams()) {
@@ -216,8 +225,7 @@ std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_
     throw std::runtime_error(absl::StrCat("it would not load: ", loads.message()));
   if (!is_large)
     return snapshot_layout::with_small_state(library, types, std::move(image.bytes), omitted);
-  return snapshot_layout::with_large_state(library, types,
-                                           std::make_unique<image_snapshot>(std::move(image)));
+  return snapshot_layout::with_large_state(library, types, snapshot_of_image(std::move(image)));
 }
 
 absl::StatusOr<library_state> restore_into(erased_state& state, snapshot_source& from) {
@@ -234,7 +242,7 @@ std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& aske
     if (state.streams() || schema.has_opaque_protobuf()) return nullptr;
     codec::image image{codec::image::purpose::digest};
     state.save(image);
-    digest = std::make_unique<image_digest>(std::move(image), schema.shape());
+    digest = digest_of_image(std::move(image), schema.shape());
   }
   if (!*digest) return nullptr;
   return std::make_unique<extended_digest>(*std::move(digest), asked.outline());

@@ -14,4 +14,8 @@ std::unique_ptr<snapshot_source> snapshot_of(erased_state& state, const library_
 absl::StatusOr<library_state> restore_into(erased_state& state, snapshot_source& from);
 std::unique_ptr<digest_source> digest_of(erased_state& state, const agenda& asked);
 
+// These read an image in small steps, between which the state may change.
+std::unique_ptr<snapshot_source> snapshot_of_image(codec::image state);
+std::unique_ptr<digest_source> digest_of_image(codec::image state, uint64_t scheme);
+
 }  // namespace troupe

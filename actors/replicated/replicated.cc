@@ -196,6 +196,15 @@ group_kind kind_of(std::string name, const actor_description& what, caf::actor r
 }
 
 absl::StatusOr<caf::actor> with_read_mode(const caf::actor& handle, read_mode mode) {
+  if (const auto* router =
+          handle ? dynamic_cast<front_router*>(caf::actor_cast<caf::abstract_actor*>(handle))
+                 : nullptr) {
+    auto fronts = router->fronts();
+    for (auto& one : fronts) {
+      TROUPE_TRY_LET(one, with_read_mode(one, mode));
+    }
+    return router->with_fronts(std::move(fronts));
+  }
   const auto* first = settings_of(handle);
   if (first == nullptr) return foreign_handle();
   auto o = *first;

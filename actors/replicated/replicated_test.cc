@@ -339,7 +339,7 @@ TEST(actor_machine_test, a_state_may_stream_its_own_snapshot) {
 TEST(agenda_test, undelivered_outputs_are_bounded_and_hold_timers_back) {
   agenda a;
   a.set_time(log_time(1));
-  a.add_timer(0s, "timer");
+  a.add_timer(a.now().next(), "timer");
   const auto id = a.add_output(std::string(agenda::max_output_bytes, 'x'));
   a.set_time(log_time(9));
   EXPECT_TRUE(a.is_full());

@@ -13,7 +13,7 @@ constexpr std::string_view agenda_section = "TROUPEA1", state_section = "TROUPEV
                            types_section = "TROUPET1", large_state_section = "TROUPEV2",
                            lives_section = "TROUPEL1";
 constexpr char agreed_part[] = "agreed", feed_part[] = "feed notes", agenda_part[] = "agenda",
-               pause_part[] = "pause of calls";
+               pause_part[] = "pause of calls", versions_part[] = "agreed versions";
 
 // The content of the types_section, which release 0.3.0 lacks. Release 0.4.0 lacks the appendix of
 // `program`.
@@ -87,6 +87,8 @@ source_ptr with_types(const library_state& library, const program_types& types, 
                       uint64_t omitted_fields = 0) {
   format_appendix more{{agreed_part, codec::encode(std::tie(library.agreed, library.retired_at))},
                        {feed_part, codec::encode(library.feed)}};
+  if (const auto& agreed = library.agreed; agreed && agreed->cluster != cluster_version::none)
+    more[versions_part] = codec::encode(std::tie(agreed->cluster, agreed->entity_versions));
   agenda_layout::save_appendix(library.asked, more);
   const snapshot_types section{types.with(more), omitted_fields,
                                agenda_layout::save_calls_and_clients(library.asked)};
@@ -113,7 +115,10 @@ absl::Status load_types(std::string_view bytes, content& into) {
       !agenda_layout::load_appendix(library.asked, more))
     return absl::FailedPreconditionError("its calls and clients cannot be read");
   if (!load_part(more, agreed_part, std::tie(library.agreed, library.retired_at)) ||
-      !load_part(more, feed_part, library.feed))
+      !load_part(more, feed_part, library.feed) ||
+      (library.agreed &&
+       !load_part(more, versions_part,
+                  std::tie(library.agreed->cluster, library.agreed->entity_versions))))
     return absl::FailedPreconditionError("its appendix cannot be read");
   return absl::OkStatus();
 }

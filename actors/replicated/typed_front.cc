@@ -112,6 +112,7 @@ class typed_bundles final : public bundle_wrapper {
 
 front::options with_program(const actor_description& program, front::options o) {
   o.kinds = program.kinds;
+  o.repeats_postponed = program.is_shard;
   o.has_notices = program.decode_notice != nullptr;
   o.make_wrapper = [&program](caf::event_based_actor* self, const front::options& final) {
     return std::make_unique<typed_bundles>(self, program, final);

@@ -7,7 +7,7 @@
 
 namespace troupe {
 
-// Returns `o` with `kinds`, `has_notices` and `make_wrapper` set for `program`, which must outlive
+// Returns `o` with the options that follow from `program`, which must outlive
 // the front.
 front::options with_program(const actor_description& program, front::options o);
 

@@ -65,10 +65,11 @@ std::vector<peer_actor> actor_guests::links_to(const group& g) const {
   return links;
 }
 
-caf::actor actor_guests::open_handle(const group& g, const actor_description& of_client) {
+caf::actor actor_guests::open_handle(std::vector<peer_actor> servers,
+                                     const actor_description& of_client) {
   ++last_session_;
   const auto attempt_timeout = std::chrono::milliseconds(500) + 5 * where().plan.slowest();
-  return keep(front::start(system(), with_program(of_client, {.servers = links_to(g),
+  return keep(front::start(system(), with_program(of_client, {.servers = std::move(servers),
                                                               .timeout = std::chrono::hours(1),
                                                               .attempt_timeout = attempt_timeout,
                                                               .session = last_session_})));

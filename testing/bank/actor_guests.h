@@ -53,7 +53,10 @@ class actor_guests : public guests {
   std::vector<peer_actor> links_to(const group& g) const;
   // As `connect` returns it. Its requests wait through all faults but a full disk.
   caf::actor open_handle(const group& g) { return open_handle(g, program_); }
-  caf::actor open_handle(const group& g, const actor_description& of_client);
+  caf::actor open_handle(const group& g, const actor_description& of_client) {
+    return open_handle(links_to(g), of_client);
+  }
+  caf::actor open_handle(std::vector<peer_actor> servers, const actor_description& of_client);
 
   // Repeats a request that a full disk has refused. Any other error is a failure of the seed,
   // unless it is `expected_error`.

@@ -6,12 +6,18 @@
 #include "actors/command_format.h"
 #include "actors/exactly_once.h"
 #include "actors/replicated/actor_machine.h"
+#include "actors/replicated/entities/local_shard.h"
 #include "proto/trace.h"
 
 namespace troupe::sim {
 
+std::shared_ptr<machine> machine_with_sessions(const actor_description& program) {
+  if (program.is_shard) return exactly_once(entity_detail::machine_of_all_keys(program));
+  return exactly_once(std::make_shared<actor_machine>(program.make_state()));
+}
+
 std::shared_ptr<machine> deployment::make_machine(node_id id) const {
-  return exactly_once(std::make_shared<actor_machine>(program_at(id).make_state()));
+  return machine_with_sessions(program_at(id));
 }
 
 void deployment::deploy(cluster& nodes, node_id id, release r) {

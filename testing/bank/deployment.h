@@ -40,6 +40,8 @@ class deployment {
   std::map<node_id, release> releases_;
 };
 
+std::shared_ptr<machine> machine_with_sessions(const actor_description& program);
+
 // Complains if the host has a replica of the group whose machine has halted.
 void check_good_release_runs(cluster& nodes, const group& g, node_id id);
 

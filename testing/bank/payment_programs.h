@@ -1,6 +1,7 @@
 // The programs of payments.h: four releases of an account.
 #pragma once
 
+#include <random>
 #include <stdexcept>
 #include <string>
 
@@ -8,6 +9,9 @@
 #include "testing/bank/actor_guests.h"
 
 namespace payments {
+
+// All replicas draw from it, so two runs of a handler differ. Each seed of the simulation sets it.
+inline thread_local std::minstd_rand rng;  // NOLINT(cert-msc32-c,cert-msc51-cpp)
 
 struct credit {
   static constexpr std::string_view log_name = "credit";
@@ -68,16 +72,24 @@ struct account {
     if (fx.key() == "closed") throw std::runtime_error("closed");
     return cents;
   }
+  // Pays a random part, and returns that. The releases decline different payments.
   int64_t on(const pay& m, effects& fx) {
-    cents -= m.cents;
+    const auto paid = 1 + static_cast<int64_t>(rng() % m.cents);
+    cents -= paid;
     if (m.delay_ms > 0)
-      fx.after(std::chrono::milliseconds(m.delay_ms), Timer{m.to, m.cents});
+      fx.after(std::chrono::milliseconds(rng() % m.delay_ms), Timer{m.to, paid});
     else
-      on(Timer{m.to, m.cents}, fx);
-    if (m.throws) throw std::runtime_error(troupe::sim::actor_guests::expected_error);
-    return cents;
+      on(Timer{m.to, paid}, fx);
+    if (m.throws || m.cents % 10 == (has_fees ? 1 : 0))
+      throw std::runtime_error(troupe::sim::actor_guests::expected_error);
+    return paid;
   }
-  static void on(const Timer& m, effects& fx) { fx.call(m.to, Credit{credit{m.cents}}); }
+  // The later releases use more ids.
+  static void on(const Timer& m, effects& fx) {
+    const auto ahead = has_fees ? static_cast<int64_t>(rng() % m.cents) : 0;
+    if (ahead > 0) fx.call(m.to, Credit{credit{ahead}});
+    fx.call(m.to, Credit{credit{m.cents - ahead}});
+  }
   void on(const troupe::response<Credit, int64_t>& r) {
     if (!r.result && !r.is_result_lost) cents += r.request.cents;
   }

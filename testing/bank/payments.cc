@@ -10,6 +10,7 @@
 #include "actors/replicated/entities/key_router.h"
 #include "testing/bank/deployment.h"
 #include "testing/bank/payment_programs.h"
+#include "testing/bank/side_shards.h"
 #include "testing/simulator/cluster/scenario.h"
 
 namespace troupe::sim {
@@ -27,6 +28,8 @@ class payers final : public actor_guests {
     choose_disk_errors(chance, plan);
     plan.cluster.guest = [this](node_id id) { return releases_.make_machine(id); };
     deploy_chance_ = chance.chance(0.7) ? 0.1 : 0;
+    restores_ = chance.chance(0.2);
+    payments::rng.seed(chance.below(1 << 30));
   }
   bool served() const override {
     const auto is_upgraded = [this](node_id id) { return releases_.at(id) == release::second; };
@@ -40,12 +43,38 @@ class payers final : public actor_guests {
 
   static std::string name_of(uint64_t number) { return "account-" + std::to_string(number); }
 
-  void start_clients() override {
+  void connect(std::vector<peer_actor> first_shard, std::vector<peer_actor> second_shard) {
     const auto& client = entity_detail::handle_description<payments::first_release>::get();
-    const auto& groups = where().nodes.groups();
-    handle_ = keep(entity_detail::route_by_key(
-                       {open_handle(groups.at(0), client), open_handle(groups.at(1), client)}))
+    handle_ = keep(entity_detail::route_by_key({open_handle(std::move(first_shard), client),
+                                                open_handle(std::move(second_shard), client)}))
                   .address();
+  }
+
+  void begin_side_life(const actor_description& release) {
+    if (const auto begun = side_.begin_life(where().nodes, release, backup_); !begun.ok())
+      return complain(begun.ToString());
+    connect({side_.server(0)}, {side_.server(1)});
+  }
+
+  // A backup has exactly the payments that were answered before it, whichever release replays it.
+  void save_or_restore() {
+    auto& chance = where().chance;
+    if (chance.chance(0.1)) {
+      backup_ = side_.take_backup();
+      expected_in_backup_ = expected_;
+    } else if (backup_.front() && chance.chance(0.05)) {
+      expected_ = expected_in_backup_;
+      begin_side_life(chance.chance(0.5) ? program()
+                                         : shard_description<payments::second_release>());
+    }
+  }
+
+  void start_clients() override {
+    const auto& groups = where().nodes.groups();
+    if (restores_)
+      begin_side_life(program());
+    else
+      connect(links_to(groups.at(0)), links_to(groups.at(1)));
     for (size_t i = 0; i < account_count; ++i) {
       expected_[name_of(i)] = first_balance;
       insist<int64_t>(
@@ -92,6 +121,7 @@ class payers final : public actor_guests {
     if (where().stopped && open_requests() == 0) return audit_all();
     call_after(where().chance.between(duration(0), std::chrono::milliseconds(40)),
                [this] { go_on(); });
+    if (restores_ && open_requests() == 0) save_or_restore();
     if (!where().stopped && open_requests() < 16) send_money();
   }
 
@@ -102,14 +132,17 @@ class payers final : public actor_guests {
                           static_cast<int64_t>(1 + chance.below(100)),
                           chance.chance(0.3) ? static_cast<int64_t>(1 + chance.below(500)) : 0,
                           chance.chance(0.1)};
-    if (!m.throws && m.to != "closed") {
-      expected_[from] -= m.cents;
-      expected_[m.to] += m.cents;
-    }
-    const auto on_result = [this, m](int64_t /*balance*/) {
+    const auto on_result = [this, from, m](int64_t paid) {
       if (m.throws) complain("a handler that threw has a result");
+      if (m.to == "closed") return;
+      expected_[from] -= paid;
+      expected_[m.to] += paid;
     };
     insist<int64_t>(handle_, on_result, from, m);
+  }
+
+  void settle() {
+    if (++settled_ > expected_.size()) side_.remove();
   }
 
   void audit_all() {
@@ -117,7 +150,7 @@ class payers final : public actor_guests {
     const auto on_page = [this](const entity_keys& page) {
       if (!std::ranges::equal(page.keys, expected_, {}, {}, [](const auto& a) { return a.first; }))
         complain("the listing has other keys than the accounts");
-      ++settled_;
+      settle();
     };
     insist<entity_keys>(handle_, on_page, list_entities{});
   }
@@ -128,7 +161,7 @@ class payers final : public actor_guests {
     const auto on_balance = [this, key](int64_t balance) {
       if (balance > expected_.at(key)) complain("money was made at " + key);
       if (balance == expected_.at(key))
-        ++settled_;
+        settle();
       else
         call_after(std::chrono::milliseconds(100), [this, key] { audit(key); });
     };
@@ -142,6 +175,11 @@ class payers final : public actor_guests {
   bool may_deploy_ = false;
   std::set<std::pair<group_id, node_id>>
       unfit_;  // hosts that were faulty before they had a replica
+
+  bool restores_ = false;  // the payments go to `side_`
+  side_shards side_;
+  side_shards::backup backup_{nullptr, nullptr};
+  std::map<std::string, int64_t> expected_in_backup_;
 
   caf::actor_addr handle_;
   std::map<std::string, int64_t> expected_;  // when all accepted payments are done

@@ -1,9 +1,13 @@
 // Entities in two shards that pay each other: at once or by a timer, with handlers that throw, and
-// with refunds. Whatever the faults are, each account ends with exactly what the accepted payments
-// leave in it, and a listing has each account once.
+// with refunds. The handlers draw random numbers, and each release has other rules. Whatever the
+// faults are, each account ends with exactly what the answers have said, and a listing has each
+// account once.
 //
 // In half of the seeds the hosts manage themselves. In most they get good and faulty releases at
 // random. No good release may halt, and no shard may move to a host with a faulty one.
+//
+// In a fifth of the seeds the accounts are in shards beside the cluster, which are saved and
+// restored again and again (side_shards.h).
 #pragma once
 
 #include <memory>

@@ -1,10 +1,9 @@
 #include "testing/bank/side_actor.h"
 
-#include "actors/exactly_once.h"
 #include "actors/node.h"
 #include "actors/operations/join/new_cluster.h"
-#include "actors/replicated/actor_machine.h"
 #include "storage/try.h"
+#include "testing/bank/deployment.h"
 
 namespace troupe::sim {
 namespace {
@@ -52,7 +51,7 @@ absl::Status side_actor::begin_life(const backup& from) {
                  storage::snapshot_store::open(*files_, storage::snapshots_of(how.dir)));
   o.storage_blocks = false;
   o.compaction = cluster_.options().compaction;
-  o.machine = exactly_once(std::make_shared<actor_machine>(program_.make_state()));
+  o.machine = machine_with_sessions(program_);
   o.resolve = [](const server_actor&, node_id, const std::string&) { return peer_actor(); };
   o.clock = wall_clock(true_time(born_at_), born_at_);
   o.seed = cluster_.chance().any() | 1;

@@ -22,6 +22,7 @@ _LEASE_RULES = "actors/core/lease_rules.cc"
 _MEMBERSHIP_FILE = "actors/core/membership.cc"
 _PLANNER = "actors/hosts/placement/planner.cc"
 _RETRY_RULES = "actors/replicated/sessions/retry_rules.cc"
+_SHARD_STORE = "actors/replicated/entities/shard_store.cc"
 _SEGMENT = "storage/durable/segment.cc"
 _SESSION_TABLE = "actors/replicated/sessions/session_table.cc"
 _SLEEP = "actors/core/sleep.cc"
@@ -895,7 +896,7 @@ _RELEASES = [
         name = "decide_no_types",
         why = "A member with a faulty release keeps the others from taking a write.",
         file = "actors/replicated/agreement/type_agreement.cc",
-        edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!is_supported_by_all(cluster_version::agreed_types)) return false;", "if (agreed_ || !others_.empty()) return false;")],
+        edits = [_swap("agreed_types::in(members.decision)", "std::nullopt"), _before("if (!agreed_ && !may_decide_first) return false;", "if (agreed_ || !others_.empty()) return false;")],
         checks = {"releases": "releases_test.*"},
     ),
     dict(
@@ -1086,10 +1087,24 @@ _PLACEMENT = [
 
 _ENTITIES = [
     dict(
+        name = "let_a_write_overtake_a_postponed_one",
+        why = "A sender's requests for one key lose their order.",
+        file = "actors/replicated/entities/evaluation.cc",
+        edits = [_swap("postponed_.contains(m->to)", "false")],
+        checks = {"shard": "outcomes_test.a_full_queue_postpones_only_its_key_until_the_target_has_stalled"},
+    ),
+    dict(
+        name = "handle_a_call_twice_in_one_evaluation",
+        why = "A payment arrives twice.",
+        file = "actors/replicated/entities/evaluation.cc",
+        edits = [_swap("!callers_.insert(batch.source).second", "false")],
+        checks = {"shard": "outcomes_test.a_call_is_handled_once_also_if_its_repetition_shares_the_evaluation"},
+    ),
+    dict(
         name = "keep_the_timers_of_an_erased_entity",
         why = "A timer would create the entity again.",
-        file = _ENTITY_WRITE,
-        edits = [_skip("if (erases_) cancel_all_timers();")],
+        file = _SHARD_STORE,
+        edits = [_skip("if (o.erases()) cancel_all_timers(o.entity);")],
         checks = {"shard": "shard_test.a_timer_that_erases_its_entity_is_its_last_also_after_a_restart"},
         in_ci = True,
     ),
@@ -1097,14 +1112,14 @@ _ENTITIES = [
         name = "cancel_the_timer_of_another_entity",
         why = "An entity could stop any other's timer by guessing its id.",
         file = _ENTITY_WRITE,
-        edits = [_swap("shard_.index.pending.contains({self_, id})", "true")],
+        edits = [_swap("shard_.has_timer(self(), id)", "true")],
         checks = {"shard": "shard_test.an_entity_cancels_only_its_own_timers_and_each_once"},
     ),
     dict(
         name = "refuse_a_call_for_a_full_target",
         why = "The calling entity has acted on its call, and cannot try again.",
         file = _ENTITY_WRITE,
-        edits = [_swap("origin_ != origin::other_entity", "true")],
+        edits = [_swap("!message_.is_from_entity()", "true")],
         checks = {"shard": "shard_test.a_full_target_refuses_clients_and_delays_timers_but_takes_calls"},
     ),
     dict(
@@ -1117,8 +1132,8 @@ _ENTITIES = [
     dict(
         name = "lose_the_id_of_a_repeated_timer",
         why = "A timer that keeps failing could not be cancelled.",
-        file = _ENTITY_WRITE,
-        edits = [_skip("if (origin_ == origin::timer) shard_.index.pending")],
+        file = _SHARD_STORE,
+        edits = [_skip("if (event.is_timer) index.pending[")],
         checks = {"shard": "shard_test.a_timer_that_fails_is_shown_and_repeated_until_it_succeeds_or_is_cancelled"},
     ),
 ]

@@ -123,7 +123,7 @@ class UpgradeTest(unittest.TestCase):
         self.assertIn('cluster_version', ctl.do(self.cluster[0], '--json', 'upgrade'))
 
     def check_switch(self) -> None:
-        """Until the switch a node can go back to the older program; after it, no more."""
+        """Until the switch a node can go back to the older program."""
         first, last = self.cluster[0], self.cluster[-1]
         if self.older_has_expiry:  # 6c8345e does not read batches with a time
             self.replace(last, f'{OLDER}/node')
@@ -152,13 +152,13 @@ class UpgradeTest(unittest.TestCase):
         self.assertIsNone(first.call(*rank))
         self.assertGreater(last.call('MEMORY', 'USAGE', 'led-by'), 0)
         self.check_states(3)
+
+    def check_no_way_back(self) -> None:
+        """The older program exits at cluster version 5, and leaves the data intact."""
+        last = self.cluster[-1]
         last.stop()
         last.program, last.flags = f'{OLDER}/node', last.flags[:-1]
-        if self.older_has_versions:
-            last.launch().await_said('requires machine version 3')
-            last.kill()
-        else:
-            self.assertEqual(last.launch().process.wait(30), 2, last.log())
+        self.assertIn(last.launch().process.wait(30), (1, 2), last.log())
         self.replace(last)
 
     def test_one_node_after_the_other(self) -> None:
@@ -179,6 +179,7 @@ class UpgradeTest(unittest.TestCase):
         self.assertEqual(self.cluster[0].status()['cluster_version'], 0, 'there was no order')
         self.check_switch()
         self.check_cluster_version()
+        self.check_no_way_back()
         self.assertEqual(self.await_founding_id(), founding_id)
         stop.set()
         running.finish()

@@ -225,12 +225,25 @@ set(troupe_library_units
     actors/replicated/effects/delivery_loop.cc
     actors/replicated/effects/output_courier.cc
     actors/replicated/effects/timer_table.cc"
-  "actors/replicated/entities/entities.cc
+  "actors/replicated/entities/agenda_index.cc
+    actors/replicated/entities/due_work.cc
+    actors/replicated/entities/entities.cc
+    actors/replicated/entities/entity_memory.cc
+    actors/replicated/entities/entity_table.cc
     actors/replicated/entities/entity_write.cc
+    actors/replicated/entities/evaluation.cc
     actors/replicated/entities/handle_description.cc
     actors/replicated/entities/key_router.cc
     actors/replicated/entities/keys.cc
-    actors/replicated/entities/value_size.cc"
+    actors/replicated/entities/local_shard.cc
+    actors/replicated/entities/outcome_encoder.cc
+    actors/replicated/entities/outcome_maker.cc
+    actors/replicated/entities/shard_draft.cc
+    actors/replicated/entities/shard_machine.cc
+    actors/replicated/entities/shard_program.cc
+    actors/replicated/entities/shard_state.cc
+    actors/replicated/entities/shard_store.cc
+    actors/replicated/entities/state_patch.cc"
   "actors/replicated/sessions/deduplicator.cc
     actors/replicated/sessions/exactly_once.cc
     actors/replicated/sessions/front.cc
@@ -248,7 +261,8 @@ set(troupe_library_units
     actors/replicated/types/own_request.cc
     actors/replicated/types/program_types.cc
     actors/replicated/types/protobuf_schema.cc
-    actors/replicated/types/schema.cc"
+    actors/replicated/types/schema.cc
+    actors/replicated/types/value_size.cc"
   "actors/runtime/compat/errors.cc
     actors/runtime/compat/io.cc
     actors/runtime/compat/middleman.cc
@@ -305,6 +319,7 @@ set(troupe_library_units
     storage/env/files.cc
     storage/env/home_directory.cc
     storage/env/posix_env.cc
+    storage/env/process_memory.cc
     storage/env/retired_files.cc"
   "storage/groups/block_ring.cc
     storage/groups/group_storage.cc
@@ -402,6 +417,7 @@ set(troupe_ctl_units
     tools/ctl/common/admin.cc
     tools/ctl/common/app_identifiers.cc
     tools/ctl/common/command.cc
+    tools/ctl/groups/each_group.cc
     tools/ctl/groups/group_commands.cc
     tools/ctl/keys/bulk_writer.cc
     tools/ctl/keys/import_command.cc
@@ -757,14 +773,31 @@ set(troupe_headers
   "actors/replicated/effects/effects.h"
   "actors/replicated/effects/life_table.h"
   "actors/replicated/effects/output_courier.h"
+  "actors/replicated/effects/timer_delay.h"
   "actors/replicated/effects/timer_table.h"
+  "actors/replicated/entities/agenda_index.h"
+  "actors/replicated/entities/due_work.h"
   "actors/replicated/entities/entity_effects.h"
+  "actors/replicated/entities/entity_memory.h"
+  "actors/replicated/entities/entity_table.h"
   "actors/replicated/entities/entity_write.h"
+  "actors/replicated/entities/evaluation.h"
   "actors/replicated/entities/handle_description.h"
   "actors/replicated/entities/key_router.h"
   "actors/replicated/entities/keys.h"
+  "actors/replicated/entities/local_shard.h"
+  "actors/replicated/entities/outcome.h"
+  "actors/replicated/entities/outcome_encoder.h"
+  "actors/replicated/entities/outcome_maker.h"
+  "actors/replicated/entities/queue_usage.h"
   "actors/replicated/entities/shard.h"
+  "actors/replicated/entities/shard_draft.h"
+  "actors/replicated/entities/shard_machine.h"
   "actors/replicated/entities/shard_messages.h"
+  "actors/replicated/entities/shard_program.h"
+  "actors/replicated/entities/shard_state.h"
+  "actors/replicated/entities/shard_store.h"
+  "actors/replicated/entities/state_patch.h"
   "actors/replicated/handler.h"
   "actors/replicated/library_state.h"
   "actors/replicated/protobuf.h"
@@ -804,6 +837,7 @@ set(troupe_headers
   "actors/replicated/types/schema.h"
   "actors/replicated/types/storable.h"
   "actors/replicated/types/struct_options.h"
+  "actors/replicated/types/value_size.h"
   "actors/replicated/types/writer.h"
   "actors/replicated_actor.h"
   "actors/restore.h"
@@ -890,6 +924,7 @@ set(troupe_headers
   "storage/env/memory_sector.h"
   "storage/env/name_tree.h"
   "storage/env/posix_env.h"
+  "storage/env/process_memory.h"
   "storage/env/retired_files.h"
   "storage/env/survival.h"
   "storage/groups/block_ring.h"

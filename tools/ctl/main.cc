@@ -102,7 +102,8 @@ std::string usage_text() {
   absl::StrAppend(&text, "Commands on the files of a node that is not running:\n");
   for (const auto& c : offline_commands()) text += help_line(c);
   return text +
-         "At a host of groups, health, check and backup DIR without --group are for all groups, "
+         "At a host of groups, health, check, backup DIR, snapshot, versions, upgrade, calls, "
+         "failures and retry-failures without --group are for all groups, "
          "and so are verify, recover and restore with a host's directory or backup.\n"
          "Exit codes:\n  most commands: 0 done, 1 refused and nothing changed, 2 usage error, 3 "
          "outcome unknown\n  verify, log:   0 clean, 1 repaired, 2 corrupt, 3 could not be read\n  "
@@ -217,6 +218,11 @@ command_result run_ctl(int argc, char** argv) {
       is_for_host = true;
       TROUPE_TRY_LET(act, std::get<parser>(c.run)(arguments));
     }
+  if (auto each = for_each_group(line, act);
+      each && node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
+    is_for_host = true;
+    act = *std::move(each);
+  }
   auto target = is_for_host
                     ? std::move(node)
                     : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen.patience);

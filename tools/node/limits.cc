@@ -1,17 +1,11 @@
 #include "tools/node/limits.h"
 
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
 #include <optional>
 #include <vector>
 
 #include "absl/flags/flag.h"
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_split.h"
 #include "proto/trace.h"
 #include "tools/flags/flags.h"
 #include "tools/flags/values.h"
@@ -30,39 +24,6 @@ ABSL_FLAG(
     "most an eighth of the node's memory");
 
 namespace troupe::tools {
-namespace {
-
-// A parent's limit holds for its children, and a container sees its own cgroup as the root.
-uint64_t limit_of_cgroup(const std::string& mount, std::filesystem::path group, const char* name) {
-  uint64_t least = UINT64_MAX;
-  for (;; group = group.parent_path()) {
-    std::ifstream file(mount + group.string() + "/" + name);
-    if (uint64_t bytes = 0; file >> bytes) least = std::min(least, bytes);
-    if (!group.has_relative_path()) return least;
-  }
-}
-
-}  // namespace
-
-uint64_t memory_of_process(const std::string& root) {
-  uint64_t least = static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES)) * ::sysconf(_SC_PAGESIZE);
-  for (const auto resource : {RLIMIT_DATA, RLIMIT_AS})
-    if (rlimit limit{}; ::getrlimit(resource, &limit) == 0)
-      least = std::min<uint64_t>(least, limit.rlim_cur);
-  std::ifstream groups(root + "/proc/self/cgroup");
-  for (std::string line; std::getline(groups, line);) {
-    const std::vector<std::string> parts = absl::StrSplit(line, absl::MaxSplits(':', 2));
-    if (parts.size() != 3) continue;
-    if (parts[1].empty())
-      // Above memory.high the kernel throttles the process, which is as bad for a node as an exit.
-      for (const char* name : {"memory.max", "memory.high"})
-        least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup", parts[2], name));
-    if (parts[1] == "memory")
-      least = std::min(least, limit_of_cgroup(root + "/sys/fs/cgroup/memory", parts[2],
-                                              "memory.limit_in_bytes"));
-  }
-  return least;
-}
 
 // The rest is for the allocator, snapshots, the log, replies and one command. Whole MiB, so that
 // the value is the same after a reboot.

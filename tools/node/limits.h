@@ -7,13 +7,11 @@
 
 #include "absl/status/statusor.h"
 #include "actors/raft.h"
+#include "storage/env/process_memory.h"
 #include "tools/kv/engine/quotas.h"
 
 namespace troupe::tools {
 
-// The least of what the host has, the cgroups of this process and its rlimits. `root` is where
-// /proc and /sys are.
-uint64_t memory_of_process(const std::string& root = "");
 // For a node with so much memory. A state on RocksDB has no quota.
 kv::node_limits default_limits(uint64_t memory, bool on_rocksdb);
 absl::StatusOr<kv::node_limits> read_limits(uint64_t nodes_in_process, bool on_rocksdb);

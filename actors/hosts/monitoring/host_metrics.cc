@@ -51,6 +51,18 @@ void add_counts(const group_metrics& all, exposition& to) {
         });
 }
 
+// Each shard reports the use of the whole host.
+void add_entity_memory(const group_metrics& all, exposition& to) {
+  for (const auto& [name, m] : all) {
+    if (!name.starts_with("entities-") || is_down(m) || !m.usage.data) continue;
+    to.gauge("troupe_data_bytes", "Memory of the entities, timers and calls on this host.",
+             m.usage.data->size.value);
+    to.gauge("troupe_maxmemory_bytes", "The limit for that: entity-memory.",
+             m.usage.data->limit.value);
+    return;
+  }
+}
+
 void add_host(const group_host& host, exposition& to) {
   to.gauge("troupe_host_up", "1 while that host answers this one's pulses.");
   for (const auto& [id, address] : host.hosts())
@@ -103,6 +115,7 @@ void add_host_metrics(const group_host& host, group_series series, exposition& t
       "troupe_stalled_deliveries",
       "Targets of calls and receivers of outputs that this host's leaders do not get through to.",
       stalled_deliveries);
+  add_entity_memory(all, to);
   add_host(host, to);
   if (const auto last = host_vitals::announcement_of(host)) add_moves(*last, to);
   if (series == group_series::each) add_each(all, to);

@@ -141,6 +141,10 @@ std::vector<option> of_hosts(member_options& m) {
        hosts},
       {"replace_after", &m.management.replace_after,
        "with manage_hosts: replace a host or replica that is down for so long; at least 1s", hosts},
+      {"entity_memory", &m.node.entity_memory,
+       "refuse writes that add to the entities when those of this host take so much memory; 0: a "
+       "third of what the machine, cgroup and rlimit allow",
+       hosts},
       {"disk_threads", &m.disk_threads, "threads for the files of all groups, from 1 to 256",
        hosts},
       {"group_metrics", &m.pages.group_metrics,

@@ -27,9 +27,10 @@ void evaluation_queue::on_sealed(const batch& b) {
     barrier_ = b.last_index();
 }
 
-frames evaluation_queue::begin(evaluation e, byte_count enough) {
+frames evaluation_queue::begin(evaluation e, byte_count enough, frames opening) {
   running_ = e;
-  frames commands;
+  auto commands = std::move(opening);
+  enough += commands.bytes().size();
   for (evaluated_ = 0; evaluated_ < held_.size() && commands.bytes().size() < enough.value;)
     commands.add_all(held_[evaluated_++].what.commands);
   return commands;

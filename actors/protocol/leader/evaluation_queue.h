@@ -48,8 +48,13 @@ class evaluation_queue {
   log_index applied() const { return applied_; }
 
   bool may_begin() const { return !running_ && !empty() && applied_ >= barrier_; }
-  // Returns the commands to evaluate: those of the first proposals, until there are `enough` bytes.
-  frames begin(evaluation e, byte_count enough);
+  // Whether a proposal waits for the next evaluation, and whether one still waits for the running
+  // one.
+  bool has_unevaluated() const { return held_.size() > evaluated_; }
+  bool awaits_replacements() const { return evaluated_ > 0; }
+  // Returns the commands to evaluate: `opening`, and then those of the first proposals, until these
+  // have `enough` bytes.
+  frames begin(evaluation e, byte_count enough, frames opening = {});
   void replace(frames_view replacements);
   void refuse_evaluated(raft_errc why) { refuse(why, evaluated_); }
   void end() {

@@ -37,6 +37,7 @@ void format_guard::hear(node_id from, uint64_t hash, const std::function<peer_ac
 void format_guard::ask(node_id id, uint64_t hash, const peer_actor& link) {
   members_[id] = {hash, std::nullopt};
   filter_ = nullptr;
+  opening_.clear();
   const auto forget = [this, id, hash] {
     if (members_.contains(id) && members_.at(id).hash == hash) members_.erase(id);
   };
@@ -52,6 +53,7 @@ void format_guard::ask(node_id id, uint64_t hash, const peer_actor& link) {
 void format_guard::learn(node_id id, uint64_t hash, std::string description) {
   const bool is_other = !description.empty() && node_.format->is_other_program(description);
   members_[id] = {hash, std::move(description), is_other};
+  may_switch_ = false;
   review();
   changed_();
 }
@@ -104,7 +106,7 @@ bool format_guard::dissents(node_id id) const {
 }
 
 bool format_guard::is_ready() const {
-  if (!node_.format || filter_) return true;
+  if (!node_.format || filter_ || !opening_.empty()) return true;
   const auto agrees = [this](node_id id) { return described(id) != nullptr && !dissents(id); };
   return decision_ && protocol_.members().satisfied(core::quorum_kind::write, agrees) &&
          (!grace_.armed() || has_heard_all());
@@ -142,7 +144,8 @@ command_format::readers format_guard::readers() const {
                                 .version = version_,
                                 .founding = members.founding().value,
                                 .decision = decision_.value_or(""),
-                                .cluster = cluster};
+                                .cluster = cluster,
+                                .may_switch = may_switch_ && has_heard_all()};
   for (const auto& [id, m] : members_)
     if (id != node_.id && members.contains(id) && m.description && !m.is_other_program)
       found.descriptions[id] = *m.description;
@@ -153,6 +156,7 @@ command_format::readers format_guard::readers() const {
 void format_guard::review() {
   if (!node_.format) return;
   filter_ = nullptr;
+  opening_.clear();
   auto found = node_.format->review_members(readers());
   refused_ = std::move(found.refused);
   is_undecided_ = found.is_undecided;
@@ -168,7 +172,7 @@ void format_guard::review() {
 }
 
 format_guard::filtered format_guard::filter(frames_view commands, machine_version version) {
-  if (!node_.format) return {};
+  if (!node_.format || logs_outcomes()) return {};
   if (!filter_ || version != version_) {
     version_ = version;
     auto members = readers();
@@ -185,6 +189,28 @@ format_guard::filtered format_guard::filter(frames_view commands, machine_versio
   result.decisions = std::exchange(unlogged_, {});
   review();
   return result;
+}
+
+bool format_guard::logs_outcomes() const {
+  return node_.format && protocol_.members().version() >= cluster_version::outcomes &&
+         node_.format->logs_outcomes();
+}
+
+const frames& format_guard::opening(machine_version version) {
+  if (!has_news(version)) return opening_;
+  version_ = version;
+  return opening_ = node_.format->opening_for(readers());
+}
+
+void format_guard::on_decided(std::string_view decision) {
+  decision_ = decision;
+  review();
+}
+
+void format_guard::allow_switch() {
+  if (!logs_outcomes() || std::exchange(may_switch_, true)) return;
+  opening_.clear();
+  changed_();
 }
 
 }  // namespace troupe

@@ -26,7 +26,7 @@ class format_guard {
  public:
   using self_ptr = leader_actor::pointer;
 
-  // `changed` is called when is_ready may have another answer.
+  // `changed` is called when is_ready or has_news may have another answer.
   format_guard(self_ptr self, const node_context& node, const core::leadership& protocol,
                const core::version_offers& offers, std::function<void()> changed);
 
@@ -54,6 +54,16 @@ class format_guard {
     frames decisions;                // to be logged before them
   };
   filtered filter(frames_view commands, machine_version version);
+
+  // -- while the log has outcomes (command_format::logs_outcomes) --
+
+  bool logs_outcomes() const;
+  // Whether the next opening may differ from the last one, and so lead to a decision.
+  bool has_news(machine_version version) const { return opening_.empty() || version != version_; }
+  const frames& opening(machine_version version);
+  void on_decided(std::string_view decision);
+  // Sets command_format::readers::may_switch, until a member has another program.
+  void allow_switch();
 
  private:
   struct member {
@@ -88,7 +98,9 @@ class format_guard {
   bool repeats_decision_ = false;        // the log may lack it
   frames unlogged_;                      // decisions that the filter has just made
   command_format::filter filter_;        // null: to be made again
-  machine_version version_;              // as when the filter was made
+  machine_version version_;              // as when the filter or the opening was made
+  frames opening_;                       // empty: to be made again
+  bool may_switch_ = false;
   std::map<node_id, std::string> refused_;
   bool is_undecided_ = false;  // as in member_review
   problem_slot problem_{node_.board};

@@ -60,7 +60,11 @@ leader::leader(handle::pointer self, options o)
                  .end = std::bind_front(&leader::end, this)}),
       machines_(node(), protocol_, offers_,
                 {.write = std::bind_front(&leader::write_entry, this),
-                 .on_upgrade_order = [this] { members_.raise_version(); }},
+                 .on_upgrade_order =
+                     [this] {
+                       members_.raise_version();
+                       formats_.allow_switch();
+                     }},
                 now()) {
   const auto& host = *node().policy;
   if (host.admission) admission_.emplace(self, host);
@@ -123,7 +127,8 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
   work_.add(work_bound::cost(bytes));
   auto to = route::of_current(self_, outcome{m.id, raft_errc::outcome_unknown});
-  if (m.evaluate || evaluations_.running() || !evaluations_.empty() || !formats_.is_ready()) {
+  if (m.evaluate || formats_.logs_outcomes() || evaluations_.running() || !evaluations_.empty() ||
+      !formats_.is_ready()) {
     evaluations_.hold(m, std::move(to));
     evaluate_held();
     return caf::delegated<outcome>{};
@@ -148,10 +153,7 @@ raft_errc leader::refuse_now(size_t bytes) {
 
 void leader::gather(const propose& m, route to) {
   auto [replacements, decisions] = formats_.filter(m.commands, machines_.version());
-  if (!decisions.empty()) {
-    work_.add(work_bound::cost(decisions.bytes().size()));
-    gather_unfiltered({{}, std::move(decisions)}, route());
-  }
+  if (!decisions.empty()) gather_own(std::move(decisions));
   if (!replacements) return gather_unfiltered(m, std::move(to));
   if (replacements->bytes().size() > max_command_bytes) {
     work_.remove(work_bound::cost(m.commands.bytes().size()));
@@ -170,21 +172,39 @@ void leader::gather_unfiltered(const propose& m, route to) {
   if (tracing()) write_spans::on_arrived(*tracing(), m, gathering_.newest());
 }
 
+void leader::gather_own(frames commands) {
+  work_.add(work_bound::cost(commands.bytes().size()));
+  gather_unfiltered({{}, std::move(commands)}, route());
+}
+
+// In a log of outcomes, only an evaluation fires timers and makes decisions. So unless a proposal
+// waits for one, the leader queues an empty proposal of its own.
+void leader::want_evaluation() {
+  if (evaluations_.has_unevaluated() || !relief_.has_state()) return;
+  if (space_.is_full() || transfer().is_closed() || machines_.is_too_old()) return;
+  work_.add(work_bound::cost(0));
+  evaluations_.hold(propose{}, route());
+}
+
 void leader::evaluate_held() {
+  const bool logs_outcomes = formats_.logs_outcomes();
+  const auto version = machines_.version();
+  if (logs_outcomes && formats_.has_news(version)) want_evaluation();
   if (!evaluations_.may_begin() || !formats_.is_ready()) return;
   if (!gathering_.empty() || !clock_.is_right()) return;
   const auto at = clock_.moment_of_evaluation();
-  const auto commands =
-      std::make_shared<frames>(evaluations_.begin({at.time, now()}, limits().batch));
+  const auto commands = std::make_shared<frames>(evaluations_.begin(
+      {at.time, now()}, limits().batch, logs_outcomes ? formats_.opening(version) : frames()));
   const auto result = std::make_shared<std::optional<frames>>();
   const auto evaluate = [=](machine& m) { *result = replacements_of(m, at, *commands); };
   self_->request(options_.machine, caf::infinite, visit{evaluate})
       .then(
-          [this, result, version = machines_.version()](const done&) {
+          [this, result, version, logs_outcomes](const done&) {
             if (!*result) {
               evaluations_.refuse_evaluated(raft_errc::invalid);
-            } else if (version == machines_.version()) {
-              evaluations_.replace(**result);
+            } else if (version == machines_.version() &&
+                       logs_outcomes == formats_.logs_outcomes()) {
+              gather_evaluated(**result);
               if (!gathering_.empty()) seal(batch_kind::commands);
             }
             end_evaluation();
@@ -195,10 +215,25 @@ void leader::evaluate_held() {
           });
 }
 
+// The first two replacements in a log of outcomes are as in command_format::opening_for.
+void leader::gather_evaluated(frames_view replacements) {
+  if (!evaluations_.awaits_replacements()) return;
+  if (formats_.logs_outcomes()) {
+    const auto decision = take_front(replacements, 1), due_work = take_front(replacements, 1);
+    if (!(*decision.begin()).empty()) {
+      // The proposals stay held, and are evaluated again after the decision.
+      formats_.on_decided(*decision.begin());
+      return gather_own(frames(decision));
+    }
+    if (!(*due_work.begin()).empty()) gather_own(frames(due_work));
+  }
+  evaluations_.replace(replacements);
+}
+
 void leader::end_evaluation() {
   evaluations_.end();
   if (!formats_.is_ready()) return;
-  evaluations_.release_plain();
+  if (!formats_.logs_outcomes()) evaluations_.release_plain();
   want_seal();
   evaluate_held();
 }
@@ -332,10 +367,14 @@ void leader::tell_time() {
 }
 
 void leader::tell_time_if_due() {
-  if (!clock_.is_due())
+  if (!clock_.is_due()) return clock_.watch_due();
+  if (formats_.logs_outcomes()) {
+    want_evaluation();
+    evaluate_held();
     clock_.watch_due();
-  else if (ask_to_send())
+  } else if (ask_to_send()) {
     tell_time();
+  }
 }
 
 // -- commit ---------------------------------------------------------------------------------------

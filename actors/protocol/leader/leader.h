@@ -71,7 +71,10 @@ class leader {
   raft_errc refuse_now(size_t bytes);
   void gather(const propose& m, route to);
   void gather_unfiltered(const propose& m, route to);
+  void gather_own(frames commands);
+  void want_evaluation();
   void evaluate_held();
+  void gather_evaluated(frames_view replacements);
   void end_evaluation();
 
   // -- replicate --

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/command_format.h"
 #include "proto/check.h"
 #include "proto/trace.h"
 
@@ -27,7 +28,7 @@ bool member_keeper::write_first_entry() {
     tend();
   else if (options_.moved)
     write(options_.members);
-  else if (lacks_founding() && choose_founding())
+  else if ((lacks_founding() && choose_founding()) || may_raise_version())
     append(options_.members);
   else
     return false;
@@ -173,10 +174,16 @@ void member_keeper::announce_founding() {
 // -- the cluster version --------------------------------------------------------------------------
 
 // Every membership carries it, so a rise often needs no entry of its own.
+//
+// A new log of outcomes waits for no founder. Its handlers need not be deterministic, so a single
+// request in the log could make the replicas differ.
 cluster_version member_keeper::next_version() const {
   const auto& members = protocol_.members();
   if (members.version() >= node().versions.cluster) return members.version();
-  return std::max(members.version(), offers_.automatic_cluster_version(members, now()));
+  const bool begins_with_outcomes =
+      protocol_.is_first() && node().format && node().format->logs_outcomes();
+  return std::max({members.version(), offers_.automatic_cluster_version(members, now()),
+                   begins_with_outcomes ? cluster_version::outcomes : cluster_version::none});
 }
 
 void member_keeper::raise_version() {

@@ -57,10 +57,10 @@ void snapshot_maker::make_if_due() {
 }
 
 void snapshot_maker::begin_if_due() {
-  const bool due =
-      (wanted_ && now_.last.last) || core::snapshot_is_due(node_->compaction(), since_);
-  const bool may = node_->sink && !build_ && ready_();
-  if (due && may && self_->clock().now() >= not_before_) begin();
+  if (!node_->sink || build_ || !ready_()) return;
+  const bool due = (wanted_ && now_.last.last) || machine_.unreadable_up_to() > newest_ ||
+                   core::snapshot_is_due(node_->compaction(), since_);
+  if (due && self_->clock().now() >= not_before_) begin();
 }
 
 void snapshot_maker::on_more() {

@@ -33,6 +33,7 @@ class snapshot_maker {
 
   // Of the last batch or snapshot.
   const storage::snapshot_meta& position() const { return now_; }
+  log_index newest() const { return newest_; }
   bool busy() const { return build_ != nullptr; }
   void make_if_due();
   // Continues the snapshot that is being made, or checks whether one is due.

@@ -112,7 +112,9 @@ void state_machine::on_server_news(const server_news& m) {
 void state_machine::publish() {
   const auto counted = usable() ? options_.hosted->operation_counts() : std::nullopt;
   options_.node->facts->machine.last_applied.store(snapshots_.position().last.last);
-  tell_news({rules_.version(), news_.checked, news_.unreadable});
+  const auto unreadable = usable() ? options_.hosted->unreadable_up_to() : log_index();
+  const bool may_purge = unreadable && unreadable <= snapshots_.newest();
+  tell_news({rules_.version(), news_.checked, may_purge ? unreadable : news_.unreadable});
   options_.node->board->post([&](metrics& m) {
     m.applied = applied_;
     m.last_applied = snapshots_.position().last.last;

@@ -9,6 +9,12 @@
 namespace troupe {
 namespace {
 
+using descriptions_by_id = std::map<uint64_t, std::string>;
+
+auto fields_of_readers(auto& r, descriptions_by_id& others) {
+  return std::tie(others, r.has_all, r.may_switch, r.version.value, r.founding, r.cluster);
+}
+
 class actor_format final : public command_format {
  public:
   actor_format(const actor_description& program, format_options options)
@@ -53,6 +59,17 @@ class actor_format final : public command_format {
     return other ? text_of(check_program(program_, {*other})) : why_unreadable(description);
   }
 
+  bool logs_outcomes() const override { return program_.is_shard; }
+  frames opening_for(const readers& members) const override {
+    descriptions_by_id others;
+    for (const auto& [id, description] : members.descriptions)
+      if (description != description_) others[id.value] = description;
+    auto commands =
+        only({own_request::members{}, codec::encode(fields_of_readers(members, others))});
+    commands.add(bytes_of({own_request::due_work{}}));
+    return commands;
+  }
+
  private:
   static std::string text_of(const absl::Status& fit) {
     return fit.ok() ? ""
@@ -69,6 +86,15 @@ class actor_format final : public command_format {
 std::shared_ptr<const command_format> make_format(const actor_description& program,
                                                   format_options options) {
   return std::make_shared<actor_format>(program, options);
+}
+
+command_format::readers readers_in(std::string_view payload) {
+  command_format::readers members;
+  descriptions_by_id others;
+  if (auto fields = fields_of_readers(members, others); !codec::reader(payload).get_all(fields))
+    return {};
+  for (auto& [id, description] : others) members.descriptions[node_id(id)] = std::move(description);
+  return members;
 }
 
 }  // namespace troupe

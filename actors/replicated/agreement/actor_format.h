@@ -18,4 +18,8 @@ struct format_options {
 std::shared_ptr<const command_format> make_format(const actor_description& program,
                                                   format_options options);
 
+// Decodes the payload of own_request::members. The result lacks the decision, which the machine
+// has.
+command_format::readers readers_in(std::string_view payload);
+
 }  // namespace troupe

@@ -72,7 +72,8 @@ std::optional<frames> command_filter::replace_all(frames_view commands) {
 // -- entries for the library ----------------------------------------------------------------------
 
 command_filter::replacement command_filter::replace_own(const own_entry& entry) {
-  if (entry.approved_for != cluster_version::none || entry.is<own_request::decision>())
+  if (entry.approved_for != cluster_version::none ||
+      entry.is<own_request::decision, own_request::outcomes>())
     return absl::InvalidArgumentError("only a leader approves");
   if (entry.has_envelope()) return replace_envelope(entry);
   if (const auto* report = entry.as<own_request::report>())

@@ -30,6 +30,7 @@ absl::Status check_reconcilable(const program_types& own, const program_types& o
 type_agreement::type_agreement(const actor_description& own, const command_format::readers& members)
     : own_(&own),
       has_all_(members.has_all),
+      may_switch_(members.may_switch),
       cluster_(members.cluster),
       version_(members.version),
       agreed_(agreed_types::in(members.decision)) {
@@ -130,15 +131,47 @@ void type_agreement::widen_all() {
   agreed_->types.state_name = own_->types.state_name;
   for (const auto& [id, own] : own_->types.messages)
     if (auto common = common_type(id); common.ok()) adopt(id, *std::move(common));
+  if (const auto state = common_state()) adopt_state(*state);
+}
+
+// One member's schema of the state, which all others cover.
+std::optional<std::string> type_agreement::common_state() const {
   const auto all = programs();
   const auto is_common = [&](const program_types* candidate) {
     return std::ranges::all_of(
         all, [&](const auto* p) { return p->check_covers_state(candidate->state).ok(); });
   };
   const auto common = std::ranges::find_if(all, is_common);
-  if (common == all.end()) return;
-  note_first_schema(own_message, agreed_->types.state, (*common)->state);
-  agreed_->types.state = (*common)->state;
+  return common != all.end() ? std::optional((*common)->state) : std::nullopt;
+}
+
+void type_agreement::adopt_state(const std::string& schema) {
+  note_first_schema(own_message, agreed_->types.state, schema);
+  agreed_->types.state = schema;
+}
+
+absl::Status type_agreement::widen_state(const test& suffices) {
+  const auto wider = common_state().value_or(agreed_->types.state);
+  TROUPE_TRY(suffices({own_->types.state_name, wider, ""}));
+  adopt_state(wider);
+  return absl::OkStatus();
+}
+
+// A type gets its first version at once. Before cluster version 5 all types followed the machine
+// version, so that is the one which its stored entities have.
+bool type_agreement::raise_entity_versions() {
+  const auto before = agreed_->entity_versions;
+  const auto all = programs();
+  for (const auto& entity : own_->types.entities) {
+    const auto& name = entity.first;
+    if (!std::ranges::all_of(all, [&](const auto* p) { return p->entities.contains(name); }))
+      continue;
+    auto common = version_.value;
+    for (const auto* p : all) common = std::min(common, p->entities.at(name).second);
+    auto& version = agreed_->entity_versions.emplace(name, common).first->second;
+    if (may_switch_ && refused_.empty()) version = std::max(version, common);
+  }
+  return agreed_->entity_versions != before;
 }
 
 bool type_agreement::retire() {
@@ -158,12 +191,20 @@ bool type_agreement::retire() {
 
 // A new machine version widens all types at once. Widening only on demand keeps a rollback
 // possible, but after a switch of the version no member can return to an earlier program anyway.
+//
+// A shard can log no outcome without agreed types, so its first decision waits for no member.
 bool type_agreement::catch_up() {
-  if (!is_supported_by_all(cluster_version::agreed_types)) return false;
-  const bool is_due = !agreed_ || agreed_->version < version_.value;
+  const bool has_all = is_supported_by_all(cluster_version::agreed_types);
+  const bool has_outcomes = cluster_ >= cluster_version::outcomes;
+  const bool may_decide_first = has_all || (has_outcomes && own_->is_shard);
+  if (!agreed_ && !may_decide_first) return false;
+  bool has_changed = !agreed_ || (has_all && agreed_->version < version_.value);
   if (!agreed_) agreed_.emplace();
-  if (is_due) widen_all();
-  return retire() || is_due;
+  if (has_changed) widen_all();
+  if (has_all) has_changed |= retire();
+  if (!has_outcomes) return has_changed;
+  has_changed |= std::exchange(agreed_->cluster, cluster_) != cluster_;
+  return raise_entity_versions() || has_changed;
 }
 
 // The handler of the widened message may use new types for timers, outputs and the like. No request

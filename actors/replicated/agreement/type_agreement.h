@@ -40,11 +40,14 @@ class type_agreement {
   // Each of the following functions may change agreed(). The caller then logs it.
 
   // Makes the decisions that wait for no message: the first one, that for a new machine version,
-  // and retirements. They need the descriptions of all members. Returns whether it has made one.
+  // and retirements. All but a shard's first decision need the descriptions of all members. It also
+  // records the cluster version and the versions of entities. Returns whether agreed() has changed.
   bool catch_up();
   // Replaces a type by what all members can read, if that `suffices`.
   using test = std::function<absl::Status(const message_type&)>;
   absl::Status widen(type_hash id, const test& suffices);
+  // The same for the state. The test gets its schema.
+  absl::Status widen_state(const test& suffices);
   // Decides to bound the caller_table, once the cluster version allows it.
   // Returns whether this call has made the decision.
   bool begin_bounding_callers();
@@ -56,11 +59,14 @@ class type_agreement {
   void note_first_schema(type_hash id, const std::string& before, const std::string& next);
   void adopt(type_hash id, message_type type);
   void widen_all();
+  std::optional<std::string> common_state() const;
+  void adopt_state(const std::string& schema);
   bool retire();
+  bool raise_entity_versions();
   std::string other_initial_value(const program_types& other) const;
 
   const actor_description* own_;
-  bool has_all_;
+  bool has_all_, may_switch_;
   cluster_version cluster_;
   machine_version version_;
   std::optional<agreed_types> agreed_;

@@ -9,7 +9,7 @@
 namespace troupe {
 
 uint64_t agenda::add_output(std::string entry) {
-  output_bytes_ += cost_of(entry);
+  output_bytes_ += cost_(entry);
   outputs_.emplace_hint(outputs_.end(), ++last_id_, std::move(entry));
   return last_id_;
 }
@@ -29,7 +29,7 @@ output_batch agenda::outputs_after(uint64_t id) const {
 
 void agenda::acknowledge(uint64_t up_to) {
   while (!outputs_.empty() && outputs_.begin()->first <= up_to)
-    output_bytes_ -= cost_of(outputs_.extract(outputs_.begin()).mapped());
+    output_bytes_ -= cost_(outputs_.extract(outputs_.begin()).mapped());
 }
 
 uint64_t agenda::add_call(const std::string& target, std::string entry) {
@@ -56,11 +56,19 @@ void agenda::spread_ids(uint64_t random) {
   if (last_id_ < least_spread_id) last_id_ = least_spread_id + (random >> 2);
 }
 
-// A timer is due at least a millisecond from now, so that one that sets itself again cannot loop.
-uint64_t agenda::add_timer(duration delay, std::string entry) {
-  const auto ms = std::chrono::ceil<std::chrono::milliseconds>(delay).count();
-  const auto due = now_ + static_cast<uint64_t>(std::max<int64_t>(ms, 1));
-  timers_.add(++last_id_, {due, std::move(entry)});
+void agenda::follow(const agreed_types& agreed, const program_types& own) {
+  if (agreed.cluster < cluster_version::agenda_rules) return;
+  require(agreed.cluster);
+  cost_ = entry_cost(own, agreed.types);
+  output_bytes_ = 0;
+  for (const auto& [id, entry] : outputs_) output_bytes_ += cost_(entry);
+  timers_.count_by(cost_);
+  calls_.count_by(cost_);
+  clients_.count_by(cost_);
+}
+
+uint64_t agenda::add_timer(log_time due, std::string entry) {
+  timers_.add(++last_id_, {due.value, std::move(entry)});
   return last_id_;
 }
 
@@ -71,6 +79,7 @@ void agenda::set_time(log_time now) {
     auto later = timers_.all();
     for (const auto& [id, t] : timers_.all()) later[id].first += now.value;
     timers_ = timer_table(std::move(later));
+    timers_.count_by(cost_);
   }
   now_ = std::max(now_, now.value);
   if (now_ >= pause_.until) pause_ = {};
@@ -128,7 +137,7 @@ absl::Status agenda::adopt(const program_types& written, const program_types& ow
   output_bytes_ = 0;
   for (auto& [id, entry] : outputs_) {
     TROUPE_TRY_LET(entry, messages.convert_entry(entry));
-    output_bytes_ += cost_of(entry);
+    output_bytes_ += cost_(entry);
   }
   if (!messages.keeps_all()) {
     timer_table converted;

@@ -15,6 +15,7 @@
 #include "caller_table.h"
 #include "client_table.h"
 #include "life_table.h"
+#include "timer_delay.h"
 #include "timer_table.h"
 
 namespace troupe {
@@ -32,16 +33,26 @@ class agenda {
  public:
   // When outputs or timers reach their bound, writes are answered `busy`. Calls and notices each
   // have the same bound as outputs. The bounds decide what is applied, so all nodes and versions
-  // must have the same numbers.
+  // must have the same numbers. A shard that logs outcomes is bounded by outcome_maker instead.
   static constexpr size_t max_output_bytes = 64 << 20, max_timer_bytes = 1 << 30;
 
   // Each add_ function returns the id after last_id().
   uint64_t last_id() const { return last_id_; }
   uint64_t add_output(std::string entry);
-  uint64_t add_timer(duration delay, std::string entry);
+  uint64_t add_timer(log_time due, std::string entry);
   uint64_t add_call(const std::string& target, std::string entry);
   bool cancel_timer(uint64_t id) { return timers_.take(id).has_value(); }
+  std::optional<std::string> take_timer(uint64_t id) { return timers_.take(id); }
+  uint64_t ms_of(timer_delay delay) const {
+    return required_ >= cluster_version::agenda_rules ? delay.ms : delay.wrapped_ms;
+  }
+  bool is_too_large_for_call(const std::string& entry) const {
+    return cost_.size_of(entry) > call_table::max_entry_bytes;
+  }
 
+  const timer_table& timers() const { return timers_; }
+  const call_table& calls() const { return calls_; }
+  const caller_table& callers() const { return callers_; }
   call_table& calls() { return calls_; }
   caller_table& callers() { return callers_; }
   life_table& lives() { return lives_; }
@@ -60,6 +71,7 @@ class agenda {
   // the entry at which it began, which is `at` if there was none.
   uint64_t pause_calls(uint64_t ms, log_index at);
   bool pauses_calls() const { return pause_.until != 0; }
+  log_time end_of_pause() const { return log_time(pause_.until); }
 
   output_batch outputs_after(uint64_t id) const;
   void acknowledge(uint64_t up_to);
@@ -81,6 +93,8 @@ class agenda {
   // version too, and a member without it must not load its snapshots.
   void require(cluster_version v) { required_ = std::max(required_, v); }
   cluster_version required_version() const;
+  // Takes on the rules of a decision's cluster version, and counts all sizes by its types.
+  void follow(const agreed_types& agreed, const program_types& own);
 
   pending_types pending() const;
   // A summary for the state's digest: ids, due times and types. The bytes of messages are left out,
@@ -118,7 +132,9 @@ class agenda {
   life_table lives_;
   cluster_version required_ = cluster_version::none;
   call_pause pause_;
-  size_t output_bytes_ = 0;  // not saved
+  // These are not saved.
+  size_t output_bytes_ = 0;
+  entry_cost cost_;
 };
 
 }  // namespace troupe

@@ -7,7 +7,7 @@
 namespace troupe {
 
 void call_table::add(const std::string& target, uint64_t id, std::string entry, uint64_t now) {
-  bytes_ += cost_of(entry);
+  bytes_ += cost_(entry);
   auto& calls = pending_[target];
   if (calls.empty()) waiting_since_[target] = now;
   calls.emplace_hint(calls.end(), id, std::move(entry));
@@ -56,7 +56,7 @@ call_batches call_table::oldest(const call_poll& poll, const life_table& lives,
 bool call_table::finish(const std::string& target, uint64_t id) {
   const auto found = pending_.find(target);
   if (found == pending_.end() || found->second.begin()->first != id) return false;
-  bytes_ -= cost_of(found->second.extract(id).mapped());
+  bytes_ -= cost_(found->second.extract(id).mapped());
   if (!found->second.empty()) return true;
   waiting_since_.erase(target);
   pending_.erase(found);
@@ -66,7 +66,7 @@ bool call_table::finish(const std::string& target, uint64_t id) {
 std::map<uint64_t, std::string> call_table::abandon(const std::string& target) {
   auto found = pending_.extract(target);
   if (!found) return {};
-  for (const auto& [id, entry] : found.mapped()) bytes_ -= cost_of(entry);
+  for (const auto& [id, entry] : found.mapped()) bytes_ -= cost_(entry);
   abandoned_[target] = found.mapped().rbegin()->first;
   waiting_since_.erase(target);
   return std::move(found.mapped());
@@ -116,10 +116,17 @@ absl::Status call_table::adopt(const translator& messages) {
   for (auto& [target, calls] : pending_) {
     for (auto& [id, entry] : calls) {
       TROUPE_TRY_LET(entry, messages.convert_entry(entry));
-      bytes_ += cost_of(entry);
+      bytes_ += cost_(entry);
     }
   }
   return absl::OkStatus();
+}
+
+void call_table::count_by(const entry_cost& cost) {
+  cost_ = cost;
+  bytes_ = 0;
+  for (const auto& [target, calls] : pending_)
+    for (const auto& [id, entry] : calls) bytes_ += cost_(entry);
 }
 
 }  // namespace troupe

@@ -8,6 +8,7 @@
 
 #include "../types/own_entries.h"
 #include "../types/program_types.h"
+#include "../types/value_size.h"
 #include "life_table.h"
 
 namespace troupe {
@@ -52,8 +53,13 @@ class call_table {
   bool finish(const std::string& target, uint64_t id);
   // Removes and returns all calls to a target, which may never have got them.
   std::map<uint64_t, std::string> abandon(const std::string& target);
+  // The calls up to `id` were finished without a response from the target.
+  void note_abandoned(const std::string& target, uint64_t id) { abandoned_[target] = id; }
+  // By target and id.
+  const std::map<std::string, std::map<uint64_t, std::string>>& all() const { return pending_; }
 
   size_t bytes() const { return bytes_; }
+  void count_by(const entry_cost& cost);
   bool empty() const { return pending_.empty(); }
   size_t count(const std::string& target) const;
   call_backlogs backlogs(uint64_t now) const;
@@ -77,6 +83,7 @@ class call_table {
   std::map<std::string, uint64_t> waiting_since_;  // when each target last had no call
   std::map<std::string, uint64_t> abandoned_;      // the id of the last abandoned call
   size_t bytes_ = 0;
+  entry_cost cost_;
 };
 
 }  // namespace troupe

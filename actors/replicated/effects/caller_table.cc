@@ -22,10 +22,14 @@ caller_table::admission caller_table::begin_batch(uint64_t caller, uint64_t olde
                                                   uint64_t now) {
   if (!callers_.contains(caller))
     if (const auto verdict = admit_new(since, now); verdict != admission::admitted) return verdict;
+  begin_admitted_batch(caller, oldest, now);
+  return admission::admitted;
+}
+
+void caller_table::begin_admitted_batch(uint64_t caller, uint64_t oldest, uint64_t now) {
   auto& r = callers_[caller];
   r.used_at = now;
   drop_results(r, oldest);
-  return admission::admitted;
 }
 
 // An unknown caller may be one that was forgotten, and admitting it could handle its calls twice.
@@ -52,6 +56,7 @@ caller_table::admission caller_table::admit_new(uint64_t since, uint64_t now) {
 // A caller that was restored from a backup may repeat a call whose result was dropped. The call
 // must not be handled again, so it gets lost_result().
 std::optional<std::string> caller_table::earlier_result(uint64_t caller, uint64_t id) const {
+  if (!callers_.contains(caller)) return std::nullopt;
   const auto& r = callers_.at(caller);
   if (id > r.last) return std::nullopt;
   const auto kept = r.results.find(id);

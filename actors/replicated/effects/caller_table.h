@@ -37,6 +37,11 @@ class caller_table {
   // A batch begins with `oldest`, the oldest call that its caller waits for. So the caller has the
   // results of earlier calls, which are dropped. `since` is as in call_batches::batch.
   admission begin_batch(uint64_t caller, uint64_t oldest, uint64_t since, uint64_t now);
+  // The same for a batch that a leader has admitted already.
+  void begin_admitted_batch(uint64_t caller, uint64_t oldest, uint64_t now);
+  bool has_space_for(uint64_t caller) const {
+    return size() < max_callers || callers_.contains(caller);
+  }
   // Returns the result of a call that was already handled, or nullopt for a new call.
   std::optional<std::string> earlier_result(uint64_t caller, uint64_t id) const;
   void keep_result(uint64_t caller, uint64_t id, type_hash type, std::string result);

@@ -45,7 +45,7 @@ void client_table::drop_notices(session_clients& s,
                                 const std::function<bool(uint64_t id, const notice&)>& which) {
   std::erase_if(s.notices, [&](const auto& n) {
     const bool goes = which(n.first, n.second);
-    if (goes) bytes_ -= cost_of(n.second.entry);
+    if (goes) bytes_ -= cost_(n.second.entry);
     return goes;
   });
 }
@@ -69,7 +69,7 @@ bool client_table::demonitor(client who) {
 }
 
 void client_table::add_notice(client to, std::string entry, log_time now) {
-  bytes_ += cost_of(entry);
+  bytes_ += cost_(entry);
   auto& s = change(to, now);
   s.notices[s.version] = {to.number, std::move(entry)};
 }
@@ -145,10 +145,17 @@ absl::Status client_table::adopt(const translator& messages) {
     by_deadline_.emplace(s.deadline, id);
     for (auto& [version, n] : s.notices) {
       TROUPE_TRY_LET(n.entry, messages.convert_entry(n.entry));
-      bytes_ += cost_of(n.entry);
+      bytes_ += cost_(n.entry);
     }
   }
   return absl::OkStatus();
+}
+
+void client_table::count_by(const entry_cost& cost) {
+  cost_ = cost;
+  bytes_ = 0;
+  for (const auto& [id, s] : sessions_)
+    for (const auto& [version, n] : s.notices) bytes_ += cost_(n.entry);
 }
 
 }  // namespace troupe

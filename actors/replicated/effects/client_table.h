@@ -14,6 +14,7 @@
 #include "../../../proto/ids.h"
 #include "../types/client.h"
 #include "../types/program_types.h"
+#include "../types/value_size.h"
 
 namespace troupe {
 
@@ -67,6 +68,7 @@ class client_table {
   // The earliest deadline of any session; 0 if there is no session.
   log_time due() const { return log_time(by_deadline_.empty() ? 0 : by_deadline_.begin()->first); }
   size_t bytes() const { return bytes_; }
+  void count_by(const entry_cost& cost);
   // A restored cluster must not repeat the versions and ids of the old one.
   void raise_version(uint64_t by) { version_ += version_ != 0 ? by : 0; }
 
@@ -105,6 +107,7 @@ class client_table {
   // The following fields are derived from those above, and are not saved.
   std::set<std::pair<uint64_t, uint64_t>> by_deadline_;
   size_t bytes_ = 0;
+  entry_cost cost_;
 };
 
 }  // namespace troupe

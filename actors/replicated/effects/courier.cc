@@ -20,7 +20,10 @@ courier::courier(caf::actor_config& config, raft node, const actor_description& 
       loop_({.pause_between_polls = pause_between_polls,
              .pause_after_failure = pause_after_failure,
              .min_timeout = front::attempt_timeout(node_.config().timing),
-             .max_timeout = 16 * front::attempt_timeout(node_.config().timing)}) {}
+             .max_timeout = 16 * front::attempt_timeout(node_.config().timing),
+             // Every shard has a courier, even if its entities make no calls.
+             .longest_pause_between_polls = std::chrono::milliseconds(program.is_shard ? 50 : 0)}) {
+}
 
 caf::behavior courier::make_behavior() {
   lifetime::manage(this);

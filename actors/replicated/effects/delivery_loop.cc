@@ -31,7 +31,9 @@ void delivery_loop::on_polled(const poll& p, log_index at, instant now) {
   // The state at `at` may have items for that destination, so `at` must not count as polled.
   const bool has_delivery_ended = p.deliveries != deliveries_;
   if (!has_delivery_ended) polled_ = std::max(polled_, at);
-  pause_until_ = now + options_.pause_between_polls;
+  if (!idle_since_) idle_since_ = now;
+  const auto backoff = std::min((now - *idle_since_) / 100, options_.longest_pause_between_polls);
+  pause_until_ = now + std::max(options_.pause_between_polls, backoff);
 }
 
 // The pause counts from the beginning of the poll, so none follows a poll that has waited long.
@@ -48,6 +50,7 @@ void delivery_loop::on_poll_failed(const poll& p) {
 // -- deliveries -----------------------------------------------------------------------------------
 
 bool delivery_loop::begin_delivery(const std::string& to) {
+  idle_since_.reset();
   auto& d = destinations_[to];
   d.timeout = std::max(d.timeout, options_.min_timeout);
   return !std::exchange(d.is_busy, true);

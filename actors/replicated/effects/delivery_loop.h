@@ -30,6 +30,9 @@ class delivery_loop {
     duration min_timeout{}, max_timeout{};
     // The answer to an acknowledgement has the next items, so no poll need follow a delivery.
     bool acknowledgements_poll = false;
+    // While polls find nothing, the pause between them is a hundredth of the time since the last
+    // delivery, up to this. So a busy actor that has nothing to deliver is seldom polled.
+    duration longest_pause_between_polls{};
   };
   // How long deliveries must fail to count as a stall. An election or a restart takes less time,
   // and so is not reported.
@@ -104,7 +107,8 @@ class delivery_loop {
   std::map<std::string, destination> destinations_;  // those that are busy, slow or failing
   log_index polled_;
   uint64_t deliveries_ = 0;
-  bool owes_poll_ = false;  // a poll that does not wait is due
+  std::optional<instant> idle_since_;  // the first poll after the last delivery
+  bool owes_poll_ = false;             // a poll that does not wait is due
   bool has_waiting_poll_ = false, has_immediate_poll_ = false;
   instant pause_until_ = instant::min(), retry_at_ = instant::min();
 };

@@ -146,5 +146,21 @@ TEST_F(delivery_loop_test, a_stall_ends_when_nothing_waits_for_its_destination) 
   EXPECT_EQ(loop_.stalls().at(0).to, "b");
 }
 
+TEST(delivery_backoff_test, polls_that_find_nothing_become_rarer_until_the_next_delivery) {
+  using std::chrono::milliseconds;
+  delivery_loop loop(
+      {.pause_between_polls = milliseconds(1), .longest_pause_between_polls = milliseconds(50)});
+  const auto pause_after_poll_at = [&](int ms) {
+    const auto at = instant() + milliseconds(ms);
+    loop.on_polled({}, log_index(1), at);
+    return (loop.next_poll().value_or(at) - at) / milliseconds(1);
+  };
+  EXPECT_EQ(pause_after_poll_at(0), 1);
+  EXPECT_EQ(pause_after_poll_at(1000), 10);
+  EXPECT_EQ(pause_after_poll_at(9000), 50);
+  loop.begin_delivery("shard");
+  EXPECT_EQ(pause_after_poll_at(9100), 1);
+}
+
 }  // namespace
 }  // namespace troupe

@@ -39,9 +39,16 @@ class effects {
   // the timer's id.
   template <class M>
   uint64_t after(duration delay, const M& message) {
+    return after<M, duration::rep, duration::period>(delay, message);
+  }
+  template <class M, class Rep, class Period>
+  uint64_t after(std::chrono::duration<Rep, Period> delay, const M& message) {
     static_assert(decltype(timers_of<T>())::template has<M>, "list this type in `timers`");
     auto entry = entry_of(message);
-    return is_readable<M>(entry) ? agenda_.add_timer(delay, std::move(entry)) : 0;
+    return is_readable<M>(entry)
+               ? agenda_.add_timer(agenda_.now() + agenda_.ms_of(timer_delay::of(delay)),
+                                   std::move(entry))
+               : 0;
   }
   // Cancels a timer. Returns false if it has already fired or was cancelled.
   bool cancel(uint64_t timer) { return agenda_.cancel_timer(timer); }
@@ -56,7 +63,7 @@ class effects {
     static_assert(count_responses<M>(responses_of<T>()) == 1,
                   "list one troupe::response for this type in `responses`");
     auto entry = entry_of(request);
-    if (entry.size() > call_table::max_entry_bytes || !is_readable<M>(entry)) return 0;
+    if (!is_readable<M>(entry) || agenda_.is_too_large_for_call(entry)) return 0;
     return agenda_.add_call(target, std::move(entry));
   }
 

@@ -41,7 +41,7 @@ void timer_table::add(uint64_t id, timer t) { index(id, timers_[id] = std::move(
 
 void timer_table::index(uint64_t id, const timer& t) {
   by_time_.emplace(t.first, id);
-  bytes_ += cost_of(t.second);
+  bytes_ += cost_(t.second);
   saved_bytes_ += saved_size(id, t);
 }
 
@@ -51,7 +51,7 @@ std::optional<std::string> timer_table::take(uint64_t id) {
   auto t = found->second;
   timers_.erase(id);
   by_time_.erase({t.first, id});
-  bytes_ -= cost_of(t.second);
+  bytes_ -= cost_(t.second);
   saved_bytes_ -= saved_size(id, t);
   return std::move(t.second);
 }
@@ -70,6 +70,12 @@ byte_pieces timer_table::outline(std::string before, std::string after) const {
     codec::append(to, std::tuple(t.first, t.second.first, type_of_entry(t.second.second)));
   };
   return pieces_of(std::move(before), timers_, append, std::move(after));
+}
+
+void timer_table::count_by(const entry_cost& cost) {
+  cost_ = cost;
+  bytes_ = 0;
+  for (const auto& [id, t] : timers_) bytes_ += cost_(t.second);
 }
 
 }  // namespace troupe

@@ -9,6 +9,7 @@
 
 #include "../../cow_map.h"
 #include "../sessions/snapshot_section.h"
+#include "../types/value_size.h"
 
 namespace troupe {
 
@@ -29,7 +30,10 @@ class timer_table {
   // 0 if there is no timer.
   uint64_t first_due() const { return by_time_.empty() ? 0 : by_time_.begin()->first; }
   size_t bytes() const { return bytes_; }
+  void count_by(const entry_cost& cost);
   const timers_by_id& all() const { return timers_; }
+  // When each timer is due, and its id.
+  const std::set<std::pair<uint64_t, uint64_t>>& by_time() const { return by_time_; }
 
   // The bytes of all() as a value, after `before`.
   section_content save(std::string before) const;
@@ -43,6 +47,7 @@ class timer_table {
   // The rest is derived from that.
   std::set<std::pair<uint64_t, uint64_t>> by_time_;
   size_t bytes_ = 0;
+  entry_cost cost_;
   uint64_t saved_bytes_ = 0;  // of the elements
 };
 

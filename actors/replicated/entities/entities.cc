@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/entities/key_router.h"
+#include "actors/replicated/entities/shard_machine.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
@@ -12,13 +13,14 @@ namespace {
 using untyped::connect_mode;
 
 template <class Connect>
-absl::StatusOr<caf::actor> connect_to_all(size_t shards, Connect connect_to) {
+absl::StatusOr<caf::actor> connect_to_all(size_t shards, std::shared_ptr<void> kept,
+                                          Connect connect_to) {
   std::vector<caf::actor> fronts;
   while (fronts.size() < shards) {
     TROUPE_TRY_LET(auto front, connect_to(group_of_shard(fronts.size())));
     fronts.push_back(std::move(front));
   }
-  return route_by_key(std::move(fronts));
+  return route_by_key(std::move(fronts), std::move(kept));
 }
 
 }  // namespace
@@ -26,6 +28,15 @@ absl::StatusOr<caf::actor> connect_to_all(size_t shards, Connect connect_to) {
 group_kind kind_of(const actor_description& shard) {
   auto kind = untyped::kind_of(shard.types.state_name, shard, nullptr);
   kind.replicas = 3;
+  const auto memory = std::make_shared<entity_memory>();
+  kind.make_machine = [&shard, memory](const std::string& group) {
+    return exactly_once(machine_of_shard(shard, group, memory));
+  };
+  kind.on_start = [start_couriers = kind.on_start, memory](const std::string& group,
+                                                           const raft& node) {
+    memory->watch(group, node);
+    start_couriers(group, node);
+  };
   return kind;
 }
 
@@ -53,7 +64,7 @@ absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_op
 
 absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t shards,
                                           const group_host& host) {
-  return connect_to_all(shards, [&](const std::string& group) {
+  return connect_to_all(shards, std::make_shared<group_host>(host), [&](const std::string& group) {
     return untyped::connect(host, what, group, host.request_timeout(), connect_mode::at_once);
   });
 }
@@ -64,7 +75,7 @@ absl::StatusOr<caf::actor> connect_router(const actor_description& what, size_t 
                                           client_options options) {
   if (!options.group.empty())
     return absl::InvalidArgumentError("group: must be empty, since each key has its own shard");
-  return connect_to_all(shards, [&](std::string group) {
+  return connect_to_all(shards, nullptr, [&](std::string group) {
     options.group = std::move(group);
     return untyped::connect(system, what, addresses, options, connect_mode::at_once);
   });

@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/in_process.h"
 #include "actors/replicated/entities/sample_entities.h"
+#include "actors/replicated/types/own_request.h"
 #include "storage/on_disk.h"
 
 namespace samples {
@@ -78,6 +79,7 @@ class entities_test : public testing::Test {
     for (uint64_t other = 1; other <= size_; ++other)
       o.cluster[node_id(other)] = std::to_string(other);
     o.request_timeout = timeout;
+    o.entity_memory = memory_;
     o.resolve = in_process_network::resolver_of(network_);
     o.storage = storage::open_groups_on_disk(
                     {.dir = absl::StrCat(dir_, "/", id), .host = o.id, .journal = MiB(4)},
@@ -133,6 +135,7 @@ class entities_test : public testing::Test {
   };
   const std::string dir_ = absl::StrCat(testing::TempDir(), "/entities-", std::random_device()());
   uint64_t size_ = 1;
+  byte_count memory_;
   config config_;
   caf::actor_system system_{config_};
   std::shared_ptr<in_process_network> network_ = std::make_shared<in_process_network>();
@@ -242,6 +245,62 @@ TEST_F(entities_test, a_shard_that_is_down_stops_only_the_writes_that_need_it) {
   EXPECT_LT(host(1).find(group_of_shard(1))->metrics().committed.value, 100U) << "in batches";
   ASSERT_EQ((create_entity_shards<counter, payer>(host(1))), absl::OkStatus());
   EXPECT_TRUE(becomes_true([&] { return ask(down, get{}) == std::to_string(share); }));
+}
+
+TEST_F(entities_test, writes_wait_in_order_for_a_full_queue_while_those_of_other_keys_pass) {
+  start_cluster(1);
+  const auto from = key_in(0), target = key_in(3);
+  auto neighbour = from + "x";
+  while (entity_detail::shard_of(neighbour, 4) != 0) neighbour += "x";
+  auto shard = host(1).find(group_of_shard(3)).value();
+  const auto pause_calls = [&](uint64_t ms) {
+    shard.write(bytes_of({own_request::pause_calls{ms}})).get();
+  };
+  ASSERT_EQ(ask(target, add{0}), "0");
+  pause_calls(600'000);
+  const plan large{.add = 1, .next = std::string(120'000, 'x')};
+  ASSERT_EQ(ask(from, plan{.next = target, .then = std::vector(70, large)}), "0");
+  const caf::scoped_actor self(system_);
+  self->send(counters_, from, plan{.add = 1, .to = {target}});
+  self->send(counters_, from, add{10});
+  EXPECT_EQ(ask(neighbour, add{1}), "1");
+  EXPECT_EQ(ask(from, get{}), "0");
+  self->send(counters_, from, get{});
+  self->send(counters_, from, add{100});
+  pause_calls(0);
+  for (const int64_t expected : {0, 11, 11, 111})
+    self->receive([&](int64_t n) { EXPECT_EQ(n, expected); },
+                  [](const caf::error& e) { ADD_FAILURE() << to_text(e); });
+  EXPECT_TRUE(becomes_true([&] { return ask(target, get{}) == "71"; }));
+}
+
+TEST_F(entities_test, at_the_memory_limit_all_shards_refuse_only_growth_and_report_it) {
+  memory_ = byte_count(50'000);
+  start_cluster(1);
+  const auto is_full = [this] {
+    return host(1).find(group_of_shard(2))->metrics().usage.data.value_or(data_use()).full;
+  };
+  ASSERT_EQ(ask(key_in(0), plan{.padding = 60'000}), "0");
+  EXPECT_TRUE(is_full());
+  EXPECT_EQ(ask(key_in(1), add{1}), "raft: the entities have reached entity-memory");
+  EXPECT_EQ(ask(key_in(0), add{1}), "1");
+  EXPECT_EQ(ask(key_in(0), plan{.erases = true}), "0");
+  EXPECT_FALSE(is_full());
+  EXPECT_EQ(ask(key_in(1), add{1}), "1");
+}
+
+TEST_F(entities_test, a_handle_with_stale_reads_needs_no_quorum_and_keeps_its_host_running) {
+  start_cluster(2);
+  counters_ = with_read_mode(counters_, read_mode::stale).value();
+  ASSERT_EQ(ask("a", add{1}), "1");
+  ASSERT_TRUE(becomes_true([&] { return ask("a", get{}) == "1"; }));
+  host(2).stop();
+  ASSERT_TRUE(host(2).shutdown(timeout));
+  const auto server = host(1).server();
+  hosts_.erase(1);
+  EXPECT_EQ(ask("a", get{}), "1");
+  counters_ = nullptr;
+  caf::scoped_actor(system_)->wait_for(server);
 }
 
 TEST_F(entities_test, a_retired_message_is_refused_from_clients_and_still_arrives_as_a_call) {

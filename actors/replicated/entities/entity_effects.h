@@ -13,10 +13,43 @@ namespace troupe {
 template <class E>
 class entity_effects;
 
+// A `const` handler may take this as its second parameter.
+class entity_context {
+ public:
+  explicit entity_context(const entity_detail::entity_write& of) : write_(of) {}
+
+  const std::string& key() const { return write_.self().key; }
+  // Cluster time, as the replica that answers estimates it.
+  log_time now() const { return write_.now(); }
+  uint64_t version() const { return write_.version(); }
+
+ private:
+  const entity_detail::entity_write& write_;
+};
+
 namespace entity_detail {
 
+// The braces rule out a handler that takes its effects as `auto&`.
 template <class E, class M>
-using handler_of = overloads::chosen<E, M, entity_effects<E>>;
+concept reads_with_context = !overloads::own<E, M, entity_effects<E>> &&
+                             requires(const E& state, const M& m, const entity_context& context) {
+  state.on(m, {context});
+};
+
+// Makes such a handler look like any other that reads.
+template <class E, class M>
+struct with_context {
+  using messages = types<M>;
+  const E& state;
+  entity_context context;
+
+  auto on(const M& m) const { return state.on(m, context); }
+};
+
+template <class E, class M>
+using handler_of =
+    overloads::chosen<std::conditional_t<reads_with_context<E, M>, with_context<E, M>, E>, M,
+                      entity_effects<E>>;
 
 }  // namespace entity_detail
 
@@ -29,24 +62,36 @@ class entity_effects {
   const std::string& key() const { return write_.self().key; }
   // The key of the entity that has sent this call or response; empty for a client and a timer.
   const std::string& sender() const { return write_.sender(); }
-  // As in effects<T>.
+  // The version of this type of entity, which rises when all members support the next one.
   uint64_t version() const { return write_.version(); }
+  // As in effects<T>.
   log_time now() const { return write_.now(); }
 
   // This entity handles `message` when `delay` has passed in log time. Returns the timer's id.
   template <class M>
   uint64_t after(duration delay, M message) {
+    return after<M, duration::rep, duration::period>(delay, std::move(message));
+  }
+  // The same at a date. One in the past fires at once.
+  template <class M, class Duration>
+  uint64_t at(std::chrono::time_point<std::chrono::system_clock, Duration> when, M message) {
+    return after(timer_delay::exact_ms(when.time_since_epoch()) - write_.calendar_time(),
+                 std::move(message));
+  }
+  // A delay may have any unit and size.
+  template <class M, class Rep, class Period>
+  uint64_t after(std::chrono::duration<Rep, Period> delay, M message) {
     static_assert(decltype(timers_of<E>())::template has<M>, "list this type in `timers`");
     using timer = entity_detail::timer_of<E, M>;
     auto entry = entry_of(timer{key(), write_.next_id(), std::move(message)});
     const bool is_valid = is_readable<timer>(entry);
-    return write_.add_timer(delay, std::move(entry), is_valid);
+    return write_.add_timer(timer_delay::of(delay), std::move(entry), is_valid);
   }
   // Returns false unless this entity has such a timer.
   bool cancel(uint64_t timer) { return write_.cancel_timer(timer); }
 
   // The entity `to` of the type `Target` handles the request exactly once, after the earlier ones
-  // from this entity. If `responses` lists a `response<M, Result>`, this entity then handles that,
+  // from this entity. If this entity has a handler for `response<M, Result>`, it then gets that,
   // with the id that is returned here.
   template <class Target = E, class M>
   uint64_t call(const std::string& to, M request) {
@@ -55,8 +100,7 @@ class entity_effects {
     using call = entity_detail::request_to<Target, M>;
     auto entry = entry_of(call{to, write_.self(), std::move(request)});
     const bool is_valid = is_readable<call>(entry);
-    return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid,
-                           entity_detail::parsed_schema_of<call>());
+    return write_.add_call({id_of<Target>(), to}, std::move(entry), is_valid);
   }
 
   // When the handler returns, the entity's state and all its timers are gone. Its calls go on.

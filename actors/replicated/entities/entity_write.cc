@@ -1,92 +1,136 @@
 #include "actors/replicated/entities/entity_write.h"
 
 #include <algorithm>
-#include <atomic>
+#include <new>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "actors/protocol/messages/errors.h"
-#include "proto/check.h"
-#include "proto/trace.h"
+#include "actors/replicated/entities/shard_draft.h"
+#include "actors/replicated/handler.h"
 
 namespace troupe::entity_detail {
 namespace {
 
-// Keys and errors are what users wrote, so they are escaped and shortened for the log.
-std::string printable(const std::string& text) {
-  constexpr size_t max_shown = 200;
-  return absl::CHexEscape(text.substr(0, max_shown)) + (text.size() > max_shown ? "..." : "");
+using cause = handled_message::cause;
+
+// Null if the message is a response that its entity does not handle.
+const entity_handler* handler_for(const shard_draft& shard, const addressed_message& m) {
+  const auto found = m.type->handlers.find(m.to.type);
+  if (found == m.type->handlers.end()) return nullptr;
+  return found->second.is_listed || shard.store().logs_outcomes() ? &found->second : nullptr;
 }
 
-// The size that the limits count. A call that is shorter than `bytes_per_call` reaches none of
-// them, so it is not decoded, and counts as 0.
-size_t counted_size_of_call(std::string_view entry, const parsed_schema& schema) {
-  const auto body = parse_entry(entry).value_or(message_entry{}).body;
-  return body.size() >= entity_write::bytes_per_call ? size_of_value(body, schema) : 0;
+caf::error check_since_version(const shard_draft& shard, const addressed_message& m) {
+  if (!m.entry.since) return {};
+  const auto version = shard.store().version_of(m.to.type);
+  return m.entry.since.value <= version ? caf::error() : too_early_error(m.entry.since, version);
 }
 
-compat::inspect_error inspect_index(auto& f, agenda_index& i) {
-  return TROUPE_FIELDS(f, i.pending, i.failing, i.large_calls, i.extra_calls);
+// No later handler could run on a state that cannot be loaded, not even to erase it.
+caf::error check_state(const entity_type& type, std::string_view state) {
+  if (!type.is_loadable(state))
+    return make_error(raft_errc::invalid, "the state of the entity could not be loaded again");
+  if (state.size() <= entity_limits::state_bytes) return {};
+  const auto size = size_of_value(state, type.parsed);
+  if (size <= entity_limits::state_bytes) return {};
+  return make_error(raft_errc::too_large,
+                    absl::StrCat("the state of an entity has at most ", entity_limits::state_bytes,
+                                 " bytes, not ", size));
 }
 
-// A million timers may fail at once, so the process logs one failure a second.
-bool may_log_failure() {
-  static std::atomic<int64_t> last_second = 0;
-  const auto now = std::chrono::steady_clock::now().time_since_epoch() / std::chrono::seconds(1);
-  return last_second.exchange(now) != now;
+// In a log of requests, std::bad_alloc in a write stops this replica: the others may have enough
+// memory, so answering with an error would make them diverge.
+bool run_guarded(const shard_draft& shard, const addressed_message& m,
+                 const entity_handler& handler, handled_message& h) {
+  try {
+    const auto state = shard.load(m.to);
+    if (!state.ok()) {
+      h.fail(cause::limit, make_error(raft_errc::invalid, std::string(state.status().message())));
+      return true;
+    }
+    entity_write w(shard, m, *state, h);
+    return handler.run(m.entry.body, w);
+  } catch (const std::bad_alloc&) {
+    if (!shard.store().logs_outcomes() && !m.is(entity_message::kind::read)) throw;
+    h.fail(cause::handler, error_of_exception());
+  } catch (...) {
+    h.fail(cause::handler, error_of_exception());
+  }
+  return true;
 }
 
 }  // namespace
 
-const parsed_schema& parse_schema(const codec::description& of) {
-  return *new parsed_schema(codec::schema::parse(of.schema));
+void handled_message::fail(cause by, caf::error why) {
+  if (!why) return;
+  outcome = {.entity = std::move(outcome.entity), .event = std::move(outcome.event)};
+  result = error_result(why);
+  error = std::move(why);
+  failed_by = by;
 }
 
-agenda_index::agenda_index() = default;
-agenda_index::agenda_index(agenda_index&& other) noexcept = default;
-agenda_index& agenda_index::operator=(agenda_index&& other) noexcept = default;
-agenda_index::~agenda_index() = default;
-
-caf::error inspect(codec::reader& f, agenda_index& i) { return inspect_index(f, i); }
-caf::error inspect(codec::writer& f, agenda_index& i) { return inspect_index(f, i); }
-caf::error inspect(codec::describer& f, agenda_index& i) { return inspect_index(f, i); }
-
-void agenda_index::on_response(uint64_t id) {
-  const auto call = large_calls.find(id);
-  if (call == large_calls.end()) return;
-  const auto& [target, extra] = call->second;
-  auto& sum = extra_calls[target];
-  TROUPE_CHECK(sum >= extra, "the sum of a target includes each of its large calls");
-  sum -= extra;
-  if (sum == 0) extra_calls.erase(target);
-  large_calls.erase(id);
+std::optional<handled_message> run_handler(const shard_draft& shard, const addressed_message& m) {
+  handled_message h{{m.to}};
+  if (m.is(entity_message::kind::listing)) {
+    const auto what = codec::decode_stored<list_entities>(m.entry.body);
+    if (!what) return std::nullopt;
+    h.fail(cause::limit, check_listing(*what));
+    if (!h.error) h.result = result_with(shard.store().list(m.to.type, *what));
+    return h;
+  }
+  const auto* handler = handler_for(shard, m);
+  // Release 0.5.0 goes on showing a response as failing when it has lost its handler.
+  if (m.is_event() && (handler != nullptr || shard.store().logs_outcomes()))
+    h.outcome.event = {m.is(entity_message::kind::timer), m.id};
+  if (handler == nullptr) {
+    if (const auto error = m.type->error_in(m.entry.body); !error.empty())
+      log_failure(m.to.key, "has no handler for the error of its call", m.from.key + ": " + error);
+    return h;
+  }
+  if (!m.is_event())
+    h.fail(cause::limit,
+           check_own_key(m.to.key, shard.store().group(), shard.program().shard_count()));
+  if (!h.error) h.fail(cause::rollout, check_since_version(shard, m));
+  if (!h.error && !run_guarded(shard, m, *handler, h)) return std::nullopt;
+  return h;
 }
 
-std::string agenda_index::problem() const {
-  if (failing.empty()) return "";
-  const auto& [type, key] = failing.begin()->second;
-  return absl::StrCat(
-      "a timer or response of ", type, " '", printable(key), "' keeps failing",
-      failing.size() > 1 ? absl::StrCat(", and ", failing.size() - 1, " more") : "");
+void retry_later(const shard_draft& shard, const addressed_message& m, handled_message& h,
+                 bool is_failure) {
+  constexpr size_t max_error_bytes = 500;
+  if (!h.outcome.event) return;
+  auto& event = *h.outcome.event;
+  auto& retry = event.retry.emplace();
+  retry.due = shard.now().value + entity_write::retry_ms;
+  if (event.fired == 0) {
+    begin_entry(m.entry.id, m.entry.since, retry.entry);
+    retry.entry += m.entry.body;
+  }
+  if (!is_failure) return;
+  event.error = to_text(h.error).substr(0, max_error_bytes);
+  log_failure(m.to.key,
+              absl::StrCat("has failed at a ", event.is_timer ? "timer" : "response", " of ",
+                           shard.program().at(m.to.type).name, ", which will be repeated"),
+              event.error);
 }
 
-entity_write::entity_write(const shard_parts& shard, type_hash type, const std::string& key,
-                           origin from, const std::string& sender)
-    : shard_(shard), self_{type, key}, origin_(from), sender_(sender) {}
+// -- entity_write ---------------------------------------------------------------------------------
 
-entity_write::~entity_write() = default;
-
-void entity_write::forget_timer(uint64_t id) { shard_.index.pending.erase({self_, id}); }
-void entity_write::note_success(uint64_t id) { shard_.index.failing.erase(id); }
-
-uint64_t entity_write::add_timer(duration delay, std::string entry, bool is_readable) {
-  return hold({std::move(entry), "", delay}, is_readable);
+log_time entity_write::now() const { return shard_.now(); }
+std::chrono::milliseconds entity_write::calendar_time() const { return shard_.calendar_time(); }
+uint64_t entity_write::version() const { return shard_.store().version_of(self().type); }
+uint64_t entity_write::next_id() const {
+  return shard_.last_id() + made_.outcome.effects.size() + 1;
 }
 
-uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_readable,
-                                const parsed_schema& schema) {
-  auto target = group_of_shard(shard_of(to.key, shard_.shard_count));
-  const auto size = is_readable ? counted_size_of_call(entry, schema) : 0;
+uint64_t entity_write::add_timer(timer_delay delay, std::string entry, bool is_readable) {
+  return hold({timer_queue, std::move(entry), now().value + shard_.store().asked().ms_of(delay)},
+              is_readable);
+}
+
+uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_readable) {
+  const auto queue = shard_.store().queue_to(to);
+  const auto size = is_readable ? counted_size_of_call(entry) : 0;
   // A large call counts as several, so that a bound on their number also bounds their memory.
   const auto extra = size / bytes_per_call;
   held_calls_ += 1 + extra;
@@ -99,112 +143,68 @@ uint64_t entity_write::add_call(const entity_id& to, std::string entry, bool is_
                       absl::StrCat("a write makes at most ", max_waiting_calls, " calls")));
   // A client or a timer can try again later. An entity whose call we handle has acted on it
   // already, so refusing this write would lose what it sent.
-  if (origin_ != origin::other_entity && is_full(target))
-    refuse(make_error(raft_errc::busy, "too many calls wait for " + target));
-  return hold({std::move(entry), std::move(target), {}, extra}, is_readable);
+  if (!refusal_ && !message_.is_from_entity() && shard_.is_full(queue, self()))
+    refuse(make_error(raft_errc::busy, "too many calls wait for " + target_of(queue)),
+           shard_.has_stalled(queue) ? cause::stalled_queue : cause::full_queue);
+  return hold({.queue = queue, .entry = std::move(entry), .extra_calls = extra}, is_readable);
 }
 
 caf::error entity_write::check_callee(const entity_id& to) const {
   if (auto why = check_key(to.key)) return why;
-  if (std::ranges::find(shard_.entity_types, to.type) != shard_.entity_types.end()) return {};
+  if (shard_.program().find(to.type) != nullptr) return {};
   return make_error(raft_errc::invalid, "it calls a type that is none of the host's entities");
 }
 
-// Each target has an equal share of the waiting calls. Otherwise one shard that is down would use
-// them all up, and stop the calls to the others.
-bool entity_write::is_full(const std::string& target) const {
-  const auto& extra = shard_.index.extra_calls;
-  const auto waiting =
-      shard_.asked.calls().count(target) + (extra.contains(target) ? extra.at(target) : 0);
-  return waiting >= max_waiting_calls / shard_.shard_count;
+// A call that is shorter than `bytes_per_call` reaches no limit, so it is not decoded, and counts
+// as 0.
+size_t entity_write::counted_size_of_call(std::string_view entry) const {
+  const auto call = entry.size() >= bytes_per_call ? shard_.program().address(entry) : std::nullopt;
+  return call ? size_of_value(call->entry.body, call->type->schema) : 0;
 }
 
-uint64_t entity_write::hold(held_effect effect, bool is_readable) {
+uint64_t entity_write::hold(entity_effect effect, bool is_readable) {
   if (!is_readable)
     refuse(make_error(raft_errc::invalid, "a timer or call could not be decoded again"));
   const auto id = next_id();
-  held_.push_back(std::move(effect));
+  made_.outcome.effects.push_back(std::move(effect));
   return id;
 }
 
 // The first reason counts, since the later ones may only follow from it. No error is no reason.
-void entity_write::refuse(caf::error why) {
-  if (!refusal_) refusal_ = std::move(why);
+void entity_write::refuse(caf::error why, cause by) {
+  if (refusal_) return;
+  refusal_ = std::move(why);
+  refused_by_ = by;
 }
 
 // Only a timer of this entity can be cancelled: one that this write has set, or an earlier one.
 bool entity_write::cancel_timer(uint64_t id) {
-  const auto first_held = shard_.asked.last_id() + 1;
+  const auto first_held = shard_.last_id() + 1;
   const bool is_held = id >= first_held && id < next_id();
   const bool is_own_timer =
-      is_held ? held_[id - first_held].is_timer() : shard_.index.pending.contains({self_, id});
-  return is_own_timer && cancelled_.insert(id).second;
+      is_held ? made_.outcome.effects[id - first_held].is_timer() : shard_.has_timer(self(), id);
+  const bool is_firing = id == message_.id;
+  return is_own_timer && !is_firing && cancelled_.insert(id).second;
 }
 
-bool entity_write::sets_timer() const { return std::ranges::any_of(held_, &held_effect::is_timer); }
-
-// The agenda numbers effects in the order in which they are added, and the handler has got those
-// ids already. So a timer that the same write has cancelled is added too, and then removed.
-void entity_write::commit() {
-  TROUPE_CHECK(!refusal_, "a refused write has no effects");
-  const auto last_promised_id = next_id() - 1;
-  for (auto& effect : held_) add_to_agenda(std::move(effect));
-  TROUPE_CHECK(shard_.asked.last_id() == last_promised_id, "effects keep the ids that they got");
-  if (erases_) cancel_all_timers();
-  for (const auto id : cancelled_) remove_timer(id);
+void entity_write::fail(const caf::error& why) {
+  made_.fail(cause::handler, why ? why : make_error(raft_errc::invalid));
 }
 
-void entity_write::add_to_agenda(held_effect effect) {
-  auto& index = shard_.index;
-  if (effect.is_timer()) {
-    const auto id = shard_.asked.add_timer(effect.delay, std::move(effect.entry));
-    index.pending[{self_, id}] = id;
+void entity_write::finish(std::string state) {
+  if (refusal_) return made_.fail(refused_by_, refusal_);
+  auto& outcome = made_.outcome;
+  if (erases_) {
+    outcome.state = {state_change::kind::erased};
     return;
   }
-  const auto id = shard_.asked.add_call(effect.target, std::move(effect.entry));
-  if (effect.extra_calls == 0) return;
-  index.large_calls[id] = {effect.target, effect.extra_calls};
-  index.extra_calls[effect.target] += effect.extra_calls;
-}
-
-// A timer that outlived its entity would create it again.
-void entity_write::cancel_all_timers() {
-  const auto& pending = shard_.index.pending;
-  for (auto timer = pending.lower_bound({self_, 0}); timer != pending.end(); ++timer) {
-    const auto& [owner, id] = timer->first;
-    if (owner != self_) break;
-    cancelled_.insert(id);
-  }
-}
-
-void entity_write::remove_timer(uint64_t id) {
-  auto& pending = shard_.index.pending;
-  shard_.asked.cancel_timer(std::as_const(pending).at({self_, id}));
-  pending.erase({self_, id});
-  shard_.index.failing.erase(id);
-}
-
-// A timer is entered in `pending` again, so that it can still be cancelled. A response is not, so
-// that erasing the entity does not drop it: it may bring a refund.
-void entity_write::retry(uint64_t id, std::string entry, const std::string& type,
-                         const caf::error& why) {
-  const auto again = shard_.asked.add_timer(retry_delay, std::move(entry));
-  if (origin_ == origin::timer) shard_.index.pending[{self_, id}] = again;
-  // A full target is no fault of the handler, and needs no operator.
-  if (why == raft_errc::busy) return;
-  shard_.index.failing[id] = {type, self_.key};
-  if (may_log_failure())
-    TROUPE_EVENT(warn) << "a " << (origin_ == origin::timer ? "timer" : "response") << " of "
-                       << type << " '" << printable(self_.key)
-                       << "' has failed, and will be repeated: " << printable(to_text(why));
-}
-
-void log_failed_call(const std::string& caller, const std::string& target,
-                     const std::string& error) {
-  if (may_log_failure())
-    TROUPE_EVENT(warn) << "the entity '" << printable(caller)
-                       << "' has no handler for the error of its call to '" << printable(target)
-                       << "': " << printable(error);
+  outcome.cancelled.assign(cancelled_.begin(), cancelled_.end());
+  const auto& type = shard_.program().at(self().type);
+  const bool needs_no_storage = !state_ && state == type.new_state() &&
+                                std::ranges::none_of(outcome.effects, &entity_effect::is_timer);
+  if (needs_no_storage) return;
+  outcome.state = {state_change::kind::whole, std::move(state)};
+  made_.fail(cause::limit, check_state(type, outcome.state.bytes));
 }
 
 }  // namespace troupe::entity_detail

@@ -38,6 +38,7 @@ class handle_description<E, types<Ms...>> {
      ...);
     b.add_request(described_type::of<listing_of<E>>(), codec::description_of<entity_keys>(),
                   listing_kind());
+    b.fields().is_shard = true;
     return b.fields();
   }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/replicated/entities/keys.h"
+#include "actors/replicated/sessions/front.h"
 #include "actors/runtime/compat/proxy.h"
 #include "caf/actor_cast.hpp"
 #include "caf/actor_config.hpp"
@@ -50,10 +51,15 @@ caf::behavior lister(caf::event_based_actor* self, const std::vector<caf::actor>
   }};
 }
 
-class key_router final : public compat::proxy {
+class key_router final : public compat::proxy, public front_router {
  public:
-  key_router(caf::actor_config& config, std::vector<caf::actor> fronts)
-      : proxy(config), fronts_(std::move(fronts)) {}
+  key_router(caf::actor_config& config, std::vector<caf::actor> fronts, std::shared_ptr<void> kept)
+      : proxy(config), fronts_(std::move(fronts)), kept_(std::move(kept)) {}
+
+  const std::vector<caf::actor>& fronts() const override { return fronts_; }
+  caf::actor with_fronts(std::vector<caf::actor> others) const override {
+    return route_by_key(std::move(others), kept_);
+  }
 
  private:
   void forward(caf::strong_actor_ptr sender, caf::message_id id, caf::message m,
@@ -84,14 +90,15 @@ class key_router final : public compat::proxy {
   }
 
   const std::vector<caf::actor> fronts_;
+  const std::shared_ptr<void> kept_;
 };
 
 }  // namespace
 
-caf::actor route_by_key(std::vector<caf::actor> fronts) {
+caf::actor route_by_key(std::vector<caf::actor> fronts, std::shared_ptr<void> kept) {
   const auto first = fronts.front();
   auto router = caf::actor_cast<caf::actor>(
-      compat::make_proxy<key_router>(first.home_system(), std::move(fronts)));
+      compat::make_proxy<key_router>(first.home_system(), std::move(fronts), std::move(kept)));
   first->attach_functor([address = router.address()](const caf::error& reason) {
     if (const auto running = caf::actor_cast<caf::actor>(address))
       static_cast<key_router*>(caf::actor_cast<caf::abstract_actor*>(running))

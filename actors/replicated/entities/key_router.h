@@ -2,13 +2,15 @@
 // in the sender's thread. So a sender's requests for one key keep their order.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "caf/actor.hpp"
 
 namespace troupe::entity_detail {
 
-// `fronts` has one for each shard. They exit together, and the router with them.
-caf::actor route_by_key(std::vector<caf::actor> fronts);
+// `fronts` has one for each shard. They exit together, and the router with them. The router
+// holds `kept` for as long as it has a handle.
+caf::actor route_by_key(std::vector<caf::actor> fronts, std::shared_ptr<void> kept = nullptr);
 
 }  // namespace troupe::entity_detail

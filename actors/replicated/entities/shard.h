@@ -1,55 +1,67 @@
-// A shard: the replicated struct that has the entities of the types `Es` for a range of keys. It
-// unwraps each message, and gives it to a copy of one entity.
+// Derives the shard_program of the entities `Es`. Each program compiles these templates, so they
+// only decode, call a handler, and encode.
 #pragma once
 
 #include <algorithm>
-#include <array>
-#include <new>
+#include <map>
+#include <stdexcept>
 #include <string>
 #include <tuple>
 #include <utility>
 
-#include <caf/expected.hpp>
-
-#include "../../cow_map.h"
 #include "../typed_state.h"
+#include "agenda_index.h"
 #include "entity_effects.h"
 
-namespace troupe {
-namespace entity_detail {
+namespace troupe::entity_detail {
 
-template <class... Es>
-struct shard;
+// -- states --
 
-// -- the types that an entity adds to its shard --
-
-template <class E, class M>
-using response_to = response<request_to<E, M>, typename handler_of<E, M>::stored_value>;
-
-template <template <class, class> class Wrapper, class E, class... Ms>
-constexpr auto wrapped(types<Ms...> /*all*/) {
-  return types<Wrapper<E, Ms>...>();
-}
-
-// A message may be both a request and a timer.
-template <class E, class M>
-constexpr auto wrappers_of() {
-  using as_timer =
-      std::conditional_t<decltype(timers_of<E>())::template has<M>, types<timer_of<E, M>>, types<>>;
-  if constexpr (E::messages::template has<M>)
-    return types<request_to<E, M>, response_to<E, M>>() + as_timer();
-  else
-    return as_timer();
-}
-template <class E, class... Ms>
-constexpr auto all_wrappers_of(types<Ms...> /*all*/) {
-  return (types<>() + ... + wrappers_of<E, Ms>());
+template <class E>
+std::string encode_state(const E& state) {
+  std::string bytes;
+  static_cast<void>(codec::writer(bytes, codec::writer::style::sorted)(state));
+  return bytes;
 }
 
 template <class E>
-constexpr version_range versions_of() {
-  if constexpr (requires { E::versions; }) return E::versions;
-  return {};
+E decode_state(std::string_view bytes) {
+  E state{};
+  codec::reader from(bytes, codec::max_state_depth);
+  if (!from.get_all(state)) throw std::runtime_error("the state of the entity cannot be loaded");
+  return state;
+}
+
+template <class E>
+[[gnu::cold]] entity_type describe_entity() {
+  entity_type t{log_name_of<E>()};
+  if constexpr (requires { E::versions; }) {
+    t.versions = E::versions;
+    t.has_own_versions = true;
+  }
+  t.new_state = []() -> const std::string& {
+    static const auto bytes = encode_state(E{});
+    return bytes;
+  };
+  t.is_loadable = [](std::string_view bytes) {
+    E state{};
+    return codec::reader(bytes, codec::max_state_depth / 2).get_all(state);
+  };
+  if constexpr (requires(E & state, uint64_t to) { state.migrate(to); })
+    t.migrate = [](std::string_view bytes, uint64_t to) {
+      auto state = decode_state<E>(bytes);
+      state.migrate(to);
+      return encode_state(state);
+    };
+  t.take_state = [](codec::reader& from) {
+    E state{};
+    static_cast<void>(from(state));
+    return encode_state(state);
+  };
+  t.put_state = [](std::string_view bytes, codec::writer& into) {
+    static_cast<void>(into(decode_state<E>(bytes)));
+  };
+  return t;
 }
 
 template <class E>
@@ -58,207 +70,133 @@ const std::string& name_of_entity() {
   return name;
 }
 
-// -- one entity --
-
-template <class M, class E>
-concept read_by = handler_of<E, M>::is_read;
-
-template <class E, class M>
-using result_of = caf::expected<typename handler_of<E, M>::value>;
-
-template <class E, class M>
-result_of<E, M> call_handler(auto& state, const M& m, entity_effects<E>* fx) {
-  if constexpr (std::is_void_v<typename handler_of<E, M>::returned>) {
-    handler_of<E, M>::call(state, m, fx);
-    return result_of<E, M>();
-  } else {
-    return handler_of<E, M>::call(state, m, fx);
-  }
-}
-
-// Refuses a state that is too large or could not be loaded again. A single entity that cannot be
-// loaded would make every snapshot of its shard fail.
-template <class E>
-caf::error check_state(std::string_view bytes) {
-  if (E loaded{}; !codec::reader(bytes, codec::max_state_depth / 2).get_all(loaded))
-    return make_error(raft_errc::invalid, "the state of the entity could not be loaded again");
-  return check_state_size(bytes, parsed_schema_of<E>());
-}
-
-template <class E>
-caf::error store(cow_map<std::string, E>& table, const entity_write& w, E state, bool is_new) {
-  static const auto initial = codec::encode(E{});
-  if (w.refusal()) return w.refusal();
-  if (w.erases()) {
-    table.erase(w.self().key);
-    return caf::error();
-  }
-  const auto bytes = codec::encode(state);
-  const bool needs_no_storage = is_new && bytes == initial && !w.sets_timer();
-  if (needs_no_storage) return {};
-  if (auto why = check_state<E>(bytes)) return why;
-  table[w.self().key] = std::move(state);
-  return {};
-}
-
-// Runs the handler on a copy of the entity, so that a failed write changes nothing. std::bad_alloc
-// is rethrown and stops this replica: other replicas may have enough memory, so answering with an
-// error would make them diverge.
-template <class E, class M>
-result_of<E, M> write(cow_map<std::string, E>& table, entity_write& w, const M& m) {
-  try {
-    const auto found = table.find(w.self().key);
-    const bool is_new = found == table.end();
-    E copy = is_new ? E{} : found->second;
-    entity_effects<E> fx(w);
-    auto result = call_handler<E>(copy, m, &fx);
-    if (!result) return result;
-    if (auto why = store(table, w, std::move(copy), is_new)) return why;
-    w.commit();
-    return result;
-  } catch (const std::bad_alloc&) {
-    throw;
-  } catch (...) {
-    return error_of_exception();
-  }
-}
-
-}  // namespace entity_detail
-
-// A shard adds an entity's effects to the agenda only after the write has succeeded, so it needs
-// the agenda itself.
+// The agreed types describe the states of all entities by this struct. Each type is a named field,
+// so a program may append one, and a changed order is refused.
 template <class... Es>
-class effects<entity_detail::shard<Es...>> {
- public:
-  effects(agenda& of, machine_version at, client /*sender*/) : asked(of), version(at) {}
+struct shard_layout {
+  agenda_index index;
+  std::tuple<std::map<std::string, Es>...> tables;
 
-  agenda& asked;
-  machine_version version;
+  friend auto inspect(auto& f, shard_layout& s) {
+    return f(s.index,
+             f.field(name_of_entity<Es>(), std::get<std::map<std::string, Es>>(s.tables))...);
+  }
 };
 
-namespace entity_detail {
+// -- handlers --
+
+template <class E, class M>
+auto call_handler(E& state, const M& m, entity_write& w) {
+  if constexpr (reads_with_context<E, M>) {
+    return with_context<E, M>{state, entity_context(w)}.on(m);
+  } else {
+    entity_effects<E> fx(w);
+    return handler_of<E, M>::call(state, m, &fx);
+  }
+}
+
+// Nobody gets the value that the handler of an event returns, so its type need not be storable.
+template <class E, bool IsEvent, class M>
+void handle(const M& m, entity_write& w) {
+  using chosen = handler_of<E, M>;
+  const auto& stored = w.state();
+  E state = stored ? decode_state<E>(*stored) : E{};
+  w.result().assign(1, value_follows);
+  if constexpr (!std::is_same_v<typename chosen::returned, typename chosen::value>) {
+    const auto result = call_handler(state, m, w);
+    if (!result) return w.fail(result.error());
+    if constexpr (!IsEvent && !std::is_void_v<typename chosen::value>)
+      codec::append(w.result(), *result);
+  } else if constexpr (IsEvent || std::is_void_v<typename chosen::value>) {
+    static_cast<void>(call_handler(state, m, w));
+  } else {
+    codec::append(w.result(), call_handler(state, m, w));
+  }
+  if constexpr (IsEvent || !chosen::is_read) w.finish(encode_state(state));
+}
+
+template <class E, class M>
+using response_to = response<request_to<E, M>, typename handler_of<E, M>::stored_value>;
 
 template <class... Es>
-struct shard {
+class shard {
+ public:
   static constexpr size_t count = std::max({shard_count<Es>()...});
   static_assert(((shard_count<Es>() == count) && ...), "all entities need the same shard_count");
 
-  static std::string make_log_name() { return kind_of_shards(count); }
-  using messages = decltype((types<listing_of<Es>...>() + ... +
-                             wrapped<request_to, Es>(typename Es::messages())));
-  using timers = decltype((types<>() + ... + wrapped<timer_of, Es>(timers_of<Es>())));
-  using responses = decltype((types<>() + ... + wrapped<response_to, Es>(typename Es::messages())));
-  using retired = decltype((types<>() + ... + all_wrappers_of<Es>(retired_of<Es>())));
-  static constexpr version_range versions{std::max({versions_of<Es>().oldest.value...}),
-                                          std::max({versions_of<Es>().newest.value...})};
-  // A write may wait for one such batch of every shard on its host.
-  static constexpr size_t max_timers_per_batch = 256;
-
-  template <class E, read_by<E> M>
-  result_of<E, M> on(const request_to<E, M>& r) const {
-    if (auto why = check_own_key(r.key, group.name, count)) return why;
-    const auto& table = table_of<E>();
-    if (const auto found = table.find(r.key); found != table.end())
-      return call_handler<E>(found->second, r.message, nullptr);
-    const E missing{};
-    return call_handler<E>(missing, r.message, nullptr);
-  }
-
-  template <class E, class M>
-  result_of<E, M> on(const request_to<E, M>& r, effects<shard>& fx) {
-    if (auto why = check_own_key(r.key, group.name, count)) return why;
-    const auto from = r.caller.key.empty() ? origin::client : origin::other_entity;
-    entity_write w(parts(fx), id_of<E>(), r.key, from, r.caller.key);
-    return write(table_of<E>(), w, r.message);
-  }
-
-  template <class E, class M>
-  void on(const timer_of<E, M>& t, effects<shard>& fx) {
-    const std::string nobody;
-    entity_write w(parts(fx), id_of<E>(), t.key, origin::timer, nobody);
-    w.forget_timer(t.id);
-    write_or_retry<E>(w, t.message, t);
-  }
-
-  template <class Target, class M, class Result>
-  void on(const response<request_to<Target, M>, Result>& r, effects<shard>& fx) {
-    index.on_response(r.id);
-    const bool is_handled = (respond_as<Es>(r, fx) || ...);
-    if (!is_handled && !r.result && !r.is_result_lost)
-      log_failed_call(r.request.caller.key, r.request.key, r.error);
-  }
-
-  template <class E>
-  caf::expected<entity_keys> on(const listing_of<E>& l) const {
-    const auto& [prefix, after, limit] = l.what;
-    if (auto why = check_listing(l.what)) return why;
-    const auto& table = table_of<E>();
-    entity_keys page;
-    for (auto e = after < prefix ? table.lower_bound(prefix) : table.upper_bound(after);
-         e != table.end() && e->first.starts_with(prefix) && !page.has_more; ++e) {
-      page.has_more = page.keys.size() == limit;
-      if (!page.has_more) page.keys.push_back(e->first);
-    }
-    return page;
-  }
-
-  void migrate(uint64_t to) { (migrate_all(table_of<Es>(), to), ...); }
-  std::string problem_for_operators() const { return index.problem(); }
-
-  // Each type is a named field, so a program may append one, and a changed order is refused.
-  friend auto inspect(auto& f, shard& s) {
-    return f(s.index, f.field(name_of_entity<Es>(), s.template table_of<Es>())...);
-  }
-
-  group_identity group;
-  agenda_index index;
-  std::tuple<cow_map<std::string, Es>...> tables;
-
-  template <class E>
-  cow_map<std::string, E>& table_of() {
-    return std::get<cow_map<std::string, E>>(tables);
-  }
-  template <class E>
-  const cow_map<std::string, E>& table_of() const {
-    return std::get<cow_map<std::string, E>>(tables);
+  static const shard_program& program() {
+    static const auto& made = make();
+    return made;
   }
 
  private:
-  using origin = entity_write::origin;
+  using kind = entity_message::kind;
 
-  entity_write::shard_parts parts(effects<shard>& fx) {
-    static const std::array entity_types{id_of<Es>()...};
-    return {fx.asked, index, fx.version, count, entity_types};
+  [[gnu::cold]] static const shard_program& make() {
+    auto& p = shard_program::make(count, described_type::of<shard_layout<Es...>>());
+    p.builder().fields().make_state = [] { return make_shard_state(program()); };
+    (add_entity<Es>(p, typename Es::messages(), timers_of<Es>()), ...);
+    return p;
   }
 
+  template <class E, class... Requests, class... Timers>
+  static void add_entity(shard_program& p, types<Requests...> /*requests*/,
+                         types<Timers...> /*timers*/) {
+    p.add_type(describe_entity<E>());
+    add_wrapper<E, list_entities, listing_of<E>, entity_keys>(p, kind::listing);
+    p.builder().add_client_message(log_name_of<listing_of<E>>());
+    (add_request<E, Requests>(p), ...);
+    (add_wrapper<E, Timers, timer_of<E, Timers>>(p, kind::timer), ...);
+    (p.add_handler(id_of<timer_of<E, Timers>>(), id_of<E>(), {run<E, timer_of<E, Timers>, true>}),
+     ...);
+  }
+
+  // Any request may be a call, so each has a response.
   template <class E, class M>
-  void write_or_retry(entity_write& w, const M& m, const auto& wrapper) {
-    if (const auto result = write(table_of<E>(), w, m))
-      w.note_success(wrapper.id);
-    else
-      w.retry(wrapper.id, entry_of(wrapper), name_of_entity<E>(), result.error());
+  static void add_request(shard_program& p) {
+    using request = request_to<E, M>;
+    using result = typename handler_of<E, M>::stored_value;
+    add_wrapper<E, M, request, result>(p, handler_of<E, M>::is_read ? kind::read : kind::write);
+    p.builder().add_client_message(log_name_of<request>());
+    p.builder().add_call(response_maker<request, result>::describe());
+    p.add_handler(id_of<request>(), id_of<E>(), {run<E, request, false>});
+    add_wrapper<E, M, response_to<E, M>>(p, kind::response).error_in = [](std::string_view body) {
+      const auto r = codec::decode_stored<response_to<E, M>>(body);
+      return r && !r->is_result_lost ? r->error : std::string();
+    };
+    (add_response_handler<Es, response_to<E, M>, response<M, result>>(p), ...);
   }
 
-  // False unless the caller is an `E` that has a handler for the response.
-  template <class E, class Target, class M, class Result>
-  bool respond_as(const response<request_to<Target, M>, Result>& r, effects<shard>& fx) {
-    if constexpr (decltype(responses_of<E>())::template has<response<M, Result>>) {
-      if (r.request.caller.type != id_of<E>()) return false;
-      entity_write w(parts(fx), id_of<E>(), r.request.caller.key, origin::other_entity,
-                     r.request.key);
-      const response<M, Result> own{r.id, r.request.message, r.result, r.error, r.is_result_lost};
-      write_or_retry<E>(w, own, r);
-      return true;
+  template <class E, class M, class Wrapper, class Result = std::monostate>
+  static entity_message& add_wrapper(shard_program& p, kind what) {
+    p.builder().add_handled(
+        described_type::of<Wrapper>(), codec::description_of<Result>(),
+        [](std::string_view body) { return codec::decode_stored<Wrapper>(body).has_value(); });
+    if (decltype(retired_of<E>())::template has<M>) p.builder().add_retired(id_of<Wrapper>());
+    return p.add_message(id_of<Wrapper>(), what, id_of<E>());
+  }
+
+  template <class Caller, class Wrapper, class Response>
+  static void add_response_handler([[maybe_unused]] shard_program& p) {
+    constexpr bool is_listed = decltype(responses_of<Caller>())::template has<Response>;
+    if constexpr (is_listed || overloads::own<Caller, Response, entity_effects<Caller>>) {
+      const auto respond = [](std::string_view body, entity_write& w) {
+        const auto r = codec::decode_stored<Wrapper>(body);
+        if (r)
+          handle<Caller, true>(
+              Response{r->id, r->request.message, r->result, r->error, r->is_result_lost}, w);
+        return r.has_value();
+      };
+      p.add_handler(id_of<Wrapper>(), id_of<Caller>(), {respond, is_listed});
     }
-    return false;
   }
 
-  template <class E>
-  static void migrate_all(cow_map<std::string, E>& table, uint64_t to) {
-    if constexpr (requires(E & state) { state.migrate(to); })
-      for (const auto& entry : table) table[entry.first].migrate(to);
+  template <class E, class Wrapper, bool IsEvent>
+  static bool run(std::string_view body, entity_write& w) {
+    const auto wrapper = codec::decode_stored<Wrapper>(body);
+    if (wrapper) handle<E, IsEvent>(wrapper->message, w);
+    return wrapper.has_value();
   }
 };
 
-}  // namespace entity_detail
-}  // namespace troupe
+}  // namespace troupe::entity_detail

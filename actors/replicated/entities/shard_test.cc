@@ -1,4 +1,5 @@
-// The machine of one shard, without a cluster.
+// The machine of one shard whose log has requests, as in release 0.5.0. Such logs must replay for
+// ever.
 #include <memory>
 #include <string>
 #include <vector>
@@ -6,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/replicated/entities/sample_entities.h"
+#include "actors/replicated/entities/shard_machine.h"
 #include "actors/replicated/types/own_request.h"
 
 // Two releases of one entity. The second appends fields to the state, to a struct in it and to a
@@ -83,7 +85,7 @@ const int many = std::getenv("TROUPE_FULL_SIZE") != nullptr ? 1'000'000 : 3000;
 
 class shard_test : public testing::Test {
  protected:
-  static constexpr uint64_t retry_ms = entity_write::retry_delay / std::chrono::milliseconds(1);
+  static constexpr uint64_t retry_ms = entity_write::retry_ms;
 
   shard_test() {
     compat::register_types();  // errors need them on CAF 1.x
@@ -290,9 +292,7 @@ TEST_F(shard_test, a_release_may_append_fields_and_types_and_migrate_but_not_reo
 
 TEST_F(shard_test, a_shard_refuses_the_keys_of_others) {
   const auto owner = shard_of("a", 4);
-  auto state = shard_description<counter, payer>().make_state();
-  state->set_group(group_of_shard(owner ^ 1));
-  machine_ = std::make_shared<actor_machine>(std::move(state));
+  machine_ = machine_of_shard(shard_description<counter, payer>(), group_of_shard(owner ^ 1));
   const auto refusal =
       "raft: the key belongs to " + group_of_shard(owner) + ", since shard_count is 4";
   EXPECT_EQ(tell("a", add{1}), refusal);

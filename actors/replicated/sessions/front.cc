@@ -28,7 +28,7 @@ front::front(caf::actor_config& config, options o)
     : base(config),
       kept_(std::move(o.kept)),
       options_(std::move(o)),
-      queue_(options_.timeout, options_.session) {}
+      queue_(options_.timeout, options_.session, options_.repeats_postponed) {}
 
 caf::behavior front::make_behavior() {
   lifetime::manage(this);

@@ -25,6 +25,16 @@
 
 namespace troupe {
 
+// A handle that is no front itself, but passes each request on to one of several.
+class front_router {
+ public:
+  virtual ~front_router() = default;
+
+  virtual const std::vector<caf::actor>& fronts() const = 0;
+  // A handle like this one, with other fronts.
+  virtual caf::actor with_fronts(std::vector<caf::actor> others) const = 0;
+};
+
 class front final : public answering<caf::event_based_actor, raft_errc::shutting_down> {
  public:
   struct options {
@@ -45,6 +55,7 @@ class front final : public answering<caf::event_based_actor, raft_errc::shutting
     bool has_notices = false;  // if true, no reply is delayed, since a notice could overtake it
     std::shared_ptr<void> kept = nullptr;  // until the front exits; settings() does not have it
     bool is_of_host = false;
+    bool repeats_postponed = false;  // see request_queue
   };
 
   // How long the front waits for the outcome of one attempt. A server reports most failures sooner.

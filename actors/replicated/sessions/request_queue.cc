@@ -4,17 +4,19 @@
 #include <utility>
 
 #include "actors/protocol/messages/patience.h"
+#include "actors/replicated/types/entries.h"
 
 namespace troupe {
 namespace {
 
 constexpr size_t call_cost = sizeof(request_queue::call) + 64;
 constexpr size_t full_bundle = 256 << 10, many_bundles = 8;
-// The most bundles in flight in each lane. Only one bundle of reads is allowed, since a second one
+// The most bundles of writes in flight. Only one bundle of reads is allowed, since a second one
 // could see an older state than the first.
-constexpr size_t max_writes = 4, max_reads = 1;
+constexpr size_t max_writes = 4;
 // The requests of a bundle have one deadline, so a bundle takes new ones for this long only.
 constexpr std::chrono::milliseconds gathering_time(50);
+constexpr std::chrono::milliseconds pause_after_postponement(10);
 
 request_queue::lane other(request_queue::lane l) {
   return l == request_queue::writes ? request_queue::reads : request_queue::writes;
@@ -32,8 +34,10 @@ retry_queue<request_queue::bundle> new_lane(uint64_t session) {
 
 }  // namespace
 
-request_queue::request_queue(duration timeout, uint64_t session)
-    : timeout_(timeout), lanes_{new_lane(session), new_lane(session)} {}
+request_queue::request_queue(duration timeout, uint64_t session, bool repeats_postponed)
+    : timeout_(timeout),
+      repeats_postponed_(repeats_postponed),
+      lanes_{new_lane(session), new_lane(session)} {}
 
 void request_queue::add(const request_kind& kind, const compat::content& message,
                         caf::response_promise promise, instant now, uint64_t sender_number) {
@@ -74,7 +78,7 @@ void request_queue::add(const request_kind& kind, const compat::content& message
     r.after = std::max(r.after, earlier->number);
   }
   r.items.add_all(encoded_);
-  r.calls.push_back({std::move(promise), &kind, *tag, encoded_.size(), sender_number});
+  r.calls.push_back({std::move(promise), &kind, *tag, encoded_.size(), sender_number, r.deadline});
 }
 
 request_queue::bundle& request_queue::open_bundle(lane l, instant now) {
@@ -116,7 +120,8 @@ instant request_queue::next_deadline(instant now) {
 
 bool request_queue::may_send(lane l, const bundle& r) const {
   const auto bundles_ahead = r.number - lanes_[l].oldest().number;
-  if (bundles_ahead >= (l == writes ? max_writes : max_reads)) return false;
+  const size_t max_in_flight = l == reads || repeats_postponed_ ? 1 : max_writes;
+  if (bundles_ahead >= max_in_flight) return false;
   const auto& others = lanes_[other(l)];
   // A bundle that was given up is sent only while another bundle waits for it.
   if (r.given_up) return !others.empty() || lanes_[l].size() > 1;
@@ -138,6 +143,12 @@ bool request_queue::settle_oldest(lane l, instant now) {
   auto& oldest = lanes_[l].oldest();
   if (oldest.is_finished()) {
     if (l == writes) pacer_.on_answered(oldest.calls.size(), now);
+    if (l == writes && keep_postponed(now)) {
+      lanes_[l].pause_until(now + pause_after_postponement);
+      if (move_postponed_to_next()) return true;
+      lanes_[l].renew_oldest();
+      return false;
+    }
     respond_to(l, oldest, oldest.code);
     const bool is_refused =
         oldest.code != raft_errc::none && oldest.code != raft_errc::outcome_unknown;
@@ -160,6 +171,52 @@ bool request_queue::settle_oldest(lane l, instant now) {
   // The later bundle is repeated without items, so it can safely take a fresh `since`, which lets
   // it open an expired session whenever this bundle could.
   later.since.reset();
+  return true;
+}
+
+// If the oldest bundle of writes has postponed ones, it responds to the others, keeps only the
+// postponed ones, and returns true. Near the deadline they get their error instead, which unlike
+// `outcome_unknown` says that they had no effect.
+bool request_queue::keep_postponed(instant now) {
+  auto& r = lanes_[writes].oldest();
+  const auto is_postponed = [](std::string_view result) { return result == postponed_result(); };
+  if (!repeats_postponed_ || r.code != raft_errc::none || r.results.size() != r.calls.size() ||
+      std::ranges::none_of(r.results, is_postponed))
+    return false;
+  const auto next_answer_by = now + pause_after_postponement + bounded(timeout_) / 10;
+  bundle answered;
+  const auto items = std::exchange(r.items, {}), results = std::exchange(r.results, {});
+  auto item = items.begin(), result = results.begin();
+  for (auto& c : std::exchange(r.calls, {})) {
+    auto& into = is_postponed(*result) && next_answer_by < c.deadline ? r : answered;
+    into.calls.push_back(std::move(c));
+    into.items.add(*item++);
+    into.results.add(*result++);
+  }
+  respond_to(writes, answered, raft_errc::none);
+  return !r.calls.empty();
+}
+
+// Puts the postponed writes in front of those of the next bundle, so that they hold up no other
+// key. That is not possible if the next bundle waits for a read, which may in turn wait for them.
+bool request_queue::move_postponed_to_next() {
+  auto &all = lanes_[writes], &waiting = lanes_[reads];
+  auto& from = all.oldest();
+  if (all.size() == 1 || from.items.bytes().size() >= many_bundles * full_bundle) return false;
+  auto& to = *all.find(from.number + 1);
+  if (waiting.find(to.after) != nullptr) return false;
+  for (size_t i = 0; i < waiting.size(); ++i)
+    if (auto& after = waiting.find(waiting.oldest().number + i)->after; after == from.number)
+      after = to.number;
+  for (const auto& c : from.calls) {
+    auto& newest = senders_.at(c.promise.source().get()).newest[writes];
+    newest = std::max(newest, to.number);
+  }
+  from.items.add_all(to.items);
+  std::ranges::move(to.calls, std::back_inserter(from.calls));
+  to.items = std::move(from.items);
+  to.calls = std::move(from.calls);
+  to.closed = true;
   return true;
 }
 

@@ -28,8 +28,9 @@ class request_queue {
     caf::response_promise promise;
     const request_kind* kind;
     uint64_t tag;
-    uint32_t count;   // the number of its commands or queries
-    uint64_t sender;  // as client::number
+    uint32_t count;    // the number of its commands or queries
+    uint64_t sender;   // as client::number
+    instant deadline;  // of its first bundle
   };
   struct bundle : retry_state {
     frames items;
@@ -47,7 +48,9 @@ class request_queue {
   };
   enum lane { writes, reads };
 
-  request_queue(duration timeout, uint64_t session);
+  // With `repeats_postponed`, a write that gets postponed_result() is sent again. Only one bundle
+  // of writes is in flight then, since a later one could overtake that write.
+  request_queue(duration timeout, uint64_t session, bool repeats_postponed = false);
 
   // Adds a request to a bundle. A request that cannot be encoded or does not fit is refused at
   // once.
@@ -77,9 +80,12 @@ class request_queue {
   bundle& open_bundle(lane l, instant now);
   bool may_send(lane l, const bundle& r) const;
   bool settle_oldest(lane l, instant now);
+  bool keep_postponed(instant now);
+  bool move_postponed_to_next();
   void respond_to(lane l, bundle& r, raft_errc code);
 
   duration timeout_;
+  bool repeats_postponed_;
   retry_queue<bundle> lanes_[2];
   reply_queue replies_;
   bundle_pacer pacer_;

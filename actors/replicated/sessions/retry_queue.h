@@ -100,6 +100,20 @@ class retry_queue {
     return results;
   }
 
+  // The oldest request, a bundle that was applied, is sent as a new one, with what the
+  // client has left in it. Precondition: all requests are bundles, and no later one was sent.
+  void renew_oldest() {
+    for (auto& r : all_) ++r.number_in_session;
+    ++bundles_;
+    oldest().phase = retry_phase::waiting;
+    oldest().may_be_applied = false;
+    oldest().since.reset();
+  }
+  void pause_until(instant resume) {
+    failure_ = raft_errc::busy;
+    resume_ = resume;
+  }
+
   // Notes that the log has reached `index`. New bundles use the greatest such index as `since`: the
   // later it is, the less likely a bundle is refused as expired.
   void note_index(log_index index) { seen_ = std::max(seen_, index); }

@@ -63,6 +63,7 @@ struct actor_description {
 
   // Further timers that are due wait for the next batch of the log, so that they stall no request.
   size_t max_timers_per_batch = SIZE_MAX;
+  bool is_shard = false;  // of entities, so its log has outcomes
 };
 
 // What a handler's `effects` are made of.

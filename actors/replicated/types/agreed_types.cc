@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/types/own_request.h"
@@ -76,12 +77,18 @@ std::optional<agreed_types> agreed_types::in(std::string_view command) {
   const auto entry = parse_entry(command);
   const auto own = entry ? own_entry_in(*entry) : std::nullopt;
   if (!own || !own->is<own_request::decision>()) return std::nullopt;
+  agreed_types found;
+  auto parts = std::tie(found, found.cluster, found.entity_versions);
+  if (codec::reader(own->payload).get_all(parts)) return found;
   return codec::decode<agreed_types>(own->payload);
 }
 
 // A member that does not know decisions may skip one that has only types, since it changes no
 // result. One that bounds the callers changes the state, so such a member must exit at it.
 std::string agreed_types::command() const {
+  if (cluster != cluster_version::none)
+    return bytes_of({own_request::decision{},
+                     codec::encode(std::tie(*this, cluster, entity_versions)), cluster});
   return bytes_of({own_request::decision{}, codec::encode(*this),
                    bounds_callers ? cluster_version::lives : cluster_version::none});
 }
@@ -98,6 +105,23 @@ absl::Status check_covers(const program_types& program, const agreed_types& agre
   for (const auto& [id, first] : agreed.first_schemas)
     TROUPE_TRY(
         check_same_initial_values(first, type_in(agreed.types, id).schema, type_in(program, id)));
+  // An old decision may have a version that the program has dropped, which harms no replay.
+  entity_version_ranges reached;
+  for (const auto& [name, version] : agreed.entity_versions) reached[name] = {UINT64_MAX, version};
+  return check_entity_versions(program, reached);
+}
+
+absl::Status check_entity_versions(const program_types& program,
+                                   const entity_version_ranges& used) {
+  for (const auto& [name, own] : program.entities) {
+    if (!used.contains(name)) continue;
+    const auto [oldest, newest] = used.at(name);
+    if (oldest >= own.first && newest <= own.second) continue;
+    return absl::FailedPreconditionError(
+        absl::StrCat(codec::printable_name(name), ": the data has version ",
+                     newest > own.second ? newest : oldest, ", and the program supports ",
+                     version_range(own.first, own.second).text()));
+  }
   return absl::OkStatus();
 }
 
@@ -127,6 +151,7 @@ absl::Status check_requirements(const actor_description& program,
   const auto& own = program.types;
   TROUPE_TRY(needs.agreed ? check_program(program, *needs.agreed) : own.can_read(needs.running));
   TROUPE_TRY(check_pending(program, needs.pending, needs.running));
+  TROUPE_TRY(check_entity_versions(own, needs.entities));
   const bool drops_a_type = needs.agreed && needs.agreed->retires_unknown_type(own);
   const bool is_retired_type_pending = needs.retired_at == 0;
   if (drops_a_type && is_retired_type_pending)

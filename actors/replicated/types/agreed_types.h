@@ -30,6 +30,10 @@ struct agreed_types {
   // Older entries and snapshots lack the fields beyond it.
   std::map<type_hash, std::string> first_schemas = {};
   bool bounds_callers = false;  // see caller_table::begin_forgetting
+  // Cluster version 5 has added these, so `inspect` leaves them out. The machine follows the rules
+  // of `cluster` from this decision on.
+  cluster_version cluster = cluster_version::none;
+  std::map<std::string, uint64_t> entity_versions = {};  // by the name of the type
 
   friend auto inspect(auto& f, agreed_types& a) {
     return f(a.types, a.version, a.retired, a.first_schemas, a.bounds_callers);
@@ -52,8 +56,13 @@ struct program_requirements {
   pending_types pending;
   // A log index from which on no retired type was pending or in the log; 0 while one is pending.
   uint64_t retired_at = 0;
+  // Of a shard that logs outcomes: from the oldest stored state of each type to its agreed version.
+  entity_version_ranges entities = {};
 
+  // Release 0.5.0 cannot read an answer that has the last field.
   friend auto inspect(auto& f, program_requirements& r) {
+    if (std::is_same_v<decltype(f), codec::reader&> || !r.entities.empty())
+      return f(r.agreed, r.running, r.pending, r.retired_at, r.entities);
     return f(r.agreed, r.running, r.pending, r.retired_at);
   }
 };
@@ -71,6 +80,7 @@ absl::Status check_program(const actor_description& program, const agreed_types&
 // `written` are the types of the program that has the state.
 absl::Status check_pending(const actor_description& program, const pending_types& pending,
                            const program_types& written);
+absl::Status check_entity_versions(const program_types& program, const entity_version_ranges& used);
 absl::Status check_requirements(const actor_description& program,
                                 const program_requirements& needs);
 

@@ -1,5 +1,6 @@
 #include "actors/replicated/types/codec.h"
 
+#include <algorithm>
 #include <new>
 #include <utility>
 
@@ -86,15 +87,35 @@ void writer::put_sum(uint64_t sum) {
   for (int shift = 0; shift < 64; shift += 8) out_.push_back(static_cast<char>(sum >> shift));
 }
 
+void writer::sort_elements(const std::vector<size_t>& offsets) {
+  if (offsets.empty()) return;
+  const auto start = offsets.front();
+  const auto unsorted = out_.substr(start);
+  std::vector<std::string_view> elements;
+  for (size_t i = 0; i < offsets.size(); ++i) {
+    const auto end = i + 1 < offsets.size() ? offsets[i + 1] : out_.size();
+    elements.push_back(std::string_view(unsorted).substr(offsets[i] - start, end - offsets[i]));
+  }
+  out_.resize(start);
+  std::ranges::sort(elements);
+  for (const auto element : elements) out_ += element;
+}
+
+void image::add(large_map map) {
+  const bool digests = made_for == purpose::digest;
+  if (digests) append_number(bytes, map.size);
+  map.offset = bytes.size();
+  large_maps.push_back(std::move(map));
+  bytes.append(digests ? sizeof(uint64_t) : 1, '\0');
+}
+
 void writer::add_large_map(size_t size,
                            std::function<bool(const image::element_sink&)>&& encode_more,
                            bool (*is_readable)(std::string_view element, int depth)) {
-  if (digests_) append_number(out_, size);
   const auto check = [is_readable, depth = depth_](std::string_view element) {
     return is_readable(element, depth);
   };
-  image_->large_maps.push_back({out_.size(), size, std::move(encode_more), check});
-  out_.append(digests_ ? sizeof(uint64_t) : 1, '\0');
+  image_->add({0, size, std::move(encode_more), check});
 }
 
 }  // namespace troupe::codec

@@ -46,6 +46,18 @@ std::string error_result(const caf::error& error) {
   return error_follows + codec::encode(saved_error{code, category, text});
 }
 
+const std::string& postponed_result() {
+  // Never destroyed, since actors may still run while the process exits.
+  static const auto* const result = new std::string(error_result(
+      make_error(raft_errc::busy, "the write must wait for earlier calls and writes")));
+  return *result;
+}
+
+caf::error too_early_error(machine_version needed, uint64_t running) {
+  return make_error(raft_errc::not_ready, absl::StrCat("requires version ", needed.value,
+                                                       "; the cluster runs ", running));
+}
+
 caf::error error_in(std::string_view result) {
   const auto saved = result.starts_with(error_follows)
                          ? codec::decode<saved_error>(result.substr(1))

@@ -86,7 +86,7 @@ bool is_readable(std::string_view entry) {
   return parsed && codec::decode<M>(parsed->body);
 }
 
-// The bytes that a waiting timer, output, call or notice counts against the bound of its table.
+// About what an entry takes in memory. The bounds of an agenda count by entry_cost (value_size.h).
 inline size_t cost_of(const std::string& entry) { return entry.size() + 128; }
 
 // A result is this byte and the value, or an error.
@@ -94,5 +94,10 @@ inline constexpr char value_follows = 0;
 std::string error_result(const caf::error& error);
 // Returns the error in a result that has no readable value.
 caf::error error_in(std::string_view result);
+// For a message whose `since_version` is not reached.
+caf::error too_early_error(machine_version needed, uint64_t running);
+// The result of a write that has had no effect, because it must wait for a full queue. A front
+// sends such a write again until its deadline. It is an error that equals raft_errc::busy.
+const std::string& postponed_result();
 
 }  // namespace troupe

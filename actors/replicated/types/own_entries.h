@@ -41,6 +41,25 @@ struct call_backlog {
 };
 using call_backlogs = std::map<std::string, call_backlog>;
 
+// The timers and responses of a shard whose handlers keep failing, for operators.
+struct entity_failures {
+  static constexpr size_t max_listed = 1000;
+  struct failure {
+    uint64_t id = 0;
+    std::string type, key, error;
+    bool is_timer = false;
+
+    friend auto inspect(auto& f, failure& x) { return f(x.id, x.type, x.key, x.error, x.is_timer); }
+  };
+
+  uint64_t count = 0;
+  std::vector<failure> oldest = {};
+
+  friend auto inspect(auto& f, entity_failures& x) { return f(x.count, x.oldest); }
+};
+
+std::string result_with(const auto& value) { return value_follows + codec::encode(value); }
+
 // Decodes the value of a result. Returns nullopt for an error, and for the answer to an unknown
 // request.
 template <class T>

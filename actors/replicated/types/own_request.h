@@ -55,13 +55,26 @@ struct pause_calls {   // returns as agenda::pause_calls
   uint64_t ms = 0;
 };
 
+// -- of a shard that logs outcomes (entities/README.md) --
+
+struct members {};   // the first command of command_format::opening_for, with its `readers`
+struct due_work {};  // the second one
+struct outcomes {};  // of the leader itself, with an outcome_entry
+struct failures {};  // a query for entity_failures
+// These two return how many timers and responses they have found.
+struct retry_failures {};
+struct drop_failure {
+  uint64_t id = 0;
+};
+
 // Malformed, or of a later release. As a command it is skipped.
 struct unknown {};
 
 // The log stores the position in this list, so a new request goes just before `unknown`.
 using any = std::variant<known_messages, outputs, acknowledge, description, types, refused,
                          pending_calls, calls, responses, news, report, decision, last_decision,
-                         requirements, name_life, waiting_calls, fail_calls, pause_calls, unknown>;
+                         requirements, name_life, waiting_calls, fail_calls, pause_calls, members,
+                         due_work, outcomes, failures, retry_failures, drop_failure, unknown>;
 
 }  // namespace own_request
 

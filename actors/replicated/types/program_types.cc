@@ -8,7 +8,7 @@
 namespace troupe {
 namespace {
 
-constexpr char retired_part[] = "retired";
+constexpr char retired_part[] = "retired", entities_part[] = "entities";
 
 }  // namespace
 
@@ -19,11 +19,16 @@ std::optional<program_types> program_types::parse(std::string_view bytes) {
   if (!more) parsed->supported = cluster_version::envelopes;
   using ids = std::set<type_hash>;
   if (more) parsed->retired = codec::decode<ids>((*more)[retired_part]).value_or(ids());
+  if (more)
+    parsed->entities = codec::decode<entity_version_ranges>((*more)[entities_part])
+                           .value_or(entity_version_ranges());
   return parsed;
 }
 
 std::string program_types::bytes() const {
-  return codec::encode(with({{retired_part, codec::encode(retired)}}));
+  format_appendix more{{retired_part, codec::encode(retired)}};
+  if (!entities.empty()) more[entities_part] = codec::encode(entities);
+  return codec::encode(with(more));
 }
 
 program_types program_types::with(const format_appendix& more) const {

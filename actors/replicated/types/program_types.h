@@ -29,6 +29,9 @@ struct message_type {
 // A reader ignores the names that it does not know.
 using format_appendix = std::map<std::string, std::string>;
 
+// By the name of a type of entity: an oldest and a newest version of it.
+using entity_version_ranges = std::map<std::string, std::pair<uint64_t, uint64_t>>;
+
 struct program_types {
   static std::optional<program_types> parse(std::string_view bytes);
   std::string bytes() const;
@@ -55,6 +58,7 @@ struct program_types {
   std::set<type_hash> retired;  // bytes() has them in its appendix
   // The program supports at most this version. parse() lowers it for bytes without an appendix.
   cluster_version supported = cluster_version::newest;
+  entity_version_ranges entities = {};  // of a shard: what it supports; also in the appendix
 
   friend auto inspect(auto& f, program_types& p) { return f(p.messages, p.state_name, p.state); }
 };

@@ -46,6 +46,20 @@ std::string schema::bytes() const {
   return encode(packed);
 }
 
+schema schema::of_type(uint32_t index) const {
+  schema alone;
+  std::vector<uint32_t> reached{index};
+  while (alone.types.size() < reached.size()) {
+    for (auto& p : alone.types.emplace_back(types[reached[alone.types.size()]]).parts) {
+      const auto position =
+          static_cast<uint32_t>(std::ranges::find(reached, p.type) - reached.begin());
+      if (position == reached.size()) reached.push_back(p.type);
+      p.type = position;
+    }
+  }
+  return alone;
+}
+
 uint64_t schema::shape() const {
   auto bare = *this;
   for (auto& t : bare.types) {

@@ -53,6 +53,8 @@ struct schema {
   std::string bytes() const;
 
   const type& root() const { return types.front(); }
+  // The schema of one of its `types` alone.
+  schema of_type(uint32_t index) const;
   // A hash of the schema without names, ranks and initial values. Equal values of types with the
   // same shape have equal digests.
   uint64_t shape() const;

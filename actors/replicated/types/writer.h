@@ -36,6 +36,9 @@ struct image {
     std::function<bool(std::string_view element)> is_readable;
   };
 
+  // Appends the placeholder of `map`, and sets its offset.
+  void add(large_map map);
+
   purpose made_for = purpose::snapshot;
   std::string bytes = {};
   std::vector<size_t> field_offsets = {};  // of the outermost struct
@@ -44,7 +47,14 @@ struct image {
 
 class writer : public object_style<writer, false> {
  public:
-  explicit writer(std::string& out) : out_(out) {}
+  enum class style {
+    plain,
+    sorted,  // the elements of hash tables are sorted, so a small change moves none of the others
+    digest,  // as in image::purpose
+  };
+
+  explicit writer(std::string& out, style how = style::plain)
+      : out_(out), digests_(how == style::digest), sorts_(how == style::sorted) {}
   explicit writer(image& out)
       : out_(out.bytes), image_(&out), digests_(out.made_for == image::purpose::digest) {}
 
@@ -61,6 +71,8 @@ class writer : public object_style<writer, false> {
   // Removes the bytes from `start` on, and returns their hash.
   uint64_t take_hash(size_t start);
   void put_sum(uint64_t sum);
+  // Sorts the last elements by their bytes. Each begins at one of `offsets`.
+  void sort_elements(const std::vector<size_t>& offsets);
   void add_large_map(size_t size, std::function<bool(const image::element_sink&)>&& encode_more,
                      bool (*is_readable)(std::string_view element, int depth));
 
@@ -136,6 +148,8 @@ class writer : public object_style<writer, false> {
     } else if constexpr (container<T>) {
       if constexpr (requires { typename T::reader; })
         if (image_ != nullptr) return put_later(x);
+      if constexpr (requires { typename T::hasher; })
+        if (sorts_) return put_sorted(x);
       put_elements(x);
     } else if constexpr (!std::is_empty_v<T>) {
       cannot_store<T>();
@@ -155,6 +169,17 @@ class writer : public object_style<writer, false> {
     }
     if (sums) put_sum(sum);
     image_ = outer;
+  }
+
+  template <class T>
+  void put_sorted(const T& all) {
+    append_number(out_, std::ranges::size(all));
+    std::vector<size_t> offsets;
+    for (const auto& element : all) {
+      offsets.push_back(out_.size());
+      put(element);
+    }
+    sort_elements(offsets);
   }
 
   template <class T>
@@ -180,7 +205,7 @@ class writer : public object_style<writer, false> {
 
   std::string& out_;
   image* image_ = nullptr;  // null inside of containers
-  bool digests_ = false;
+  bool digests_ = false, sorts_ = false;
   int depth_ = 0;
 };
 

@@ -54,6 +54,8 @@ class guest_format final : public command_format {
     return inner_->why_unreadable(other);
   }
   std::string decision_query() const override { return inner_->decision_query(); }
+  bool logs_outcomes() const override { return inner_->logs_outcomes(); }
+  frames opening_for(const readers& members) const override { return inner_->opening_for(members); }
   member_review review_members(const readers& members) const override {
     return inner_->review_members(members);
   }

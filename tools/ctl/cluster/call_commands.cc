@@ -1,5 +1,7 @@
-// Commands about the calls that a replicated actor has made to others, and that still wait.
+// Commands about the calls that a replicated actor has made to others, and that still wait, and
+// about the timers and responses of entities that keep failing.
 #include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/replicated/types/program_types.h"
@@ -63,12 +65,67 @@ absl::StatusOr<action> parse_fail_calls(words args) {
   return [target = args[0]](session& s) { return fail_calls(s, target); };
 }
 
+command_result list_failures(session& s) {
+  TROUPE_TRY(check_has_calls(s));
+  const auto answer = ask_actor(s, read{{}, only({own_request::failures{}})});
+  if (!answer || answer->results.empty()) return say(refused, "no leader answered in time");
+  const auto all = value_in_result<entity_failures>(*answer->results.begin());
+  if (!all) return say(refused, unknown_request);
+  auto listed = nlohmann::json::array();
+  std::string text = all->count == 0 ? "nothing keeps failing\n" : "";
+  for (const auto& f : all->oldest) {
+    const auto* what = f.is_timer ? "timer" : "response";
+    listed.push_back(
+        {{"id", f.id}, {"kind", what}, {"type", f.type}, {"key", f.key}, {"error", f.error}});
+    absl::StrAppend(&text, what, " ", f.id, " of ", absl::CHexEscape(f.type), " '",
+                    absl::CHexEscape(f.key), "': ", absl::CHexEscape(f.error), "\n");
+  }
+  if (all->count > listed.size())
+    absl::StrAppend(&text, "and ", all->count - listed.size(), " more\n");
+  return print_result(s.chosen, {{"count", all->count}, {"failures", listed}}, text);
+}
+
+// `id` is that of the request, and `outcome` what happens to a failure, such as "dropped".
+command_result end_failures(session& s, const own_entry& request, uint64_t id,
+                            const char* outcome) {
+  TROUPE_TRY(check_has_calls(s));
+  const auto answer = ask_actor(s, propose{{}, only(request)});
+  if (!answer || answer->code == raft_errc::outcome_unknown)
+    return say(unknown, "no answer; the command may or may not take effect. Check with `failures`");
+  if (answer->results.empty())
+    return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
+  const auto result = *answer->results.begin();
+  const auto count = value_in_result<uint64_t>(result);
+  if (!count)
+    return say(refused, result.empty() ? "this is no shard of cluster version 5"
+                                       : to_text(error_in(result)));
+  if (*count == 0 && id != 0) return say(refused, absl::StrCat("no failure has the id ", id));
+  return print_result(s.chosen, {{outcome, *count}}, absl::StrCat(*count, " ", outcome, "\n"));
+}
+
+command_result retry_failures(session& s) {
+  return end_failures(s, {own_request::retry_failures{}}, 0, "retried");
+}
+
+absl::StatusOr<action> parse_drop_failure(words args) {
+  uint64_t id = 0;
+  if (!absl::SimpleAtoi(args[0], &id) || id == 0)
+    return absl::InvalidArgumentError(
+        absl::StrCat("'", absl::CHexEscape(args[0]), "' is not an id from `failures`"));
+  return
+      [id](session& s) { return end_failures(s, {own_request::drop_failure{id}}, id, "dropped"); };
+}
+
 }  // namespace
 
 std::span<const command> call_commands() {
   static constexpr command all[] = {
       {"calls", just<list_calls>, "lists the targets for which a replicated actor's calls wait"},
       {"fail-calls TARGET", parse_fail_calls, "answers all calls to that target with an error"},
+      {"failures", just<list_failures>,
+       "lists the entities' timers and responses that keep failing"},
+      {"retry-failures", just<retry_failures>, "runs their handlers again now"},
+      {"drop-failure ID", parse_drop_failure, "drops one of them, for good"},
   };
   return all;
 }

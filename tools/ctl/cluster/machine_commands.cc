@@ -49,7 +49,9 @@ cluster_version report_rise(session& s, const status& before) {
   return now;
 }
 
-void show(const session& s, const printout& p) { print(s.chosen.json ? p.json + "\n" : p.text); }
+void show(const session& s, const printout& p) {
+  print_result(s.chosen, s.chosen.json ? p.json + "\n" : p.text);
+}
 
 // A node drops the connection for an order that its release lacks.
 exit_code explain_order(session& s, const std::optional<admin_reply>& reply) {

@@ -28,7 +28,14 @@ void print(absl::string_view text) {
 
 exit_code print_result(const choices& chosen, const nlohmann::json& fields,
                        const std::string& text) {
-  print(chosen.json ? json_text(fields) + "\n" : text);
+  return print_result(chosen, chosen.json ? json_text(fields) + "\n" : text);
+}
+
+exit_code print_result(const choices& chosen, const std::string& lines) {
+  if (chosen.output != nullptr)
+    *chosen.output += lines;
+  else
+    print(lines);
   return done;
 }
 

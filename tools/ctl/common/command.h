@@ -37,6 +37,7 @@ struct choices {
   trace_context trace;                       // of get, put, del and cas
   bool skip_functions_and_modules = false;   // import
   bool quiet = false;                        // one of many groups: only errors are printed
+  std::string* output = nullptr;  // if set, print_result appends to it instead of printing
 };
 
 struct session {
@@ -99,5 +100,7 @@ void print(absl::string_view text);
 // The same, but with --json a line with `fields` instead. Returns `done`.
 exit_code print_result(const choices& chosen, const nlohmann::json& fields,
                        const std::string& text);
+// For a result that is text or JSON already.
+exit_code print_result(const choices& chosen, const std::string& lines);
 
 }  // namespace troupe::tools

@@ -6,7 +6,6 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "actors/hosts/routing.h"
 #include "tools/ctl/cluster/machine_commands.h"
 #include "tools/ctl/groups/host_commands.h"
 
@@ -15,16 +14,12 @@ namespace {
 
 // Prints the members' digests to stderr unless they are equal.
 check_result::level check_group(session& s, const all_groups& found, const std::string& name) {
-  const auto leader = found.groups.at(name).leader();
-  auto node = leader ? s.node.connect_to(found.known.at(leader), s.chosen.patience, leader)
-                     : absl::NotFoundError("the group has no leader");
-  if (!node.ok()) {
-    say_why(node.status());
+  auto of_group = session_at(s, found, name, found.groups.at(name).leader());
+  if (!of_group.ok()) {
+    say_why(of_group.status());
     return check_result::level::incomplete;
   }
-  node->select(id_of_group(name));
-  session of_group{*std::move(node), s.chosen};
-  const auto compared = compare_states(of_group);
+  const auto compared = compare_states(*of_group);
   const auto* result = std::get_if<check_result>(&compared);
   if (result == nullptr) return check_result::level::incomplete;
   if (result->is != check_result::level::equal) std::cerr << result->shown.text;

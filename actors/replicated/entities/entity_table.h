@@ -1,0 +1,90 @@
+// The stored entities of one type, as bytes. Replicated state.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "actors/cow_map.h"
+#include "actors/replicated/entities/shard_program.h"
+
+namespace troupe::entity_detail {
+
+class entity_table {
+ public:
+  // The layout of the states that a replica has computed by itself, from a log of requests. Their
+  // bytes may differ between the replicas. All other states were in the log.
+  static constexpr uint64_t computed_layout = 0;
+  // What an entity takes in memory beside its key and state.
+  static constexpr size_t overhead = 140;
+
+  struct stored {
+    uint64_t layout = computed_layout;
+    std::string_view bytes;
+  };
+  // Each value is the number of a layout, and then the state.
+  using state_map = cow_map<std::string, std::string>;
+  static stored unpack(std::string_view value);
+
+  entity_table() = default;
+  // `schema` is that of this program.
+  explicit entity_table(std::string schema) : layouts_{{std::move(schema)}} {}
+
+  const state_map& states() const { return states_; }
+  std::optional<stored> find(const std::string& key) const;
+  // The state must be in the newest layout.
+  void put(const std::string& key, std::string_view state);
+  void erase(const std::string& key);
+  size_t bytes() const { return bytes_; }
+
+  // From now on states are logged with this schema and version. The schema is empty until one is
+  // agreed.
+  void agree(const std::string& schema, uint64_t version);
+  uint64_t newest_layout() const { return layouts_.size() - 1; }
+  uint64_t version() const { return layouts_.back().version; }
+  uint64_t oldest_stored_version() const;
+  // Converts the state to the program's type, and migrates it to version(). Exceptions of the
+  // program pass through.
+  absl::StatusOr<std::string> load(stored state, const entity_type& as) const;
+
+  // Whether the leader must log such a state again, because it was computed or has an older
+  // version.
+  bool is_outdated(uint64_t layout) const {
+    return layout == computed_layout || layouts_[layout].version < version();
+  }
+  // Where the leader's pass over the outdated states goes on, if one is under way. It is no part of
+  // the replicated state.
+  const std::optional<std::string>& migrates_from() const { return migrates_from_; }
+  void begin_migration();
+  // A new leader may begin a pass that this replica has seen completed.
+  void continue_migration(const std::optional<std::string>& from) {
+    if (migrates_from_) migrates_from_ = from;
+  }
+
+  // Call it after `inspect` has loaded the table. Returns whether the table is well formed.
+  bool recount();
+  friend auto inspect(auto& f, entity_table& t) { return f(t.layouts_, t.states_); }
+
+ private:
+  struct layout {
+    std::string schema;
+    uint64_t version = 0;
+    // These are derived.
+    size_t states = 0;
+    mutable std::optional<absl::StatusOr<codec::conversion>> to_own = {};
+
+    friend auto inspect(auto& f, layout& l) { return f(l.schema, l.version); }
+  };
+
+  void count(const std::string& key, const std::string& value, int sign);
+
+  std::vector<layout> layouts_;
+  state_map states_;
+  size_t bytes_ = 0;
+  std::optional<std::string> migrates_from_;
+};
+
+}  // namespace troupe::entity_detail

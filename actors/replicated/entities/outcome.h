@@ -1,0 +1,113 @@
+// What the log of a shard holds: the steps that its leader has decided. A replica only carries them
+// out. The fields are in logs, and never change.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "shard_messages.h"
+
+namespace troupe::entity_detail {
+
+// Where an effect waits: 0 is the queue of timers, and n + 1 that of the calls to shard n.
+using queue_id = uint32_t;
+inline constexpr queue_id timer_queue = 0;
+
+// A timer or call.
+struct entity_effect {
+  queue_id queue = timer_queue;
+  std::string entry;
+  uint64_t due = 0;         // the log time at which a timer fires
+  std::string schema = {};  // of a retired type; all others are logged in the agreed types
+  // Not logged: as in agenda_index::large_calls.
+  uint64_t extra_calls = 0;
+
+  bool is_timer() const { return queue == timer_queue; }
+  friend auto inspect(auto& f, entity_effect& e) { return f(e.queue, e.entry, e.due, e.schema); }
+};
+
+// The end of an event, which is a timer or a response. An event has nobody to get an error, so one
+// that fails becomes a timer of the agenda again.
+struct event_end {
+  bool is_timer = false;
+  uint64_t id = 0;                          // that the entity got for the timer or call
+  uint64_t fired = 0;                       // the agenda's timer that has brought the event, if any
+  std::optional<entity_effect> retry = {};  // without an entry, it has that of `fired`
+  std::string error = {};                   // why an operator must look at that retry, if so
+
+  friend auto inspect(auto& f, event_end& e) {
+    return f(e.is_timer, e.id, e.fired, e.retry, e.error);
+  }
+};
+
+struct state_change {
+  // state_patch.h makes and applies the last two.
+  enum class kind : uint8_t { none = 0, erased = 1, whole = 2, spliced = 3, compressed = 4 };
+
+  kind how = kind::none;
+  std::string bytes = {};
+
+  friend auto inspect(auto& f, state_change& c) { return f(c.how, c.bytes); }
+};
+
+// What one run of a handler has done to its entity.
+struct entity_outcome {
+  entity_id entity;
+  state_change state = {};
+  std::vector<entity_effect> effects = {};  // they get the agenda's next ids, in this order
+  std::vector<uint64_t> cancelled = {};
+  std::optional<event_end> event = {};
+
+  bool erases() const { return state.how == state_change::kind::erased; }
+  friend auto inspect(auto& f, entity_outcome& o) {
+    return f(o.entity, o.state, o.effects, o.cancelled, o.event);
+  }
+};
+
+// The results of another shard's calls, which it may ask for again.
+struct handled_calls {
+  uint64_t caller = 0, oldest = 0;  // as in caller_table::begin_batch
+  std::string result_types = {};    // encoded used_types
+  std::vector<std::tuple<uint64_t, type_hash, std::string>> results = {};
+
+  friend auto inspect(auto& f, handled_calls& c) {
+    return f(c.caller, c.oldest, c.result_types, c.results);
+  }
+};
+
+// This shard's calls to a target have had their responses, up to an id.
+struct finished_calls {
+  std::string target;
+  uint64_t up_to = 0;
+  bool are_abandoned = false;  // by an operator
+
+  friend auto inspect(auto& f, finished_calls& c) { return f(c.target, c.up_to, c.are_abandoned); }
+};
+
+struct migration_step {
+  type_hash type = 0;
+  std::optional<std::string> next_key;  // none: the pass over all keys is complete
+
+  friend auto inspect(auto& f, migration_step& m) { return f(m.type, m.next_key); }
+};
+
+// The payload of own_request::outcomes, which replaces one command.
+struct outcome_entry {
+  using step = std::variant<entity_outcome, handled_calls, finished_calls, migration_step>;
+
+  // An entry is valid only after those that were evaluated with it and before it. The numbers show
+  // whether one of them was left out, as when its session has just been evicted.
+  uint64_t number = 0;
+  bool begins_evaluation = false;
+  std::string result;
+  std::vector<step> steps;
+
+  friend auto inspect(auto& f, outcome_entry& e) {
+    return f(e.number, e.begins_evaluation, e.result, e.steps);
+  }
+};
+
+}  // namespace troupe::entity_detail

@@ -1,0 +1,159 @@
+#include "actors/replicated/entities/outcome_maker.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "actors/replicated/entities/state_patch.h"
+#include "actors/replicated/handler.h"
+#include "storage/try.h"
+
+namespace troupe::entity_detail {
+namespace {
+
+// About how many bytes the outcome takes in the log.
+size_t size_of_outcome(const entity_outcome& o) {
+  constexpr size_t of_numbers = 16;
+  size_t size = of_numbers + o.entity.key.size() + o.state.bytes.size() +
+                o.cancelled.size() * sizeof(uint64_t);
+  for (const auto& effect : o.effects)
+    size += of_numbers + effect.entry.size() + effect.schema.size();
+  if (o.event && o.event->retry) size += o.event->retry->entry.size() + o.event->error.size();
+  return size;
+}
+
+}  // namespace
+
+// The memory limit spares calls and responses, since their senders have acted on them already.
+handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired) {
+  using why = handled_message::cause;
+  auto ran = run_handler(draft_, m);
+  if (!ran)
+    ran.emplace(handled_message{{m.to}})
+        .fail(why::limit, make_error(raft_errc::invalid, "the message cannot be decoded"));
+  auto h = *std::move(ran);
+  if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id, fired};
+  if (h.error) return h;
+  if (const auto encoded = encoder_.encode(h.outcome); !encoded.ok())
+    h.fail(why::rollout, make_error(raft_errc::invalid, std::string(encoded.message())));
+  if (size_of_outcome(h.outcome) + h.result.size() > max_outcome_bytes)
+    h.fail(why::limit, make_error(raft_errc::too_large,
+                                  absl::StrCat("a write makes at most ", max_outcome_bytes,
+                                               " bytes of result, timers and calls")));
+  h.fail(why::limit, check_queues(h.outcome));
+  const auto growth = growth_of_memory(h.outcome);
+  if (growth > 0 && free_memory_ <= 0 && !m.is_from_entity())
+    h.fail(why::limit, make_error(raft_errc::read_only, "the entities have reached entity-memory"));
+  if (h.error) return h;
+  free_memory_ -= growth;
+  add_outcome(std::exchange(h.outcome, {}));
+  return h;
+}
+
+bool outcome_maker::add_retry(const addressed_message& m, handled_message failed) {
+  if (has_decided()) return false;
+  retry_later(draft_, m, failed, !failed.has_failed_by(handled_message::cause::rollout));
+  if (!encoder_.encode(failed.outcome).ok()) return false;
+  add_outcome(std::move(failed.outcome));
+  return true;
+}
+
+void outcome_maker::migrate(const entity_id& entity) {
+  std::string error;
+  try {
+    const auto made = add_migrated(entity);
+    if (made.ok()) return;
+    error = std::string(made.message());
+  } catch (...) {
+    error = to_text(error_of_exception());
+  }
+  if (!has_decided()) log_failure(entity.key, "cannot be migrated", error);
+}
+
+absl::Status outcome_maker::add_migrated(const entity_id& entity) {
+  TROUPE_TRY_LET(auto state, draft_.load(entity));
+  entity_outcome o{entity, {state_change::kind::whole, std::move(state).value_or("")}};
+  if (!draft_.program().at(entity.type).is_loadable(o.state.bytes))
+    return absl::InvalidArgumentError("its state could not be loaded again");
+  if (o.state.bytes.size() > max_outcome_bytes)
+    return absl::InvalidArgumentError("its state is too large");
+  TROUPE_TRY(encoder_.encode(o));
+  add_outcome(std::move(o));
+  return absl::OkStatus();
+}
+
+// A patch is possible only against bytes that all replicas have.
+void outcome_maker::add_outcome(entity_outcome&& o) {
+  std::optional<state_change> patch;
+  const auto before =
+      o.state.how == state_change::kind::whole ? draft_.find(o.entity) : std::nullopt;
+  if (before && before->layout != entity_table::computed_layout)
+    patch = make_patch(before->bytes, o.state.bytes);
+  draft_.add(o);
+  entry_bytes_ += size_of_outcome(o);
+  if (patch) o.state = *std::move(patch);
+  add_step(std::move(o));
+}
+
+std::string_view outcome_maker::finish_entry(std::string result) {
+  entry_.number = ++last_number_;
+  entry_.result = std::move(result);
+  command_ = head_;
+  codec::append(command_, entry_);
+  entry_.steps.clear();
+  entry_.begins_evaluation = false;
+  entry_bytes_ = 0;
+  return command_;
+}
+
+// -- bounds ---------------------------------------------------------------------------------------
+//
+// A bound refuses only a write that adds to it. So an entity can always be erased, and can always
+// cancel a timer or replace it by one of the same size.
+
+int64_t outcome_maker::growth_of_timers(const entity_outcome& o) const {
+  if (o.erases()) return 0;
+  const auto& timers = draft_.store().asked().timers().all();
+  const auto& pending = draft_.store().content().index.pending;
+  const auto size_of = [&](uint64_t agenda_id) {
+    return queue_usage::size_in(timer_queue, timers.at(agenda_id).second);
+  };
+  int64_t growth = o.event && o.event->fired != 0 ? -size_of(o.event->fired) : 0;
+  for (const auto id : o.cancelled)
+    if (const auto found = pending.find({o.entity, id}); found != pending.end())
+      growth -= size_of(found->second);
+  for (const auto& effect : o.effects)
+    if (effect.is_timer()) growth += queue_usage::size_in(timer_queue, effect.entry);
+  return growth;
+}
+
+int64_t outcome_maker::growth_of_memory(const entity_outcome& o) const {
+  if (o.erases()) return 0;
+  auto growth = growth_of_timers(o);
+  for (const auto& effect : o.effects)
+    if (!effect.is_timer()) growth += queue_usage::size_in(effect.queue, effect.entry);
+  if (o.state.how != state_change::kind::whole) return growth;
+  const auto before = draft_.find(o.entity);
+  growth += std::ssize(o.state.bytes);
+  return before ? growth - std::ssize(before->bytes)
+                : growth + std::ssize(o.entity.key) + int64_t{entity_table::overhead};
+}
+
+// Clients and timers are postponed long before these bounds on calls are reached. The bounds stop
+// calls between entities that multiply for ever. Such a call fails, since waiting would block the
+// calls behind it.
+caf::error outcome_maker::check_queues(const entity_outcome& o) const {
+  if (o.effects.empty()) return {};
+  const bool adds_timers = growth_of_timers(o) > 0;
+  for (const auto& effect : o.effects) {
+    if (effect.is_timer() && !adds_timers) continue;
+    const auto* what = effect.is_timer() ? "timers" : "waiting calls";
+    if (draft_.usage().of(effect.queue, o.entity) >= max_key_bytes)
+      return make_error(raft_errc::busy, absl::StrCat("the entity has too many ", what));
+    if (effect.is_timer() ? draft_.timer_bytes() >= agenda::max_timer_bytes
+                          : draft_.call_bytes() >= max_call_bytes)
+      return make_error(raft_errc::busy, absl::StrCat("the shard has too many ", what));
+  }
+  return {};
+}
+
+}  // namespace troupe::entity_detail

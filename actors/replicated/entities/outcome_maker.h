@@ -1,0 +1,62 @@
+// Runs handlers for one evaluation at a leader, decides whether their outcomes are within the
+// bounds, and gathers them in entries for the log.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/replicated/entities/outcome_encoder.h"
+#include "actors/replicated/entities/shard_draft.h"
+
+namespace troupe::entity_detail {
+
+class outcome_maker {
+ public:
+  // Only a leader checks these, so a release may change them.
+  static constexpr size_t max_outcome_bytes = 40 << 20;
+  static constexpr int64_t max_key_bytes = 256 << 20;  // in each queue
+  static constexpr size_t max_call_bytes = 1 << 30;
+
+  // Both references must outlive it. `free_memory` is by how much the host's entities may grow.
+  outcome_maker(const shard_store& store, outcome_encoder& encoder, machine::moment now,
+                int64_t free_memory)
+      : draft_(store, now), encoder_(encoder), free_memory_(free_memory) {}
+
+  const shard_draft& draft() const { return draft_; }
+  // Nothing of this evaluation will be logged but a decision.
+  bool has_decided() const { return !encoder_.decision().empty(); }
+  // The entry should take no more steps. One further outcome would still fit into a batch.
+  bool is_entry_full() const { return has_decided() || entry_bytes_ >= 2 << 20; }
+  bool has_steps() const { return !entry_.steps.empty(); }
+  uint64_t last_number() const { return last_number_; }
+
+  // Runs the handler, and adds its outcome if it succeeds. `fired` is as in event_end.
+  handled_message handle(const addressed_message& m, uint64_t fired = 0);
+  // Adds the retry of a timer or response that has failed. Returns whether the members can read it.
+  bool add_retry(const addressed_message& m, handled_message failed);
+  // Logs the entity again, in the newest layout. One that cannot be migrated stays as it is.
+  void migrate(const entity_id& entity);
+  // Its state and effects must be in the agreed types.
+  void add_outcome(entity_outcome&& o);
+  void add_step(auto step) { entry_.steps.emplace_back(std::move(step)); }
+  // Returns the command with the steps so far, and begins the next one. It is valid until the next
+  // call.
+  std::string_view finish_entry(std::string result);
+
+ private:
+  absl::Status add_migrated(const entity_id& entity);
+  int64_t growth_of_timers(const entity_outcome& o) const;
+  int64_t growth_of_memory(const entity_outcome& o) const;
+  caf::error check_queues(const entity_outcome& o) const;
+
+  shard_draft draft_;
+  outcome_encoder& encoder_;
+  int64_t free_memory_;
+  uint64_t last_number_ = draft_.store().content().last_number;
+  outcome_entry entry_{.begins_evaluation = true};
+  size_t entry_bytes_ = 0;
+  const std::string head_ = bytes_of({own_request::outcomes{}, "", cluster_version::outcomes});
+  std::string command_;
+};
+
+}  // namespace troupe::entity_detail

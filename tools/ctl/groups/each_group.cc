@@ -1,0 +1,95 @@
+// Commands for one group that ctl repeats for all groups of the hosts.
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "actors/hosts/last_announcement.h"
+#include "actors/hosts/routing.h"
+#include "actors/replicated/entities/keys.h"
+#include "tools/ctl/common/admin.h"
+#include "tools/ctl/groups/host_commands.h"
+
+namespace troupe::tools {
+namespace {
+
+struct group_choice {
+  enum class kinds : uint8_t { all, of_program, actors, shards };
+
+  kinds wanted = kinds::all;
+  node_id host = {};  // only the replicas on this host; 0: the leaders
+};
+
+bool is_chosen(const group_choice& choice, const std::string& name, const host_survey& group) {
+  using kinds = group_choice::kinds;
+  if (choice.host)
+    return group.at(choice.host) != nullptr &&
+           group.at(choice.host)->group().state() == proto::Group::LIVE;
+  if (choice.wanted == kinds::shards)
+    return entity_detail::shards_of_kind(group.newest().value_or(proto::Group()).kind()) != 0;
+  return choice.wanted == kinds::all || name != system_group;
+}
+
+command_result run_in_group(session& s, const group_choice& choice, const action& act,
+                            std::string& output) {
+  if (choice.wanted == group_choice::kinds::actors)
+    if (const auto own = status_of(s); own && own->machine.description.empty()) return done;
+  s.chosen.output = &output;
+  return act(s);
+}
+
+command_result run_in_groups(session& s, const group_choice& choice, const action& act) {
+  TROUPE_TRY_LET(const auto found, survey_hosts(s));
+  if (choice.host && !found.hosts.has_answered(choice.host))
+    return say(refused, absl::StrCat("host ", choice.host.value, " is unknown or does not answer"));
+  auto results = nlohmann::json::object();
+  std::vector<std::string> failed;
+  for (const auto& [name, group] : found.groups) {
+    if (!is_chosen(choice, name, group)) continue;
+    std::string output;
+    auto at = session_at(s, found, name, choice.host ? choice.host : group.leader());
+    const auto end = at.ok() ? run_in_group(*at, choice, act, output) : at.status();
+    if ((end.ok() ? *end : say_why(end.status())) != done) {
+      say(refused, "the command has failed for " + absl::CHexEscape(name));
+      failed.push_back(name);
+    }
+    for (const auto line : absl::StrSplit(output, '\n', absl::SkipEmpty())) {
+      if (s.chosen.json)
+        results[name] = nlohmann::json::parse(line, nullptr, /*allow_exceptions=*/false);
+      else
+        print(absl::StrCat(absl::CHexEscape(name), ": ", line, "\n"));
+    }
+  }
+  print_result(s.chosen, {{"groups", results}, {"failed", failed}}, "");
+  return failed.empty() ? done : degraded;
+}
+
+}  // namespace
+
+absl::StatusOr<session> session_at(session& s, const all_groups& found, const std::string& group,
+                                   node_id host) {
+  if (!host) return absl::NotFoundError("the group has no leader");
+  TROUPE_TRY_LET(auto node, s.node.connect_to(found.known.at(host), s.chosen.patience, host));
+  node.select(id_of_group(group));
+  return session{std::move(node), s.chosen};
+}
+
+std::optional<action> for_each_group(words line, action act) {
+  using kinds = group_choice::kinds;
+  const auto& name = line[0];
+  group_choice choice;
+  if (name == "snapshot")
+    choice.host = parse_id(line[1]).value_or(node_id());
+  else if (name == "calls")
+    choice.wanted = kinds::actors;
+  else if (name == "failures" || name == "retry-failures")
+    choice.wanted = kinds::shards;
+  else if (name == "upgrade" && line.size() > 1)
+    choice.wanted = kinds::of_program;  // the system group has no such version
+  else if (name != "upgrade" && name != "versions")
+    return std::nullopt;
+  return [choice, act = std::move(act)](session& s) { return run_in_groups(s, choice, act); };
+}
+
+}  // namespace troupe::tools

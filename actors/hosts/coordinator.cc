@@ -41,6 +41,7 @@ coordinator::coordinator(handle::pointer self, options o)
       queue_(options_.own.run),
       next_sweep_(now() + sweep_interval(options_.config)),
       next_check_(now() + bounded(options_.config.check_interval)) {
+  update_versions();
   pulse_.set(self_, now());
   probe_.set(self_, now() + probe_interval);
   if (options_.balance_leaders) balance_.set(self_, now() + balance_interval);
@@ -104,6 +105,15 @@ void coordinator::update_pace() {
   host_.load.pace.update(longest, pulses_.has_unpaced_host(), now());
 }
 
+// A group that sleeps may now be able to raise its cluster version.
+void coordinator::update_versions() {
+  if (!pulses_.publish_versions()) return;
+  const auto may_rise = [this](const metrics& m) {
+    return m.members.version() < host_.pulses.version_for_others(m.members);
+  };
+  wake_leaders_if([&](const replica_ref& r) { return r.board->read(may_rise); });
+}
+
 void coordinator::wake_next() {
   while (const auto group = queue_.take(now())) {
     const auto leader = leaders_.find(*group);
@@ -119,6 +129,7 @@ void coordinator::wake_next() {
 
 void coordinator::on_host_came(node_id id) {
   queue_.start_slowly();
+  update_versions();
   const auto is_member = [id](const metrics& m) { return m.members.contains(id); };
   wake_leaders_if([&](const replica_ref& r) { return r.board->read(is_member); });
   for (const auto& [group, s] : sleepers_)
@@ -159,6 +170,7 @@ void coordinator::on_tick(const tick& t) {
   host_.disk_hangs = disk_hangs_;
   host_.next_pulse = *pulse_.deadline();
   update_pace();
+  update_versions();
   // When thousands of groups wake at once, a pulse waits behind a message of each.
   pulses_.send(due.value_or(now()),
                std::max(host_.load.pace.peak() - host_.load.pace.shortest(), duration()) / 2);

@@ -55,6 +55,7 @@ class coordinator {
   void wake_leaders_if(const std::function<bool(const replica_ref&)>& wanted);
   void wake_next();
   void update_pace();
+  void update_versions();
 
   void on_tick(const tick& t);
   void probe_disk();

@@ -58,6 +58,13 @@ bool pulses::has_unpaced_host() const {
   });
 }
 
+bool pulses::publish_versions() {
+  std::map<node_id, cluster_version> versions;
+  for (const auto& [id, address] : options_.links->addresses())
+    if (id != options_.id) versions[id] = others_[id].version;
+  return table_.set_versions(versions);
+}
+
 // Whether the host with this id is up at a different address. If so, the host at `address` is
 // either a copy of it, or the same host under another name.
 bool pulses::answers_elsewhere(node_id id, const std::string& address) const {
@@ -80,6 +87,7 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   out.set_run(options_.run);
   out.set_epoch(epoch_);
   out.set_cluster_map_id(identity_.cluster_map_id());
+  out.set_cluster_version(cluster_version_number(cluster_version::newest));
   out.set_takes_leaderships(takes_leaderships);
   out.set_heartbeat_interval_ms(heartbeat_interval / std::chrono::milliseconds(1));
   out.set_catalog_version(*options_.catalog_version);

@@ -60,6 +60,8 @@ class pulses {
   // These two consider only the hosts that are up. They set the pace in heartbeat_pace.h.
   duration longest_heartbeat_interval() const;
   bool has_unpaced_host() const;
+  // As pulse_table::set_versions.
+  bool publish_versions();
 
  private:
   using leaderships = absl::flat_hash_set<uint64_t>;

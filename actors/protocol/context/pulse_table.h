@@ -4,9 +4,11 @@
 // Thread safe.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <mutex>
 #include <set>
+#include <utility>
 
 #include "actors/core/membership.h"
 #include "actors/core/timing.h"
@@ -43,11 +45,27 @@ class pulse_table {
     return members.satisfied(kind, [&](node_id id) { return id == self || is_up(id); });
   }
 
+  // What each known host supports; `none` if it has not answered. Returns whether that has changed.
+  bool set_versions(const std::map<node_id, cluster_version>& of_hosts) {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(versions_, of_hosts) != of_hosts;
+  }
+  // The newest cluster version that bars none of the hosts outside of a group. A group rises no
+  // further by itself, or it could not move to those hosts during a rolling upgrade.
+  cluster_version version_for_others(const core::membership& members) const {
+    const std::lock_guard lock(mutex_);
+    auto common = cluster_version::newest;
+    for (const auto& [host, version] : versions_)
+      if (!members.contains(host)) common = std::min(common, version);
+    return std::max(common, last_version_without_barrier);
+  }
+
  private:
   const duration timeout_;
   mutable std::mutex mutex_;
   std::map<node_id, instant> heard_;
   std::set<node_id> up_;
+  std::map<node_id, cluster_version> versions_;
 };
 
 }  // namespace troupe

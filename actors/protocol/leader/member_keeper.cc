@@ -182,7 +182,10 @@ cluster_version member_keeper::next_version() const {
   if (members.version() >= node().versions.cluster) return members.version();
   const bool begins_with_outcomes =
       protocol_.is_first() && node().format && node().format->logs_outcomes();
-  return std::max({members.version(), offers_.automatic_cluster_version(members, now()),
+  auto automatic = offers_.automatic_cluster_version(members, now());
+  if (const auto& hosts = node().policy->pulses)
+    automatic = std::min(automatic, hosts->version_for_others(members));
+  return std::max({members.version(), automatic,
                    begins_with_outcomes ? cluster_version::outcomes : cluster_version::none});
 }
 

@@ -1,5 +1,6 @@
 #include "actors/protocol/messages/released_wire.h"
 
+#include "actors/protocol/messages/wire_vocabulary.h"
 #include "troupe/proto/host.pb.h"
 #include "troupe/proto/wire.pb.h"
 
@@ -52,6 +53,7 @@ cluster_version proven_version(const proto::HostReply& reply) {
 }
 
 cluster_version proven_version(const proto::PulseReply& reply) {
+  if (reply.cluster_version() != 0) return version_of(reply.cluster_version());
   return reply.has_heartbeat_interval_ms() ? cluster_version::paced_heartbeats
                                            : cluster_version::batch_time;
 }

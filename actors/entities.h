@@ -55,7 +55,7 @@ std::string entry_for_entity(std::string key, M message) {
 template <class... Es>
 class entity_world {
  public:
-  explicit entity_world(std::chrono::sys_seconds start =
+  explicit entity_world(std::chrono::sys_time<timer_delay::exact_ms> start =
                             std::chrono::sys_seconds(std::chrono::seconds(1'800'000'000)))
       : shard_(entity_detail::shard_description<Es...>(),
                log_time(timer_delay::of(start.time_since_epoch()).ms)) {}

@@ -65,7 +65,7 @@ class WalletsTest(unittest.TestCase):
         self.assertEqual(ctl.run(self.port, 'health')[0], ctl.DEGRADED)
         drop = f'--group={group}', 'drop-failure', str(failure['id'])
         self.assertEqual(ctl.run(self.port, *drop[1:])[0], ctl.USAGE)
-        self.assertEqual(self.succeed(*drop), '1 dropped\n')
+        self.assertRegex(self.succeed(*drop), "^1 dropped: response .* 'gone'")
         self.assertIn('no failure has the id', ctl.run(self.port, *drop)[2])
         self.succeed('health')
 

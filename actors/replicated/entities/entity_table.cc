@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/replicated/handler.h"
 #include "storage/try.h"
 
 namespace troupe::entity_detail {
@@ -76,8 +77,12 @@ absl::StatusOr<std::string> entity_table::load(stored state, const entity_type& 
   const auto& to_own = *from.to_own;
   TROUPE_TRY(to_own.status());
   TROUPE_TRY_LET(auto own, (*to_own)(state.bytes));
-  for (auto reached = from.version; reached < version() && as.migrate != nullptr;)
-    own = as.migrate(own, ++reached);
+  try {
+    for (auto reached = from.version; reached < version() && as.migrate != nullptr;)
+      own = as.migrate(own, ++reached);
+  } catch (...) {
+    return absl::FailedPreconditionError("migrate has failed: " + to_text(error_of_exception()));
+  }
   return own;
 }
 

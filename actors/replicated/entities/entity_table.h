@@ -46,8 +46,7 @@ class entity_table {
   uint64_t newest_layout() const { return layouts_.size() - 1; }
   uint64_t version() const { return layouts_.back().version; }
   uint64_t oldest_stored_version() const;
-  // Converts the state to the program's type, and migrates it to version(). Exceptions of the
-  // program pass through.
+  // Converts the state to the program's type, and migrates it to version().
   absl::StatusOr<std::string> load(stored state, const entity_type& as) const;
 
   // Whether the leader must log such a state again, because it was computed or has an older

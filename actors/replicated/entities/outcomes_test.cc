@@ -35,7 +35,10 @@ struct lottery {
     return drawn = rng();
   }
   int64_t on(const get& /*m*/) const { return drawn; }
-  void migrate(uint64_t /*to*/) { drawn = -drawn; }
+  void migrate(uint64_t /*to*/) {
+    if (tickets.size() == 13) throw std::runtime_error("unlucky");
+    drawn = -drawn;
+  }
 
   friend auto inspect(auto& f, lottery& l) {
     ++runs_of_user_code;
@@ -280,6 +283,19 @@ TEST_F(outcomes_test,
   EXPECT_TRUE(
       absl::EndsWith(restart<lottery<1>>(follower_).message(),
                      "lottery: the data has version 1, and the program supports version 0"));
+}
+
+TEST_F(outcomes_test, a_migration_that_throws_fails_only_its_key_and_shows_as_a_problem) {
+  begin_lottery();
+  const auto drawn = write_all({to<lottery<1>>("a", add{13}), to<lottery<1>>("b", add{})});
+  members_.version = machine_version(1);
+  members_.may_switch = true;
+  for (auto* replica : {&leader_, &follower_})
+    ASSERT_EQ(restart<lottery<2>>(*replica), absl::OkStatus());
+  EXPECT_TRUE(write(to<lottery<2>>("a", add{})).starts_with("raft: migrate has failed"));
+  EXPECT_EQ(read<lottery<2>>("b"), "-" + drawn[1]);
+  EXPECT_NE(query(bytes_of({own_request::pending_calls{}})).find("lottery cannot be migrated"),
+            std::string::npos);
 }
 
 TEST_F(outcomes_test, the_switch_keeps_states_timers_and_failures_and_asks_for_a_snapshot) {

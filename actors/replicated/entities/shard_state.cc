@@ -52,6 +52,14 @@ std::unique_ptr<erased_state> make_shard_state(const shard_program& program) {
   return std::make_unique<shard_state>(program);
 }
 
+std::string shard_state::problem() const {
+  for (const auto& [id, table] : store_.content().tables)
+    if (!table.migrates_from() && table.oldest_stored_version() < table.version())
+      return "an entity of " + store_.program().at(id).name +
+             " cannot be migrated; the leader's log has its key";
+  return store_.content().index.problem();
+}
+
 bool shard_state::read(const message_entry& entry, std::string& result) const {
   const auto m = store_.program().address(entry);
   if (!m || (!m->is(entity_message::kind::read) && !m->is(entity_message::kind::listing)))

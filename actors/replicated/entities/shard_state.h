@@ -24,7 +24,7 @@ class shard_state final : public erased_state {
   bool read(const message_entry& entry, std::string& result) const override;
   version_range versions() const override { return store_.program().machine_versions(); }
   void set_group(const std::string& name) override { store_.set_group(name); }
-  std::string problem() const override { return store_.content().index.problem(); }
+  std::string problem() const override;
   bool streams() const override { return store_.logs_outcomes(); }
 
   // -- until it logs outcomes, as in release 0.5.0 --

@@ -13,7 +13,8 @@ namespace {
 
 // Any other machine would take the library's entries for commands of its own.
 absl::Status check_has_calls(session& s) {
-  const auto leader = status_of_leader(s);
+  const auto leader = ask_until(
+      s, [&] { return status_of_leader(s); }, [](const auto& found) { return found.has_value(); });
   if (!leader) return absl::UnavailableError(no_status);
   const auto types = program_types::parse(leader->machine.description);
   if (!types) return absl::FailedPreconditionError("the cluster runs no replicated actor");
@@ -65,30 +66,40 @@ absl::StatusOr<action> parse_fail_calls(words args) {
   return [target = args[0]](session& s) { return fail_calls(s, target); };
 }
 
-command_result list_failures(session& s) {
+absl::StatusOr<entity_failures> ask_for_failures(session& s) {
   TROUPE_TRY(check_has_calls(s));
   const auto answer = ask_actor(s, read{{}, only({own_request::failures{}})});
-  if (!answer || answer->results.empty()) return say(refused, "no leader answered in time");
-  const auto all = value_in_result<entity_failures>(*answer->results.begin());
-  if (!all) return say(refused, unknown_request);
-  auto listed = nlohmann::json::array();
-  std::string text = all->count == 0 ? "nothing keeps failing\n" : "";
-  for (const auto& f : all->oldest) {
-    const auto* what = f.is_timer ? "timer" : "response";
-    listed.push_back(
-        {{"id", f.id}, {"kind", what}, {"type", f.type}, {"key", f.key}, {"error", f.error}});
-    absl::StrAppend(&text, what, " ", f.id, " of ", absl::CHexEscape(f.type), " '",
-                    absl::CHexEscape(f.key), "': ", absl::CHexEscape(f.error), "\n");
-  }
-  if (all->count > listed.size())
-    absl::StrAppend(&text, "and ", all->count - listed.size(), " more\n");
-  return print_result(s.chosen, {{"count", all->count}, {"failures", listed}}, text);
+  if (!answer || answer->results.empty())
+    return absl::UnavailableError("no leader answered in time");
+  if (auto all = value_in_result<entity_failures>(*answer->results.begin())) return *std::move(all);
+  return absl::FailedPreconditionError(unknown_request);
 }
 
-// `id` is that of the request, and `outcome` what happens to a failure, such as "dropped".
-command_result end_failures(session& s, const own_entry& request, uint64_t id,
-                            const char* outcome) {
-  TROUPE_TRY(check_has_calls(s));
+std::string line_of_failure(const entity_failures::failure& f) {
+  return absl::StrCat(f.is_timer ? "timer " : "response ", f.id, " of ", absl::CHexEscape(f.type),
+                      " '", absl::CHexEscape(f.key), "': ", absl::CHexEscape(f.error), "\n");
+}
+
+command_result list_failures(session& s) {
+  TROUPE_TRY_LET(const auto all, ask_for_failures(s));
+  auto listed = nlohmann::json::array();
+  std::string text = all.count == 0 ? "nothing keeps failing\n" : "";
+  for (const auto& f : all.oldest) {
+    listed.push_back({{"id", f.id},
+                      {"kind", f.is_timer ? "timer" : "response"},
+                      {"type", f.type},
+                      {"key", f.key},
+                      {"error", f.error}});
+    text += line_of_failure(f);
+  }
+  if (all.count > listed.size())
+    absl::StrAppend(&text, "and ", all.count - listed.size(), " more\n");
+  return print_result(s.chosen, {{"count", all.count}, {"failures", listed}}, text);
+}
+
+// Prints how many failures the request has found, as the JSON `field` or in front of `text`.
+command_result end_failures(session& s, const own_entry& request, const char* field,
+                            const std::string& text) {
   const auto answer = ask_actor(s, propose{{}, only(request)});
   if (!answer || answer->code == raft_errc::outcome_unknown)
     return say(unknown, "no answer; the command may or may not take effect. Check with `failures`");
@@ -99,21 +110,29 @@ command_result end_failures(session& s, const own_entry& request, uint64_t id,
   if (!count)
     return say(refused, result.empty() ? "this is no shard of cluster version 5"
                                        : to_text(error_in(result)));
-  if (*count == 0 && id != 0) return say(refused, absl::StrCat("no failure has the id ", id));
-  return print_result(s.chosen, {{outcome, *count}}, absl::StrCat(*count, " ", outcome, "\n"));
+  return print_result(s.chosen, {{field, *count}}, absl::StrCat(*count, text));
 }
 
 command_result retry_failures(session& s) {
-  return end_failures(s, {own_request::retry_failures{}}, 0, "retried");
+  TROUPE_TRY(check_has_calls(s));
+  return end_failures(s, {own_request::retry_failures{}}, "retried",
+                      " due again; `failures` shows those that still fail\n");
+}
+
+command_result drop_failure(session& s, uint64_t id) {
+  TROUPE_TRY_LET(const auto all, ask_for_failures(s));
+  const auto found = std::ranges::find(all.oldest, id, &entity_failures::failure::id);
+  if (found == all.oldest.end()) return say(refused, absl::StrCat("no failure has the id ", id));
+  return end_failures(s, {own_request::drop_failure{id}}, "dropped",
+                      " dropped: " + line_of_failure(*found));
 }
 
 absl::StatusOr<action> parse_drop_failure(words args) {
   uint64_t id = 0;
-  if (!absl::SimpleAtoi(args[0], &id) || id == 0)
+  if (!absl::SimpleAtoi(args[0], &id))
     return absl::InvalidArgumentError(
         absl::StrCat("'", absl::CHexEscape(args[0]), "' is not an id from `failures`"));
-  return
-      [id](session& s) { return end_failures(s, {own_request::drop_failure{id}}, id, "dropped"); };
+  return [id](session& s) { return drop_failure(s, id); };
 }
 
 }  // namespace

@@ -21,14 +21,24 @@ struct group_choice {
   node_id host = {};  // only the replicas on this host; 0: the leaders
 };
 
+bool has_live_replica(const host_survey& group, node_id host) {
+  return group.at(host) != nullptr && group.at(host)->group().state() == proto::Group::LIVE;
+}
+
 bool is_chosen(const group_choice& choice, const std::string& name, const host_survey& group) {
   using kinds = group_choice::kinds;
-  if (choice.host)
-    return group.at(choice.host) != nullptr &&
-           group.at(choice.host)->group().state() == proto::Group::LIVE;
+  if (choice.host) return has_live_replica(group, choice.host);
   if (choice.wanted == kinds::shards)
     return entity_detail::shards_of_kind(group.newest().value_or(proto::Group()).kind()) != 0;
   return choice.wanted == kinds::all || name != system_group;
+}
+
+// During an election any replica will do, since a command waits there for the next leader.
+node_id host_to_ask(const host_survey& group) {
+  if (group.leader()) return group.leader();
+  for (const auto& [host, reply] : group.replies)
+    if (has_live_replica(group, host)) return host;
+  return {};
 }
 
 command_result run_in_group(session& s, const group_choice& choice, const action& act,
@@ -45,15 +55,17 @@ command_result run_in_groups(session& s, const group_choice& choice, const actio
     return say(refused, absl::StrCat("host ", choice.host.value, " is unknown or does not answer"));
   auto results = nlohmann::json::object();
   std::vector<std::string> failed;
+  bool has_output = false;
   for (const auto& [name, group] : found.groups) {
     if (!is_chosen(choice, name, group)) continue;
     std::string output;
-    auto at = session_at(s, found, name, choice.host ? choice.host : group.leader());
+    auto at = session_at(s, found, name, choice.host ? choice.host : host_to_ask(group));
     const auto end = at.ok() ? run_in_group(*at, choice, act, output) : at.status();
     if ((end.ok() ? *end : say_why(end.status())) != done) {
       say(refused, "the command has failed for " + absl::CHexEscape(name));
       failed.push_back(name);
     }
+    has_output |= !output.empty();
     for (const auto line : absl::StrSplit(output, '\n', absl::SkipEmpty())) {
       if (s.chosen.json)
         results[name] = nlohmann::json::parse(line, nullptr, /*allow_exceptions=*/false);
@@ -61,7 +73,8 @@ command_result run_in_groups(session& s, const group_choice& choice, const actio
         print(absl::StrCat(absl::CHexEscape(name), ": ", line, "\n"));
     }
   }
-  print_result(s.chosen, {{"groups", results}, {"failed", failed}}, "");
+  print_result(s.chosen, {{"groups", results}, {"failed", failed}},
+               has_output || !failed.empty() ? "" : "there is no group for this command\n");
   return failed.empty() ? done : degraded;
 }
 

@@ -30,6 +30,7 @@ TEST_F(cluster_version_test, it_rises_without_a_write_when_the_last_member_is_up
 }
 
 TEST_F(cluster_version_test, a_learner_that_is_down_holds_it_back_until_it_is_removed) {
+  ASSERT_TRUE(stage_->write_somewhere(5s)) << "so the cluster is no longer new";
   ASSERT_EQ(order(change(kind::add_nodes, {4})), raft_errc::none);
   EXPECT_EQ(version_after_a_while(), cluster_version::envelopes);
   stage_->nodes().kill(learner_);

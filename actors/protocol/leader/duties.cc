@@ -36,7 +36,7 @@ void leader::on_forgot(const forgot& m) {
 void leader::switch_if_agreed() {
   if (why_no_entry() != raft_errc::none) return;
   machines_.switch_if_agreed(now());
-  if (formats_.logs_outcomes() && offers_.may_switch_by_itself(protocol_.members(), now()))
+  if (formats_.awaits_switch() && offers_.may_switch_by_itself(protocol_.members(), now()))
     formats_.allow_switch();
 }
 

@@ -38,8 +38,14 @@ class evaluation_queue {
   evaluation_queue(work_bound& work, outputs to) : work_(work), to_(std::move(to)) {}
 
   bool empty() const { return held_.empty(); }
+  size_t bytes_of_first() const { return empty() ? 0 : held_.front().what.commands.bytes().size(); }
   const std::optional<evaluation>& running() const { return running_; }
   void hold(const propose& m, route to) { held_.push_back({m, std::move(to)}); }
+  // For an evaluation that no client has asked for.
+  void hold_empty_proposal() {
+    work_.add(work_bound::cost(0));
+    hold(propose{}, route());
+  }
   // Only behind a proposal.
   void hold(query q) { held_.back().reads.push_back(std::move(q)); }
 

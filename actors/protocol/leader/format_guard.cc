@@ -208,7 +208,8 @@ void format_guard::on_decided(std::string_view decision) {
 }
 
 void format_guard::allow_switch() {
-  if (!logs_outcomes() || std::exchange(may_switch_, true)) return;
+  if (!awaits_switch()) return;
+  may_switch_ = true;
   opening_.clear();
   changed_();
 }

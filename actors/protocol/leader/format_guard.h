@@ -64,6 +64,7 @@ class format_guard {
   void on_decided(std::string_view decision);
   // Sets command_format::readers::may_switch, until a member has another program.
   void allow_switch();
+  bool awaits_switch() const { return logs_outcomes() && !may_switch_; }
 
  private:
   struct member {

@@ -23,12 +23,10 @@ leader::leader(handle::pointer self, options o)
       times_(node().board->measured()),
       evaluations_(work_, {std::bind_front(&leader::gather, this),
                            std::bind_front(&leader::await_round, this)}),
-      formats_(self, node(), protocol_, offers_,
-               [this] {
-                 if (!evaluations_.running()) end_evaluation();
-               }),
-      clock_(part(), offers_, reads_,
+      formats_(self, node(), protocol_, offers_, [this] { evaluator_.on_formats_changed(); }),
+      clock_(part(), offers_,
              {.must_tell = [this] { tell_time(); },
+              .has_jumped = [this] { on_clock_jumped(); },
               .may_be_due =
                   [this] {
                     tell_time_if_due();
@@ -127,10 +125,9 @@ caf::result<outcome> leader::on_propose(const propose& m) {
   TROUPE_EVENT(debug) << "gathers " << bytes << " bytes behind " << gathering_.size();
   work_.add(work_bound::cost(bytes));
   auto to = route::of_current(self_, outcome{m.id, raft_errc::outcome_unknown});
-  if (m.evaluate || formats_.logs_outcomes() || evaluations_.running() || !evaluations_.empty() ||
-      !formats_.is_ready()) {
+  if (evaluator_.must_hold(m)) {
     evaluations_.hold(m, std::move(to));
-    evaluate_held();
+    evaluator_.advance();
     return caf::delegated<outcome>{};
   }
   gather(m, std::move(to));
@@ -177,65 +174,25 @@ void leader::gather_own(frames commands) {
   gather_unfiltered({{}, std::move(commands)}, route());
 }
 
-// In a log of outcomes, only an evaluation fires timers and makes decisions. So unless a proposal
-// waits for one, the leader queues an empty proposal of its own.
-void leader::want_evaluation() {
-  if (evaluations_.has_unevaluated() || !relief_.has_state()) return;
-  if (space_.is_full() || transfer().is_closed() || machines_.is_too_old()) return;
-  work_.add(work_bound::cost(0));
-  evaluations_.hold(propose{}, route());
-}
-
-void leader::evaluate_held() {
-  const bool logs_outcomes = formats_.logs_outcomes();
-  const auto version = machines_.version();
-  if (logs_outcomes && formats_.has_news(version)) want_evaluation();
-  if (!evaluations_.may_begin() || !formats_.is_ready()) return;
-  if (!gathering_.empty() || !clock_.is_right()) return;
-  const auto at = clock_.moment_of_evaluation();
-  const auto commands = std::make_shared<frames>(evaluations_.begin(
-      {at.time, now()}, limits().batch, logs_outcomes ? formats_.opening(version) : frames()));
-  const auto result = std::make_shared<std::optional<frames>>();
-  const auto evaluate = [=](machine& m) { *result = replacements_of(m, at, *commands); };
-  self_->request(options_.machine, caf::infinite, visit{evaluate})
-      .then(
-          [this, result, version, logs_outcomes](const done&) {
-            if (!*result) {
-              evaluations_.refuse_evaluated(raft_errc::invalid);
-            } else if (version == machines_.version() &&
-                       logs_outcomes == formats_.logs_outcomes()) {
-              gather_evaluated(**result);
-              if (!gathering_.empty()) seal(batch_kind::commands);
-            }
-            end_evaluation();
-          },
-          [this](const caf::error&) {
-            evaluations_.refuse(raft_errc::busy);
-            end_evaluation();
-          });
-}
-
-// The first two replacements in a log of outcomes are as in command_format::opening_for.
-void leader::gather_evaluated(frames_view replacements) {
-  if (!evaluations_.awaits_replacements()) return;
-  if (formats_.logs_outcomes()) {
-    const auto decision = take_front(replacements, 1), due_work = take_front(replacements, 1);
-    if (!(*decision.begin()).empty()) {
-      // The proposals stay held, and are evaluated again after the decision.
-      formats_.on_decided(*decision.begin());
-      return gather_own(frames(decision));
-    }
-    if (!(*due_work.begin()).empty()) gather_own(frames(due_work));
-  }
-  evaluations_.replace(replacements);
-}
-
-void leader::end_evaluation() {
-  evaluations_.end();
-  if (!formats_.is_ready()) return;
-  if (!formats_.logs_outcomes()) evaluations_.release_plain();
-  want_seal();
-  evaluate_held();
+// The permit of a busy host is taken before an evaluation, since its replacements cannot wait.
+evaluator::events leader::evaluator_events() {
+  return {.may_write =
+              [this] {
+                return relief_.has_state() && !space_.is_full() && !transfer().is_closed() &&
+                       !machines_.is_too_old();
+              },
+          .may_begin = [this] { return gathering_.empty() && clock_.is_right() && ask_to_send(); },
+          .gather_own = std::bind_front(&leader::gather_own, this),
+          .seal =
+              [this] {
+                if (!gathering_.empty()) seal(batch_kind::commands);
+              },
+          .ended =
+              [this] {
+                want_seal();
+                evaluator_.advance();
+                if (gathering_.empty()) release_unused_permit();
+              }};
 }
 
 // -- replicate ------------------------------------------------------------------------------------
@@ -253,7 +210,7 @@ void leader::on_seal() {
   seal_wanted_ = false;
   if (!gathering_.empty() && may_seal()) seal(batch_kind::commands);
   if (reads_.is_round_due()) start_round();
-  evaluate_held();
+  evaluator_.advance();
   release_unused_permit();
 }
 
@@ -368,9 +325,8 @@ void leader::tell_time() {
 
 void leader::tell_time_if_due() {
   if (!clock_.is_due()) return clock_.watch_due();
-  if (formats_.logs_outcomes()) {
-    want_evaluation();
-    evaluate_held();
+  if (evaluator_.has_due_work()) {
+    evaluator_.run_due_work();
     clock_.watch_due();
   } else if (ask_to_send()) {
     tell_time();
@@ -447,7 +403,7 @@ void leader::on_applied(const applied& m) {
   clock_.on_applied(m);
   if (lease_.on_applied(m.upto)) publish();
   evaluations_.on_applied(m.upto);
-  evaluate_held();
+  evaluator_.advance();
 }
 
 // A batch keeps its permit until it is committed, since only the holder of a permit gets a
@@ -455,7 +411,7 @@ void leader::on_applied(const applied& m) {
 void leader::release_unused_permit() {
   if (!admission_ || !admission_->has_permit() || !uncommitted_.empty()) return;
   const bool is_in_round = reads_.has_unconfirmed() && !reads_.is_round_due();
-  if (!is_in_round) admission_->release(now());
+  if (!is_in_round && !evaluations_.running()) admission_->release(now());
 }
 
 leader_actor::behavior_type leader::behavior() {

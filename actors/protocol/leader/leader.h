@@ -21,7 +21,7 @@
 #include "actors/core/lease_rules.h"
 #include "actors/core/space_policy.h"
 #include "actors/protocol/leader/commit_notice.h"
-#include "actors/protocol/leader/evaluation_queue.h"
+#include "actors/protocol/leader/evaluator.h"
 #include "actors/protocol/leader/followers.h"
 #include "actors/protocol/leader/format_guard.h"
 #include "actors/protocol/leader/handover.h"
@@ -72,14 +72,13 @@ class leader {
   void gather(const propose& m, route to);
   void gather_unfiltered(const propose& m, route to);
   void gather_own(frames commands);
-  void want_evaluation();
-  void evaluate_held();
-  void gather_evaluated(frames_view replacements);
-  void end_evaluation();
+  evaluator::events evaluator_events();
 
   // -- replicate --
   // Whether the leader may send now. On a busy host, this queues it for a permit if it has none.
-  bool ask_to_send() { return !admission_ || admission_->may_send(gathering_.size()); }
+  bool ask_to_send() {
+    return !admission_ || admission_->may_send(gathering_.size() + evaluations_.bytes_of_first());
+  }
   bool may_seal() { return protocol_.may_append() && clock_.is_right() && ask_to_send(); }
   void want_seal();
   void on_seal();
@@ -104,6 +103,7 @@ class leader {
   // -- reads (reads.cc) --
   caf::result<outcome> on_read(const read& m);
   void await_round(query q);
+  void on_clock_jumped();
   void start_round();
   void confirm_reads();
   void release_reads();
@@ -161,6 +161,7 @@ class leader {
   relief relief_;
   handover handover_;
   machine_orders machines_;
+  evaluator evaluator_{part(), evaluations_, formats_, clock_, machines_, evaluator_events()};
   std::optional<sleep_control> sleep_;
   alarm watch_;
   instant published_;

@@ -4,10 +4,9 @@
 
 namespace troupe {
 
-leader_clock::leader_clock(leader_part part, const core::version_offers& offers, read_queue& reads,
-                           events on)
+leader_clock::leader_clock(leader_part part, const core::version_offers& offers, events on)
     : leader_part(std::move(part)),
-      reads_(reads),
+
       on_(std::move(on)),
       time_(protocol_, offers,
             {options_.clock, options_.time_offset, static_cast<bool>(options_.log.purged()),
@@ -26,11 +25,7 @@ void leader_clock::on_follower(node_id from, instant at) {
   const auto agreed = time_.agreed(reading(at));
   if (time_.learn(agreed)) on_.may_be_right();
   if (time_.has_early_time() && !time_.runs() && time_.due()) on_.must_tell();
-  // Without the new entry, a waiting read would see what should have expired by now.
-  if (time_.is_behind(at, agreed)) {
-    on_.must_tell();
-    reads_.extend_to_end_of_log();
-  }
+  if (time_.is_behind(at, agreed)) on_.has_jumped();
   if (time_.on_member_answered(from)) {
     members_alarm_.cancel();
     on_.may_be_right();

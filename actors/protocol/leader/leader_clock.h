@@ -11,7 +11,6 @@
 #include "actors/machine.h"
 #include "actors/protocol/context/clock_watch.h"
 #include "actors/protocol/leader/leader_part.h"
-#include "actors/protocol/leader/read_queue.h"
 #include "actors/protocol/messages/alarm.h"
 
 namespace troupe {
@@ -20,11 +19,12 @@ class leader_clock : leader_part {
  public:
   struct events {
     std::function<void()> must_tell;     // the log needs an entry with the time now
+    std::function<void()> has_jumped;    // the same, since the members' clocks are far ahead of it
     std::function<void()> may_be_due;    // ask is_due()
     std::function<void()> may_be_right;  // ask is_right()
   };
 
-  leader_clock(leader_part part, const core::version_offers& offers, read_queue& reads, events on);
+  leader_clock(leader_part part, const core::version_offers& offers, events on);
 
   // In a log without a time, commands wait until the members have said whether they can read one.
   // Returns the end of that wait, or nothing if the log has a time.
@@ -59,7 +59,6 @@ class leader_clock : leader_part {
  private:
   core::clock_reading reading(instant at) const { return node().clock.read(at); }
 
-  read_queue& reads_;
   const events on_;
   core::timekeeper time_;
   clock_watch skew_;

@@ -5,7 +5,6 @@
 #include <deque>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "actors/core/leadership.h"
 #include "actors/protocol/messages/messages.h"
@@ -51,10 +50,10 @@ class read_queue {
     confirmed_.pop_front();
     return q;
   }
-  // Takes the reads that are left at the end: the entries that they need may never be committed.
-  std::vector<query> take_all() {
+  // Takes the reads, whether they are confirmed or not.
+  std::deque<query> take_all() {
     on_confirmed(UINT64_MAX);
-    return {std::make_move_iterator(confirmed_.begin()), std::make_move_iterator(confirmed_.end())};
+    return std::exchange(confirmed_, {});
   }
 
  private:

@@ -16,20 +16,14 @@ caf::result<outcome> leader::on_read(const read& m) {
   // It would see what should have ended by now.
   if (const auto why = why_no_entry(); why != raft_errc::none && clock_.is_due())
     return outcome{m.id, why};
-  if (formats_.logs_outcomes() && space_.is_full() && clock_.is_due())
-    return outcome{m.id, relief_.why_no_space()};
+  if (space_.is_full() && evaluator_.has_due_work()) return outcome{m.id, relief_.why_no_space()};
   if (tracing()) q.span = tracing()->begin("raft.read", m.trace);
   // The asker waits until its own node has the index. The read index is enough for that, and later
   // entries may be held back from that node.
   q.asks_for_index = m.queries.empty();
   work_.add(q.cost());
   q.to = route::of_current(self_, outcome{m.id, raft_errc::not_leader});
-  // The read must see the timers that are due, so it waits behind their evaluation. A new leader
-  // does not know yet what is due, but always begins with an evaluation.
-  if (formats_.logs_outcomes()) {
-    if (clock_.is_due()) want_evaluation();
-    evaluate_held();
-  }
+  evaluator_.run_due_work();
   if (!evaluations_.empty()) {
     evaluations_.hold(std::move(q));
   } else if (m.mode == read_mode::lease && lease_.allows_read(now(), clock_.resumed())) {
@@ -46,6 +40,16 @@ caf::result<outcome> leader::on_read(const read& m) {
 void leader::await_round(query q) {
   if (reads_.add(std::move(q)) && !std::exchange(seal_wanted_, true))
     self_->send(self_, seal_now{});
+}
+
+// Without a new entry, a waiting read would see what should have expired by now.
+void leader::on_clock_jumped() {
+  tell_time();
+  reads_.extend_to_end_of_log();
+  if (!evaluator_.has_due_work()) return;
+  evaluator_.run_due_work();
+  if (!evaluations_.empty())
+    for (auto& q : reads_.take_all()) evaluations_.hold(std::move(q));
 }
 
 // Commands that were proposed before a read must be in the log for the read to see them.

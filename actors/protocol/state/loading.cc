@@ -121,7 +121,6 @@ void state_machine::on_loaded(const loaded_machine& r, const storage::snapshot_r
     reached.version = std::max(reached.version, r.version);
     begin_behind(reached, byte_count(from.size()));
     if (shown_.missing && applied_ > shown_.reached) show({});
-    tell_news({news_.version, news_.checked, options_.hosted->unreadable_up_to()});
   }
   resume();
   go_on();

@@ -177,7 +177,7 @@ void actor_machine::apply_envelope(const own_entry& entry) {
 }
 
 void actor_machine::apply_decision(const own_entry& entry) {
-  auto next = agreed_types::in(bytes_of(entry));
+  auto next = agreed_types::in_payload(entry.payload);
   if (!next) return;
   if (const auto fit = check_program(state_->description(), *next); !fit.ok())
     throw unfit_program(
@@ -188,7 +188,11 @@ void actor_machine::apply_decision(const own_entry& entry) {
   };
   if (std::ranges::any_of(next->retired, is_newly_retired)) library_.retired_at = 0;
   if (next->bounds_callers) agenda_.callers().begin_forgetting(agenda_.now().value);
-  agenda_.follow(*next, own_types());
+  // This walks all that is pending, which most decisions do not need.
+  if (const auto& last = library_.agreed;
+      !last || last->cluster != next->cluster ||
+      codec::encode(last->types.messages) != codec::encode(next->types.messages))
+    agenda_.follow(*next, own_types());
   on_decision(*next, at_);
   library_.agreed = std::move(next);
   note_retirement();

@@ -54,6 +54,11 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
   void set_group([[maybe_unused]] const std::string& name) override {
     if constexpr (has_group_identity<T>) state_.group.name = name;
   }
+  std::string problem() const override {
+    if constexpr (requires { state_.problem_for_operators(); })
+      return state_.problem_for_operators();
+    return {};
+  }
 
   void save([[maybe_unused]] codec::image& into) const override {
     if constexpr (!has_own_snapshots) static_cast<void>(codec::writer(into)(state_));
@@ -111,6 +116,8 @@ class typed_state<T, types<Ms...>, types<Own...>, types<Outputs...>> final : pub
     (add_handled<Own>(b), ...);
     (b.add_sent(described_type::of<Outputs>()), ...);
     if constexpr (requires { T::outputs_in_flight; }) d.outputs_in_flight = T::outputs_in_flight;
+    if constexpr (requires { T::max_timers_per_batch; })
+      d.max_timers_per_batch = T::max_timers_per_batch;
     add_calls(b, responses_of<T>());
     if constexpr (has_clients<T>) add_notices(b, notices_of<T>());
     return b;

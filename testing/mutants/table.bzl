@@ -1097,7 +1097,7 @@ _ENTITIES = [
         name = "handle_a_call_twice_in_one_evaluation",
         why = "A payment arrives twice.",
         file = "actors/replicated/entities/evaluation.cc",
-        edits = [_swap("!callers_.insert(batch.source).second", "false")],
+        edits = [_swap("call_results_.contains({batch.source, id})", "false")],
         checks = {"shard": "outcomes_test.a_call_is_handled_once_also_if_its_repetition_shares_the_evaluation"},
     ),
     dict(

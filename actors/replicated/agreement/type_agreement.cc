@@ -152,9 +152,14 @@ void type_agreement::adopt_state(const std::string& schema) {
 
 absl::Status type_agreement::widen_state(const test& suffices) {
   const auto wider = common_state().value_or(agreed_->types.state);
-  TROUPE_TRY(suffices({own_->types.state_name, wider, ""}));
-  adopt_state(wider);
-  return absl::OkStatus();
+  auto fit = suffices({own_->types.state_name, wider, ""});
+  if (fit.ok()) adopt_state(wider);
+  const auto lacking = std::ranges::find_if(others_, [this](const member& m) {
+    return !m.types.check_covers_state(own_->types.state).ok();
+  });
+  if (fit.ok() || lacking == others_.end()) return fit;
+  return absl::FailedPreconditionError(
+      absl::StrCat("node ", lacking->id.value, ": ", fit.message()));
 }
 
 // A type gets its first version at once. Before cluster version 5 all types followed the machine

@@ -8,6 +8,38 @@
 #include "actors/replicated/types/own_request.h"
 
 namespace troupe {
+namespace {
+
+// The target has handled the call, so a result that this program cannot read counts as lost.
+std::optional<std::string> response_to(const actor_description& program, uint64_t id,
+                                       std::string_view call, std::string_view result,
+                                       const translator& to_own) {
+  const auto request = parse_entry(call).value_or(message_entry{});
+  const auto known = program.calls.find(request.id);
+  if (known == program.calls.end()) return std::nullopt;
+  const auto make = known->second.make_response;
+  const auto own = to_own.convert_result(request.id, result);
+  if (!own.ok()) return make(id, request.body, caller_table::lost_result());
+  auto entry = make(id, request.body, *own);
+  return entry ? entry : make(id, request.body, caller_table::lost_result());
+}
+
+}  // namespace
+
+numbered_entries responses_to(const actor_description& program, const numbered_entries& calls,
+                              const types_envelope& results) {
+  auto expected = program.types;
+  for (const auto& [id, call] : program.calls) expected.messages.at(id).result = call.result;
+  const translator to_own(results.types, expected, translator::part::result);
+  numbered_entries responses;
+  for (size_t i = 0; i < std::min(calls.size(), results.messages.size()); ++i) {
+    const auto& [id, call] = calls[i];
+    auto entry = response_to(program, id, call, results.messages[i].second, to_own);
+    if (!entry) break;
+    responses.emplace_back(id, *std::move(entry));
+  }
+  return responses;
+}
 
 void call_targets::add(const std::string& name, server_rotation::finder find) {
   const std::lock_guard lock(mutex_);
@@ -27,8 +59,9 @@ std::vector<peer_actor> call_targets::servers_of(const std::string& name) const 
 
 call_courier::call_courier(caf::actor_config& config, raft node, const actor_description* program)
     : courier(config, std::move(node), *program,
-              /*pause_between_polls=*/std::chrono::milliseconds(1),
-              /*pause_after_failure=*/std::chrono::milliseconds(50)) {}
+              {.pause_between_polls = std::chrono::milliseconds(1),
+               .pause_after_failure = std::chrono::milliseconds(50),
+               .longest_pause_between_polls = std::chrono::milliseconds(20)}) {}
 
 void call_courier::on_exit() {
   courier::on_exit();
@@ -85,34 +118,11 @@ void call_courier::send_calls(const std::string& target, call_batches::batch bat
 
 void call_courier::send_responses(const std::string& target, const numbered_entries& calls,
                                   const types_envelope& results) {
-  auto expected = program_.types;
-  for (const auto& [id, call] : program_.calls) expected.messages.at(id).result = call.result;
-  const translator to_own(results.types, expected, translator::part::result);
-  types_envelope content{.target = target};
-  for (size_t i = 0; i < std::min(calls.size(), results.messages.size()); ++i) {
-    const auto& [id, call] = calls[i];
-    auto entry = response_to(id, call, results.messages[i].second, to_own);
-    if (!entry) break;
-    content.messages.emplace_back(id, *std::move(entry));
-  }
+  types_envelope content{.messages = responses_to(program_, calls, results), .target = target};
   if (content.messages.empty()) return fail(target, "no response can be made");
   content.types = types_of(content.messages);
   write_checked(node_.server(), target, only({own_request::responses{}, codec::encode(content)}),
                 [this, target](std::string_view) { finish(target); });
-}
-
-// The target has handled the call, so a result that this program cannot read counts as lost.
-std::optional<std::string> call_courier::response_to(uint64_t id, std::string_view call,
-                                                     std::string_view result,
-                                                     const translator& to_own) const {
-  const auto request = parse_entry(call).value_or(message_entry{});
-  const auto known = program_.calls.find(request.id);
-  if (known == program_.calls.end()) return std::nullopt;
-  const auto make = known->second.make_response;
-  const auto own = to_own.convert_result(request.id, result);
-  if (!own.ok()) return make(id, request.body, caller_table::lost_result());
-  auto entry = make(id, request.body, *own);
-  return entry ? entry : make(id, request.body, caller_table::lost_result());
 }
 
 std::string call_courier::types_of(const numbered_entries& messages) const {

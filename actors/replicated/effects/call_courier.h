@@ -18,6 +18,10 @@
 
 namespace troupe {
 
+// The responses that a target's `results` make for the first of the `calls`.
+numbered_entries responses_to(const actor_description& program, const numbered_entries& calls,
+                              const types_envelope& results);
+
 // An extension of a node's handle: where its actor's targets are. Thread safe.
 class call_targets {
  public:
@@ -51,8 +55,6 @@ class call_courier final : public courier {
   void send_calls(const std::string& target, call_batches::batch batch);
   void send_responses(const std::string& target, const numbered_entries& calls,
                       const types_envelope& results);
-  std::optional<std::string> response_to(uint64_t id, std::string_view call,
-                                         std::string_view result, const translator& to_own) const;
   std::string types_of(const numbered_entries& messages) const;
 
   std::map<std::string, server_rotation> servers_;  // by target

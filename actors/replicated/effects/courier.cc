@@ -11,19 +11,22 @@
 #include "proto/trace_subject.h"
 
 namespace troupe {
+namespace {
+
+delivery_loop::options with_timeouts(delivery_loop::options o, const core::timing& timing) {
+  o.min_timeout = front::attempt_timeout(timing);
+  o.max_timeout = 16 * o.min_timeout;
+  return o;
+}
+
+}  // namespace
 
 courier::courier(caf::actor_config& config, raft node, const actor_description& program,
-                 duration pause_between_polls, duration pause_after_failure)
+                 delivery_loop::options pauses)
     : compat::event_actor(config),
       node_(std::move(node)),
       program_(program),
-      loop_({.pause_between_polls = pause_between_polls,
-             .pause_after_failure = pause_after_failure,
-             .min_timeout = front::attempt_timeout(node_.config().timing),
-             .max_timeout = 16 * front::attempt_timeout(node_.config().timing),
-             // Every shard has a courier, even if its entities make no calls.
-             .longest_pause_between_polls = std::chrono::milliseconds(program.is_shard ? 50 : 0)}) {
-}
+      loop_(with_timeouts(pauses, node_.config().timing)) {}
 
 caf::behavior courier::make_behavior() {
   lifetime::manage(this);

@@ -25,9 +25,9 @@ class courier : public compat::event_actor {
  protected:
   using on_result = std::function<void(std::string_view result)>;
 
-  // `program` must outlive the actor.
+  // `program` must outlive the actor. The timeouts in `pauses` are set from the node's timing.
   courier(caf::actor_config& config, raft node, const actor_description& program,
-          duration pause_between_polls, duration pause_after_failure);
+          delivery_loop::options pauses);
 
   virtual bool has_free_destination() const { return true; }
   // The query for the items of all destinations that are not busy.

@@ -16,8 +16,8 @@ constexpr std::chrono::seconds response_timeout(10);
 
 output_courier::output_courier(caf::actor_config& config, raft node,
                                const actor_description* program, caf::actor receiver)
-    : courier(config, std::move(node), *program, /*pause_between_polls=*/{},
-              /*pause_after_failure=*/std::chrono::milliseconds(200)),
+    : courier(config, std::move(node), *program,
+              {.pause_after_failure = std::chrono::milliseconds(200)}),
       receiver_(std::move(receiver)) {}
 
 void output_courier::on_exit() {

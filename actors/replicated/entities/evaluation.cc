@@ -58,9 +58,7 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
   if (pauses_calls_) return failure_result(raft_errc::busy, "a backup has paused the calls");
   if (!table.has_space_for(batch.source))
     return failure_result(raft_errc::invalid, "the target has too many callers");
-  // The table does not know yet what an earlier attempt in this evaluation has handled.
-  if (batch.messages.empty() || !callers_.insert(batch.source).second)
-    return failure_result(raft_errc::busy, "");
+  if (batch.messages.empty()) return failure_result(raft_errc::busy, "");
   handled_calls handled{batch.source, batch.messages.front().first};
   used_types result_types;
   auto obstacle = failure_result(raft_errc::invalid, "the leader cannot read a call");
@@ -68,6 +66,7 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
   for (const auto& [id, bytes] : batch.messages) {
     if (maker_.is_entry_full() || result_bytes >= full_answer) break;
     auto result = table.earlier_result(batch.source, id);
+    if (call_results_.contains({batch.source, id})) result = call_results_.at({batch.source, id});
     if (!result) {
       const auto m = address(parse_entry(bytes), to_own);
       if (!m || m->is_event()) break;
@@ -76,7 +75,7 @@ std::string evaluation::calls(const types_envelope& batch, const translator& to_
         obstacle = h.result;
         break;
       }
-      result = result_for_caller(h);
+      result = call_results_[{batch.source, id}] = result_for_caller(h);
       handled.results.emplace_back(id, m->entry.id, *result);
       result_types[m->entry.id].schema =
           draft().program().description().types.messages.at(m->entry.id).result;

@@ -39,7 +39,8 @@ class evaluation {
   bool pauses_calls_ = draft().store().asked().pauses_calls();
   size_t request_bytes_ = 0;
   std::set<entity_id> postponed_;
-  std::set<uint64_t> callers_;                // whose calls it has handled
+  // By caller and id. The caller_table learns them only when the outcomes are applied.
+  std::map<std::pair<uint64_t, uint64_t>, std::string> call_results_;
   std::map<std::string, uint64_t> finished_;  // the last call with a response, by target
 };
 

@@ -4,7 +4,7 @@
 #include <stdexcept>
 
 #include "actors/command_format.h"
-#include "actors/replicated/effects/call_table.h"
+#include "actors/replicated/effects/call_courier.h"
 #include "actors/replicated/entities/shard_machine.h"
 #include "actors/replicated/types/own_request.h"
 #include "actors/runtime/compat/type_ids.h"
@@ -64,13 +64,8 @@ void local_shard::deliver(const std::string& target, uint64_t caller,
       {own_request::calls{}, codec::encode(types_envelope{.source = caller, .messages = calls})}));
   const auto answer = value_in_result<types_envelope>(result);
   if (!answer) throw std::runtime_error("a call is not delivered: " + to_text(error_in(result)));
-  types_envelope responses{.target = target};
-  for (size_t i = 0; i < answer->messages.size(); ++i) {
-    const auto& [id, value] = answer->messages[i];
-    const auto request = parse_entry(calls[i].second).value_or(message_entry{});
-    responses.messages.emplace_back(
-        id, program_.calls.at(request.id).make_response(id, request.body, value).value_or(""));
-  }
+  const types_envelope responses{.messages = responses_to(program_, calls, *answer),
+                                 .target = target};
   write(bytes_of({own_request::responses{}, codec::encode(responses)}));
 }
 

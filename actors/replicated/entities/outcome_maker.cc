@@ -21,17 +21,23 @@ size_t size_of_outcome(const entity_outcome& o) {
   return size;
 }
 
+handled_message undecodable(const addressed_message& m) {
+  handled_message h{{m.to}};
+  if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id};
+  h.fail(handled_message::cause::limit,
+         make_error(raft_errc::invalid, "the message cannot be decoded"));
+  return h;
+}
+
 }  // namespace
 
 // The memory limit spares calls and responses, since their senders have acted on them already.
 handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired) {
   using why = handled_message::cause;
   auto ran = run_handler(draft_, m);
-  if (!ran)
-    ran.emplace(handled_message{{m.to}})
-        .fail(why::limit, make_error(raft_errc::invalid, "the message cannot be decoded"));
+  if (!ran) ran = undecodable(m);
   auto h = *std::move(ran);
-  if (m.is_event()) h.outcome.event = {m.is(entity_message::kind::timer), m.id, fired};
+  if (h.outcome.event) h.outcome.event->fired = fired;
   if (h.error) return h;
   if (const auto encoded = encoder_.encode(h.outcome); !encoded.ok())
     h.fail(why::rollout, make_error(raft_errc::invalid, std::string(encoded.message())));
@@ -39,8 +45,10 @@ handled_message outcome_maker::handle(const addressed_message& m, uint64_t fired
     h.fail(why::limit, make_error(raft_errc::too_large,
                                   absl::StrCat("a write makes at most ", max_outcome_bytes,
                                                " bytes of result, timers and calls")));
-  h.fail(why::limit, check_queues(h.outcome));
-  const auto growth = growth_of_memory(h.outcome);
+  const auto of_timers = growth_of_timers(h.outcome);
+  h.fail(why::limit, check_queues(h.outcome, of_timers > 0));
+  if (h.error) return h;
+  const auto growth = of_timers + growth_of_state_and_calls(h.outcome);
   if (growth > 0 && free_memory_ <= 0 && !m.is_from_entity())
     h.fail(why::limit, make_error(raft_errc::read_only, "the entities have reached entity-memory"));
   if (h.error) return h;
@@ -58,15 +66,8 @@ bool outcome_maker::add_retry(const addressed_message& m, handled_message failed
 }
 
 void outcome_maker::migrate(const entity_id& entity) {
-  std::string error;
-  try {
-    const auto made = add_migrated(entity);
-    if (made.ok()) return;
-    error = std::string(made.message());
-  } catch (...) {
-    error = to_text(error_of_exception());
-  }
-  if (!has_decided()) log_failure(entity.key, "cannot be migrated", error);
+  if (const auto made = add_migrated(entity); !made.ok() && !has_decided())
+    log_failure(entity.key, "cannot be migrated", std::string(made.message()));
 }
 
 absl::Status outcome_maker::add_migrated(const entity_id& entity) {
@@ -126,9 +127,9 @@ int64_t outcome_maker::growth_of_timers(const entity_outcome& o) const {
   return growth;
 }
 
-int64_t outcome_maker::growth_of_memory(const entity_outcome& o) const {
+int64_t outcome_maker::growth_of_state_and_calls(const entity_outcome& o) const {
   if (o.erases()) return 0;
-  auto growth = growth_of_timers(o);
+  int64_t growth = 0;
   for (const auto& effect : o.effects)
     if (!effect.is_timer()) growth += queue_usage::size_in(effect.queue, effect.entry);
   if (o.state.how != state_change::kind::whole) return growth;
@@ -141,9 +142,7 @@ int64_t outcome_maker::growth_of_memory(const entity_outcome& o) const {
 // Clients and timers are postponed long before these bounds on calls are reached. The bounds stop
 // calls between entities that multiply for ever. Such a call fails, since waiting would block the
 // calls behind it.
-caf::error outcome_maker::check_queues(const entity_outcome& o) const {
-  if (o.effects.empty()) return {};
-  const bool adds_timers = growth_of_timers(o) > 0;
+caf::error outcome_maker::check_queues(const entity_outcome& o, bool adds_timers) const {
   for (const auto& effect : o.effects) {
     if (effect.is_timer() && !adds_timers) continue;
     const auto* what = effect.is_timer() ? "timers" : "waiting calls";

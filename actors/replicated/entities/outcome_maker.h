@@ -46,8 +46,8 @@ class outcome_maker {
  private:
   absl::Status add_migrated(const entity_id& entity);
   int64_t growth_of_timers(const entity_outcome& o) const;
-  int64_t growth_of_memory(const entity_outcome& o) const;
-  caf::error check_queues(const entity_outcome& o) const;
+  int64_t growth_of_state_and_calls(const entity_outcome& o) const;
+  caf::error check_queues(const entity_outcome& o, bool adds_timers) const;
 
   shard_draft draft_;
   outcome_encoder& encoder_;

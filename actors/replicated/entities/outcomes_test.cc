@@ -228,7 +228,8 @@ TEST_F(outcomes_test, an_outcome_is_void_if_one_that_it_has_seen_is_left_out) {
 }
 
 TEST_F(outcomes_test, a_call_is_handled_once_also_if_its_repetition_shares_the_evaluation) {
-  write_all({calls_of(1, "a", add{1}), calls_of(1, "a", add{1})});
+  const auto answers = write_all({calls_of(1, "a", add{1}), calls_of(1, "a", add{1})});
+  EXPECT_EQ(answers.at(1), answers.at(0)) << "only the last attempt may still have a receiver";
   ASSERT_EQ((restart<counter, buyer>(leader_)), absl::OkStatus());
   write(calls_of(1, "a", add{1}));
   write_all({bytes_of({own_request::pause_calls{100}}), calls_of(2, "a", add{10})});

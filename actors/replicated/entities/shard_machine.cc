@@ -201,8 +201,10 @@ absl::Status shard_machine::restore(snapshot_source& from) {
   TROUPE_TRY(actor_machine::restore(from));
   encoder_ = nullptr;
   due_work_ = {};
-  if (const auto& agreed = library().agreed; agreed && store_.logs_outcomes())
+  if (const auto& agreed = library().agreed; agreed && store_.logs_outcomes()) {
     store_.follow(*agreed);
+    store_.count_queues();
+  }
   count_memory();
   return absl::OkStatus();
 }

@@ -59,12 +59,16 @@ void shard_store::follow(const agreed_types& agreed) {
     std::erase_if(content_.tables, [](const auto& t) { return t.second.states().empty(); });
     content_.index.large_calls.clear();
     content_.index.extra_calls.clear();
+    count_queues();
   }
   for (const auto& [name, version] : agreed.entity_versions)
     content_.tables.try_emplace(id_of_name(name), "")
         .first->second.agree(schema_of_entity(agreed.types.state, name), version);
   from_agreed_ = {all_types_of(agreed.types, translator::part::message),
                   program_.description().types};
+}
+
+void shard_store::count_queues() {
   usage_ = queue_usage(static_cast<int64_t>(entity_write::max_waiting_calls *
                                             entity_write::bytes_per_call / program_.shard_count()));
   progress_.clear();

@@ -56,6 +56,8 @@ class shard_store {
 
   // Call it for each decision of cluster version 5 or later, and after loading a snapshot with one.
   void follow(const agreed_types& agreed);
+  // Call it after loading such a snapshot.
+  void count_queues();
   // These throw if the step does not fit the state.
   void apply(entity_outcome&& o);
   void apply(const handled_calls& calls);

@@ -77,10 +77,14 @@ std::optional<agreed_types> agreed_types::in(std::string_view command) {
   const auto entry = parse_entry(command);
   const auto own = entry ? own_entry_in(*entry) : std::nullopt;
   if (!own || !own->is<own_request::decision>()) return std::nullopt;
+  return in_payload(own->payload);
+}
+
+std::optional<agreed_types> agreed_types::in_payload(std::string_view payload) {
   agreed_types found;
   auto parts = std::tie(found, found.cluster, found.entity_versions);
-  if (codec::reader(own->payload).get_all(parts)) return found;
-  return codec::decode<agreed_types>(own->payload);
+  if (codec::reader(payload).get_all(parts)) return found;
+  return codec::decode<agreed_types>(payload);
 }
 
 // A member that does not know decisions may skip one that has only types, since it changes no

@@ -18,6 +18,7 @@ namespace troupe {
 struct agreed_types {
   // Returns nullopt if `command` is no decision.
   static std::optional<agreed_types> in(std::string_view command);
+  static std::optional<agreed_types> in_payload(std::string_view payload);
   std::string command() const;
   // Whether older entries may have a type that this program has dropped.
   bool retires_unknown_type(const program_types& program) const;

@@ -213,15 +213,10 @@ command_result run_ctl(int argc, char** argv) {
   bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
                      std::ranges::count(host_commands(), line[0], &command::name) > 0 ||
                      std::ranges::count(managed_commands(), line[0], &command::name) > 0;
-  for (const auto& c : commands_for_all_groups())
-    if (c.name() == line[0] && node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
-      is_for_host = true;
-      TROUPE_TRY_LET(act, std::get<parser>(c.run)(arguments));
-    }
-  if (auto each = for_each_group(line, act);
-      each && node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
-    is_for_host = true;
-    act = *std::move(each);
+  if (node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
+    TROUPE_TRY_LET(auto for_all, action_for_all_groups(line, act));
+    is_for_host |= for_all != nullptr;
+    if (for_all) act = std::move(for_all);
   }
   auto target = is_for_host
                     ? std::move(node)

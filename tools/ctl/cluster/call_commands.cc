@@ -27,15 +27,38 @@ std::optional<outcome> ask_actor(session& s, const Request& m) {
   return ask_until_led(s, [&] { return s.node.ask<outcome>(m, s.chosen.patience); });
 }
 
-command_result list_calls(session& s) {
+template <class Result>
+absl::StatusOr<Result> read_from_actor(session& s, const own_entry& query) {
   TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, read{{}, only({own_request::waiting_calls{}})});
-  if (!answer || answer->results.empty()) return say(refused, "no leader answered in time");
-  const auto all = value_in_result<call_backlogs>(*answer->results.begin());
-  if (!all) return say(refused, unknown_request);
+  const auto answer = ask_actor(s, read{{}, only(query)});
+  if (!answer || answer->results.empty())
+    return absl::UnavailableError("no leader answered in time");
+  if (auto all = value_in_result<Result>(*answer->results.begin())) return *std::move(all);
+  return absl::FailedPreconditionError(unknown_request);
+}
+
+// Proposes a request whose result is a count. `listing` is the command that shows its effect.
+command_result write_to_actor(session& s, const own_entry& request, const char* listing,
+                              const char* if_unknown,
+                              const std::function<command_result(uint64_t)>& report) {
+  TROUPE_TRY(check_has_calls(s));
+  const auto answer = ask_actor(s, propose{{}, only(request)});
+  if (!answer || answer->code == raft_errc::outcome_unknown)
+    return say(unknown,
+               absl::StrCat("no answer; the command may or may not take effect. Check with `",
+                            listing, "`"));
+  if (answer->results.empty())
+    return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
+  const auto result = *answer->results.begin();
+  if (const auto count = value_in_result<uint64_t>(result)) return report(*count);
+  return say(refused, result.empty() ? if_unknown : to_text(error_in(result)));
+}
+
+command_result list_calls(session& s) {
+  TROUPE_TRY_LET(const auto all, read_from_actor<call_backlogs>(s, {own_request::waiting_calls{}}));
   auto targets = nlohmann::json::array();
-  std::string text = all->empty() ? "no call waits\n" : "";
-  for (const auto& [target, b] : *all) {
+  std::string text = all.empty() ? "no call waits\n" : "";
+  for (const auto& [target, b] : all) {
     targets.push_back(
         {{"target", target}, {"calls", b.calls}, {"bytes", b.bytes}, {"waited_ms", b.waited_ms}});
     absl::StrAppend(
@@ -47,32 +70,17 @@ command_result list_calls(session& s) {
 }
 
 command_result fail_calls(session& s, const std::string& target) {
-  TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, propose{{}, only({own_request::fail_calls{}, target})});
-  if (!answer || answer->code == raft_errc::outcome_unknown)
-    return say(unknown, "no answer; the calls may or may not have failed. Check with `calls`");
-  if (answer->results.empty())
-    return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
-  const auto result = *answer->results.begin();
-  const auto count = value_in_result<uint64_t>(result);
-  if (!count) return say(refused, result.empty() ? unknown_request : to_text(error_in(result)));
-  if (*count == 0)
-    return say(refused, absl::StrCat("no call waits for ", absl::CHexEscape(target)));
-  return print_result(s.chosen, {{"target", target}, {"failed", *count}},
-                      absl::StrCat(*count, *count == 1 ? " call has" : " calls have", " failed\n"));
+  const auto report = [&](uint64_t count) {
+    if (count == 0)
+      return say(refused, absl::StrCat("no call waits for ", absl::CHexEscape(target)));
+    return print_result(s.chosen, {{"target", target}, {"failed", count}},
+                        absl::StrCat(count, count == 1 ? " call has" : " calls have", " failed\n"));
+  };
+  return write_to_actor(s, {own_request::fail_calls{}, target}, "calls", unknown_request, report);
 }
 
 absl::StatusOr<action> parse_fail_calls(words args) {
   return [target = args[0]](session& s) { return fail_calls(s, target); };
-}
-
-absl::StatusOr<entity_failures> ask_for_failures(session& s) {
-  TROUPE_TRY(check_has_calls(s));
-  const auto answer = ask_actor(s, read{{}, only({own_request::failures{}})});
-  if (!answer || answer->results.empty())
-    return absl::UnavailableError("no leader answered in time");
-  if (auto all = value_in_result<entity_failures>(*answer->results.begin())) return *std::move(all);
-  return absl::FailedPreconditionError(unknown_request);
 }
 
 std::string line_of_failure(const entity_failures::failure& f) {
@@ -81,7 +89,7 @@ std::string line_of_failure(const entity_failures::failure& f) {
 }
 
 command_result list_failures(session& s) {
-  TROUPE_TRY_LET(const auto all, ask_for_failures(s));
+  TROUPE_TRY_LET(const auto all, read_from_actor<entity_failures>(s, {own_request::failures{}}));
   auto listed = nlohmann::json::array();
   std::string text = all.count == 0 ? "nothing keeps failing\n" : "";
   for (const auto& f : all.oldest) {
@@ -100,27 +108,19 @@ command_result list_failures(session& s) {
 // Prints how many failures the request has found, as the JSON `field` or in front of `text`.
 command_result end_failures(session& s, const own_entry& request, const char* field,
                             const std::string& text) {
-  const auto answer = ask_actor(s, propose{{}, only(request)});
-  if (!answer || answer->code == raft_errc::outcome_unknown)
-    return say(unknown, "no answer; the command may or may not take effect. Check with `failures`");
-  if (answer->results.empty())
-    return say(refused, absl::StrCat("nothing happened: ", std::string(to_string(answer->code))));
-  const auto result = *answer->results.begin();
-  const auto count = value_in_result<uint64_t>(result);
-  if (!count)
-    return say(refused, result.empty() ? "this is no shard of cluster version 5"
-                                       : to_text(error_in(result)));
-  return print_result(s.chosen, {{field, *count}}, absl::StrCat(*count, text));
+  const auto report = [&](uint64_t count) {
+    return print_result(s.chosen, {{field, count}}, absl::StrCat(count, text));
+  };
+  return write_to_actor(s, request, "failures", "this is no shard of cluster version 5", report);
 }
 
 command_result retry_failures(session& s) {
-  TROUPE_TRY(check_has_calls(s));
   return end_failures(s, {own_request::retry_failures{}}, "retried",
                       " due again; `failures` shows those that still fail\n");
 }
 
 command_result drop_failure(session& s, uint64_t id) {
-  TROUPE_TRY_LET(const auto all, ask_for_failures(s));
+  TROUPE_TRY_LET(const auto all, read_from_actor<entity_failures>(s, {own_request::failures{}}));
   const auto found = std::ranges::find(all.oldest, id, &entity_failures::failure::id);
   if (found == all.oldest.end()) return say(refused, absl::StrCat("no failure has the id ", id));
   return end_failures(s, {own_request::drop_failure{id}}, "dropped",

@@ -8,7 +8,9 @@
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/routing.h"
 #include "actors/replicated/entities/keys.h"
+#include "tools/ctl/cluster/status_commands.h"
 #include "tools/ctl/common/admin.h"
+#include "tools/ctl/groups/host_backup.h"
 #include "tools/ctl/groups/host_commands.h"
 
 namespace troupe::tools {
@@ -59,7 +61,7 @@ command_result run_in_groups(session& s, const group_choice& choice, const actio
   for (const auto& [name, group] : found.groups) {
     if (!is_chosen(choice, name, group)) continue;
     std::string output;
-    auto at = session_at(s, found, name, choice.host ? choice.host : host_to_ask(group));
+    auto at = session_at(s, found, name, choice.host);
     const auto end = at.ok() ? run_in_group(*at, choice, act, output) : at.status();
     if ((end.ok() ? *end : say_why(end.status())) != done) {
       say(refused, "the command has failed for " + absl::CHexEscape(name));
@@ -78,19 +80,32 @@ command_result run_in_groups(session& s, const group_choice& choice, const actio
   return failed.empty() ? done : degraded;
 }
 
+// As for one group, elections get the timeout.
+exit_code show_hosts_health(session& s) {
+  const auto has_leader = [](const auto& group) { return bool(group.second.leader()); };
+  const auto found = ask_until(
+      s, [&] { return survey_hosts(s); },
+      [&](const auto& now) { return !now.ok() || std::ranges::all_of(now->groups, has_leader); });
+  return found.ok() ? report_health(s, assess(*found)) : say_why(found.status());
+}
+
 }  // namespace
 
 absl::StatusOr<session> session_at(session& s, const all_groups& found, const std::string& group,
                                    node_id host) {
+  if (!host) host = host_to_ask(found.groups.at(group));
   if (!host) return absl::NotFoundError("the group has no leader");
   TROUPE_TRY_LET(auto node, s.node.connect_to(found.known.at(host), s.chosen.patience, host));
   node.select(id_of_group(group));
   return session{std::move(node), s.chosen};
 }
 
-std::optional<action> for_each_group(words line, action act) {
+absl::StatusOr<action> action_for_all_groups(words line, action act) {
   using kinds = group_choice::kinds;
   const auto& name = line[0];
+  if (name == "health") return action(show_hosts_health);
+  if (name == "check") return action(check_all_groups);
+  if (name == "backup") return parse_host_backup(line.subspan(1));
   group_choice choice;
   if (name == "snapshot")
     choice.host = parse_id(line[1]).value_or(node_id());
@@ -101,7 +116,7 @@ std::optional<action> for_each_group(words line, action act) {
   else if (name == "upgrade" && line.size() > 1)
     choice.wanted = kinds::of_program;  // the system group has no such version
   else if (name != "upgrade" && name != "versions")
-    return std::nullopt;
+    return action();
   return [choice, act = std::move(act)](session& s) { return run_in_groups(s, choice, act); };
 }
 

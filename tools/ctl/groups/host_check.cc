@@ -14,7 +14,7 @@ namespace {
 
 // Prints the members' digests to stderr unless they are equal.
 check_result::level check_group(session& s, const all_groups& found, const std::string& name) {
-  auto of_group = session_at(s, found, name, found.groups.at(name).leader());
+  auto of_group = session_at(s, found, name);
   if (!of_group.ok()) {
     say_why(of_group.status());
     return check_result::level::incomplete;

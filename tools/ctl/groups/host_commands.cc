@@ -12,11 +12,9 @@
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/last_announcement.h"
 #include "storage/try.h"
-#include "tools/ctl/cluster/status_commands.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"
-#include "tools/ctl/groups/host_backup.h"
 #include "tools/ctl/groups/managed_commands.h"
 
 namespace troupe::tools {
@@ -34,15 +32,6 @@ std::vector<std::string> names_in_catalog(session& s) {
     for (const auto& r : reply.replicas())
       if (r.group().state() != proto::Group::REMOVED) names.push_back(r.group().name());
   return names;
-}
-
-// As for one group, elections get the timeout.
-exit_code show_hosts_health(session& s) {
-  const auto has_leader = [](const auto& group) { return bool(group.second.leader()); };
-  const auto found = ask_until(
-      s, [&] { return survey_hosts(s); },
-      [&](const auto& now) { return !now.ok() || std::ranges::all_of(now->groups, has_leader); });
-  return found.ok() ? report_health(s, assess(*found)) : say_why(found.status());
 }
 
 // -- moving replicas ------------------------------------------------------------------------------
@@ -278,15 +267,6 @@ std::span<const command> host_commands() {
        "moves all replicas of one host to another"},
       {"add-host ID[=HOST:PORT]", add_host, "makes this host a voter of every group"},
       {"forget-host ID", forget_host, "removes a lost host from all groups"},
-  };
-  return all;
-}
-
-std::span<const command> commands_for_all_groups() {
-  static constexpr command all[] = {
-      {"health", just<show_hosts_health>},
-      {"check", just<check_all_groups>},
-      {"backup DIR", parse_host_backup},
   };
   return all;
 }

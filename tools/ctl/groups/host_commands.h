@@ -12,15 +12,13 @@ namespace troupe::tools {
 
 // `drain`, `replace-host`, `add-host` and `forget-host`.
 std::span<const command> host_commands();
-// What `health`, `check` and `backup` do at a host without --group.
-std::span<const command> commands_for_all_groups();
 command_result check_all_groups(session& s);
-// At a host without --group: repeats `act`, which is that of the command `line`, for each group
-// that it suits. Nothing if the command takes only one group.
-std::optional<action> for_each_group(words line, action act);
-// A session with the group's replica on that host. 0 is the host of a leader that the group lacks.
+// What the command `line` does at a host without --group; null if it takes only one group. `act` is
+// what it does for one group.
+absl::StatusOr<action> action_for_all_groups(words line, action act);
+// A session with the group's replica on that host, or by default with its leader.
 absl::StatusOr<session> session_at(session& s, const all_groups& found, const std::string& group,
-                                   node_id host);
+                                   node_id host = {});
 
 // Asks each host that the connected one knows.
 absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& further = {});

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -96,6 +97,14 @@ class command_format {
   // - That of the first is a decision. The leader logs only this, and then evaluates again.
   // - That of the second is the work that was due, and is logged before the other replacements.
   virtual frames opening_for(const readers& /*members*/) const { return {}; }
+
+  // Its name if only operators and members may send this command or query; otherwise empty.
+  virtual std::string_view privileged_command(std::string_view /*command*/) const { return {}; }
+};
+
+// An extension of a node's handle (raft::extension).
+struct format_of_node {
+  std::shared_ptr<const command_format> format;  // may be null
 };
 
 }  // namespace troupe

@@ -50,8 +50,8 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
 
 // The usual host in one call: durable, and over TCP. `options.cluster` need not have this host if
 // `options.address` is set: that is how a host is added by hand. With `options.join` it blocks
-// until hosts that manage themselves have given it an id, unless it has got one at an earlier
-// start.
+// without a limit until hosts that manage themselves have given it an id or it has founded their
+// cluster, unless it has an id from an earlier start. Its probes answer meanwhile.
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             const member_options& options,
                                             std::vector<group_kind> kinds);

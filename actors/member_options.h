@@ -25,6 +25,8 @@ struct host_management {
   bool is_on = false;
   std::string zone = {};  // hosts of one zone may fail together
   duration replace_after = std::chrono::minutes(10);
+  // With `join`: so many new hosts found a cluster when they have met. 0: only `ctl init` does.
+  size_t expect_hosts = 0;
 };
 
 struct member_options {
@@ -62,12 +64,15 @@ struct member_options {
   size_t disk_threads = 4;
   std::map<std::string, std::set<log_index>> skip_entries_by_group = {};
   host_management management = {};
+  // As role_names (network/encryption.h), separated by commas.
+  std::string tls_members = {}, tls_operators = {}, tls_clients = {};
 };
 
 // Adds the group "troupe" to a program's options: call it with `custom_options_` in the constructor
 // of its config. They can then be set as `--troupe.id=2`, or in CAF's configuration file.
 // tools/docs/options.md lists them.
 void add_options(caf::config_option_set& custom_options);
+// An option that the config lacks comes from the environment, as in TROUPE_DATA_DIR.
 // kInvalidArgument names the option that is wrong or unknown.
 absl::StatusOr<member_options> options_of(const caf::actor_system_config& config);
 

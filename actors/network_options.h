@@ -44,6 +44,8 @@ struct network_options {
   // also get at most half of the process' file descriptors. Other nodes and ctl have their own
   // room.
   size_t max_clients = 4096;
+  // Two processes that both have a name connect only if it is the same.
+  std::string cluster_name = {};
 
   bool is_middleman() const { return kind != network_kind::troupe; }
   bool opens_port() const { return !shares_port && !find_peer; }

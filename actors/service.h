@@ -20,6 +20,9 @@ struct service_hooks {
   // Before the node stops, unless it has failed. Requests still work. After a signal, /readyz
   // fails.
   std::function<void()> on_stop = {};
+  // In place of `work`, for a loop that reads standard input. It is left out if that is /dev/null,
+  // as under a service manager, where its end would stop the service at once.
+  std::function<void()> console = {};
 };
 
 // Runs until SIGTERM or SIGINT, or until the program stops the node. Then it hands over the

@@ -5,7 +5,6 @@
 
 #include "actors/operations/service/periodic.h"
 #include "actors/protocol/messages/lifetime.h"
-#include "actors/protocol/messages/patience.h"
 #include "actors/runtime/compat/thread.h"
 #include "caf/scoped_actor.hpp"
 
@@ -20,9 +19,6 @@ class real_threads final : public admin_threads {
         [&] { compat::launch_thread(system, name, std::move(body)).detach(); });
   }
   instant now() const override { return std::chrono::steady_clock::now(); }
-  bool wait(duration timeout, const event& has_happened) override {
-    return has_happened(bounded(timeout));
-  }
   void block_for(duration time) override { std::this_thread::sleep_for(time); }
 
   std::optional<admin_reply> ask(const peer_actor& host, admin_request request,

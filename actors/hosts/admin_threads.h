@@ -3,7 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <future>
 #include <memory>
 #include <optional>
 
@@ -14,9 +13,6 @@ namespace troupe::detail {
 
 class admin_threads {
  public:
-  // Whether something has happened. It may block for up to the given time.
-  using event = std::function<bool(duration)>;
-
   // The threads and the steady clock of the operating system.
   static std::shared_ptr<admin_threads> real();
   virtual ~admin_threads() = default;
@@ -25,17 +21,9 @@ class admin_threads {
   virtual absl::Status launch(caf::actor_system& system, const char* name,
                               std::function<void()> run) = 0;
   virtual instant now() const = 0;
-  // False after the timeout.
-  virtual bool wait(duration timeout, const event& has_happened) = 0;
   virtual void block_for(duration time) = 0;
   virtual std::optional<admin_reply> ask(const peer_actor& host, admin_request request,
                                          duration timeout) = 0;
-
-  template <class T>
-  bool wait(duration timeout, const std::future<T>& result) {
-    return wait(timeout,
-                [&](duration d) { return result.wait_for(d) == std::future_status::ready; });
-  }
 };
 
 }  // namespace troupe::detail

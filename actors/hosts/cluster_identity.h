@@ -7,29 +7,60 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include "proto/ids.h"
 
 namespace troupe {
 
 class cluster_identity {
  public:
-  // A host that is not managed never has an id.
-  cluster_identity(bool is_managed, uint64_t stored_id)
-      : is_managed_(is_managed), id_(is_managed ? stored_id : 0) {}
+  struct options {
+    bool is_managed = false;  // otherwise the host never has an id
+    uint64_t stored_id = 0;
+    std::map<node_id, std::string> named = {};  // by its operator, in `cluster`
+    // It has run without management, so an operator has chosen the members of its groups, too.
+    bool opts_in = false;
+  };
+
+  explicit cluster_identity(options o)
+      : options_(std::move(o)), id_(options_.is_managed ? options_.stored_id : 0) {}
 
   // As in proto::ClusterMap; 0 while it is not known.
   uint64_t cluster_map_id() const { return id_; }
+  bool is_foreign(uint64_t other) const {
+    return options_.is_managed && other != 0 && other != id_;
+  }
+  bool is_named(node_id host, const std::string& address) const {
+    return options_.named.contains(host) && options_.named.at(host) == address;
+  }
+  bool opts_in() const { return options_.opts_in; }
 
-  bool is_foreign(uint64_t other) const { return other != 0 && id_ != 0 && other != id_; }
+  // Does nothing if the host has an id already.
+  void adopt(uint64_t id) {
+    if (uint64_t unknown = 0; options_.is_managed) id_.compare_exchange_strong(unknown, id);
+  }
 
-  // A managed host belongs to the first cluster that it hears of. False if that is another one.
-  bool adopt(uint64_t other) {
-    if (uint64_t unknown = 0; is_managed_) id_.compare_exchange_strong(unknown, other);
-    return !is_foreign(other);
+  // A host that nobody has named has dialled this one, which has no id. Returns whether it is the
+  // first.
+  bool note_stranger(const std::string& who) {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(stranger_, who).empty();
+  }
+  // Empty if there has been none.
+  std::string stranger() const {
+    const std::lock_guard lock(mutex_);
+    return stranger_;
   }
 
  private:
-  const bool is_managed_;
+  const options options_;
   std::atomic<uint64_t> id_;
+  mutable std::mutex mutex_;
+  std::string stranger_;
 };
 
 }  // namespace troupe

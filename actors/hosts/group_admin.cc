@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "actors/hosts/move_rules.h"
 #include "actors/hosts/routing.h"
 #include "actors/protocol/messages/membership_proto.h"
 #include "actors/protocol/messages/patience.h"
 #include "actors/protocol/messages/released_wire.h"
-#include "actors/protocol/messages/wire_vocabulary.h"
 #include "actors/protocol/server/peer_table.h"
 #include "storage/engine_check.h"
 #include "storage/groups/group_storage.h"
@@ -15,23 +15,6 @@
 
 namespace troupe {
 namespace {
-
-bool may_retry(raft_errc code) {
-  return code != raft_errc::invalid && code != raft_errc::not_allowed;
-}
-
-std::string failure_at(node_id host, const admin_reply& reply) {
-  const bool unreachable = reply.code == raft_errc::not_leader && reply.why.empty();
-  const auto code = to_string(unreachable ? raft_errc::unreachable : reply.code);
-  return absl::StrCat("host ", host.value, ": ", reply.why.empty() ? std::string(code) : reply.why);
-}
-
-proto::HostRequest order_to_stop(proto::Group group, proto::Group::State why) {
-  proto::HostRequest request;
-  group.set_state(why);
-  *request.mutable_stop() = std::move(group);
-  return request;
-}
 
 // The record of the group that exists, or of the next one with this name. Hosts that create the
 // same group at the same time choose the same.
@@ -54,14 +37,6 @@ absl::StatusOr<proto::Group> group_to_create(const std::optional<proto::Group>& 
       name, " exists, but no host that answers has a replica; if all are lost, remove the group"));
 }
 
-// As when a recovered copy runs with the `cluster` of its original. A removal would delete both.
-absl::Status check_unambiguous(const std::string& name, const host_survey& found) {
-  if (found.count_quorums() <= 1) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      absl::StrCat("the hosts run two unrelated groups named ", name,
-                   "; remove the replicas of one, or give a copy its own `cluster`"));
-}
-
 // A creator deletes the replicas that have missed the end of an earlier generation. But the record
 // of that end must not be of another cluster, and without a quorum nothing shows which is the right
 // one.
@@ -82,35 +57,6 @@ absl::Status check_end_is_own(const proto::Group& next, const host_survey& found
 // changed.
 bool has_records(const proto::HostReply& reply) {
   return wire::proven_version(reply) >= cluster_version::host_records;
-}
-
-bool is_before_or_after_move(const core::membership& members, std::set<node_id> planned,
-                             node_id from, node_id to) {
-  if (members.joint() || members.voters() == planned) return true;
-  planned.erase(from);
-  if (to) planned.insert(to);
-  return members.voters() == planned;
-}
-
-// The next step from the leader's members towards a move; no changes when there is none left.
-change_members next_change(const replica_info& leader, node_id from, node_id to,
-                           const std::string& address) {
-  using kind = core::member_change::kind;
-  const auto members = members_in(leader);
-  change_members next;
-  next.only_if.membership = wire::get(leader.members_at());
-  const auto remove = [&](node_id id) {
-    next.changes.push_back({kind::remove_nodes, {{id, {}}}, {}});
-  };
-  const bool adds = to && !members.is_voter(to);
-  // A learner whose replica was deleted meanwhile has to be added anew.
-  if (adds && members.contains(to) && is_replaced(leader, to)) {
-    remove(to);
-    return next;
-  }
-  if (adds) next.changes.push_back({kind::add_voters, {{to, {address}}}, {}});
-  if (members.contains(from)) remove(from);
-  return next;
 }
 
 }  // namespace
@@ -254,6 +200,10 @@ absl::Status group_admin::try_to_create(const std::string& name, const std::stri
     return absl::UnavailableError(absl::StrCat(
         last_failure_, "; it may have a group of this name: start it, or `ctl forget-host` it"));
   TROUPE_TRY_LET(const auto group, group_to_create(found.newest(), name, kind, on));
+  if (keeps_losses_ && found.newest().value_or(group).state() == proto::Group::REMOVED)
+    return absl::DataLossError(absl::StrCat(name,
+                                            " was removed, so its data is lost; restore its "
+                                            "backup, or let `ctl create-group` make an empty one"));
   TROUPE_TRY(check_end_is_own(group, found));
   // A founder would take a replica that missed the removal for a sign that its group exists.
   for (const auto host : found.earlier_than(group.generation())) {
@@ -350,14 +300,23 @@ absl::Status group_admin::take_name(const proto::Group& group, const host_survey
 
 // -- removing -------------------------------------------------------------------------------------
 
+// As when a recovered copy runs with the `cluster` of its original. A removal would delete both.
+absl::Status group_admin::check_unambiguous(const std::string& name, const host_survey& found) {
+  if (found.count_quorums() <= 1) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("the hosts run two unrelated groups named ", name,
+                   "; remove the replicas of one, or give a copy its own `cluster`"));
+}
+
 // A host that does not answer may have a replica, so it is waited for last. One that refuses does
 // not keep the others from freeing their space.
-absl::Status group_admin::remove(const std::string& name) {
+absl::Status group_admin::remove(const std::string& name, uint64_t max_generation) {
   TROUPE_TRY(storage::check_group_name(name));
   const auto found = look_for(name);
   auto group = found.newest();
   if (!group && found.replies.size() < known_.size()) return absl::UnavailableError(last_failure_);
   if (!group) return absl::NotFoundError(absl::StrCat("there is no group ", name));
+  if (group->generation() > max_generation) return absl::OkStatus();
   TROUPE_TRY(check_unambiguous(name, found));
   know(group->hosts());
   group->clear_hosts();
@@ -402,12 +361,7 @@ absl::Status group_admin::start_replica(node_id host, const replica_info& leader
   const auto& name = leader.group().name();
   host_survey found;
   look_at(host, name, found);
-  if (const auto* r = found.at(host); r != nullptr && is_unrelated(*r, leader))
-    return absl::FailedPreconditionError(absl::StrCat(
-        "host ", host.value, " has a replica of another group of this name, as from before a ",
-        "restore or recovery; `ctl remove-replica ", name, " ", host.value, "` deletes it"));
-  proto::HostRequest join;
-  *join.mutable_start() = without_founders(leader.group());
+  TROUPE_TRY_LET(const auto join, order_to_join(leader, host, found.at(host)));
   return order(host, join);
 }
 
@@ -418,12 +372,7 @@ absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id f
     TROUPE_TRY_LET(const auto found, find_leader(name));
     const auto& [host, leader] = found;
     const auto members = members_in(leader);
-    if (planned_voters_ && !is_before_or_after_move(members, *planned_voters_, from, to))
-      return absl::FailedPreconditionError("the voters have changed since the move was planned");
-    // Another move has taken `to`. To remove `from` as well would leave the group a voter short.
-    if (members.contains(from) && members.is_voter(to) && !members.joint())
-      return absl::FailedPreconditionError(
-          absl::StrCat("host ", to.value, " already has a replica of ", name));
+    TROUPE_TRY(check_target_is_free(leader, from, to));
     if (to) TROUPE_TRY(start_replica(to, leader));
     auto next = next_change(leader, from, to, to ? known_[to] : "");
     const bool settled = !members.joint() && leader.members_committed();
@@ -441,27 +390,27 @@ absl::StatusOr<log_index> group_admin::change(const std::string& name, node_id f
       absl::StrCat("the members were not changed in time; ", last_failure_));
 }
 
-absl::Status group_admin::move(const std::string& name, node_id from, node_id to,
-                               std::string address) {
+// Checks the move, and returns what the leader lists.
+absl::StatusOr<replica_info> group_admin::prepare_move(const std::string& name, node_id from,
+                                                       node_id to, const std::string& address) {
   TROUPE_TRY(storage::check_group_name(name));
   if (from == to) return absl::InvalidArgumentError("a replica moves to another host");
   if (to && !address.empty()) name_host(to, address);
   TROUPE_TRY_LET(const auto leader, find_leader(name));
-  const bool is_gone = forgotten_.contains(from) && !known_.contains(from);
-  for (const auto host : {is_gone ? node_id() : from, to}) TROUPE_TRY(find_host(host, name));
+  for (const auto host : {is_gone(from) ? node_id() : from, to}) TROUPE_TRY(find_host(host, name));
   const auto members = members_in(leader.second);
   if (from && to && !members.contains(from) && !members.is_voter(to))
     return absl::FailedPreconditionError(
         absl::StrCat("host ", from.value, " has no replica of ", name));
+  return leader.second;
+}
+
+absl::Status group_admin::move(const std::string& name, node_id from, node_id to,
+                               std::string address) {
+  TROUPE_TRY_LET(const auto leader, prepare_move(name, from, to, address));
   TROUPE_TRY_LET(const auto changed, change(name, from, to));
-  if (!from || is_gone) return absl::OkStatus();
-  // Only an operator deletes what may be the last replica of another group.
-  if (planned_voters_) {
-    const auto found = look_for(name);
-    if (found.at(from) == nullptr || is_unrelated(*found.at(from), leader.second))
-      return absl::OkStatus();
-  }
-  auto ended = leader.second.group();
+  if (!from || is_gone(from)) return absl::OkStatus();
+  auto ended = leader.group();
   ended.set_moved_at(changed.value);
   // That host may be gone for good.
   deadline_ = std::min(deadline_, threads_->now() + std::chrono::seconds(10));
@@ -471,12 +420,6 @@ absl::Status group_admin::move(const std::string& name, node_id from, node_id to
                       absl::StrCat("the members are changed, but the old replica is not "
                                    "deleted yet; ",
                                    deleted.message()));
-}
-
-absl::Status group_admin::move_as_planned(const std::string& name, node_id from, node_id to,
-                                          std::set<node_id> voters) {
-  planned_voters_ = std::move(voters);
-  return move(name, from, to, "");
 }
 
 }  // namespace troupe

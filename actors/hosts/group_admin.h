@@ -32,14 +32,12 @@ class group_admin {
               std::function<bool()> is_cancelled = nullptr);
 
   absl::Status create(const std::string& name, const std::string& kind, const host_addresses& on);
-  absl::Status remove(const std::string& name);
+  // From now on, create() returns kDataLoss for a group that was removed.
+  void keep_losses() { keeps_losses_ = true; }
+  absl::Status remove(const std::string& name, uint64_t max_generation = UINT64_MAX);
   // `from` may be 0, to add a voter; or `to`, to remove a replica. Without an address, `to` must
   // be a known host.
   absl::Status move(const std::string& name, node_id from, node_id to, std::string address);
-  // The same, but only if the group has these voters, or already those after the move. So an
-  // outdated plan does nothing. It does not wait for `from` if that is down.
-  absl::Status move_as_planned(const std::string& name, node_id from, node_id to,
-                               std::set<node_id> voters);
   // Tells the hosts that answer which data directory `host` has now.
   absl::Status remember(node_id host, uint64_t incarnation);
   // Tells them that it is gone for good, so that nothing waits for it any more.
@@ -52,6 +50,7 @@ class group_admin {
   bool has_changed() const { return has_changed_; }
 
  private:
+  friend class group_wishes;
   using node_list = google::protobuf::RepeatedPtrField<proto::Membership::Node>;
 
   bool pause() const;
@@ -72,6 +71,11 @@ class group_admin {
                               host_survey& found);
   absl::Status take_name(const proto::Group& group, const host_survey& found);
 
+  static absl::Status check_unambiguous(const std::string& name, const host_survey& found);
+
+  bool is_gone(node_id host) const { return forgotten_.contains(host) && !known_.contains(host); }
+  absl::StatusOr<replica_info> prepare_move(const std::string& name, node_id from, node_id to,
+                                            const std::string& address);
   absl::StatusOr<std::pair<node_id, replica_info>> find_leader(const std::string& name);
   absl::Status find_host(node_id host, const std::string& name);
   absl::Status start_replica(node_id host, const replica_info& leader);
@@ -80,7 +84,7 @@ class group_admin {
   const caller call_;
   const std::shared_ptr<detail::admin_threads> threads_;
   const std::function<bool()> is_cancelled_;
-  std::optional<std::set<node_id>> planned_voters_;
+  bool keeps_losses_ = false;
   host_addresses known_;
   host_addresses heard_of_;  // what those know
   std::set<node_id> named_;  // by the caller, so they are asked even if they are forgotten

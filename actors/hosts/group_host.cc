@@ -7,6 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/coordinator.h"
 #include "actors/hosts/group_admin.h"
+#include "actors/hosts/group_wishes.h"
+#include "actors/hosts/host_access.h"
 #include "actors/hosts/host_caller.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/journal_writer.h"
@@ -40,7 +42,6 @@ struct group_host::shared : planning::host_parts {
   duration request_timeout{};
   server_actor router;
   std::weak_ptr<storage::group_storage> storage;
-  caf::actor_addr root;
   std::optional<exit_failure> failure;  // of the root
 };
 
@@ -120,15 +121,38 @@ absl::StatusOr<known_hosts> load(const group_host_options& o, proto::HostRecord 
   return others;
 }
 
-// A restart needs no system group for the list of hosts.
-std::shared_ptr<last_announcement> stored_announcement(const known_hosts& others,
-                                                       std::shared_ptr<host_links> links,
-                                                       caf::actor_system& system) {
-  proto::Announcement stored;
-  *stored.mutable_cluster_map() = others.cluster_map();
-  auto last = std::make_shared<last_announcement>(std::move(links));
-  last->set(stored, system.clock().now());
-  return last;
+std::shared_ptr<group_host::shared> parts_for(caf::actor_system& system,
+                                              const group_host_options& o,
+                                              const proto::HostRecord& record) {
+  auto p = std::make_shared<group_host::shared>();
+  p->system = &system;
+  p->threads = o.simulated_threads ? o.simulated_threads : detail::admin_threads::real();
+  p->id = o.id;
+  p->seed = seed_of_start(o, system.clock().now());
+  p->timing = o.timing;
+  p->config = config_of(o);
+  p->storage = o.storage;
+  p->request_timeout = o.request_timeout;
+  p->replace_after = o.management.replace_after;
+  p->expect_hosts = o.management.expect_hosts;
+  for (const auto& kind : o.kinds) {
+    p->replicas_of_kind[kind.name] = kind.replicas;
+    if (kind.is_permanent) p->permanent_kinds.insert(kind.name);
+  }
+  const auto identity = std::make_shared<cluster_identity>(
+      cluster_identity::options{o.management.is_on, record.cluster_map().id(), o.cluster,
+                                record.incarnation() != 0 && !record.is_new()});
+  p->router = router::make(system, identity);
+  p->links =
+      std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster, identity);
+  return p;
+}
+
+absl::Status found_on_order(const planning::host_parts& host) {
+  if (!host.is_lone_newcomer())
+    return absl::FailedPreconditionError("this host has a cluster already");
+  host.links->identity()->adopt(host.own_or_new_cluster_id());
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -142,24 +166,10 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   const bool is_cluster_given = !o.cluster.empty();
   if (!is_cluster_given) o.cluster[o.id] = o.address;
   TROUPE_TRY_LET(const auto record, read_host_record(*o.storage));
-  const auto identity =
-      std::make_shared<cluster_identity>(o.management.is_on, record.cluster_map().id());
   const auto host = context_for(system, o);
-  auto p = std::make_shared<group_host::shared>();
-  p->system = &system;
-  p->threads = o.simulated_threads ? o.simulated_threads : detail::admin_threads::real();
-  p->id = o.id;
-  p->seed = seed_of_start(o, system.clock().now());
-  p->timing = o.timing;
-  p->config = config_of(o);
+  auto p = parts_for(system, o, record);
   p->context = host;
-  p->storage = o.storage;
-  p->request_timeout = o.request_timeout;
-  p->replace_after = o.management.replace_after;
-  for (const auto& kind : o.kinds) p->replicas_of_kind[kind.name] = kind.replicas;
-  p->router = router::make(system, identity);
-  p->links =
-      std::make_shared<host_links>(o.id, o.address, p->router, o.resolve, o.cluster, identity);
+  p->judge = std::make_shared<monitoring::replica_judge>(o.id, p->config, host, p->links);
   const auto checkpoints = spawn_at<checkpointer>(system, {.pool = host->disk_threads}, o.storage);
   const auto journal =
       spawn_at<journal_writer>(system, {.pool = pool_of(system, 1)}, {o.storage, checkpoints});
@@ -174,10 +184,13 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   const auto loaded = load(o, record, is_cluster_given, p->seed, *host, *p->replicas);
   p->started = p->threads->now();
   const auto others = loaded.value_or(known_hosts());
-  if (o.management.is_on) p->announcement = stored_announcement(others, p->links, system);
+  if (o.management.is_on)
+    p->announcement =
+        std::make_shared<last_announcement>(p->links, o.id, others.record(), system.clock().now());
   const auto root = caf::actor_cast<caf::actor>(spawn_at<registry>(
       system, {.pool = host->disk_threads},
-      {o.id, p->replicas, p->links, host, journal, others, o.management.zone, p->announcement}));
+      {o.id, p->replicas, p->links, host, journal, others, o.management.zone, p->announcement,
+       p->judge, std::bind_front(found_on_order, static_cast<const planning::host_parts&>(*p))}));
   router::of(p->router).open(caf::actor_cast<caf::strong_actor_ptr>(host->coordinator),
                              caf::actor_cast<caf::strong_actor_ptr>(root));
   lifetime::escalate(caf::actor_cast<caf::actor>(host->coordinator), root.address());
@@ -192,7 +205,7 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system, group_hos
   // Until it was opened, the router dropped the coordinator's reports of changed catalogs. So tell
   // the registry that the catalog of any host may have changed.
   caf::anon_send(p->router, catalog_news(node_id()));
-  if (o.management.is_on) TROUPE_TRY(planning::start_manager(*p));
+  if (o.management.is_on) planning::start_manager(*p);
   return group_host(std::move(p));
 }
 
@@ -202,6 +215,7 @@ absl::StatusOr<uint16_t> publish(const group_host& host, const endpoint& at, con
   here.address_of = [links = host.p_->links](node_id id) { return links->addresses()[id]; };
   here.timeout = connection_timeout(host.config().timing);
   here.has_groups = true;
+  here.access = access_rules_of_host(host.p_->replicas);
   return accept_connections(host.system(), at, std::move(here), network);
 }
 
@@ -262,6 +276,16 @@ std::vector<replica_set::replica> host_vitals::replicas_of(const group_host& hos
   return host.p_->replicas->all();
 }
 
+std::vector<monitoring::group_health> host_vitals::health_of(const group_host& host) {
+  const auto& judge = *host.p_->judge;
+  const auto facts = judge.facts(host.system().clock().now());
+  std::vector<monitoring::group_health> all;
+  for (const auto& r : replicas_of(host)) all.push_back(judge.assess(r, facts));
+  return all;
+}
+
+const planning::host_parts& host_vitals::parts_of(const group_host& host) { return *host.p_; }
+
 // -- groups ---------------------------------------------------------------------------------------
 
 absl::Status group_host::shared::administer(
@@ -291,12 +315,18 @@ bool group_host::shared::has_group(const std::string& name, const std::string& k
 
 absl::Status group_host::create(const std::string& group, const std::string& kind,
                                 host_addresses on, duration timeout) const {
-  p_->await_own_cluster();
-  const auto deadline = std::chrono::steady_clock::now() + bounded(timeout);
+  const auto now = std::chrono::steady_clock::now();
+  const auto deadline =
+      (p_->is_lone_newcomer() ? std::max(now, p_->end_of_listening()) : now) + bounded(timeout);
+  for (std::string why;
+       !(why = p_->why_unfounded()).empty() && !p_->exits.await(std::chrono::milliseconds(20));)
+    if (time_until(deadline) == duration()) return absl::UnavailableError(why);
   if (p_->has_group(group, kind, deadline)) return absl::OkStatus();
-  if (on.empty()) on = planning::founders_of(group, kind, *p_);
-  return p_->administer(time_until(deadline),
-                        [&](group_admin& admin) { return admin.create(group, kind, on); });
+  if (on.empty()) on = p_->founders_of(group, kind);
+  return p_->administer(time_until(deadline), [&](group_admin& admin) {
+    if (p_->permanent_kinds.contains(kind)) admin.keep_losses();
+    return admin.create(group, kind, on);
+  });
 }
 
 absl::Status group_host::remove(const std::string& group, duration timeout) const {
@@ -305,8 +335,10 @@ absl::Status group_host::remove(const std::string& group, duration timeout) cons
 
 absl::Status group_host::move_replica(const std::string& group, node_id from, node_id to,
                                       duration timeout) const {
-  return p_->administer(timeout,
-                        [&](group_admin& admin) { return admin.move(group, from, to, ""); });
+  return p_->administer(timeout, [&](group_admin& admin) {
+    return group_wishes(admin, p_->announcement != nullptr)
+        .move(group, from, to, "", group_wishes::pin::yes);
+  });
 }
 
 absl::Status group_host::add_replica(const std::string& group, node_id on, duration timeout) const {

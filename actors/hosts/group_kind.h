@@ -21,6 +21,9 @@ struct group_kind {
   // A new group gets so many replicas, on any hosts. Hosts that manage themselves add those that it
   // lacks. 0: one on each host of `cluster`.
   size_t replicas = 0;
+  // The program relies on the data of these groups. So once one was removed, it counts as lost, and
+  // group_host::create does not make an empty one in its place.
+  bool is_permanent = false;
 };
 
 // An extension of each replica's handle (raft::extension), which the host sets before `on_start`.

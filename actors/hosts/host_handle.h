@@ -45,13 +45,15 @@ class group_host {
   // Starts a replica on each host of `on`, by default on as many of `cluster` as the kind asks for.
   // A majority of those and of `cluster` must answer, and the others must have run before. A group
   // that exists keeps its members, and those of its first replicas that have failed start again.
-  // A managed host that has started empty and alone first waits about 2 s for a cluster to dial it.
+  // Managed hosts first wait until they have founded their cluster. kDataLoss: see
+  // group_kind::is_permanent.
   absl::Status create(const std::string& group, const std::string& kind, host_addresses on = {},
                       duration timeout = default_request_timeout) const;
   // Deletes all replicas and their data. The name can then be used for a new group.
   absl::Status remove(const std::string& group, duration timeout = default_request_timeout) const;
   // While the group serves, `to` gets a replica, which catches up and takes the place of the voter
-  // on `from`. `to` must be one of hosts().
+  // on `from`. `to` must be one of hosts(). On managed hosts the planner does that, and then leaves
+  // the group where it is.
   absl::Status move_replica(const std::string& group, node_id from, node_id to,
                             duration timeout = default_request_timeout) const;
   absl::Status add_replica(const std::string& group, node_id on,

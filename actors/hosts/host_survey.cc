@@ -59,6 +59,29 @@ admin_request catalog_news(node_id host) {
   return to_admin_request(request, std::chrono::seconds(1));
 }
 
+bool is_drained(const proto::ClusterMap& cluster_map, node_id id) {
+  return std::ranges::count(cluster_map.drained(), id.value) != 0;
+}
+
+bool has_kind(const proto::HostReply& reply, const std::string& kind) {
+  return std::ranges::count(reply.kinds(), kind, &proto::HostReply::Kind::name) != 0;
+}
+
+bool is_permanent(const proto::HostReply& reply, const std::string& kind) {
+  return std::ranges::any_of(reply.kinds(),
+                             [&](const auto& k) { return k.name() == kind && k.is_permanent(); });
+}
+
+host_addresses hosts_in(const proto::HostReply& reply) {
+  host_addresses hosts;
+  for (const auto& host : reply.hosts()) hosts[node_id(host.id())] = host.address();
+  return hosts;
+}
+
+std::string own_address_in(const proto::HostReply& reply) {
+  return hosts_in(reply)[node_id(reply.id())];
+}
+
 core::membership members_in(const replica_info& r) {
   return from_proto(r.members()).value_or(core::membership());
 }
@@ -74,6 +97,20 @@ bool is_unrelated(const replica_info& r, const replica_info& leader) {
   return r.cluster() != leader.cluster() ||
          core::are_different_foundings(core::founding_id(r.founding()),
                                        core::founding_id(leader.founding()));
+}
+
+bool is_of_same_group(const replica_info& r, const replica_info& leader) {
+  return r.group().generation() == leader.group().generation() && !is_unrelated(r, leader);
+}
+
+bool runs_as_member(const replica_info* r, const replica_info& leader, node_id id) {
+  return r != nullptr && r->failure().empty() && is_of_same_group(*r, leader) &&
+         !is_replaced(leader, id);
+}
+
+bool has_vanished(const replica_info* r, const replica_info& leader, node_id id) {
+  const bool is_live = r != nullptr && r->group().state() == proto::Group::LIVE;
+  return is_live ? is_replaced(leader, id) : members_in(leader).incarnation_of(id) != 0;
 }
 
 // -- the group ------------------------------------------------------------------------------------

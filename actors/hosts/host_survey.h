@@ -28,12 +28,25 @@ admin_request to_admin_request(const proto::HostRequest& request, duration timeo
 // Tells the own registry that the catalog of that host has changed; 0: of any.
 admin_request catalog_news(node_id host);
 
+// No group has this name, so a list of it has only the hosts.
+inline constexpr char only_hosts[] = ".";
+
+bool is_drained(const proto::ClusterMap& cluster_map, node_id id);
+bool has_kind(const proto::HostReply& reply, const std::string& kind);
+bool is_permanent(const proto::HostReply& reply, const std::string& kind);
+host_addresses hosts_in(const proto::HostReply& reply);
+std::string own_address_in(const proto::HostReply& reply);
 core::membership members_in(const replica_info& r);
 // Whether the leader finds that member with another data directory than it had.
 bool is_replaced(const replica_info& leader, node_id id);
 // Whether the replicas belong to two different groups of the same name. False if one of them
 // reports no cluster id.
 bool is_unrelated(const replica_info& r, const replica_info& leader);
+bool is_of_same_group(const replica_info& r, const replica_info& leader);
+// In these two, `r` is what the member's host lists, and may be null.
+bool runs_as_member(const replica_info* r, const replica_info& leader, node_id id);
+// Whether the data that the member once had is gone for certain, as after the loss of a disk.
+bool has_vanished(const replica_info* r, const replica_info& leader, node_id id);
 
 struct host_survey {
   // Null unless that host has answered, and has a record of the group.

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/group_host.h"
-#include "actors/hosts/replica_set.h"
+#include "actors/hosts/placement/host_parts.h"
 
 namespace troupe {
 
@@ -14,6 +14,8 @@ struct host_vitals {
   static host_vitals of(const group_host& host);
   // Sorted by name.
   static std::vector<replica_set::replica> replicas_of(const group_host& host);
+  static std::vector<monitoring::group_health> health_of(const group_host& host);
+  static const planning::host_parts& parts_of(const group_host& host);
   // Nothing unless the hosts manage themselves.
   static std::optional<proto::Announcement> announcement_of(const group_host& host);
 

@@ -57,6 +57,8 @@ absl::StatusOr<known_hosts> known_hosts::load(options o, proto::HostRecord store
   auto& record = known.record_;
   const auto bytes = record.SerializeAsString();
   known.has_durable_incarnation_ = record.incarnation() != 0;
+  record.set_is_new(o.is_managed &&
+                    (record.is_new() || (record.incarnation() == 0 && catalog.empty())));
   if (record.incarnation() == 0) record.set_incarnation(o.incarnation);
   record.set_relocated(has_relocated(record, o, catalog));
   if (record.relocated() && record.address() != o.address) {
@@ -121,6 +123,13 @@ absl::Status known_hosts::keep(const proto::ClusterMap& cluster_map) {
     return absl::OkStatus();
   auto next = record_;
   *next.mutable_cluster_map() = cluster_map;
+  return save(std::move(next));
+}
+
+absl::Status known_hosts::settle() {
+  if (!record_.is_new()) return absl::OkStatus();
+  auto next = record_;
+  next.set_is_new(false);
   return save(std::move(next));
 }
 

@@ -55,6 +55,7 @@ class known_hosts {
   // it could delete replicas of groups that still exist.
   bool agrees_on_incarnations(const proto::HostReply& other, node_id self) const;
   void describe(proto::HostReply& reply) const;
+  const proto::HostRecord& record() const { return record_; }
   const proto::ClusterMap& cluster_map() const { return record_.cluster_map(); }
 
   // Remembers the host's data directory, unless one is remembered already. If a later directory
@@ -64,6 +65,8 @@ class known_hosts {
   absl::Status remember(node_id id, uint64_t incarnation);
   absl::Status keep(const proto::ClusterMap& cluster_map);
   absl::Status keep_cluster_map_id(uint64_t id);
+  // Clears HostRecord.is_new.
+  absl::Status settle();
 
  private:
   absl::Status save(proto::HostRecord record);

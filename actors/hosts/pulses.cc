@@ -4,6 +4,8 @@
 
 #include <xxhash.h>
 
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
 #include "actors/hosts/host_survey.h"
 #include "actors/protocol/messages/released_wire.h"
 #include "caf/send.hpp"
@@ -77,9 +79,12 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   proto::Pulse in;
   if (!in.ParseFromString(pulse)) return {raft_errc::invalid, {}, {}, "not a pulse"};
   const node_id from(in.from());
+  if (identity_.is_named(from, in.address())) identity_.adopt(in.cluster_map_id());
+  const bool is_foreign = identity_.is_foreign(in.cluster_map_id());
+  if (is_foreign && identity_.cluster_map_id() == 0) return refuse_stranger(from, in.address());
   const auto timeout =
       identity_.cluster_map_id() != 0 ? table_.timeout() + managed_caller_timeout : caller_timeout;
-  if (identity_.adopt(in.cluster_map_id()) && !answers_elsewhere(from, in.address()) &&
+  if (!is_foreign && !answers_elsewhere(from, in.address()) &&
       (callers_.contains(from) || callers_.size() < max_callers))
     callers_[from] = {options_.links->to(from, in.address()), now() + timeout};
   proto::PulseReply out;
@@ -94,6 +99,17 @@ admin_reply pulses::answer(const std::string& pulse, bool takes_leaderships,
   if (in.run() != options_.run || in.epoch() != epoch_)
     out.mutable_leaderships()->Add(own_.begin(), own_.end());
   return {raft_errc::none, {}, {}, "", out.SerializeAsString()};
+}
+
+// An answer without an id would make that cluster take this host for its own.
+admin_reply pulses::refuse_stranger(node_id id, const std::string& address) {
+  const auto who =
+      absl::StrCat("host ", id.value, " at ", absl::CHexEscape(address.substr(0, 300)));
+  if (!identity_.opts_in() && identity_.note_stranger(who))
+    TROUPE_EVENT(warn) << who
+                       << " has dialled this new host. No option names it, so it is refused as one "
+                          "of another cluster";
+  return {raft_errc::not_allowed, {}, {}, "it belongs to another cluster"};
 }
 
 // Silence is measured until `due`, not until now. If this process was held up, answers may be
@@ -140,9 +156,11 @@ void pulses::note_round_trip(other_host& host, duration took) {
 
 // Returns false if the answer comes from another cluster. That is logged once for each run of the
 // other host, and not at every pulse.
-bool pulses::adopt_cluster_or_warn(const proto::PulseReply& reply) {
+bool pulses::adopt_cluster_or_warn(const std::string& address, const proto::PulseReply& reply) {
   const node_id from(reply.from());
-  const bool is_own = identity_.adopt(reply.cluster_map_id());
+  if (identity_.opts_in() || identity_.is_named(from, address))
+    identity_.adopt(reply.cluster_map_id());
+  const bool is_own = !identity_.is_foreign(reply.cluster_map_id());
   if (!is_own && std::exchange(others_[from].foreign_run, reply.run()) != reply.run())
     TROUPE_EVENT(warn) << "host " << from
                        << " belongs to another cluster, and counts as down; to add it, start it "
@@ -154,7 +172,7 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
                       instant asked) {
   const node_id from(reply.from());
   auto& host = others_[from];
-  if (!adopt_cluster_or_warn(reply)) return;
+  if (!adopt_cluster_or_warn(address, reply)) return;
   const bool is_from_copy = answers_elsewhere(from, address) && reply.run() != host.run;
   if (is_from_copy) return;
   const bool is_list_known = reply.run() == host.run && reply.epoch() == host.epoch;
@@ -174,6 +192,7 @@ void pulses::on_reply(const std::string& address, const proto::PulseReply& reply
   table_.note(from, now());
   if (came) {
     host.address = address;
+    table_.note_address(from, address);
     options_.links->on_answer(from, address);
   }
   if (came || host.catalog_version != reply.catalog_version()) report_catalog(from);

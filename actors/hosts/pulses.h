@@ -84,7 +84,8 @@ class pulses {
 
   void send_to(const host_links::link& to, duration timeout);
   void note_round_trip(other_host& host, duration took);
-  bool adopt_cluster_or_warn(const proto::PulseReply& reply);
+  admin_reply refuse_stranger(node_id id, const std::string& address);
+  bool adopt_cluster_or_warn(const std::string& address, const proto::PulseReply& reply);
   bool answers_elsewhere(node_id id, const std::string& address) const;
   void on_reply(const std::string& address, const proto::PulseReply& reply, bool has_list,
                 instant asked);

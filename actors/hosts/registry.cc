@@ -1,7 +1,8 @@
 #include "actors/hosts/registry.h"
 
-#include "actors/protocol/board/health.h"
+#include "actors/hosts/routing.h"
 #include "actors/protocol/messages/membership_proto.h"
+#include "actors/protocol/messages/patience.h"
 #include "actors/protocol/messages/wire_vocabulary.h"
 #include "caf/send.hpp"
 #include "storage/try.h"
@@ -9,7 +10,8 @@
 namespace troupe {
 namespace {
 
-void describe(const replica_set::replica& r, instant now, proto::HostReply::Replica& out) {
+void describe(const replica_set::replica& r, const monitoring::group_health& health,
+              proto::HostReply::Replica& out) {
   *out.mutable_group() = r.record;
   if (!r.node.ok()) return out.set_failure(std::string(r.node.status().message()));
   const auto m = r.node->metrics();
@@ -26,8 +28,10 @@ void describe(const replica_set::replica& r, instant now, proto::HostReply::Repl
   out.set_members_committed(m.members_committed());
   out.set_cluster(m.cluster);
   out.set_founding(m.founding.value);
-  out.set_problem(m.machine.problem);
-  out.set_obstacle(write_obstacle(m, now, r.node->config().timing));
+  out.set_snapshot_bytes(m.restoring ? m.restoring.size + m.restoring.bytes : m.receiving.bytes);
+  if (health.state <= monitoring::group_state::unavailable) out.set_obstacle(health.problem);
+  // Whoever asks all hosts learns of the others from themselves.
+  out.set_problem(health.own_problem);
   for (const auto& [id, follower] : m.replication) {
     auto& peer = *out.add_followers();
     peer.set_id(id.value);
@@ -58,6 +62,7 @@ registry::registry(handle::pointer self, options o)
   });
   self->monitor(options_.journal);
   on_changed();
+  look_for_stalls();
 }
 
 registry::~registry() {
@@ -74,6 +79,14 @@ void registry::on_journal_failed(const caf::error& why) {
   self_->quit(why);
 }
 
+// The interval grows with the replicas, so that sleeping groups stay cheap.
+void registry::look_for_stalls() {
+  const auto now = self_->clock().now();
+  options_.judge->look_for_stalls(*options_.replicas, now);
+  const auto for_all = options_.host->load.replicas.load() * std::chrono::microseconds(500);
+  stall_check_.set(self_, now + std::max<duration>(std::chrono::milliseconds(500), for_all));
+}
+
 void registry::on_changed() {
   restarts_.watch();
   options_.links->set_forgotten(options_.others.forgotten());
@@ -88,6 +101,7 @@ void registry::describe_host(proto::HostReply& reply) const {
   for (const auto& [id, address] : options_.links->cluster()) reply.add_cluster(id.value);
   reply.set_cluster_map_id(options_.links->identity()->cluster_map_id());
   reply.set_disk_full(options_.host->load.disk_full);
+  reply.set_is_stopping(options_.host->stopping);
   options_.others.describe(reply);
 }
 
@@ -97,6 +111,7 @@ void registry::describe_for_planner(proto::HostReply& reply) const {
     auto& out = *reply.add_kinds();
     out.set_name(kind.name);
     out.set_replicas(kind.replicas);
+    out.set_is_permanent(kind.is_permanent);
   }
   for (const auto& host : reply.hosts())
     if (options_.host->pulses.is_up(node_id(host.id()))) reply.add_reached(host.id());
@@ -109,10 +124,14 @@ void registry::list(const std::string& name, proto::HostReply& reply) const {
   if (name == system_group && options_.announcement)
     if (auto last = options_.announcement->get(now))
       *reply.mutable_announcement() = *std::move(last);
+  const auto facts = options_.judge->facts(now);
+  const auto add = [&](const auto& r) {
+    describe(r, options_.judge->assess(r, facts), *reply.add_replicas());
+  };
   if (name.empty())
-    for (const auto& r : options_.replicas->all()) describe(r, now, *reply.add_replicas());
+    std::ranges::for_each(options_.replicas->all(), add);
   else if (const auto r = options_.replicas->find(name))
-    describe(*r, now, *reply.add_replicas());
+    add(*r);
 }
 
 void registry::list_catalog(proto::HostReply& reply) const {
@@ -140,6 +159,7 @@ absl::Status registry::reserve(const proto::Group& group) {
 absl::Status registry::take(const proto::Announcement& announcement) {
   if (!options_.announcement || !options_.announcement->set(announcement, self_->clock().now()))
     return absl::OkStatus();
+  if (!options_.announcement->is_new()) TROUPE_TRY(options_.others.settle());
   return options_.others.keep(announcement.cluster_map());
 }
 
@@ -186,31 +206,54 @@ absl::Status registry::carry_out(const proto::HostRequest& request, proto::HostR
     case proto::HostRequest::kNews:
       sync_.on_news(node_id(request.news()));
       return absl::OkStatus();
+    case proto::HostRequest::kFound:
+      return options_.found_cluster();
+    case proto::HostRequest::kWish:
     case proto::HostRequest::COMMAND_NOT_SET:
       break;
   }
   return absl::InvalidArgumentError("this version has no such command");
 }
 
-admin_reply registry::answer(const admin_request& m) {
-  // The id is stored before any replica: without it, a restarted host would join whichever cluster
-  // dials it. After a failure, the next request tries again.
+caf::result<admin_reply> registry::record_wish(const proto::ClusterMap::Group& wish,
+                                               duration timeout) {
+  const auto own = options_.replicas->find(system_group).value_or(replica_set::replica());
+  if (!own.runs()) return admin_reply{raft_errc::not_leader, {}, {}, "it has no list of hosts"};
+  proto::ClusterMapCommand command;
+  *command.mutable_wish() = wish;
+  propose m{.patience = bounded(timeout), .group = id_of_group(system_group)};
+  m.commands.add(command.SerializeAsString());
+  auto promise = self_->make_response_promise<admin_reply>();
+  self_->request(own.node->server(), m.patience, m)
+      .then([promise](const outcome& o) mutable { promise.deliver(admin_reply{o.code}); },
+            [promise](const caf::error&) mutable {
+              promise.deliver(admin_reply{raft_errc::outcome_unknown});
+            });
+  return promise;
+}
+
+caf::result<admin_reply> registry::answer(const admin_request& m) {
+  // The id is stored before any replica: without it, a restarted founder would draw another one.
+  // After a failure, the next request tries again.
   options_.others.keep_cluster_map_id(options_.links->identity()->cluster_map_id()).IgnoreError();
   proto::HostRequest request;
   if (!request.ParseFromString(std::get<host_command>(m.command).bytes)) request.Clear();
+  if (request.has_wish()) return record_wish(request.wish(), m.patience);
   proto::HostReply reply;
   const auto before = options_.replicas->version();
   const auto status = carry_out(request, reply);
   // A start that finds another group's files takes its record back.
   reply.set_changed(options_.replicas->version() != before && !absl::IsAlreadyExists(status));
   on_changed();
-  return {code_of_status(status), {}, {}, std::string(status.message()), reply.SerializeAsString()};
+  return admin_reply{
+      code_of_status(status), {}, {}, std::string(status.message()), reply.SerializeAsString()};
 }
 
 registry::handle::behavior_type registry::behavior() {
   return {[this](const admin_request& m) { return answer(m); },
           [this](const tick& t) {
             sync_.on_tick(t);
+            if (stall_check_.on_tick(self_, t)) look_for_stalls();
             if (!options_.host->stopping) restarts_.on_tick(t);
           }};
 }

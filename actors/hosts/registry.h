@@ -8,6 +8,7 @@
 #include "actors/hosts/host_context.h"
 #include "actors/hosts/last_announcement.h"
 #include "actors/hosts/name_reservations.h"
+#include "actors/hosts/replica_judge.h"
 #include "actors/hosts/replica_restarts.h"
 #include "actors/protocol/messages/as_actor.h"
 
@@ -26,6 +27,8 @@ class registry {
     known_hosts others;
     std::string zone;
     std::shared_ptr<last_announcement> announcement;  // null unless the host is managed
+    std::shared_ptr<monitoring::replica_judge> judge;
+    std::function<absl::Status()> found_cluster;  // for `ctl init`
   };
 
   registry(handle::pointer self, options o);
@@ -33,7 +36,8 @@ class registry {
   handle::behavior_type behavior();
 
  private:
-  admin_reply answer(const admin_request& m);
+  caf::result<admin_reply> answer(const admin_request& m);
+  caf::result<admin_reply> record_wish(const proto::ClusterMap::Group& wish, duration timeout);
   absl::Status carry_out(const proto::HostRequest& request, proto::HostReply& reply);
   absl::Status start(proto::HostRequest request);
   absl::Status reserve(const proto::Group& group);
@@ -42,6 +46,7 @@ class registry {
   void describe_for_planner(proto::HostReply& reply) const;
   void list(const std::string& name, proto::HostReply& reply) const;
   void list_catalog(proto::HostReply& reply) const;
+  void look_for_stalls();
   void on_changed();
   void on_journal_failed(const caf::error& why);
 
@@ -50,6 +55,7 @@ class registry {
   catalog_sync sync_;
   replica_restarts restarts_;
   name_reservations reservations_;
+  alarm stall_check_;
 };
 
 }  // namespace troupe

@@ -59,9 +59,15 @@ replica_set::replica_set(caf::actor_system& system, options o)
 // -- reading --------------------------------------------------------------------------------------
 
 std::optional<replica_set::replica> replica_set::find(const std::string& name) const {
+  auto found = find(id_of_group(name));
+  if (found && found->record.name() != name) found.reset();
+  return found;
+}
+
+std::optional<replica_set::replica> replica_set::find(group_id group) const {
   const std::lock_guard lock(mutex_);
-  const auto found = replicas_.find(id_of_group(name));
-  if (found == replicas_.end() || found->second.record.name() != name) return std::nullopt;
+  const auto found = replicas_.find(group);
+  if (found == replicas_.end()) return std::nullopt;
   return found->second;
 }
 
@@ -303,6 +309,10 @@ absl::StatusOr<raft> replica_set::start_node_of(const proto::Group& record, bool
   o.replica.absent = find(name).value_or(replica()).absent;
   o.replica.group = id_of_group(name);
   o.replica.identity = identity_of_group(name, record.generation());
+  // A restored or new cluster may begin where an old one began, which still runs. Several founders
+  // cannot do this, since they may not all know the id yet.
+  if (record.first().nodes_size() == 1)
+    o.replica.identity ^= options_.links->identity()->cluster_map_id();
   o.resolve = [links = options_.links, group = o.replica.group](const server_actor&, node_id id,
                                                                 const std::string& address) {
     return links->to(id, address, group);

@@ -77,6 +77,7 @@ class replica_set {
 
   const std::vector<group_kind>& kinds() const { return options_.kinds; }
   std::optional<replica> find(const std::string& name) const;
+  std::optional<replica> find(group_id group) const;
   // Whether the record of this group's name is LIVE and of the same generation.
   bool has_live(const proto::Group& group) const;
   // Those that are LIVE.

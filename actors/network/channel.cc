@@ -51,6 +51,13 @@ std::vector<std::string> applications_of(const caf::actor_system_config& config)
 
 }  // namespace
 
+std::set<std::string> network_identity::interface() const {
+  auto all = own_interface();
+  if (has_groups) all.insert(groups_signature);
+  if (!cluster_name.empty()) all.insert(cluster_signature + cluster_name);
+  return all;
+}
+
 channel::channel(caf::actor_config& config, options o)
     : compat::broker(config),
       options_(std::move(o)),
@@ -139,6 +146,7 @@ bool channel::on_handshake() {
     return true;
   }
   auto objection = objection_to(theirs->greeting);
+  if (objection.empty()) objection = take_role(theirs->greeting);
   if (objection.empty() && accepted_) objection = take_place(theirs->greeting);
   if (!objection.empty()) {
     greet(objection);
@@ -177,6 +185,20 @@ std::string channel::objection_to(const hello& theirs) const {
                       " is");
 }
 
+// Empty unless the peer has none. A server that was called can send requests, too.
+std::string channel::take_role(const hello& theirs) {
+  const auto& names = options_.here->security.roles;
+  if (names.empty()) return {};
+  const auto has_name = [this](const auto& name) {
+    return encryption_.on() && encryption_.peer_is(name);
+  };
+  role_ = peer_role::of(names, has_name, /*is_tool=*/!theirs.from && !theirs.is_client);
+  if (!role_) return peer_role::has_no_role;
+  return accepted_ || std::ranges::any_of(names.members, has_name)
+             ? ""
+             : "its certificate is that of no member";
+}
+
 // Empty unless there is no room.
 std::string channel::take_place(const hello& theirs) {
   auto place = options_.room->admit(theirs);
@@ -206,7 +228,12 @@ bool channel::on_message() {
   const auto id = caf::make_message_id(header.data);
   auto content = basp::read_content(reader_.payload());
   if (!content || (content->is == basp::role::request && !options_.here->server))
-    refuse_request();
+    refuse_request(caf::make_message(make_error(raft_errc::invalid)));
+  else if (auto refusal =
+               role_ && content->is == basp::role::request
+                   ? role_->refusal_of(content->message, options_.here->access, last_heard_)
+                   : std::nullopt)
+    refuse_request(*std::move(refusal));
   else if (const auto receiver = receiver_of(content->is, id))
     compat::enqueue(receiver, remote_sender(), id, std::move(content->message), context());
   return true;
@@ -224,11 +251,11 @@ caf::strong_actor_ptr channel::receiver_of(basp::role role, caf::message_id id) 
 }
 
 // Whoever sent a request gets an answer, also when this version does not know the request.
-void channel::refuse_request() {
+void channel::refuse_request(caf::message answer) {
   const auto& header = reader_.header();
   const auto id = caf::make_message_id(header.data);
   if (!id.is_request() || header.from == 0) return;
-  forward({0, header.from, id.response_id(), caf::make_message(make_error(raft_errc::invalid))});
+  forward({0, header.from, id.response_id(), std::move(answer)});
 }
 
 // A proxy lives as long as the request that names it, so the other side cannot fill a table here.
@@ -304,8 +331,7 @@ void channel::greet(const std::string& refusal) {
   mine.applications = applications_of(config());
   if (options_.here->server && refusal.empty()) {
     mine.server = options_.here->server.id();
-    mine.interface = own_interface();
-    if (options_.here->has_groups) mine.interface.insert(groups_signature);
+    mine.interface = options_.here->interface();
   }
   basp::write_handshake(output(), accepted_ ? basp::side::server : basp::side::client, mine);
   send_output();

@@ -30,6 +30,7 @@
 #include "actors/network/basp.h"
 #include "actors/network/encryption.h"
 #include "actors/network/frame_reader.h"
+#include "actors/network/peer_role.h"
 #include "actors/network/proxy.h"
 #include "actors/network/refusals.h"
 #include "actors/network_options.h"
@@ -70,6 +71,11 @@ struct network_identity {
   bool has_groups = false;                    // `server` is the router of a host
   bool is_client = false;
   size_t max_clients = network_options().max_clients;  // of a listener
+  std::string cluster_name = {};
+  access_rules access = {};  // with security::roles
+
+  // What a listener or greeter tells of the server.
+  std::set<std::string> interface() const;
 };
 
 class channel final : public compat::broker {
@@ -99,10 +105,11 @@ class channel final : public compat::broker {
   void on_closed();
   bool on_handshake();
   std::string objection_to(const hello& theirs) const;
+  std::string take_role(const hello& theirs);
   std::string take_place(const hello& theirs);
   bool on_message();
   caf::strong_actor_ptr receiver_of(basp::role role, caf::message_id id) const;
-  void refuse_request();
+  void refuse_request(caf::message answer);
   caf::strong_actor_ptr remote_sender();
   void forward(const basp::envelope& m);
   void on_down(const caf::down_msg& m);
@@ -127,6 +134,7 @@ class channel final : public compat::broker {
   stage stage_ = stage::greeting;
   std::shared_ptr<void> place_;  // in the listener's room
   bool is_of_client_ = options_.here->is_client;
+  std::optional<peer_role> role_;  // with security::roles
   frame_reader reader_;
   const basp::node_name alias_ = basp::random_node_name();  // of this side
   const caf::node_id proxies_ = proxy::node_of(alias_);     // their node

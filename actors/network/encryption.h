@@ -13,6 +13,14 @@
 
 namespace troupe {
 
+// Who may do what at the raft port, by the names in certificates (tls_session::peer_is).
+struct role_names {
+  std::vector<std::string> members = {}, operators = {}, clients = {};
+
+  // Every certificate may do everything then.
+  bool empty() const { return members.empty() && operators.empty() && clients.empty(); }
+};
+
 // The same for all connections of a node.
 struct security {
   std::shared_ptr<tls_settings> tls;  // null: connections are plain
@@ -23,6 +31,7 @@ struct security {
   // A node or operator that connects to the raft port with TLS needs a certificate with one of
   // these names (tls_session::peer_is). Empty: any certificate of the CAs will do.
   std::vector<std::string> allowed_names = {};
+  role_names roles = {};
 
   // The name that a node's certificate must have. `address`: the node's, host:port.
   std::string name_at(const std::string& address) const;

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "actors/network/middleman_connection.h"
+#include "actors/network/role_gate.h"
 #include "actors/network/versions.h"
 #include "actors/protocol/messages/lifetime.h"
 #include "actors/runtime/compat/middleman.h"
@@ -14,6 +15,7 @@
 #include "caf/io/middleman.hpp"
 #include "caf/scoped_actor.hpp"
 #include "caf/send.hpp"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
@@ -23,16 +25,43 @@ using namespace std::chrono_literals;
 // The program's own connects may hold the middleman up.
 constexpr std::chrono::seconds publish_timeout(30);
 
-caf::behavior greeter(caf::event_based_actor* self, const network_identity& here) {
+// Never gives out the server itself if there are roles.
+caf::behavior greeter(caf::event_based_actor* self, const network_identity& here,
+                      const std::set<std::string>& interface) {
   lifetime::manage(self);
   lifetime::escalate(self, here.server.address());
   self->monitor(here.server);
-  self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
-  auto interface = own_interface();
-  if (here.has_groups) interface.insert(groups_signature);
-  return {[id = here.self.value, server = caf::actor_cast<caf::strong_actor_ptr>(here.server),
-           interface](caf::connect_atom) { return caf::make_message(id, server, interface); },
+  const auto gate_handle = compat::make_proxy<role_gate>(self->system(), here);
+  auto* gate = caf::actor_cast<role_gate*>(gate_handle);
+  self->attach_functor(
+      [gate, gate_handle] { gate->kill_proxy(nullptr, caf::exit_reason::user_shutdown); });
+  self->set_down_handler([self, gate, server = here.server.address()](const caf::down_msg& m) {
+    if (m.source == server) return self->quit();
+    gate->on_closed(m.source);
+  });
+  const auto server = here.security.roles.empty()
+                          ? caf::actor_cast<caf::strong_actor_ptr>(here.server)
+                          : gate_handle;
+  return {[id = here.self.value, server, interface](caf::connect_atom) {
+            return caf::make_message(id, server, interface);
+          },
+          [self, gate](caf::connect_atom, const std::string& bytes) {
+            const auto from = self->current_sender();
+            self->monitor(from);
+            const auto answer = from ? gate->shake_hands(from->address(), bytes) : std::string();
+            return caf::make_message(answer.value_or(""), std::string(answer.status().message()));
+          },
           [](caf::tick_atom) { return caf::ok_atom_v; }};
+}
+
+absl::StatusOr<std::set<std::string>> interface_of_greeter(caf::actor_system& system,
+                                                           const network_identity& here) {
+  auto interface = here.interface();
+  if (here.security.roles.empty()) return interface;
+  TROUPE_TRY_LET(const auto own, certificates_of_middleman(system));
+  for (const auto& name : here.security.roles.members)
+    if (own->is_for(name)) interface.insert(roles_signature + name);
+  return interface;
 }
 
 // False if the system has another node.
@@ -94,7 +123,8 @@ absl::StatusOr<uint16_t> publish_on_middleman(caf::actor_system& system, const e
                                               const network_options& network) {
   const bool has_tls = network.kind == network_kind::middleman_tls;
   if (has_tls) prepare_openssl_module(system);
-  const auto greets = system.spawn(greeter, here);
+  TROUPE_TRY_LET(const auto interface, interface_of_greeter(system, here));
+  const auto greets = system.spawn(greeter, here, interface);
   if (network.opens_port())
     return publish_until_exit(compat::middleman_actor_of(system, has_tls), greets, here.server, at);
   if (register_until_exit(greets, here.server)) return at.port;

@@ -69,6 +69,8 @@ void line::on_greeting(const greeting& g) {
     return retry(g.why);
   }
   if (g.interface.contains(greeter_signature)) return retry("that node uses CAF's middleman");
+  if (const auto why = why_other_cluster(g.interface, options_.cluster_name); !why.empty())
+    return retry(why);
   unknown_ = options_.connect ? g.unknown : requests_missing_in(g.interface);
   has_groups_ = options_.connect || g.interface.contains(groups_signature);
   if (unknown_.contains(typeid(core::vote_request)))

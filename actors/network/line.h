@@ -47,6 +47,7 @@ struct link_options {
   bool reconnects = true;  // false: the link exits when it loses a connection
   // Gets the reason of each failure to connect, and an empty text with each connection.
   std::function<void(const std::string& failure)> on_attempt = {};
+  std::string cluster_name = {};
 };
 
 class line {

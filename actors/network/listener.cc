@@ -63,6 +63,10 @@ absl::StatusOr<uint16_t> listen(caf::actor_system& system, const endpoint& at,
 absl::StatusOr<uint16_t> accept_connections(caf::actor_system& system, const endpoint& at,
                                             network_identity here, const network_options& network) {
   TROUPE_TRY(check_network(system, network, here.security.tls != nullptr));
+  constexpr size_t max_name_bytes = 128;
+  if (network.cluster_name.size() > max_name_bytes)
+    return absl::InvalidArgumentError("cluster-name: has at most 128 bytes");
+  here.cluster_name = network.cluster_name;
   if (network.is_middleman()) return publish_on_middleman(system, at, here, network);
   here.max_clients = network.max_clients;
   if (here.security.tls) spawn_certificate_watcher(system, here.security.tls);

@@ -7,6 +7,7 @@
 #include "actors/network/channel.h"
 #include "actors/network/dialer.h"
 #include "actors/network/middleman_certificates.h"
+#include "actors/network/role_gate.h"
 #include "actors/network/tls/caf_module.h"
 #include "actors/network/versions.h"
 #include "actors/protocol/messages/alarm.h"
@@ -132,12 +133,35 @@ class middleman_connection final : public compat::event_actor {
                    const signature_set& interface) {
               if (to_.id && id != to_.id.value)
                 return fail(absl::StrCat("this is node ", id, ", not node ", to_.id.value));
-              std::exchange(opener_, {})
-                  .deliver(greeting{server, interface, {}, requests_missing_in(interface)});
-              handshake_.cancel();
-              ping();
+              const greeting found{server, interface, {}, requests_missing_in(interface)};
+              const auto name = value_in(interface, roles_signature);
+              if (name.empty()) return open(found);
+              const auto own = certificates_of_middleman(system());
+              if (!own.ok()) return fail(std::string(own.status().message()));
+              prove_role((*own)->connect(name), "", found);
             },
             fail_with("it does not greet"));
+  }
+
+  // As in role_gate.h.
+  void prove_role(const std::shared_ptr<tls_session>& session, const std::string& received,
+                  const greeting& found) {
+    const auto next = handshake_step(*session, received);
+    if (!next.ok()) return fail(std::string(next.status().message()));
+    if (next->empty()) return open(found);
+    request(greeter_, caf::infinite, caf::connect_atom_v, *next)
+        .then(
+            [this, session, found](const std::string& bytes, const std::string& refusal) {
+              if (!refusal.empty()) return fail(refusal);
+              prove_role(session, bytes, found);
+            },
+            fail_with("it does not take the certificate"));
+  }
+
+  void open(const greeting& found) {
+    std::exchange(opener_, {}).deliver(found);
+    handshake_.cancel();
+    ping();
   }
 
   // It counts intervals, so that a pause of this process is not taken for silence of the other.

@@ -290,6 +290,7 @@ peer_link_actor::behavior_type peer_link::behavior() {
 peer_actor spawn_peer_link(caf::actor_system& system, link_options o,
                            const network_options& network) {
   o.seed = std::random_device{}();
+  o.cluster_name = network.cluster_name;
   if (network.is_middleman()) {
     const middleman_peer to{o.address, o.peer, network, o.timing.rpc_timeout(),
                             connection_timeout(o.timing)};

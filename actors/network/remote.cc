@@ -9,6 +9,7 @@
 #include "actors/runtime/compat/io.h"
 #include "actors/runtime/compat/middleman.h"
 #include "actors/runtime/compat/openssl.h"
+#include "actors/runtime/compat/options.h"
 #include "actors/runtime/compat/system.h"
 #include "actors/runtime/tuned_scheduler.h"
 #include "caf/actor_system.hpp"
@@ -24,7 +25,7 @@ namespace troupe {
 namespace {
 
 bool chooses_middleman_tls(const caf::actor_system_config& parsed) {
-  return parse_network(get_or(parsed, "troupe.network", "")) == network_kind::middleman_tls;
+  return parse_network(compat::text_of_option(parsed, "network")) == network_kind::middleman_tls;
 }
 
 // A config is made before its options are parsed, so the module is loaded when the system starts.
@@ -35,12 +36,12 @@ void load_openssl_if_chosen(caf::actor_system& system) {
   if (!chooses_middleman_tls(config)) return;
   auto files = compat::openssl_settings_of(config);
   const auto choose = [&](const std::string& option, std::string& file) {
-    if (auto given = get_or(std::as_const(config), option, ""); !given.empty())
+    if (auto given = compat::text_of_option(config, option); !given.empty())
       file = storage::expand_home(given).value_or(given);
     return !file.empty();
   };
-  if (choose("troupe.tls-cert", files.certificate) && choose("troupe.tls-key", files.key) &&
-      choose("troupe.tls-ca", files.authorities))
+  if (choose("tls-cert", files.certificate) && choose("tls-key", files.key) &&
+      choose("tls-ca", files.authorities))
     compat::load_openssl_module(config, files.certificate, files.key, files.authorities);
 }
 
@@ -102,6 +103,9 @@ absl::StatusOr<uint16_t> publish(const raft& node, caf::actor_system& system, co
     const auto members = board ? board->read(&metrics::members) : core::membership();
     const auto it = members.nodes().find(id);
     return it == members.nodes().end() ? "" : it->second.address;
+  };
+  here.access.format_of = [format = raft(node).extension<format_of_node>().format](group_id) {
+    return format;
   };
   here.timeout = connection_timeout(node.config().timing);
   return accept_connections(system, at, std::move(here), network);

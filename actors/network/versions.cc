@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "absl/strings/escaping.h"
 #include "actors/protocol/messages/interfaces.h"
 #include "actors/protocol/messages/message_name.h"
 
@@ -26,6 +27,19 @@ std::set<std::string> own_interface() {
   std::set<std::string> interface;
   for (const auto& [signature, request] : requests_of(exchanges())) interface.insert(signature);
   return interface;
+}
+
+std::string value_in(const std::set<std::string>& interface, const std::string& signature) {
+  const auto found = interface.lower_bound(signature);
+  return found != interface.end() && found->starts_with(signature) ? found->substr(signature.size())
+                                                                   : "";
+}
+
+std::string why_other_cluster(const std::set<std::string>& interface, const std::string& own_name) {
+  const auto theirs = value_in(interface, cluster_signature);
+  if (theirs.empty() || own_name.empty() || theirs == own_name) return {};
+  return "it belongs to the cluster '" + absl::CHexEscape(theirs) + "', not to '" +
+         absl::CHexEscape(own_name) + "'";
 }
 
 std::set<std::type_index> requests_missing_in(const std::set<std::string>& interface) {

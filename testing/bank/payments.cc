@@ -27,6 +27,8 @@ class payers final : public actor_guests {
     if (!plan.cluster.is_managed() && chance.chance(0.5)) choose_managed_hosts(chance, plan);
     choose_disk_errors(chance, plan);
     plan.cluster.guest = [this](node_id id) { return releases_.make_machine(id); };
+    // A request first waits until the evaluation before it is committed.
+    plan.syncs_per_request *= 2;
     deploy_chance_ = chance.chance(0.7) ? 0.1 : 0;
     restores_ = chance.chance(0.2);
     payments::rng.seed(chance.below(1 << 30));

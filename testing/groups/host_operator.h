@@ -30,7 +30,7 @@ class host_operator {
   virtual std::optional<duration> draw_change_interval() = 0;
   virtual void change() = 0;
   virtual void end_changes() {}
-  // A last change, after which the groups must come to rest again. False if there is none.
+  // A further change, after which the groups must come to rest again. False if there is none.
   virtual bool change_at_rest() { return false; }
 
   // Whether all groups would survive the loss of this host's disk now.

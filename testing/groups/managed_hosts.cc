@@ -20,6 +20,7 @@ constexpr size_t wanted_voters = 3;
 }  // namespace
 
 managed_hosts::managed_hosts(const scenario& s, cluster& all) : cluster_(all) {
+  all.before_end = [this] { stranger_.reset(); };
   for (const auto id : hosts_)
     if (id.value > cluster_options::first_hosts && chance_.chance(0.3)) all.at(id).switch_off();
   for (size_t number = 1; number <= s.other_groups; ++number) {
@@ -39,6 +40,8 @@ std::vector<further_group> managed_hosts::groups() const {
 
 void managed_hosts::pursue() {
   start_founders();
+  if (rollout_) rollout_->pursue();
+  if (stranger_) stranger_->check(newest_cluster_map().id());
   if (chance_.chance(0.2)) send_orders();
   for (const auto& [name, group] : survey())
     for (const auto& [id, m] : group) check_voters(name, m);
@@ -53,21 +56,35 @@ void managed_hosts::start_founders() {
 
 void managed_hosts::send_orders() {
   const auto cluster_map = newest_cluster_map();
-  propose m;
-  m.group = id_of_group(system_group);
+  frames commands;
   proto::ClusterMapCommand command;
   command.set_pause(is_paused_);
-  if (cluster_map.paused() != is_paused_) m.commands.add(command.SerializeAsString());
+  if (cluster_map.paused() != is_paused_) commands.add(command.SerializeAsString());
   for (const auto id : hosts_) {
     if (drained_.contains(id))
       command.set_drain(id.value);
     else
       command.set_undrain(id.value);
-    if (planning::is_drained(cluster_map, id) != drained_.contains(id))
-      m.commands.add(command.SerializeAsString());
+    if (!is_off(id) && is_drained(cluster_map, id) != drained_.contains(id))
+      commands.add(command.SerializeAsString());
   }
   const auto& host = cluster_.host_at(chance_.one_of(hosts_)).handle();
-  if (host && !m.commands.empty()) caf::anon_send(host->server(), std::move(m));
+  if (host && !commands.empty())
+    caf::anon_send(host->server(),
+                   propose{.commands = commands, .group = id_of_group(system_group)});
+  if (!has_ended_changes_) return;
+  const auto pinned = newest_announcement().pinned();
+  for (const auto& name : pinned.groups()) send_wish(cluster_.find(name, 1), {});
+}
+
+void managed_hosts::send_wish(const group& g, const host_ids& voters) {
+  proto::HostRequest request;
+  auto& wish = *request.mutable_wish();
+  wish.set_name(g.name);
+  wish.set_generation(g.generation);
+  wish.set_is_pinned(!voters.empty());
+  for (const auto id : voters) wish.add_wished(id.value);
+  cluster_.host_at(chance_.one_of(hosts_)).order(request);
 }
 
 void managed_hosts::change() {
@@ -78,22 +95,55 @@ void managed_hosts::change() {
   if (chance_.chance(0.4)) drained_.clear();
   if (chance_.chance(0.4)) drained_.insert(chance_.one_of(hosts_));
   is_paused_ = chance_.chance(0.1);
+  for (const auto& g : cluster_.groups()) {
+    host_ids voters;
+    while (voters.size() < wanted_voters) voters.insert(chance_.one_of(hosts_));
+    if (chance_.chance(0.2)) send_wish(g, voters);
+  }
 }
 
-// A lost replica needs a spare host.
+// A replica that has failed needs a spare host.
 void managed_hosts::end_changes() {
   for (const auto id : hosts_) cluster_.at(id).switch_on();
   while (drained_.size() > 1 || usable_hosts().size() <= wanted_voters)
     drained_.erase(drained_.begin());
   is_paused_ = false;
+  has_ended_changes_ = true;
+  const auto drain_all_but_three = [this] {
+    while (usable_hosts().size() > wanted_voters) drained_.insert(*usable_hosts().rbegin());
+  };
+  const auto switch_off = [this] {
+    off_ = drained_;
+    for (const auto id : off_) cluster_.at(id).switch_off();
+  };
+  const auto roll_out = [this] {
+    const auto usable = usable_hosts();
+    rollout_.emplace(cluster_, std::vector(usable.begin(), usable.end()));
+  };
+  const auto grow = [this] {
+    drained_.clear();
+    for (const auto id : std::exchange(off_, {})) cluster_.at(id).switch_on();
+  };
+  if (const auto choice = chance_.below(4); choice == 0)
+    changes_at_rest_ = {roll_out};
+  else if (choice == 1)
+    changes_at_rest_ = {drain_all_but_three, switch_off, roll_out, grow};
+  changes_at_rest_.emplace_back([this] { lose_a_host(); });
 }
 
 bool managed_hosts::change_at_rest() {
-  if (lost_) return false;
-  lost_ = chance_.one_of(hosts_);
-  TROUPE_EVENT(debug) << "SIM n" << lost_ << " is lost for good";
-  cluster_.at(lost_).switch_off();
+  if (changes_at_rest_.empty()) return false;
+  changes_at_rest_.front()();
+  changes_at_rest_.pop_front();
   return true;
+}
+
+void managed_hosts::lose_a_host() {
+  const auto lost = chance_.one_of(hosts_);
+  TROUPE_EVENT(debug) << "SIM n" << lost << " is lost for good";
+  off_.insert(lost);
+  cluster_.at(lost).switch_off();
+  if (chance_.chance(0.5)) stranger_.emplace(cluster_, lost);
 }
 
 // -- what the hosts have --------------------------------------------------------------------------
@@ -107,12 +157,12 @@ std::map<std::string, managed_hosts::replicas> managed_hosts::survey() const {
   return found;
 }
 
-proto::ClusterMap managed_hosts::newest_cluster_map() const {
-  proto::ClusterMap newest;
+proto::Announcement managed_hosts::newest_announcement() const {
+  proto::Announcement newest;
   for (const auto id : cluster_.up())
     if (const auto last = host_vitals::announcement_of(cluster_.host_at(id).handle().value());
-        last && last->cluster_map().version() > newest.version())
-      newest = last->cluster_map();
+        last && last->cluster_map().version() > newest.cluster_map().version())
+      newest = *last;
   return newest;
 }
 
@@ -120,7 +170,13 @@ void managed_hosts::check_voters(const std::string& group, const metrics& m) {
   if (m.members.empty() || m.members.joint() || !m.members_committed()) return;
   auto& history = voters_[group];
   history[m.members_at.index] = m.members.voters();
-  if (!std::ranges::is_sorted(history, {}, [](const auto& entry) { return entry.second.size(); }))
+  const auto shrinks = [this](const auto& before, const auto& after) {
+    const auto counts = [&](node_id id) {
+      return after.second.contains(id) || !cluster_.lost_disk(id);
+    };
+    return std::ssize(after.second) < std::ranges::count_if(before.second, counts);
+  };
+  if (std::ranges::adjacent_find(history, shrinks) != history.end())
     cluster_.complain(group + " has fewer voters than before");
 }
 
@@ -156,7 +212,7 @@ bool managed_hosts::can_lose(node_id /*any*/) const {
 managed_hosts::host_ids managed_hosts::usable_hosts() const {
   host_ids usable;
   for (const auto id : hosts_)
-    if (id != lost_ && !drained_.contains(id)) usable.insert(id);
+    if (!is_off(id) && !drained_.contains(id)) usable.insert(id);
   return usable;
 }
 
@@ -182,6 +238,7 @@ std::string managed_hosts::obstacle_of(const replicas& group) const {
 }
 
 std::string managed_hosts::obstacle() const {
+  if (rollout_ && !rollout_->obstacle().empty()) return rollout_->obstacle();
   std::map<node_id, size_t> load;
   for (const auto& [name, group] : survey()) {
     if (const auto why = obstacle_of(group); !why.empty()) return absl::StrCat(name, " ", why);
@@ -193,7 +250,7 @@ std::string managed_hosts::obstacle() const {
         return absl::StrCat("n", a.value, " has more replicas than n", b.value);
   const auto cluster_map = newest_cluster_map();
   for (const auto id : hosts_)
-    if ((planning::find_host(cluster_map, id) == nullptr) != (id == lost_))
+    if ((planning::find_host(cluster_map, id) == nullptr) != is_off(id))
       return absl::StrCat("the list of hosts is wrong about n", id.value);
   return "";
 }

@@ -1,17 +1,22 @@
 // The operator of simulated hosts that manage themselves. Hosts come late, are switched off and are
-// drained, and moves are paused. Only the real planner moves replicas. What must hold:
+// drained, moves are paused, and groups are pinned. Only the real planner moves replicas. What must
+// hold:
 //
-// - no group ever has fewer voters than before, the system group included;
+// - no group ever has fewer voters than before, unless one has lost its disk;
 // - at rest each group has three voters in as many zones as possible, and no other replica;
 // - a drained or dead host is empty then, and the others of a zone differ by one replica at most.
 #pragma once
 
+#include <deque>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "testing/groups/host_operator.h"
+#include "testing/groups/rollout.h"
+#include "testing/groups/stranger.h"
 #include "testing/simulator/cluster/scenario.h"
 #include "troupe/proto/host.pb.h"
 
@@ -28,7 +33,8 @@ class managed_hosts final : public host_operator {
   void change() override;
   // All hosts may run again, moves go on, and at most one host stays drained.
   void end_changes() override;
-  // Switches one host off for good.
+  // First one of: nothing, a rollout, or shrinking to three hosts and growing again. Then it
+  // switches one host off for good, and may start a stranger there.
   bool change_at_rest() override;
 
   bool can_lose(node_id id) const override;
@@ -41,9 +47,14 @@ class managed_hosts final : public host_operator {
   using replicas = std::map<node_id, metrics>;
 
   std::map<std::string, replicas> survey() const;
-  proto::ClusterMap newest_cluster_map() const;
+  proto::Announcement newest_announcement() const;
+  proto::ClusterMap newest_cluster_map() const { return newest_announcement().cluster_map(); }
   void start_founders();
   void send_orders();
+  void send_wish(const group& g, const host_ids& voters);
+
+  void lose_a_host();
+  bool is_off(node_id id) const { return off_.contains(id); }
   void check_voters(const std::string& group, const metrics& m);
   host_ids usable_hosts() const;
   size_t count_zones(const host_ids& hosts) const;
@@ -53,7 +64,11 @@ class managed_hosts final : public host_operator {
   dice& chance_ = cluster_.chance();
   const std::vector<node_id> hosts_ = cluster_.ids();
   host_ids drained_;
-  node_id lost_;
+  host_ids off_;  // at rest, until they have left the list
+  bool has_ended_changes_ = false;
+  std::deque<std::function<void()>> changes_at_rest_;
+  std::optional<rollout> rollout_;
+  std::optional<stranger> stranger_;
   bool is_paused_ = false;
   std::map<std::string, std::map<log_index, host_ids>> voters_;  // of committed memberships
 };

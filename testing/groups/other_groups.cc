@@ -99,7 +99,7 @@ void other_groups::start_client(group& g) {
   o.truth = &g.truth;
   o.most_open = scenario_.most_open;
   o.think_max = scenario_.think_max;
-  o.patience = 5 * scenario_.slowest();
+  o.patience = scenario_.syncs_per_request * scenario_.slowest();
   o.padding_max = scenario_.padding_max;
   o.reads = scenario_.reads;
   for (const auto id : hosts_) o.links.emplace(id, cluster_.door(g, id));
@@ -134,7 +134,12 @@ void other_groups::await_rest() {
     obstacle_ = std::move(why);
     restless_at_ = cluster_.now();
   }
-  if (cluster_.now() < restless_at_ + time_asleep || operator_->change_at_rest()) return;
+  if (cluster_.now() < restless_at_ + time_asleep) return;
+  if (operator_->change_at_rest()) {
+    ++changes_at_rest_;
+    restless_at_ = cluster_.now();
+    return;
+  }
   for (auto* g : live_groups()) {
     at_rest_[g] = g->truth.count();
     start_client(*g);

@@ -33,8 +33,9 @@ class other_groups {
   void stop();
 
   // From now on each group must sleep for three seconds on end, and then serve a client. Managed
-  // hosts rest twice, and lose a host in between.
+  // hosts rest again after each further change of their operator.
   void begin_to_rest();
+  uint64_t changes_at_rest() const { return changes_at_rest_; }
   bool are_done() const { return is_done_; }
   const std::string& obstacle() const { return obstacle_; }
   uint64_t placements() const { return operator_->moves(); }
@@ -75,6 +76,7 @@ class other_groups {
   std::string obstacle_;
   instant restless_at_;
   std::map<const group*, oracle::totals> at_rest_;  // what its clients had done by then
+  uint64_t changes_at_rest_ = 0;
   bool is_done_ = false;
 };
 

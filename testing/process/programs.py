@@ -12,7 +12,7 @@ from testing.process import nodes
 
 # The idle workers of CAF 0.17 poll every 50 microseconds, which would be half of a test's CPU time.
 # CAF 1.x has another name for the option.
-_NO_POLLING = [] if 'CAF_ROOT' in os.environ else ['--work-stealing.moderate-poll-attempts=0']
+NO_POLLING = [] if 'CAF_ROOT' in os.environ else ['--work-stealing.moderate-poll-attempts=0']
 
 
 class Program:
@@ -81,6 +81,6 @@ class Member(Program):
     def __init__(self, test: unittest.TestCase, program: str, number: int, raft_port: int,
                  *flags: str, polls: bool = False) -> None:
         super().__init__(test, program, f'--troupe.id={number}', '--troupe.election-timeout=400ms',
-                         '--troupe.request-timeout=120s', *([] if polls else _NO_POLLING), *flags)
+                         '--troupe.request-timeout=120s', *([] if polls else NO_POLLING), *flags)
         self.command.append(f'--troupe.data-dir={self.directory}/data')
         self.number, self.raft_port = number, raft_port

@@ -106,7 +106,7 @@ class simulation {
       o.stopped = &stopped_;
       o.most_open = scenario_.most_open;
       o.think_max = scenario_.think_max;
-      o.patience = 5 * scenario_.slowest();
+      o.patience = scenario_.syncs_per_request * scenario_.slowest();
       o.padding_max = scenario_.padding_max;
       o.reads = scenario_.reads;
       o.links = links_of(100 + number);
@@ -265,9 +265,15 @@ class simulation {
   // Each further group of the hosts falls asleep, stays so, and serves again afterwards.
   void let_others_rest() {
     others_->begin_to_rest();
-    const auto limit = scheduler_.now() + other_groups::time_to_rest;
-    if (!restart_until(limit, [&] { return others_->are_done(); }) && good())
-      judge_.complain("no rest although all is well: " + others_->obstacle());
+    // Each change that the operator makes at rest gets the whole time.
+    while (good() && !others_->are_done()) {
+      const auto changes = others_->changes_at_rest();
+      const auto goes_on = [&] {
+        return others_->are_done() || others_->changes_at_rest() > changes;
+      };
+      if (!restart_until(scheduler_.now() + other_groups::time_to_rest, goes_on) && good())
+        judge_.complain("no rest although all is well: " + others_->obstacle());
+    }
   }
 
   // A cluster serves without the disk of a node that it could lose, unless a voter needs that disk

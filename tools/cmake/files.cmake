@@ -29,17 +29,24 @@ set(troupe_library_units
     actors/core/vote_times.cc
     actors/core/window.cc"
   "actors/hosts/admin_threads.cc
+    actors/hosts/all_groups.cc
     actors/hosts/backup_list.cc
     actors/hosts/catalog_sync.cc
     actors/hosts/coordinator.cc
     actors/hosts/group_admin.cc
+    actors/hosts/group_health.cc
     actors/hosts/group_host.cc
+    actors/hosts/group_wishes.cc
+    actors/hosts/host_access.cc
     actors/hosts/host_links.cc
     actors/hosts/host_survey.cc
     actors/hosts/journal_writer.cc
     actors/hosts/known_hosts.cc
+    actors/hosts/last_announcement.cc
+    actors/hosts/move_rules.cc
     actors/hosts/pulses.cc
     actors/hosts/registry.cc
+    actors/hosts/replica_judge.cc
     actors/hosts/replica_policy.cc
     actors/hosts/replica_restarts.cc
     actors/hosts/replica_set.cc
@@ -47,18 +54,28 @@ set(troupe_library_units
   "actors/hosts/client/address_book.cc
     actors/hosts/client/known_servers.cc
     actors/hosts/client/link_pool.cc"
-  "actors/hosts/monitoring/group_health.cc
-    actors/hosts/monitoring/host_metrics.cc
+  "actors/hosts/monitoring/host_metrics.cc
     actors/hosts/monitoring/host_pages.cc"
   "actors/hosts/placement/announcement_json.cc
+    actors/hosts/placement/announcer.cc
     actors/hosts/placement/cluster_map_machine.cc
     actors/hosts/placement/cluster_reader.cc
+    actors/hosts/placement/group_jobs.cc
+    actors/hosts/placement/group_records.cc
+    actors/hosts/placement/host_asker.cc
+    actors/hosts/placement/host_parts.cc
     actors/hosts/placement/manager.cc
+    actors/hosts/placement/move_queue.cc
     actors/hosts/placement/move_runner.cc
+    actors/hosts/placement/move_steps.cc
+    actors/hosts/placement/owed_replicas.cc
     actors/hosts/placement/planner.cc"
-  "actors/hosts/start/host.cc
+  "actors/hosts/start/founding.cc
+    actors/hosts/start/host.cc
     actors/hosts/start/host_join.cc
-    actors/hosts/start/program_check.cc"
+    actors/hosts/start/join_scanner.cc
+    actors/hosts/start/program_check.cc
+    actors/hosts/start/waiting_room.cc"
   "actors/network/admission.cc
     actors/network/basp.cc
     actors/network/certificate_watcher.cc
@@ -73,9 +90,11 @@ set(troupe_library_units
     actors/network/middleman_certificates.cc
     actors/network/middleman_connection.cc
     actors/network/peer_link.cc
+    actors/network/peer_role.cc
     actors/network/proxy.cc
     actors/network/refusals.cc
     actors/network/remote.cc
+    actors/network/role_gate.cc
     actors/network/sockets.cc
     actors/network/versions.cc"
   "actors/network/tls/caf_module.cc
@@ -141,6 +160,7 @@ set(troupe_library_units
   "actors/protocol/leader/address_check.cc
     actors/protocol/leader/duties.cc
     actors/protocol/leader/evaluation_queue.cc
+    actors/protocol/leader/evaluator.cc
     actors/protocol/leader/followers.cc
     actors/protocol/leader/format_guard.cc
     actors/protocol/leader/handover.cc
@@ -364,7 +384,9 @@ set(troupe_kit_units
   "testing/groups/managed_hosts.cc
     testing/groups/manual_operator.cc
     testing/groups/other_groups.cc
-    testing/groups/placement_plan.cc"
+    testing/groups/placement_plan.cc
+    testing/groups/rollout.cc
+    testing/groups/stranger.cc"
   "testing/kit/compared_machine.cc
     testing/kit/kit.cc"
   "testing/simulator/cluster/admin.cc
@@ -431,6 +453,8 @@ set(troupe_ctl_units
     tools/ctl/groups/host_backup.cc
     tools/ctl/groups/host_check.cc
     tools/ctl/groups/host_commands.cc
+    tools/ctl/groups/host_ids.cc
+    tools/ctl/groups/host_pool.cc
     tools/ctl/groups/managed_commands.cc
     tools/ctl/offline/host_files.cc"
   "tools/ctl/backup/backup_source.cc
@@ -504,6 +528,7 @@ set(troupe_headers
   "actors/exactly_once.h"
   "actors/group_host.h"
   "actors/hosts/admin_threads.h"
+  "actors/hosts/all_groups.h"
   "actors/hosts/backup_list.h"
   "actors/hosts/catalog_sync.h"
   "actors/hosts/client/address_book.h"
@@ -514,7 +539,10 @@ set(troupe_headers
   "actors/hosts/cluster_identity.h"
   "actors/hosts/coordinator.h"
   "actors/hosts/group_admin.h"
+  "actors/hosts/group_health.h"
   "actors/hosts/group_kind.h"
+  "actors/hosts/group_wishes.h"
+  "actors/hosts/host_access.h"
   "actors/hosts/host_caller.h"
   "actors/hosts/host_context.h"
   "actors/hosts/host_handle.h"
@@ -525,22 +553,34 @@ set(troupe_headers
   "actors/hosts/known_hosts.h"
   "actors/hosts/last_announcement.h"
   "actors/hosts/leader_balance.h"
-  "actors/hosts/monitoring/group_health.h"
+  "actors/hosts/move_rules.h"
   "actors/hosts/name_reservations.h"
   "actors/hosts/placement/announcement_json.h"
+  "actors/hosts/placement/announcer.h"
   "actors/hosts/placement/cluster_map_machine.h"
   "actors/hosts/placement/cluster_reader.h"
+  "actors/hosts/placement/group_jobs.h"
+  "actors/hosts/placement/group_records.h"
+  "actors/hosts/placement/host_asker.h"
+  "actors/hosts/placement/host_parts.h"
   "actors/hosts/placement/manager.h"
+  "actors/hosts/placement/move_queue.h"
   "actors/hosts/placement/move_runner.h"
+  "actors/hosts/placement/move_steps.h"
+  "actors/hosts/placement/owed_replicas.h"
   "actors/hosts/placement/planner.h"
   "actors/hosts/pulses.h"
   "actors/hosts/registry.h"
+  "actors/hosts/replica_judge.h"
   "actors/hosts/replica_policy.h"
   "actors/hosts/replica_restarts.h"
   "actors/hosts/replica_set.h"
   "actors/hosts/routing.h"
+  "actors/hosts/start/founding.h"
   "actors/hosts/start/host_join.h"
+  "actors/hosts/start/join_scanner.h"
   "actors/hosts/start/program_check.h"
+  "actors/hosts/start/waiting_room.h"
   "actors/hosts/wake_queue.h"
   "actors/in_process.h"
   "actors/machine.h"
@@ -562,8 +602,10 @@ set(troupe_headers
   "actors/network/middleman_certificates.h"
   "actors/network/middleman_connection.h"
   "actors/network/peer_link.h"
+  "actors/network/peer_role.h"
   "actors/network/proxy.h"
   "actors/network/refusals.h"
+  "actors/network/role_gate.h"
   "actors/network/sockets.h"
   "actors/network/tls/caf_module.h"
   "actors/network/tls/certificates.h"
@@ -652,6 +694,7 @@ set(troupe_headers
   "actors/protocol/leader/admin_answer.h"
   "actors/protocol/leader/commit_notice.h"
   "actors/protocol/leader/evaluation_queue.h"
+  "actors/protocol/leader/evaluator.h"
   "actors/protocol/leader/followers.h"
   "actors/protocol/leader/format_guard.h"
   "actors/protocol/leader/handover.h"
@@ -972,6 +1015,8 @@ set(troupe_headers
   "testing/groups/manual_operator.h"
   "testing/groups/other_groups.h"
   "testing/groups/placement_plan.h"
+  "testing/groups/rollout.h"
+  "testing/groups/stranger.h"
   "testing/kit/compared_machine.h"
   "testing/kit/kit.h"
   "testing/simulator/cluster/admin.h"

@@ -18,6 +18,7 @@
 #include "tools/ctl/common/member_words.h"
 #include "tools/ctl/groups/group_commands.h"
 #include "tools/ctl/groups/host_commands.h"
+#include "tools/ctl/groups/host_ids.h"
 #include "tools/ctl/groups/managed_commands.h"
 #include "tools/flags/address.h"
 #include "tools/flags/flags.h"
@@ -47,6 +48,7 @@ ABSL_FLAG(troupe::tools::path, tls_ca, {},
           "PEM file with the CAs that sign the nodes' certificates");
 ABSL_FLAG(std::string, tls_name, "",
           "the name in the nodes' certificates, if it is not the host of --node");
+ABSL_FLAG(std::string, cluster_name, "", "refuse nodes whose cluster has another name");
 ABSL_FLAG(bool, json, false, "print JSON");
 ABSL_FLAG(std::string, read, "linearizable",
           "consistency of `get`: linearizable, lease, follower or stale");
@@ -55,7 +57,8 @@ ABSL_FLAG(bool, retain, false, "voters that are removed become learners");
 ABSL_FLAG(
     std::string, if_membership, "",
     "change the membership only if the effective one has this log id, as `members` prints it");
-ABSL_FLAG(bool, yes, false, "`recover` does not ask for confirmation");
+ABSL_FLAG(bool, yes, false,
+          "`recover` does not ask for confirmation, and `remove-group` removes a shard");
 ABSL_FLAG(bool, stale, false,
           "`backup` needs no quorum and saves what the node has applied, which may lack "
           "acknowledged writes");
@@ -102,6 +105,7 @@ std::string usage_text() {
   absl::StrAppend(&text, "Commands on the files of a node that is not running:\n");
   for (const auto& c : offline_commands()) text += help_line(c);
   return text +
+         "The HOST:PORT of a member may stand for its ID.\n"
          "At a host of groups, health, check, backup DIR, snapshot, versions, upgrade, calls, "
          "failures and retry-failures without --group are for all groups, "
          "and so are verify, recover and restore with a host's directory or backup.\n"
@@ -184,6 +188,30 @@ absl::StatusOr<command> read_command(words line) {
 
 exit_code conclude(const command_result& end) { return end.ok() ? *end : say_why(end.status()); }
 
+// Before a node is asked, any id will do in place of an address.
+absl::Status check_arguments(const command& given, std::vector<std::string> line) {
+  for (const auto i : addresses_for_ids(line, given)) line[i] = absl::StrCat(UINT32_MAX - i);
+  return std::get<parser>(given.run)(words(line).subspan(1)).status();
+}
+
+command_result run_at(session s, const command& given, std::vector<std::string> line) {
+  for (const auto i : addresses_for_ids(line, given)) {
+    TROUPE_TRY_LET(const auto id, id_at(s, line[i]));
+    line[i] = absl::StrCat(id.value);
+  }
+  TROUPE_TRY_LET(const auto act, std::get<parser>(given.run)(words(line).subspan(1)));
+  for (const auto of_hosts : {group_commands(), host_commands(), managed_commands()})
+    if (std::ranges::count(of_hosts, line[0], &command::name) > 0) return act(s);
+  if (s.node.has_groups() && absl::GetFlag(FLAGS_group).empty()) {
+    TROUPE_TRY_LET(const auto for_all, action_for_all_groups(line, act));
+    if (for_all) return for_all(s);
+  }
+  TROUPE_TRY_LET(auto target,
+                 node_for(absl::GetFlag(FLAGS_group), std::move(s.node), s.chosen.patience));
+  session of_group{std::move(target), s.chosen};
+  return act(of_group);
+}
+
 command_result run_ctl(int argc, char** argv) {
   const auto line = parse_flags({"ctl", usage_text(), "tools/ctl/", "TROUPE_CTL_"}, argc, argv);
   TROUPE_TRY_LET(const auto chosen, read_choices());
@@ -191,12 +219,13 @@ command_result run_ctl(int argc, char** argv) {
   const auto arguments = words(line).subspan(1);
   trace::verbosity = 0;  // ctl prints these errors itself
   if (const auto* run = std::get_if<offline_action>(&given.run)) return (*run)(arguments, chosen);
-  TROUPE_TRY_LET(auto act, std::get<parser>(given.run)(arguments));
+  TROUPE_TRY(check_arguments(given, line));
   const tls_files files{absl::GetFlag(FLAGS_tls_cert).text, absl::GetFlag(FLAGS_tls_key).text,
                         absl::GetFlag(FLAGS_tls_ca).text};
   TROUPE_TRY_LET(const auto tls,
                  read_tls(files, absl::GetFlag(FLAGS_tls_name), /*plain_too=*/false));
-  TROUPE_TRY_LET(const auto network, read_network(absl::GetFlag(FLAGS_network), files, tls));
+  TROUPE_TRY_LET(auto network, read_network(absl::GetFlag(FLAGS_network), files, tls));
+  network.options.cluster_name = absl::GetFlag(FLAGS_cluster_name);
   const auto addresses = complete_addresses(absl::GetFlag(FLAGS_node));
   if (!addresses.ok())
     return say(usage, as_given(absl::StrCat("--node: ", addresses.status().message())));
@@ -210,20 +239,8 @@ command_result run_ctl(int argc, char** argv) {
   auto node =
       remote_node::connect_to_any(system, *addresses, chosen.patience, {tls, network.options});
   if (!node.ok()) return say_why(node.status());
-  bool is_for_host = std::ranges::count(group_commands(), line[0], &command::name) > 0 ||
-                     std::ranges::count(host_commands(), line[0], &command::name) > 0 ||
-                     std::ranges::count(managed_commands(), line[0], &command::name) > 0;
-  if (node->has_groups() && absl::GetFlag(FLAGS_group).empty()) {
-    TROUPE_TRY_LET(auto for_all, action_for_all_groups(line, act));
-    is_for_host |= for_all != nullptr;
-    if (for_all) act = std::move(for_all);
-  }
-  auto target = is_for_host
-                    ? std::move(node)
-                    : node_for(absl::GetFlag(FLAGS_group), *std::move(node), chosen.patience);
-  if (!target.ok()) return say_why(target.status());
-  session s{*std::move(target), chosen};
-  return conclude(act(s));  // at once: the end of the actor system may take time
+  // At once: the end of the actor system may take time.
+  return conclude(run_at({*std::move(node), chosen}, given, line));
 }
 
 }  // namespace

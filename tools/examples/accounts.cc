@@ -45,6 +45,6 @@ void read_lines(const troupe::entity_handle<account>& to) {
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
   const auto [host, accounts] = troupe::value_or_exit(troupe::spawn_entities<account>(system));
-  troupe::run_until_stopped(host, {.work = [&] { read_lines(accounts); }});  // or until SIGTERM
+  troupe::run_until_stopped(host, {.console = [&] { read_lines(accounts); }});
 }
 CAF_MAIN()

@@ -126,6 +126,12 @@ class AccountsTest(unittest.TestCase):
         self.check_all_payments()
         self.hosts[0].kill()
         self.hosts[0] = self.host(0).start()
+        log = pathlib.Path(self.hosts[0].directory, 'log')
+        nodes.await_until('the warning', lambda: 'No option names it' in log.read_text('utf-8'), 60)
+        self.assertEqual(ctl.do(self.hosts[0], 'groups'), '')
+        self.hosts[0].kill()
+        self.hosts[0].command.append(f'--troupe.join=127.0.0.1:{self.port + 1}')
+        self.hosts[0].start()
         self.assertEqual(self.balances(self.hosts[0]), self.expected)
         nodes.await_until('health', lambda: ctl.run(self.port, 'health')[0] == ctl.DONE, 240)
 
@@ -156,7 +162,7 @@ class AccountsTest(unittest.TestCase):
         self.assertEqual([host.ask('get nobody') for host in self.hosts], ['0', '0'])
         self.await_stranger()
         self.assertEqual([host.ask('add nobody 2') for host in self.hosts], ['2', '4'])
-        code, _, said = ctl.run(self.port + 1, 'remove-group', 'entities-3', timeout=5)
+        code, _, said = ctl.run(self.port + 1, 'remove-group', 'entities-3', '--yes', timeout=5)
         self.assertIn('belongs to another cluster', said, code)
         self.assertEqual(alone.ask('get nobody'), '1')
         self.assertIn('entities-3', ctl.do(alone, 'groups'))
@@ -216,12 +222,36 @@ class AccountsTest(unittest.TestCase):
         second = self.host(6, f'--troupe.join=127.0.0.1:{self.port + 5}', *tls).start()
         self.assertEqual(second.ask('get ann'), '5')
 
-    def test_a_backup_names_a_shard_that_no_host_has(self):
+    def test_a_wish_is_carried_out_in_a_pause_and_a_backup_follows_the_shard(self):
+        ctl.do(self.hosts[0], 'pause-moves')
+        self.hosts += [self.join(3)]
+        ctl.do(self.hosts[0], 'move-replica', 'entities-0', '1', f'127.0.0.1:{self.port + 3}')
+        groups = json.loads(ctl.do(self.hosts[0], '--json', 'groups'))['groups']
+        leader = next(g['leader_id'] for g in groups if g['name'] == 'entities-15') or 1
+        backup = nodes.await_until('a backup', self.stopped_backup, 120)
+        ctl.do(self.hosts[0], 'move-replica', 'entities-15', str(leader), '4')
+        backup.send_signal(signal.SIGCONT)
+        said = backup.stdout.read()
+        self.assertTrue('has 16 of 16 groups' in said or 'a pause ran out' in said, said)
+        nodes.await_until('the pins', lambda: self.placement()['pinned'] == 2, 60)
+        ctl.do(self.hosts[0], 'unpin', 'entities-0')
+        nodes.await_until('one pin', lambda: self.placement()['pinned'] == 1, 60)
+        self.check_all_payments()
+
+    def test_a_removed_shard_is_missed_until_an_operator_creates_it(self):
         self.stop_paying()
-        ctl.do(self.hosts[0], 'remove-group', 'entities-7')
+        self.assertEqual(ctl.run(self.port, 'remove-group', 'entities-7')[0], ctl.REFUSED)
+        ctl.do(self.hosts[0], 'remove-group', 'entities-7', '--yes')
+        self.hosts[1].kill()
+        self.assertEqual(self.hosts[1].start().ask('get nobody'), '0')
+        self.assertIn('entities-7', ctl.run(self.port, 'health', timeout=1)[1])
+        nodes.await_until('the planner', lambda: 'has a replica: entities-7'
+                          in ctl.do(self.hosts[0], 'hosts'), 60)
         code, _, said = ctl.run(self.port, 'backup', f'{nodes.make_dir()}/backup', timeout=30)
         self.assertEqual(code, ctl.DEGRADED)
         self.assertIn('the backup lacks entities-7', said)
+        ctl.do(self.hosts[0], 'create-group', 'entities-7', 'troupe::entities<16>', '2')
+        self.await_rest(dict.fromkeys((1, 2, 3), GROUPS))
 
 
 if __name__ == '__main__':

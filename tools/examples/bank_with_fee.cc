@@ -51,6 +51,6 @@ void read_lines(const troupe::replicated<bank>& teller) {
 
 void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) {
   const auto teller = troupe::value_or_exit(troupe::spawn_replicated<bank>(system));
-  troupe::run_until_stopped(teller, {.work = [&] { read_lines(teller); }});
+  troupe::run_until_stopped(teller, {.console = [&] { read_lines(teller); }});
 }
 CAF_MAIN()

@@ -43,6 +43,6 @@ void caf_main(caf::actor_system& system, const troupe::host_config& config) {
   std::map<std::string, troupe::replicated<branch>> all;
   for (const auto* name : {"east", "west"})
     all.emplace(name, troupe::value_or_exit(troupe::spawn_replicated<branch>(host, name)));
-  troupe::run_until_stopped(host, {.work = [&] { read_lines(all); }});
+  troupe::run_until_stopped(host, {.console = [&] { read_lines(all); }});
 }
 CAF_MAIN()

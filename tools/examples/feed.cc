@@ -85,6 +85,6 @@ int main(int argc, char** argv) {
   network.publish(node);
 
   std::thread printer(print_posts, node, log_index(from));
-  run_until_stopped(node, {.work = [&] { read_lines(posts); }});
+  run_until_stopped(node, {.console = [&] { read_lines(posts); }});
   printer.join();
 }

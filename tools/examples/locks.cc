@@ -25,6 +25,6 @@ void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) 
     }
     caf::anon_send_exit(user, caf::exit_reason::user_shutdown);
   };
-  troupe::run_until_stopped(service, {.work = read_lines});
+  troupe::run_until_stopped(service, {.console = read_lines});
 }
 CAF_MAIN()

@@ -53,7 +53,7 @@ void caf_main(caf::actor_system& system, const config& settings) {
   auto options = troupe::value_or_exit(troupe::options_of(settings));
   options.network = {.kind = troupe::network_kind::middleman, .shares_port = true};
   const auto total = troupe::value_or_exit(troupe::spawn_replicated<counter>(system, options));
-  troupe::run_until_stopped(total, {.work = [&] { read_lines(system, total); }});
+  troupe::run_until_stopped(total, {.console = [&] { read_lines(system, total); }});
   caf::anon_send_exit(own, caf::exit_reason::user_shutdown);
 }
 CAF_MAIN()

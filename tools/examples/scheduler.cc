@@ -113,6 +113,6 @@ void caf_main(caf::actor_system& system, const troupe::host_config& /*config*/) 
   const auto jobs = troupe::value_or_exit(troupe::spawn_replicated<schedule>(system, receiver));
   auto node = troupe::node_of(jobs).value();
   node.spawn_while_leading(dispatcher, jobs);
-  troupe::run_until_stopped(node, {.work = [&] { read_lines(jobs); }});
+  troupe::run_until_stopped(node, {.console = [&] { read_lines(jobs); }});
 }
 CAF_MAIN()

@@ -93,6 +93,6 @@ void caf_main(caf::actor_system& system, const troupe::host_config& config) {
     shards.push_back(troupe::value_or_exit(
         options.id <= replica_count ? troupe::spawn_replicated<shard>(host, name_of(number))
                                     : troupe::connect<shard>(host, name_of(number))));
-  troupe::run_until_stopped(host, {.work = [&] { read_lines(host, shards); }});
+  troupe::run_until_stopped(host, {.console = [&] { read_lines(host, shards); }});
 }
 CAF_MAIN()

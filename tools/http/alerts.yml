@@ -196,6 +196,27 @@ groups:
           cause: Replicas on {{ $labels.instance }} have failed, or fail again after each restart.
           action: Its status page and `ctl groups` say why.
 
+      - alert: TroupeGroupsUnavailable
+        expr: troupe_groups_unavailable > troupe_groups_without_leader
+        for: 2m
+        annotations:
+          cause: Groups on {{ $labels.instance }} have a leader and take no writes, as when a handler hangs.
+          action: Its status page and `ctl health` name them, and say why.
+
+      - alert: TroupeMovesStuck
+        expr: max by (job) (max_over_time(troupe_moves_stuck[1m])) > 0
+        for: 12m
+        annotations:
+          cause: The hosts of {{ $labels.job }} cannot make moves that they need, so groups may lack replicas.
+          action: '`ctl hosts` says what is stuck.'
+
+      - alert: TroupePlannerSilent
+        expr: troupe_planner_up == 0
+        for: 5m
+        annotations:
+          cause: No planner reports to {{ $labels.instance }}, so lost replicas may not be replaced.
+          action: '`ctl health` shows whether the group troupe.hosts has a leader.'
+
       - alert: TroupeDeliveriesStalled
         expr: sum by (job) (troupe_stalled_deliveries) > 0
         for: 2m
@@ -211,7 +232,7 @@ groups:
         expr: troupe_degraded > 0 or troupe_groups_degraded > 0
         for: 10m
         annotations:
-          cause: The program on {{ $labels.instance }} reports a problem, such as a member that is refused.
+          cause: The program on {{ $labels.instance }} reports a problem, such as a member that is refused or missing.
           action: '`ctl health` says what it is.'
 
       - alert: TroupeVersionsDiffer

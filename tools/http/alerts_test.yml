@@ -127,6 +127,11 @@ tests:
       - {series: 'troupe_groups_failed{job="a",instance="1"}', values: '0x86 1 0x12'}
       - {series: 'troupe_stalled_deliveries{job="a",instance="1"}', values: '0x86 1x3 0x10'}
       - {series: 'troupe_groups_degraded{job="a",instance="1"}', values: '0x86 1x3 0x10'}
+      - {series: 'troupe_moves_stuck{job="a",instance="1"}', values: '0x25 9x60 0x14'}
+      - {series: 'troupe_moves_stuck{job="b",instance="1"}', values: '9x100'}
+      - {series: 'troupe_planner_up{job="a",instance="1"}', values: '1x86 0x3 1x10'}
+      - {series: 'troupe_planner_up{job="b",instance="1"}', values: '0x100'}
+      - {series: 'troupe_groups_unavailable{job="b",instance="1"}', values: '8x100'}
       - {series: 'troupe_host_up{job="b",instance="1",host="2"}', values: '0x100'}
       - {series: 'troupe_host_up{job="b",instance="2",host="2"}', values: '1x100'}
       - {series: 'troupe_groups_without_leader{job="b",instance="1"}', values: '7x100'}
@@ -137,6 +142,9 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples:
+          - {labels: '{alertname="TroupeMovesStuck",job="b"}', value: 1}
+          - {labels: '{alertname="TroupePlannerSilent",job="b"}', value: 1}
+          - {labels: '{alertname="TroupeGroupsUnavailable",job="b"}', value: 1}
           - {labels: '{alertname="TroupeHostSilent",job="b"}', value: 1}
           - {labels: '{alertname="TroupeGroupsWithoutLeader",job="b"}', value: 1}
           - {labels: '{alertname="TroupeGroupsFailed",job="b"}', value: 1}

@@ -5,6 +5,7 @@
 
 #include "absl/flags/flag.h"
 #include "absl/strings/str_cat.h"
+#include "actors/network/peer_role.h"
 #include "actors/operations/join/member_list.h"
 #include "storage/try.h"
 #include "tools/flags/path.h"
@@ -39,6 +40,13 @@ absl::StatusOr<access> read_access(const options::option_values& given) {
   access a;
   TROUPE_TRY_LET(a.nodes, read_raft_security(given.member));
   TROUPE_TRY_LET(a.network, read_network(given.network, given.member.tls, a.nodes));
+  const auto& m = given.member;
+  a.nodes.roles = {split_list(m.tls_members), split_list(m.tls_operators),
+                   split_list(m.tls_clients)};
+  if (!(m.tls_members + m.tls_operators + m.tls_clients).empty())
+    if (const auto valid = check_roles(a.nodes); !valid.ok())
+      return absl::InvalidArgumentError("--tls_members: " + std::string(valid.message()));
+  a.network.options.cluster_name = m.network.cluster_name;
   // Only Redis clients have a use for this node, and they need the file descriptors.
   a.network.options.max_clients = 16;
   const tls_files for_clients{absl::GetFlag(FLAGS_client_tls_cert).text,
@@ -66,7 +74,7 @@ absl::Status check_certificates(const access& a, const std::string& raft_address
 
 std::vector<std::string> access_warnings(const access& a) {
   const bool one_ca = a.nodes.tls && a.clients.tls && a.nodes.tls->shares_ca_with(*a.clients.tls);
-  if (!one_ca || !a.nodes.allowed_names.empty()) return {};
+  if (!one_ca || !a.nodes.allowed_names.empty() || !a.nodes.roles.empty()) return {};
   return {
       "--tls_ca and --client_tls_ca have the same CA: every Redis client's certificate is an "
       "administrator's at the raft port; use two CAs, or --tls_allowed_names"};

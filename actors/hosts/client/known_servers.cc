@@ -68,7 +68,7 @@ class discovery {
     asked_ = now();
     next_.set(self_, asked_ + backoff_.next());
     proto::HostRequest request;
-    request.set_list(".");  // no group has this name, so the answer has only the hosts
+    request.set_list(only_hosts);
     for (const auto& server : servers->next_to_ask(asked_)) {
       if (options_.from == known_servers::source::members)
         ask<status>(server, status_request{});

@@ -4,32 +4,35 @@
 #include <map>
 
 #include "actors/hosts/host_vitals.h"
+#include "actors/hosts/placement/announcement_json.h"
 #include "actors/prometheus/raft_metrics.h"
 
 namespace troupe {
 namespace {
 
-using group_metrics = std::map<std::string, metrics>;
+using monitoring::group_state;
+
+struct judged_metrics : metrics {
+  group_state state = group_state::healthy;
+};
+using group_metrics = std::map<std::string, judged_metrics>;
 
 struct replicas {
   group_metrics all;
   uint64_t stalled_deliveries = 0;
 };
 
-// One that could not start counts as failed.
 replicas metrics_of(const group_host& host) {
   replicas found;
-  for (const auto& name : host.group_names()) {
-    const auto replica = host.find(name);
-    found.all[name] = replica.ok() ? replica->metrics() : metrics{.life = node_life::failed};
+  for (const auto& g : host_vitals::health_of(host)) {
+    const auto replica = host.find(g.name);
+    found.all[g.name] = {replica.ok() ? replica->metrics() : metrics(), g.state};
     if (replica.ok()) found.stalled_deliveries += replica->board()->measured().stalled_deliveries;
   }
   return found;
 }
 
-bool is_down(const metrics& m) {
-  return m.life > node_life::running || !m.machine.halted.empty() || !m.state_lost.empty();
-}
+bool is_down(const judged_metrics& m) { return m.state == group_state::failed; }
 
 void add_counts(const group_metrics& all, exposition& to) {
   const auto count = [&](std::string_view name, std::string_view help, auto holds) {
@@ -40,15 +43,15 @@ void add_counts(const group_metrics& all, exposition& to) {
   count("troupe_groups_led", "Groups that this host leads.",
         [](const metrics& m) { return m.role == node_role::leader; });
   count("troupe_groups_asleep", "Replicas that send and expect no heartbeats.",
-        [](const metrics& m) { return m.asleep && !is_down(m); });
+        [](const auto& m) { return m.asleep && !is_down(m); });
   count("troupe_groups_without_leader", "Running replicas that know of no leader.",
-        [](const metrics& m) { return !m.leader && !is_down(m); });
+        [](const auto& m) { return !m.leader && !is_down(m); });
   count("troupe_groups_failed", "Replicas that have stopped, or whose machine has halted.",
         is_down);
-  count("troupe_groups_degraded", "Running replicas that report a problem or disputed states.",
-        [](const metrics& m) {
-          return !is_down(m) && (!m.machine.problem.empty() || m.machine.disputed);
-        });
+  count("troupe_groups_unavailable", "Running voters that would take no write.",
+        [](const auto& m) { return m.state == group_state::unavailable; });
+  count("troupe_groups_degraded", "Replicas that serve, but report a problem or miss a member.",
+        [](const auto& m) { return m.state == group_state::degraded; });
 }
 
 // Each shard reports the use of the whole host.
@@ -80,10 +83,12 @@ void add_host(const group_host& host, exposition& to) {
 
 void add_moves(const proto::Announcement& last, exposition& to) {
   uint64_t stuck = 0;
-  for (const auto& obstacle : last.stuck()) stuck += obstacle.count();
+  for (const auto& obstacle : last.stuck()) stuck += std::max<uint64_t>(obstacle.count(), 1);
   to.gauge("troupe_moves_running", "Replicas that the planner is moving.", last.running_size());
   to.gauge("troupe_moves_waiting", "Moves that are planned and have not begun.", last.waiting());
   to.gauge("troupe_moves_stuck", "Moves that are needed and cannot be made.", stuck);
+  to.gauge("troupe_planner_up", "1 while a planner reports to this host.",
+           planning::is_outdated(last) ? 0 : 1);
   to.gauge("troupe_moves_paused", "1 while the moves are paused.",
            last.cluster_map().paused() ? 1 : 0);
 }
@@ -93,7 +98,7 @@ void add_each(const group_metrics& all, exposition& to) {
     for (const auto& [name, m] : all) to.add(value(m), {{"group", name}});
   };
   to.gauge("troupe_group_up", "1 while the replica runs and its machine applies entries.");
-  each([](const metrics& m) { return is_down(m) ? 0 : 1; });
+  each([](const auto& m) { return is_down(m) ? 0 : 1; });
   to.gauge("troupe_group_leader_id", "The host that leads, as far as this one knows; 0 for none.");
   each([](const metrics& m) { return m.leader.node.value; });
   to.gauge("troupe_group_term", "The term of the replica's vote.");

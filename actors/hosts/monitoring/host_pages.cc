@@ -4,8 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "actors/hosts/all_groups.h"
+#include "actors/hosts/group_health.h"
 #include "actors/hosts/host_vitals.h"
-#include "actors/hosts/monitoring/group_health.h"
 #include "actors/hosts/placement/announcement_json.h"
 #include "actors/operations/monitoring/last_lines.h"
 #include "actors/operations/monitoring/page_content.h"
@@ -109,6 +110,15 @@ class host_source final : public page_source {
     return json_text(view);
   }
 
+  // Asks all hosts, so that the answer is not older than the question.
+  std::string why_needed() const {
+    const auto host = host_.lock();
+    if (!host) return "";
+    const auto found = survey_all(host_vitals::parts_of(*host).admin(std::chrono::seconds(4)));
+    return found.hosts.has_answered(id_) ? troupe::why_needed(found, id_)
+                                         : "the host does not list its groups in time";
+  }
+
  private:
   host_vitals vitals() const {
     const auto host = host_.lock();
@@ -138,30 +148,19 @@ class host_source final : public page_source {
       if (host.reaches(id)) s.answering.insert(id);
     if (const auto last = host_vitals::announcement_of(host))
       s.placement = planning::json_of(*last);
-    const host_facts facts{host.config(), s.at, s.answering};
-    for (const auto& r : host_vitals::replicas_of(host)) {
-      const auto assess = [&](const metrics& m) {
-        return assess_replica(m, r.record.has_first(), facts);
-      };
-      auto& g = s.groups.emplace_back(r.node.ok() ? r.node->board()->read(assess)
-                                                  : without_node(r.node.status()));
-      g.name = r.record.name();
-      g.kind = r.record.kind();
-    }
-    s.why_unready = readiness_.update(s.groups, s.at);
-    if (s.groups.empty() && 2 * s.answering.size() <= s.hosts.size())
-      s.why_unready = absl::StrCat("it has no group, and only ", s.answering.size(), " of ",
-                                   s.hosts.size(), " hosts answer");
-    if (s.disk.full) s.why_unready = "the disk is full";
+    s.groups = host_vitals::health_of(host);
+    s.why_unready = judge_readiness(host, s);
     std::ranges::sort(s.groups, is_worse);
     return s;
   }
 
-  // A new replica has its record a moment before its node.
-  static group_health without_node(const absl::Status& why) {
-    if (absl::IsNotFound(why) || absl::IsAborted(why))
-      return {.state = group_state::unavailable, .problem = "it is starting"};
-    return {.state = group_state::failed, .problem = std::string(why.message())};
+  std::string judge_readiness(const group_host& host, const survey& s) {
+    if (s.disk.full) return "the disk is full";
+    if (auto why = host_vitals::parts_of(host).why_unplaced(); !why.empty()) return why;
+    if (s.groups.empty() && 2 * s.answering.size() <= s.hosts.size())
+      return absl::StrCat("it has no group, and only ", s.answering.size(), " of ", s.hosts.size(),
+                          " hosts answer");
+    return readiness_.update(s.groups, s.at);
   }
 
   json describe(std::string_view name_part, size_t max_groups, const std::string& unready) {
@@ -207,12 +206,14 @@ class host_source final : public page_source {
 absl::StatusOr<status_pages> status_pages::of(const group_host& host, status_page_options options) {
   auto source = std::make_shared<monitoring::host_source>(
       host, options.group_metrics ? group_series::each : group_series::none);
-  TROUPE_TRY_LET(auto pages, monitoring::make_content({host.id(),
-                                                       caf::actor_cast<caf::actor>(host.server()),
-                                                       std::move(source),
-                                                       monitoring::host_page,
-                                                       {"/healthz"},
-                                                       std::move(options)}));
+  TROUPE_TRY_LET(auto pages, monitoring::make_content(
+                                 {host.id(),
+                                  caf::actor_cast<caf::actor>(host.server()),
+                                  source,
+                                  monitoring::host_page,
+                                  {"/healthz"},
+                                  std::move(options),
+                                  {{"/may-stop", [source] { return source->why_needed(); }}}}));
   return status_pages(std::move(pages));
 }
 

@@ -24,7 +24,8 @@ std::string text_of(const proto::Announcement::Move& m) {
 
 std::string text_of(const proto::Announcement::Obstacle& stuck) {
   const auto more = stuck.count() - stuck.groups_size();
-  return absl::StrCat(stuck.why(), ": ", absl::StrJoin(stuck.groups(), ", "),
+  return absl::StrCat(stuck.why(), stuck.groups().empty() ? "" : ": ",
+                      absl::StrJoin(stuck.groups(), ", "),
                       more != 0 ? absl::StrCat(" and ", more, " more") : "");
 }
 
@@ -55,10 +56,15 @@ nlohmann::json json_of(const proto::Announcement& last) {
     stuck.push_back(
         {{"why", s.why()}, {"count", s.count()}, {"groups", groups}, {"text", text_of(s)}});
   }
-  return {
-      {"planner", last.planner()},      {"age_ms", last.age_ms()}, {"outdated", is_outdated(last)},
-      {"paused", cluster_map.paused()}, {"hosts", hosts},          {"running", running},
-      {"waiting", last.waiting()},      {"stuck", stuck}};
+  return {{"planner", last.planner()},
+          {"age_ms", last.age_ms()},
+          {"outdated", is_outdated(last)},
+          {"paused", cluster_map.paused()},
+          {"hosts", hosts},
+          {"running", running},
+          {"waiting", last.waiting()},
+          {"stuck", stuck},
+          {"pinned", last.pinned().count()}};
 }
 
 }  // namespace troupe::planning

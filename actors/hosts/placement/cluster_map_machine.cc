@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -52,14 +53,48 @@ void join(host_entry host, proto::ClusterMap& into) {
   put(host, into);
 }
 
+using group_entry = proto::ClusterMap::Group;
+
+void put(group_entry group, proto::ClusterMap& into) {
+  if (group.ByteSizeLong() > max_group_entry_bytes) return;
+  group.set_revision(into.version() + 1);
+  auto& all = *into.mutable_groups();
+  const auto at = std::ranges::lower_bound(all, group.name(), {}, &group_entry::name) - all.begin();
+  if (find_group(into, group.name()) == nullptr) {
+    if (all.size() >= max_groups) return;
+    all.Add();
+    std::rotate(all.pointer_begin() + at, all.pointer_end() - 1, all.pointer_end());
+  }
+  all.begin()[at] = std::move(group);
+}
+
+void update(const proto::ClusterMapCommand::Records& changes, proto::ClusterMap& into) {
+  const auto is_current = [&](const group_entry& seen) {
+    const auto* now = find_group(into, seen.name());
+    return seen.revision() == (now != nullptr ? now->revision() : 0);
+  };
+  for (const auto& group : changes.put())
+    if (is_current(group)) put(group, into);
+  std::set<std::string> dropped;
+  for (const auto& group : changes.drop())
+    if (is_current(group)) dropped.insert(group.name());
+  erase_if(*into.mutable_groups(),
+           [&](const group_entry& g) { return dropped.contains(g.name()); });
+}
+
 class cluster_map_machine final : public machine {
  public:
   void apply(log_index /*first*/, frames_view commands, frames& results) override {
     for (const auto bytes : commands) {
-      if (proto::ClusterMapCommand command; command.ParseFromString(std::string(bytes)))
+      if (proto::ClusterMapCommand command;
+          command.ParseFromString(std::string(bytes)) &&
+          (takes_wishes_ || !(command.has_records() || command.has_wish())))
         planning::apply(command, cluster_map_);
       query({}, results);
     }
+  }
+  void set_membership(const log_id& /*at*/, const core::membership& members) override {
+    takes_wishes_ = members.version() >= version_with_wishes;
   }
   void query(std::string_view /*question*/, frames& results) override {
     results.add(cluster_map_.SerializeAsString());
@@ -80,6 +115,7 @@ class cluster_map_machine final : public machine {
 
  private:
   proto::ClusterMap cluster_map_;
+  bool takes_wishes_ = false;
 };
 
 }  // namespace
@@ -88,6 +124,8 @@ void apply(const proto::ClusterMapCommand& command, proto::ClusterMap& to) {
   const auto before = to.SerializeAsString();
   if (command.has_update()) update(command.update(), to);
   if (command.has_join()) join(command.join(), to);
+  if (command.has_records()) update(command.records(), to);
+  if (command.has_wish()) put(command.wish(), to);
   if (command.has_pause()) to.set_paused(command.pause());
   if (const node_id id(command.drain());
       find_host(to, id) != nullptr && !is_drained(to, id) && to.drained_size() < 16 * max_hosts)
@@ -101,8 +139,9 @@ const host_entry* find_host(const proto::ClusterMap& cluster_map, node_id id) {
   return found != cluster_map.hosts().end() ? &*found : nullptr;
 }
 
-bool is_drained(const proto::ClusterMap& cluster_map, node_id id) {
-  return std::ranges::count(cluster_map.drained(), id.value) != 0;
+const group_entry* find_group(const proto::ClusterMap& cluster_map, const std::string& name) {
+  const auto found = std::ranges::lower_bound(cluster_map.groups(), name, {}, &group_entry::name);
+  return found != cluster_map.groups().end() && found->name() == name ? &*found : nullptr;
 }
 
 group_kind cluster_map_kind() {

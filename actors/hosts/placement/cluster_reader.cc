@@ -22,7 +22,8 @@ size_t wanted_voters(const proto::HostReply& host, const std::string& kind) {
   return found != host.kinds().end() ? found->replicas() : 0;
 }
 
-group_state group_as_seen_by(const replica_info& best, const proto::HostReply& host) {
+group_state group_as_seen_by(const replica_info& best, const proto::HostReply& host,
+                             const proto::ClusterMap& cluster_map) {
   const auto members = members_in(best);
   const auto& record = best.group();
   group_state g{record.name(), record.kind(), wanted_voters(host, record.kind()), members.voters()};
@@ -30,26 +31,32 @@ group_state group_as_seen_by(const replica_info& best, const proto::HostReply& h
     if (!members.is_voter(id)) g.learners.insert(id);
   g.has_leader = best.leader() == host.id() && best.failure().empty();
   g.is_changing = members.joint() || !best.members_committed();
+  g.generation = record.generation();
+  if (g.has_leader) g.leader = node_id(host.id());
+  const auto* entry = find_group(cluster_map, g.name);
+  if (entry == nullptr || entry->generation() != g.generation) return g;
+  g.wanted_voters = std::max<size_t>(g.wanted_voters, entry->voters());
+  for (const auto id : entry->wished()) g.wished.emplace(id);
+  g.is_pinned = entry->is_pinned();
   return g;
-}
-
-bool is_of_same_group(const replica_info& r, const replica_info& best) {
-  return r.group().generation() == best.group().generation() && !is_unrelated(r, best);
 }
 
 }  // namespace
 
-// A host that only the planner cannot reach is not dead.
-host_state cluster_reader::read_host(node_id id, const sources& from) const {
+// A host that only the planner cannot reach is not dead. One whose address another has taken will
+// not return there, so nothing waits for it.
+host_state cluster_reader::read_host(node_id id, const sources& from,
+                                     const host_ids& reached) const {
   host_state host{.is_drained = is_drained(from.cluster_map, id)};
   if (const auto* listed = find_host(from.cluster_map, id)) host.zone = listed->zone();
   if (from.known.contains(id)) host.address = from.known.at(id);
   if (!from.survey.has_answered(id)) {
-    const auto reaches_it = [id](const auto& other) {
-      return std::ranges::count(other.second.reached(), id.value) != 0;
+    const auto has_its_address = [&](const auto& other) {
+      return from.known.contains(other.first) && from.known.at(other.first) == host.address;
     };
-    const bool is_dead =
-        from.silence(id) >= replace_after_ && std::ranges::none_of(from.survey.replies, reaches_it);
+    const bool is_dead = (from.silence(id) >= replace_after_ ||
+                          std::ranges::any_of(from.survey.replies, has_its_address)) &&
+                         !reached.contains(id);
     host.life = is_dead ? liveness::dead : liveness::down;
     return host;
   }
@@ -57,19 +64,26 @@ host_state cluster_reader::read_host(node_id id, const sources& from) const {
   host.zone = reply.zone();
   host.is_full = reply.disk_full();
   for (const auto& kind : reply.kinds()) host.kinds.insert(kind.name());
+  host.unreached = reached;
+  host.unreached.erase(id);
+  for (const auto other : reply.reached()) host.unreached.erase(node_id(other));
+  // A host that is not managed tells nothing of its pulses, or does not know all hosts.
+  if (reply.cluster_map_id() == 0) host.unreached.clear();
   return host;
 }
 
-// A replica that fails again and again runs for moments, so it must run in two surveys.
-void cluster_reader::note_member(group_state& g, node_id id, bool runs, instant now,
+// A replica that fails again and again runs for moments, so it must run in two surveys. One that
+// has vanished must be missed in two, since the hosts answer at different moments.
+void cluster_reader::note_member(group_state& g, node_id id, observation seen, instant now,
                                  const failures& before) {
   const auto known = before.find({g.name, id});
-  if (runs && (known == before.end() || known->second.has_run)) return;
-  const auto since = known != before.end() ? known->second.since : now;
-  failures_[{g.name, id}] = {since, runs};
-  if (runs) return;
+  if (seen.runs && (known == before.end() || known->second.last.runs)) return;
+  const auto [since, last] = known != before.end() ? known->second : failure{now};
+  failures_[{g.name, id}] = {since, seen};
+  if (seen.runs) return;
   g.failing.insert(id);
-  if (now >= since + replace_after_) g.lost.insert(id);
+  if (seen.has_vanished && last.has_vanished) g.vanished.insert(id);
+  if (g.vanished.contains(id) || now >= since + replace_after_) g.lost.insert(id);
 }
 
 cluster_reader::reading cluster_reader::read(const sources& from, instant now) {
@@ -81,15 +95,17 @@ cluster_reader::reading cluster_reader::read(const sources& from, instant now) {
   for (const auto& [id, address] : from.known) result.counts[id];
   for (const auto& [name, all] : by_group) {
     const auto [host, best] = best_of(all);
-    auto& g =
-        result.cluster.groups.emplace_back(group_as_seen_by(*best, from.survey.replies.at(host)));
+    auto& g = result.cluster.groups.emplace_back(
+        group_as_seen_by(*best, from.survey.replies.at(host), from.cluster_map));
     auto holders = g.voters;
     holders.insert(g.learners.begin(), g.learners.end());
     for (const auto id : holders) {
       const auto* r = all.contains(id) ? all.at(id) : nullptr;
-      const bool runs = r != nullptr && r->failure().empty() && is_of_same_group(*r, *best) &&
-                        !is_replaced(*best, id);
-      if (from.survey.has_answered(id)) note_member(g, id, runs, now, before);
+      // A founder that has lost its disk starts again without a log, and so without members.
+      const bool runs = runs_as_member(r, *best, id) &&
+                        (g.learners.contains(id) || !r->members().nodes().empty());
+      if (from.survey.has_answered(id))
+        note_member(g, id, {runs, g.has_leader && has_vanished(r, *best, id)}, now, before);
     }
     for (const auto& [id, r] : all) {
       g.has_rival |=
@@ -99,9 +115,14 @@ cluster_reader::reading cluster_reader::read(const sources& from, instant now) {
     for (const auto id : holders) result.counts[id].set_replicas(result.counts[id].replicas() + 1);
     if (g.has_leader) result.counts[host].set_leads(result.counts[host].leads() + 1);
   }
+  host_ids reached;
+  for (const auto& [id, reply] : from.survey.replies)
+    for (const auto other : reply.reached()) reached.emplace(other);
   for (auto& [id, count] : result.counts) {
     count.set_id(id.value);
-    count.set_state(name_of((result.cluster.hosts[id] = read_host(id, from)).life));
+    if (from.survey.has_answered(id))
+      count.set_incarnation(from.survey.replies.at(id).incarnation());
+    count.set_state(name_of((result.cluster.hosts[id] = read_host(id, from, reached)).life));
   }
   return result;
 }

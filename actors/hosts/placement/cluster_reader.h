@@ -33,14 +33,18 @@ class cluster_reader {
 
  private:
   using replicas = std::map<node_id, const replica_info*>;
+  struct observation {
+    bool runs = false, has_vanished = false;
+  };
   struct failure {
     instant since;
-    bool has_run = false;  // in the last survey
+    observation last = {};
   };
   using failures = std::map<std::pair<std::string, node_id>, failure>;
 
-  host_state read_host(node_id id, const sources& from) const;
-  void note_member(group_state& g, node_id id, bool runs, instant now, const failures& before);
+  host_state read_host(node_id id, const sources& from, const host_ids& reached) const;
+  void note_member(group_state& g, node_id id, observation seen, instant now,
+                   const failures& before);
 
   const duration replace_after_;
   failures failures_;

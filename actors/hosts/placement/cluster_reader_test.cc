@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/hosts/all_groups.h"
 #include "actors/hosts/placement/cluster_map_machine.h"
+#include "actors/hosts/placement/group_records.h"
+#include "actors/hosts/placement/owed_replicas.h"
 #include "actors/protocol/messages/membership_proto.h"
 
 namespace troupe::planning {
@@ -34,7 +37,7 @@ class cluster_reader_test : public testing::Test {
                         now_);
   }
 
-  const host_addresses known_{{node_id(1), "a"}, {node_id(2), "b"}, {node_id(3), "c"}};
+  host_addresses known_{{node_id(1), "a"}, {node_id(2), "b"}, {node_id(3), "c"}};
   host_survey survey_;
   proto::ClusterMap cluster_map_;
   cluster_reader reader_{10s};
@@ -70,6 +73,68 @@ TEST_F(cluster_reader_test, a_replica_of_an_unrelated_group_is_no_leftover) {
   add_replica(4);
   add_replica(5).set_cluster(8);
   EXPECT_EQ(read_after(0s).cluster.groups.at(0).leftovers, host_ids{node_id(4)});
+}
+
+TEST_F(cluster_reader_test, a_host_whose_address_is_taken_is_dead_at_once) {
+  survey_.replies.erase(node_id(3));
+  known_[node_id(4)] = "c";
+  EXPECT_EQ(read_after(0s).cluster.hosts.at(node_id(3)).life, liveness::down);
+  survey_.replies[node_id(4)];
+  EXPECT_EQ(read_after(0s).cluster.hosts.at(node_id(3)).life, liveness::dead);
+}
+
+TEST_F(cluster_reader_test, a_new_host_waits_while_a_group_lacks_a_replica_anywhere) {
+  known_[node_id(4)] = "d";
+  survey_.replies[node_id(4)];
+  const auto awaited = [this] {
+    return what_hosts_await(read_after(0s).cluster, {}, false)[node_id(4)];
+  };
+  EXPECT_EQ(awaited(), "");
+  survey_.replies.erase(node_id(3));
+  EXPECT_EQ(awaited(), "g lacks its replica on host 3");
+}
+
+TEST_F(cluster_reader_test, a_host_may_stop_only_while_the_other_voters_serve) {
+  const auto may_stop = [this](uint64_t id) {
+    return why_needed(by_group(known_, survey_, {}), node_id(id)).empty();
+  };
+  EXPECT_TRUE(may_stop(1));
+  auto& third = survey_.replies.at(node_id(3));
+  third.mutable_replicas(0)->set_obstacle("it is catching up");
+  EXPECT_TRUE(!may_stop(1) && may_stop(3) && may_stop(4));
+  third.mutable_replicas(0)->clear_obstacle();
+  third.set_is_stopping(true);
+  EXPECT_FALSE(may_stop(2));
+}
+
+TEST(cluster_map_test, a_record_of_the_planner_overwrites_no_wish_that_it_has_not_seen) {
+  proto::ClusterMap cluster_map;
+  proto::ClusterMapCommand records, wish;
+  for (const auto* name : {"b", "c", "a"}) records.mutable_records()->add_put()->set_name(name);
+  records.mutable_records()->add_drop()->set_name("b");
+  wish.mutable_wish()->set_name("b");
+  wish.mutable_wish()->set_is_pinned(true);
+  apply(wish, cluster_map);
+  apply(records, cluster_map);
+  ASSERT_EQ(cluster_map.groups_size(), 3);
+  EXPECT_TRUE(cluster_map.groups(1).is_pinned());
+}
+
+TEST(cluster_map_test,
+     a_group_without_replicas_is_lost_unless_it_was_removed_and_is_not_permanent) {
+  proto::ClusterMap cluster_map;
+  for (const auto* name : {"gone", "removed", "shard"}) {
+    auto& entry = *cluster_map.add_groups();
+    entry.set_name(name);
+    entry.set_kind(name);
+    entry.set_generation(1);
+  }
+  const auto review = review_groups(cluster_map, {}, {},
+                                    {[](const auto& name, uint64_t) { return name != "gone"; },
+                                     [](const auto& kind) { return kind == "shard"; }});
+  EXPECT_EQ(review.lost, (std::vector<std::string>{"gone", "shard"}));
+  EXPECT_EQ(review.changes.drop_size(), 1);
+  EXPECT_TRUE(review.jobs.empty());
 }
 
 TEST(cluster_map_test, gives_each_id_once_and_remembers_a_drain_of_a_host_that_is_gone) {

@@ -1,136 +1,201 @@
 #include "actors/hosts/placement/manager.h"
 
 #include <algorithm>
-#include <random>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
-#include "actors/hosts/host_caller.h"
+#include "actors/hosts/placement/announcer.h"
 #include "actors/hosts/placement/cluster_map_machine.h"
-#include "actors/hosts/placement/cluster_reader.h"
+#include "actors/hosts/placement/group_jobs.h"
 #include "actors/hosts/placement/move_runner.h"
 #include "actors/hosts/routing.h"
+#include "actors/protocol/messages/placement.h"
 #include "proto/trace.h"
 
 namespace troupe::planning {
 namespace {
 
-constexpr std::chrono::seconds request_timeout(5);
-// A large replica takes long. The planner cancels a move that cannot end.
-constexpr std::chrono::hours move_timeout(24);
+constexpr std::chrono::milliseconds request_timeout(5000), tick_interval(125);
 // A survey of thousands of groups keeps the hosts busy, so those passes are further apart.
 constexpr std::chrono::microseconds interval_per_replica(250);
 
-uint64_t new_cluster_map_id(const host_parts& host) { return std::mt19937_64(~host.seed)() | 1; }
-
-void add_obstacle(const std::string& why, const std::vector<std::string>& groups,
-                  proto::Announcement& to) {
-  constexpr size_t max_obstacles = 50, max_named = 5;
-  if (std::cmp_greater_equal(to.stuck_size(), max_obstacles)) return;
-  auto& obstacle = *to.add_stuck();
-  obstacle.set_why(why);
-  obstacle.set_count(groups.size());
-  for (size_t i = 0; i < std::min(groups.size(), max_named); ++i) obstacle.add_groups(groups[i]);
-}
-
-void describe(const move_runner::state& moves, proto::Announcement& to) {
-  for (const auto& [group, m] : moves.running) *to.add_running() = to_proto(m);
-  to.set_waiting(moves.waiting);
-  for (const auto& [host, f] : moves.resting)
-    add_obstacle(absl::StrCat("the last move at host ", host.value, " has failed: ", f.why),
-                 {f.what.group}, to);
-}
-
+// A pass: read the cluster map ─► survey the hosts ─► plan ─► update the cluster map ─► announce.
 class manager {
  public:
-  explicit manager(host_parts host) : host_(std::move(host)) {}
+  static constexpr const char* actor_name = "manager";
+  using handle = manager_actor;
+  using options = host_parts;
 
-  void run() {
-    const auto has_exited = [this](duration timeout) { return host_.exits.await(timeout); };
-    host_.await_own_cluster();
-    while (!threads_.wait(next_interval(), has_exited)) {
-      const auto own = host_.replicas->find(system_group).value_or(replica_set::replica());
-      if (!has_system_group_ || own.record.state() == proto::Group::REMOVED) create_system_group();
-      auto node = own.node;
-      if (!node.ok() || !node->is_leader() || is_stopping() ||
-          !plan_once(*node, own.record.generation()))
-        runner_.cancel_all();
-    }
+  manager(handle::pointer self, host_parts host) : self_(self), host_(std::move(host)) {
+    self_->set_down_handler([self](const caf::down_msg&) { self->quit(); });
+    self_->monitor(host_.root);
+    tick_.set(self_, now() + tick_interval);
+  }
+
+  handle::behavior_type behavior() {
+    return {[this](const tick& t) {
+      runner_.on_tick(t);
+      if (tick_.on_tick(self_, t)) on_tick();
+    }};
   }
 
  private:
-  duration next_interval() {
+  instant now() const { return self_->clock().now(); }
+
+  void on_tick() {
+    if (host_.is_stopping()) return self_->quit();
+    tick_.set(self_, now() + tick_interval);
+    if (host_.is_lone_newcomer()) {
+      if (now() < host_.end_of_listening() || !host_.links->identity()->stranger().empty()) return;
+      host_.links->identity()->adopt(host_.own_or_new_cluster_id());
+    }
+    if (is_in_pass_) return;
+    auto own = host_.replicas->find(system_group).value_or(replica_set::replica());
+    if (own.node.ok() && own.node->is_leader()) {
+      // An operator or a new host waits for the effect of its command.
+      if (now() >= next_pass_ || own.node->board()->read(&metrics::applied) > seen_index_)
+        begin_pass(*own.node, own.record.generation());
+      return;
+    }
+    runner_.cancel_all();
+    if (now() < next_pass_ || !jobs_.collect()) return;
+    if (!jobs_.has_found_system_group() || own.record.state() == proto::Group::REMOVED)
+      jobs_.create_system_group();
+    end_pass();
+  }
+
+  void end_pass() {
     const auto shortest = std::min<duration>(host_.replace_after / 4, std::chrono::seconds(1));
-    return std::clamp<duration>(std::exchange(surveyed_replicas_, 0) * interval_per_replica,
-                                shortest, std::chrono::seconds(30));
+    is_in_pass_ = false;
+    next_pass_ =
+        now() + std::clamp<duration>(std::exchange(surveyed_replicas_, 0) * interval_per_replica,
+                                     shortest, std::chrono::seconds(30));
   }
 
-  bool is_stopping() const {
-    const auto context = host_.context.lock();
-    return !context || context->stopping || host_.exits.await(duration());
-  }
-
-  // It asks only hosts that answer pulses. So it waits for no dead one, and a copy of the cluster
-  // does not reach the original. The requests are short, so that a move can be cancelled.
-  group_admin::caller caller() const {
-    return [this, call = caller_over(host_.threads, host_.links, host_.timing)](
-               node_id id, const std::string& address, admin_request request) {
-      request.patience = std::min<duration>(request.patience, 2 * request_timeout);
-      return host_.reaches(id) ? call(id, address, std::move(request))
-                               : admin_reply{raft_errc::not_leader, {}, {}, ""};
+  // Takes the answer as the new `cluster_map_`. Without one, the pass and the moves end.
+  void ask_system_group(auto request, std::function<void()> then) {
+    request.group = id_of_group(system_group);
+    const auto on_outcome = [this, then = std::move(then)](const outcome& o) {
+      std::string_view last;
+      for (const auto result : o.results) last = result;
+      if (!o.results.empty() && cluster_map_.ParseFromString(std::string(last))) {
+        // Several founders take the id only once it is committed, since planners may change.
+        host_.links->identity()->adopt(cluster_map_.id());
+        return then();
+      }
+      runner_.cancel_all();
+      end_pass();
     };
-  }
-  group_admin admin() const {
-    return {caller(), host_.links->addresses(), request_timeout, host_.threads,
-            [this] { return is_stopping(); }};
+    self_->request(system_server_, request_timeout, std::move(request))
+        .then(on_outcome, [on_outcome](const caf::error&) { on_outcome({}); });
   }
 
-  // In a cluster that opts in, that waits until the running hosts have the option.
-  void create_system_group() {
-    const auto has_kind = [](const auto& host) {
-      return std::ranges::count(host.second.kinds(), system_kind, &proto::HostReply::Kind::name) !=
-             0;
-    };
-    const auto found = admin().look_for(system_group);
-    has_system_group_ = static_cast<bool>(found.leader());
-    if (has_system_group_ || !std::ranges::all_of(found.replies, has_kind)) return;
-    const auto made =
-        admin().create(system_group, system_kind, founders_of(system_group, system_kind, host_));
-    has_system_group_ = made.ok();
-    if (!made.ok() && !is_stopping() && std::exchange(last_refusal_, made) != made)
-      TROUPE_EVENT(warn) << "the hosts do not manage themselves yet: " << made.message();
-  }
-
-  absl::Status carry_out(const replica_move& m, const std::atomic<bool>& cancelled) const {
-    auto hosts = host_.links->addresses();
-    std::erase_if(hosts, [&](const auto& host) {
-      return !m.voters.contains(host.first) && host.first != m.from && host.first != m.to;
+  // No move begins during the survey, so each one that the survey may have missed counts as
+  // running.
+  void begin_pass(const raft& node, uint64_t generation) {
+    const auto m = node.metrics();
+    is_in_pass_ = true;
+    system_server_ = node.server();
+    generation_ = generation;
+    seen_index_ = m.applied;
+    takes_wishes_ = m.members.version() >= version_with_wishes;
+    read question;
+    question.queries.add("");
+    ask_system_group(question, [this] {
+      runner_.set_waiting({});
+      host_ids all;
+      for (const auto& [id, address] : host_.links->addresses()) all.insert(id);
+      hosts_.survey(all, "", request_timeout / 2,
+                    std::bind_front(&manager::on_survey, this, runner_.queue().running()));
     });
-    group_admin steps(caller(), std::move(hosts), move_timeout, host_.threads,
-                      [&] { return cancelled || is_stopping(); });
-    return steps.move_as_planned(m.group, m.from, m.to, m.voters);
   }
 
-  bool take_cluster_map(std::future<reply> answer, proto::ClusterMap& into) const {
-    if (!threads_.wait(request_timeout, answer)) return false;
-    const auto got = answer.get();
-    return got.ok() && into.ParseFromString(got.result);
+  void on_survey(const std::map<std::string, replica_move>& running, host_survey survey) {
+    if (!survey.has_answered(host_.id)) return end_pass();
+    drop_estranged_hosts(survey);
+    introduce_new_disks(survey);
+    for (const auto& [id, reply] : survey.replies) surveyed_replicas_ += reply.replicas_size();
+    auto seen = reader_.read({survey, hosts_heard_of(survey), cluster_map_,
+                              [this](node_id id) { return silence_of(id); }},
+                             now());
+    seen.cluster.running = running;
+    seen.cluster.first_group = system_group;
+    for (auto& [id, host] : seen.cluster.hosts)
+      host.is_resting = runner_.queue().is_resting(id, now());
+    const auto next = plan_moves(seen.cluster);
+    const auto groups = takes_wishes_
+                            ? review_groups(cluster_map_, seen.cluster, next, own_catalog())
+                            : group_review();
+    hand_over_if_cut_off(seen.cluster);
+    start_moves(next);
+    jobs_.run_next(groups.jobs);
+    auto news = announcement_of(
+        {cluster_map_.paused(), seen, next, groups, runner_.queue(), jobs_.failures()}, now());
+    const propose update{.commands = changes_of_cluster_map(seen, groups)};
+    if (update.commands.empty()) return announce(std::move(news));
+    // The planner's own entries cause no further pass.
+    seen_index_ += update.commands.size();
+    // The other founders learn a new id from pulses, and store it at the next survey.
+    if (host_.links->identity()->cluster_map_id() == 0)
+      return ask_system_group(update, [this] { end_pass(); });
+    ask_system_group(update, [this, news] { announce(news); });
   }
+
+  // A planner cannot repair a group whose leader it does not reach. A new link takes a few passes.
+  void hand_over_if_cut_off(const cluster_state& cluster) {
+    constexpr int passes_to_connect = 4;
+    const auto missed_by = [&](node_id id) {
+      const auto& h = cluster.hosts.at(id);
+      return h.life == liveness::up ? h.unreached.size() : SIZE_MAX;
+    };
+    const auto own = std::ranges::find(cluster.groups, system_group, &group_state::name);
+    if (own == cluster.groups.end() || own->voters.empty()) return;
+    const auto best = std::ranges::min(own->voters, {}, missed_by);
+    passes_cut_off_ = missed_by(best) < missed_by(host_.id) ? passes_cut_off_ + 1 : 0;
+    if (passes_cut_off_ >= passes_to_connect)
+      hosts_.ask(host_.id, {.command = transfer{best}, .group = id_of_group(system_group)},
+                 [](const admin_reply&) {});
+  }
+
+  // A pause stops the planner's own moves, and not those that an operator asks for.
+  void start_moves(plan next) {
+    const auto is_paused = [this](const replica_move& m) {
+      return cluster_map_.paused() && m.why != move_reason::wish;
+    };
+    for (const auto& [group, m] : runner_.queue().running())
+      if (is_paused(m)) next.to_cancel.insert(group);
+    for (const auto& group : next.to_cancel) runner_.cancel(group);
+    std::erase_if(next.moves, is_paused);
+    runner_.set_waiting(next.moves);
+  }
+
+  void announce(proto::Announcement news) {
+    cluster_map_.clear_groups();
+    cluster_map_.set_generation(generation_);
+    *news.mutable_cluster_map() = cluster_map_;
+    news.set_planner(host_.id.value);
+    TROUPE_EVENT(debug) << "the planner announces " << news.ShortDebugString();
+    proto::HostRequest request;
+    *request.mutable_announce() = std::move(news);
+    for (const auto& host : request.announce().hosts()) tell(node_id(host.id()), request);
+    end_pass();
+  }
+
+  // The next pass repeats what does not arrive.
+  void tell(node_id id, const proto::HostRequest& request) {
+    hosts_.ask(id, to_admin_request(request, std::chrono::seconds(1)), [](const admin_reply&) {});
+  }
+
+  // -- the survey --
 
   duration silence_of(node_id id) const {
     const auto context = host_.context.lock();
-    return context ? threads_.now() - std::max(context->pulses.last(id), host_.started)
-                   : duration();
+    return context ? now() - std::max(context->pulses.last(id), host_.started) : duration();
   }
 
   // Hosts of an earlier cluster at the same addresses count as down.
-  host_survey survey_all() const {
-    auto survey = admin().look_for("");
-    host_ids estranged;
-    for (const auto& [id, reply] : survey.replies)
-      if (survey.are_estranged(host_.id, id)) estranged.insert(id);
-    for (const auto id : estranged) survey.replies.erase(id);
-    return survey;
+  void drop_estranged_hosts(host_survey& survey) const {
+    std::erase_if(survey.replies,
+                  [&](const auto& host) { return survey.are_estranged(host_.id, host.first); });
   }
 
   // A host that was added by hand sends pulses only to its `cluster`, which may lack this one.
@@ -143,141 +208,96 @@ class manager {
     return known;
   }
 
-  // False if the system group does not answer. No move begins during the survey, so each one that
-  // the survey may have missed counts as running.
-  bool plan_once(raft& node, uint64_t generation) {
-    proto::ClusterMap cluster_map;
-    if (!take_cluster_map(node.read("", read_mode::linearizable, request_timeout), cluster_map))
-      return false;
-    runner_.set_waiting({});
-    const auto moves = runner_.get();
-    const auto survey = survey_all();
-    const auto known = hosts_heard_of(survey);
-    if (!survey.has_answered(host_.id)) return false;
-    for (const auto& [id, reply] : survey.replies) surveyed_replicas_ += reply.replicas_size();
-    auto seen =
-        reader_.read({survey, known, cluster_map, [this](node_id id) { return silence_of(id); }},
-                     threads_.now());
-    if (const auto command = update_of(cluster_map, seen);
-        command && !take_cluster_map(node.write(command->SerializeAsString()), cluster_map))
-      return false;
-
-    seen.cluster.running = moves.running;
-    for (auto& [id, host] : seen.cluster.hosts) host.is_resting = moves.resting.contains(id);
-    auto next = plan_moves(seen.cluster);
-    proto::Announcement news;
-    news.set_planner(host_.id.value);
-    for (const auto& [id, count] : seen.counts) *news.add_hosts() = count;
-    for (const auto& [why, groups] : next.stuck) add_obstacle(why, groups, news);
-    for (const auto& group : next.hopeless) runner_.cancel(group);
-    const auto planned = next.moves.size();
-    if (cluster_map.paused())
-      runner_.cancel_all();
-    else
-      runner_.set_waiting(next.moves);
-    describe(runner_.get(), news);
-    if (cluster_map.paused()) news.set_waiting(planned);
-    cluster_map.set_generation(generation);
-    *news.mutable_cluster_map() = cluster_map;
-    announce(std::move(news), survey, known);
-    introduce_new_disks(survey, cluster_map.id());
-    return true;
-  }
-
   // A host that has lost its disk and kept its id gets replicas again, so hosts and clients must
   // trust its new data directory.
-  void introduce_new_disks(const host_survey& survey, uint64_t cluster_map_id) const {
+  void introduce_new_disks(const host_survey& survey) {
     for (const auto& [observer, view] : survey.replies) {
       for (const auto& met : view.met()) {
         const auto own = survey.replies.find(node_id(met.id()));
-        if (own == survey.replies.end() || own->second.cluster_map_id() != cluster_map_id) continue;
+        if (own == survey.replies.end() || own->second.cluster_map_id() != cluster_map_.id())
+          continue;
         const auto actual = own->second.incarnation();
-        if (actual != 0 && met.incarnation() != actual)
-          return admin().remember(own->first, actual).IgnoreError();
+        if (actual == 0 || met.incarnation() == actual) continue;
+        proto::HostRequest request;
+        request.mutable_remember()->set_id(met.id());
+        request.mutable_remember()->set_incarnation(actual);
+        tell(observer, request);
       }
     }
   }
 
+  // -- the cluster map --
+
+  catalog_facts own_catalog() const {
+    const auto was_removed = [this](const std::string& name, uint64_t generation) {
+      const auto own = host_.replicas->find(name);
+      return own && own->record.state() == proto::Group::REMOVED &&
+             own->record.generation() >= generation;
+    };
+    return {was_removed,
+            [this](const std::string& kind) { return host_.permanent_kinds.contains(kind); }};
+  }
+
+  // A drain ends when its host has left the list, so a host that returns later is used again.
+  frames changes_of_cluster_map(const cluster_reader::reading& seen,
+                                const group_review& groups) const {
+    frames commands;
+    proto::ClusterMapCommand command;
+    if (auto hosts = changes_of_hosts(seen)) {
+      *command.mutable_update() = *std::move(hosts);
+      commands.add(command.SerializeAsString());
+    }
+    *command.mutable_records() = groups.changes;
+    if (groups.changes.ByteSizeLong() != 0) commands.add(command.SerializeAsString());
+    for (const auto id : cluster_map_.drained()) {
+      command.set_undrain(id);
+      if (find_host(cluster_map_, node_id(id)) == nullptr)
+        commands.add(command.SerializeAsString());
+    }
+    return commands;
+  }
+
   // The cluster map of a cluster that has moved, or of a copy, has the addresses of the original.
   // Its hosts are entered anew as they answer.
-  std::optional<proto::ClusterMapCommand> update_of(const proto::ClusterMap& cluster_map,
-                                                    const cluster_reader::reading& seen) const {
+  std::optional<proto::ClusterMapCommand::Update> changes_of_hosts(
+      const cluster_reader::reading& seen) const {
     const auto context = host_.context.lock();
-    const auto* own = find_host(cluster_map, host_.id);
+    const auto* own = find_host(cluster_map_, host_.id);
     const bool is_outdated = context && context->relocated && own != nullptr &&
                              own->address() != seen.cluster.hosts.at(host_.id).address;
-    auto changes = changes_to(is_outdated ? proto::ClusterMap() : cluster_map, seen);
+    auto changes = is_outdated ? changes_to({}, seen) : changes_to(cluster_map_, seen);
     if (!changes) return std::nullopt;
     if (is_outdated)
-      for (const auto& host : cluster_map.hosts()) changes->add_gone(host.id());
-    const auto known_id = host_.links->identity()->cluster_map_id();
-    changes->set_id(known_id != 0 ? known_id : new_cluster_map_id(host_));
-    proto::ClusterMapCommand command;
-    *command.mutable_update() = *std::move(changes);
-    return command;
+      for (const auto& host : cluster_map_.hosts()) changes->add_gone(host.id());
+    changes->set_id(host_.own_or_new_cluster_id());
+    return changes;
   }
 
-  void announce(proto::Announcement news, const host_survey& survey,
-                const host_addresses& known) const {
-    TROUPE_EVENT(debug) << "the planner announces " << news.ShortDebugString();
-    proto::HostRequest request;
-    *request.mutable_announce() = std::move(news);
-    const auto order = to_admin_request(request, std::chrono::seconds(1));
-    const auto call = caller();
-    for (const auto& [id, address] : known)
-      if (survey.has_answered(id)) call(id, address, order);
-  }
-
+  handle::pointer self_;
   const host_parts host_;
-  detail::admin_threads& threads_ = *host_.threads;
-  int64_t surveyed_replicas_ = 0;  // in the last pass
-  bool has_system_group_ = false;
-  absl::Status last_refusal_;
+  host_asker hosts_{self_, host_};
+  move_runner runner_{self_, hosts_};
+  group_jobs jobs_{host_};
   cluster_reader reader_{host_.replace_after};
-  move_runner runner_{*host_.system, threads_, [this](const auto& m, const auto& cancelled) {
-                        return carry_out(m, cancelled);
-                      }};
+  alarm tick_;
+  instant next_pass_;
+  int passes_cut_off_ = 0;
+
+  // Of the current or last pass.
+  bool is_in_pass_ = false, takes_wishes_ = false;
+  server_actor system_server_;
+  uint64_t generation_ = 0;
+  log_index seen_index_;
+  proto::ClusterMap cluster_map_;
+  int64_t surveyed_replicas_ = 0;
 };
 
 }  // namespace
 
-bool host_parts::reaches(node_id other) const {
-  const auto host = context.lock();
-  return host && (other == id || host->pulses.is_up(other));
-}
-
-void host_parts::await_own_cluster() const {
-  if (!announcement || links->identity()->cluster_map_id() != 0 || links->cluster().size() > 1 ||
-      !replicas->all().empty())
-    return;
-  // Twice the longest pause between two attempts to connect, and the time for a pulse.
-  const auto until = started + std::chrono::seconds(2) + timing.election_timeout_max;
-  threads->wait(until - threads->now(), [this](duration timeout) { return exits.await(timeout); });
-  links->identity()->adopt(new_cluster_map_id(*this));
-}
-
-absl::Status start_manager(const host_parts& host) {
-  return host.threads->launch(*host.system, "troupe.manager",
-                              [parts = host]() mutable { manager(std::move(parts)).run(); });
-}
-
-host_addresses founders_of(const std::string& group, const std::string& kind,
-                           const host_parts& host) {
-  const auto last = host.announcement ? host.announcement->get(host.threads->now()) : std::nullopt;
-  const auto cluster_map = last.value_or(proto::Announcement()).cluster_map();
-  auto cluster = host.links->cluster();
-  std::map<node_id, host_state> hosts;
-  for (const auto& [id, address] : cluster) {
-    const auto* listed = find_host(cluster_map, id);
-    hosts[id] = {.life = host.reaches(id) ? liveness::up : liveness::down,
-                 .zone = listed != nullptr ? listed->zone() : "",
-                 .is_drained = is_drained(cluster_map, id)};
-  }
-  const auto wanted = host.replicas_of_kind.contains(kind) ? host.replicas_of_kind.at(kind) : 0;
-  const auto count = wanted != 0 ? wanted : hosts.size();
-  const auto chosen = choose_founders(hosts, count, id_of_group(group).value);
-  std::erase_if(cluster, [&](const auto& entry) { return !chosen.contains(entry.first); });
-  return cluster;
+// Planning for thousands of groups takes too long for a thread that other actors need.
+void start_manager(const host_parts& host) {
+  const auto spawned = spawn_at<manager>(*host.system, {.pool = pool_of(*host.system, 1)}, host);
+  lifetime::escalate(caf::actor_cast<caf::actor>(spawned), host.root);
 }
 
 }  // namespace troupe::planning

@@ -231,6 +231,38 @@ TEST_F(manager_test, a_replica_that_stays_failed_on_a_running_host_is_replaced) 
   EXPECT_TRUE(comes_to_rest_with({{2, 3}, {4, 3}}));
 }
 
+TEST_F(manager_test, a_host_that_returns_empty_with_its_id_is_ready_only_with_its_replicas) {
+  replace_after_ = 10min;
+  start_cluster(3);
+  ASSERT_TRUE(comes_to_rest_with({}));
+  for (size_t i = 0; i < group_count; ++i) ASSERT_TRUE(write(absl::StrCat("g", i), "1"));
+  for (uint64_t id = 1; id <= 3; ++id) {
+    stop(id);
+    std::filesystem::remove_all(absl::StrCat(dir_, "/", id));
+    start(id);
+    ASSERT_TRUE(becomes_true([&] {
+      return host_vitals::parts_of(hosts_.at(id)).why_unplaced().empty();
+    })) << last().DebugString();
+    ASSERT_EQ(hosts_.at(id).group_names().size(), group_count + 1);
+  }
+  EXPECT_TRUE(becomes_true([&] { return got(hosts_.at(1).find("g0")->read("")).result > "0"; }));
+}
+
+TEST_F(manager_test, a_new_host_takes_no_identity_from_a_host_that_it_does_not_name) {
+  replace_after_ = 10min;
+  start_cluster(3);
+  ASSERT_TRUE(comes_to_rest_with({}));
+  stop(1);
+  std::filesystem::remove_all(dir_ + "/1");
+  founder_count_ = 1;
+  start(1);
+  const auto& parts = host_vitals::parts_of(hosts_.at(1));
+  ASSERT_TRUE(becomes_true([&] { return parts.why_unplaced().ends_with("`ctl init`"); }));
+  EXPECT_TRUE(absl::IsUnavailable(hosts_.at(1).create("g0", "counter", {}, 500ms)));
+  EXPECT_EQ(write_through_all(1, "g0"), 0U);
+  EXPECT_TRUE(hosts_.at(1).group_names().empty());
+}
+
 TEST_F(manager_test, nothing_moves_during_a_pause) {
   start_cluster(3);
   ASSERT_TRUE(comes_to_rest_with({}));

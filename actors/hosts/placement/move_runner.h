@@ -1,79 +1,51 @@
-// Carries out planned moves on a few threads, one at a time for each target. One thread calls it.
+// Carries out planned moves: it surveys each one's group, sends the next order, and repeats that.
+//
+// Part of the manager actor.
 #pragma once
 
-#include <atomic>
-#include <deque>
-#include <functional>
-#include <future>
-#include <list>
 #include <map>
-#include <mutex>
-#include <optional>
-#include <set>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "absl/status/status.h"
-#include "actors/hosts/admin_threads.h"
-#include "actors/hosts/placement/planner.h"
-#include "troupe/proto/host.pb.h"
+#include "actors/core/backoff.h"
+#include "actors/hosts/placement/host_asker.h"
+#include "actors/hosts/placement/move_queue.h"
+#include "actors/hosts/placement/move_steps.h"
+#include "actors/protocol/messages/alarm.h"
 
 namespace troupe::planning {
 
-proto::Announcement::Move to_proto(const replica_move& m);
-
 class move_runner {
  public:
-  static constexpr size_t max_moves_at_once = 8;
-  // Blocks, and returns soon once the flag is set.
-  using mover =
-      std::function<absl::Status(const replica_move&, const std::atomic<bool>& cancelled)>;
+  move_runner(manager_actor::pointer self, host_asker& hosts) : self_(self), hosts_(hosts) {}
 
-  move_runner(caf::actor_system& system, detail::admin_threads& threads, mover carry_out)
-      : system_(system), threads_(threads), carry_out_(std::move(carry_out)) {}
-  move_runner(const move_runner&) = delete;
-  move_runner& operator=(const move_runner&) = delete;
-  // Cancels the moves, and waits for their threads.
-  ~move_runner();
-
-  // Replaces the moves that wait. They and the running ones are of different groups.
+  const move_queue& queue() const { return queue_; }
   void set_waiting(const std::vector<replica_move>& moves);
   void cancel(const std::string& group);
   void cancel_all();
-
-  struct failure {
-    replica_move what;
-    std::string why;
-    duration rest{};  // it doubles with each failure in a row
-    instant until;
-  };
-  struct state {
-    std::map<std::string, replica_move> running;
-    size_t waiting = 0;
-    std::map<node_id, failure> resting;  // hosts that get no move for now
-  };
-  state get() const;
+  void on_tick(const tick& t);
 
  private:
   struct running_move {
-    replica_move what;
-    std::atomic<bool> cancelled = false;
+    move_steps steps;
+    alarm next_look = {};
+    core::backoff pause{std::chrono::milliseconds(2), std::chrono::milliseconds(200)};
   };
-  using running_moves = std::list<running_move>;
+  // Answers hold it weakly, and so are dropped when the move has ended.
+  using move_ptr = std::shared_ptr<running_move>;
 
-  std::optional<running_moves::iterator> begin_next();
-  void work(running_moves::iterator move);
-  void note_result(const running_move& move, const absl::Status& result);
+  void begin_waiting();
+  void look(const move_ptr& m);
+  void take_step(const move_ptr& m, const host_survey& found);
+  void look_later(running_move& m) { m.next_look.set(self_, now() + m.pause.next()); }
+  void finish(const replica_move& m, const absl::Status& result);
+  instant now() const { return self_->clock().now(); }
 
-  caf::actor_system& system_;
-  detail::admin_threads& threads_;
-  const mover carry_out_;
-  mutable std::mutex mutex_;
-  std::deque<replica_move> waiting_;
-  running_moves running_;
-  std::map<node_id, failure> failures_;
-  std::set<std::string> failed_groups_;  // whose last move has failed
-  std::vector<std::future<void>> workers_;
+  manager_actor::pointer self_;
+  host_asker& hosts_;
+  move_queue queue_;
+  std::map<std::string, move_ptr> running_;
 };
 
 }  // namespace troupe::planning

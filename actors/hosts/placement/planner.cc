@@ -40,24 +40,56 @@ class planner {
   }
 
   plan run() && {
-    std::vector<const group_state*> idle, sound;
+    std::vector<const group_state*> idle;
     for (const auto& g : cluster_.groups) {
       if (cluster_.running.contains(g.name))
         check_running_move(g, cluster_.running.at(g.name));
       else
         idle.push_back(&g);
     }
-    for (const auto* g : idle)
-      if (!repair(*g) && !spread(*g) && !use_learner(*g)) sound.push_back(g);
-    balance(sound);
+    std::ranges::partition(idle, [this](const auto* g) { return g->name == cluster_.first_group; });
+    std::erase_if(idle, [this](const auto* g) { return repair(*g); });
+    if (needs_repairs()) {
+      for (const auto& [name, running] : cluster_.running)
+        if (is_balancing(running.why)) may_go_on_.erase(name);
+    } else {
+      std::erase_if(idle, [this](const auto* g) { return spread(*g) || use_learner(*g); });
+      balance(idle);
+    }
     for (const auto& [name, running] : cluster_.running)
-      if (!may_go_on_.contains(name)) plan_.hopeless.insert(name);
-    std::ranges::sort(plan_.moves, {}, [](const auto& m) { return std::tie(m.why, m.group); });
+      if (!may_go_on_.contains(name)) plan_.to_cancel.insert(name);
+    std::ranges::sort(plan_.moves, {}, [this](const auto& m) {
+      return std::tuple(m.group != cluster_.first_group, m.why, std::string_view(m.group));
+    });
     return std::move(plan_);
+  }
+
+  std::map<std::string, node_id> drain(node_id from) && {
+    std::map<std::string, node_id> targets;
+    for (const auto& g : cluster_.groups)
+      if (g.voters.contains(from))
+        count_as_done(g, {g.name, from, targets[g.name] = best_target(g, from)});
+    return targets;
   }
 
  private:
   const host_state& host(node_id id) const { return cluster_.hosts.at(id); }
+
+  bool needs_repairs() const {
+    return std::ranges::any_of(plan_.moves, is_repair, &replica_move::why) ||
+           std::ranges::any_of(cluster_.running,
+                               [](const auto& m) { return is_repair(m.second.why); });
+  }
+  bool is_gone(node_id id, const group_state& g) const {
+    return !cluster_.hosts.contains(id) || host(id).life == liveness::dead || g.lost.contains(id);
+  }
+
+  bool is_bad_link(node_id a, node_id b) const {
+    return host(a).unreached.contains(b) || host(b).unreached.contains(a);
+  }
+  bool has_bad_link(const host_ids& voters, node_id to) const {
+    return std::ranges::any_of(voters, [&](node_id id) { return is_bad_link(id, to); });
+  }
 
   bool can_hold(node_id id, const group_state& g) const {
     const auto& h = host(id);
@@ -69,8 +101,9 @@ class planner {
     const auto clashes = [&](node_id id) {
       return id != from && host(id).address == host(to).address;
     };
-    return !g.voters.contains(to) && !g.leftovers.contains(to) && can_hold(to, g) &&
-           !host(to).is_resting && std::ranges::none_of(g.voters, clashes);
+    return !(g.leader && is_bad_link(g.leader, to)) && !g.voters.contains(to) &&
+           !g.leftovers.contains(to) && can_hold(to, g) && !host(to).is_resting &&
+           std::ranges::none_of(g.voters, clashes);
   }
   // How many more of the group's voters are in the zone of `from` than in that of `to`; 1 if the
   // zone is the same. With 1, a move leaves the voters as evenly spread over the zones as before.
@@ -82,23 +115,26 @@ class planner {
            count_in_zone(cluster_.hosts, g.voters, after);
   }
 
-  // Prefers the zone with the fewest of the group's other voters, then a learner, because it has
-  // some of the log already, and then the host with the lowest load. 0 if no host can take it.
+  // Prefers good links, then the zone with the fewest of the group's other voters, then a learner,
+  // because it has some of the log already, and then the host with the lowest load. 0 if no host
+  // can take it.
   node_id best_target(const group_state& g, node_id from) const {
     auto others = g.voters;
     others.erase(from);
-    std::optional<std::tuple<int, bool, int64_t, node_id>> best;
+    std::optional<std::tuple<bool, int, bool, int64_t, node_id>> best;
     for (const auto& [id, h] : cluster_.hosts) {
       if (!can_take(id, g, from)) continue;
-      const std::tuple rank(count_in_zone(cluster_.hosts, others, h.zone), !g.learners.contains(id),
-                            load_.at(id), id);
+      const std::tuple rank(has_bad_link(others, id), count_in_zone(cluster_.hosts, others, h.zone),
+                            !g.learners.contains(id), load_.at(id), id);
       best = std::min(best.value_or(rank), rank);
     }
     return best ? std::get<node_id>(*best) : node_id();
   }
 
   bool add(const group_state& g, node_id from, node_id to, move_reason why) {
-    TROUPE_CHECK(to || !g.voters.contains(from), "no move leaves a group with fewer voters");
+    TROUPE_CHECK(
+        to || !g.voters.contains(from) || g.vanished.contains(from) || why == move_reason::wish,
+        "only a wish leaves a group with fewer voters that have data");
     TROUPE_CHECK(!g.voters.contains(to), "a replica moves to a host that is no voter of its group");
     plan_.moves.push_back({g.name, from, to, why, g.voters});
     count_as_done(g, plan_.moves.back());
@@ -114,7 +150,7 @@ class planner {
   }
 
   // A running move may go on only while its group has a leader, the other voters are those for
-  // which it was planned, and its target can hold the replica. run() reports the rest as hopeless.
+  // which it was planned, and its target can hold the replica. run() cancels the rest.
   void check_running_move(const group_state& g, const replica_move& m) {
     count_as_done(g, m);
     const auto bystanders = [&](host_ids ids) {
@@ -122,7 +158,15 @@ class planner {
       ids.erase(m.to);
       return ids;
     };
-    if (g.has_leader && bystanders(g.voters) == bystanders(m.voters) &&
+    const bool suits_wish = g.wished.empty()
+                                ? m.why != move_reason::wish
+                                : !g.wished.contains(m.from) && (!m.to || g.wished.contains(m.to));
+    const bool has_other_loss = is_balancing(m.why) && first_of(g.voters, [&](node_id id) {
+                                  return id != m.from && is_gone(id, g);
+                                });
+    const bool changes_voters = m.to || m.voters.contains(m.from);
+    if ((suits_wish || !changes_voters) && !has_other_loss && g.has_leader &&
+        bystanders(g.voters) == bystanders(m.voters) &&
         (!m.to || (cluster_.hosts.contains(m.to) && can_hold(m.to, g))))
       may_go_on_.insert(g.name);
   }
@@ -134,12 +178,12 @@ class planner {
     if (!g.has_leader) return give_up(g, "the group has no leader");
     if (g.is_changing) return give_up(g, "a membership change is unfinished");
     if (g.has_rival) return give_up(g, "a host has a replica of another group of this name");
+    if (!g.wished.empty()) return follow_wish(g);
     if (const auto id = first_of(g.learners, [&](node_id l) { return !can_hold(l, g); }))
       return add(g, id, {}, move_reason::cleanup);
-    const auto is_gone = [&](node_id id) {
-      return host(id).life == liveness::dead || g.lost.contains(id);
-    };
-    if (const auto id = first_of(g.voters, is_gone))
+    if (const auto id = first_of(g.voters, [&](node_id v) { return must_renew(g, v); }))
+      return add(g, id, {}, move_reason::renew);
+    if (const auto id = first_of(g.voters, [&](node_id v) { return is_gone(v, g); }))
       return move_or_give_up(g, id, move_reason::replace, "the lost replica");
     if (const auto id = first_of(g.voters, [&](node_id v) { return host(v).is_drained; }))
       return move_or_give_up(g, id, move_reason::drain, "the replica");
@@ -153,6 +197,29 @@ class planner {
     return silent && give_up(g, "waiting up to replace-after for the replica of host " +
                                     std::to_string(silent.value));
   }
+  // With no other host to take it. The group grows again because it wants that many voters.
+  bool must_renew(const group_state& g, node_id id) const {
+    return g.vanished.contains(id) && g.wanted_voters >= g.voters.size() && !host(id).is_drained &&
+           !best_target(g, id);
+  }
+
+  // A wish ends as soon as it stands in the way of a repair or a drain.
+  bool follow_wish(const group_state& g) {
+    const auto to = first_of(g.wished, [&](node_id id) { return !g.voters.contains(id); });
+    const auto from = first_of(g.voters, [&](node_id id) { return !g.wished.contains(id); });
+    const auto must_leave = [&](node_id id) { return is_gone(id, g) || host(id).is_drained; };
+    const auto end_wish = [&] { return plan_.ended_wishes.insert(g.name).second; };
+    if (first_of(g.wished, [&](node_id id) { return is_gone(id, g); })) return end_wish();
+    if (const auto id = first_of(g.learners, [&](node_id l) { return l != to || !can_hold(l, g); }))
+      return add(g, id, {}, move_reason::wish);
+    if (to ? can_take(to, g, from) : bool(from)) return add(g, from, to, move_reason::wish);
+    const bool may_stay = g.is_pinned && g.voters.size() >= g.wanted_voters;
+    if (first_of(g.voters, must_leave) || (to ? must_leave(to) : !may_stay)) return end_wish();
+    if (!g.leftovers.empty()) return add(g, *g.leftovers.begin(), {}, move_reason::wish);
+    return !to || give_up(g, "host " + std::to_string(to.value) +
+                                 " cannot take the replica that an operator has asked for");
+  }
+
   // A leftover is deleted only when no repair can be planned. A broken disk may refuse the deletion
   // for ever, and the repairs would then never get their turn.
   bool delete_leftover(const group_state& g) {
@@ -173,7 +240,8 @@ class planner {
     const auto from = std::ranges::max(g.voters, {}, crowding);
     if (crowding(from).first < 2 || has_one_zone_) return false;
     const auto to = best_target(g, from);
-    return to && zone_surplus(g, from, to) >= 2 && add(g, from, to, move_reason::spread);
+    return to && !has_bad_link(g.voters, to) && zone_surplus(g, from, to) >= 2 &&
+           add(g, from, to, move_reason::spread);
   }
 
   // A learner remains from an interrupted move. The move is finished if it still evens out the
@@ -190,7 +258,7 @@ class planner {
   // the replica would move back and forth.
   bool evens_out(const group_state& g, node_id from, node_id to) const {
     return load_.at(from) >= load_.at(to) + 2 && can_take(to, g, from) &&
-           zone_surplus(g, from, to) >= 1;
+           !has_bad_link(g.voters, to) && zone_surplus(g, from, to) >= 1;
   }
 
   // From the fullest host to the emptiest that can take one of its groups, so that no replica moves
@@ -241,7 +309,8 @@ uint64_t mix(uint64_t x) {
 }  // namespace
 
 const char* name_of(move_reason why) {
-  constexpr std::array names{"cleanup", "replace", "drain", "grow", "spread", "balance"};
+  constexpr std::array names{"cleanup", "renew", "replace", "grow",
+                             "wish",    "drain", "spread",  "balance"};
   return names.at(static_cast<size_t>(why));
 }
 
@@ -251,6 +320,10 @@ const char* name_of(liveness life) {
 }
 
 plan plan_moves(const cluster_state& cluster) { return planner(cluster).run(); }
+
+std::map<std::string, node_id> plan_drain(const cluster_state& cluster, node_id from) {
+  return planner(cluster).drain(from);
+}
 
 host_ids choose_founders(const host_states& hosts, size_t count, uint64_t seed) {
   host_ids chosen;

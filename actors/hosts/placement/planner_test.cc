@@ -144,7 +144,7 @@ TEST_F(planner_test, a_running_move_for_other_voters_is_cancelled) {
   add_groups(1);
   add_hosts(1);
   cluster_.running["0"] = {"0", node_id(1), node_id(4), move_reason::balance, {node_id(1)}};
-  EXPECT_TRUE(plan_moves(cluster_).hopeless.contains("0"));
+  EXPECT_TRUE(plan_moves(cluster_).to_cancel.contains("0"));
 }
 
 TEST_F(planner_test, no_group_shrinks_when_hosts_die_without_a_spare) {
@@ -165,9 +165,9 @@ TEST_F(planner_test, a_move_whose_target_dies_is_undone_and_planned_anew) {
   const auto first = plan_moves(cluster_).moves.at(0);
   cluster_.running["0"] = first;
   group("0").learners = {first.to};
-  EXPECT_TRUE(plan_moves(cluster_).moves.empty() && plan_moves(cluster_).hopeless.empty());
+  EXPECT_TRUE(plan_moves(cluster_).moves.empty() && plan_moves(cluster_).to_cancel.empty());
   host(first.to.value).life = liveness::down;
-  EXPECT_TRUE(plan_moves(cluster_).hopeless.contains("0"));
+  EXPECT_TRUE(plan_moves(cluster_).to_cancel.contains("0"));
   cluster_.running.clear();
   EXPECT_EQ(settle(), 1U);
   EXPECT_TRUE(group("0").learners.empty());
@@ -232,6 +232,58 @@ TEST_F(planner_test, a_new_host_at_an_old_address_takes_only_the_place_of_the_ol
   host(3).life = liveness::dead;
   EXPECT_EQ(settle(), 1U);
   EXPECT_EQ(group("0").voters, (host_ids{node_id(1), node_id(2), node_id(4)}));
+}
+
+TEST_F(planner_test, repairs_come_before_balancing_and_the_first_group_before_the_others) {
+  add_hosts(3);
+  add_groups(9);
+  add_hosts(2);
+  cluster_.running["0"] = {"0", node_id(1), node_id(4), move_reason::balance, group("0").voters};
+  cluster_.first_group = "7";
+  for (const auto* name : {"3", "7"}) group(name).lost = group(name).failing = {node_id(2)};
+  const auto next = plan_moves(cluster_);
+  ASSERT_EQ(next.moves.size(), 2U);
+  EXPECT_EQ(next.moves[0].group, "7");
+  EXPECT_TRUE(next.to_cancel.contains("0"));
+}
+
+TEST_F(planner_test, no_replica_moves_over_a_bad_link) {
+  add_hosts(3);
+  add_groups(4);
+  add_hosts(3);
+  host(1).life = liveness::dead;
+  host(2).unreached = {node_id(4)};
+  host(5).unreached = {node_id(3)};
+  const auto moves = plan_moves(cluster_).moves;
+  EXPECT_EQ(std::ranges::count(moves, node_id(6), &replica_move::to), 4);
+}
+
+TEST_F(planner_test, only_a_voter_without_data_is_renewed_and_only_without_a_spare_host) {
+  add_hosts(3);
+  add_groups(1);
+  group("0").lost = group("0").failing = {node_id(3)};
+  EXPECT_TRUE(plan_moves(cluster_).moves.empty());
+  group("0").vanished = {node_id(3)};
+  EXPECT_EQ(plan_moves(cluster_).moves.at(0).why, move_reason::renew);
+  add_hosts(1);
+  EXPECT_EQ(plan_moves(cluster_).moves.at(0).to, node_id(4));
+}
+
+TEST_F(planner_test, a_pin_holds_against_balancing_and_ends_for_a_repair) {
+  add_hosts(3);
+  add_groups(6);
+  add_hosts(3);
+  const host_ids wished{node_id(1), node_id(2), node_id(4)};
+  for (auto& g : cluster_.groups) {
+    g.wished = wished;
+    g.is_pinned = true;
+  }
+  EXPECT_EQ(settle(), 6U);
+  EXPECT_EQ(group("0").voters, wished);
+  group("1").is_pinned = false;
+  EXPECT_EQ(plan_moves(cluster_).ended_wishes, std::set<std::string>{"1"});
+  host(2).life = liveness::dead;
+  EXPECT_EQ(plan_moves(cluster_).ended_wishes.size(), 6U);
 }
 
 TEST_F(planner_test, founders_are_up_not_drained_and_in_different_zones) {

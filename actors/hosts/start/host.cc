@@ -1,24 +1,49 @@
 // The usual start of a host of groups, durable and over TCP, and its life as a service.
+#include <optional>
+#include <thread>
+
 #include "actors/group_host.h"
 #include "actors/hosts/host_vitals.h"
 #include "actors/hosts/start/host_join.h"
 #include "actors/hosts/start/program_check.h"
+#include "actors/operations/join/member_list.h"
 #include "actors/operations/service/run.h"
 #include "actors/operations/start/common_steps.h"
 #include "storage/try.h"
 
 namespace troupe {
+namespace {
+
+absl::Status check_host_options(const member_options& options) {
+  if (!options.join.empty() && !options.cluster.empty())
+    return absl::InvalidArgumentError("join: does not go with cluster");
+  if (!options.quorum.empty() || !options.voter)
+    return absl::InvalidArgumentError(options.voter ? "quorum: is not for a host of groups"
+                                                    : "voter: is not for a host of groups");
+  if (!options.join.empty())
+    return check_addresses("join", split_list(options.join), options.network);
+  if (options.management.expect_hosts != 0)
+    return absl::InvalidArgumentError("expect-hosts: needs join");
+  return absl::OkStatus();
+}
+
+// The actors of the waiting room close the port a moment after its end.
+absl::Status publish_within(duration timeout, const auto&... arguments) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
+    auto status = publish(arguments...).status();
+    if (status.ok() || std::chrono::steady_clock::now() >= deadline) return status;
+  }
+}
+
+}  // namespace
 
 absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
                                             const member_options& options,
                                             std::vector<group_kind> kinds) {
   if (!options.check_against.empty()) exit_with(check_host_program(system, options, kinds));
   TROUPE_TRY(prepare_start(system, options));
-  if (!options.join.empty() && !options.cluster.empty())
-    return absl::InvalidArgumentError("join: does not go with cluster");
-  if (!options.quorum.empty() || !options.voter)
-    return absl::InvalidArgumentError(options.voter ? "quorum: is not for a host of groups"
-                                                    : "voter: is not for a host of groups");
+  TROUPE_TRY(check_host_options(options));
   TROUPE_TRY_LET(auto place, place_of(options));
   group_host_options o{options.node};
   o.id = node_id(options.id);
@@ -33,11 +58,15 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   o.management = options.management;
   TROUPE_TRY_LET(const auto certificates, security_of(system, options, o.address));
   const auto how = for_own_connections(certificates, options.network);
+  std::optional<waiting_room> room(o.address);
+  if (place.http) TROUPE_TRY(room->open_probes(*place.http));
+  duration wait_for_port{};
   if (options.join.empty()) {
     TROUPE_TRY_LET(o.storage,
                    storage::open_groups_on_disk({.dir = options.data_dir, .host = o.id}));
   } else {
-    TROUPE_TRY_LET(auto joined, join_hosts(system, options, o.address));
+    TROUPE_TRY_LET(auto joined, join_hosts(system, options, place, how, *room));
+    if (joined.has_used_raft_port) wait_for_port = std::chrono::seconds(10);
     o.id = joined.id;
     o.storage = std::move(joined.storage);
     o.cluster.clear();
@@ -45,9 +74,12 @@ absl::StatusOr<group_host> start_group_host(caf::actor_system& system,
   }
   o.resolve = remote_resolver(system, o.timing, o.id, how, options.network);
   TROUPE_TRY_LET(auto host, start_group_host(system, std::move(o)));
+  room.reset();
   auto ready = place.http ? serve_pages(host, options.pages, *place.http, certificates.tls)
                           : absl::OkStatus();
-  if (ready.ok()) ready = publish(host, place.listen, how, options.network).status();
+  if (ready.ok()) ready = publish_within(wait_for_port, host, place.listen, how, options.network);
+  if (ready.ok() && !options.join.empty())
+    ready = keep_in_touch(host_vitals::parts_of(host), options, how);
   if (ready.ok()) return host;
   host.shutdown(std::chrono::seconds(10));
   return ready;

@@ -2,14 +2,16 @@
 
 #include <algorithm>
 #include <random>
+#include <thread>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "actors/hosts/client/ask_any_server.h"
-#include "actors/hosts/client/known_servers.h"
 #include "actors/hosts/known_hosts.h"
-#include "actors/hosts/last_announcement.h"
-#include "actors/operations/join/member_list.h"
+#include "actors/hosts/placement/announcement_json.h"
+#include "actors/hosts/routing.h"
+#include "actors/hosts/start/founding.h"
+#include "actors/hosts/start/join_scanner.h"
 #include "storage/env/posix_env.h"
 #include "storage/groups/host_directory.h"
 #include "storage/try.h"
@@ -17,82 +19,181 @@
 namespace troupe {
 namespace {
 
-using host_entry = proto::ClusterMap::Host;
-
-// Sends the command to the system group until its answer has a cluster map.
-absl::StatusOr<proto::ClusterMap> ask_cluster_map(caf::actor_system& system,
-                                                  const member_options& o,
-                                                  const proto::ClusterMapCommand& command) {
-  const auto addresses = split_list(o.join);
-  TROUPE_TRY(check_addresses("join", addresses, o.network));
-  TROUPE_TRY_LET(const auto links, link_pool::of(system, o.tls, o.tls_name, o.network));
-  const auto hosts = known_servers::of(links, addresses, known_servers::source::hosts);
-  propose m;
-  m.commands.add(command.SerializeAsString());
-  proto::ClusterMap cluster_map;
-  const auto has_cluster_map = [&](const outcome& got) {
-    return !got.results.empty() && cluster_map.ParseFromString(std::string(*got.results.begin())) &&
-           cluster_map.id() != 0;
-  };
-  if (ask_any_server<outcome>(system, hosts->finder(system_group), m, std::chrono::seconds(5),
-                              std::max(o.request_timeout, default_request_timeout),
-                              has_cluster_map))
-    return cluster_map;
-  const auto failures = hosts->failures();
-  return absl::UnavailableError(absl::StrCat(
-      "join: the group ", system_group, " did not answer at ", o.join,
-      failures.empty() ? "; it has no leader, or those hosts lack manage-hosts" : failures));
-}
-
-absl::Status keep(proto::ClusterMap cluster_map, proto::HostRecord record,
-                  storage::group_storage& in) {
-  *record.mutable_cluster_map() = std::move(cluster_map);
-  return in.put_host_record(record.SerializeAsString());
-}
-
-absl::StatusOr<joined_host> join_anew(caf::actor_system& system, const member_options& o,
-                                      const std::string& address) {
-  if (o.id != member_options().id)
-    return absl::InvalidArgumentError("id: a host that joins gets its id from the others");
+uint64_t random_token() {
   std::random_device rng;
-  const uint64_t token = uint64_t{rng()} << 32 | rng() | 1;
-  proto::ClusterMapCommand command;
-  command.mutable_join()->set_address(address);
-  command.mutable_join()->set_zone(o.management.zone);
-  command.mutable_join()->set_join_token(token);
-  TROUPE_TRY_LET(const auto cluster_map, ask_cluster_map(system, o, command));
-  const auto own = std::ranges::find(cluster_map.hosts(), token, &host_entry::join_token);
-  if (own == cluster_map.hosts().end())
-    return absl::FailedPreconditionError(
-        "join: the address or the zone is too long, or the list of hosts is full");
-  const node_id id(own->id());
-  TROUPE_TRY_LET(auto storage, storage::open_groups_on_disk({.dir = o.data_dir, .host = id}));
-  TROUPE_TRY(keep(cluster_map, {}, *storage));
-  return joined_host{id, std::move(storage)};
+  return uint64_t{rng()} << 32 | rng() | 1;
+}
+
+// A host that has no cluster.
+class newcomer {
+ public:
+  struct admission {
+    node_id id;
+    proto::ClusterMap cluster_map;
+  };
+
+  // `id` is 0 unless an earlier start has written one into the data directory.
+  newcomer(caf::actor_system& system, const member_options& options, const std::string& address,
+           const security& how, node_id id)
+      : system_(system),
+        scanner_(system, options, how),
+        pool_(system, how, options.network),
+        founding_(address, options.management.expect_hosts),
+        id_(id) {
+    entry_.set_address(address);
+    entry_.set_zone(options.management.zone);
+    entry_.set_join_token(random_token());
+  }
+
+  absl::StatusOr<admission> await_cluster(waiting_room& room) {
+    for (;; std::this_thread::sleep_for(std::chrono::milliseconds(250))) {
+      if (room.take_order()) founding_.on_order();
+      const auto found = scanner_.scan();
+      auto admitted = found.hosts.empty() ? try_to_found(found) : try_to_join(found);
+      if (!absl::IsUnavailable(admitted.status())) return admitted;
+      room.show(absl::StrCat("the host has no cluster yet: ", admitted.status().message(),
+                             found.failures),
+                founding_.choice());
+    }
+  }
+
+ private:
+  absl::StatusOr<admission> try_to_found(const join_scanner::round& found) {
+    founding::meeting met{.addresses = found.addresses};
+    for (const auto& [address, reply] : found.newcomers)
+      met.choices[address] = reply.newcomer().founder();
+    if (const auto why = founding_.on_meeting(std::move(met)); !why.empty())
+      return absl::UnavailableError(why);
+    TROUPE_EVENT(info) << "this host founds a new cluster";
+    return admission{id_ ? id_ : node_id(1), cluster_map_with_id(random_token())};
+  }
+
+  absl::StatusOr<admission> try_to_join(const join_scanner::round& found) {
+    founding_.on_cluster_seen();
+    std::map<uint64_t, std::string> clusters;
+    for (const auto& [address, reply] : found.hosts)
+      if (reply.cluster_map_id() != 0) clusters.emplace(reply.cluster_map_id(), address);
+    if (clusters.empty())
+      return absl::UnavailableError(
+          "the hosts of `join` lack manage-hosts, or have not founded their cluster");
+    if (clusters.size() > 1)
+      return absl::UnavailableError(
+          absl::StrCat(clusters.begin()->second, " and ", clusters.rbegin()->second,
+                       " belong to different clusters; stop one of these"));
+    TROUPE_TRY_LET(auto cluster_map, ask_system_group(found, clusters.begin()->first));
+    cluster_map.clear_groups();
+    for (const auto& host : cluster_map.hosts())
+      if (id_ ? host.id() == id_.value && host.address() == entry_.address()
+              : host.join_token() == entry_.join_token())
+        return admission{node_id(host.id()), cluster_map};
+    if (!id_)
+      return absl::FailedPreconditionError(
+          "join: the address or the zone is too long, or the list of hosts is full");
+    return absl::FailedPreconditionError(absl::StrCat(
+        "join: the data directory is that of a host ", id_.value,
+        ", which those hosts do not know at this address; a new host needs an empty one"));
+  }
+
+  // The system group may be on other hosts than those of `join`.
+  absl::StatusOr<proto::ClusterMap> ask_system_group(const join_scanner::round& found,
+                                                     uint64_t cluster_map_id) {
+    const auto before = std::exchange(links_, {});  // keeps those open that are still needed
+    for (const auto& [address, reply] : found.hosts)
+      for (const auto& host : reply.hosts()) links_.insert(pool_.open(host.address()));
+    std::vector<peer_actor> servers;
+    for (const auto& link : links_) servers.push_back(link->actor());
+    proto::ClusterMapCommand command;
+    if (!id_) *command.mutable_join() = entry_;
+    propose m{.group = id_of_group(system_group), .directory_id = cluster_map_id};
+    m.commands.add(command.SerializeAsString());
+    proto::ClusterMap cluster_map;
+    bool is_refused = false;
+    const auto has_cluster_map = [&](const outcome& got) {
+      is_refused |= got.code == raft_errc::not_allowed;
+      return !got.results.empty() &&
+             cluster_map.ParseFromString(std::string(*got.results.begin())) &&
+             cluster_map.id() == cluster_map_id;
+    };
+    std::ranges::shuffle(servers,
+                         std::mt19937_64(random_token()));  // one that hangs uses up a round
+    constexpr std::chrono::seconds timeout(5);
+    if (!servers.empty() &&
+        ask_any_server<outcome>(
+            system_, [&] { return servers; }, m, timeout, timeout, has_cluster_map))
+      return cluster_map;
+    if (is_refused) return absl::UnavailableError("its certificate is not in their tls-members");
+    return absl::UnavailableError(absl::StrCat("the group ", system_group, " has no leader"));
+  }
+
+  caf::actor_system& system_;
+  join_scanner scanner_;
+  link_pool pool_;
+  std::set<std::shared_ptr<link_pool::link>> links_;
+  founding founding_;
+  const node_id id_;
+  proto::ClusterMap::Host entry_;
+};
+
+bool hears_planner(const planning::host_parts& host) {
+  return !planning::is_outdated(
+      host.announcement->get(host.threads->now()).value_or(proto::Announcement()));
+}
+
+// A link is enough: the host sends pulses over it, and so both sides learn of each other.
+void search_until_found(const planning::host_parts& host, join_scanner scanner) {
+  std::map<node_id, host_links::link_ptr> found;
+  bool has_warned = false;
+  do {
+    const auto own = host.links->identity()->cluster_map_id();
+    for (const auto& [address, reply] : scanner.scan().hosts) {
+      if (const node_id id(reply.id()); own == 0 || reply.cluster_map_id() == own)
+        found[id] = host.links->to(id, address);
+      else if (!std::exchange(has_warned, true))
+        TROUPE_EVENT(warn)
+            << "`join` leads to a host of another cluster than that of this data directory";
+    }
+  } while (!host.exits.await(std::chrono::seconds(1)) && !hears_planner(host));
 }
 
 }  // namespace
 
 absl::StatusOr<joined_host> join_hosts(caf::actor_system& system, const member_options& options,
-                                       const std::string& address) {
-  const auto id = storage::read_host_id(*storage::make_posix_env(), options.data_dir);
-  if (absl::IsNotFound(id.status())) return join_anew(system, options, address);
-  TROUPE_TRY(id.status());
-  TROUPE_TRY_LET(auto storage,
-                 storage::open_groups_on_disk({.dir = options.data_dir, .host = *id}));
-  TROUPE_TRY_LET(auto record, read_host_record(*storage));
-  TROUPE_TRY_LET(const auto catalog, storage->catalog());
-  // A start without management leaves groups and no list.
-  if (record.has_cluster_map() || !catalog.empty()) return joined_host{*id, std::move(storage)};
-  // The first start was interrupted.
-  TROUPE_TRY_LET(const auto cluster_map, ask_cluster_map(system, options, {}));
-  const auto own = std::ranges::find(cluster_map.hosts(), id->value, &host_entry::id);
-  if (own == cluster_map.hosts().end() || own->address() != address)
-    return absl::FailedPreconditionError(absl::StrCat(
-        "join: the data directory is that of a host ", id->value,
-        ", which those hosts do not know at this address; a new host needs an empty one"));
-  TROUPE_TRY(keep(cluster_map, std::move(record), *storage));
-  return joined_host{*id, std::move(storage)};
+                                       const member_place& place, const security& how,
+                                       waiting_room& room) {
+  const auto open = [&](node_id id) {
+    return storage::open_groups_on_disk({.dir = options.data_dir, .host = id});
+  };
+  const auto stored_id = storage::read_host_id(*storage::make_posix_env(), options.data_dir);
+  joined_host joined;
+  proto::HostRecord record;
+  if (!absl::IsNotFound(stored_id.status())) {
+    TROUPE_TRY_LET(joined.id, stored_id);
+    TROUPE_TRY_LET(joined.storage, open(joined.id));
+    TROUPE_TRY_LET(record, read_host_record(*joined.storage));
+    TROUPE_TRY_LET(const auto catalog, joined.storage->catalog());
+    // A start without management leaves groups and no list.
+    if (record.has_cluster_map() || !catalog.empty()) return joined;
+  } else if (options.id != member_options().id) {
+    return absl::InvalidArgumentError("id: a host that joins gets its id from the others");
+  }
+  TROUPE_TRY(room.open_raft_port(system, place.listen, how, options.network));
+  TROUPE_TRY_LET(auto admitted,
+                 newcomer(system, options, place.address, how, joined.id).await_cluster(room));
+  if (!joined.storage) {
+    TROUPE_TRY_LET(joined.storage, open(admitted.id));
+  }
+  *record.mutable_cluster_map() = std::move(admitted.cluster_map);
+  TROUPE_TRY(joined.storage->put_host_record(record.SerializeAsString()));
+  return joined_host{admitted.id, joined.storage, /*has_used_raft_port=*/true};
+}
+
+absl::Status keep_in_touch(const planning::host_parts& host, const member_options& options,
+                           const security& how) {
+  const member_options where{.join = options.join, .network = options.network};
+  return host.threads->launch(*host.system, "troupe.join", [host, where, how] {
+    while (!host.exits.await(std::chrono::seconds(2)))
+      if (!hears_planner(host)) search_until_found(host, {*host.system, where, how});
+  });
 }
 
 }  // namespace troupe

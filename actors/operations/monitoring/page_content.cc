@@ -94,6 +94,8 @@ absl::StatusOr<std::shared_ptr<const status_pages::content>> make_content(page_s
       {"/status",
        [s](auto) { return json_response(s->source->status_as_json(readiness_fault(*s))); }},
   };
+  for (const auto& [path, ask] : s->verdicts)
+    made->pages[path] = [fault = ask](auto) { return verdict(fault()); };
   TROUPE_TRY(service::start_threads([&] {
     made->stall_checks.emplace(stall_detector::interval, [s] { s->source->look_for_stalls(); });
   }));
@@ -119,7 +121,7 @@ absl::StatusOr<endpoint> status_pages::serve(server_options where) const {
                                    .ports = where.ports,
                                    .names = std::move(where.names),
                                    .pages = content_->pages,
-                                   .any_name = {"/healthz", "/readyz", "/metrics"},
+                                   .any_name = {"/healthz", "/readyz", "/metrics", "/may-stop"},
                                    .probes = content_->probes});
   }));
   TROUPE_TRY_LET(std::shared_ptr<http::server> server, std::move(started));

@@ -33,6 +33,8 @@ struct page_setup {
   std::string_view html;         // of the status page, with an empty style element
   std::set<std::string> probes;  // as in http::server_options
   status_page_options options;
+  // Further paths that answer like /readyz. Each function returns an empty text if all is well.
+  std::map<std::string, std::function<std::string()>> verdicts = {};
 };
 
 absl::StatusOr<std::shared_ptr<const status_pages::content>> make_content(page_setup setup);

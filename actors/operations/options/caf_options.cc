@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "actors/operations/options/option_table.h"
 #include "actors/runtime/compat/options.h"
-#include "caf/config_option_adder.hpp"
+#include "storage/try.h"
 
 namespace troupe {
 namespace {
@@ -35,23 +35,29 @@ absl::Status wrong_option(const std::string& name, absl::string_view why) {
   return absl::InvalidArgumentError(absl::StrCat(with_dashes(name), why));
 }
 
+// `source` is the option or the variable that has the text.
+absl::Status set_from(const std::string& source, const std::string& text, const option& o) {
+  if (o.set(text)) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat(
+      source, ": '", absl::CHexEscape(text.substr(0, 100)), "' is not ", o.kind_of_value()));
+}
+
 }  // namespace
 
 // Programs may read an option from their config, so it has CAF's type where there is one.
 void add_options(caf::config_option_set& custom_options) {
   options::option_values defaults;
-  caf::config_option_adder group(custom_options, "troupe");
   for (const auto& [name, o] : options_of_programs(defaults)) {
     const auto by_default = o.value_as_text();
     auto help = by_default.empty() ? o.help : absl::StrCat(o.help, " (", by_default, ")");
     if (name == o.caf_alias) help = "the same as " + with_dashes(o.name);
     // A flag of CAF takes no value, so it cannot be switched off.
     if (std::holds_alternative<bool*>(o.variable) && by_default == "false")
-      group.add<bool>(name, help);
+      compat::add_typed_option<bool>(custom_options, "troupe", name, help);
     else if (std::holds_alternative<duration*>(o.variable))
-      group.add<caf::timespan>(name, help);
+      compat::add_typed_option<caf::timespan>(custom_options, "troupe", name, help);
     else if (std::holds_alternative<uint64_t*>(o.variable))
-      group.add<uint64_t>(name, help);
+      compat::add_typed_option<uint64_t>(custom_options, "troupe", name, help);
     else
       compat::add_text_option(custom_options, "troupe", name, help);
   }
@@ -70,10 +76,12 @@ absl::StatusOr<member_options> options_of(const caf::actor_system_config& config
     const auto& o = found->second;
     if (!given.insert(o.name).second)
       return wrong_option(o.name, ": does not go with its other name, " + o.caf_alias);
-    if (!o.set(text))
-      return wrong_option(name, absl::StrCat(": '", absl::CHexEscape(text.substr(0, 100)),
-                                             "' is not ", o.kind_of_value()));
+    TROUPE_TRY(set_from(name, text, o));
   }
+  for (const auto& [name, o] : known)
+    if (const auto text = compat::text_of_variable(name);
+        !text.empty() && given.insert(o.name).second)
+      TROUPE_TRY(set_from(compat::variable_of_option(name), text, o));
   auto made =
       options::complete(std::move(values), [&](const auto& name) { return given.contains(name); });
   if (made.ok()) return made;

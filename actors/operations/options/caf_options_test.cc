@@ -68,6 +68,30 @@ TEST(caf_options_test, a_file_may_have_a_plain_number_for_a_size_a_ratio_or_a_li
   EXPECT_EQ(o.node.skip_entries, std::set{log_index(5)});
 }
 
+TEST(caf_options_test, a_value_in_quotes_counts_and_a_wrong_one_is_refused) {
+  const auto o = parsed({}, "id=\"2\"\nreplace-after=\"2h\"\nmanual-upgrade=\"true\"\n").value();
+  EXPECT_EQ(o.id, 2U);
+  EXPECT_EQ(o.management.replace_after, 2h);
+  EXPECT_FALSE(o.node.auto_upgrade);
+  for (const auto* line :
+       {"id=-1\n", "id=1.5\n", "replace-after=5\n", "manual-upgrade=7\n", "id=[1]\n"})
+    EXPECT_NE(error_for({}, line), "") << line;
+}
+
+// NOLINTBEGIN(concurrency-mt-unsafe): the test has one thread
+TEST(caf_options_test, a_variable_sets_what_the_config_leaves_out) {
+  ::setenv("TROUPE_RAFT_ADDRESS", "a:1", 1);
+  ::setenv("TROUPE_REPLACE_AFTER", "2min", 1);
+  EXPECT_EQ(parsed({}).value().address, "a:1");
+  EXPECT_EQ(parsed({"address=b:1"}).value().address, "b:1");
+  EXPECT_EQ(parsed({}).value().management.replace_after, 2min);
+  ::setenv("TROUPE_REPLACE_AFTER", "soon", 1);
+  EXPECT_TRUE(error_for({}).starts_with("TROUPE_REPLACE_AFTER: 'soon' is not"));
+  ::unsetenv("TROUPE_RAFT_ADDRESS");
+  ::unsetenv("TROUPE_REPLACE_AFTER");
+}
+// NOLINTEND(concurrency-mt-unsafe)
+
 TEST(caf_options_test, a_mistake_is_named_as_the_option_is_spelled) {
   EXPECT_EQ(error_for({"keep-bytes=much"}),
             "keep-bytes: 'much' is not a size such as 64MiB or 4096");

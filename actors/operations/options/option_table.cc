@@ -24,8 +24,15 @@ std::vector<option> of_place(member_options& m) {
        single_nodes},
       {"join", &m.join,
        "raft addresses of members, separated by commas: an empty node joins their cluster; they "
-       "are tried in turn, and the node's own is skipped. A host of groups gets its id from them",
+       "are tried in turn, and the node's own is skipped. A host of groups gets its id from them, "
+       "and asks at every address of a name",
        everyone},
+      {"expect_hosts", &m.management.expect_hosts,
+       "with join: so many new hosts found a cluster when they have met and none has one; 0: only "
+       "`ctl init` does",
+       hosts},
+      {"cluster_name", &m.network.cluster_name,
+       "of at most 128 bytes; this node connects to no node that has another name"},
       {"voter", &m.voter, "with join: become a voter when caught up; false: stay a learner",
        single_nodes},
   };
@@ -59,6 +66,12 @@ std::vector<option> of_tls(member_options& m) {
       {"tls_allowed_names", &m.tls_allowed_names,
        "names, separated by commas: a certificate needs one of them to use the raft port; by "
        "default any of tls_ca may"},
+      {"tls_members", &m.tls_members,
+       "names, separated by commas, of the certificates of nodes. With this list, a certificate "
+       "needs a role"},
+      {"tls_operators", &m.tls_operators, "the same for those that may use all of ctl"},
+      {"tls_clients", &m.tls_clients,
+       "the same for those that may only write, read and ask for the status"},
       {"tls_allow_plaintext", &m.tls_allow_plaintext,
        "while a cluster moves to TLS: also allow plaintext with unauthenticated peers"},
   };

@@ -2,6 +2,8 @@
 
 #include <malloc.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <cstdio>
 #include <cstdlib>
@@ -42,6 +44,14 @@ void return_free_memory(uint64_t& after_last_trim) {
   ::malloc_trim(0);
 #endif
   after_last_trim = resident_bytes();
+}
+
+bool has_input() {
+  struct stat input {
+  }, null{};
+  return ::fstat(STDIN_FILENO, &input) == 0 &&
+         !(S_ISCHR(input.st_mode) && ::stat("/dev/null", &null) == 0 &&
+           input.st_rdev == null.st_rdev);
 }
 
 void serve(const subject& what, const service_hooks& hooks, stop_signals& signals) {
@@ -88,7 +98,8 @@ void run(const subject& what, const service_hooks& hooks) {
   start_or_exit([&] {
     trims.emplace(std::chrono::seconds(5), [&] { return_free_memory(after_last_trim); });
   });
-  if (!hooks.work) return serve(what, hooks, signals);
+  const auto& work = hooks.console && has_input() ? hooks.console : hooks.work;
+  if (!work) return serve(what, hooks, signals);
   std::promise<void> work_ended;
   const auto serve_beside_work = [&, ended = work_ended.get_future()] {
     serve(what, hooks, signals);
@@ -102,7 +113,7 @@ void run(const subject& what, const service_hooks& hooks) {
     work_ended.set_value();
     signals.trigger()();
   };
-  hooks.work();
+  work();
 }
 
 }  // namespace service

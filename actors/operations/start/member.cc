@@ -11,6 +11,7 @@
 #include "actors/operations/join/join.h"
 #include "actors/operations/join/member_list.h"
 #include "actors/operations/start/common_steps.h"
+#include "actors/runtime/compat/options.h"
 #include "actors/runtime/compat/system.h"
 #include "caf/actor_system.hpp"
 #include "proto/trace.h"
@@ -68,6 +69,8 @@ absl::StatusOr<member_setup> setup_of(caf::actor_system& system, const member_op
   o.voter = m.voter;
   if (!m.voter && m.join.empty()) return invalid("voter", "needs join");
   if (!m.quorum.empty() && m.cluster.empty()) return invalid("quorum", "needs cluster");
+  if (m.management.expect_hosts != 0)
+    return invalid("expect-hosts", "is only for hosts of groups; use `ctl init`");
   if (!m.skip_entries_by_group.empty())
     return invalid("skip-entries", "names a group, but this is no host of groups");
   TROUPE_TRY_LET(auto place, place_of(m));
@@ -142,7 +145,7 @@ absl::Status check_prepared(caf::actor_system& system, const network_options& ne
   // prepare_remote has given the files of these options to CAF's OpenSSL module.
   const bool caf_has_them = network.kind == network_kind::middleman_tls &&
                             !tls.certificate.empty() &&
-                            !get_or(system.config(), "troupe.tls-cert", "").empty();
+                            !compat::text_of_option(system.config(), "tls-cert").empty();
   if (caf_has_them) TROUPE_TRY(load_security(tls).status());
   return check_network(system, network, has_files && !caf_has_them);
 }
@@ -186,6 +189,11 @@ absl::StatusOr<security> security_of(caf::actor_system& system, const member_opt
   if ((!how.tls || options.network.is_middleman()) &&
       (!how.name.empty() || !how.allowed_names.empty() || how.plain_too))
     return invalid("tls", "names and plaintext need a certificate, and Troupe's own network");
+  how.roles = {split_list(options.tls_members), split_list(options.tls_operators),
+               split_list(options.tls_clients)};
+  if (!(options.tls_members + options.tls_operators + options.tls_clients).empty())
+    if (const auto valid = check_roles(how); !valid.ok())
+      return invalid("tls-members", valid.message());
   if (!options.network.is_middleman()) TROUPE_TRY(check_own_certificate(how, address));
   // The metric of the expiry is read from this copy.
   if (how.tls && options.network.is_middleman()) spawn_certificate_watcher(system, how.tls);

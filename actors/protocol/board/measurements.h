@@ -33,6 +33,7 @@ struct measurements {
                                              histogram(time_bounds), histogram(time_bounds)};
   histogram batch_commands{count_bounds}, batch_bytes{byte_bounds};
   std::atomic<uint64_t> bytes_under_way{0};         // in batches that are not applied yet
+  std::atomic<bool> is_evaluating = false;          // machine::evaluate runs
   histogram syncs{time_bounds};                     // of the log
   std::atomic<instant> sync_began{instant::max()};  // of the one that runs now; max: none does
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <mutex>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "actors/core/membership.h"
@@ -25,6 +26,15 @@ class pulse_table {
     const std::lock_guard lock(mutex_);
     heard_[host] = at;
     up_.insert(host);
+  }
+  void note_address(node_id host, const std::string& address) {
+    const std::lock_guard lock(mutex_);
+    addresses_[host] = address;
+  }
+  // Where `host` answers; empty unless it is up.
+  std::string address_of(node_id host) const {
+    const std::lock_guard lock(mutex_);
+    return up_.contains(host) && addresses_.contains(host) ? addresses_.at(host) : "";
   }
   void note_lost(node_id host) {
     const std::lock_guard lock(mutex_);
@@ -65,6 +75,7 @@ class pulse_table {
   mutable std::mutex mutex_;
   std::map<node_id, instant> heard_;
   std::set<node_id> up_;
+  std::map<node_id, std::string> addresses_;
   std::map<node_id, cluster_version> versions_;
 };
 

@@ -33,7 +33,11 @@ void evaluator::advance() {
       std::make_shared<frames>(queue_.begin({at.time, now()}, node().config.limits.batch,
                                             logs_outcomes ? formats_.opening(version) : frames()));
   const auto result = std::make_shared<std::optional<frames>>();
-  const auto evaluate = [=](machine& m) { *result = replacements_of(m, at, *commands); };
+  const auto evaluate = [=, board = node().board](machine& m) {
+    board->measured().is_evaluating = true;
+    *result = replacements_of(m, at, *commands);
+    board->measured().is_evaluating = false;
+  };
   self_->request(options_.machine, caf::infinite, visit{evaluate})
       .then(
           [this, result, version, logs_outcomes](const done&) {

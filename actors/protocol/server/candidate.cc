@@ -90,6 +90,8 @@ void candidate::ask(core::vote_request request) {
   // before it has asked (whereabouts.h).
   request.voter.founded = core::member::moved;
   ask_at(peers_.find(request.to), request, [this, request] {
+    if (const auto& pulses = node_.policy->pulses)
+      peers_.hear(request.to, pulses->address_of(request.to));
     if (const auto elsewhere = peers_.elsewhere(request.to)) ask_at(elsewhere, request, [] {});
   });
 }

@@ -149,9 +149,11 @@ absl::StatusOr<raft> start_node(caf::actor_system& system, node_options options)
   }
   lifetime::stop_at_exit(caf::actor_cast<caf::actor>(server));
   company.insert(company.end(), helpers.begin(), helpers.end());
-  return make_handle(std::unique_ptr<node_parts>(
+  auto handle = make_handle(std::unique_ptr<node_parts>(
       new node_parts{&system, node->id, config, server, edge, machine.address(), watchdog.address(),
                      inputs, node->board, exits(company)}));
+  if (node->format) handle.extension<format_of_node>() = {node->format};
+  return handle;
 }
 
 }  // namespace troupe

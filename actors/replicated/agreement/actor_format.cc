@@ -59,6 +59,23 @@ class actor_format final : public command_format {
     return other ? text_of(check_program(program_, {*other})) : why_unreadable(description);
   }
 
+  std::string_view privileged_command(std::string_view command) const override {
+    const auto entry = parse_entry(command);
+    const auto own = entry ? own_entry_in(*entry) : std::nullopt;
+    if (!own) return {};
+    if (own->is<own_request::fail_calls>()) return "fail-calls";
+    if (own->is<own_request::pause_calls>()) return "a pause of calls";
+    if (own->is<own_request::retry_failures>()) return "retry-failures";
+    if (own->is<own_request::drop_failure>()) return "drop-failure";
+    if (own->is<own_request::failures>()) return "failures";
+    // Another cluster's actor is a client of the one that it calls. Only shards call a shard.
+    const bool is_of_courier =
+        own->is<own_request::responses, own_request::acknowledge, own_request::name_life,
+                own_request::outputs, own_request::pending_calls>() ||
+        (program_.is_shard && own->is<own_request::calls>());
+    return is_of_courier ? "a delivery" : "";
+  }
+
   bool logs_outcomes() const override { return program_.is_shard; }
   frames opening_for(const readers& members) const override {
     descriptions_by_id others;

@@ -1,6 +1,7 @@
 #include "actors/entities.h"
 
 #include <algorithm>
+#include <atomic>
 
 #include "absl/strings/str_cat.h"
 #include "actors/replicated/entities/key_router.h"
@@ -28,6 +29,7 @@ absl::StatusOr<caf::actor> connect_to_all(size_t shards, std::shared_ptr<void> k
 group_kind kind_of(const actor_description& shard) {
   auto kind = untyped::kind_of(shard.types.state_name, shard, nullptr);
   kind.replicas = 3;
+  kind.is_permanent = true;
   const auto memory = std::make_shared<entity_memory>();
   kind.make_machine = [&shard, memory](const std::string& group) {
     return exactly_once(machine_of_shard(shard, group, memory));
@@ -49,7 +51,12 @@ absl::Status create_shards(const group_host& host, const actor_description& what
     return absl::AlreadyExistsError(absl::StrCat(group_of_shard(0), " is of the kind '", *stored,
                                                  "', and shard_count cannot change to ", shards));
   const auto timeout = std::max(host.request_timeout(), default_request_timeout);
-  for (size_t i = 0; i < shards; ++i) TROUPE_TRY(host.create(group_of_shard(i), kind, {}, timeout));
+  for (size_t i = 0; i < shards; ++i) {
+    const auto made = host.create(group_of_shard(i), kind, {}, timeout);
+    // The other shards serve without a lost one.
+    if (!absl::IsDataLoss(made)) TROUPE_TRY(made);
+    if (!made.ok()) TROUPE_EVENT(error) << made.message();
+  }
   return absl::OkStatus();
 }
 
@@ -57,8 +64,18 @@ absl::StatusOr<group_host> start_host(caf::actor_system& system, const member_op
                                       const actor_description& what, size_t shards) {
   TROUPE_TRY_LET(auto managed, options != nullptr ? *options : options_of(system.config()));
   managed.management.is_on = true;
+  const auto has_shards = std::make_shared<std::atomic<bool>>(false);
+  managed.pages.why_unready = [has_shards,
+                               of_program = managed.pages.why_unready]() -> std::string {
+    if (!*has_shards) return "the shards are being created";
+    return of_program ? of_program() : "";
+  };
   TROUPE_TRY_LET(auto host, start_group_host(system, managed, {kind_of(what)}));
-  TROUPE_TRY(create_shards(host, what, shards));
+  absl::Status made;
+  while (absl::IsUnavailable(made = create_shards(host, what, shards)))
+    TROUPE_EVENT(warn) << "the shards wait for the other hosts: " << made.message();
+  TROUPE_TRY(made);
+  *has_shards = true;
   return host;
 }
 

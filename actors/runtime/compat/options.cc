@@ -1,7 +1,9 @@
 #include "actors/runtime/compat/options.h"
 
 #include <array>
+#include <cctype>
 #include <charconv>
+#include <cstdlib>
 
 #include "actors/runtime/compat/version.h"
 #include "caf/actor_system_config.hpp"
@@ -40,6 +42,46 @@ void add_text_option(caf::config_option_set& options, const std::string& group,
       caf::detail::parse_impl_delegate<std::string>, "string"};
 #endif
   options.add(caf::config_option(group, name, help, &any_value));
+}
+
+template <class T>
+void add_typed_option(caf::config_option_set& options, const std::string& group,
+                      const std::string& name, const std::string& help) {
+  static const auto any_value = [] {
+    auto typed = *caf::detail::option_meta_state_instance<T>();
+#if TROUPE_CAF_1
+    typed.sync = [](void* to, caf::config_value& value) {
+      static_cast<void>(caf::detail::sync_impl<T>(to, value));
+      return caf::error();
+    };
+#else
+    typed.check = [](const caf::config_value&) { return caf::error(); };
+#endif
+    return typed;
+  }();
+  options.add(caf::config_option(group, name, help, &any_value));
+}
+
+using option_adder = void(caf::config_option_set&, const std::string&, const std::string&,
+                          const std::string&);
+template option_adder add_typed_option<bool>;
+template option_adder add_typed_option<uint64_t>;
+template option_adder add_typed_option<caf::timespan>;
+
+std::string variable_of_option(std::string name) {
+  for (auto& c : name) c = c == '-' ? '_' : static_cast<char>(std::toupper(c));
+  return "TROUPE_" + name;
+}
+
+std::string text_of_option(const caf::actor_system_config& config, const std::string& name) {
+  if (auto all = settings_as_text(config, "troupe"); all.contains(name)) return all[name];
+  return text_of_variable(name);
+}
+
+std::string text_of_variable(const std::string& option) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): Troupe sets no variable
+  const char* value = std::getenv(variable_of_option(option).c_str());
+  return value != nullptr ? value : "";
 }
 
 std::map<std::string, std::string> settings_as_text(const caf::actor_system_config& config,

@@ -13,6 +13,17 @@ namespace troupe::compat {
 void add_text_option(caf::config_option_set& options, const std::string& group,
                      const std::string& name, const std::string& help);
 
+// The same for an option that has the type T on the command line: bool, uint64_t or caf::timespan.
+template <class T>
+void add_typed_option(caf::config_option_set& options, const std::string& group,
+                      const std::string& name, const std::string& help);
+
+// TROUPE_DATA_DIR for data-dir.
+std::string variable_of_option(std::string name);
+std::string text_of_variable(const std::string& option);
+// From the group "troupe", or else from that variable; empty if neither has it.
+std::string text_of_option(const caf::actor_system_config& config, const std::string& name);
+
 // All that is set in this group, by name.
 std::map<std::string, std::string> settings_as_text(const caf::actor_system_config& config,
                                                     const std::string& group);

@@ -61,6 +61,7 @@ cluster::cluster(scheduler& s, network& net, judge& observer, oracle& truth, dic
 
 // Requests that wait for an answer in a link keep the link alive.
 cluster::~cluster() {
+  before_end();
   for (auto& [id, one] : sites_) one->end();
   for (const auto& client : clients_) caf::anon_send_exit(client, caf::exit_reason::kill);
   if (options_.hosts) scheduler_.drain();  // their actors may still open links

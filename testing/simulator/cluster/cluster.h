@@ -95,6 +95,8 @@ class cluster {
   void keep(const caf::actor& client) { clients_.push_back(client); }
   // The disk outlives all actors.
   void keep_disk(std::shared_ptr<storage::memory_env> files) { disks_.push_back(std::move(files)); }
+  // Stops a process that is on no site, before the actors end.
+  std::function<void()> before_end = [] {};
   // The first violation in any group; empty while there is none.
   const std::string& failure() const { return has_main() ? main().rules.failure() : failure_; }
   void complain(const std::string& what);

@@ -35,7 +35,12 @@ absl::Status host_site::launch() {
   auto o = host_options_at(at);
   o.kinds = {kind_named(kind), kind_named(main_kind)};
   if (cluster_.options().is_managed()) {
-    o.cluster.erase(o.cluster.upper_bound(node_id(cluster_options::first_hosts)), o.cluster.end());
+    // A new host takes its cluster only from those that it names, so it gets their current
+    // addresses.
+    if (records_.empty())
+      for (const auto id : members_of(cluster_options::first_hosts).voters())
+        named_[id] = cluster_.address(id);
+    o.cluster = named_;
     o.management = {.is_on = true,
                     .zone = cluster_.options().zones.at(id_),
                     .replace_after = std::chrono::seconds(1)};

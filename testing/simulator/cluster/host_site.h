@@ -61,6 +61,7 @@ class host_site final : public site {
 
   std::optional<group_host> handle_;
   std::shared_ptr<virtual_threads> threads_;  // of a managed host
+  host_addresses named_;                      // its option `cluster`
   std::weak_ptr<storage::group_storage> storage_;
   // The abandoned disks of ended processes. Each is kept while actors still hold the storage on it.
   std::vector<std::pair<std::weak_ptr<const void>, std::unique_ptr<storage::memory_env>>> ended_;

@@ -36,7 +36,8 @@ struct scenario {
   bool disk_hangs = false;  // one does not answer until the cluster serves without it
   // Disks that the log would fill, if no snapshot took its place; likewise.
   std::map<node_id, byte_count> small_disks;
-  double moves = 0;  // how often a node that starts again has another address
+  double moves = 0;           // how often a node that starts again has another address
+  int syncs_per_request = 5;  // a client waits for so many of the slowest disk
 
   bool replaces_lost_disks() const { return operators != 0 || cluster.is_managed(); }
   // The longest time that a disk takes.

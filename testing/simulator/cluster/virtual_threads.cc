@@ -48,16 +48,6 @@ absl::Status virtual_threads::launch(caf::actor_system& /*system*/, const char* 
 
 // -- blocking -------------------------------------------------------------------------------------
 
-bool virtual_threads::wait(duration timeout, const event& has_happened) {
-  const auto began = now();
-  for (duration pause = std::chrono::milliseconds(4); !has_happened(duration()); pause *= 4) {
-    const auto left = timeout - (now() - began);
-    if (left <= duration()) return false;
-    block_for(std::min(pause, left));
-  }
-  return true;
-}
-
 void virtual_threads::block_for(duration time) {
   self().delayed_send(actor_, time, arrival{resumer_of(running_)});
   block();

@@ -25,7 +25,6 @@ class virtual_threads final : public detail::admin_threads {
   absl::Status launch(caf::actor_system& system, const char* name,
                       std::function<void()> run) override;
   instant now() const override { return system_.clock().now(); }
-  bool wait(duration timeout, const event& has_happened) override;
   void block_for(duration time) override;
   std::optional<admin_reply> ask(const peer_actor& host, admin_request request,
                                  duration timeout) override;

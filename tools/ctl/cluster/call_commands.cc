@@ -144,7 +144,7 @@ std::span<const command> call_commands() {
       {"failures", just<list_failures>,
        "lists the entities' timers and responses that keep failing"},
       {"retry-failures", just<retry_failures>, "runs their handlers again now"},
-      {"drop-failure ID", parse_drop_failure, "drops one of them, for good"},
+      {"drop-failure NUMBER", parse_drop_failure, "drops one of them, for good"},
   };
   return all;
 }

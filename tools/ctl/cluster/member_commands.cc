@@ -154,6 +154,7 @@ exit_code init(session& s, const core::membership& first) {
 }
 
 absl::StatusOr<action> parse_init(words args) {
+  if (args.empty()) return [](session&) { return say(usage, "use at a node: init ID=HOST:PORT…"); };
   TROUPE_TRY_LET(const auto nodes, parse_nodes(args));
   std::map<node_id, std::string> addresses;
   for (const auto& [id, node] : nodes) {
@@ -170,7 +171,8 @@ exit_code on_abort_change(session& s) { return report_reply(s, ask_cluster(s, ab
 
 std::span<const command> member_commands() {
   static constexpr command all[] = {
-      {"init ID=HOST:PORT…", parse_init, "creates a cluster of these empty nodes"},
+      {"init [ID=HOST:PORT]…", parse_init,
+       "creates a cluster of these empty nodes, or of hosts that wait"},
       {"add-learner ID HOST:PORT", parse_one_at<add_learner>, "adds a member that does not vote"},
       {"promote ID[=HOST:PORT]…", parse_nodes_to<kind::add_voters>,
        "makes learners voters once they have caught up"},

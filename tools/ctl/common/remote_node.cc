@@ -48,6 +48,9 @@ absl::StatusOr<remote_node> remote_node::connect(caf::actor_system& system,
         absl::StrCat(address,
                      ": the program there is no Troupe node of a version that this ctl knows, or "
                      "has another --network"));
+  if (const auto why = why_other_cluster(found.interface, how.network.cluster_name); !why.empty())
+    return absl::FailedPreconditionError(absl::StrCat(address, ": ", why));
+  node.address_ = address;
   node.node_ = caf::actor_cast<peer_actor>(found.server);
   node.has_groups_ = found.interface.contains(groups_signature);
   return node;

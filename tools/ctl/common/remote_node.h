@@ -43,8 +43,11 @@ class remote_node {
     return other;
   }
 
+  const std::string& address() const { return address_; }
   // Whether it is a host of groups. Requests are then for the group that was selected.
   bool has_groups() const { return has_groups_; }
+  // Known once it has listed its groups.
+  bool is_managed() const { return directory_id_ != 0; }
   void select(group_id group) { group_ = group; }
   // Managed hosts of other clusters refuse the requests from now on, also over later connections.
   void keep_to_cluster(uint64_t directory_id) {
@@ -77,6 +80,7 @@ class remote_node {
   caf::actor_system* system_;
   settings how_;
   caf::actor channel_;
+  std::string address_;
   peer_actor node_;
   bool has_groups_ = false;
   group_id group_;

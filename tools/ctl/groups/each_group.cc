@@ -12,6 +12,7 @@
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/groups/host_backup.h"
 #include "tools/ctl/groups/host_commands.h"
+#include "tools/ctl/groups/managed_commands.h"
 
 namespace troupe::tools {
 namespace {
@@ -103,6 +104,7 @@ absl::StatusOr<session> session_at(session& s, const all_groups& found, const st
 absl::StatusOr<action> action_for_all_groups(words line, action act) {
   using kinds = group_choice::kinds;
   const auto& name = line[0];
+  if (name == "init") return action(init_hosts);
   if (name == "health") return action(show_hosts_health);
   if (name == "check") return action(check_all_groups);
   if (name == "backup") return parse_host_backup(line.subspan(1));

@@ -7,20 +7,16 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "actors/hosts/group_wishes.h"
 #include "actors/hosts/routing.h"
 #include "actors/operations/status/json_text.h"
+#include "actors/replicated/entities/keys.h"
 #include "storage/groups/group_storage.h"
 #include "storage/try.h"
 #include "tools/ctl/common/member_words.h"
 
 namespace troupe::tools {
 namespace {
-
-host_addresses hosts_in(const proto::HostReply& reply) {
-  host_addresses hosts;
-  for (const auto& host : reply.hosts()) hosts[node_id(host.id())] = host.address();
-  return hosts;
-}
 
 // -- listing --------------------------------------------------------------------------------------
 
@@ -67,12 +63,12 @@ command_result show_groups(session& s) {
 
 // `steps` gets the hosts that the asked one knows.
 absl::StatusOr<action> changing(const std::string& group,
-                                std::function<absl::Status(group_admin&, host_addresses)> steps) {
+                                std::function<absl::Status(group_wishes, host_addresses)> steps) {
   TROUPE_TRY(storage::check_group_name(group));
   return [group, steps = std::move(steps)](session& s) -> command_result {
     TROUPE_TRY_LET(const auto reply, list_at(s.node, group, s.chosen.patience));
     group_admin admin(caller_by(s.node), hosts_in(reply), s.chosen.patience);
-    const auto status = steps(admin, hosts_in(reply));
+    const auto status = steps({admin, s.node.is_managed()}, hosts_in(reply));
     return report_change(s, status, admin.has_changed());
   };
 }
@@ -80,7 +76,7 @@ absl::StatusOr<action> changing(const std::string& group,
 absl::StatusOr<action> create_group(words w) {
   TROUPE_TRY_LET(const auto nodes, parse_nodes(w.subspan(2)));
   return changing(
-      w[0], [nodes, group = w[0], kind = w[1]](group_admin& admin, host_addresses known) {
+      w[0], [nodes, group = w[0], kind = w[1]](group_wishes admin, host_addresses known) {
         host_addresses on;
         for (const auto& [id, node] : nodes) {
           on[id] = node.address.empty() ? known[id] : node.address;
@@ -92,9 +88,32 @@ absl::StatusOr<action> create_group(words w) {
       });
 }
 
+// Hosts of release 0.5.0 do not say that shards are permanent.
+absl::Status check_is_not_permanent(session& s, const std::string& group) {
+  TROUPE_TRY_LET(const auto own, list_at(s.node, system_group, s.chosen.patience));
+  const auto record =
+      group_admin(caller_by(s.node), hosts_in(own), s.chosen.patience).look_for(group).newest();
+  if (!record ||
+      (!is_permanent(own, record->kind()) && entity_detail::shards_of_kind(record->kind()) == 0))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      group + " is needed by the program, and its data would be lost for good; --yes removes it");
+}
+
 absl::StatusOr<action> remove_group(words w) {
-  return changing(w[0], [group = w[0]](group_admin& admin, const host_addresses&) {
-    return admin.remove(group);
+  TROUPE_TRY_LET(const auto remove,
+                 changing(w[0], [group = w[0]](group_wishes admin, const host_addresses&) {
+                   return admin.remove(group);
+                 }));
+  return [remove, group = w[0]](session& s) -> command_result {
+    if (!s.chosen.yes) TROUPE_TRY(check_is_not_permanent(s, group));
+    return remove(s);
+  };
+}
+
+absl::StatusOr<action> unpin_group(words w) {
+  return changing(w[0], [group = w[0]](group_wishes admin, const host_addresses&) {
+    return admin.unpin(group);
   });
 }
 
@@ -105,9 +124,10 @@ absl::StatusOr<action> moving(const std::string& group, words from, words to) {
     TROUPE_TRY_LET(source, parse_id(from[0]));
   }
   TROUPE_TRY_LET(const auto targets, parse_nodes(to));
-  return changing(group, [=](group_admin& admin, const host_addresses&) {
-    if (targets.empty()) return admin.move(group, source, {}, "");
-    return admin.move(group, source, targets.begin()->first, targets.begin()->second.address);
+  return changing(group, [=](group_wishes admin, const host_addresses&) {
+    if (targets.empty()) return admin.move(group, source, {}, "", group_wishes::pin::no);
+    return admin.move(group, source, targets.begin()->first, targets.begin()->second.address,
+                      group_wishes::pin::yes);
   });
 }
 
@@ -126,6 +146,8 @@ absl::StatusOr<proto::HostReply> list_at(remote_node& host, const std::string& g
   const auto answer =
       host.ask<admin_reply>(admin_request{{}, host_command{request.SerializeAsString()}}, timeout);
   proto::HostReply reply;
+  if (answer && answer->code != raft_errc::none && !answer->why.empty())
+    return absl::UnavailableError(absl::CHexEscape(answer->why));
   if (!answer || answer->code != raft_errc::none || !reply.ParseFromString(answer->bytes))
     return absl::UnavailableError("the host did not list its groups in time; check that it runs");
   host.keep_to_cluster(reply.cluster_map_id());
@@ -152,7 +174,7 @@ group_admin::caller caller_by(const remote_node& first) {
 }
 
 absl::StatusOr<host_addresses> hosts_known_to(remote_node& host, duration timeout) {
-  TROUPE_TRY_LET(const auto reply, list_at(host, ".", timeout));  // no group has this name
+  TROUPE_TRY_LET(const auto reply, list_at(host, only_hosts, timeout));
   return hosts_in(reply);
 }
 
@@ -174,6 +196,7 @@ std::span<const command> group_commands() {
        "moves a voter to another host"},
       {"add-replica GROUP ID[=HOST:PORT]", add_replica, "adds a voter to a group"},
       {"remove-replica GROUP ID", remove_replica, "removes a member and deletes its data"},
+      {"unpin GROUP", unpin_group, "lets managed hosts place a group again"},
   };
   return all;
 }

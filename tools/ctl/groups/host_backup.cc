@@ -9,7 +9,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "actors/hosts/last_announcement.h"
-#include "actors/hosts/routing.h"
 #include "actors/operations/status/json_text.h"
 #include "actors/replicated/entities/keys.h"
 #include "storage/env/files.h"
@@ -18,7 +17,9 @@
 #include "storage/try.h"
 #include "tools/ctl/backup/backup.h"
 #include "tools/ctl/backup/backup_source.h"
+#include "tools/ctl/common/admin.h"
 #include "tools/ctl/groups/call_pauses.h"
+#include "tools/ctl/groups/group_commands.h"
 #include "tools/ctl/groups/host_commands.h"
 
 namespace troupe::tools {
@@ -47,18 +48,12 @@ node_id source_of(const host_survey& group) {
   return best;
 }
 
-absl::StatusOr<node_id> host_with(const all_groups& found, const std::string& name) {
-  const auto host = found.groups.contains(name) ? source_of(found.groups.at(name)) : node_id();
-  if (host && storage::check_group_name(name).ok()) return host;
-  return absl::NotFoundError("no host that answers runs a replica");
-}
-
 absl::StatusOr<session> connect_to_group(session& s, const all_groups& found,
                                          const std::string& name) {
-  TROUPE_TRY_LET(const auto host, host_with(found, name));
-  TROUPE_TRY_LET(auto node, s.node.connect_to(found.known.at(host), s.chosen.patience, host));
-  node.select(id_of_group(name));
-  session of_group{std::move(node), s.chosen};
+  const auto host = found.groups.contains(name) ? source_of(found.groups.at(name)) : node_id();
+  if (!host || !storage::check_group_name(name).ok())
+    return absl::NotFoundError("no host that answers runs a replica");
+  TROUPE_TRY_LET(auto of_group, session_at(s, found, name, host));
   of_group.chosen.quiet = true;
   return of_group;
 }
@@ -66,8 +61,8 @@ absl::StatusOr<session> connect_to_group(session& s, const all_groups& found,
 // Saves the groups one by one, and lists them.
 class group_saver {
  public:
-  group_saver(session& s, const all_groups& found, std::string dir)
-      : session_(s), found_(found), dir_(std::move(dir)) {}
+  group_saver(session& s, all_groups found, std::string dir)
+      : session_(s), found_(std::move(found)), dir_(std::move(dir)) {}
 
   backup_list save_all() {
     const auto shards = shard_names();
@@ -107,36 +102,57 @@ class group_saver {
   // All are paused before the first is saved, and until the last is.
   void save_shards(const std::vector<std::string>& names) {
     if (names.empty()) return;
-    call_pauses pauses(session_);
+    call_pauses pauses(session_, found_.known);
     std::vector<std::string> paused;
     for (const auto& name : names) {
-      const auto host = host_with(found_, name);
-      const auto added =
-          host.ok() ? pauses.add(name, *host, found_.known.at(*host)) : host.status();
+      const auto added = record_of(name).name().empty()
+                             ? absl::NotFoundError("no host that answers runs a replica")
+                             : pauses.add(name);
       (added.ok() ? paused : list_.missing).push_back(name);
       if (!added.ok()) say(refused, absl::StrCat(name, ": ", added.message()));
     }
     for (const auto& name : paused) save(name);
     if (pauses.end()) return;
     say(refused,
-        "calls between entities may have run while their shards were saved, since a pause ran out "
-        "or its host failed; repeat the backup");
+        "calls between entities may have run while their shards were saved, since a pause ran out; "
+        "repeat the backup");
     for (const auto& g : std::exchange(list_.groups, {})) list_.missing.push_back(g.name);
   }
 
   void save(const std::string& name) {
     show_step(list_.groups.size() + list_.missing.size() + 1, count_, name, "saving");
-    auto group = connect_to_group(session_, found_, name);
+    constexpr int max_attempts = 5;
+    for (int attempt = 1; !try_to_save(name); ++attempt) {
+      if (attempt == max_attempts || !has_moved(name)) return list_.missing.push_back(name);
+      say(done, absl::CHexEscape(name) + " has another leader now, so it is saved again");
+    }
     const auto record = record_of(name);
+    list_.groups.push_back({name, record.kind(), record.generation()});
+  }
+
+  bool try_to_save(const std::string& name) {
+    auto group = connect_to_group(session_, found_, name);
     if (!group.ok()) say_why(group.status());
-    if (group.ok() && save_backup(*group, backup_file_of(dir_, name)) == done)
-      list_.groups.push_back({name, record.kind(), record.generation()});
-    else
-      list_.missing.push_back(name);
+    return group.ok() && save_backup(*group, backup_file_of(dir_, name)) == done;
+  }
+
+  // Looks for all groups again, since others may have left the same host. Each move or failover
+  // that ends a copy begins a new term.
+  bool has_moved(const std::string& name) {
+    const auto term = [&] {
+      const auto& group = found_.groups[name];
+      return group.leader() ? group.at(group.leader())->term() : 0;
+    };
+    const auto before = term();
+    const auto look = [&] {
+      found_ = survey_all({caller_by(session_.node), found_.known, session_.chosen.patience});
+      return term();
+    };
+    return ask_until(session_, look, [](uint64_t now) { return now != 0; }) > before;
   }
 
   session& session_;
-  const all_groups& found_;
+  all_groups found_;
   const std::string dir_;
   backup_list list_;
   size_t count_ = 0;

@@ -10,7 +10,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "actors/hosts/group_wishes.h"
 #include "actors/hosts/last_announcement.h"
+#include "actors/hosts/placement/planner.h"
 #include "storage/try.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/common/member_words.h"
@@ -20,8 +22,9 @@
 namespace troupe::tools {
 namespace {
 
-// Also those whose hosts are all down. An older version does not tell.
-std::vector<std::string> names_in_catalog(session& s) {
+// Also those whose hosts are all down, and permanent ones that were removed. An older version does
+// not tell.
+std::vector<std::string> names_in_catalog(session& s, const host_survey& hosts) {
   proto::HostRequest request;
   request.set_catalog(true);
   const auto answer =
@@ -30,7 +33,10 @@ std::vector<std::string> names_in_catalog(session& s) {
   std::vector<std::string> names;
   if (answer && reply.ParseFromString(answer->bytes))
     for (const auto& r : reply.replicas())
-      if (r.group().state() != proto::Group::REMOVED) names.push_back(r.group().name());
+      if (r.group().state() != proto::Group::REMOVED ||
+          (hosts.has_answered(node_id(reply.id())) &&
+           is_permanent(hosts.replies.at(node_id(reply.id())), r.group().kind())))
+        names.push_back(r.group().name());
   return names;
 }
 
@@ -70,6 +76,7 @@ class mover {
       : session_(s), call_(caller_by(s.node)), found_(std::move(found)), named_(std::move(named)) {}
 
   const all_groups& found() const { return found_; }
+  bool is_managed() const { return session_.node.is_managed(); }
 
   absl::Status remember(node_id host, uint64_t incarnation) {
     return with_admin([&](group_admin& admin) { return admin.remember(host, incarnation); });
@@ -79,6 +86,8 @@ class mover {
     found_.known.erase(host);
     return with_admin([&](group_admin& admin) { return admin.forget(host); });
   }
+
+  absl::Status drain(node_id host) { return drain_managed_host(session_, host); }
 
   absl::Status move_each(const move_planner& plan) {
     size_t number = 0, failed = 0;
@@ -108,8 +117,10 @@ class mover {
     if (!plan.ok() || !*plan) return plan.status();
     const auto m = **plan;
     show_step(number, found_.groups.size(), name, text_of_move(m));
-    return with_admin(
-        [&](group_admin& admin) { return admin.move(name, m.from, m.to, named_[m.to]); });
+    return with_admin([&](group_admin& admin) {
+      return group_wishes(admin, is_managed())
+          .move(name, m.from, m.to, named_[m.to], group_wishes::pin::no);
+    });
   }
 
   session& session_;
@@ -172,7 +183,8 @@ absl::StatusOr<action> replace_host(words w) {
       return absl::InvalidArgumentError(
           "to use the id again: stop the host, `forget-host` it, start it empty, and `add-host` "
           "it");
-    TROUPE_TRY(replace(all, from, to));
+    // A planner would fill the old host again, unless it is drained. It also chooses the targets.
+    TROUPE_TRY(all.is_managed() ? all.drain(from) : replace(all, from, to));
     return introduce(all, to);
   });
 }
@@ -200,21 +212,36 @@ absl::StatusOr<action> add_host(words w) {
   });
 }
 
-// The host with the fewest replicas that may take one. A learner is left of an interrupted move.
-move_plan plan_drain(const host_survey& group, node_id from, std::map<node_id, size_t>& load) {
+// For the planner. A host that lacks a kind refuses the move itself, since older ones list none.
+planning::cluster_state state_of_hosts(const all_groups& found) {
+  planning::cluster_state cluster;
+  for (const auto& [id, reply] : found.hosts.replies)
+    cluster.hosts[id] = {.zone = reply.zone(),
+                         .address = found.known.at(id),
+                         .kinds = {""},
+                         .is_full = reply.disk_full()};
+  for (const auto& [name, group] : found.groups) {
+    const auto members = members_of_group(group);
+    auto& g = cluster.groups.emplace_back(
+        planning::group_state{.name = name, .voters = members.voters()});
+    for (const auto& [id, member] : members.nodes()) {
+      cluster.hosts.try_emplace(id, planning::host_state{planning::liveness::down});
+      if (!members.is_voter(id)) g.learners.insert(id);
+    }
+  }
+  return cluster;
+}
+
+move_plan drain_group(const host_survey& group, node_id from,
+                      const std::map<std::string, node_id>& targets) {
   const auto members = members_of_group(group);
   if (members.joint()) return absl::UnavailableError("a membership change is unfinished");
   if (!members.is_voter(from)) return replica_move{from, {}};
-  const auto rank = [&](node_id id) { return std::pair(!members.contains(id), load.at(id)); };
-  node_id best;
-  for (const auto& [id, count] : load)
-    if (!members.is_voter(id) && (!best || rank(id) < rank(best))) best = id;
-  if (!best)
-    return absl::FailedPreconditionError(
-        "no host can take this replica: all others have one already, or a full disk. Add a host; "
-        "or, to shrink the group, stop this host and `forget-host` it");
-  ++load[best];
-  return replica_move{from, best};
+  if (const auto to = targets.at(group.newest().value_or(proto::Group()).name()))
+    return replica_move{from, to};
+  return absl::FailedPreconditionError(
+      "no host can take this replica: all others have one already, or a full disk. Add a host; "
+      "or, to shrink the group, stop this host and `forget-host` it");
 }
 
 absl::StatusOr<action> drain_by_hand(node_id from) {
@@ -224,13 +251,9 @@ absl::StatusOr<action> drain_by_hand(node_id from) {
     if (!found.hosts.has_answered(from))
       return absl::FailedPreconditionError(absl::StrCat(
           "host ", from.value, " does not answer; if it is gone for good, use `replace-host`"));
-    std::map<node_id, size_t> load;
-    for (const auto& reply : found.hosts.replies)
-      if (!reply.second.disk_full())
-        load[reply.first] = std::ranges::count_if(
-            found.groups, [&](const auto& group) { return group.second.at(reply.first); });
+    const auto targets = planning::plan_drain(state_of_hosts(found), from);
     return all.move_each([&](const host_survey& group) {
-      return plan_move(group, from, [&] { return plan_drain(group, from, load); });
+      return plan_move(group, from, [&] { return drain_group(group, from, targets); });
     });
   });
 }
@@ -239,9 +262,23 @@ absl::StatusOr<action> drain_host(words w) {
   TROUPE_TRY_LET(const auto from, parse_id(w[0]));
   TROUPE_TRY_LET(const auto by_hand, drain_by_hand(from));
   return [from, by_hand](session& s) -> command_result {
-    TROUPE_TRY_LET(const auto listed, list_at(s.node, system_group, s.chosen.patience));
-    return listed.has_announcement() ? drain_managed_host(s, listed, from) : by_hand(s);
+    TROUPE_TRY(hosts_known_to(s.node, s.chosen.patience).status());
+    return s.node.is_managed()
+               ? report_change(s, drain_managed_host(s, from), /*has_changed=*/false)
+               : by_hand(s);
   };
+}
+
+exit_code may_stop(session& s, node_id host) {
+  const auto found = survey_hosts(s);
+  if (const auto known = found.ok() ? check_known(*found, host) : found.status(); !known.ok())
+    return say_why(known);
+  const auto why = why_needed(*found, host);
+  print_result(s.chosen, {{"may_stop", why.empty()}, {"why", why}},
+               why.empty() ? absl::StrCat("yes: all groups keep their quorum without host ",
+                                          host.value, "\n")
+                           : absl::StrCat("no: ", absl::CHexEscape(why), "\n"));
+  return why.empty() ? done : refused;
 }
 
 }  // namespace
@@ -249,9 +286,10 @@ absl::StatusOr<action> drain_host(words w) {
 absl::StatusOr<all_groups> survey_hosts(session& s, const host_addresses& further) {
   TROUPE_TRY_LET(auto known, hosts_known_to(s.node, s.chosen.patience));
   for (const auto& [id, address] : further) known[id] = address;
-  const auto names = names_in_catalog(s);
+
   group_admin admin(caller_by(s.node), std::move(known), s.chosen.patience);
   auto all = admin.look_for("");
+  const auto names = names_in_catalog(s, all);
   return by_group(admin.known(), std::move(all), names);
 }
 
@@ -265,6 +303,8 @@ std::span<const command> host_commands() {
       {"drain ID", drain_host, "moves all replicas away from this host"},
       {"replace-host OLD_ID NEW_ID[=HOST:PORT]", replace_host,
        "moves all replicas of one host to another"},
+      {"may-stop ID", with_id<may_stop>,
+       "says whether all groups keep their quorum without this host"},
       {"add-host ID[=HOST:PORT]", add_host, "makes this host a voter of every group"},
       {"forget-host ID", forget_host, "removes a lost host from all groups"},
   };

@@ -12,6 +12,7 @@
 #include "actors/hosts/routing.h"
 #include "tools/ctl/common/admin.h"
 #include "tools/ctl/groups/group_commands.h"
+#include "tools/ctl/groups/host_pool.h"
 
 namespace troupe::tools {
 namespace {
@@ -52,6 +53,8 @@ std::string text_of_moves(const proto::Announcement& last) {
                     " has a leader\n");
   for (const auto& m : last.running())
     absl::StrAppend(&text, "moving ", absl::CHexEscape(planning::text_of(m)), "\n");
+  if (last.has_pinned())
+    absl::StrAppend(&text, absl::CHexEscape(planning::text_of(last.pinned())), "\n");
   for (const auto& s : last.stuck())
     absl::StrAppend(&text, "stuck: ", absl::CHexEscape(planning::text_of(s)), "\n");
   return text;
@@ -67,29 +70,18 @@ command_result show_hosts(session& s) {
 // -- changing -------------------------------------------------------------------------------------
 
 // Any replica of the system group passes the command on to its leader.
-absl::StatusOr<proto::ClusterMap> change_cluster_map(session& s, const proto::HostReply& listed,
+absl::StatusOr<proto::ClusterMap> change_cluster_map(session& s,
                                                      const proto::ClusterMapCommand& command) {
+  TROUPE_TRY_LET(const auto listed, list_managed_host(s));
   propose m;
   m.commands.add(command.SerializeAsString());
   m.group = id_of_group(system_group);
   proto::ClusterMap cluster_map;
-  const auto takes_it = [&](const auto& host) {
-    auto node = s.node.connect_to(host.address(), s.chosen.patience, node_id(host.id()));
-    const auto answer =
-        node.ok() ? node->template ask<outcome>(m, s.chosen.patience) : std::nullopt;
-    return answer && !answer->results.empty() &&
-           cluster_map.ParseFromString(std::string(*answer->results.begin()));
-  };
-  if (ask_until(
-          s, [&] { return std::ranges::any_of(listed.hosts(), takes_it); }, std::identity()))
-    return cluster_map;
+  const auto answer =
+      host_pool(s.node, hosts_in(listed)).write_with_retries(s, m, s.chosen.patience);
+  if (answer.ok() && cluster_map.ParseFromString(*answer)) return cluster_map;
+  if (absl::IsPermissionDenied(answer.status())) return answer.status();
   return absl::UnavailableError(absl::StrCat("the group ", system_group, " takes no write"));
-}
-
-absl::StatusOr<proto::ClusterMap> change_cluster_map(session& s,
-                                                     const proto::ClusterMapCommand& command) {
-  TROUPE_TRY_LET(const auto listed, list_managed_host(s));
-  return change_cluster_map(s, listed, command);
 }
 
 absl::Status unknown_host(node_id host) {
@@ -113,18 +105,18 @@ exit_code undrain(session& s, node_id host) {
 }
 
 // The timeout counts from the last progress, and not while one of the host's replicas moves.
-exit_code await_empty(session& s, node_id host, uint64_t version) {
+absl::Status await_empty(session& s, node_id host, uint64_t version) {
   // A planner may be between two passes, or be changing.
   const auto timeout = s.chosen.patience + std::chrono::seconds(5);
   auto deadline = steady_clock::now() + timeout;
   for (uint64_t left = UINT64_MAX;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
     const auto reply = list_managed_host(s);
-    if (!reply.ok()) return report_change(s, reply.status(), /*has_changed=*/true);
+    TROUPE_TRY(reply.status());
     const auto& last = reply->announcement();
     if (last.planner() != 0 && last.cluster_map().version() >= version) {
       const auto seen = std::ranges::find(last.hosts(), host.value, &proto::Announcement::Host::id);
       const auto now = seen != last.hosts().end() ? seen->replicas() : 0;
-      if (now == 0) return report_change(s, absl::OkStatus(), /*has_changed=*/true);
+      if (now == 0) return absl::OkStatus();
       const bool is_moving =
           std::chrono::milliseconds(last.age_ms()) < timeout &&
           std::ranges::count(last.running(), host.value, &proto::Announcement::Move::from) != 0;
@@ -134,22 +126,40 @@ exit_code await_empty(session& s, node_id host, uint64_t version) {
     }
     if (steady_clock::now() < deadline) continue;
     std::cerr << text_of_moves(last);
-    return say(unknown,
-               absl::StrCat("the host is not empty yet; the drain goes on ",
-                            last.cluster_map().paused() ? "after `resume-moves`" : "when it can",
-                            ", and `undrain` ends it"));
+    return absl::UnavailableError(
+        absl::StrCat("the host is not empty yet; the drain goes on ",
+                     last.cluster_map().paused() ? "after `resume-moves`" : "when it can",
+                     ", and `undrain` ends it"));
   }
 }
 
 }  // namespace
 
-command_result drain_managed_host(session& s, const proto::HostReply& listed, node_id host) {
+absl::Status drain_managed_host(session& s, node_id host) {
   proto::ClusterMapCommand command;
   command.set_drain(host.value);
-  const auto cluster_map = change_cluster_map(s, listed, command);
-  if (!cluster_map.ok()) return report_change(s, cluster_map.status(), /*has_changed=*/false);
-  if (std::ranges::count(cluster_map->drained(), host.value) == 0) return unknown_host(host);
-  return await_empty(s, host, cluster_map->version());
+  TROUPE_TRY_LET(const auto cluster_map, change_cluster_map(s, command));
+  if (host.value > cluster_map.last_id()) return unknown_host(host);
+  return await_empty(s, host, cluster_map.version());
+}
+
+// The host closes its connections when it has a cluster, so each question needs a new one, and may
+// get no answer.
+command_result init_hosts(session& s) {
+  proto::HostRequest order;
+  order.set_found(true);
+  const auto answer =
+      s.node.ask<admin_reply>(to_admin_request(order, s.chosen.patience), s.chosen.patience);
+  if (!answer) return say(unknown, "no answer in time; check with `hosts`");
+  if (answer->code != raft_errc::none) return say(refused, absl::CHexEscape(answer->why));
+  const auto ask = [&] {
+    auto host = s.node.connect_to(s.node.address(), s.chosen.patience);
+    return host.ok() ? list_at(*host, system_group, std::chrono::seconds(1)).status()
+                     : host.status();
+  };
+  const auto founded = ask_until(s, ask, std::mem_fn(&absl::Status::ok));
+  return founded.ok() ? print_result(s.chosen, nlohmann::json::object(), "done\n")
+                      : say(unknown, founded.message());
 }
 
 std::span<const command> managed_commands() {

@@ -10,8 +10,9 @@ namespace troupe::tools {
 
 std::span<const command> managed_commands();
 
-// `listed` is a host's list of the system group.
 // Marks the host as drained, and waits while the planner moves its replicas away.
-command_result drain_managed_host(session& s, const proto::HostReply& listed, node_id host);
+absl::Status drain_managed_host(session& s, node_id host);
+// `init` at a host that waits for a cluster.
+command_result init_hosts(session& s);
 
 }  // namespace troupe::tools

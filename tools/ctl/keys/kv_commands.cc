@@ -28,6 +28,8 @@ exit_code explain_code(session& s, raft_errc code) {
       return say(refused, "the command is too large");
     case raft_errc::invalid:
       return say(refused, unknown_request);
+    case raft_errc::not_allowed:
+      return say(refused, "the role of this certificate does not allow that");
     case raft_errc::storage_failed:
       return say(refused, "the leader's disk failed");
     case raft_errc::read_only:
@@ -111,7 +113,7 @@ exit_code on_top(session& s) {
   auto o = ask_machine(s, encoded(kv::op::busiest, name));
   if (o && o->code == raft_errc::none) {
     if (o->results.size() != 1 || *o->results.begin() != resp::ok_reply)
-      return say(refused, unknown_request);
+      return say(refused, "this machine counts no keys; `top` is only for the Redis node");
     std::this_thread::sleep_for(std::chrono::seconds(1));
     auto questions = encoded(kv::op::busiest, name, kv::of_commands);
     questions.add_all(encoded(kv::op::busiest, name, kv::of_keys));

@@ -10,6 +10,7 @@
 #include "actors/hosts/host_survey.h"
 #include "actors/hosts/known_hosts.h"
 #include "actors/hosts/last_announcement.h"
+#include "actors/replicated/entities/keys.h"
 #include "storage/engine_check.h"
 #include "storage/env/files.h"
 #include "storage/groups/host_directory.h"
@@ -104,6 +105,22 @@ absl::Status begin_new_cluster(storage::group_storage& host) {
   return host.put_host_record(record.SerializeAsString());
 }
 
+// Without a record, the program would create a shard that the backup lacks, and it would be empty.
+absl::Status record_lost_shards(const backup_list& list, storage::group_storage& host) {
+  proto::Group record;
+  for (const auto& g : list.groups)
+    if (entity_detail::shards_of_kind(g.kind) != 0) record.set_kind(g.kind);
+  record.set_generation(1);
+  record.set_state(proto::Group::REMOVED);
+  record.set_erased(true);
+  for (size_t i = 0; i < entity_detail::shards_of_kind(record.kind()); ++i) {
+    record.set_name(entity_detail::group_of_shard(i));
+    if (std::ranges::count(list.missing, record.name()) != 0)
+      TROUPE_TRY(host.put(record.name(), record.SerializeAsString()));
+  }
+  return absl::OkStatus();
+}
+
 absl::Status make_host(storage::env& files, const std::string& backup, const backup_list& list,
                        const std::string& dir, const founder& who, const choices& chosen) {
   size_t number = 0;
@@ -121,6 +138,7 @@ absl::Status make_host(storage::env& files, const std::string& backup, const bac
     record.set_generation(g.generation);
     TROUPE_TRY(host->put(g.name, record.SerializeAsString()));
   }
+  TROUPE_TRY(record_lost_shards(list, *host));
   return begin_new_cluster(*host);
 }
 

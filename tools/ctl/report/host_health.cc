@@ -52,23 +52,6 @@ std::string problem_of_group(const host_survey& group) {
 
 }  // namespace
 
-all_groups by_group(host_addresses known, host_survey all, const std::vector<std::string>& names) {
-  all_groups s{std::move(known), std::move(all), {}};
-  for (const auto& name : names) s.groups[name];
-  for (auto& [host, reply] : s.hosts.replies) {
-    for (auto& r : *reply.mutable_replicas()) {
-      auto& group = s.groups[r.group().name()];
-      *group.replies[host].add_replicas() = std::move(r);
-    }
-    reply.clear_replicas();
-  }
-  for (auto& [name, group] : s.groups) {
-    for (const auto& [host, reply] : s.hosts.replies) group.replies[host];
-    group.find_foreign(s.hosts);
-  }
-  return s;
-}
-
 health assess(const all_groups& s) {
   health h;
   auto& of_groups = h.groups.emplace();

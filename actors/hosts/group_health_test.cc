@@ -1,8 +1,10 @@
 // Which replicas keep a host from being ready.
-#include "actors/hosts/monitoring/group_health.h"
+#include "actors/hosts/group_health.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "actors/hosts/replica_judge.h"
 
 namespace troupe::monitoring {
 namespace {
@@ -60,12 +62,15 @@ TEST_F(group_health_test, a_failed_replica_counts_at_once) {
 }
 
 TEST_F(group_health_test, a_machine_stalls_only_while_it_applies_nothing) {
-  for (int i = 0; i < 5; ++i) {
-    m_.applied = m_.cluster_committed;
-    m_.cluster_committed = m_.cluster_committed.next();
-    ASSERT_EQ(unready_after(2s), "");
-  }
-  EXPECT_THAT(unready_after(3s), testing::EndsWith("no pending write has been applied for 3 s"));
+  stall_times stalls;
+  const auto unready_at = [&](uint64_t applied) {
+    stalls.update({{"orders", log_index(applied)}}, host_.now += 2s);
+    return readiness_.update(
+        {assess_replica(m_, true, host_, stalls.of("orders", log_index(applied)))}, host_.now);
+  };
+  for (const uint64_t applied : {1, 2, 3, 3, 4, 4}) ASSERT_EQ(unready_at(applied), "");
+  EXPECT_THAT(unready_at(4), testing::EndsWith("no pending write has been applied for 4 s"));
+  EXPECT_EQ(stalls.of("orders", log_index(5)), 0s);
 }
 
 TEST_F(group_health_test, a_replica_that_joins_holds_nothing_up_but_a_founder_does) {

@@ -23,9 +23,10 @@ struct group_health {
   std::set<node_id> voters = {};
   bool is_asleep = false;
   log_index applied = {};
-  bool has_unapplied = false;
   // In entries: at the leader that of the slowest follower, and elsewhere the replica's own.
   uint64_t lag = 0;
+  bool is_stalled = false;
+  std::string own_problem = {};  // what would degrade it even if all other members were well
 };
 
 struct host_facts {
@@ -34,27 +35,22 @@ struct host_facts {
   std::set<node_id> answering = {};  // hosts
 };
 
+// The one judgement of a replica, for ctl, probes, pages and metrics.
 // `is_founder`: the replica is to bootstrap its group, and does not wait to be added to it.
-group_health assess_replica(const metrics& m, bool is_founder, const host_facts& host);
+group_health assess_replica(const metrics& m, bool is_founder, const host_facts& host,
+                            duration stalled_for = {});
 bool is_worse(const group_health& a, const group_health& b);
 
 // A host becomes ready when none of its replicas is failed or unavailable. Among thousands of
 // groups one is often between two leaders, so from then on `unavailable` counts only when it lasts.
 class host_readiness {
  public:
-  // Returns why the host is not ready, or an empty text. Also marks a group as `unavailable`
-  // if it has committed entries to apply, and has applied none for `max_ready_stall`.
-  std::string update(std::vector<group_health>& groups, instant now);
+  // Returns why the host is not ready, or an empty text.
+  std::string update(const std::vector<group_health>& groups, instant now);
 
  private:
-  // A group that cannot serve, or has entries to apply, at each update since `since`.
-  struct suspect {
-    instant since;
-    log_index applied;
-  };
-
   bool was_ready_ = false;
-  std::map<std::string, suspect> suspects_;  // by group
+  std::map<std::string, instant> down_since_;  // by group
 };
 
 }  // namespace troupe::monitoring

@@ -1,4 +1,4 @@
-#include "actors/hosts/monitoring/group_health.h"
+#include "actors/hosts/group_health.h"
 
 #include <algorithm>
 #include <tuple>
@@ -21,10 +21,14 @@ uint64_t lag_of(const metrics& m) {
   return lag;
 }
 
-std::string why_degraded(const metrics& m, const host_facts& host) {
+std::string own_problem(const metrics& m) {
   if (!m.machine.problem.empty()) return m.machine.problem;
   if (m.machine.disputed) return "the members' states differ";
-  if (m.lost) return "the log is being repaired";
+  return m.lost ? "the log is being repaired" : "";
+}
+
+std::string why_degraded(const metrics& m, const host_facts& host) {
+  if (auto own = own_problem(m); !own.empty()) return own;
   for (const auto& [id, member] : m.members.nodes())
     if (!host.answering.contains(id)) return absl::StrCat("host ", id.value, " does not answer");
   for (const auto& [id, follower] : m.replication)
@@ -35,9 +39,9 @@ std::string why_degraded(const metrics& m, const host_facts& host) {
 }
 
 std::pair<group_state, std::string> state_of(const metrics& m, bool is_founder,
-                                             const host_facts& host) {
-  auto obstacle = hindrance(m, {}, host.now, host.config.timing);
-  if (m.life > node_life::running || !m.machine.halted.empty())
+                                             const host_facts& host, duration stalled_for) {
+  auto obstacle = hindrance(m, {.writes = stalled_for}, host.now, host.config.timing);
+  if (m.life > node_life::running || !m.machine.halted.empty() || !m.state_lost.empty())
     return {group_state::failed, std::move(obstacle)};
   if (!m.members.is_voter(m.id) && !(is_founder && m.members.empty()))
     return {group_state::joining, "it is no voter"};
@@ -56,44 +60,35 @@ const char* name_of(group_state state) {
   return names[static_cast<size_t>(state)];
 }
 
-group_health assess_replica(const metrics& m, bool is_founder, const host_facts& host) {
-  auto [state, problem] = state_of(m, is_founder, host);
+group_health assess_replica(const metrics& m, bool is_founder, const host_facts& host,
+                            duration stalled_for) {
+  auto [state, problem] = state_of(m, is_founder, host, stalled_for);
   return {.state = state,
           .problem = std::move(problem),
           .leader = m.leader.node,
           .voters = m.members.voters(),
           .is_asleep = m.asleep,
           .applied = m.applied,
-          .has_unapplied = own_lag(m) > 0,
-          .lag = lag_of(m)};
+          .lag = lag_of(m),
+          .is_stalled = stalled_for >= max_ready_stall,
+          .own_problem = own_problem(m)};
 }
 
 bool is_worse(const group_health& a, const group_health& b) {
   return std::tie(a.state, b.lag, a.name) < std::tie(b.state, a.lag, b.name);
 }
 
-std::string host_readiness::update(std::vector<group_health>& groups, instant now) {
-  const auto before = std::exchange(suspects_, {});
+std::string host_readiness::update(const std::vector<group_health>& groups, instant now) {
+  const auto before = std::exchange(down_since_, {});
   const group_health* worst = nullptr;
   size_t count = 0;
-  for (auto& g : groups) {
-    const bool is_down = g.state <= group_state::unavailable;
-    const bool may_be_stalled = g.has_unapplied && g.state != group_state::joining;
-    if (!is_down && !may_be_stalled) continue;
-    const auto known = before.find(g.name);
-    const bool is_same_trouble =
-        known != before.end() && (is_down || known->second.applied == g.applied);
-    const auto since = is_same_trouble ? known->second.since : now;
-    suspects_[g.name] = {since, g.applied};
-    const bool lasts = now - since >= max_ready_stall;
-    if (!is_down && lasts) {
-      g.state = group_state::unavailable;
-      g.problem = stall_beyond(unready_after, {.writes = now - since});
-    }
+  for (const auto& g : groups) {
+    if (g.state > group_state::unavailable) continue;
+    const auto since = down_since_[g.name] = before.contains(g.name) ? before.at(g.name) : now;
     // Once the host has been ready, a short outage does not count, or any election would make the
     // whole host unready.
-    const bool counts_at_once = g.state == group_state::failed || (is_down && !was_ready_);
-    if (!lasts && !counts_at_once) continue;
+    const bool counts_at_once = g.state == group_state::failed || g.is_stalled || !was_ready_;
+    if (!counts_at_once && now - since < max_ready_stall) continue;
     ++count;
     if (worst == nullptr || is_worse(g, *worst)) worst = &g;
   }

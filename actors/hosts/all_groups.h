@@ -1,0 +1,26 @@
+// A survey of all groups of all hosts.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "actors/hosts/group_admin.h"
+
+namespace troupe {
+
+struct all_groups {
+  host_addresses known;
+  host_survey hosts;  // without their replicas
+  std::map<std::string, host_survey> groups;
+};
+
+// `all` has each host's list of all its replicas. `names` are further groups that exist.
+all_groups by_group(host_addresses known, host_survey all, const std::vector<std::string>& names);
+
+all_groups survey_all(group_admin admin);
+
+// Empty if each group in which that host votes keeps its quorum without it.
+std::string why_needed(const all_groups& s, node_id host);
+
+}  // namespace troupe

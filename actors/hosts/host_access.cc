@@ -1,0 +1,46 @@
+#include "actors/hosts/host_access.h"
+
+#include "absl/strings/str_cat.h"
+#include "actors/hosts/last_announcement.h"
+#include "actors/hosts/routing.h"
+
+namespace troupe {
+namespace {
+
+needed_access access_for_host_command(const std::string& bytes) {
+  proto::HostRequest request;
+  if (!request.ParseFromString(bytes) || request.has_announce() || request.has_news())
+    return {access_role::member};
+  if (request.has_list() || request.has_catalog()) return {};
+  return {access_role::operator_role, request.ShortDebugString()};
+}
+
+needed_access access_for_cluster_map(frames_view commands) {
+  proto::ClusterMapCommand command;
+  const bool is_of_operator = commands.size() == 1 &&
+                              command.ParseFromString(std::string(*commands.begin())) &&
+                              (command.has_drain() || command.has_undrain() || command.has_pause());
+  return {is_of_operator ? access_role::operator_role : access_role::member,
+          command.ShortDebugString()};
+}
+
+}  // namespace
+
+access_rules access_rules_of_host(const std::weak_ptr<const replica_set>& replicas) {
+  const auto find = [replicas](group_id group) {
+    const auto all = replicas.lock();
+    return (all ? all->find(group) : std::nullopt).value_or(replica_set::replica());
+  };
+  const auto format_of = [find](group_id group) {
+    auto node = find(group).node;
+    return node.ok() ? node->extension<format_of_node>().format : nullptr;
+  };
+  const auto of_own_group = [own = id_of_group(system_group)](group_id group,
+                                                              frames_view commands) {
+    return group == own ? std::optional(access_for_cluster_map(commands)) : std::nullopt;
+  };
+  return {format_of, of_own_group, access_for_host_command,
+          [find](group_id group) { return find(group).record.name(); }};
+}
+
+}  // namespace troupe

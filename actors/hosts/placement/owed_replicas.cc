@@ -1,0 +1,47 @@
+#include "actors/hosts/placement/owed_replicas.h"
+
+#include <algorithm>
+
+namespace troupe::planning {
+namespace {
+
+// A group that has a replica on each host that could have one is whole.
+std::string why_not_whole(const cluster_state& cluster, const group_state& g) {
+  for (const auto id : g.voters)
+    if (cluster.hosts.at(id).life != liveness::up || g.failing.contains(id))
+      return g.name + " lacks its replica on host " + std::to_string(id.value);
+  const auto could_vote = [&](const auto& entry) {
+    const auto& [id, h] = entry;
+    return h.life == liveness::up && !h.is_drained && h.kinds.contains(g.kind) &&
+           !g.voters.contains(id);
+  };
+  if (g.voters.size() < g.wanted_voters && std::ranges::any_of(cluster.hosts, could_vote))
+    return g.name + " has too few replicas";
+  return g.is_changing ? g.name + " is changing its members" : "";
+}
+
+}  // namespace
+
+std::map<node_id, std::string> what_hosts_await(const cluster_state& cluster, const plan& next,
+                                                bool is_paused) {
+  std::map<node_id, std::string> awaited;
+  const auto note = [&](const replica_move& m) {
+    awaited.emplace(m.to, "is owed a replica of " + m.group);
+  };
+  for (const auto& [group, m] : cluster.running) note(m);
+  if (!is_paused) std::ranges::for_each(next.moves, note);
+  std::string of_all;
+  for (const auto& g : cluster.groups)
+    if (of_all.empty()) of_all = why_not_whole(cluster, g);
+  for (const auto& [id, h] : cluster.hosts) {
+    // Until the links work, no move to the host is planned.
+    for (const auto other : h.unreached) {
+      awaited.emplace(other, "host " + std::to_string(id.value) + " does not reach it");
+      awaited.emplace(id, "does not reach host " + std::to_string(other.value));
+    }
+    if (!of_all.empty()) awaited[id] = of_all + (is_paused ? ", while moves are paused" : "");
+  }
+  return awaited;
+}
+
+}  // namespace troupe::planning

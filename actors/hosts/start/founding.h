@@ -1,0 +1,45 @@
+// Which of the hosts that wait for a cluster founds it. No actor, clock or I/O.
+//
+// Each host chooses a founder, and tells whoever asks. A host founds the cluster when enough have
+// chosen it, and the others then join. A host keeps its choice for as long as that founder may have
+// acted on it. So two founders would need the same host's choice, and there is only one.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+namespace troupe {
+
+class founding {
+ public:
+  // What the hosts of `join` have answered to one round of questions.
+  struct meeting {
+    std::map<std::string, std::string> choices;  // of those that wait, by their addresses
+    size_t addresses = 0;  // how many hosts `join` leads to, whether they answer or not
+  };
+
+  // `expected` is as in host_management.
+  founding(std::string address, size_t expected)
+      : address_(std::move(address)), expected_(expected) {}
+
+  // The address of the founder; empty if this host has not chosen yet.
+  const std::string& choice() const { return choice_; }
+  // `ctl init`.
+  void on_order() { is_ordered_ = true; }
+  // From now on only an order makes this host a founder, even if that cluster falls silent.
+  void on_cluster_seen();
+  // For a round in which no host had a cluster. Returns what this host waits for, or an empty text
+  // if it must found the cluster now.
+  std::string on_meeting(meeting met);
+
+ private:
+  void choose(const meeting& met, bool are_enough);
+
+  const std::string address_;
+  const size_t expected_;
+  std::string choice_;
+  bool is_ordered_ = false, has_seen_cluster_ = false;
+};
+
+}  // namespace troupe

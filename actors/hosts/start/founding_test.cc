@@ -1,0 +1,78 @@
+// Hosts that ask each other one at a time, lose answers, and start in any order.
+#include "actors/hosts/start/founding.h"
+
+#include <random>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+namespace troupe {
+namespace {
+
+struct model_host {
+  founding rules;
+  founding::meeting met = {};
+  size_t asked = 0;
+  bool has_founded = false;  // it is silent from then on, as while it opens its files
+};
+
+// Returns how many hosts have founded a cluster.
+size_t founders_after(uint64_t seed, size_t count, size_t expected, size_t orders) {
+  std::mt19937_64 rng(seed);
+  std::vector<model_host> hosts;
+  while (hosts.size() < count) hosts.push_back({{std::to_string(hosts.size()), expected}});
+  for (size_t i = 0; i < orders; ++i) hosts[rng() % count].rules.on_order();
+  // An order needs no other host, so two orders are safe only between hosts that reach each other.
+  const auto loss = orders == 0 ? rng() % 80 : 0;
+  size_t founders = 0;
+  for (int step = 0; step < 1200; ++step) {
+    auto& h = hosts[rng() % count];
+    if (h.has_founded) continue;
+    const auto& other = hosts[h.asked];
+    if (orders != 0 || (!other.has_founded && (step > 600 || rng() % 100 >= loss)))
+      h.met.choices[std::to_string(h.asked)] = other.rules.choice();
+    if (++h.asked < count) continue;
+    h.met.addresses = std::exchange(h.asked, 0);
+    h.has_founded = h.rules.on_meeting(std::exchange(h.met, {})).empty();
+    founders += h.has_founded ? 1 : 0;
+  }
+  return founders;
+}
+
+TEST(founding_test, the_expected_hosts_found_exactly_one_cluster) {
+  for (uint64_t seed = 0; seed < 2000; ++seed) {
+    const auto count = 1 + seed % 7;
+    ASSERT_EQ(founders_after(seed, count, 1 + seed / 7 % count, 0), 1U) << "seed " << seed;
+  }
+}
+
+TEST(founding_test, orders_at_several_hosts_found_exactly_one_cluster) {
+  for (uint64_t seed = 0; seed < 300; ++seed)
+    ASSERT_EQ(founders_after(seed, 5, 0, 1 + seed % 3), 1U) << "seed " << seed;
+}
+
+TEST(founding_test, only_an_order_replaces_a_founder_that_has_fallen_silent) {
+  founding rules("b", 2);
+  const founding::meeting without_a{{{"c", "a"}}, 3};
+  for (int i = 0; i < 3; ++i) EXPECT_NE(rules.on_meeting(without_a), "");
+  rules.on_order();
+  rules.on_meeting(without_a);
+  EXPECT_EQ(rules.on_meeting(without_a), "");
+}
+
+TEST(founding_test, too_few_hosts_and_hosts_without_an_order_found_nothing) {
+  EXPECT_EQ(founders_after(1, 2, 3, 0), 0U);
+  EXPECT_EQ(founders_after(1, 5, 0, 0), 0U);
+}
+
+TEST(founding_test, a_host_that_has_seen_a_cluster_founds_another_only_on_an_order) {
+  founding rules("a", 1);
+  rules.on_cluster_seen();
+  for (int i = 0; i < 3; ++i) EXPECT_NE(rules.on_meeting({}), "");
+  rules.on_order();
+  rules.on_meeting({});
+  EXPECT_EQ(rules.on_meeting({}), "");
+}
+
+}  // namespace
+}  // namespace troupe

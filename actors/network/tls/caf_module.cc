@@ -37,6 +37,15 @@ void clear_tls_errors_with_each_session() {
                          [](void*, void*, CRYPTO_EX_DATA*, int, long, void*) {
                            if (clears_errors) ERR_clear_error();
                          });
+    SSL_CTX_get_ex_new_index(
+        0, nullptr,
+        [](void* context, void*, CRYPTO_EX_DATA*, int, long, void*) {
+          // CAF reads from the other connections before it frees the session
+          // of a lost one, so the mere end of one must queue no error.
+          if (clears_errors)
+            SSL_CTX_set_options(static_cast<SSL_CTX*>(context), SSL_OP_IGNORE_UNEXPECTED_EOF);
+        },
+        nullptr, nullptr);
   });
   clears_errors = true;
 }

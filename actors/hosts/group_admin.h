@@ -34,6 +34,7 @@ class group_admin {
   absl::Status create(const std::string& name, const std::string& kind, const host_addresses& on);
   // From now on, create() returns kDataLoss for a group that was removed.
   void keep_losses() { keeps_losses_ = true; }
+  const std::string& last_failure() const { return last_failure_; }
   absl::Status remove(const std::string& name, uint64_t max_generation = UINT64_MAX);
   // `from` may be 0, to add a voter; or `to`, to remove a replica. Without an address, `to` must
   // be a known host.
